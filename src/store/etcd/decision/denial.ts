@@ -10,7 +10,7 @@ export interface RecordedBoot {
 /** A boot as it is sent in the handshake, with the nonces of the preceding boots, newest first. */
 export interface AnnouncedBoot extends RecordedBoot {
   readonly earlierNonces: readonly number[];
-  /** True if the nonces of all boots so far have the same directory tag (see `directoryTag`). */
+  /** True if all nonces so far have the same `directoryTag`. That is not so in a directory that an older version created. */
   readonly hasOneTag?: boolean;
 }
 
@@ -62,7 +62,7 @@ export type RejectionDecision =
    * "ranBefore" means that the directory was wiped, and "oldCopy" that it is a stale copy.
    */
   | { readonly kind: "stop"; readonly rule: "ranBefore" | "oldCopy"; readonly isFinal: boolean }
-  /** The member keeps running, because the peer comes from a second bootstrap of the cluster. */
+  /** The member keeps running, because the peer comes from a second bootstrap ("founding") of the cluster. */
   | { readonly kind: "goOn"; readonly rule: "otherFounding" };
 
 /**

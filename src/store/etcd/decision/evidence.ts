@@ -56,17 +56,18 @@ export interface DirectoryFacts {
   /** The member that the directory belongs to, according to the term-and-vote file or else the WAL. */
   readonly owner: MemberAndClusterId | undefined;
   readonly identityFile: StoredIds | "absent" | "damaged";
-  /** True if any part of a log or a state exists, even a damaged one. */
+  /** True if any part of a WAL or an applied state exists, even a damaged one. */
   readonly hasData: boolean;
   readonly hasWal: boolean;
   /** True if the log is configured to be on a separate disk, which may not be mounted. */
   readonly hasSeparateWalDisk: boolean;
+  /** True if the directory records that the member was removed from its cluster. */
   readonly isRemoved: boolean;
   /** True if a peer has reported that this member had another data directory before this one. */
   readonly wasWiped: boolean;
   /** True if --force-new-cluster has already taken effect in this directory. */
   readonly wasForceNewClusterApplied: boolean;
-  /** Excludes replacements that the operator or another member has overridden. */
+  /** The clusters that have replaced this member's cluster, except those that it has been told to ignore. */
   readonly replacedBy: readonly ReplacedMarker[];
 }
 
@@ -75,7 +76,7 @@ export type DirectoryScan =
   | { readonly kind: "blank" }
   | {
       readonly kind: "used";
-      /** Undefined if there is no intact state. */
+      /** The member list in the applied state. Undefined if that state is missing or damaged. */
       readonly members: readonly Member[] | undefined;
       /**
        * The members in WAL entries that are not applied yet, plus the initial members if there is no state. They are
@@ -98,7 +99,7 @@ export interface MachineRecord {
   readonly clusterId?: string;
 }
 
-/** Another member that has its log in the same cluster directory. */
+/** Another member of the cluster whose data directory is on the same machine. */
 export interface Sibling {
   readonly directory: string;
   readonly clusterId: bigint;

@@ -55,6 +55,7 @@ export function decideForceNewCluster(identity: Identity, evidence: Evidence): D
     );
   // Without a WAL this member might not vote, so it is not counted. Starting it to find out is unsafe: if this
   // directory is a copy, peers would then reject the original.
+  // `loss` says whether the member has lost acknowledged entries. Leaving it undefined excludes the member from the count.
   const self: LocalVoter = {
     id: identity.id,
     loss: evidence.directory.hasWal ? survey.loss : undefined,

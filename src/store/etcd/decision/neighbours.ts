@@ -41,7 +41,8 @@ export function decideOnDisconnectedVoters(input: DisconnectedVotersInput): Disc
   const foreign = lists.filter(({ clusterId }) => clusterId !== identity.clusterId);
   // Voters that now belong to another cluster only matter if this cluster has no majority without them.
   const foreignMajority = hasMajorityWithout(voters.length, foreign.length) ? [] : foreign;
-  // Before version 0.5.0, --force-new-cluster on a peer is visible only as a reported removal. Proven removals are handled by the caller.
+  // A peer older than 0.5.0 does not announce its --force-new-cluster, and only reports that this member was removed. An
+  // unproven removal is therefore checked here. The caller handles a proven one.
   const removingPeers =
     input.isStarting && !isRemovalProven(input) ? lists.filter(({ memberId }) => input.removedBy.includes(memberId)) : [];
   // A peer answers the "quorum" query only if it has a leader. The "standing" query fetches its status report.
@@ -53,7 +54,8 @@ export function decideOnDisconnectedVoters(input: DisconnectedVotersInput): Disc
   if (pendingQueries !== undefined) return pendingQueries;
   const hasLeader = ({ url }: PeerMemberList): boolean => replies.quorum.get(url) !== undefined;
   const working = foreignMajority.find(hasLeader);
-  // The other cluster may have been bootstrapped by members that lost their disks, in which case this member has the data.
+  // If the other cluster was not restored, members that lost their disks bootstrapped it, and this member may have the only
+  // copy of the data. A peer that does not say which is the case is assumed to be restored.
   const isSuccessor = foreignMajority.some(({ url }) => replies.standing.get(url)?.isRestored !== false);
   if (working !== undefined && (isSuccessor || input.hasNoUniqueData)) return { kind: "stop", rule: "missedRestore", foreign, working };
   const by = removingPeers.filter(hasLeader);

@@ -23,12 +23,16 @@ type RejectionDetails =
   | { readonly rule: "otherClusterExists"; readonly at: ReportingPeer | Sibling; readonly clusterId: bigint }
   /** No peer lists an unstarted member at this address. Unless `lists` is "current", an unreachable peer may have the entry. */
   | { readonly rule: "notAdded"; readonly lists: "none" | "stale" | "current" }
+  /** The member's WAL is missing, and it is not safe to create a new one. */
   | { readonly rule: "logAbsent"; readonly id: MemberAndClusterId["id"] }
   /** The data directory predates a restore, while that of another member on this host was restored. */
   | { readonly rule: "olderDirectory"; readonly own: MemberAndClusterId; readonly sibling: Sibling }
   /** --force-new-cluster has already taken effect once. */
   | { readonly rule: "forceSpent" }
-  /** --force-new-cluster was requested, but the peers in `names` have a quorum or can regain one. */
+  /**
+   * --force-new-cluster was requested, but the peers in `names` have a quorum or can regain one. "goesOnWithout" means
+   * that they have a quorum and no longer list this member.
+   */
   | { readonly rule: "quorumNotLost"; readonly finding: "goesOnWithout" | "canElect" | "hasLeader"; readonly names: string }
   /** A forced or recovered cluster has replaced this member's cluster. */
   | { readonly rule: "replaced"; readonly mark: ReplacedMarker };
@@ -41,7 +45,7 @@ export type Effect =
   | { readonly kind: "storeIdentity"; readonly ids: MemberAndClusterId }
   /** Records that --force-new-cluster has been used, so that later starts ignore the flag. */
   | { readonly kind: "spendForce" }
-  /** Records that this member keeps running although the cluster `id` was created to replace its own. */
+  /** Records that this member keeps running, like the peer named `by`, although the cluster `id` was created to replace theirs. */
   | { readonly kind: "overrule"; readonly id: string; readonly by: string }
   /** Warns that --force-new-cluster has no effect on an empty data directory. */
   | { readonly kind: "warnOfIdleForce" }
@@ -59,7 +63,7 @@ export type EvidenceRequest =
   | QueryPeers
   /** Requests a scan of the member's log and state. */
   | { readonly kind: "survey"; readonly identity: Identity }
-  /** Requests the IDs of the other members in the same cluster directory. */
+  /** Requests the cluster IDs in the data directories of the other members on this host (the siblings). */
   | { readonly kind: "readSiblings" }
   | { readonly kind: "wait"; readonly rule: "notAdded" | "logAbsent" };
 

@@ -1,6 +1,7 @@
 /**
  * The safety rules that decide whether a member may start or keep running, by ID. In the descriptions, "force" is
- * --force-new-cluster. RULES.md describes the failure scenario behind each rule.
+ * --force-new-cluster, a "forced peer" is one that was started with it, and "recover" is `trimast recover`. Both create a
+ * "successor": a new cluster that replaces the old one. RULES.md describes the failure scenario behind each rule.
  */
 export const START_RULES = {
   removed: "a member that was removed does not start",

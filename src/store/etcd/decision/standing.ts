@@ -47,7 +47,10 @@ export function decodePeerStatus(bytes: Uint8Array): PeerStatus | undefined {
   }
 }
 
-/** Classifies a member's data loss. `logTruncation` is set if its log may have lost entries that it acknowledged. */
+/**
+ * Classifies a member's data loss. `hasState` is false if it has no applied state. `logTruncation` is set if its log may
+ * have lost entries that it acknowledged.
+ */
 export function classifyLoss(hasState: boolean, logTruncation: { readonly isProven: boolean } | undefined): DataLoss {
   if (!hasState || logTruncation?.isProven) return "proven";
   return logTruncation === undefined ? "none" : "possible";
@@ -57,7 +60,10 @@ export const encodeNextVoters = ({ next }: Electorate): PeerStatus["nextVoters"]
 export const decodeNextVoters = (next: PeerStatus["nextVoters"]): Electorate["next"] =>
   next === "unknown" ? next : next?.map((id) => memberId(BigInt(`0x${id}`)));
 
-/** How a member votes for the candidate with the best log: it grants its vote, or objects because of a possible or a proven data loss. */
+/**
+ * How a member votes for the candidate with the best log. A member that may have lost entries ("doubt") or has lost some
+ * ("loss") casts a conditional vote, which counts only if the election is unanimous.
+ */
 const VOTE_BY_DATA_LOSS = { none: true, possible: "doubt", proven: "loss" } as const satisfies Record<DataLoss, Ballot>;
 
 /** Whether the member with the most up-to-date log would win an election in which only the members in `losses` vote. */

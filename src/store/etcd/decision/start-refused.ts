@@ -1,4 +1,5 @@
 export interface StartRefusal {
+  /** "force" means that --force-new-cluster was refused. */
   readonly reason: "restoring" | "lostData" | "otherCluster" | "force";
   /** The description of the problem. */
   readonly what: string;

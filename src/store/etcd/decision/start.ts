@@ -28,6 +28,7 @@ export function decideStart(evidence: Evidence): Decision {
   const identified = resolveIdentity(evidence);
   if (identified.kind !== "identified") return identified;
   const decision = decideWithIdentity(identified.identity, evidence, mayForce);
+  // Only a decision to start also gets the effects of resolving the identity. A request for evidence has no `effects`.
   if (decision.kind === "refuse" || !("effects" in decision)) return decision;
   return { ...decision, effects: [...identified.effects, ...decision.effects] };
 }
@@ -54,6 +55,7 @@ function decideWithIdentity(identity: Identity, evidence: Evidence, mayForce: bo
  * one. Rolling back all of the directories together is allowed.
  */
 function checkNotFromBeforeRestore(identity: Identity, { directory, machineRecord, siblings }: Evidence): CheckResult {
+  // `machineRecord` is kept outside the data directory, and names the cluster that this member last ran in or was restored into.
   const recordedClusterId = machineRecord?.clusterId;
   // If the WAL belongs to another cluster than the flags specify, opening the member fails with a more specific error.
   if (
@@ -73,10 +75,10 @@ function checkNotFromBeforeRestore(identity: Identity, { directory, machineRecor
  */
 function checkMissingLog(identity: Identity, evidence: Evidence): CheckResult {
   const { directory, survey } = evidence;
-  // If the directory cannot be opened at all, the member reports that more specific error itself.
+  // `survey.loss` is undefined if the directory cannot be opened at all. The member then reports that more specific error itself.
   if (directory.hasWal || survey?.kind !== "used" || survey.loss === undefined) return undefined;
   const rejection = rejectStart({ rule: "logAbsent", id: identity.id });
-  // If that disk is merely not mounted, the mount would hide the new log.
+  // A separate WAL disk may merely not be mounted yet. Mounting it later would hide the new log.
   if (directory.hasSeparateWalDisk) return rejection;
   const others = (survey.members ?? identity.members).filter(({ id }) => id !== identity.id);
   if (others.every(({ isLearner }) => isLearner)) return survey.mayHaveLostEntries ? rejection : undefined;
@@ -86,8 +88,9 @@ function checkMissingLog(identity: Identity, evidence: Evidence): CheckResult {
 }
 
 /**
- * Returns undefined if there is a leader or one can be elected, and "none" otherwise. This member's vote is counted,
- * because it is needed if a peer has a torn write. Peers whose own WAL is missing do not respond.
+ * Returns undefined if there is a leader or one can be elected, and "none" otherwise. This member counts as a voter that
+ * has lost entries. Its vote matters if a peer's last write was torn, because the election must then be unanimous. Peers
+ * whose own WAL is missing do not respond.
  */
 function checkLeaderAvailable(
   identity: Identity,

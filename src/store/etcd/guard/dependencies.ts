@@ -26,6 +26,7 @@ export interface PeerRequestSender {
  */
 export interface Recovery {
   readonly ancestors: readonly string[];
+  /** The wall-clock time of the recovery. */
   readonly beganWallMs: number;
 }
 
@@ -33,6 +34,7 @@ export interface Recovery {
 export interface HostRecords {
   /** The record that this member has run on this host before, if there is one. */
   readonly record: MachineRecord | undefined;
+  /** True if the member's directory has any part of a WAL or an applied state. */
   readonly hasData: boolean;
   /** True if the WAL is configured to be on a separate disk. */
   readonly hasLogDisk: boolean;

@@ -45,7 +45,7 @@ async function readWalOwner({ host, flags }: GuardDeps, isOwnerRequired: boolean
   try {
     return await readIdentity(host.disk, WAL_DIRECTORY);
   } catch (error) {
-    // The member's identity comes from the flags, so a corrupt WAL is not fatal here: startup recovers its readable part.
+    // If the flags determine the member's identity, a corrupt WAL is not fatal here: startup recovers its readable part.
     if (error instanceof WalCorrupt && !isOwnerRequired && flags.initialState === "new" && !flags.identityFromData) return undefined;
     throw error;
   }
@@ -71,6 +71,7 @@ export async function scanDirectory(deps: GuardDeps, identity: Identity): Promis
   const unappliedEntries = entries.filter(({ index }) => index > (state?.appliedIndex ?? 0));
   // With no applied state, the member replays the WAL, starting from the bootstrap membership.
   const initialMembers = state === undefined ? (bootstrapMembership?.list() ?? []) : [];
+  // `logged` lists the members that only the WAL knows of, and `gone` (below) those whose removal it has committed.
   const usedDirectory = { kind: "used", members, logged: [...initialMembers, ...listMembersInEntries(unappliedEntries)] } as const;
   if (plan.kind === "refuse") return { ...usedDirectory, loss: undefined, hasUncommittedConfChange: false, mayHaveLostEntries: true };
   const hasUncommittedConfChange = plan.entries.some(({ kind, index }) => kind === "membership" && index > plan.hardState.commit);

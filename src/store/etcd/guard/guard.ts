@@ -63,6 +63,7 @@ export class StartGuard {
     deps.machine.recordStart(deps.identity);
     if (this.#startKind === "force") await this.#recordForce();
     const { peerClient } = this;
+    // An `overruled-<id>` marker file lets this member keep running although the cluster `id` was created to replace its own.
     const replacementDetector = new ReplacementDetector(deps, {
       member,
       asker: peerClient,
@@ -106,11 +107,13 @@ export class StartGuard {
     const opened = this.#opened;
     this.#isRemovalPending = opened === undefined;
     const recordRemoval = async (isFinal: boolean): Promise<void> => {
+      // Tell tests that the rule for a removed member has applied.
       onRule?.("leftBehind");
       if (!isFinal) return;
       await host.disk.replaceFile(REMOVED_FILE, utf8("removed from its cluster\n"));
       machine.recordRemoval();
     };
+    // `awaitRemoval` resolves when the member should stop, with true if its removal is proven.
     opened?.peerMonitor
       .awaitRemoval()
       .then(recordRemoval)

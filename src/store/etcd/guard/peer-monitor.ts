@@ -1,4 +1,4 @@
-import { hexId, type MemberId } from "../../../lib/base/index.js";
+import { hexId, type MemberId, NO_MEMBER } from "../../../lib/base/index.js";
 import type { Member } from "../api/index.js";
 import {
   collectMemberLists,
@@ -86,7 +86,7 @@ export class PeerMonitor {
       const isForced = replacementDetector.detectForceNewCluster();
       if (member.state.members.wasRemoved(member.id) || isRemovalProven(this.#collectRemovalReports())) return true;
       if (isForced) continue;
-      leaderlessChecks = member.status.leader === 0n ? leaderlessChecks + 1 : 0;
+      leaderlessChecks = member.status.leader === NO_MEMBER ? leaderlessChecks + 1 : 0;
       if (leaderlessChecks > 0 || isReported) continue;
       isReported = true;
       host.log.error("a peer has removed this member, but the other members have not: the cluster may be split, keep this data directory", {
@@ -123,6 +123,7 @@ export class PeerMonitor {
       // One handshake reports both the --force-new-cluster and the removal, and it can arrive during any await, so read the two together.
       const [isForceKnown, removal] = [replacementDetector.detectForceNewCluster(), this.#collectRemovalReports()];
       await replacementDetector.waitForDecisions();
+      // Such a member has nothing beyond what it got at bootstrap or from a backup, so stopping it loses no data.
       const hasNoUniqueData = member.denials.hasNoClientWrites || this.#isFreshlyRestored();
       const decision = decideOnDisconnectedVoters({
         ...removal,
@@ -132,7 +133,7 @@ export class PeerMonitor {
         replies,
       });
       // "goOn" means that the member keeps running, and "ask" that more replies from peers are needed. Any other decision
-      // stops the member.
+      // stops the member: peers have removed it ("leftBehind"), or they now belong to another cluster (the `foreign` ones).
       if (decision.kind === "goOn") return this.#logPeersOfOtherClusters(decision.foreign);
       if (decision.kind === "ask") {
         replies = await peerClient.queryAll(replies, decision.queries);
@@ -193,6 +194,7 @@ export class PeerMonitor {
    */
   #reportSecondBootstrap(): void {
     const { member, replacementDetector } = this.#deps;
+    // `isDenied` marks a peer whose handshake this member has rejected. `member.denials` tracks the peers that reject this one.
     const denied = member.peers.views().flatMap(({ id, isDenied }) => (isDenied ? [id] : []));
     const suspects = [...new Set([...denied, ...member.denials.peersFromOtherBootstrap])];
     for (const id of suspects.filter((suspectId) => this.#suspects.includes(suspectId)))

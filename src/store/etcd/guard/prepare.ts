@@ -34,6 +34,7 @@ export async function prepareStart(deps: GuardDeps): Promise<StartDecision> {
   const gatherEvidence = async (request: EvidenceRequest): Promise<Partial<Evidence>> => {
     if (request.kind === "ask") return { replies: await peerClient.queryAll(evidence.replies, request.queries) };
     if (request.kind === "survey") return { survey: await scanDirectory(deps, request.identity) };
+    // Siblings are the other members whose data directories are on this host.
     if (request.kind === "readSiblings") return { siblings: await machine.readSiblings() };
     if (waitDeadlineMs === undefined) host.log.warn(WAIT_MESSAGES[request.rule], {});
     const deadlineMs = waitDeadlineMs ?? host.clock.monotonicMs() + deps.times.requestMs;

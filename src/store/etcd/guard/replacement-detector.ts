@@ -119,6 +119,7 @@ export class ReplacementDetector {
     const ownStatus = await this.buildStatus().catch(() => undefined);
     const peerStatus = ownStatus && (await this.#peerClient.fetchStatus(peer.url, ownStatus));
     if (ownStatus !== undefined && peerStatus !== undefined) this.#processPeerStatus(peerStatus, ownStatus);
+    // Version 0.4.0 does not report its recoveries, so they are recognized by the cluster ID, and their age is unknown.
     if (peerStatus?.recovery === undefined && machine.isRecoveredId(peer.clusterId, identity.clusterId))
       this.#decideOnSuccessor({ id: hexId(peer.clusterId), memberName: formatPeerNames([peer]), createdBy: "recover", ageMs: undefined });
     return peerStatus;
@@ -134,6 +135,7 @@ export class ReplacementDetector {
       clusterId: hexId(identity.clusterId),
       memberIds: member.state.members.list().map(({ id }) => hexId(id)),
       quorumAgeMs,
+      // `raft.floor()` is defined while the log may lack entries that this member has acknowledged.
       loss: classifyLoss(member.hasState, member.raft.floor()),
       overruled: [...this.#ignoredSuccessorIds],
       // A clock that was set back cannot make the cluster younger than its quorum.
@@ -165,9 +167,9 @@ export class ReplacementDetector {
   #processPeerStatus(peerStatus: PeerStatus, ownStatus: PeerStatus): void {
     // Each use of --force-new-cluster has begun an incarnation (a generation) of this cluster, with an ID of its own.
     const { incarnations = [] } = this.#member.incarnation.describeTo(this.#member.id);
-    // Report the peer as a predecessor only if this cluster descends from it. `peerStatus.overruled` lists the successors
-    // that the peer ignores. A leftover cluster from a recovery drill ignores this one too, but must not count as a
-    // predecessor, which would keep the API's virtual IP.
+    // `peerStatus.overruled` lists the successors that the peer ignores. If this cluster is among them and descends from the
+    // peer's, the peer is a predecessor, and this cluster leaves the Kubernetes API's virtual IP to it. Descent is checked
+    // because a cluster that is left over from a recovery drill may ignore this one too.
     const isAncestor = peerStatus.recovery === undefined || ownStatus.recovery?.ancestors.includes(peerStatus.clusterId) === true;
     const ownIds = [...(isAncestor ? [ownStatus.clusterId] : []), ...incarnations.map(({ id = 0n }) => hexId(id))];
     if (ownIds.some((id) => peerStatus.overruled.includes(id))) this.report({ kind: "predecessor", at: peerStatus.name });
@@ -219,6 +221,7 @@ export class ReplacementDetector {
     if (mayKeepRunning) return this.#keepRunningDespite(successorCluster);
     const what = describeReplacement(successorCluster, guardDeps.messageContext.name);
     guardDeps.onRule?.("replaced");
+    // The marker file prevents later starts. It is not written if the successor's age is unknown, because the decision is then a guess.
     if (ageMs !== undefined) await writeMarker(guardDeps.host, `replaced-${id}`, [what, ...urls]);
     throw replacedError(guardDeps.messageContext, id, what);
   }

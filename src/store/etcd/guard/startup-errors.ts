@@ -4,7 +4,8 @@ import { type AdviceContext, CannotRecover, createWipedDirectoryError, FORCED_FI
 import type { GuardDeps, MessageContext } from "./dependencies.js";
 
 // Builds the errors that an operator sees when a member cannot start safely. Each describes the problem (`what`) and
-// how to fix it. In messages, a "master" is a control-plane process, which contains one store member.
+// how to fix it. In messages, a "master" is a control-plane process, which contains one store member. `rejoinFix` is the
+// advice on how to add this member to its cluster again.
 
 /** Thrown if the data directory belongs to a member that was removed from its cluster. */
 export class MemberRemoved extends Error {
@@ -39,6 +40,7 @@ export function createStartupError(rejection: StartRejection, context: ErrorCont
       return new Error(
         `${IDENTITY_FILE} is damaged, and there is no log with this member's ID: move its data directory away, then remove the member and add it again`,
       );
+    // The flags differ from those with which the member was restored.
     case "otherConfiguration":
       return new WrongDirectory(
         `the data directory belongs to member ${hexId(rejection.stored.id)} of cluster ${hexId(rejection.stored.clusterId)}, which was restored with other masters: use another data directory, or the configuration it was made with`,
@@ -60,6 +62,7 @@ export function createStartupError(rejection: StartRejection, context: ErrorCont
       const what = `${dataDir} holds data of cluster ${hexId(own.clusterId)}, from before a restore or from elsewhere; ${sibling.directory} belongs to cluster ${hexId(sibling.clusterId)}`;
       return new StartRefused({ reason: "otherCluster", what, fix: rejoinFix });
     }
+    // FORCED_FILE records that the flag has been used, so that it takes effect only once.
     case "forceSpent": {
       const fix = `start without ${FORCE_FLAG}; to force a second time, delete ${pathOf(FORCED_FILE)}`;
       return new StartRefused({
@@ -143,6 +146,7 @@ function quorumNotLostError({ finding, names }: RejectionByRule<"quorumNotLost">
   return new StartRefused({ reason: "force", what: `${FORCE_FLAG}: ${why} (${names})`, fix });
 }
 
+/** The cluster `id` was created to replace this member's cluster. The file `overruled-<id>` lets the member start anyway. */
 export function replacedError({ rejoinFix, pathOf }: MessageContext, id: string, what: string): StartRefused {
   return new StartRefused({
     reason: "otherCluster",

@@ -4,7 +4,8 @@ import type { StartRule } from "../decision/index.js";
  * The special cases of election, repair and disk space handling that go beyond standard Raft. The member reports each one
  * when it occurs, so that the simulator can check that its runs cover them all. Most concern a voter that may have lost log
  * entries which it had acknowledged. Such a voter records the log position that it must regain, its "floor". Until it gets
- * there, it attaches an "objection" to its vote for any candidate whose log ends before that position.
+ * there, it attaches an "objection" to its vote for any candidate whose log ends before that position. Such a vote counts
+ * only in a unanimous election. In the keys, "room" is free disk space, and an "incarnation" is a generation of the cluster.
  */
 export const RULES = {
   objectionInDoubt: "a voter whose last write may be torn objects to a candidate",
@@ -35,6 +36,6 @@ export const RULES = {
 } as const;
 
 export type Rule = keyof typeof RULES;
-/** These are no longer reported under these names. They remain for compatibility with the published types of version 0.5.0. */
+/** These names are no longer reported. They remain for compatibility with the published types of version 0.5.0. */
 type FormerRule = "absentLogRefused" | "absentLogReplaced" | "forceNotRepeated" | "oldCopyRefused";
 export type OnRule = ((rule: Rule | StartRule | FormerRule) => void) | undefined;

@@ -31,6 +31,7 @@ export interface VersionDeps extends StatePort, LeadershipPort {
 
 interface OtherMember {
   readonly member: Member;
+  /** The state of the connection to that member, and what it has announced about itself. */
   readonly view: PeerView | undefined;
 }
 function listOtherMembers({ state, peers, id }: VersionDeps): readonly OtherMember[] {
@@ -87,7 +88,7 @@ export class LimitsReplicator {
     );
   }
 
-  /** Logs a warning if a local setting is overridden by the cluster's limits. */
+  /** Logs a warning if the cluster's quota overrides this member's own. */
   warnIfOverridden(): void {
     const { parts, state } = this.#member;
     const effective = state.members.limits?.quotaBytes;

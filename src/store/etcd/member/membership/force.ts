@@ -48,6 +48,7 @@ export interface SurvivorStorage {
 }
 
 export interface ForcedClusterState {
+  /** The position after which the new, empty log starts. */
   readonly base: LogPosition;
   readonly hardState: HardState;
   readonly lineage: Lineage;
@@ -71,7 +72,8 @@ export async function forceNewCluster(deps: MemberDeps, survivor: SurvivorStorag
     backend: store,
     beginLog: (start, initialHardState) => wal.reset(start, initialHardState),
   });
-  // The member is now alone, so clear its records of lost entries, of peers and of their rejections.
+  // The member is now alone, so clear its records of lost entries (`floor`), of peers, and of a peer's finding that this
+  // directory is a stale copy (`isRetired`) or was wiped (`wasEmptied`).
   await hardStateFile.update({ floor: undefined, hasPeers: false, isRetired: false, wasEmptied: false, peers: new Map() });
   deps.onRule?.("forced");
   return { base, hardState, lineage };

@@ -1,5 +1,5 @@
 import type { MemberId } from "../../../../lib/base/index.js";
-import type { LineageInit, Lineage as StatedLineage } from "../../../../lib/wire/gen/trimast-peer.js";
+import type { Lineage as HandshakeLineage, LineageInit } from "../../../../lib/wire/gen/trimast-peer.js";
 import type { IncarnationChecker } from "../../peer/index.js";
 import type { MemberDeps } from "../options.js";
 import type { ClockPort, LeadershipPort, StatePort } from "../ports.js";
@@ -57,18 +57,18 @@ export class IncarnationTracker implements IncarnationChecker {
   /** Returns the lineage for the handshake with member `id`. */
   describeTo(id: MemberId): LineageInit {
     const member = this.#member;
-    // Peers compute the incarnation's age from `wallMs`. If the clock was set back, report a later time, so that the
-    // age is at least as long as this process has known the incarnation.
+    // Peers compute an incarnation's age as `wallMs - beganWallMs`. Even if the clock was set back, that age must not be
+    // less than the time for which this process has known the incarnation.
     const minWallMs = Math.max(0, ...this.#lineage.map(({ beganWallMs }) => beganWallMs)) + member.nowMs() - this.#knownSinceMs;
     const wallMs = Math.floor(Math.max(member.parts.host.clock.wallMs(), minWallMs));
     return { incarnations: this.#lineage, wallMs, listsReceiver: this.#isListedMember(id) };
   }
 
   /**
-   * Accepts a peer only if it is in the same incarnation. A new member rejects the connection until it has stored the
-   * lineage, and the next attempt succeeds.
+   * Accepts a peer only if it is in the same incarnation. A member that has just joined also rejects the first connection,
+   * but stores the peer's lineage, so that a later attempt succeeds.
    */
-  admit(id: MemberId, peerLineage: StatedLineage | undefined): boolean {
+  admit(id: MemberId, peerLineage: HandshakeLineage | undefined): boolean {
     const newerIncarnations = incarnationsSince(peerLineage?.incarnations ?? [], this.#lineage);
     if (newerIncarnations?.length === 0) return true;
     if (peerLineage !== undefined && newerIncarnations !== undefined) this.#onNewerIncarnation(id, peerLineage, newerIncarnations);
@@ -81,7 +81,7 @@ export class IncarnationTracker implements IncarnationChecker {
     await this.#pendingLineageWrite;
   }
 
-  #onNewerIncarnation(from: MemberId, { incarnations, listsReceiver, wallMs }: StatedLineage, newerIncarnations: Lineage): void {
+  #onNewerIncarnation(from: MemberId, { incarnations, listsReceiver, wallMs }: HandshakeLineage, newerIncarnations: Lineage): void {
     const member = this.#member;
     const [first] = newerIncarnations;
     // `listsReceiver` is true if the peer's member list includes this member. If it does although this member was not the

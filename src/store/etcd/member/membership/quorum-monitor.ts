@@ -26,6 +26,7 @@ export interface QuorumMonitorDeps extends ClockPort, LeadershipPort, Pick<State
   readonly parts: Pick<MemberDeps, "host" | "config">;
   readonly peers: Pick<Peers, "call" | "views">;
   readonly times: MemberTimeouts;
+  /** The part of its data ("state" or "log") that this member must still fetch from its peers, if any. */
   readonly repairing: string | undefined;
   readonly stopped: boolean;
 }
@@ -111,6 +112,7 @@ export class QuorumMonitor {
     const previousDescription = this.#deadlock && describeDeadlock(this.#deadlock);
     this.#deadlock = deadlock;
     if (deadlock === undefined || describeDeadlock(deadlock) === previousDescription) return;
+    // `trimast explain` prints the documentation of an error code.
     const lastResort = "restore a backup or go on with one member (trimast explain TE0401), which loses the writes that it lacks";
     const fix = deadlock.silent.length > 0 ? `start them, or repair the network. If they are lost for good, ${lastResort}` : lastResort;
     const fields = { waitsFor: deadlock.silent.join(), fix };
@@ -132,6 +134,7 @@ export class QuorumMonitor {
 
   #memberName(id: MemberId): string {
     const { state, parts } = this.#member;
+    // `seeds` are the members that the configuration lists.
     return (state.members.get(id) ?? parts.config.seeds.find((seed) => seed.id === id))?.name || hexId(id);
   }
 }

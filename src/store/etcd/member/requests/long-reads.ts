@@ -17,6 +17,7 @@ const ATTEMPTS_MAX = 3;
 
 export interface LongReadsDeps extends ClockPort, HeaderPort, Pick<StatePort, "mvcc"> {
   readonly parts: Pick<MemberDeps, "host">;
+  /** False while the member has no applied state, and waits for a snapshot. */
   readonly hasState: boolean;
 }
 
@@ -37,6 +38,7 @@ export class LongReads {
    * linearizability is preserved.
    */
   async run<T>(context: CallContext, startRead: (mvcc: Mvcc) => Steps<T>): Promise<WithHeader<T>> {
+    // The RPC layer applies back pressure here: it waits for a free slot in its queue of large responses.
     if (context.admitLongRead !== undefined) await context.admitLongRead();
     this.#queue ??= new JobQueue(this.#member.parts.host.clock, LIMITS);
     if (this.#queue.isFull) throw new EtcdError("tooManyRequests");
@@ -69,7 +71,7 @@ export class LongReads {
 
   #assertMayContinue(context: CallContext, mvcc: Mvcc): void {
     const { deadlineMonotonicMs = Number.POSITIVE_INFINITY } = context;
-    // After a snapshot was installed, the old index would point into another database.
+    // Installing a snapshot replaces `mvcc`. The key index of the old one would then point into the wrong database.
     if (!this.#member.hasState || this.#member.mvcc !== mvcc) throw new EtcdError("unhealthy");
     if (hasEnded(context)) throw new EtcdError("requestCanceled");
     if (this.#member.nowMs() >= deadlineMonotonicMs) throw new EtcdError("contextDeadline");

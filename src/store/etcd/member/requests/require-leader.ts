@@ -6,7 +6,7 @@ export interface InterceptorDeps {
   readonly isLearner: boolean;
   /** True if no leader has been known for an election timeout. */
   readonly leaderless: boolean;
-  /** Calls `run` repeatedly while this member is cut off from its leader or lags behind it (`isLeftBehind`). */
+  /** Calls `run` repeatedly while this member is unhealthy (`isLeftBehind`): cut off from its leader, or lagging behind it. */
   whileLeftBehind(run: () => void): void;
 }
 
@@ -14,6 +14,7 @@ export interface InterceptorDeps {
 export interface MethodPolicy {
   /** A `stream` method returns a stream object synchronously. A `chunks` method returns an async generator. */
   readonly shape?: "stream" | "chunks";
+  /** Whether a learner serves the method: always, or only for serializable reads. */
   readonly learner?: "serves" | "servesSerializable";
   /** The error for a call that is pending when the member becomes unhealthy. */
   readonly endsWith?: EtcdCode;
@@ -46,6 +47,7 @@ export class RequireLeaderInterceptor {
   readonly #member: InterceptorDeps;
   /** Each function fails one pending call. */
   readonly #pendingCalls = new Set<() => void>();
+  /** If true, a learner serves every method. It is set for calls from the control plane in the same process. */
   readonly #servesAsLearner: boolean;
 
   constructor(member: InterceptorDeps, { servesAsLearner } = { servesAsLearner: false }) {

@@ -7,7 +7,7 @@ import type { BackendSnapshot } from "../../../backend/types.js";
 
 /**
  * Yields chunks of about `chunkBytes`. The first carries the snapshot's metadata, and the last carries the chained
- * checksum of all chunks.
+ * checksum of all chunks. `stream` is the ID of the transfer. A chunk's `key` and `value` are parallel arrays.
  */
 export async function* splitIntoChunks(
   snapshot: BackendSnapshot,

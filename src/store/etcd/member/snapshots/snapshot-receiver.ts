@@ -13,6 +13,7 @@ import { chainChecksum, computeChunkChecksum } from "./snapshot-chunks.js";
 /** A snapshot that was received completely. `replacement.commit` makes it the member's state. */
 export interface ReceivedSnapshot {
   readonly meta: SnapshotMeta;
+  /** The encoded `MemberState`, which includes the member list. */
   readonly state: Bytes;
   readonly replacement: Replacement;
 }
@@ -33,6 +34,7 @@ export interface ReceiverOptions {
   readonly log: Log;
   /** The backoff is shared with `Repair`, because a snapshot that is installed and then found damaged also counts as a failure. */
   readonly backoff: Backoff;
+  /** Tells the simulator and tests which special case has occurred. */
   readonly onRule: OnRule;
   /** Hands a complete snapshot to Raft. Resolves with false if it is no longer needed. */
   readonly install: (snapshot: ReceivedSnapshot) => Promise<boolean>;
@@ -96,6 +98,7 @@ export class SnapshotReceiver {
     if (computeChunkChecksum(chunk.key, chunk.value) !== chunk.checksum)
       return { stream, taken: this.#current?.nextSequence ?? 0, refused: "checksum mismatch" };
     if (this.#current?.stream !== stream) {
+      // A new transfer must begin with chunk 0, whose `head` has the snapshot's metadata.
       if (chunk.sequence !== 0 || !chunk.head?.state) return { stream, taken: 0 };
       await this.#discard();
       const refused = this.#checkBackoff() ?? (await this.#checkSpaceForSnapshot(chunk.head.sizeBytes));

@@ -71,7 +71,7 @@ export class SnapshotSender {
         this.#backoffs.set(to, backoff);
         backoff.recordFailure();
       }
-      // The store has already reported any damage or disk error.
+      // Only a bug is fatal here. The backend has already reported any corruption or disk error.
       if (error instanceof Bug) fatal(error);
       log.warn("cannot send a snapshot", { to: hexId(to), why: error instanceof Error ? error.message : String(error) });
       return "failed";
@@ -124,6 +124,7 @@ class Transfer {
     this.#congestionWindow = new Pace({
       bytesMin: SNAPSHOT_WINDOW_BYTES_MIN,
       bytesMax,
+      // Chunks that are queued on the connection may delay a heartbeat by at most this share of the election timeout.
       queueingMax: options.config.electionMs * QUEUEING_SHARE,
     });
     this.#lastProgressMs = options.clock.monotonicMs();
@@ -144,9 +145,10 @@ class Transfer {
   }
 
   onAnswer(response: SnapshotAnswer): void {
+    const isRefusal = response.refused !== "";
     if (this.#pendingEchoes.has(response.stream)) this.#resend();
     else if (response.stream !== this.#stream) return;
-    else if (response.refused !== "") this.#onRefused(response);
+    else if (isRefusal) this.#onRefused(response);
     else this.#onAcknowledged(response);
     this.#wake();
   }

@@ -76,6 +76,7 @@ export class HandshakeRejectionHandler {
     const { hardStateFile, halt } = this.#deps;
     if (stopped) return;
     const isPeerAMember = !hasState || state.members.get(from) !== undefined;
+    // Part of every nonce is a tag that identifies the data directory. `seenTag` is the one in the peer's record of this member.
     const hasSeenThisDirectory = seenTag === directoryTag(hardStateFile.record.nonces[0] ?? 0);
     const decision = decideAfterRejection({
       peerContinuity: this.compareBoot(from, boot),
@@ -90,8 +91,8 @@ export class HandshakeRejectionHandler {
     const why = `member ${hexId(from)} has seen a later start of this directory`;
     const error = wasWiped ? createWipedDirectoryError(parts.config) : new CannotRecover("oldCopy", why, parts.config);
     halt();
-    // `isRetired` prevents all later startups. `isStartDenied` makes the next boot reuse this counter and nonce, so
-    // that it is rejected again.
+    // If the evidence is conclusive (`isFinal`), `isRetired` prevents all later startups. Otherwise `isStartDenied` makes
+    // the next boot reuse this counter and nonce, so that the peer rejects it again.
     const persistedOutcome = decision.isFinal ? { isRetired: true, wasEmptied: wasWiped } : { isStartDenied: true };
     hardStateFile.update(persistedOutcome).then(() => parts.fatal(error), parts.fatal);
   }

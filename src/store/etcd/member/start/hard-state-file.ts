@@ -183,7 +183,8 @@ export class HardStateFile {
       return;
     }
     this.#files = await Promise.all(HARD_STATE_FILES.map((path) => this.#openAndWrite(path, bytes)));
-    // The process that created the files may have been killed before it synced the directory.
+    // The process that created the files may have been killed before it synced the directory. If a file was replaced just
+    // now, that has already synced it.
     if (this.#invalidFiles.length === 0) await this.#disk.syncDirectory(".");
   }
 

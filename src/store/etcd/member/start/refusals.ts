@@ -14,7 +14,7 @@ export class WrongDirectory extends Error {
   override readonly name = "WrongDirectory";
 }
 
-/** Programs written for version 0.4.0 handle only four reason codes, so each newer one is mapped to the closest of those. */
+/** Programs written for version 0.4.0 handle only four values of `CannotRecover.refusal`, so each newer one is mapped to the closest of those. */
 const PUBLIC_REASON_CODES = {
   votesUnknown: "votesUnknown",
   lineageUnknown: "votesUnknown",
@@ -49,6 +49,10 @@ export function createWipedDirectoryError(config: AdviceContext): StartRefused {
   });
 }
 
+/**
+ * Returns the advice for a refusal. "onlyLogLost" and "onlyStateLost" mean that the cluster's only copy of the log or the
+ * state is damaged. The lineage files hold the history of --force-new-cluster.
+ */
 export function buildAdvice(refusal: Refusal, config: AdviceContext): string {
   const replaceAdvice = describeMemberReplacement(config);
   const forceAdvice = config.forceFix ?? "start it once with --force-new-cluster";

@@ -44,6 +44,7 @@ export class Repair {
     const { parts, store, promise: hardStateFile, loop, counters, backoff, onStateLost, fatal } = this.#deps;
     if (!isCorruptionError(error)) return fatal(error);
     if (store.isDamaged || loop.isStopped) return;
+    // "onlyStateLost" means that this was the only copy of the state.
     if (!hardStateFile.record.hasPeers)
       return fatal(new CannotRecover("onlyStateLost", `the stored state is damaged: ${error.message}`, parts.config));
     parts.host.log.error("rebuilding the stored state from the other members", { why: `the stored state is damaged: ${error.message}` });
@@ -82,6 +83,7 @@ export class Repair {
     }
     for (const directory of directories) {
       if (!this.#isFullyRepaired()) throw new EtcdError("unhealthy");
+      // A "sound" store has a usable state. `raft.floor()` is defined while the log may lack acknowledged entries.
       const proof = { isStateVerified: store.condition === "sound", isLogComplete: raft.floor() === undefined };
       const paths = await removeQuarantined(parts.host.disk, directory, proof);
       if (paths.length === 0) continue;

@@ -74,6 +74,7 @@ export async function scanMemberStorage(deps: ScanDeps, options: ScanOptions): P
     state: finding,
     initialMembersSource: initialMembers === undefined ? "unknown" : initialMembersSource,
     legacyRebuildIndex,
+    // `seeds` are the members that the configuration lists.
     hasConfiguredPeers: config.seeds.some((m) => m.id !== config.id),
     isLineageDamaged: lineage.lineage === "damaged",
     isForced: config.forceNewCluster && !wasForceNewClusterApplied,
@@ -105,6 +106,8 @@ async function readLog(deps: ScanDeps, { onSegment }: ScanOptions): Promise<{ re
     const { wal, contents } = opened;
     const { start, entries, hardState, isTailInDoubt = false } = contents;
     checkIdentity(config, contents.identity);
+    // An intact ("sound") WAL is a single contiguous run of entries. `isTailInDoubt` means that its last batch is incomplete,
+    // and may have been acknowledged before it was damaged.
     const runs = [{ before: start, entries, hardState }];
     return { wal, log: { kind: "sound", start, runs, isEndKnown: true, isTailInDoubt, position: wal.position() } };
   } catch (error) {
@@ -120,7 +123,8 @@ async function checkOwnerOfDamagedLog({ host, config, walDirectory }: ScanDeps):
     const owner = await readIdentity(host.disk, walDirectory);
     if (owner !== undefined) checkIdentity(config, owner);
   } catch (error) {
-    // No header can be read. Batches are checksummed with their owner's ids, so those of another member will not be salvaged.
+    // It is safe to continue if no segment header is readable. The checksum of each batch of entries covers its owner's IDs,
+    // so another member's entries will not be salvaged.
     if (!(error instanceof WalCorrupt)) throw error;
   }
 }

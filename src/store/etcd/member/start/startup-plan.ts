@@ -17,7 +17,10 @@ export const EMPTY_LOG_POSITION: LogPosition = { index: index(0), term: term(0) 
 
 export type WalOnDisk =
   | { readonly kind: "absent" }
-  /** An intact WAL is one contiguous run of entries. A damaged one may consist of several runs. */
+  /**
+   * An intact ("sound") WAL is one contiguous run of entries. A damaged one may consist of several runs. `isTailInDoubt`
+   * means that the last batch of entries is incomplete, and may have been acknowledged before it was damaged.
+   */
   | ({ readonly kind: "sound"; readonly isTailInDoubt: boolean } & SalvagedWal)
   | ({ readonly kind: "damaged"; readonly why: string } & SalvagedWal);
 
@@ -100,8 +103,8 @@ export function planStartup(onDisk: DiskContents): StartupPlan {
 
   if (source === undefined) return refuse("onlyStateLost", stateDamage ?? "the stored state is missing");
   if (!isForced) {
-    if (typeof hardStateRecord !== "string" && hardStateRecord.isRetired)
-      return refuse("oldCopy", "another member has seen a later start of this directory");
+    const isStaleCopy = typeof hardStateRecord !== "string" && hardStateRecord.isRetired;
+    if (isStaleCopy) return refuse("oldCopy", "another member has seen a later start of this directory");
     if (onDisk.isLineageDamaged) return refuse("lineageUnknown", "both copies of the cluster's lineage are damaged");
     if (hasPeers && hardStateRecord === "damaged") return refuse("votesUnknown", "both copies of the promise record are damaged");
     if (hasPeers && !areVotesKnown(onDisk, base, end)) return refuse("votesUnknown", logDamage ?? "the log is missing");
@@ -136,7 +139,8 @@ function chooseStateSource(
 ): ResumePlan["state"] | undefined {
   if (state.kind === "sound") return "load";
   const canFetch = hasPeers && !isForced;
-  // Older clusters applied their first entries under the settings of that time. A snapshot reflects those, but a replay may not.
+  // If the initial members are not stored, an older version may have created the cluster, and applied entries with limits
+  // (such as the quota) from its flags. A replay with today's flags could give another result, so a snapshot is safer.
   const prefersSnapshot = canFetch && initialMembersSource !== "stored" && state.kind === "damaged";
   if (isSamePosition(base, BOOTSTRAP_SNAPSHOT) && initialMembersSource !== "unknown" && !prefersSnapshot) return "replay";
   // A joining member starts with an empty log, regardless of which peers its flags list.
@@ -167,7 +171,7 @@ function determineLogEnd(onDisk: DiskContents, base: LogPosition): LogEnd {
   if (log.kind === "absent") return { lastEntry: cleanEnd, isIntact: false, isInDoubt: false, why: "the log is missing" };
   const lastRun = log.runs.at(-1);
   const last = log.isEndKnown ? (lastRun?.entries.at(-1) ?? lastRun?.before) : undefined;
-  // An installed snapshot supersedes the log's contents.
+  // If the member stopped while it was installing a snapshot, the state may be ahead of the log without any loss.
   const isInstalling =
     onDisk.state.kind === "sound" && isSamePosition(hardStateRecord?.installing, base) && !log.runs.some((run) => entriesAfter(run, base));
   const why =
@@ -205,7 +209,8 @@ function findUsableRun({ log }: DiskContents, base: LogPosition, end: LogEnd): P
   if (log.kind === "absent") return undefined;
   for (const run of log.runs.toReversed()) {
     const [first] = run.entries;
-    // Entries of the last run were never replaced, so they follow the committed entry before them.
+    // `run.before` is undefined if damage has hidden which entry precedes the run. The last run of a log with an intact end
+    // is usable anyway if it starts right after `base`: no later write has replaced its entries, and `base` is committed.
     const isFinal = end.isIntact && run === log.runs.at(-1) && run.before === undefined && !isSamePosition(end.lastEntry, base);
     const entries = isFinal && first?.index === base.index + 1 && first.term >= base.term ? run.entries : entriesAfter(run, base);
     if (entries !== undefined) return { entries, hardState: run.hardState };
@@ -249,6 +254,8 @@ interface FloorFacts {
 function computeFloor(onDisk: DiskContents, { end, last, hardState, hasPeers }: FloorFacts): Floor | undefined {
   const unknownPosition = { term: hardState.term, index: UNKNOWN_INDEX };
   const isRebuilding = hasPeers && (onDisk.legacyRebuildIndex ?? 0) > hardState.commit;
+  // Each of these positions is a loss unless the kept log reaches it. `isProven` is false if the missing entries may be a
+  // torn write that was never acknowledged.
   const losses = [
     intactRecord(onDisk)?.floor,
     { ...(end.lastEntry ?? unknownPosition), isProven: true },

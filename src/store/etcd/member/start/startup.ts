@@ -61,7 +61,10 @@ export async function openStorage(deps: MemberDeps): Promise<OpenedStorage> {
   }
 }
 
-/** This also runs at the first startup, because the flag may have been copied into the systemd unit of a joining member. */
+/**
+ * Records whether --force-new-cluster is set, so that it takes effect only once. This also runs at the first startup,
+ * because the flag may have been copied into the systemd unit of a joining member.
+ */
 async function recordForceFlag({ host, config, onRule }: MemberDeps, { wasForceNewClusterApplied }: MemberScan): Promise<void> {
   // Create the marker file if the flag is set, and remove it otherwise.
   await updateForcedMarker(host.disk, { isAsked: config.forceNewCluster, hasActed: wasForceNewClusterApplied });
@@ -117,6 +120,7 @@ class Startup {
     // Create the WAL before the hard state record, because a record without a WAL counts as data loss.
     const wal = await createWal({ ...this.#walOptions(), identity: this.#hardStateFile.record.identity, start, hardState });
     this.#wal = wal;
+    // A joining member has no state yet. The condition "lost" makes it wait for a snapshot, whereas "sound" means usable.
     if (!isInitialMember) this.#store.setCondition("lost");
     const state = await this.#emptyState(members, start);
     await this.#recordBoot(wal, hardState, { hasPeers: !isInitialMember || hasOtherVoters(members, config.id) });
@@ -159,6 +163,7 @@ class Startup {
       this.#deps.onRule?.("logRewritten");
       const recordedPosition = this.#hardStateFile.record.position;
       const actualPosition = onDisk.log.kind === "absent" ? recordedPosition : onDisk.log.position;
+      // The new WAL's segment and batch numbers must continue after any that the old one has used.
       const after = {
         segment: Math.max(recordedPosition.segment, actualPosition.segment),
         batch: Math.max(recordedPosition.batch, actualPosition.batch),
@@ -182,6 +187,7 @@ class Startup {
     if (plan.stateDamage !== undefined) store.markDamaged();
     if (plan.state === "replay" && scan.initialMembers !== undefined) {
       if (plan.stateDamage !== undefined) onRule?.("stateReplayed");
+      // Each failed repair has left a damaged copy of the state. If the log is complete, those copies hold nothing unique.
       if (plan.stateDamage !== undefined && plan.floor === undefined)
         await removeFailedRepairs(host.disk, ".", { readableUpTo: BOOTSTRAP_SNAPSHOT.index, logStartsAfter: plan.base.index });
       await store.quarantineIfDamaged();
@@ -213,9 +219,9 @@ class Startup {
   #recordBoot(wal: Wal, { term, vote }: HardState, extraFields: Partial<HardStateRecord>): Promise<void> {
     const { record } = this.#hardStateFile;
     const nonces = [nextNonce(record.nonces[0], this.#deps.host.random.uint32()), ...record.nonces].slice(0, NONCES_MAX);
-    // Peers compare the boot counter and recent nonces to detect a stale directory. After a rejection, do not advance
-    // them: a restart loop would otherwise push the conflicting nonce out of the history, and peers would accept the
-    // member.
+    // Peers compare the boot counter and recent nonces to detect a stale directory. If a peer rejected the last boot
+    // (`isStartDenied`), do not advance them: a restart loop would otherwise push the conflicting nonce out of the history,
+    // and peers would accept the member.
     const bootFields = record.isStartDenied ? { isStartDenied: false } : { starts: record.starts + 1, nonces };
     return this.#hardStateFile.update({ term, vote, ...bootFields, position: wal.position(), cleanEnd: undefined, ...extraFields });
   }
@@ -240,6 +246,7 @@ class Startup {
 
   #startRaft(wal: Wal, state: State, { base, ...start }: Omit<RaftStart, "snapshot"> & { readonly base: LogPosition }): StartedStorage {
     const snapshot = { ...base, membership: state.members.raftMembership() };
+    // A `returning` member asks for pre-votes soon, instead of waiting for a full election timeout.
     const raft = this.#deps.createRaft(raftConfig(this.#deps), { ...start, snapshot, returning: !start.firstStart });
     const { hardState } = start;
     return {
