@@ -15,7 +15,7 @@ export interface StepAsideControl {
   sendAway(options: { readonly endsWatches: boolean }): void;
 }
 
-/** Adds a listener that was opened later to `listeners`, until it is closed. */
+/** Keeps a network listener in `listeners` until it is closed, so that it steps aside together with the server's other listeners. */
 export function registerListener(listener: Listener, listeners: Listener[], gate: StepAsideGate): Listener {
   // `leaving` is the listener's connection drainer. While its `isLasting` flag is set, it closes every connection after the
   // next request.

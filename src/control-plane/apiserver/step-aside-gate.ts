@@ -22,7 +22,7 @@ const DISCARDING_SINK: ByteSink = { write: () => true, end: () => {}, queuedByte
 type Stream = Extract<ApiResponse, { readonly kind: "stream" }>;
 interface PendingRequest {
   readonly request: ApiRequest;
-  /** The cancellation context of the request. Ending it cancels the request. */
+  /** The request's cancellation context. `end` cancels the request, and `mayHaveStored` tells whether it may have written to the store. */
   readonly work: RequestWork;
   readonly resolve: (response: ApiResponse) => void;
   isRejected: boolean;
@@ -79,7 +79,6 @@ export class StepAsideGate {
         );
     }
     return new Promise((resolve, reject) => {
-      // The request's cancellation context also tracks whether anything may have been written to the store.
       const work = new RequestContext(request);
       request.work = work;
       const pending: PendingRequest = { request, work, resolve, isRejected: false };
@@ -125,7 +124,10 @@ export class StepAsideGate {
 
 const parseRequestInfo = ({ method, url }: ApiRequest): RequestInfo => requestInfo(method, url);
 
-/** client-go retries both errors. If the retries fail, its reflector relists after any watch error except 429. */
+/**
+ * Returns 429 for a watch and 503 for other requests. client-go retries both, but once its retries are used up, a watch
+ * error other than 429 would make its reflector relist.
+ */
 function createRetryableError(info: RequestInfo, reason: string): StatusError {
   const message = `the store has no quorum or no leader at the moment for this master (${reason}); another master is ready`;
   const details = { retryAfterSeconds: RETRY_SECONDS };

@@ -2,8 +2,8 @@ import type { ChangesPage, RevisionRange } from "./changes.js";
 import { CommittedLog } from "./checker.js";
 import type { AcknowledgedChange } from "./history.js";
 
-// Detects lost writes during a chaos run. Masters record each write that they acknowledge to a client, and the audit
-// looks these writes up in the watch history of every master.
+// Detects lost writes during a chaos run. Masters (control-plane processes) record each write that they acknowledge to a
+// client, and the audit looks these writes up in the watch history of every master.
 
 const PAGE_REVISIONS_MAX = 10_000;
 /** At most this many writes can wait for their first check. */
@@ -20,6 +20,7 @@ export interface AuditResult {
   readonly unknown: readonly string[];
 }
 
+/** `side` is "api" for a write through the Kubernetes API. Otherwise it was an etcd call, and `name` alone identifies the key. */
 const toWriteKey = ({ side, resource, name, revision }: AuditedWrite): string => `${revision} ${side === "api" ? resource : ""} ${name}`;
 
 /**
@@ -63,7 +64,7 @@ export class WriteAudit {
   get result(): AuditResult {
     return { lost: this.#lostCount, examples: this.#examples, unknown: [...this.#uncheckedReasons] };
   }
-  /** Adds the changes of one request. Several may have the same name, because long keys and ranges are truncated. */
+  /** Adds the changes of one request. Duplicates are dropped: long keys are recorded truncated, so several may have the same name. */
   add(changes: readonly AuditedWrite[]): void {
     if (this.#pending.length < PENDING_MAX) this.#pending.push(...new Map(changes.map((write) => [toWriteKey(write), write])).values());
     else this.#uncheckedReasons.add(`more than ${PENDING_MAX} writes arrived between two checks`);

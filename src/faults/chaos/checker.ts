@@ -16,8 +16,8 @@ import {
 // be found in the log.
 
 /**
- * Describes one violated guarantee. `invented` is a change that no client requested, and `late` a missed time limit. All
- * rules except `late` are safety properties.
+ * Describes one violated guarantee. `invented` is a change that no client requested, `members` a disagreement between
+ * the logs of the masters (the store's members), and `late` a missed time limit. All rules except `late` are safety properties.
  */
 export type Finding = {
   readonly rule: "lost" | "invented" | "order" | "read" | "watch" | "lease" | "members" | "late";
@@ -157,6 +157,7 @@ function checkDeletion(
   log: CommittedLog,
 ): Finding[] {
   const { key, revision, changed } = ack;
+  // `changed` is false if the deletion found no key to delete.
   if (changed)
     return log.has({ side: "store", name: key, revision, isGone: true })
       ? []
@@ -248,7 +249,8 @@ function checkRead(read: Read, log: CommittedLog): Finding[] {
 }
 
 /**
- * Checks that no operation has a lower revision than one that ended before it began. This includes applied writes with an unknown outcome.
+ * Checks that an operation never has a lower revision than another that had ended before it began. Writes whose client
+ * never learned the outcome are checked too, if the log shows that they were applied.
  */
 function checkRealTime(operations: readonly Operation[], log: CommittedLog): Finding[] {
   const positioned = operations.flatMap((op) => {

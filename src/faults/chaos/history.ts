@@ -3,7 +3,7 @@ import type { ObjectVersion, Side } from "../table/index.js";
 // Defines the history that the clients of a chaos test record: their reads, writes, watch events and leases.
 // `checker.ts` compares it with the log that the store committed.
 
-/** A change that a master acknowledged to a client, as recorded in its request log. */
+/** A change that a master (control-plane process) acknowledged to a client, as recorded in its request log. */
 export interface AcknowledgedChange extends ObjectVersion {
   /** Says whether the client used the Kubernetes API or the store's etcd API. */
   readonly side: Side;
@@ -17,7 +17,7 @@ export interface Change {
   readonly value: string | undefined;
 }
 
-/** A write is applied if its condition holds; written values are unique in the whole history. */
+/** One transaction of puts and deletions. Every written value is unique in the whole history, so it identifies its write. */
 export interface Write {
   readonly kind: "write";
   readonly client: number;
@@ -74,7 +74,7 @@ export interface LeaseRecord {
   /** When the last acknowledged grant or keep-alive was sent. */
   renewedMs: number;
 }
-/** A linearizable read found the lease's key gone. */
+/** A linearizable read that ended at `endMs` found the lease's key gone. The lease was guaranteed to live until `aliveUntilMs`. */
 export interface LeaseLoss {
   readonly key: string;
   readonly endMs: number;

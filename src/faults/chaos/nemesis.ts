@@ -7,7 +7,7 @@ import { type Attack, type Masters, shuffle } from "./attacks.js";
 /** Records one fault. A time that has not been reached yet is infinite. */
 export interface FaultRecord {
   readonly name: string;
-  /** The names of the affected masters. */
+  /** The names of the affected masters (control-plane processes). */
   who: readonly string[];
   readonly startMs: number;
   /** When the nemesis began to heal the fault. */
@@ -20,11 +20,9 @@ export interface NemesisOptions {
   readonly masters: Masters;
   readonly attacks: readonly Attack[];
   readonly random: Random;
-  /**
-   * `harmMs` is the longest duration of a fault, before the attack's own factor is applied. `calmMs` is the mean time
-   * between two faults.
-   */
+  /** The longest duration of a fault, before it is multiplied by the attack's `durationFactor`. */
   readonly harmMs: number;
+  /** The mean time between two faults. */
   readonly calmMs: number;
   readonly nowMs: () => number;
   readonly wait: (ms: number) => Promise<void>;
@@ -79,7 +77,7 @@ export class Nemesis {
   }
 }
 
-/** A period in which no response arrived. */
+/** A period in which the test's clients received no response. */
 export interface Gap {
   readonly startMs: number;
   readonly endMs: number;

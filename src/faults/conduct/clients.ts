@@ -1,8 +1,8 @@
 import type { ClientEvent, ClientsReport, FaultView, Side, WatchView } from "../table/index.js";
 import { type Misconduct, MisuseDetector } from "./conduct.js";
 
-// Merges the masters' reports about client activity into one summary for each user, which the CLI and the dashboard
-// show. The `conduct` field lists the client's API misuse, such as retrying without backoff (see `conduct.ts`).
+// Merges the reports of the masters (control-plane processes) about client activity into one summary for each user, which
+// the CLI and the dashboard show. The `conduct` field lists the client's API misuse, such as retrying without backoff (see `conduct.ts`).
 
 /** Summarizes one user of the cluster across all masters. */
 export interface ClientView {
@@ -40,8 +40,8 @@ export interface MasterReport {
 }
 
 /**
- * Merges a fault that is set on several masters into one. Hit counts are added up, unless they are already a shared
- * total (`isTotal`).
+ * Merges the copies of an injected fault that is set on several masters. Their hits (the requests that the fault
+ * affected) are added up, unless they are already a shared total (`isTotal`).
  */
 export function mergeFaults(faults: readonly FaultView[]): readonly FaultView[] {
   return [...new Map(faults.map((fault) => [fault.id, fault])).values()].map(({ isTotal: _, ...fault }) => {

@@ -44,8 +44,8 @@ class ClientState {
   /** Maps each Lease to the holder that the client last wrote into it. */
   readonly leases = new Map<string, string>();
   /**
-   * Holds the writes that the client attempted before it held a Lease. Replicas make these without being the leader,
-   * for example to create their namespace.
+   * Holds the writes that the client attempted while it held no Lease. A replica makes these whether or not it is the
+   * leader, for example to create its namespace, so a later attempt that stores nothing is not a violation.
    */
   readonly candidateWrites = new Set<string>();
 }
@@ -86,7 +86,7 @@ export class MisuseDetector {
     if (!isStored && candidateWrites.has(toRequestKey(event))) return undefined;
     const otherHolders = [...leases].map(([name, ownHolder]) => {
       const { holder = "", user = event.user, sinceMs = 0 } = this.#holders.get(name) ?? {};
-      // A write that was sent in time and stored nothing did no harm, however late its response is.
+      // A write that was sent before the takeover and stored nothing did no harm, however late its response is.
       const wasInTime = !isStored && event.atMs - (event.tookMs ?? 0) < sinceMs;
       const isTakenOver = holder !== "" && holder !== ownHolder && user !== event.user;
       return isTakenOver && !wasInTime ? { name, holder } : undefined;
@@ -100,7 +100,7 @@ export class MisuseDetector {
   }
 
   #updateState(client: ClientState, event: ClientEvent): void {
-    // `shown` holds the object versions that a read or a watch delivered to the client.
+    // `shown` holds the object versions that a read or a watch delivered to the client, and `changed` those that it wrote.
     const received = "shown" in event ? event.shown : [];
     const versions = event.kind === "write" ? event.changed : received;
     for (const { name, ...version } of versions) {
@@ -156,7 +156,7 @@ function checkStaleWrite({ seenVersions, listRevisions }: ClientState, event: Ev
 }
 
 function checkRetryRate({ failures }: ClientState, event: EventOf<"write">): Violation {
-  // Creations and keys have no name, so many of them at once are not retries of a single write.
+  // In the Kubernetes API, a create request is recorded without a name, so its retries cannot be told from other creations.
   if (event.side === "api" && event.name === "") return undefined;
   const key = `${event.verb} ${formatObjectPath(event)} ${event.subresource}`;
   const times = [...(failures.get(key) ?? []).filter((atMs) => atMs > event.atMs - RETRY_WINDOW_MS), event.atMs];
@@ -183,13 +183,13 @@ function checkResumption(client: ClientState, event: EventOf<"watch opened">): V
         "resumed too early",
         `resumed its watch of ${resource} after revision ${after}, though it had been sent ${end.sent}: it gets old events again`,
       ];
-    // Without a revision, an API watch starts with the whole state, but a store watch starts with nothing.
+    // Without a revision, a Kubernetes watch starts with the whole state, but an etcd watch (`side` is "store") starts with nothing.
     const skipsUnsentEvent = end.unsent !== undefined && (after === undefined ? side === "store" : after >= end.unsent);
     if (!skipsUnsentEvent) return undefined;
     const from = after === undefined ? "at the present" : `after revision ${after}`;
     return ["resumed too late", `resumed its watch of ${resource} ${from} without reading again, and missed the change at ${end.unsent}`];
   });
-  // If several identical watches ended, assume that this one resumes the one that it fits.
+  // If several identical watches ended, assume that this one resumes the first for which it breaks no rule.
   const resumed = predecessors[Math.max(0, problems.indexOf(undefined))];
   client.endedWatches = client.endedWatches.filter((end) => end !== resumed);
   return problems.includes(undefined) ? undefined : problems[0];

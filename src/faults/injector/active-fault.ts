@@ -9,7 +9,7 @@ import type { FaultCounters } from "./counters.js";
 export class ActiveFault {
   readonly id: string;
   readonly fault: ClientFault;
-  /** The fault's counters of hits and of skipped writes, which several masters may share. */
+  /** The fault's counters of hits and of skipped writes, which several masters (control-plane processes) may share. */
   readonly tally: FaultCounters;
   readonly #expiresAtMs: number | undefined;
   /** This is undefined once the fault has ended. */
@@ -30,7 +30,7 @@ export class ActiveFault {
   set hits(count: number) {
     this.tally.hits = count;
   }
-  /** Returns the number of matching writes that were stored before the first hit. */
+  /** Returns how many matching writes the fault has let pass. It lets `skip` of them pass before its first hit. */
   get skipped(): number {
     return this.tally.stored;
   }

@@ -1,7 +1,7 @@
 // Counts how many requests an injected fault has affected (its "hits"), so that a fault such as "fail three writes"
 // stops in time.
 
-/** Holds the counters of one fault. Masters share them, because a client may spread its requests over all masters. */
+/** Holds the counters of one fault. Masters (control-plane processes) share them, because a client may send requests to any of them. */
 export interface FaultCounters {
   readonly isShared: boolean;
   /** The counts can be assigned only if they are not shared. */
@@ -10,7 +10,7 @@ export interface FaultCounters {
   stored: number;
   /** Counts a hit, unless `max` has been reached. */
   claimHit(max: number): boolean;
-  /** All watches that are open when the fault is set count as one hit, even across masters. */
+  /** Counts a single hit for all the watches that are open when the fault is set, even across masters. */
   countOpenWatches(): void;
   countStored(): void;
   close(): void;

@@ -7,12 +7,15 @@ import { BUFFERED_BYTES_MAX, OBJECTS_PER_EVENT_MAX } from "./limits.js";
 // Applies injected faults to watches. Both the API server and the etcd-compatible store pass all events of a watch
 // through a `WatchGate`, which also records them for the fault injector.
 
-/** The ways in which a fault can end a watch, implemented by each of the two servers. Each of them also stops the watch's source. */
+/** Both servers implement these controls. `end`, `reset` and `expire` also stop the source of the watch's events. */
 export interface WatchControls {
+  /** Ends the watch cleanly. */
   end(): void;
+  /** Ends the watch abruptly, with a connection reset or an error. */
   reset(): void;
   /** Reports that the history before this revision has been compacted. */
   expire(revision: number): void;
+  /** Returns how many bytes are waiting for the client to read them. */
   unreadBytes(): number;
 }
 
@@ -86,6 +89,7 @@ export class WatchGate {
     else if (this.#buffered.length === 1) this.#flushDue();
   }
 
+  /** Records that the client was sent a bookmark or a progress notification. */
   noteProgress(revision: number): void {
     this.#host.record(this.subject, { kind: "progress", watch: this.id, revision });
   }
@@ -94,6 +98,7 @@ export class WatchGate {
   apply(activeFault: ActiveFault): void {
     const { kind, revision = 0 } = activeFault.fault;
     if (this.#isOver) return;
+    // "watch-gone" differs only later, when the client resumes the watch and gets HTTP 410.
     if (kind === "watch-end" || kind === "watch-gone") return this.#terminate("cleanly", () => this.#controls.end());
     if (kind === "watch-reset") return this.#terminate("reset", () => this.#controls.reset());
     if (kind === "watch-expire") return this.#terminate("expired", () => this.#controls.expire(revision));
@@ -146,7 +151,10 @@ export class WatchGate {
     notifyClient();
   }
 
-  /** Initial events are not delayed, because even a master with a lagging cache has an initial state to send. */
+  /**
+   * A silenced watch gets no events at all. Otherwise initial events are not delayed, because even a server with a lagging
+   * cache has an initial state to send.
+   */
   #delayMsFor({ isInitial }: EventBatch): number {
     let delayMs = 0;
     for (const { fault } of this.#delayingFaults?.keys() ?? []) {
@@ -175,7 +183,7 @@ export class WatchGate {
 
   #send({ shown, isInitial, progress, send }: EventBatch): void {
     if (!isInitial) this.#lastSentRevision = shown.at(-1)?.revision ?? this.#lastSentRevision;
-    // Record large batches in chunks, because an omitted name would look as if it had never been sent.
+    // One record holds a limited number of objects. Split large batches, because an omitted object would look as if it had never been sent.
     for (let offset = 0; offset < shown.length; offset += OBJECTS_PER_EVENT_MAX)
       this.#host.record(this.subject, {
         kind: "sent",

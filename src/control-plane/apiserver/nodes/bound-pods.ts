@@ -7,8 +7,8 @@ const PODS_PREFIX = "/registry/pods/";
 export type BoundPodsLookup = (node: string) => Promise<readonly Pod[]>;
 
 /**
- * Creates the lookup with which the node authorizer finds a node's pods. It waits for the watch cache and its index by
- * `spec.nodeName`. The index may return other pods too, so the result is filtered.
+ * Creates the lookup with which the node authorizer finds a node's pods. It waits until the watch cache has loaded the pods
+ * and indexed them by `spec.nodeName`. The index may return other pods too, so the result is filtered.
  */
 export const createBoundPodsLookup =
   (cacher: Pick<Cacher, "loading" | "indexing" | "now">, decode: DecodeStored): BoundPodsLookup =>
@@ -16,7 +16,8 @@ export const createBoundPodsLookup =
     const indexTerm = matchNodeName(node);
     await cacher.loading(PODS_PREFIX);
     await cacher.indexing(PODS_PREFIX, indexTerm);
-    // `now` returns the cache's current contents. Objects that cannot be decrypted are skipped.
+    // `now` returns the cached objects below a prefix, starting at a key (here, at the first).
+    // Objects that cannot be decrypted are skipped.
     return [...cacher.now(PODS_PREFIX, PODS_PREFIX, indexTerm).objects]
       .filter(({ isReadable }) => isReadable)
       .map((item) => item.object(decode) as unknown as Pod)

@@ -21,6 +21,7 @@ function subscribeToBindings(cacher: Cacher): (node: string, onChange: () => voi
   const notify = (key: string): void => {
     for (const onChange of [...(byKey.get(key) ?? [])]) onChange();
   };
+  // `broken` is called when the cache was reloaded and changes were missed, so any binding may have changed.
   cacher.subscribe(CONFIG_MAPS, { change: ({ key }) => notify(key), broken: () => [...byKey.keys()].forEach(notify) });
   return (node, onChange) => {
     const key = bindingStorageKey(node);

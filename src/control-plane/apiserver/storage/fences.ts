@@ -22,6 +22,7 @@ export class LeaseFences {
     const update = this.#updates.get(fence.key);
     return update === undefined ? this.#heldRevision(fence, read) : update.then(() => this.#heldRevision(fence, read));
   }
+  /** `fence.holds` tells whether a version of the Lease still belongs to the writer. If the cached one does not, the store decides. */
   #heldRevision(fence: WriteFence, read: ReadLease): Soon<number> {
     const cached = this.#leases.get(fence.key);
     if (cached !== undefined && fence.holds(cached)) return cached.revision;
@@ -36,6 +37,7 @@ export class LeaseFences {
       return lease.revision;
     }
     this.#leases.delete(fence.key);
+    // `fence.lease` has the form "namespace/name".
     const [, name = ""] = fence.lease.split("/");
     throw conflict(
       { group: "coordination.k8s.io", resource: "leases" },

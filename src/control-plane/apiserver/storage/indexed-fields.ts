@@ -9,7 +9,7 @@ export const UNKNOWN = Symbol("unknown");
 /** The value of an indexed field in one object. Undefined means that the object does not have the field. */
 export type FieldValue = string | undefined | typeof UNKNOWN;
 
-/** A property that can be read without decoding the object. If an object has a value, `read` returns that value or UNKNOWN. */
+/** A field by which objects are indexed. `read` does not decode the object, so it may return UNKNOWN, but it never misses a value. */
 export interface IndexedField {
   readonly id: string;
   read(object: CachedObject): FieldValue;
@@ -39,7 +39,10 @@ type RawJson = string | Buffer;
 const LABELS = '"labels":{';
 const NODE_NAME = '"nodeName":"';
 
-/** A substring search can only prove that there are no labels. A match may belong to a template, or to any field of a custom object. */
+/**
+ * Reads a label from the metadata at the start of the JSON. If `labels` only occurs elsewhere, the value is unknown: it
+ * may be the object's own labels, or belong to a pod template or to any field of a custom object.
+ */
 function findLabelValue(json: RawJson, jsonPrefix: string): FieldValue {
   const labels = extractLabelsJson(typeof json === "string" ? json : decodeHead(json));
   if (labels === undefined) return json.includes(LABELS) ? UNKNOWN : undefined;

@@ -51,6 +51,7 @@ class Index {
 interface IndexSource {
   readonly clock: Clock;
   all(prefix: string): Iterable<CachedObject>;
+  /** Whether this is still the cache's newest version of the object. */
   isCurrent(object: CachedObject): boolean;
 }
 
@@ -104,7 +105,10 @@ export class Indexes {
     }
   }
 
-  /** Returns the objects that may have the given value, or undefined if no complete index was prepared for the prefix `scope`. */
+  /**
+   * Returns the objects below `prefix`, starting at the key `from`, that may have the given value. `indexPrefix` is the
+   * prefix that was passed to `prepare`. Returns undefined if that index is missing or incomplete.
+   */
   snapshot(scope: string, { facet, value }: FieldMatch, { prefix, from }: { prefix: string; from: string }): Snapshot | undefined {
     const index = this.#byId.get(scope + facet.id);
     return index === undefined || index.building !== undefined ? undefined : index.snapshot(value, prefix, from);

@@ -12,7 +12,7 @@ export interface PagingOptions {
   readonly prefix?: string;
   /** Limits the keys of one page, if the caller is unlikely to need more. */
   readonly keysMax?: number;
-  /** The first page is sized from these totals of similar objects. */
+  /** The number and total size of similar objects, whose mean size determines how many keys the first page has. */
   readonly like?: { readonly objects: number; readonly bytes: number };
   /** True if no client is waiting, so that reading a single object may take longer than the usual call timeout. */
   readonly isPatient?: boolean;
@@ -52,9 +52,9 @@ class PageSize {
 }
 
 /**
- * Reads a key range at one revision (0 for the newest), and yields each page with the range that it covers. After the
- * first page of a resource, reads stop at the end of that resource, so `more` and `count` do not refer to the whole
- * range.
+ * Reads a key range at one revision (0 for the newest), and yields each page with the range that it covers. The range
+ * may span several resources. A read that continues a resource stops at its end, so a page's `more` and `count` may not
+ * refer to the whole range.
  */
 export async function* readPages(
   store: ObjectStore,
@@ -86,6 +86,7 @@ async function readPage(
   size: PageSize,
   paging: PagingOptions,
 ): Promise<Page> {
+  // `callMs` is the timeout of one call to the store.
   const read = (callMs: number): Promise<Page> => store.page(paging.prefix ?? ROOT, { ...range, limit: size.keys, callMs });
   try {
     return await read(store.callMs);

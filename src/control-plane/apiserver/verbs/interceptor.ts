@@ -19,7 +19,7 @@ export interface Interceptor {
   request(exchange: Exchange, serve: (exchange: Exchange) => Promise<ApiResponse>): Promise<ApiResponse>;
   /** Called before a request for a non-resource path. Throws to reject it. */
   path(path: string, user: Exchange["user"]): void;
-  /** While the interceptor is active, this is called with the response to each request from a socket, even one that was rejected early. */
+  /** While the interceptor is active, this is called with the response to each network request, even one that never reached a handler. */
   responded(request: ApiRequest, response: ApiResponse): void;
   /** Called for every watch, because the interceptor may become active while it is open. */
   watch(exchange: Exchange, watch: InterceptedWatch): InterceptedWatchSink;

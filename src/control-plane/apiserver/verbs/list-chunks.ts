@@ -22,7 +22,10 @@ export interface LazyList {
   identity(index: number): object;
 }
 
-/** Yields the same bytes as `encodeValue` for the whole list. Throws immediately if the list cannot be encoded in this format. */
+/**
+ * Yields the same bytes as encoding the whole list at once. `exchange` is the request that is being answered. Throws
+ * immediately if the list cannot be encoded in this format.
+ */
 export function encodeListInChunks(exchange: Exchange, list: LazyList, { format }: Output): Iterable<Bytes> {
   if (format === "protobuf") {
     const kind = findKindSchema(list.envelope);
@@ -86,7 +89,7 @@ function* yamlChunks(list: LazyList): Generator<Bytes> {
 
 /** Caches the sizes of encoded items for each kind of list, so that only the first list encodes them twice. */
 const ITEM_SIZES = new WeakMap<KindSchema, WeakMap<object, number>>();
-/** Looking up a cached size counts as this many bytes of work. */
+/** To decide when to yield to the event loop, looking up a cached size counts as much as encoding this many bytes. */
 const LOOKUP_BYTES = 16;
 
 /** The protobuf envelope begins with the total size of the items, so they are measured first, as kube-apiserver does. */

@@ -70,6 +70,7 @@ export class WatchView {
       output.as,
       output.metaVersion,
       included,
+      // `serial` changes when a CRD is updated, so encodings for its former schema are not reused.
       String(row.custom?.serial ?? ""),
     ]);
     const key = listKey([encodingKey, prefixOf(targetOf(exchange)), exchange.info.name, options.labelSelector, options.fieldSelector]);
@@ -85,7 +86,8 @@ export class WatchView {
   }
 
   selects(object: CachedObject | undefined): object is CachedObject {
-    return object !== undefined && (this.#filter.all || this.#filter.matches(object));
+    const { all: selectsEverything } = this.#filter;
+    return object !== undefined && (selectsEverything || this.#filter.matches(object));
   }
   /** Returns undefined if the change does not concern this view. */
   eventOf(change: CacheChange): ViewEvent | undefined {
@@ -114,7 +116,7 @@ export class WatchView {
     if (stored) return concatBytes([utf8(`{"type":"${event.type}","object":`), stored, utf8("}\n")]);
     return this.#output.as === "Table" ? this.encodeTableEvent(event, false) : this.encodeFrame(event.type, this.toClientObject(event));
   }
-  /** Returns the encoded event as a string if the cache holds the object as one. */
+  /** Returns the encoded event as a string, if the cache holds the object's JSON as a string and it can be sent unchanged. */
   storedText(event: ViewEvent): string | undefined {
     const text = this.#canSendStoredJson(event) ? event.object.storedText : undefined;
     return text && eventText(event.type, text);

@@ -6,13 +6,14 @@ import type { Exchange } from "./exchange.js";
 import { LARGE_BODY_BYTES, LARGE_YAML_LIMITS, STEPPED_YAML_BYTES } from "./limits.js";
 
 /**
- * Each server, identified by its clock, has two schedulers, so that ordinary manifests do not queue behind large ones.
+ * Each API server has its own clock, which serves as its key here. It has two schedulers, so that ordinary manifests do
+ * not queue behind large ones: ordinary ones all take turns, and only a few large ones are parsed at a time.
  */
 const SCHEDULERS = new WeakMap<Clock, { readonly ordinary: RoundRobin; readonly large: JobQueue }>();
 
 /**
- * Parses a YAML request body. A long one is parsed in steps, between which other requests are served. Throws or rejects
- * with DecodeError or StatusError.
+ * Parses a YAML request body. A long one is parsed in steps, between which other requests are served, and the result is
+ * then a promise. `exchange` is the request. Throws or rejects with DecodeError or StatusError.
  */
 export function parseYamlWithoutBlocking(exchange: Exchange, body: Bytes | string): Soon<ParsedYaml> {
   if (body.length < STEPPED_YAML_BYTES) return parseYaml(body);
@@ -27,6 +28,7 @@ export function parseYamlWithoutBlocking(exchange: Exchange, body: Bytes | strin
 
 function* abortWhenCancelled<T>(steps: Steps<T>, requestContext: Exchange["work"]): Steps<T> {
   for (;;) {
+    // This throws if the request was cancelled.
     requestContext.check();
     const next = steps.next();
     if (next.done) return next.value;

@@ -56,7 +56,7 @@ export function balancerAddresses(
   const apiServerAddresses = usesApiPort ? (apiServerSlice?.endpoints ?? []).flatMap(({ addresses }) => addresses) : [];
   const published = sortByAddress(candidates.filter(({ ip }) => !apiServerAddresses.includes(ip)));
   if (service.spec.externalTrafficPolicy !== "Local") return published;
-  // Machines without a pod drop the traffic. If there is no pod at all, keep all addresses, because installers wait for one.
+  // Machines without a pod drop the traffic. If there is no pod at all, keep all addresses, because installers wait for an address.
   const withPods = addressesWithPods(nodes, slices);
   return published.some(({ ip }) => withPods.has(ip)) ? published.filter(({ ip }) => withPods.has(ip)) : published;
 }
@@ -78,6 +78,7 @@ export function ingressAddresses(ingress: Ingress, nodes: readonly Node[]): read
     if (ip === undefined || openPorts.length === 0) return [];
     return [openPorts[0] === HTTP_PORT ? { ip } : { ip, ports: openPorts.map((port) => ({ port, protocol: "TCP" })) }];
   });
+  // Only nodes from version 0.4.0 on report their add-ons (the built-in load balancer and ingress proxy).
   const legacyAddresses = new Set(nodes.filter((node) => !reportsAddons(node) && isNodeReady(node)).flatMap(nodeAddresses));
   return sortByAddress([...(ingress.status?.loadBalancer?.ingress ?? []).filter(({ ip = "" }) => legacyAddresses.has(ip)), ...reported]);
 }

@@ -11,7 +11,7 @@ const CONNECTIONS_MAX = 4_096;
 
 /** The listeners that this machine has open for one LoadBalancer Service. */
 export interface Balancer {
-  /** Maps each `portKey` to the port that is open for it. */
+  /** Maps each port of the Service, by its `portKey`, to the port on this machine that is open for it. */
   readonly ports: Readonly<Record<string, number>>;
   close(): void;
 }
@@ -29,8 +29,8 @@ export async function openBalancer(network: NodeNetwork, service: Service): Prom
       continue;
     }
     close();
-    // If a privileged port (below 1024) was remapped to another one that is in use, keep the original message, because
-    // it includes that port.
+    // An error straight from `listen` concerns the Service's own port. Otherwise a privileged port (below 1024) was
+    // remapped to another one, and the original message is kept because it names that port.
     const inUseReason = listener.syscall === "listen" ? "something else uses it" : listener.message;
     const reason = listener.code === "EADDRINUSE" ? `${inUseReason}; free it, or give the service another port` : listener.message;
     throw new Error(`port ${servicePort.port} of this machine cannot be opened: ${reason}`);

@@ -53,6 +53,7 @@ export function decideBinding(
   binding: NodeBinding,
   nameStatus: NodeNameStatus,
 ): BindingDecision {
+  // The new key comes first. If the node reports its current key, all other former keys are dropped.
   const keys = [...new Set([keyHash, ...(currentKey === undefined ? binding.keys : [currentKey])])].slice(0, KEYS_MAX);
   const approve: BindingDecision = { kind: "bind", binding: { ...binding, keys } };
   const denyAsTaken = deny(`the name ${node} belongs to another machine: choose another --name, or run trimast remove ${node} on a master`);
@@ -60,8 +61,8 @@ export function decideBinding(
   const isUnbound = binding.keys.length === 0;
   if (requester === "administrator") return approve;
   if (binding.revokedKeys.includes(keyHash)) return denyAsRemoved;
-  // Accept only the newest key, because an older one may have been replaced after a leak.
   if (requester === "token") {
+    // For a bound name, accept only its newest key, because an older one may have been replaced after a leak.
     const mayUseName = isUnbound ? nameStatus.state !== "in use" : binding.keys[0] === keyHash;
     return mayUseName ? approve : denyAsTaken;
   }
@@ -87,9 +88,11 @@ export async function bindName(
   const bindings = client.resource<ConfigMap>(RESOURCES.configMaps, NODE_BINDINGS.namespace);
   const existing = await bindings.get(bindingName(node)).catch(ignoreNotFound);
   const nodeObject = await client.resource<Node>(RESOURCES.nodes).get(node).catch(ignoreNotFound);
+  // `masters` returns the names of the control-plane hosts, including those that are down.
   const isInUse = masters?.().nodes.includes(node) || hasReported(nodeObject);
   const unusedState = nodeObject === undefined ? "no node" : "prepared";
   const state = isInUse ? "in use" : unusedState;
+  // During a CA rotation, the root CA bundle holds both the old and the new certificate.
   const decision = decideBinding(certRequest, readBinding(existing), { state, isCaRotating: certificatePems(rootCa).length > 1 });
   if (decision.kind === "deny") return decision;
   const object = toBindingConfigMap(node, decision.binding);

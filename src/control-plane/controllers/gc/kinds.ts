@@ -6,6 +6,7 @@ import { groupOf, type Node, type OwnerGraph, spellingsOf } from "./graph.js";
 export type OwnerLookup =
   /** The reference cannot be resolved now, so it is unknown whether its owner exists. */
   | { readonly kind: "unmapped" }
+  /** The owner is known not to exist. */
   | { readonly kind: "absent" }
   /** A cluster-scoped object cannot have a namespaced owner. */
   | { readonly kind: "invalid" }
@@ -38,6 +39,7 @@ export class OwnerKinds {
     for (const [key, { servedVersions }] of this.#served) this.#versions.set(key, servedVersions);
   }
 
+  /** `dependent` is the object that has the reference. It is a node of the ownership graph, not a Kubernetes Node. */
   lookUp(graph: OwnerGraph, dependent: Node, reference: Readonly<OwnerReference>): OwnerLookup {
     const key = groupKindKey(groupOf(reference.apiVersion), reference.kind);
     const version = reference.apiVersion.slice(reference.apiVersion.indexOf("/") + 1);

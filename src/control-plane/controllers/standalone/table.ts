@@ -6,7 +6,7 @@ import { podRemoverController } from "./pod-remover.js";
 
 /**
  * The controllers that an API server can run without a controller manager or kubelet, as in envtest. Each entry
- * includes its dependencies. Both need PVC protection: admission puts a finalizer on every PVC, which would otherwise
+ * includes its dependencies. Both entries need PVC protection: admission puts a finalizer on every PVC, which would otherwise
  * block namespace deletion and foreground deletion forever.
  */
 export const STANDALONE_CONTROLLERS: ReadonlyMap<string, readonly ControllerDefinition[]> = new Map([

@@ -18,6 +18,7 @@ export type FaultCommand = { readonly act: "set"; readonly fault: ClientFault } 
 
 /** Returns the arguments of `trimast fault` that set this fault. `extraFlags` holds additional flags that are not part of the fault. */
 export function toFaultCliArguments(fault: ClientFault, extraFlags: readonly string[]): readonly string[] {
+  // `side` is "api" for a fault in the Kubernetes API, and "store" for one in the etcd API.
   const { kind, side, user, target, verb, name, skip, times, revision, delayMs, forMs } = fault;
   const formatDuration = (ms: number | undefined): string | undefined => {
     if (ms === undefined) return undefined;

@@ -112,8 +112,10 @@ function FaultButton({ fault }: { readonly fault: ClientFault }) {
       ({ hits = 0 }) => showNotice(`${user}: ${formatFault(fault)} ${hits > 0 ? "has hit its open watches" : "is set"}`),
       (error: Error) => showNotice(error.message, "bad"),
     );
+  // A fault that kills the client's process cannot be injected from the browser, so its button reveals a command instead.
   const needsCommandLine = killsClient(kind);
   const tags = [target, delayMs !== undefined && formatShortDuration(delayMs), maxHits(fault) === 1 && "once"].filter(Boolean);
+  const { [side]: description, finds: bugsFound } = getFaultDefinition(kind);
   return (
     <li class={isOpen ? "open" : ""}>
       <button
@@ -129,7 +131,7 @@ function FaultButton({ fault }: { readonly fault: ClientFault }) {
             </span>
           ))}
         </span>{" "}
-        <span>{getFaultDefinition(kind)[side]}</span> <span class="faint">Finds: {getFaultDefinition(kind).finds}</span>
+        <span>{description}</span> <span class="faint">Finds: {bugsFound}</span>
       </button>
       {isOpen && <KillCommand fault={fault} />}
     </li>

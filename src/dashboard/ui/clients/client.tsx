@@ -19,7 +19,7 @@ interface ClientProps {
   readonly mayHealFaults: boolean;
 }
 
-/** Shows one user's counts, active faults, conduct violations and watches. */
+/** Shows one user's request counts, the faults injected into its requests, its incorrect uses of the API, and its watches. */
 export function Client({ client, frame, mayHealFaults }: ClientProps) {
   const { user, sides: apis, watches, faults, failedWrites, lastSeenMs } = client;
   const lagMs = maxWatchLagMs(client);
@@ -60,8 +60,10 @@ export function Client({ client, frame, mayHealFaults }: ClientProps) {
   );
 }
 
+/** Shows one injected fault. Its hits are the requests that it has affected, and healing it ends it. */
 function ActiveFault({ fault, mayHeal }: { readonly fault: FaultView; readonly mayHeal: boolean }) {
   const { id, kind, side, hits, leftMs } = fault;
+  const description = getFaultDefinition(kind)[side];
   const heal = (): void => void sendFaultCommand({ act: "end", id }).catch((error: Error) => showNotice(error.message, "bad"));
   return (
     <li>
@@ -69,7 +71,7 @@ function ActiveFault({ fault, mayHeal }: { readonly fault: FaultView; readonly m
         <b class="warn">
           <Icon name="fault" /> {formatFault(fault)}
         </b>
-        : {getFaultDefinition(kind)[side]}
+        : {description}
       </span>
       <span class="faint">
         {pluralize(hits, "hit")}, {leftMs === undefined ? "until healed" : `${age(leftMs)} left`}

@@ -22,7 +22,10 @@ export interface FormValues {
   readonly forMs: number;
 }
 
-/** The heading under which faults are listed. Connection faults are not offered, because they need a dedicated port for the client. */
+/**
+ * Maps the point at which a fault triggers (`at` in its definition) to the heading under which it is listed. Connection
+ * faults are not offered, because they need a dedicated port for the client.
+ */
 const GROUP_BY_TRIGGER: Readonly<Record<InjectionPoint, string | undefined>> = {
   watch: "Watches and lists",
   list: "Watches and lists",
@@ -45,6 +48,7 @@ export function availableFaults({
   delayMs,
   forMs,
 }: FormValues): readonly (readonly [string, readonly ClientFault[]])[] {
+  // A definition has a description for each API (`side`) that supports the fault.
   const faults = FAULT_KINDS.filter((kind) => getFaultDefinition(kind)[side] !== undefined).map((kind): ClientFault => {
     const { needs: requiredParameter } = getFaultDefinition(kind);
     const fault = { kind, side, user, ...(requiredParameter === "delay" && { delayMs }), ...(forMs > 0 && { forMs }) };

@@ -11,6 +11,7 @@ import { FaultForm } from "./aim.jsx";
 import { Client, maxWatchLagMs } from "./client.jsx";
 import "./clients.css";
 
+/** Stands in for a user who has not connected yet. `sides` lists the APIs (Kubernetes or etcd) that a client has used. */
 const emptyClientView = (user: string): ClientView => ({
   user,
   sides: [],
@@ -24,8 +25,8 @@ const emptyClientView = (user: string): ClientView => ({
 
 /**
  * The dashboard's Clients page. It lists the programs that use the cluster, and lets the user inject faults into their
- * requests. A client's `conduct` lists its incorrect uses of the API. The servers track clients only while this page is
- * open.
+ * requests. A client's `conduct` lists its incorrect uses of the API. The masters (control-plane processes) track clients
+ * only while this page is open, and `unknown` names the masters that did not report.
  */
 export function Page() {
   const { frame: update, why: errorMessage } = useFrame("clients");

@@ -5,6 +5,7 @@ import type { MemberFrame, QuorumFrame } from "../../server/feed/index.js";
 
 /** Returns a master's state in one word, as `trimast status` shows it. */
 export function getDisplayState({ state, isElsewhere: isRemote, now: liveStatus }: MemberFrame): string {
+  // A "sick" master is running but cannot serve.
   if (liveStatus?.isSick) return "sick";
   return isRemote && state === "unreachable" ? "unknown" : state;
 }
@@ -14,7 +15,7 @@ export const remoteMasterNames = ({ members }: QuorumFrame): readonly string[] =
 
 /**
  * Summarizes whether writes work and how many more masters may fail. The health of masters on other machines is not
- * known here, so the summary is weaker if there are any.
+ * known here, so if there are any, the summary only says how many masters are connected.
  */
 export function summarizeQuorum(quorum: QuorumFrame): {
   readonly text: string;

@@ -13,7 +13,8 @@ function rethrowWithExplanation(error: Error): never {
 }
 
 /**
- * Sends a command for a master or node. "resume" is retried on timeout, because the browser may have connected to the paused master itself.
+ * Sends a command for a master or node. `peer` is the other master if the action cuts a link between two. "resume" is
+ * retried on timeout, because the browser may have connected to the paused master itself.
  */
 export async function sendCommand(path: `${"masters" | "nodes"}/${string}`, act: Act, peer?: string): Promise<void> {
   const request = { method: "POST", body: JSON.stringify({ act, peer }) } as const;
@@ -28,6 +29,7 @@ export async function sendCommand(path: `${"masters" | "nodes"}/${string}`, act:
   }
 }
 
+/** Sets or ends a fault for a client. `hits` is above zero if a new fault has immediately affected the client's open watches. */
 export const sendFaultCommand = (command: FaultCommand): Promise<{ readonly hits?: number }> =>
   fetchJson<{ readonly hits?: number }>(CLIENT_FAULTS_PATH, { method: "POST", body: JSON.stringify(command) }).catch(
     rethrowWithExplanation,

@@ -15,6 +15,7 @@ interface Action {
   readonly tooltip: string;
   /** This text is shown after the master's name when the action has completed. */
   readonly successText: string;
+  /** The other master, for an action that cuts the link between two. */
   readonly peer?: string;
 }
 type ActionGroups = Readonly<Record<string, readonly Action[]>>;
@@ -63,6 +64,7 @@ interface ActionResult {
   readonly act?: Act;
 }
 const NO_RESULT: ActionResult = { text: "", tone: "" };
+/** The state in which an action leaves the master. All other actions leave it "running". */
 const STATE_AFTER: Readonly<Partial<Record<Act, MemberFrame["state"]>>> = { kill: "down", pause: "paused", restart: "down" };
 
 /**
@@ -98,6 +100,7 @@ export function MasterActions({ frame, member, pinSelection }: MasterActionsProp
     }
     setAwaitingConfirmation(undefined);
     setResult({ text: "…", tone: "faint" });
+    // Measure write latency more often, so that the page's chart shows the effect in detail.
     speedUpWriteProbe();
     const atMs = Date.now();
     try {

@@ -6,7 +6,8 @@ import { speedUpWriteProbe } from "./pulse.js";
 
 /**
  * The dashboard's list of everything that is broken now, such as stopped masters and injected faults. Each entry has a
- * button if the page can repair it (`remedy`), and otherwise shows the command or the advice in `fix`.
+ * button if the page can repair it (`remedy`), and otherwise shows the command or the advice in `fix`. A remedy either ends
+ * a fault that was injected into a client's requests (kind "client"), or is an action on a master or a node.
  */
 export function ActiveFaults({ broken: problems }: Pick<QuorumFrame, "broken">) {
   if (problems.length === 0) return null;
@@ -31,6 +32,7 @@ const ManualFix = ({ fix }: { readonly fix: string }) =>
 
 function ActionButton({ remedy }: { readonly remedy: Remedy }) {
   const applyRemedy = (): void => {
+    // Measure write latency more often, so that the page's chart shows the recovery in detail.
     speedUpWriteProbe();
     const request =
       remedy.kind === "client" ? sendFaultCommand({ act: "end", id: remedy.id }) : sendCommand(`${remedy.kind}/${remedy.name}`, remedy.act);

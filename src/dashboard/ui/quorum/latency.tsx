@@ -26,6 +26,7 @@ export function Latency() {
   const spanMs = SPANS_MS.find((ms) => nowMs - ms <= (visibleSamples[0]?.atMs ?? nowMs)) ?? CHART_SPAN_MS;
   const right = Math.max(MARGIN.left, width - MARGIN.right);
   const timeToX = (atMs: number): number => Math.max(MARGIN.left, right - ((right - MARGIN.left) * (nowMs - atMs)) / spanMs);
+  // `ms` is a write's latency, and is undefined if the write failed. `failedSinceMs` is when a series of failures began.
   const points = visibleSamples.flatMap(({ atMs, ms }) =>
     ms === undefined ? [] : [`${timeToX(atMs).toFixed(1)} ${latencyToY(ms).toFixed(1)}`],
   );

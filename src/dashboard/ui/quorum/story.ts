@@ -43,13 +43,14 @@ export function recordEvents(before: QuorumFrame, current: QuorumFrame): void {
   for (const { label, tone } of [...events].reverse()) addMark(label, tone, Date.now());
 }
 
-/** An event in the chart. It uses the browser's clock, like the writes, because a master's clock may have been shifted. */
+/** An event in the latency chart. Like the chart's samples, it uses the browser's clock, because a master's clock may have been shifted. */
 export type Mark = Omit<TimelineEvent, "label"> & { readonly isKill: boolean };
 export const marks = signal<readonly Mark[]>([]);
 /** A kill and the update that shows the same master as down are merged into one mark if they are within this time. */
 const MERGE_WINDOW_MS = 5_000;
 
 function addMark(text: string, tone: Mark["tone"], atMs: number): void {
+  // A text about a master begins with its name.
   const name = text.split(" ")[0];
   const last = marks.value.findLast((mark) => mark.text.startsWith(`${name} `));
   const isRecent = last !== undefined && Math.abs(atMs - last.atMs) < MERGE_WINDOW_MS;

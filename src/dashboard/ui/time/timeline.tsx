@@ -22,6 +22,7 @@ interface TimelineProps {
 export function Timeline({ loadedHistory, visibleChanges, selectedRevision, onSelect }: TimelineProps) {
   const { oldest, newest, isWhole: isFullyLoaded } = loadedHistory;
   const isNow = selectedRevision >= newest;
+  // A time of 0 means that it is not known when the revision was written.
   const atMs = timeOf(selectedRevision);
   return (
     <section class="timeline" aria-label="Time">

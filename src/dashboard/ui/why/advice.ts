@@ -4,12 +4,14 @@
 export interface Shortage {
   readonly reason: string;
   readonly resource: string;
+  /** The pod's request. This and the next three fields are formatted quantities. */
   readonly asked: string;
   readonly free: string;
   readonly missing: string;
   readonly allocatable: string;
   /** The fraction of the pod's request that is free, from 0 to 1. */
   readonly share: number;
+  /** True if the request would not fit even on the empty node. */
   readonly exceedsNode: boolean;
   readonly text: string;
 }
@@ -20,6 +22,7 @@ export interface PluginRejection {
   readonly reasons: readonly string[];
   readonly shortages?: readonly Shortage[];
 }
+/** The scheduler's verdict on one node: the filter plugins that rejected it, and its scores with their total. */
 export interface NodeResult {
   readonly node: string;
   readonly refusals: readonly PluginRejection[];
