@@ -67,9 +67,9 @@ export interface Watch<T> extends AsyncIterableIterator<T> {
 /** A lease is renewed in the background until it is released or lost. */
 export interface Lease {
   readonly id: bigint;
-  /** The TTL that was granted. The store raises a TTL that is shorter than an election. */
+  /** The TTL that was granted. The store raises a TTL that is shorter than a Raft election takes. */
   readonly ttlSeconds: number;
-  /** Aborts when the lease ends, and before the store can expire it if renewals fail. */
+  /** Aborts when the lease ends. If renewals fail, it aborts before the store can expire the lease. */
   readonly signal: AbortSignal;
   /** Revokes the lease, which deletes its keys. Never rejects: if the store cannot be reached, the lease expires. */
   release(): Promise<void>;
@@ -119,7 +119,7 @@ export interface Kv {
     change: (current: Entry | undefined) => BytesInput | Promise<BytesInput>,
     options?: Omit<KvPutOptions, "ifRevision">,
   ): Promise<Entry>;
-  /** Yields each change once and in order, even across lost connections and members. Throws TypeError for invalid arguments. */
+  /** Yields each change once and in order, even if a connection or a member fails. Throws TypeError for invalid arguments. */
   watch(key: BytesInput, options?: KvWatchOptions): Watch<Change>;
   /** `ttl` is a duration in whole seconds, such as "10s" or "5m". */
   lease(ttl: string, options?: CallOptions): Promise<Lease>;

@@ -22,6 +22,7 @@ import type { Change, Watch } from "./types.js";
 
 /** Each batch holds whole revisions, in order. */
 export type Batches = AsyncGenerator<readonly Change[], void>;
+// These call options disable the timeout. `what` names the operation in error messages.
 const UNLIMITED_CALL = { what: "watch", limitMs: Number.POSITIVE_INFINITY } as const;
 
 const toChange = ({ type, kv }: WatchEvent): Change =>
@@ -126,7 +127,10 @@ interface WatchStartOptions {
   readonly signal: AbortSignal | undefined;
 }
 
-/** Uses a linearizable read, because a lagging member would start a watch "from now" in the past. */
+/**
+ * Returns the initial "reset" if one was requested, and otherwise the revision after which the watch starts. The read is
+ * linearizable, because a lagging member would start a watch "from now" in the past.
+ */
 async function readStart(
   session: Session,
   range: KeyRange,
@@ -154,6 +158,8 @@ export function openWatch<T>(
     if (typeof first !== "number") yield [first];
     yield* followChanges(session, range, typeof first === "number" ? first : first.revision, scope.signal);
   }
+  // An abort by the caller, or closing the handle, ends the watch normally. If `session.closing` was aborted because the store
+  // failed, the reader gets that error.
   const isFailure = (error: unknown): boolean =>
     error !== scope.signal.reason || (error === session.closing.reason && !(error instanceof StoreClosed));
   async function* read(): AsyncGenerator<T, void> {

@@ -1,7 +1,7 @@
 /**
  * The kinds of caller in the access matrix, each with its description. The tables in listeners.ts and routes.ts list
  * which callers each port and route admits, and the documentation and tests are derived from them. The admin credential
- * is not listed, because it has access to everything.
+ * is not listed, because it has access to everything. A "master" is a control-plane machine.
  */
 export const CALLERS = {
   anonymous: "On another machine, without credentials",
@@ -12,8 +12,10 @@ export const CALLERS = {
   "namespace admin": "A local user with the ClusterRole `admin` in one namespace",
   "worker's token": "On another machine, with a token of `token create --worker`",
   node: "A worker, with its certificate",
+  // "The same" refers to the entry above.
   "removed node": "The same after `trimast remove`",
   "former master": "A master after `trimast remove`, with the cluster's keys",
+  // That command replaces the cluster's CAs, so the keys of a former master stop working.
   "locked-out master": "The same after `trimast rotate authority`",
 } as const;
 export type Caller = keyof typeof CALLERS;

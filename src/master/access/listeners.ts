@@ -10,7 +10,7 @@ interface Listener {
   readonly allowedCallers: readonly Caller[];
 }
 
-/** Every port and socket that Trimast opens. */
+/** Every port and socket that Trimast opens. A "former master" was removed from the cluster, but still has the cluster's keys. */
 export const LISTENERS: Readonly<Record<string, Listener>> = {
   "API: health and version": { address: "6443, 16443, ...", accessControl: "None", allowedCallers: ALL_CALLERS },
   "API: objects, such as the pods of a namespace": {
@@ -29,6 +29,7 @@ export const LISTENERS: Readonly<Record<string, Listener>> = {
     allowedCallers: [],
   },
   "Dashboard: its files": { address: "Loopback: 6480", accessControl: "None", allowedCallers: LOCAL_CALLERS },
+  // The "feed" is the stream of live updates to which the dashboard's pages subscribe.
   "Dashboard: sessions": {
     address: "The same",
     accessControl: "A single-use link or a token. The API authorizes each request and each topic of the feed.",
@@ -39,6 +40,7 @@ export const LISTENERS: Readonly<Record<string, Listener>> = {
     accessControl: "A certificate or token, and a subresource of `nodes`",
     allowedCallers: ["former master"],
   },
+  // Hollow nodes are simulated nodes that run no containers, as in Kubemark.
   "Hollow nodes and their metrics": {
     address: "Two free ports, on loopback or the address that leads to the API",
     accessControl: "The same, or `metrics.k8s.io`",
@@ -69,6 +71,7 @@ export const LISTENERS: Readonly<Record<string, Listener>> = {
     accessControl: "File modes",
     allowedCallers: [],
   },
+  // These sockets act as locks between processes: the process that has bound the name or port holds the lock.
   Locks: {
     address: "Abstract sockets; for `--ports auto`, a UDP port on loopback between 20000 and 29999 while the command runs",
     accessControl: "None. They carry no data, but a local user who takes a name first blocks a start.",

@@ -30,7 +30,8 @@ const onAllResources = (verb: string): Permission => ({ verb, group: "*", resour
 const onCoreResource = (verb: string, resource: string): Permission => ({ verb, group: "", resource });
 const TRIMAST_PREFIX = "/trimast/";
 const REGISTRY_PREFIX = "/v2";
-// These are the kinds of caller described in callers.ts. A removed master still holds the cluster's keys.
+// "wildcard URLs" is a user with an RBAC rule for all non-resource URLs, and "named URLs" is one whose rule lists these
+// paths. A "former master" was removed from the cluster, but still has the cluster's keys.
 const CALLERS_WITH_ANY_URL_RULE: readonly Caller[] = ["wildcard URLs", "named URLs", "former master"];
 const CALLERS_WITH_EXPLICIT_URL_RULE: readonly Caller[] = ["named URLs", "former master"];
 
@@ -81,6 +82,7 @@ export const ROUTES: readonly Route[] = [
   },
   {
     methods: ["POST"],
+    // These paths inject faults for testing.
     paths: ["/trimast/masters/*", "/trimast/nodes/*"],
     purpose: "Faults of masters, nodes and clients",
     requiredPermissions: [onAllResources("*")],
@@ -89,6 +91,7 @@ export const ROUTES: readonly Route[] = [
   },
   {
     methods: ["POST"],
+    // The last part of a master's join token is an HMAC that only an existing master can compute.
     paths: ["/trimast/v1/join"],
     purpose: "Joins a machine, with a join token only; a master also needs the token's last part",
     requiredPermissions: [],

@@ -13,6 +13,7 @@ import { PART_SUFFIX } from "./write.js";
 // file with settings and keys. A configured backup folder may be shared by several machines, so each master uses a
 // subfolder with a random ID.
 
+// A master's random ID is stored in the file NAME.id in the default backup folder.
 const ID_SUFFIX = ".id";
 const ID_BYTES = 4;
 const FOLDER_OPTIONS = { recursive: true, mode: CLUSTER_LIMITS.DIRECTORY_MODE } as const;

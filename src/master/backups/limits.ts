@@ -10,11 +10,11 @@ export const RETRY_MS = 5 * 60_000;
 /** A backup that has been due for this long is overdue. Saving a large store takes minutes. */
 export const OVERDUE_MS = 15 * 60_000;
 /**
- * A backup must leave this much disk space free, plus room to receive a snapshot from the leader. The store rejects
+ * A backup must leave this much disk space free, plus enough to receive a snapshot from the leader. The store rejects
  * writes below 64 MB free.
  */
 export const RESERVE_BYTES = 256 * MEGABYTE;
-/** Bytes written between syncs and free-space checks. Syncing a whole backup in one call would stall the log's syncs. */
+/** Bytes written between syncs and free-space checks. Syncing a whole backup in one call would stall the WAL's syncs. */
 export const SYNC_INTERVAL_BYTES = 8 * MEGABYTE;
 /** How long a stopping master waits for a running backup to remove its files. The next start removes any that remain. */
 export const STOP_MS_MAX = 500;

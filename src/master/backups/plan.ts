@@ -73,6 +73,7 @@ export function checkDiskSpace(request: DiskSpaceRequest): BackupFailed | undefi
       `a backup of ${formatMegabytes(bytes)} is more than ${diskPercent}% of the disk of ${folder}`,
       "raise spec.backups.diskPercent, or set spec.backups.folder to a larger disk",
     );
+  // The member must still be able to receive a snapshot from the leader, which is about as large as the backup.
   const reserve = RESERVE_BYTES + bytes;
   if (disk.freeBytes - (bytes - writtenBytes) >= reserve) return undefined;
   return new BackupFailed(
@@ -102,6 +103,7 @@ export function selectExpired(retention: Retention): readonly SizedBackup[] {
     return time <= saved.time ? 1 : 2;
   };
   const ranked = backups.filter(({ reason }) => reason !== "recovery").sort((a, b) => retentionRank(a) - retentionRank(b));
+  // `keep` limits the number of backups for each reason, and `diskPercent` limits their total size.
   const counts = new Map<BackupReason, number>();
   let bytes = 0;
   return ranked.filter((backup) => {

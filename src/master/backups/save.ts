@@ -8,9 +8,9 @@ import { type BackupReason, checkDiskSpace, selectExpired } from "./plan.js";
 import { type SnapshotChunks, type WriteBackupOptions, writeBackup } from "./write.js";
 
 export interface SaveBackupOptions {
-  /** The cluster's directory, not the member's. */
+  /** The data directory that contains cluster.json, not the store member's subdirectory. */
   readonly dataDir: string;
-  /** The master's name. Only one backup at a time may be saved under a name. */
+  /** The master's name. Calls with the same name must not overlap. */
   readonly name: string;
   readonly reason: BackupReason;
   readonly chunks: SnapshotChunks;

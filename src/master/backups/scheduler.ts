@@ -21,7 +21,7 @@ export interface BackupSource {
 }
 
 export interface BackupSchedulerOptions {
-  /** The cluster's directory. */
+  /** The data directory that contains cluster.json. */
   readonly dataDir: string;
   readonly name: string;
   /** The cluster's spec as it was when the master started. */
@@ -155,6 +155,7 @@ export class BackupScheduler {
     this.#throwIfCannotSave();
     // Read the cluster file again, because it includes the masters and nodes that were added since the start.
     const { spec, addedNodes = [] } = readClusterFile(dataDir) ?? { spec: cluster };
+    // If backups are configured, use the settings that this master runs with, even if the file has changed since.
     const file = { spec: { ...spec, ...((cluster.backups ?? spec.backups) && { backups: settings }) }, addedNodes };
     const saved = await saveBackup({ dataDir, name, reason, file, chunks: this.#readChunks(), time: new Date(host.clock.wallMs()) });
     await this.#readFolder();

@@ -23,7 +23,7 @@ export interface WriteBackupOptions {
   readonly chunks: SnapshotChunks;
   /** The contents of the `.cluster` file. If this is absent, no such file is written. */
   readonly cluster?: ClusterBackup | undefined;
-  /** Called before the first byte and at intervals. A rejection aborts the backup. */
+  /** Checks the free disk space, before the first byte and then at intervals. A rejection aborts the backup. */
   readonly checkRoom?: (size: { readonly bytes: number; readonly writtenBytes: number }) => Promise<void>;
 }
 

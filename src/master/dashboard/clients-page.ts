@@ -18,7 +18,7 @@ import { observeCluster } from "./quorum.js";
 // user inject faults into them. `ActRefused` is the error that the page shows for a rejected action.
 
 /**
- * Returns the page's current data. Each call makes the masters record their clients' requests for a few more minutes.
+ * Returns the page's current data (one "frame" of its live updates). Each call makes the masters record their clients' requests for a few more minutes.
  */
 export async function buildClientsFrame(dataDir: string, nowMs: () => number): Promise<ClientsFrame> {
   const view = await observeCluster(dataDir);
@@ -28,6 +28,7 @@ export async function buildClientsFrame(dataDir: string, nowMs: () => number): P
 /** The fields of a fault that the page may set. The command line has more. */
 const FAULT_FIELD_TYPES: Readonly<Record<string, string>> = {
   kind: "string",
+  // `side` selects the clients of the store or those of the Kubernetes API.
   side: "string",
   user: "string",
   target: "string",
@@ -49,7 +50,7 @@ export function parseFaultCommand(text: string): FaultCommand | undefined {
   }
 }
 
-/** Starts or stops a fault, like `trimast fault`. `hits` is the number of open watches that it affected immediately. */
+/** Starts or stops a fault, like `trimast fault`. `hits` is the number of open watches that a new fault affected immediately. */
 export async function applyFaultCommand(dataDir: string, command: FaultCommand): Promise<{ readonly hits?: number }> {
   const view = await observeCluster(dataDir);
   if (view.file.recording !== undefined) throw new ActRefused("this cluster replays a recording, and does not support faults");
@@ -69,7 +70,8 @@ let isKillLeaderStarting = false;
 
 /**
  * Starts the fault `kill-leader`, which kills the Raft leader during the client's next write. A separate process
- * carries it out, because this master may be the leader by then, and the write must be released after the kill.
+ * carries it out, because this master may be the leader by then, and the write, which the fault holds back, must be
+ * released after the kill.
  */
 async function killLeaderAtWrite(dataDir: string, view: ClusterView, fault: ClientFault): Promise<void> {
   const problem = validateFault(fault);

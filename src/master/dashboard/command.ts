@@ -1,7 +1,10 @@
 import { bundled } from "../../cluster/processes/index.js";
 import { startChild } from "../../lib/host/programs/index.js";
 
-/** Runs the CLI in a process that outlives this master, for actions during which the master may exit. Resolves with whether it succeeded. */
+/**
+ * Runs the `trimast` CLI in a detached process, for dashboard actions during which this master (the control-plane process
+ * that serves the dashboard) may exit. Resolves with whether the command succeeded.
+ */
 export function runDetachedCli(args: readonly string[]): Promise<boolean> {
   return new Promise((resolve) => {
     const child = startChild(process.execPath, [bundled("trimast.js"), ...args], { detached: true, stdio: "ignore", windowsHide: true });

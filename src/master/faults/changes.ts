@@ -13,8 +13,8 @@ const KEY_BYTES_MAX = 4_096;
 const COUNTED_REVISIONS_MAX = 200_000;
 
 /**
- * Returns the keys changed in a range of revisions. It first waits for a linearizable read barrier. The read itself is
- * not journaled.
+ * Returns the keys changed in a range of revisions. It first waits for a linearizable read barrier (`member.readable`).
+ * The read itself is not recorded in the journal.
  */
 export async function readChangedKeys(member: StoreMember, { from, to }: RevisionRange): Promise<ChangesPage> {
   await member.readable({ deadlineMonotonicMs: member.nowMs() + READ_MS_MAX });
@@ -43,6 +43,7 @@ export async function countMatchingEvents(member: StoreMember, queries: readonly
     range,
     (event) => counters.add(event),
   );
+  // `unknown` gives the reason why a count may be too low.
   return counters.all.map(({ query, counter: { result } }) =>
     from > query.after + 1 || compacted !== undefined ? { ...result, unknown: "the history was compacted, or is too long" } : result,
   );

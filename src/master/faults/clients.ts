@@ -4,7 +4,7 @@ import type { FaultView } from "../../faults/table/index.js";
 import { createNodeClock } from "../../lib/host/node/index.js";
 import { openSharedCounters } from "./shared-counters.js";
 
-/** The interface to the injector in the API thread. */
+/** The main thread's interface to the fault injector that runs in the Kubernetes API server's worker thread. */
 export interface ApiInjector {
   /** Sends a request to the injector, and resolves with its response. */
   ask(request: InjectorRequest): Promise<InjectorResponse>;
@@ -18,8 +18,8 @@ export interface ApiInjector {
  */
 export class ClientFaults {
   /**
-   * The store's injector uses the real clock, so that a jump injected by `trimast clock` does not reorder the masters'
-   * request journals.
+   * The store's injector uses the real clock, so that a jump injected by `trimast clock` does not reorder the entries
+   * of the journals in which the masters record their clients' requests.
    */
   readonly store = new Injector(createNodeClock());
   /** Undefined for a master without an API. */

@@ -39,7 +39,7 @@ export class DiskFaultInjector {
   /** Wraps the backend separately, because LevelDB writes its files directly and not through `Disk`. */
   backend(backend: Backend): Backend {
     const checkpoint = backend.checkpoint.bind(backend);
-    // Delay after the call, not before it, because `meta` describes the state at the moment of the call.
+    // Delay after the call, not before it, because the checkpoint's metadata must match the data at the moment of the call.
     backend.checkpoint = (meta) => checkpoint(meta).then(() => this.#afterFaultDelay(() => Promise.resolve()));
     return backend;
   }

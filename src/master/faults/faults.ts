@@ -14,7 +14,7 @@ export class MasterFaults {
   /** The disk fault injector, which slows down ("brakes") or hangs the disk. */
   readonly brake = new DiskFaultInjector();
   readonly clients = new ClientFaults();
-  /** The array has one element, and is shared with the API thread. */
+  /** The injected offset of the wall clock. It is a one-element array in shared memory, so that the API server's thread sees it. */
   readonly clockOffsetMs = new Float64Array(new SharedArrayBuffer(Float64Array.BYTES_PER_ELEMENT));
   readonly #expiryTimers = new Map<MemberId | "disk" | "clock", NodeJS.Timeout>();
 
@@ -39,6 +39,7 @@ export class MasterFaults {
     this.#scheduleExpiry(peer, forMs, () => this.setLink(links, peer, undefined));
   }
 
+  /** Ends the disk, clock and link faults. Client faults are not affected. */
   heal(links: PeerLinks): void {
     this.setDisk(undefined);
     this.setClock(0);

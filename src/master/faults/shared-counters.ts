@@ -4,7 +4,7 @@ import type { FaultCounters, SharedCountersLocation } from "../../faults/injecto
 // An injected client fault may be limited to a number of hits (affected requests) across all masters on a machine. The masters count
 // them in a shared file, in which each byte is one of the following markers.
 
-/** A matching write was committed. This count is used by faults that trigger only after a number of writes. */
+/** A write that matches the fault was committed ("stored"). This count is used by faults that trigger only after a number of writes. */
 const STORED_MARKER = 0;
 /** The fault hit watches that were already open. All such markers together count as one hit. */
 const OPEN_WATCHES_MARKER = 1;
@@ -45,6 +45,7 @@ class FileCounters implements FaultCounters {
     this.#readNewMarkers();
     return this.#stored;
   }
+  /** Counts a hit for this master, and returns true if it is among the first `max` hits on all masters. */
   claimHit(max: number): boolean {
     if (max === Number.POSITIVE_INFINITY && this.#hits >= COUNTED_HITS_MAX) return true;
     this.#append(this.#ownMarker);

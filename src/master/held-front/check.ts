@@ -43,6 +43,7 @@ export const listInterfaces = (): readonly NetworkInterface[] =>
 
 function readCapabilities(): bigint {
   if (process.platform !== "linux") return 0n;
+  // Child processes of root keep its effective capabilities. Those of other users get only the ambient ones.
   const field = process.getuid?.() === 0 ? "CapEff:" : "CapAmb:";
   const lines = readFileSync("/proc/self/status", "utf8").split("\n");
   const fieldLine = lines.find((line) => line.startsWith(field));
@@ -94,7 +95,7 @@ export function checkVipOnMachine(machine: MachineInfo, spec: FrontSpec): VipAss
   const address = formatIp(ip.bytes);
   if (machine.platform !== "linux")
     throw new FrontRefused("masters can hold the front only on Linux", `run them on Linux, ${LOAD_BALANCER_ADVICE}`);
-  // An address with a full-length prefix was added by an earlier Trimast process, and is ignored.
+  // Trimast assigns the VIP as a /32 or /128, so such an address is left over from an earlier process and is no conflict.
   const conflictingInterface = machine.links.find(({ cidr }) => hostBitCount(cidr) > 0 && bytesEqual(cidr.ip.bytes, ip.bytes));
   if (conflictingInterface !== undefined)
     throw new FrontRefused(
@@ -118,6 +119,7 @@ export function checkVipOnMachine(machine: MachineInfo, spec: FrontSpec): VipAss
       `holding the front needs ${missing.join(" and ")}`,
       "run as root, or give the service AmbientCapabilities=CAP_NET_ADMIN CAP_NET_RAW",
     );
+  // A Perl helper adds and announces the address, because Node.js has no netlink or raw sockets.
   if (!machine.hasPerl) throw new FrontRefused("holding the front needs perl", "install the package perl-base or perl");
   return { ip, link };
 }

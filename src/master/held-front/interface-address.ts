@@ -7,7 +7,8 @@ import type { NetworkInterface } from "./check.js";
 // has no netlink or raw sockets, so a small Perl helper process makes the system calls.
 
 /**
- * Each request is a line with the verb, the interface, its MAC address and a lifetime in seconds. The response is an empty line or an error message.
+ * Each request is a line with a verb ("hold" adds the address, "announce" or "remove"), the interface, its MAC address and a
+ * lifetime in seconds. The response is an empty line or an error message.
  * The helper removes the address when its parent exits. It also removes it when the lifetime expires, because the kernel's timer may be
  * a second late.
  * Sources: rtnetlink(7), packet(7), RFC 5227 section 2.3 (ARP announcement), RFC 4861 section 7.2.6 (unsolicited advertisement).

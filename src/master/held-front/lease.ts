@@ -9,7 +9,7 @@ export type LeaseStore = Pick<EtcdApi, "range" | "txn">;
 
 const LEASE_KEY = utf8("/trimast.dev/front");
 
-/** A value in an unknown format counts as another holder's lease, and is replaced after `leaseMs`. */
+/** A value in an unknown format counts as another holder's lease, with `leaseMs` as its duration. */
 function parseLease(value: Uint8Array, leaseMs: number): Omit<Lease, "modRevision"> {
   const [holder = "", durationText] = Buffer.from(value).toString().split(" ");
   return { holder, leaseMs: Number.isSafeInteger(Number(durationText)) ? Number(durationText) : leaseMs };

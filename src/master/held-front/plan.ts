@@ -111,8 +111,8 @@ export const addressLifetimeSeconds = ({ holdMs }: LeaseTimings, elapsedMs: numb
   Math.max(0, Math.floor((holdMs - elapsedMs) / SECOND_MS));
 
 /**
- * ARP announcements are sent frequently during this initial period, because one may be lost, and because a master that was
- * frozen may reply for the address once more.
+ * ARP announcements are sent frequently during this initial period, because one may be lost, and because a previous holder
+ * that resumes after a pause may answer one more ARP request for the address.
  */
 const INITIAL_ANNOUNCE_PHASE_MS = 3_000;
 const INITIAL_ANNOUNCE_INTERVAL_MS = 500;

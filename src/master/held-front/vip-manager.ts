@@ -43,9 +43,9 @@ export interface VipManagerOptions {
 }
 
 /**
- * Assigns the cluster's virtual API address (the VIP, `spec.front`) to one master at a time, like kube-vip. Every
- * master runs a VipManager, which polls a lease in the store and performs the step that plan.ts chooses: acquire or
- * renew the lease, add or remove the IP address, and announce it by ARP.
+ * Assigns the cluster's virtual API address (the VIP, called the "front" in settings and logs) to one master at a
+ * time, like kube-vip. Every master runs a VipManager, which polls a lease in the store and performs the step that plan.ts
+ * chooses: acquire or renew the lease, add or remove the IP address, and announce it by ARP.
  */
 export class VipManager {
   readonly #options: VipManagerOptions;
@@ -89,7 +89,7 @@ export class VipManager {
     if (wasHeld && this.#options.member.peers.views().some(({ up }) => up)) await this.#waitForTakeover();
   }
   /**
-   * Keeps the member running until the lease is taken. If it is the Raft leader, stopping it first would delay the
+   * Keeps the member running until another master takes the lease. If it is the Raft leader, stopping it first would delay the
    * takeover by an election.
    */
   async #waitForTakeover(): Promise<void> {
@@ -125,12 +125,14 @@ export class VipManager {
    */
   #noSpaceTerm(): number | undefined {
     const { member } = this.#options;
+    // `hasState` is false while the member's key-value data is lost or being replaced.
     return member.hasState && member.mvcc.alarms().some(({ alarm }) => alarm === "nospace") ? member.status.term : undefined;
   }
   async #readLeaseView(): Promise<MemberLeaseView> {
     const { member, store } = this.#options;
     const storedLease = await readLease(store, AS_ROOT, { ...this.#timings, serializable: true }).catch(() => "unreadable" as const);
     if (this.#failure !== undefined && this.#nowMs() - this.#failure.atMs >= FAILURE_BACKOFF_MS) this.#failure = undefined;
+    // `sickness` is the reason why the member is unhealthy, if it is.
     const isHealthy = storedLease !== "unreadable" && member.health.sickness === undefined && this.#failure === undefined;
     return {
       id: hexId(member.id),
@@ -148,6 +150,8 @@ export class VipManager {
     this.#leaseState = updateLeaseState(this.#leaseState, view, timing);
     const { modRevision } = this.#leaseState;
     const step = planStep(this.#leaseState, view, timing);
+    // "drop" removes the address, and "release" also deletes the lease. "claim" acquires or renews the lease. "confirm" replaces it
+    // during the NOSPACE alarm, and checks that this member is still the Raft leader.
     if (step === "drop" || step === "release" || timing.nowMs >= (this.#assignment?.untilMs ?? 0)) await this.#removeAddress();
     if (step === "release") await this.#requestStore((context) => replaceLease(store, context, { modRevision }));
     if (step === "claim" || step === "confirm") {
@@ -182,6 +186,7 @@ export class VipManager {
       const hasNewLeader = status.leader !== leader && status.leader !== 0n;
       if (hasNewLeader) abort.abort();
     });
+    // A later response would be useless, because the address's lifetime must be at least one second.
     const deadlineMonotonicMs = lastRequestMs + this.#timings.holdMs - SECOND_MS;
     const hasSucceeded = await request({ ...AS_ROOT, deadlineMonotonicMs, signal: abort.signal }).catch(() => false);
     watch.stop();
@@ -207,7 +212,7 @@ export class VipManager {
 
   async #removeAddress(): Promise<void> {
     if (this.#assignment === undefined) return;
-    // If this fails, the lease is not released until the address's lifetime has expired.
+    // If the removal throws, the step ends here, so the lease is never released while the address may still be assigned.
     if (this.#nowMs() < this.#assignment.untilMs) await this.#address.remove(this.#link);
     this.#assignment = undefined;
     this.#options.host.log.info("front address removed", { address: this.#addressText, link: this.#link.name });

@@ -15,7 +15,7 @@ export interface AddonsOptions extends Omit<ControllersOptions, "client"> {
 const RETRY_MS = 10_000;
 
 /**
- * Runs the add-ons that Trimast's own nodes need: the controllers for volumes and load balancer addresses, and the
+ * Runs the add-ons that nodes running Trimast's kubelet need: the controllers for volumes and load balancer addresses, and the
  * metrics API. Many clusters have no such nodes, so the code is loaded and the leader election Lease is acquired only
  * when the first one appears.
  */
@@ -31,6 +31,7 @@ export function startAddons({ api, client, nodesClient, ...options }: AddonsOpti
     if (isStopped) return true;
     controllers ??= startAddonControllers({ ...options, client: () => client, election: { ...options.election, name: ADDONS_LEASE } });
     metrics ??= metricsGroup({ client, clock, log });
+    // Serve the metrics.k8s.io API group only while some node has the metrics add-on.
     api.serveGroup(nodes.lister.list().some((node) => hasAddon(node, "metrics")) ? metrics : undefined);
     return true;
   };
@@ -44,6 +45,7 @@ export function startAddons({ api, client, nodesClient, ...options }: AddonsOpti
       if (hasAddon(old, "metrics") !== hasAddon(updated, "metrics")) scheduleSync();
     },
   });
+  // API discovery waits for this task, so that its response includes the metrics API if that is served.
   api.beforeDiscovery(async () => {
     if (isStopped) return;
     informers.start();

@@ -7,7 +7,7 @@ import { readText } from "../../lib/host/text/index.js";
 /**
  * Reads a KubeSchedulerConfiguration file. A user's file is parsed strictly. The copy stored in a data directory may
  * have been written by version 0.2.0, which was more lenient, so if it fails to parse, it is parsed again by the 0.2.0
- * rules and a note is added. Throws SchedulerConfigError or a file system error.
+ * rules and a warning is added to `notes`. Throws SchedulerConfigError or a file system error.
  */
 export function readSchedulerConfig(file: string): Profiles {
   const text = readText(file);

@@ -45,8 +45,8 @@ function readDefaultRouteLink(): string | undefined {
 }
 
 /**
- * Returns the address that has replaced this one on its link, or undefined if the machine still has the old one or the
- * link has none. `virtualIp` is the cluster's shared API address, which is ignored because it moves between machines.
+ * Returns the address that has replaced `address` on its link, or undefined if the machine still has `address` or the
+ * link has no other. `virtualIp` is the cluster's shared API address, which is ignored because it moves between machines.
  */
 export function findReplacementAddress(
   { link, address }: LinkAddress,

@@ -1,5 +1,5 @@
 // These are the limits and timeouts for machines that were set up with `trimast init` or `trimast join`. A master is a
-// control-plane machine with a store member.
+// control-plane machine with a store member. "The service" is `trimast serve`, which runs the machine's master and node.
 
 export const PORTS = { client: 2379, peer: 2380, api: 6443 } as const;
 
@@ -61,5 +61,5 @@ export const REVOKED_KEYS_MAX = 64;
  */
 export const ANCESTORS_MAX = 16;
 export const OLD_MASTERS_MAX = 32;
-/** The number of compare-and-swap attempts on that recovery record, enough for all masters to update it concurrently. */
+/** The number of compare-and-swap attempts on the key that stores those lists, enough for all masters to update it concurrently. */
 export const RECORD_TRIES_MAX = MASTERS_MAX + 1;

@@ -19,7 +19,7 @@ const TRANSIENT_CODES: ReadonlySet<EtcdCode> = new Set([
 ]);
 
 /**
- * Retries a membership change until it is accepted. `change` must reread the list each time, because an attempt that timed out may have
+ * Retries a membership change until it is accepted. `change` must reread the member list each time, because an attempt that timed out may have
  * been applied.
  */
 export async function retryMembershipChange<T>(
@@ -43,7 +43,10 @@ interface AddMemberOptions {
   readonly etcd: Pick<EtcdApi, "memberList" | "memberAdd" | "memberRemove">;
   /** Returns true if there is no connection to the master of that name. */
   readonly isDisconnected: (name: string) => boolean;
-  /** Called in each attempt before anything is changed. It may throw to reject the join. */
+  /**
+   * Called in each attempt before anything is changed. It may throw to reject the join.
+   * `isNewName` is true if the candidate is to be added and replaces no member of the same name.
+   */
   readonly approve?: (isNewName: boolean) => Promise<void>;
   readonly attemptMs?: number;
 }

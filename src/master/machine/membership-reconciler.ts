@@ -82,6 +82,7 @@ export class MembershipReconciler {
    */
   async #findMovedPeers(): Promise<void> {
     const { member, fetchStatus } = this.#options;
+    // Each view describes the connection to one peer, and `up` is true while it is connected.
     const views = member.peers.views();
     if (views.every(({ up }) => up)) return;
     for (const { id, url } of views) {
@@ -127,6 +128,7 @@ export class MembershipReconciler {
     const { commit, leader } = member.status;
     const status = url === undefined ? undefined : await fetchStatus(url);
     const identity = { id, isLearner, isLeader: id === leader };
+    // A member counts as "silent" if it did not respond, or if another master responded at its address.
     if (status?.name !== name) return { ...identity, state: "silent", isSelfManaging: false };
     const isReady = isHealthy(status) && status.appliedIndex >= commit - CAUGHT_UP_LAG_MAX;
     // Only masters that run as `trimast serve` have this reconciler, and so promote or demote themselves.

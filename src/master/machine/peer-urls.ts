@@ -9,9 +9,9 @@ const PLACEHOLDER_PORT = 1;
 
 /**
  * Returns the peer URLs that a master should write into its member entry after its IP address has changed, or undefined
- * if the entry already equals `currentUrls`. Duplicate peer URLs are rejected, so two masters that have swapped
- * addresses would deadlock. To avoid that, a master whose old URL is now used by a peer (`connectedUrls`) first frees
- * it by switching to a placeholder port.
+ * if the entry already has `currentUrls`, the URLs at its new address. Duplicate peer URLs are rejected, so two masters
+ * that have swapped addresses would deadlock. To avoid that, a master whose old URL is now used by a peer (`connectedUrls`)
+ * first frees it by switching to a placeholder port.
  */
 export function nextPeerUrls(
   self: { readonly id: MemberId; readonly currentUrls: readonly string[] },

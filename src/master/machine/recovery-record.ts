@@ -5,8 +5,8 @@ import { ANCESTORS_MAX, OLD_MASTERS_MAX, RECORD_TRIES_MAX } from "./limits.js";
 import { hostOf } from "./settings.js";
 
 // `trimast recover` replaces a cluster that has lost its quorum with a new one. The new cluster keeps a record of the
-// replaced cluster IDs and of the old masters' addresses, so that it can notify an old master that comes back, and so
-// prevent a split brain.
+// replaced cluster IDs (`ancestors`) and of the old masters' addresses. It uses them to tell an old master that comes back
+// that its cluster was replaced, which prevents a split brain.
 
 /** The record is kept in the store, so that every master has it and a recovery from a later backup inherits it. */
 export const RECOVERY_KEY = "/trimast.dev/recovery";

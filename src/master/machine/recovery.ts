@@ -31,12 +31,15 @@ export interface RecoveryCheckInput {
   readonly statuses: readonly SurvivorStatus[];
 }
 
-/** A member that is under repair or out of service does not count toward a majority. */
+/**
+ * A member does not count toward a majority while it is fetching lost data from its peers (`repairing`), or has stopped
+ * serving, for example because its data is corrupt (`outOfService`).
+ */
 const hasIntactData = ({ repairing, outOfService }: SurvivorStatus): boolean => repairing === undefined && outOfService === undefined;
 
 /**
- * A member that has lost its applied state (`repairing` is "state") cannot be recovered from. A member with a truncated WAL
- * can: its log is valid up to its end, and may be the longest.
+ * A recovery cannot use a member that has lost its applied state (`repairing` is "state"). It can use one with a truncated
+ * WAL, because the remaining log is valid and may still be the longest.
  */
 const hasUsableLog = ({ repairing, outOfService }: SurvivorStatus): boolean => repairing !== "state" && outOfService === undefined;
 
@@ -71,6 +74,7 @@ export function checkRecoveryIsSafe({
     return { why, fix: usesOwnData ? "trimast status" : "to go back to the backup, stop the service on all masters first" };
   }
   if (!usesOwnData) return undefined;
+  // This master is not running, but starting it would restore the quorum.
   if (isMajority([...names, name]) && !statuses.some((survivor) => survivor.name === name))
     return {
       why: `${name} and ${names.join(", ")} are a majority`,

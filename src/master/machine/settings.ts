@@ -37,8 +37,10 @@ interface MachineSources {
 export async function resolveMachineSpec(initialSettings: MasterSettings, file: string, sources: MachineSources = {}): Promise<Resolution> {
   // By default, use a placeholder master, so that the settings can be validated without a member list.
   const { masters = [buildMasterSpec(initialSettings, "", "127.0.0.1")], last } = sources;
+  // `serving` holds each master's options for serving clients, such as the allowed hosts and origins.
   const { cluster, serving = initialSettings.serving ?? {} } = existsSync(file) ? await readSettingsFile(file) : { cluster: {} };
   const { name, store } = initialSettings.cluster;
+  // `requested` overrides `inherited`, and the result is checked against `stored`, the settings of the previous startup.
   return resolveSpec({
     command: "master",
     isFromFile: true,
@@ -53,6 +55,7 @@ export async function readUnset(file: string): Promise<Pick<ClusterSpec, "unset"
   return existsSync(file) ? omitUndefined({ unset: (await readSettingsFile(file)).cluster.unset }) : {};
 }
 
+/** Returns the initial settings with the settings file applied. */
 export async function withSettingsFile(initialSettings: MasterSettings, file: string): Promise<MasterSettings> {
   const { masters, ...cluster } = (await resolveMachineSpec(initialSettings, file)).spec;
   return { ...initialSettings, cluster, ...omitUndefined({ serving: masters[0]?.serving }) };

@@ -14,7 +14,7 @@ export interface VoterState {
   readonly isSelfManaging: boolean;
 }
 
-/** `afterMs` is how long the same change must remain indicated before it is applied. */
+/** `afterMs` is how long `nextVoteChange` must keep returning the same change before it is applied. */
 export type VoteChange = { readonly kind: "promote" | "demote"; readonly id: bigint; readonly afterMs: number };
 
 /** Returns how many learners must be ready before one is promoted. None is promoted unless the number of voters can end up odd. */

@@ -11,7 +11,7 @@ type WalHeader = Pick<WalContents, "identity" | "start" | "hardState">;
 export class MemoryLog {
   #header: WalHeader | undefined;
   #entries: WalEntry[] = [];
-  /** Incremented by each kill, so that a killed member can no longer write. */
+  /** Incremented by each kill and for each new writer, so that earlier writers can no longer write. */
   #generation = 0;
 
   /** If `header` is given, the log starts after a checkpoint. Otherwise the log does not exist until `create` is called. */

@@ -72,11 +72,14 @@ export function adminMethods(member: StoreMember, api: MemberApi, deps: AdminDep
     }),
     unary(AdminService.finishUpgrade, async (context, { dryRun }) => {
       if (member.isLearner) throw new EtcdError("notForLearner");
+      // `outOfService` is the error code of a member that has stopped serving, for example because its data is corrupt.
       if (member.outOfService !== undefined) throw new EtcdError(member.outOfService);
       await member.gate.admin(context);
       // Wait for a linearizable read barrier, so that the members' versions are up to date.
       await member.readable(context);
       const raised = !dryRun && (await raiseClusterVersion(context));
+      // `newest` is the highest cluster version that this release supports, and `blockers` lists the members that prevent raising
+      // it.
       const { cluster, newest, blockers } = member.versions;
       return { clusterVersion: cluster, newestVersion: newest, raised, blockers: [...blockers] };
     }),

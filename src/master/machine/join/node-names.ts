@@ -19,13 +19,14 @@ export async function isNameBound(client: RestClient, node: string): Promise<boo
 
 /** Revokes all client certificates of this node, and lets another machine take its name. */
 export async function releaseNodeName(client: RestClient, node: string): Promise<void> {
+  // `canBind` is false if the name would not yield a valid ConfigMap name, so it has no binding.
   if (!canBind(node)) return;
   const initialBinding = await fetchBinding(client, node);
   // The write is retried if its outcome is unknown, for example after a timeout.
   await retryOnUnknownOutcome(async (isRetry) => {
     const { keys, wasRemoved, revokedKeys } = isRetry ? await fetchBinding(client, node) : initialBinding;
-    // The earlier attempt succeeded. Any key that is bound now belongs to a new machine with this name, and must be
-    // kept.
+    // If the original keys are already revoked, the earlier attempt succeeded. Any key that is bound now belongs to a new
+    // machine with this name, and must be kept.
     if (isRetry && wasRemoved && initialBinding.keys.every((key) => revokedKeys.includes(key))) return;
     const releasedBinding = toBindingConfigMap(node, {
       keys: [],

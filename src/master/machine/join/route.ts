@@ -90,7 +90,7 @@ async function throwIfNodeIsRunning(deps: JoinDependencies, { name, address }: J
 
 /**
  * Returns true if the Node's Ready condition is merely restored state from `trimast recover`. A recovery raises the revision
- * by RESTORE_REVISION_BUMP, so a Lease that is at least that far behind has not been renewed since.
+ * by RESTORE_REVISION_BUMP, so a node Lease that is at least that far behind has not been renewed since.
  */
 async function isStaleAfterRecovery({ client, etcd }: JoinDependencies, node: Node): Promise<boolean> {
   const lease = await client.resource(RESOURCES.leases, "kube-node-lease").get(node.metadata.name).catch(ignoreNotFound);
@@ -114,10 +114,12 @@ const hashClaim = ({ claim, name }: MasterJoinRequest): string => createHash("sh
 
 async function verifyMasterToken({ client, dataDir }: JoinDependencies, id: string, request: MasterJoinRequest): Promise<TokenSecret> {
   const secret = await client.json<TokenSecret>({ method: "GET", path: secretPath(`${TOKEN_SECRETS.prefix}${id}`) });
+  // `request.proof` is the last part of a master token: an HMAC that only an existing master can compute.
   const proofInput = { bearer: `${id}.${tokenField(secret, "token-secret")}`, expiration: tokenField(secret, "expiration") };
   if (!verifyMasterProof(dataDir, proofInput, request.proof))
     throw failure("Forbidden", `the token ${id} is not valid for masters: ${NEW_TOKEN_ADVICE}`);
-  if (![hashClaim(request), ""].includes(tokenField(secret, TOKEN_KEYS.claim)))
+  const isUnusedOrOwnRetry = [hashClaim(request), ""].includes(tokenField(secret, TOKEN_KEYS.claim));
+  if (!isUnusedOrOwnRetry)
     throw failure("Forbidden", `the token ${id} was used by ${tokenField(secret, TOKEN_KEYS.usedBy)}: ${NEW_TOKEN_ADVICE}`);
   return secret;
 }

@@ -21,7 +21,10 @@ export function parseJoinToken(text: string): JoinToken | undefined {
   return nodeToken === undefined || id === undefined ? undefined : { id, nodeToken, proof };
 }
 
-/** Keys that Trimast adds to the Secret of a bootstrap token. */
+/**
+ * Keys that Trimast adds to the Secret of a bootstrap token. `claim` holds the hash of a secret of the machine that used the
+ * token, so that only that machine can use it again to retry its join.
+ */
 export const TOKEN_KEYS = { role: "trimast-role", usedBy: "trimast-used-by", claim: "trimast-claim" } as const;
 export const TOKEN_SECRETS = { namespace: "kube-system", prefix: "bootstrap-token-", type: "bootstrap.kubernetes.io/token" } as const;
 

@@ -9,7 +9,9 @@ type Api = Pick<RunningApiServer, "listeners" | "useKeys">;
 /** The keys and certificates of a running apiserver. They are updated in place, because components read them for each new connection. */
 export class ActiveKeys {
   readonly tls: { key: string; cert: string; ca: readonly string[] };
+  /** The client certificate with which the API server calls kubelets. */
   readonly nodeClient: Pki["kubeletClient"] & { readonly ca: string };
+  /** The CA and client certificate of the aggregation layer (Kubernetes' "front proxy"). */
   readonly frontProxy: FrontProxy;
   #pki: Pki;
   readonly #caListeners = new Set<() => void>();

@@ -20,7 +20,11 @@ export interface ApiAddresses {
   readonly mayGrow?: boolean;
 }
 
-/** The arguments with which the API thread is started. */
+/**
+ * The arguments with which the API thread is started. `apiFd` and `frontFd` are inherited listening sockets for this
+ * master's own URL and the shared one. `joinsFront` is true if other masters already accept on the shared socket, in which
+ * case this one does so only once it is ready.
+ */
 export interface ApiArguments extends Pick<MasterArguments, "name" | "frontFd" | "joinsFront" | "apiFd"> {
   readonly settings: ApiSettings;
   readonly spec: ApiAddresses;
@@ -47,12 +51,12 @@ export type ApiThreadCommand =
   | ({ readonly kind: "begin"; readonly paths: readonly string[] } & LinkState)
   /**
    * The store's health has changed. `sickness` is the reason why it is unhealthy, if it is. The store counts as healthy
-   * until it reports otherwise.
+   * until it reports otherwise. `isSlow` is true if it was slow recently, even if it is healthy now.
    */
   | { readonly kind: "health"; readonly sickness: Sickness | undefined; readonly isSlow: boolean }
   /** The peer connections changed. `lost` is true if a connection was just closed, or the member's role has changed. */
   | ({ readonly kind: "links"; readonly lost: boolean } & LinkState)
-  /** A request for the thread's fault injector. The response has the same `serial`. */
+  /** A request for the injector of faults into clients' requests. The response has the same `serial`. */
   | { readonly kind: "clients"; readonly serial: number; readonly request: InjectorRequest }
   /** Makes the thread reload its keys and certificates. The response has the same `serial`. */
   | { readonly kind: "keys"; readonly serial: number }
@@ -65,7 +69,9 @@ export type ApiThreadEvent =
   | { readonly kind: "failed"; readonly message: string }
   /** The thread has bound the shared URL's socket, or has closed it if `fd` is undefined. */
   | { readonly kind: "front"; readonly fd: number | undefined }
+  /** This event and the next are the responses to the commands of the same kind. */
   | { readonly kind: "clients"; readonly serial: number; readonly answer: InjectorResponse | { readonly refused: string } }
   | { readonly kind: "keys"; readonly serial: number; readonly problem?: string }
+  /** The faults that are currently injected into the API's clients. */
   | { readonly kind: "faults"; readonly faults: readonly FaultView[] }
   | { readonly kind: "log"; readonly level: LogLevel; readonly message: string; readonly fields: LogFields | undefined };

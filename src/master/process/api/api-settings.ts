@@ -38,6 +38,7 @@ export function buildApiConfig(settings: ApiSettings, host: ApiHost, auditLog: s
     ...fromFiles,
     // `followsEncryption` reloads the encryption configuration when its file changes.
     followsEncryption: settings.encryptionReload ?? false,
+    // `historyMs` is how long past revisions are kept before compaction.
     historyMs: settings.historyMs,
     eventTtlMs: settings.eventTtlMs,
     dualStack: settings.dualStack ?? false,

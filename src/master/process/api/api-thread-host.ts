@@ -80,6 +80,7 @@ export function startApiThread({ args, log, onLoaded, onFatal }: ApiThreadOption
     front: ({ fd }) => {
       frontFd = fd;
     },
+    // "clients" and "keys" are the responses to fault injection requests and to key reloads.
     clients: (response) => injector.handleResponse(response),
     keys: (response) => reloads.handleResponse(response),
     faults: ({ faults }) => injector.updateFaults(faults),
@@ -130,12 +131,16 @@ const readLinkState = (member: StoreMember): LinkState => ({
   isLearner: member.isLearner,
 });
 
-/** Reports the member's health now, and each change of its health, links and role from now on. */
+/**
+ * Reports the member's health now, and each later change of its health, peer connections ("links") and
+ * role. `sickness` is the reason why the member is unhealthy, if it is.
+ */
 function forwardMemberState(member: StoreMember, sendCommand: (message: ApiThreadCommand) => void): readonly { stop(): void }[] {
   let { isLearner } = member;
   const reportRole = (): void => {
     if (isLearner === member.isLearner) return;
     isLearner = member.isLearner;
+    // `lost` makes the API thread notify its listeners. It is set after a role change as well as after a lost connection.
     sendCommand({ kind: "links", ...readLinkState(member), lost: true });
   };
   const reportHealth = (): void => sendCommand({ kind: "health", sickness: member.health.sickness, isSlow: member.health.isSlow });

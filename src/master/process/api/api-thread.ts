@@ -67,6 +67,7 @@ class MirroredLinks implements Links {
   }
   update({ lost, ...state }: Extract<ApiThreadCommand, { readonly kind: "links" }>): void {
     this.#state = state;
+    // `lost` is true if a peer connection was just closed, or the member's role has changed.
     if (lost) for (const listener of this.#lossListeners) listener();
   }
 }
@@ -74,6 +75,7 @@ class MirroredLinks implements Links {
 /** The health of the store's member, as its thread last reported it. */
 class MirroredHealth implements MemberHealth {
   readonly #observers = new Set<() => void>();
+  /** The reason why the member is unhealthy, or undefined if it is healthy. */
   sickness: Sickness | undefined;
   isSlow = false;
 
@@ -107,6 +109,7 @@ function reportFaults(): void {
 }
 
 async function dispatchToInjector(request: InjectorRequest): Promise<InjectorResponse> {
+  // Only a new fault that targets a resource needs its target resolved. `targetsPath` is true if the target is a URL path.
   if (request.kind !== "set" || request.fault.target === undefined || targetsPath(request.fault.kind))
     return handleInjectorRequest(injector, request, openSharedCounters);
   // Only the API server can resolve a resource name, so wait for it if it has not started yet.
@@ -135,6 +138,7 @@ function startApi({ paths, ...state }: Extract<ApiThreadCommand, { readonly kind
     links,
     etcd: new EtcdStub(new ThreadCalls({ port: store, paths, nowMs: () => clock.monotonicMs() })),
     host: { clock, log: createForwardingLog(), random: createNodeRandom() },
+    // The "front" is the API address that all masters share.
     onFrontSocketChanged: (fd) => postEvent({ kind: "front", fd }),
   };
   return startOrUnwind((disposers) => serveApi(options, disposers));
@@ -173,6 +177,7 @@ mainThread.on("message", (command: ApiThreadCommand) => {
       return links?.update(command);
     case "health":
       return health.update(command);
+    // This is a request to inject faults into clients' requests, or to list or end such faults.
     case "clients":
       return void respondToInjectorRequest(command);
     case "keys":

@@ -91,6 +91,7 @@ export async function serveApi(options: ServeApiOptions, disposers: Disposers): 
   const pki = new ActiveKeys(readPki(clusterDir));
   const config = configureClusterApi(options, pki);
   const ownAddress = apiFd === undefined ? addressOf(spec.url) : { fd: apiFd };
+  // With `joinsFront`, other masters already accept on the inherited front socket, so this one joins them only once it is ready.
   const listen = [ownAddress, ...(frontFd === undefined || joinsFront ? [] : [{ fd: frontFd }])];
   const storeHealth = { isSick: () => health.sickness !== undefined, isSlow: () => health.isSlow === true };
   const api = await assembleApi({ ...config, electionMs: settings.store?.electionMs, etcd, listen, injector, ...storeHealth }, disposers);
@@ -135,6 +136,7 @@ function startControlLoops(
   api: RunningApiServer,
   pki: ActiveKeys,
 ) {
+  // `loops` names the control loops to run, and `mirrorOf` lists the upstream registries that the built-in image registry mirrors.
   const { loops = [], mirrorOf = [], schedulerConfig, bootstrapSigner } = settings;
   return startLoops({
     loops,
@@ -195,7 +197,10 @@ export const addressOf = (url: string): Address => {
 };
 const urlHost = (url: string): string => addressOf(url).host;
 
-/** Returns the API address for pods: the shared address if pods can reach it, and otherwise this master's own. */
+/**
+ * Returns the API address for pods: the front if pods can reach it, and otherwise this master's own. The scope is "none" if
+ * the master's own address is not a routable IP either, in which case `ip` is only a stand-in.
+ */
 export function chooseAdvertisedAddress(ownAddress: Address, front: string | undefined): Advertised {
   const shared = front === undefined ? undefined : addressOf(front);
   if (shared !== undefined && isRoutableIp(shared.host)) return { ip: shared.host, port: shared.port, scope: "shared" };
@@ -218,7 +223,7 @@ function ownEndpointUrlOf(advertise: Advertised): string | undefined {
 }
 /**
  * Returns the API server's identity. Masters without an advertised address of their own may share a host name, so their
- * URL distinguishes them.
+ * URL (`among`) distinguishes them.
  */
 export const apiServerIdentity = ({ scope, ip, port }: Advertised, url: string): ApiServerIdentity => ({
   hostname: hostname(),

@@ -21,8 +21,8 @@ export function listReservedMasterNames(dataDir: string, serverCert: string, hos
   const masters = spec?.masters ?? [];
   return {
     hosts: [...hostsInCertificate(serverCert), ...(spec ? apiNames(dataDir, spec) : []), ...hosts],
-    // Node names are reserved only for masters set up by `trimast init` or `join`. A manually configured master's node
-    // joins with a token.
+    // Node names are reserved only for masters set up by `trimast init` or `join`. On a manually configured master, the
+    // node joins with a token like any other, so its certificate must be approved.
     nodes: readMachineFile(dataDir) === undefined ? [] : masters.map(({ name }) => name),
   };
 }

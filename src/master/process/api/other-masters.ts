@@ -17,7 +17,10 @@ export interface OtherMastersOptions {
   readonly clock: Host["clock"];
   /** The URLs of the other masters' APIs, from the cluster file as it was at this master's start. */
   readonly configuredUrls: readonly string[];
-  /** This master's URL, if it is among the endpoints of `kubernetes`. The endpoints then also list masters that were added later. */
+  /**
+   * This master's URL, if it is among the endpoints of the `kubernetes` Service. Those endpoints then also list
+   * masters that were added later.
+   */
   readonly ownEndpointUrl: string | undefined;
   /** These are read on every use, because certificates are renewed in place. */
   readonly tls: Pick<HttpsOptions, "ca" | "cert" | "key">;
@@ -45,7 +48,7 @@ export class OtherMasters {
     const { configuredUrls, tls } = this.#options;
     const servers = [...new Set([...configuredUrls, ...(await this.#readEndpointUrls())])];
     if (servers.length === 0) return "alone";
-    // Each request costs a handshake, so one is enough while that master stays ready.
+    // Each request costs a TLS handshake, so first probe only the master that was ready last time.
     if (this.#lastReadyUrl !== undefined && (await findReady([this.#lastReadyUrl], tls, path)).ready !== undefined) return "ready";
     const { ready, silent } = await findReady(servers, tls, path);
     this.#lastReadyUrl = ready;
@@ -63,7 +66,7 @@ export class OtherMasters {
 
   async #readEndpointUrls(): Promise<readonly string[]> {
     const { api, clock, ownEndpointUrl } = this.#options;
-    // An API that has not loaded would refuse, and the client's retries would delay stepping aside.
+    // While the local API is still starting it would reject the request, and the retries would delay the failover.
     if (ownEndpointUrl === undefined || !api.isAnswering()) return [];
     const identity = loopbackUser("system:apiserver", ["system:masters"]);
     const transport = loopbackTransport({ handle: (request) => api.server.handle(request), identity });

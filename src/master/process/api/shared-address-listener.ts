@@ -12,7 +12,7 @@ export interface SharedAddressOptions {
   readonly host: Pick<Host, "clock" | "log">;
   /** The shared address, or undefined if the cluster has none. */
   readonly address: { readonly host: string; readonly port: number } | undefined;
-  /** The front's socket, if it was inherited. */
+  /** The listening socket for the shared address, if it was inherited from the parent process. */
   readonly fd?: number | undefined;
   /** True if the inherited socket must be added to the API's listeners once the API is ready. */
   readonly listensWhenReady?: boolean;

@@ -3,7 +3,7 @@ import type { MemberHealth, Sickness } from "../../../store/etcd/member/index.js
 
 /** Interval between rounds of requests to the other masters. Only an unhealthy master sends them. */
 export const PROBE_INTERVAL_MS = 250;
-/** Extra delay for a stalled disk. A stall is reported sooner than lag is, and one slow write is no reason to move all clients. */
+/** The delay before the first probe if the disk has stalled. Stalls are reported quickly, and one slow write must not move all clients. */
 export const DISK_GRACE_MS = 1_000;
 /** If no ready master is found in this time, clients get GOAWAY, because they may reach masters that this one cannot. */
 export const GOAWAY_MS = 300;
@@ -16,8 +16,9 @@ export const UNKNOWN_WATCH_MS = 5_000;
 export const NO_QUORUM_WATCH_MS = 30_000;
 
 /**
- * A master that is only slow accepts an equally slow replacement once it has had the same sickness for this long. A disk that stays
- * stalled is in a single write, so it hangs.
+ * A `Sickness` is the reason why a member is unhealthy. If it only lags (`behind`) or its disk has stalled, it at first hands its
+ * clients only to a master that has not been slow itself. Once the same problem has lasted this long, any ready master will do. The
+ * time is shorter for a disk, because a stall that lasts means that a single write is hanging.
  */
 export const EQUALLY_SLOW_MS: Readonly<Partial<Record<Sickness, number>>> = { behind: 30_000, diskStalled: 4_000 };
 
@@ -103,7 +104,10 @@ export class StepAside {
     return false;
   }
 
-  /** Under overload all masters are near the limit, and one of them is always ready by chance. Moving clients there would only add work. */
+  /**
+   * Returns true if only a master that has not been slow recently may take over. When all masters are overloaded, one of them
+   * often happens to be ready, but moving clients to it would only add work.
+   */
   #needsFastMaster(): boolean {
     const { health, host } = this.#options;
     const patienceMs = (health.sickness && EQUALLY_SLOW_MS[health.sickness]) ?? 0;
