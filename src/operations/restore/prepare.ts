@@ -53,7 +53,9 @@ export interface KeysSource {
 
 export interface PreparedRestore {
   readonly spec: ClusterSpec;
+  /** Where the settings came from, as text for messages. */
   readonly origin: string;
+  /** Records which settings came from a configuration file, and which from flags or defaults. */
   readonly provenance: Provenance;
   readonly warnings: readonly string[];
   /** The names of the members to restore into this directory. */
@@ -66,6 +68,7 @@ export interface PreparedRestore {
 /** Reads the backup's and the directory's settings, and runs all checks without writing anything. */
 export async function prepareRestore(file: string, destination: RestoreDestination): Promise<PreparedRestore> {
   const { dataDir, cluster, member, wantsAuto: autoPorts } = destination;
+  // A directory that `trimast init` or `join` has set up has its own recovery procedure, which `advise` describes.
   if (isMachineDirectory(dataDir))
     throw new OperationError("wrongMachineState", `${dataDir} belongs to the service of trimast init or join`, {
       fix: `${advise("allDataLost", detectClusterKind(dataDir))}; for a second cluster, name another --data-dir`,
@@ -119,7 +122,8 @@ function readKeysSource(file: string, { from, dataDir }: RestoreDestination): Ke
 
 function validateTargetDirectory(dataDir: string, { spec, memberNames, source }: PreparedRestore): void {
   const marker = readMarker(dataDir);
-  if (typeof marker !== "object") throwIfUnrelatedFiles(dataDir, spec);
+  const hasReadableMarker = typeof marker === "object";
+  if (!hasReadableMarker) throwIfUnrelatedFiles(dataDir, spec);
   else {
     // An interrupted restore left a marker file. If it covered a master that this restore does not, finishing would
     // remove the marker and let that master start without data.

@@ -35,9 +35,11 @@ export async function restoreRecording({ file, dataDir, toRevision, command }: R
   const name = master?.name ?? "";
   return restoreInto(dataDir, { command, members: [name] }, async (transaction) => {
     const { replayRecording } = await import("../member-data/index.js");
+    // With `stageOnly`, the data is written to a staging folder, and `publish` moves it into place.
     const member = { cluster: spec, name, dataDir: join(dataDir, name), log: SILENT, stageOnly: true };
     const replayed = await replayRecording({ ...member, file, toRevision }).catch(throwReplayError);
     transaction.publish();
+    // The start record notes that the member has data, so that a later loss of that data is detected.
     writeStartRecord(member.dataDir, { id: replayed.memberId, clusterId: replayed.clusterId });
     updateClusterFile(dataDir, () => ({ formatVersion: 1, spec, origin: file, recording: resolve(file), masters: [], addedNodes: [] }));
     return replayed;
@@ -48,7 +50,8 @@ export async function restoreRecording({ file, dataDir, toRevision, command }: R
 function isUnused(dataDir: string): boolean {
   if (!existsSync(dataDir)) return true;
   if (!statSync(dataDir).isDirectory()) return false;
-  if (typeof readMarker(dataDir) !== "object") return readdirSync(dataDir).every(isIgnoredFile);
+  const hasRestoreMarker = typeof readMarker(dataDir) === "object";
+  if (!hasRestoreMarker) return readdirSync(dataDir).every(isIgnoredFile);
   // The marker may belong to an interrupted restore of a real cluster, which must not be overwritten.
   const file = readClusterFile(dataDir);
   return file === undefined || file.recording !== undefined;
@@ -65,5 +68,6 @@ function throwReplayError(error: unknown): never {
  */
 async function buildReplaySpec(): Promise<ClusterSpec> {
   const spec = await withFreePorts(defaultClusterSpec(1));
+  // `loops` lists the control loops to run, such as the controllers and the scheduler.
   return { ...spec, loops: [], nodes: 0, historyMs: HISTORY_MS };
 }

@@ -44,8 +44,8 @@ export interface RestoredCluster<Member extends Restored = Restored> {
 export interface SnapshotOptions extends RestoreDestination {
   readonly file: string;
   /**
-   * How far the revision is raised, as with etcdutl's --bump-revision. The default is KUBERNETES_BUMP if the snapshot
-   * has Kubernetes objects, and otherwise 0.
+   * How far the revision is raised, as with etcdutl's --bump-revision. The default is RESTORE_REVISION_BUMP if the
+   * snapshot has Kubernetes objects, and otherwise 0.
    */
   readonly bumpRevision?: number | undefined;
 }
@@ -122,6 +122,7 @@ function writeCluster<Member extends Restored>(
     // Do not write cluster.json for a single member, or `trimast up` would create empty local copies of the members on
     // other machines.
     if (destination.member === undefined) recordSettings(dataDir, prepared);
+    // A start record notes that the member has data, so that a later loss of that data is detected.
     for (const [name, { memberId, clusterId }] of members) writeStartRecord(join(dataDir, name), { id: memberId, clusterId });
     const hollowNodes = addedNodeGroups(prepared).reduce((sum, { count }) => sum + count, spec.nodes ?? 0);
     return { members, spec, hollowNodes, sourcePath: source?.path, hasKeys: hasKeys(dataDir), volumes, warnings };
@@ -137,6 +138,7 @@ function replacedClusterId(spec: ClusterSpec, { dataDir, member }: RestoreDestin
   return spec.masters.map((m) => readStartRecord(join(dataDir, m.name))?.clusterId).find((id) => id !== undefined);
 }
 
+/** Returns the groups of simulated nodes that were added after the cluster was created. */
 const addedNodeGroups = ({ existingCluster, source }: PreparedRestore): readonly NodeGroup[] =>
   (existingCluster ?? source?.backup)?.addedNodes ?? [];
 

@@ -57,7 +57,10 @@ export interface DriverOptions {
   /** The last phase to run. The rotation pauses after it. */
   readonly until: Phase;
   readonly skippedNodes: readonly string[];
-  /** By default the grace period depends on the kinds of nodes that the cluster has. */
+  /**
+   * The grace period, which gives pods time to reload their credentials before the next phase. By default it depends on
+   * whether the cluster has real or simulated nodes.
+   */
   readonly graceMs: number | undefined;
   /** How long to wait for the confirmations of one phase. */
   readonly timeoutMs: number;
@@ -149,6 +152,7 @@ class RotationDriver {
 
   async #beginOrResume({ rotationStore, state, members }: StoreSession): Promise<Rotation> {
     const { dataDir, kind, report } = this.#options;
+    // A key ring is the set of files of one CA or signing key. During a rotation it holds both the old and the new key.
     const keyRings = KEYS_BY_ROTATION_KIND[kind].map((name) => new KeyRing(dataDir, name)).filter((ring) => ring.exists);
     this.#checkDirectory(keyRings, members);
     await this.#checkMasterVersions(members);
@@ -175,6 +179,7 @@ class RotationDriver {
     const keys = keyRings.map((ring) => ({ ring, key: ring.generate() }));
     // Save the keys to disk first, because a rotation whose keys were lost could not be resumed.
     for (const { ring, key } of keys) ring.trust(key);
+    // The store records only the hashes of the new public keys.
     const next = Object.fromEntries(keys.map(({ ring, key }) => [ring.name, publicKeyHash(key.keyPem)]));
     const rotation: Rotation = { id: randomBytes(ID_BYTES).toString("hex"), cluster: state.cluster, kind, phase: "trust", next };
     if (!(await rotationStore.begin(state, rotation)))
@@ -220,6 +225,7 @@ class RotationDriver {
         "install this version there, then: trimast restart --rolling",
       );
   }
+  /** Reads the rotation's new keys from this master's data directory. Returns undefined if any of them is missing. */
   #readKeys({ kind, next }: Rotation): NewKeys | undefined {
     const names = KEYS_BY_ROTATION_KIND[kind].filter((name) => next[name] !== undefined);
     const keys = names.map((name) => [name, new KeyRing(this.#options.dataDir, name).find(next[name] ?? "")] as const);
@@ -252,13 +258,13 @@ class RotationDriver {
     }
     this.#recordConfirmation(rotation.phase, decision);
     if (decision.kind === "pause") return { kind: "paused", phase: rotation.phase };
-    // The kind "authority" is a CA rotation.
-    if (decision.kind === "begin" && this.#hasWaited(rotation.kind === "authority" ? LIMITS.PHASE_PAUSE_MS : 0)) {
-      if (rotation.kind === "authority" && decision.phase === "sign") await this.#withApi(deleteJoinTokens);
+    const isCaRotation = rotation.kind === "authority";
+    if (decision.kind === "begin" && this.#hasWaited(isCaRotation ? LIMITS.PHASE_PAUSE_MS : 0)) {
+      if (isCaRotation && decision.phase === "sign") await this.#withApi(deleteJoinTokens);
       await rotationStore.advance(state, { ...rotation, phase: decision.phase });
     }
     if (decision.kind !== "finish") return { kind: "inProgress", rotation };
-    if (rotation.kind === "authority") await this.#withApi(deleteJoinTokens);
+    if (isCaRotation) await this.#withApi(deleteJoinTokens);
     await this.#withApi(clearNodeRotationRequest);
     return (await rotationStore.finish(state)) ? finished : { kind: "inProgress", rotation };
   }
@@ -280,6 +286,7 @@ class RotationDriver {
 
   /**
    * Performs the steps that `decideNextAction` requests and collects their results, until it returns a final decision.
+   * "rewrite" updates the API objects that hold CA bundles or tokens, and "ask" asks the nodes to confirm the phase.
    */
   async #evaluatePhase(store: StoreSession, rotation: Rotation): Promise<Exclude<NextAction, { readonly kind: "rewrite" | "ask" }>> {
     const { dataDir, until, skippedNodes: skipped } = this.#options;

@@ -28,6 +28,7 @@ export async function requestNodeRotation(
   { rotation, nodeScope, skipped, ca }: NodeRotationOptions,
 ): Promise<NodeRotationStatus> {
   const { id, phase, next } = rotation;
+  // `next.ca` is the hash of the new CA's public key. It is undefined if only the token signing key is rotated.
   const request: RotationRequest = { step: `${id}/${phase}`, phase, ...(next.ca === undefined ? {} : { authority: next.ca }) };
   const annotations = { [ROTATION_ANNOTATION]: JSON.stringify(request) };
   const maps = trustConfigMaps(client);

@@ -31,6 +31,7 @@ const immutableSecretProblem = ({ metadata }: Secret): PendingTarget => ({
  * servers accept both until the old key is dropped.
  */
 export async function renewTokenSecrets(client: RestClient, { next }: Rotation): Promise<readonly PendingTarget[]> {
+  // `next` holds the hashes of the new public keys, and `sa` is the key that signs service account tokens.
   const keyId = Buffer.from(next.sa ?? "", "hex").toString("base64url");
   const pending: PendingTarget[] = [];
   for (const secret of await listTokenSecrets(client)) {
@@ -57,6 +58,7 @@ export interface Bundles {
  * but do not report when they are done.
  */
 export async function publishBundles(client: RestClient, { phase, next }: Rotation, bundles: Bundles): Promise<readonly PendingTarget[]> {
+  // A bundle is current if it contains the new CA. In the last phase, "drop", it must contain no other CA.
   const isCurrent = (pem: string | undefined, id = next.ca): boolean => {
     const ids = readBundle(pem ?? "").map(publicKeyHash);
     return ids.some((entry) => entry === id) && (phase !== "drop" || ids.every((entry) => entry === id));
@@ -65,6 +67,7 @@ export async function publishBundles(client: RestClient, { phase, next }: Rotati
     throw new Error("the keys in the data directory are not up to date with the rotation: its master is not running");
   const rewrite = ({ metadata }: ConfigMap, data: object): Promise<unknown> =>
     mapsIn(client, metadata.namespace).patch(metadata.name, "merge", { data }).catch(ignoreNotFound);
+  // `NODE_TRUST.name` is kube-root-ca.crt, the ConfigMap that exists in every namespace.
   const { items: rootCaMaps } = await mapsIn(client, "").listAll({ fieldSelector: `metadata.name=${NODE_TRUST.name}` });
   for (const map of rootCaMaps) if (!isCurrent(map.data?.[CA_KEY])) await rewrite(map, { [CA_KEY]: bundles.ca });
 

@@ -88,15 +88,18 @@ async function runNodeUntilDiskHasSpace(dataDir: string, storedMachine: MachineF
     fix: "delete the pod and the PVC that filled it, or other files",
   });
   for (const name of ["SIGTERM", "SIGINT"]) process.on(name, () => process.exit(0));
+  // `spec.front` is the cluster's virtual IP, which must not be mistaken for the machine's own address.
   void superviseNode(dataDir, () => buildNodeArguments(dataDir, withCurrentAddress(storedMachine, spec?.front), spec), log);
   await waitForDiskSpace(dataDir, minWaitMs);
   log.info("disk space is available again, exiting to restart", { dataDir });
   process.exit(0);
 }
 
+/** Reads machine.json, and throws unless `trimast init` or `join` has finished setting up the machine. */
 function readReadyMachine(dataDir: string): MachineFile {
   const machine = readMachineFile(dataDir);
   if (machine?.phase.kind === "ready") return machine;
+  // `advise` returns the fix for a problem in a kind of cluster, here one that was created with `trimast init`.
   const { what, fix } = findUnfinishedSetup(dataDir) ?? {
     what: `${dataDir} is not the data directory of trimast init or join`,
     fix: `trimast init, or ${advise("memberLost", "init")}`,
@@ -106,7 +109,7 @@ function readReadyMachine(dataDir: string): MachineFile {
 
 /**
  * Saves and returns the machine's current IP address. If the address changes later, the process exits so that it
- * restarts with the new one.
+ * restarts with the new one. `front` is the URL of the cluster's virtual IP, which never counts as the machine's address.
  */
 function watchMachineAddress(dataDir: string, storedMachine: MachineFile, log: Log, front?: string): MachineFile {
   const machine = withCurrentAddress(storedMachine, front);

@@ -13,7 +13,7 @@ export function validateApiDirectory(dataDir: string): void {
   if (!existsSync(join(dataDir, "pki", "ca.crt"))) throwIfUnrelatedFiles(dataDir, { masters: [] });
 }
 
-/** Returns a function that creates or renews the certificates of a standalone API server. */
+/** Returns a function that creates or renews the certificates of a standalone API server. `server` is its URL. */
 export function apiCertificateSource(dataDir: string, spec: ClusterSpec | undefined, server: string): () => Pki {
   // Masters in the same directory share this certificate, so a renewal must keep their SANs.
   const masters = spec?.masters.filter(({ name }) => existsSync(masterDirectory(dataDir, name)));

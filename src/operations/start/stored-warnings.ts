@@ -9,6 +9,7 @@ type Cluster = Pick<ClusterFile, "spec" | "addedNodes">;
  */
 export async function storedSettingsWarnings(cluster: Cluster): Promise<readonly string[]> {
   const { store, schedulerConfig } = cluster.spec;
+  // The data directory keeps a copy of the scheduler's configuration, which is used if the original file is missing.
   const isCopy = schedulerConfig !== undefined && isSchedulerCopy(schedulerConfig);
   // An invalid copy is only a warning here: running masters are unaffected, and a starting one fails with the same
   // error.
@@ -18,7 +19,7 @@ export async function storedSettingsWarnings(cluster: Cluster): Promise<readonly
 
 /**
  * Returns warnings about stages, a user's rules for how pods behave on simulated nodes. Stage files from older versions
- * are parsed leniently.
+ * lack `isStrict`, and are parsed leniently.
  */
 async function stagesWarnings({ addedNodes = [] }: Cluster): Promise<readonly string[]> {
   const groups = addedNodes.filter(({ stages }) => stages.some((file) => !file.isStrict));

@@ -43,6 +43,7 @@ export async function createJoinCommand(
   const proof = role === "master" ? [computeMasterProof(dataDir, { bearer, expiration })] : [];
   const token = [bearer, computeCaPin(clientOptions.ca ?? ""), ...proof].join(":");
   const { host, hostname, port } = new URL(clientOptions.server);
+  // The default port is omitted, except after an IPv6 address, whose brackets must also be quoted for the shell.
   const address = Number(port) === PORTS.api && !hostname.startsWith("[") ? hostname : host;
   const quotedAddress = address.startsWith("[") ? `'${address}'` : address;
   return {
@@ -98,6 +99,7 @@ export async function createNodeToken({ dataDir, ttlMs }: TokenOptions): Promise
 }
 
 function checkMastersCanJoin(dataDir: string, settings: ReturnType<typeof deriveMasterSettings>): void {
+  // The proof in a master token is derived from the etcd CA's key, so it is undefined if that key is missing.
   const hasKey = computeMasterProof(dataDir, { bearer: "", expiration: "" }) !== undefined;
   const keyProblem = hasKey ? undefined : "pki/etcd-ca.key is missing on this machine";
   // `deriveMasterSettings` returns a string if the cluster does not support joining. The string is the reason.

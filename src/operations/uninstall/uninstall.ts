@@ -80,6 +80,7 @@ function throwIfQuorumWouldBeLost({ members, quorum }: ClusterView, { name }: Ma
   const localStatus = members.find((m) => m.name === name)?.status;
   const hasOthers = members.some((m) => m.name !== name && m.status !== undefined);
   const isHealthyVoter = isHealthy(localStatus) && localStatus.role !== "learner";
+  // `canLose` is the number of voters that may still fail without a loss of quorum.
   const cannotLoseVoter = hasQuorum(quorum) && quorum.canLose === 0;
   if (isHealthyVoter && hasOthers && cannotLoseVoter)
     throw new OperationError("machineNeeded", `the other masters would have no quorum without ${name}`, {

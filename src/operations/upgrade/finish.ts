@@ -9,6 +9,7 @@ const RAISE_TIMEOUT_MS = 60_000;
 /** The timeout for a backup, which reads the data twice. */
 const BACKUP_TIMEOUT_MS = 15 * 60_000;
 
+/** The cluster's version, the newest version that this release supports, and the members that block an upgrade. */
 export type Versions = Awaited<ReturnType<RemoteAdmin["finishUpgrade"]>>;
 export type UpgradeEvent = Warning | { readonly kind: "backupSaved"; readonly name: string; readonly path: string };
 

@@ -47,6 +47,7 @@ export function inspectClusterFile(dataDir: string): { readonly file?: ClusterFi
 }
 
 function matchesStoredText(file: ClusterFile, text: string | undefined, dataDir: string): boolean {
+  // In a copied data directory, `readClusterFile` drops the processes of the original directory, so do the same here.
   const stored = tryParse(() => withoutOriginalProcesses(JSON.parse(text ?? "") as ClusterFile, dataDir));
   return JSON.stringify(stored) === JSON.stringify(file);
 }

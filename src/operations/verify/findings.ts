@@ -8,6 +8,7 @@ import { damagedFinding, type Finding, okFinding, unknownFinding } from "./check
  * whether startup would repair it or fail.
  */
 
+/** The member that a suggested fix refers to: its name, its ID and its peer URLs. */
 export type AdviceTarget = Parameters<typeof buildAdvice>[1];
 type ResumePlan = Extract<StartupPlan, { kind: "resume" }>;
 
@@ -40,13 +41,14 @@ export function describeSurvey(survey: MemberScan, { member, isConfigured, hasLo
   ];
 }
 
-/** Fills in the unknown flags. It assumes that the bootstrap members (`initialMembersSource`) are those in the configuration. */
+/** Fills in what the unknown flags would determine. It assumes that they list the members that bootstrapped the cluster. */
 const withFlags = (onDisk: DiskContents, flags: Pick<DiskContents, "hasConfiguredPeers">): DiskContents => ({
   ...onDisk,
   ...flags,
   initialMembersSource: onDisk.initialMembersSource === "unknown" ? "configured" : onDisk.initialMembersSource,
 });
 
+/** The advice is the same as for an outdated copy of the directory ("oldCopy"). */
 export const noDataFinding = (member: AdviceTarget): Finding =>
   damagedFinding("directory", "holds no data", `if ${member.name} has never run, start it. Otherwise: ${buildAdvice("oldCopy", member)}`);
 
@@ -54,6 +56,7 @@ function termAndVoteFinding({ hardStateCopies }: MemberScan): Finding {
   if (hardStateCopies.record === "absent")
     return okFinding("record", "none yet, which is normal after a restore or with a version before 0.4.0");
   if (hardStateCopies.record === "damaged") return damagedFinding("record", "no copy of the promise record (term and vote) is readable");
+  // `unsound` lists the files that are missing or damaged.
   if (hardStateCopies.unsound.length > 0)
     return damagedFinding("record", `${hardStateCopies.unsound.join()} is missing or damaged; the other copy is intact`);
   return okFinding("record", `both copies are intact, term ${hardStateCopies.record.term}`);
@@ -63,6 +66,8 @@ function walFinding({ log }: DiskContents, plan: StartupPlan): Finding {
   if (log.kind === "absent") return damagedFinding("log", "the log is missing");
   if (log.kind === "damaged") return damagedFinding("log", log.why);
   if (plan.kind === "refuse") {
+    // "onlyLogLost" means that no other member has the missing entries. "votesUnknown" means that the member could vote
+    // twice in a term, because either its WAL or its stored term and vote is damaged.
     const isMissingEntries = plan.refusal === "onlyLogLost" || plan.refusal === "votesUnknown";
     // If startup would fail because of the term and vote, that is reported in their own finding.
     if (isMissingEntries && !plan.why.includes("promise record")) return damagedFinding("log", plan.why);
@@ -88,6 +93,7 @@ function backendFinding({ onDisk: { state: stateStatus }, state }: MemberScan, p
   if (stateStatus.kind === "damaged") return damagedFinding("state", stateStatus.why);
   if (stateStatus.kind === "empty" || state === undefined) return damagedFinding("state", "the stored state is missing");
   if (plan.kind === "resume" && plan.stateDamage !== undefined) return damagedFinding("state", plan.stateDamage);
+  // "onlyStateLost" means that neither the WAL nor another member can replace the backend.
   if (plan.kind === "refuse" && plan.refusal === "onlyStateLost") return damagedFinding("state", plan.why);
   const { mvcc, appliedIndex } = state;
   return okFinding("state", `all checksums match: ${mvcc.keyCount()} keys, revision ${mvcc.revision()}, index ${appliedIndex}`);

@@ -167,6 +167,7 @@ async function inspectMember(
   if (memberProbe.kind === "silent") return withSingleFinding(noResponseFinding(memberProbe.urls, memberProbe.error));
   if (memberProbe.status.header.memberId !== member.id)
     return withSingleFinding(wrongMemberFinding(memberProbe.urls, memberProbe.status.header.memberId));
+  // Alarms are left out here, because `alarmChecks` reports them.
   const problems = memberProbe.status.errors.filter((error) => !error.includes("alarm:"));
   const checks = checksFor(name, statusFinding(memberProbe.status, problems));
   const isRepairing = problems.some((error) => error.includes("repairing"));
@@ -208,6 +209,7 @@ export async function prepareReplicas(
   running: readonly RunningMember[],
   connectOptions: ConnectOptions,
 ): Promise<readonly Omit<Replica, "directory">[]> {
+  // Waiting for index 0 only refreshes the status.
   const current = await Promise.all(running.map((member) => waitForIndex(member, 0, connectOptions)));
   const newest = Math.max(0, ...current.map(({ status }) => status.raftAppliedIndex));
   const hasCaughtUp = ({ status }: RunningMember): boolean => status.raftAppliedIndex >= newest;

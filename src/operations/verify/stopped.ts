@@ -92,6 +92,7 @@ async function inspect(memberDir: MemberDirectory, copies: BackendCopies): Promi
   return { name: member.name, findings, ids, ...(loaded === undefined ? {} : { loaded }) };
 }
 
+/** The "promise record" is the stored Raft term and vote, which is kept in the files promise.1 and promise.2. */
 const UNKNOWN_MEMBER_DETAIL = "neither a promise record nor a log says which member this is";
 const UNKNOWN_MEMBER_FIX = "with other members: remove this one, move its directory away and add it again. Without: restore a snapshot";
 
@@ -123,7 +124,7 @@ function configuredIds({ configured }: MemberDirectory): Ids | undefined {
 
 /**
  * Returns the IDs that startup would use. For a bootstrap member of a single-machine cluster they are derived from the
- * configuration, and otherwise they are read from the WAL.
+ * configuration, and otherwise they are read from the stored term and vote or from the WAL.
  */
 async function resolveIds(memberDir: MemberDirectory, disk: Disk): Promise<Ids | undefined> {
   const hasIdentityFile = (await disk.readFile(IDENTITY_FILE)) !== undefined;
@@ -146,6 +147,7 @@ function readMemberDirectory(
   const expectedIds = configuredIds(memberDir);
   const initialMembers = memberDir.configured === undefined ? [] : bootstrapMembers(memberDir.configured.cluster);
   const isBootstrapMember = expectedIds?.id === ids.id && expectedIds.clusterId === ids.clusterId;
+  // Seeds are the peers that a member contacts before its log tells it the membership.
   const seeds = initialMembers.filter((m) => m.id !== expectedIds?.id);
   const store = memberDir.configured?.cluster.store ?? DEFAULT_STORE;
   return scanMemberStorage(

@@ -93,6 +93,7 @@ function discoverLayout(dataDir: string): Layout {
     if (!existsSync(dataDir)) return { ...EMPTY_LAYOUT, checks };
     const subdirectories = readdirSync(dataDir).map((name) => ({ name, directory: masterDirectory(dataDir, name) }));
     const directories = subdirectories.filter(({ directory }) => looksLikeMember(directory));
+    // An interrupted restore of a single member may have left nothing but its marker file.
     const isOneMember = looksLikeMember(dataDir) || (directories.length === 0 && readMarker(dataDir) !== "absent");
     if (isOneMember) return { ...EMPTY_LAYOUT, isOneMember, directories: [{ name: basename(resolve(dataDir)), directory: dataDir }] };
     if (finding !== undefined || directories.length === 0) return { ...EMPTY_LAYOUT, checks, directories };

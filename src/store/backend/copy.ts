@@ -49,8 +49,10 @@ const linkOrCopy =
 
 async function copyBackend(backend: CopyPaths): Promise<void> {
   const { from } = backend;
+  // The backend's own CURRENT file names its active LevelDB database, which is called a generation.
   const current = await retryOnceIfDamaged(async () => parseCurrent(await readIfPresent(join(from, CURRENT)), from));
   if (current === undefined) return assertNoOrphanedDatabase((await ignoreMissingFile(from, "list", () => readdir(from))) ?? [], from);
+  // The marker file records whether the last shutdown was clean.
   const marker = joinBoth(backend, MARKER_FILE);
   const lastShutdown = parseMarker(await readIfPresent(marker.from));
   const database = joinBoth(backend, generationName(current.generation));

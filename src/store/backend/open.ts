@@ -13,7 +13,7 @@ import { BackendDamaged, type BackendOptions } from "./types.js";
 
 // Opens a member's LevelDB backend. Its directory holds numbered LevelDB databases ("generations"), and a CURRENT file
 // that points to the active one. Installing a snapshot creates a new generation. A backend in an older format is
-// migrated to the packed format, which stores several records in each LevelDB value.
+// migrated to the packed format, which stores several records in each LevelDB value (a "pack").
 
 /**
  * Opens the backend in `directory`, creating it when there is none. Throws BackendDamaged, BackendTooNew or DiskError; then nothing stays
@@ -30,9 +30,10 @@ export async function openLevelBackend(backendOptions: BackendOptions): Promise<
   const location = join(nativeDirectory, generationName(current.generation));
   const inspection = chooseInspection(current, lastShutdown);
   await inspectDatabase(location, inspection);
-  // Writing the marker also syncs the directory. That makes CURRENT durable before the generations that it does not point to are deleted.
+  // "suspect" makes the next startup verify every block, in case this process dies while it opens the database. Writing
+  // the marker also syncs the directory, which makes CURRENT durable before the other generations are deleted.
   await marker.write("suspect");
-  // A backend that was never used is empty, so it needs no migration.
+  // `used` is false until the backend has a checkpoint. Before that it is empty, so it needs no migration.
   const needsMigration = current.format < FORMAT.packs && current.used;
   let opened: { close(): Promise<void> } | undefined;
   try {

@@ -120,6 +120,7 @@ const TARGETS: Readonly<Record<CompareTarget["kind"], Validator<CompareTarget>>>
   lease: record({ kind: oneOf("lease"), lease }),
   mismatch: record({ kind: oneOf("mismatch") }),
 };
+// "mismatch" stands for a compare target that etcd does not know, and "unknown" for such an operator.
 const targetKind = oneOf("version", "create", "mod", "value", "lease", "mismatch");
 const compare = record<Compare>({
   ...KEY_RANGE_FIELDS,
@@ -127,6 +128,7 @@ const compare = record<Compare>({
   target: (value, path) => TARGETS[targetKind(requireObject(value, path)["kind"], `${path}.kind`)](value, path),
 });
 
+// "empty" stands for a RequestOp in which no request is set.
 const opKind = oneOf("range", "put", "deleteRange", "txn", "empty");
 const NON_TXN_OPS = { range, put, deleteRange, empty: record({ kind: oneOf("empty") }) } as const;
 const unvalidated: Validator<unknown> = (value) => value;

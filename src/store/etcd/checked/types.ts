@@ -38,7 +38,7 @@ export interface TxnInput {
   readonly success?: readonly RequestOpInput[];
   readonly failure?: readonly RequestOpInput[];
 }
-/** Within a transaction, `kind` is required. */
+/** Within a transaction, `kind` is required. "empty" stands for a RequestOp in which no request is set. */
 export type RequestOpInput =
   | (RangeInput & { readonly kind: "range" })
   | (PutInput & { readonly kind: "put" })

@@ -34,7 +34,7 @@ export const flag: Validator<boolean> = (value, path) =>
 export const number: Validator<number> = (value, path) =>
   typeof value === "number" && !Number.isNaN(value) ? value : throwTypeError(path, "a number", value);
 
-/** Infinity and other numbers beyond 2^53 mean "unlimited", and are clamped to the largest number that the log can hold exactly. */
+/** Infinity and other numbers beyond 2^53 mean "unlimited", and are clamped to the largest number that the Raft log can hold exactly. */
 export const integer: Validator<number> = (value, path) => {
   if (typeof value !== "number" || Math.trunc(value) !== value) return throwTypeError(path, "a whole number", value);
   return Math.min(Math.max(value, -Number.MAX_SAFE_INTEGER), Number.MAX_SAFE_INTEGER);

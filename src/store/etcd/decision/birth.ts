@@ -35,6 +35,7 @@ export function checkFirstStart(identity: Identity, evidence: Evidence): CheckRe
 export function checkNotStartedBefore({ id, isInitialMember, isRestored }: Identity, { machineRecord }: Evidence): CheckResult {
   if (machineRecord !== undefined && (isInitialMember || machineRecord.id === hexId(id)))
     return rejectStart({ rule: "ranBefore", id, says: "machine" });
+  // A restore writes the member's data, so the directory of a restored member cannot be empty either.
   return isRestored ? rejectStart({ rule: "ranBefore", id, says: "restore" }) : undefined;
 }
 
