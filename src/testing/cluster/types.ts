@@ -10,7 +10,7 @@ import type { Duration } from "./world.js";
 
 /** The options of `startCluster`, which starts a cluster inside a test's process. */
 export interface ClusterOptions {
-  /** The number of masters: 1 (the default), 3 or 5. They are named m1, m2 and so on. A clone has as many as its original. */
+  /** The number of masters (each an API server with a store member): 1 (the default), 3 or 5, named m1, m2 and so on. A clone has as many as its original. */
   readonly masters?: number;
   /** Selects whether the controllers and the scheduler run; `true` starts all. By default none run, so only the test changes objects. */
   readonly loops?: boolean | readonly Loop[];
@@ -31,7 +31,7 @@ export interface TestCluster<_Kind extends FaultKind = never> {
   readonly client: RestClient;
   /** Returns an in-process API client for another user, with the permissions that RBAC grants that user. */
   as(user: string, groups?: readonly string[]): RestClient;
-  /** Gives direct access to the cluster's store. No fault hits these calls. */
+  /** Gives direct access to the cluster's store. Injected faults do not affect these calls. */
   readonly etcd: EtcdApi;
   /** Opens a loopback socket for kubectl and other clients. Its address stays the same when masters die. */
   https(credentials?: Credentials): Promise<{ readonly server: string; readonly kubeconfig: string }>;
@@ -55,7 +55,7 @@ export interface TestCluster<_Kind extends FaultKind = never> {
   fault(options: FaultOptions): Promise<FaultHandle>;
   /** Ends all partitions and all client faults. */
   heal(): Promise<void>;
-  /** Reports each client's watches, lag and rule violations (its conduct). Recording starts with the first call or the first fault. */
+  /** Reports each client's watches, lag and misuse of the API. Recording starts with the first call or the first fault. */
   clients(): ClientsView;
 
   /** Polls the probe until it returns a value other than undefined or false, and resolves to that value. A probe that throws is retried. */

@@ -5,6 +5,7 @@ import type { Host } from "../../lib/host/index.js";
 import { createNodeClock, createNodeRandom } from "../../lib/host/node/index.js";
 import type { LoopsOptions } from "../../master/loops/index.js";
 
+/** The cluster's temporary CA, and the certificates and kubeconfigs that it issues. */
 export type Keys = ReturnType<typeof temporaryPki>;
 
 /**
@@ -13,6 +14,7 @@ export type Keys = ReturnType<typeof temporaryPki>;
  */
 export interface World extends Pick<Host, "clock" | "random">, Pick<ApiServerOptions, "ids" | "dial" | "localWebhook"> {
   readonly keys: Keys;
+  /** Overrides the leader-election timings of the built-in controllers and the scheduler. */
   readonly election?: LoopsOptions["election"];
   /** The directory for the files of child processes. It defaults to the system's temporary directory. */
   readonly tempDir?: string;
@@ -20,7 +22,7 @@ export interface World extends Pick<Host, "clock" | "random">, Pick<ApiServerOpt
   readonly onApiRequest?: () => void;
   /**
    * If set and a client enables the store's authentication, the API server and the test's own etcd client call the store
-   * as root. Faults still identify clients by their port.
+   * as root. Fault injection still tells the store's clients apart by the port to which they connect.
    */
   readonly ownsStore?: boolean;
   /** Advances simulated time until `work` settles, and returns its result. Every promise that the test awaits is wrapped in it. */

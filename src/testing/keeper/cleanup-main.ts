@@ -32,6 +32,7 @@ export function runCleanupProcess<Flags>({ up, reset }: ClusterCommands<Flags>):
 
   const cleanUp = async (): Promise<void> => {
     shutdown.abort();
+    // After a normal exit, unregistered processes are spared, because the user's command left them running on purpose.
     killAll(isParentDone ? processesToKill : [...processesToKill, ...findUnreported(directory)]);
     await cluster;
     await removeDirectory(directory, reset);
@@ -46,6 +47,7 @@ export function runCleanupProcess<Flags>({ up, reset }: ClusterCommands<Flags>):
   };
 
   process.on("message", (request: CleanupRequest<Flags>) => {
+    // "guard" updates the registered processes, "done" announces a normal exit, and "up" starts the cluster.
     if (request.kind === "guard") processesToKill = request.processes;
     else if (request.kind === "done") isParentDone = true;
     else {

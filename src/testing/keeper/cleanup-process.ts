@@ -47,7 +47,7 @@ export class CleanupProcess<Flags, Code> {
     await this.#waitForEvent("ready");
     return join(this.#directory, CLUSTER_FOLDER);
   }
-  /** Ensures that the child is killed if this process exits first. */
+  /** Ensures that the child is killed if this process exits first. With `isGroup`, its whole process group is killed. */
   guard(child: Child, isGroup: boolean): void {
     if (child.pid === undefined) return;
     const target = { ...refOf(child.pid), isGroup };

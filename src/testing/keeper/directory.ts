@@ -20,7 +20,10 @@ export function makeDirectory(): string {
   return directory;
 }
 
-/** Runs `reset` first, which removes the cluster's state outside the directory and its pods' mounts inside. If that fails, the directory stays. */
+/**
+ * If the directory holds a cluster, `reset` runs first. It unmounts the pods' volumes and removes whatever the cluster
+ * created elsewhere on the machine. If it fails, the directory is kept.
+ */
 export async function removeDirectory(directory: string, reset: (dataDir: string) => Promise<unknown>): Promise<void> {
   const dataDir = join(directory, CLUSTER_FOLDER);
   if (readClusterFile(dataDir) !== undefined) await reset(dataDir);

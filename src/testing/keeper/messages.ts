@@ -15,6 +15,7 @@ export interface StartFailure<Code> {
   readonly fix: string;
 }
 
+/** `Flags` is the type of the `trimast up` options with which an "up" request starts the cluster. */
 export type CleanupRequest<Flags> =
   /** `env` holds additional variables for the cluster's processes, including restarted ones. */
   | { readonly kind: "up"; readonly flags: Flags; readonly env: NodeJS.ProcessEnv }
@@ -23,6 +24,7 @@ export type CleanupRequest<Flags> =
   /** The parent is exiting normally, so processes that its command left running on purpose are not killed. */
   | { readonly kind: "done" };
 
+/** "directory" announces the temporary directory. The other events report on the start of the cluster. */
 export type CleanupEvent<Code> =
   | { readonly kind: "directory"; readonly path: string }
   | { readonly kind: "ready" }

@@ -25,6 +25,7 @@ function toApiPath(item: Item): string {
 /** Deletes or edits the child, or fails or evicts the pod. Returns undefined if this run has no such child. */
 export async function damageChild(testbed: Testbed, action: DamageAction): Promise<ChildDamage | undefined> {
   const { history, events, cluster } = testbed;
+  // The pod actions name no object. They target the first of the controller's running pods.
   const victim = "id" in action ? history.currentState.get(action.id) : findRunningPods(events, history.currentState)[0];
   if (victim === undefined) return undefined;
   const path = toApiPath(victim);
@@ -39,6 +40,7 @@ export async function damageChild(testbed: Testbed, action: DamageAction): Promi
 
 /** Omits the damaged child: a failed or terminating object may linger, and must not count as its own replacement. */
 export function withoutVictim(state: Snapshot, { action, victim }: ChildDamage): Snapshot {
+  // An edited child stays in the state, and so does a replacement, which has the same name but a new UID.
   const remaining = state.get(idOf(victim));
   if (action.do === "edit child" || remaining === undefined || parseBody(remaining).metadata?.uid !== parseBody(victim).metadata?.uid)
     return state;

@@ -11,7 +11,7 @@ import type { LateOutcome } from "./types.js";
 export class ExtendedWait {
   /** The first failure in this run from which the controller recovered during an extended wait. */
   late: LateOutcome | undefined;
-  /** The run's deadlines are extended by this much. */
+  /** The sum of all extended waits in this run, by which its deadlines are postponed. */
   totalExtensionMs = 0;
   readonly #testbed: Testbed;
   readonly #isWorthWaiting: (finding: Finding) => boolean;
@@ -25,7 +25,7 @@ export class ExtendedWait {
   get isRunning(): boolean {
     return this.#currentWait !== undefined && this.#testbed.nowMs <= this.#currentWait.untilMs;
   }
-  /** Returns the extra time that the current failure has had beyond the recovery timeout. It is valid once the wait is over. */
+  /** Returns the full length of the current failure's extended wait, even if it is still running, or 0 if there is none. */
   get currentExtensionMs(): number {
     return this.#currentWait === undefined ? 0 : EXTENDED_WAIT_MS;
   }
@@ -45,7 +45,7 @@ export class ExtendedWait {
     return true;
   }
   /**
-   * Call this when the expected state has been reached. `delay` gives the test step and the real time at which the fault
+   * Call this when the expected state has been reached. `cause` gives the test step and the real time at which the fault
    * occurred. If it is undefined, the recovery is not reported as late.
    */
   recordRecovery(delay: { readonly step: number; readonly sinceMs: number } | undefined): void {

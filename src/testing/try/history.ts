@@ -19,7 +19,7 @@ export class History {
   revision = 0;
   readonly #items = new Map<string, Item>();
   readonly #readResources: ReadResourcePrefixes;
-  /** Includes resources that have since been deleted. */
+  /** Maps each key prefix to its resource name, including resources that have since been deleted. */
   readonly #resources = new Map<string, string>();
 
   private constructor(resources: ReadResourcePrefixes) {
@@ -67,6 +67,7 @@ export class History {
     const [key, text] = [utf8Text(bytes), utf8Text(value)];
     if (key === COMPACTION_KEY) return undefined;
     if (!key.startsWith(REGISTRY_PREFIX)) return { resource: "", name: key, text, isLeased: lease !== 0n };
+    // An unknown prefix may belong to a new CRD, so reload the prefixes and try again.
     const prefix = this.#findResourcePrefix(key) ?? this.#findResourcePrefix(key, this.#readResources());
     // Skip the API server's internal records, such as its addresses.
     if (prefix === undefined) return undefined;
@@ -74,6 +75,7 @@ export class History {
   }
   #findResourcePrefix(key: string, newResources: ReadonlyMap<string, string> = new Map()): string | undefined {
     for (const [prefix, resource] of newResources) this.#resources.set(prefix, resource);
+    // A prefix has one segment after /registry/ ("pods/") or two ("example.com/widgets/").
     const firstSegmentEnd = key.indexOf("/", REGISTRY_PREFIX.length) + 1;
     return [key.slice(0, firstSegmentEnd), key.slice(0, key.indexOf("/", firstSegmentEnd) + 1)].find((prefix) =>
       this.#resources.has(prefix),

@@ -24,10 +24,10 @@ export const STEP_LIMIT_MS = 60_000;
  * blocked by them.
  */
 export const BLOCKED_STEP_FACTOR = 2;
-/** The steps' EXIT traps get this long at the end of a run. */
+/** At the end of a run, the shell gets this long to run any EXIT traps that the steps have set. */
 export const SHELL_EXIT_MS_MAX = 2_000;
 export const POLL_MS = 20;
-/** Cap on the time credited per poll, so that a stall of this process is not taken for idleness. */
+/** One poll advances the run's timeouts by at most this much, so that a stall of this process is not mistaken for idleness. */
 export const POLL_ELAPSED_MS_MAX = 30;
 /** A stall of this process advances the test cluster's clock by at most this much, which is far below the Raft election timeout. */
 export const STALL_ELAPSED_MS_MAX = 50;
@@ -62,8 +62,8 @@ export const PAUSE_FACTOR = 1.5;
 /** A controller that exits by itself is restarted at most this often in one run. */
 export const RESTARTS_MAX = 5;
 /**
- * With `--as-pod`, the crash-loop backoff starts at this delay. A kubelet starts at 10 s, or at this value with
- * ReduceDefaultCrashLoopBackOffDecay.
+ * With `--as-pod`, which restarts the controller like a container, the crash-loop backoff starts at this delay.
+ * A kubelet starts at 10 s, or at this value with ReduceDefaultCrashLoopBackOffDecay.
  */
 export const BACKOFF_MS = 1_000;
 /**
@@ -87,8 +87,8 @@ export const DIFFERENCES_MAX = 20;
  */
 export const TIMEOUT_RESETS_MAX = 3;
 /**
- * Sets the overall deadline of a test step in a run with faults: this multiple of its baseline duration and recovery
- * timeout, plus the other timeouts.
+ * In a run with faults, a test step's overall deadline is this factor times the sum of its baseline duration and the
+ * recovery timeout. The other timeouts are added on top.
  */
 export const DEADLINE_FACTOR = 3;
 /**

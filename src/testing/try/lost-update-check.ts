@@ -15,6 +15,7 @@ export class LostUpdateCheck {
 
   constructor(testbed: Testbed) {
     this.#testbed = testbed;
+    // `patienceMs` is the time that the controller gets to recover from a fault.
     this.#deadlineMs = testbed.nowMs + testbed.config.scenario.patienceMs;
   }
 
@@ -25,6 +26,7 @@ export class LostUpdateCheck {
     if (this.#lastCheckedCount === history.changes.length + events.length) return undefined;
     this.#lastCheckedCount = history.changes.length + events.length;
     const verdict = checkLostUpdate(history.changes, events);
+    // "open" means that it is too early to tell whether the annotation survives.
     if (verdict.kind !== "open") this.isPending = false;
     return verdict.kind === "lost" ? verdict.finding : undefined;
   }

@@ -17,6 +17,7 @@ const listClusterPorts = (env: NodeJS.ProcessEnv): readonly number[] =>
 export class NetworkNamespaces {
   readonly #byName = new Map<"first" | "second", NetworkNamespace>();
 
+  /** Returns the command prefix that runs a command in that replica's namespace, with the cluster in `env` reachable. */
   enter(name: "first" | "second", env: NodeJS.ProcessEnv): Promise<readonly string[]> {
     const network = this.#byName.get(name) ?? new NetworkNamespace();
     this.#byName.set(name, network);

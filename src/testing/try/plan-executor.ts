@@ -20,6 +20,7 @@ import { FIRST_REPLICA_USER, SECOND_REPLICA_USER, type Testbed } from "./testbed
 // Injects the faults of one plan during a run of `trimast try`, which tests a controller with the user's shell steps. A
 // plan is a list of actions, each scheduled before or after a step. A fault "hits" when it affects a request.
 
+/** Returns whether the action injects a fault into the controller's connections, rather than into single requests. */
 const isOutage = (action: Action): boolean => action.do === "set" && getFaultDefinition(action.fault.kind).at === "connection";
 
 /** Carries out each action of a plan before or after the test step at which it is scheduled. */
@@ -52,6 +53,7 @@ export class PlanExecutor {
   /** Lists the faults that end after a duration. */
   readonly #timedFaults: ActiveFault[] = [];
   readonly #pendingTasks = new Set<Promise<unknown>>();
+  /** The fault that withholds a watch's events between a "hold" action and its "release". */
   #holdFault: ActiveFault | undefined;
   /** A fault that is already active, but whose duration is counted only from the start of the next test step. */
   #deferredTimer: { readonly activeFault: ActiveFault; readonly forMs: number } | undefined;
@@ -62,6 +64,7 @@ export class PlanExecutor {
   #secondFault:
     | { readonly held: ActiveFault; readonly fault: PlannedFault; readonly atMs: number; readonly hasReopened: boolean }
     | undefined;
+  /** True once the plan has acted directly, for example by killing the controller, rather than through a request. */
   #hasIntervened = false;
   #takeoverDeadlineMs: number | undefined;
 
@@ -102,7 +105,7 @@ export class PlanExecutor {
     return this.#pendingTasks.size > 0 || this.#testbed.injector.faults().length > 0 ? "under way" : "over";
   }
 
-  /** Returns whether the controller loses its connections just before that step. It may take long to notice. */
+  /** Returns whether the controller loses its connections just before that step. The controller may be slow to notice. */
   isDisconnectedAt(step: number): boolean {
     return this.#plan?.actions.some((action) => isOutage(action) && "before" in action && action.before === step) === true;
   }
@@ -116,6 +119,7 @@ export class PlanExecutor {
    * nothing new and exhausts the restart limit.
    */
   onControllerExit(): void {
+    // This applies only to plans with a grace period, which is extra recovery time for the client's backoff.
     if (this.#plan?.graceMs === undefined) return;
     for (const { id, hits } of this.#timedFaults) if (hits > 0) this.#testbed.injector.end(id);
   }
@@ -194,6 +198,7 @@ export class PlanExecutor {
     }
   }
 
+  /** Breaks the held watch with `fault`. If `again` is set, that fault then breaks the reopened watch too. */
   #release({ fault, again }: Extract<Action, { readonly do: "release" }>): void {
     const held = this.#holdFault;
     if (held === undefined) return;
@@ -215,6 +220,7 @@ export class PlanExecutor {
       this.#secondFault = undefined;
     }
   }
+  /** Starts the stopped controller, or uncordons the nodes after checking that nothing reported readiness without its pods. */
   async #endWithholding(readiness: Parameters<typeof checkEarlyReadiness>[0]): Promise<void> {
     const { withheld } = this;
     this.withheld = undefined;
@@ -277,6 +283,7 @@ export class PlanExecutor {
     this.#deferredTimer = { activeFault: this.#setFault(fault), forMs };
     this.#trackTimedFault(this.#deferredTimer.activeFault);
   }
+  /** Injects the fault, and schedules any kill that goes with it. With `lastsMs`, the fault ends that long after its first hit. */
   #setFaultWithHandlers(fault: PlannedFault, lastsMs: number | undefined): void {
     const { injector, cluster } = this.#testbed;
     const activeFault = this.#setFault(fault);
@@ -302,6 +309,7 @@ export class PlanExecutor {
     return tracked;
   }
 
+  /** Restarts the controller, and serves it lists from just before its `nth` deletion (counted from 0) of that resource. */
   async #restartWithStaleList(resource: string, nth: number): Promise<void> {
     const deletions = this.#testbed.events
       .filter((event) => event.kind === "write")

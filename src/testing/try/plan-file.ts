@@ -31,6 +31,7 @@ const isFault: Validator = (value) => {
   if (!isRecord(value) || !isFaultKind(String(value["kind"]))) return false;
   const fault = value as unknown as ClientFault;
   return (
+    // The user and the revision are only filled in when the plan runs, so validate with placeholders.
     validateFault({ ...fault, user: "program", ...(getFaultDefinition(fault.kind).needs === "revision" && { revision: 1 }) }) === undefined
   );
 };
@@ -71,6 +72,7 @@ const PLAN_FIELDS: Readonly<Record<keyof Plan, Validator>> = {
   graceMs: (value) => value === undefined || isCount(value),
   excusesExit: (value) => value === undefined || isBoolean(value),
 };
+/** Lists the fields of each kind of action. `Action` documents what they mean. */
 const ACTION_FIELDS: Readonly<Record<Action["do"], Readonly<Record<string, Validator>>>> = {
   set: { fault: isFault, lastsMs: (value) => value === undefined || isCount(value) },
   hold: { watch: isWatch },

@@ -37,7 +37,7 @@ export class PreparedSearch {
   invariants: Invariants | undefined;
   /** Includes the resources that the steps or the controller define. */
   resources: readonly string[] = [];
-  /** Holds the container's environment from each baseline run. */
+  /** Holds, for each baseline run, the variables that the controller received from its Deployment (`--for`). */
   readonly containerEnvs: NodeJS.ProcessEnv[] = [];
   readonly #runs: (readonly Phase[])[] = [];
   #baseline: Baseline | undefined;
@@ -113,6 +113,7 @@ export class PreparedSearch {
 }
 
 function saveLogIfStopped(testbed: Testbed): void {
+  // `referenceFiles` is the base path for the files of a baseline run that did not succeed.
   const { signal, referenceFiles } = testbed.config;
   if (signal.aborted && referenceFiles !== undefined) saveLog(testbed, referenceFiles, "none: the run was stopped");
 }
@@ -175,6 +176,7 @@ async function setUp(config: SearchConfig): Promise<PreparedSearch> {
     }
     await waitUntilIdle();
     const { currentState: objects } = testbed.history;
+    // With `--for`, the controller runs locally in place of a Deployment's pod (the workload), under its service account.
     const { account, workload } = findInstalled(config.scenario, objects);
     for (const secret of workload === undefined ? [] : createMissingCertificates(workload, objects, config.keys)) {
       await testbed.cluster.client.apply(JSON.stringify(secret));
@@ -229,7 +231,9 @@ async function runWithoutFaults(testbed: Testbed, idleThresholdMs: number): Prom
   if (outcome.kind !== "failed") return run;
   const { kind, text } = outcome.finding;
   const hint = "try it by itself: trimast run -- PROGRAM. It must read KUBECONFIG or ETCD_ENDPOINTS; CRDs that it needs belong in --setup";
+  // "died" means that the controller exited, or made no request in time.
   if (kind === "died" && !run.hasStarted) throw new SearchAbortedError("start", `the program does not start: ${text}`, hint);
+  // This advice applies if a webhook call found the controller's port closed (`closedPorts`).
   const webhookHint =
     "check the program's output to see why its webhook is not listening. With --for and --isolate, its certificate is at the same path as in its pod";
   return failWithoutFaults(testbed, text, testbed.closedPorts.size > 0 ? webhookHint : (HINTS[kind] ?? hint));

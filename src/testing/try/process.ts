@@ -67,6 +67,7 @@ export class GroupProcess {
       windowsVerbatimArguments: options.isVerbatim === true,
     });
     this.#child = child;
+    // Register the child, so that it is killed even if this process dies.
     options.guard(child);
     const recordOutput = (text: string): void => {
       options.log.add(name, text);
@@ -83,7 +84,7 @@ export class GroupProcess {
     };
     // Leftover descendants would hold the output pipes open, and keep writing to the cluster.
     child.once("exit", () => {
-      // On Windows no process group reserves the PID, so it may belong to another controller by now.
+      // On Windows no process group reserves the PID, so it may belong to another process by now.
       if (process.platform !== "win32") this.#killGroup();
       setTimeout(markClosed, OUTPUT_WAIT_MS).unref();
     });
@@ -94,6 +95,7 @@ export class GroupProcess {
   get hasEnded(): boolean {
     return this.#isClosed || this.#startError !== undefined;
   }
+  /** Returns whether the process or a descendant is using the CPU or waiting for it. */
   get isRunnable(): boolean {
     return !hasEnded(this.#child) && isRunnable(this.#child.pid ?? 0);
   }
@@ -128,5 +130,5 @@ export class GroupProcess {
     }
   }
 }
-/** A process that has left the group may keep the outputs open. */
+/** How long to wait for the output pipes to close after an exit. A descendant that has left the group may keep them open. */
 const OUTPUT_WAIT_MS = 200;

@@ -22,8 +22,9 @@ import { createUserAttributes, FIRST_REPLICA_USER, type Testbed } from "./testbe
 export class ControllerReplica {
   readonly user: string;
   process: GroupProcess | undefined;
-  /** This is true between a kill and the next start. */
+  /** This is true while `restart` is in progress. */
   isRestarting = false;
+  /** This is true from a deliberate kill until the restart is complete. The plan may leave the controller down meanwhile. */
   isDown = false;
   restarts = 0;
   readonly #testbed: Testbed;
@@ -101,7 +102,7 @@ export class ControllerReplica {
     // Spawn the controller's process, with this replica's credentials.
     this.process = await this.#testbed.startCopy(this.user);
   }
-  /** Kills the process, which stays down until the next `restart`. */
+  /** Kills the process, which stays down until the next `restart`. In the log, `reason` follows the replica's name. */
   async stop(reason: string, { keepsLocks = false } = {}): Promise<void> {
     this.isDown = true;
     await this.process?.kill();
@@ -138,8 +139,8 @@ export class ControllerReplica {
     }
   }
   /**
-   * Returns the labels of the keys that `expireLease` removed and that the controller may have meant to expire. That is
-   * assumed if it never renewed any lease with the same TTL.
+   * Returns the labels of the keys that `expireLease` removed, but only for leases that the controller probably meant to
+   * let expire, because it never renewed a lease with that TTL.
    */
   get unrenewedKeys(): readonly string[] {
     return this.#findLeases(this.#testbed.events).flatMap(({ id, isRenewed }) => (isRenewed ? [] : (this.#revokedLeases.get(id) ?? [])));

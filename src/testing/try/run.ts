@@ -78,6 +78,7 @@ interface PlanRun {
  * records what happens.
  */
 export class Run {
+  /** A baseline run records one phase for the controller's start, and one for each step. */
   readonly phases: Phase[] = [];
   /**
    * True if the controller writes periodically (a heartbeat, for example), so that the longer idle threshold of a
@@ -88,9 +89,10 @@ export class Run {
   readonly #baseline: Baseline | undefined;
   readonly #replica: ControllerReplica;
   readonly #executor: PlanExecutor;
+  /** Recognizes objects that may be missing because the plan hid the step that calls for them from the controller. */
   readonly #isExpectedOmission: (difference: Difference) => boolean;
   readonly #extendedWait: ExtendedWait;
-  /** Holds the first differences that affected only the history, not the state. */
+  /** This is set the first time that the controller reaches the right state in a different way than in the baseline runs. */
   #historyOnlyOutcome: Outcome | undefined;
   #idleThresholdMs: number;
   #step = 0;
@@ -131,6 +133,7 @@ export class Run {
         (finding) => this.#reportOrKeepWaiting(finding),
       );
       this.#recordRecovery();
+      // "not reached" means that the plan's fault never took effect.
       return this.#baseline === undefined || this.#executor.hasInjectedFault ? this.#passingOutcome : { kind: "not reached" };
     } catch (error) {
       if (error instanceof RunEnded) return error.outcome;
@@ -173,12 +176,12 @@ export class Run {
     const deadlineMs = this.#testbed.nowMs + this.#baselineDurationMs + this.#settleMs;
     await this.#waitUntil(() => this.#isQuietFor(this.#settleMs) || this.#testbed.nowMs > deadlineMs);
   }
-  /** Returns how long this step took to settle in the last baseline run. The first run waits longer than the others. */
+  /** Returns how long this step took to settle in the last baseline run. The first one is not typical, because it waits longer. */
   get #baselineDurationMs(): number {
     return this.#baseline?.runs.at(-1)?.[this.#step]?.tookMs ?? 0;
   }
 
-  /** Delays the step until the controller is back or has a successor, except for lasting faults, which are meant to overlap the step. */
+  /** Injects the faults that are due before the step, and waits for the controller to recover unless they are meant to overlap it. */
   async #injectBeforeStep(step: number): Promise<void> {
     const executor = this.#executor;
     const hasActed = await executor.runActionsAt({ before: step });
@@ -293,6 +296,7 @@ export class Run {
       faults.reduce((sum, ms) => sum + ms, 0)
     );
   }
+  /** Returns what the baseline runs recorded at the end of the current step. */
   get #checkpoint(): Checkpoint | undefined {
     return this.#baseline?.checkpoints[this.#step];
   }
@@ -321,6 +325,7 @@ export class Run {
     let sinceMs = testbed.nowMs;
     let lastIdleMs = 0;
     let reachedMs: number | undefined;
+    // These requests also fail in the baseline runs, so no retry is awaited for them.
     const expectedFailures = this.#baseline === undefined ? [] : findExpectedFailures(this.#baseline, this.#step);
     let compared: { readonly revision: number; readonly isSame: boolean } | undefined;
     await this.#waitUntil(() => {
@@ -498,6 +503,7 @@ export class Run {
       this.#fail("died", `its second copy ${secondReplica.process.exitDescription}`, secondReplica.process);
     if (process === undefined || isRestarting || replica.isDown || !process.hasEnded || secondReplica !== undefined) return;
     const { asPod = false, restarts } = this.#testbed.config.scenario;
+    // A controller that exits when its work is done is treated like a Job. `--as-pod` restarts it after every exit instead.
     const isJob = !asPod && (this.#baseline?.isJob ?? replica.hasFinishedStarting);
     if (process.hasSucceeded && isJob) return;
     // A controller may exit on purpose to be restarted, for example with the certificate that it has just made.
@@ -521,12 +527,14 @@ export class Run {
     if (this.#replica.expireLingeringLeases() !== undefined) return;
     const { unrenewedKeys } = this.#replica;
     const differences = finding.differences.filter(({ object, isMissing }) => !isMissing || !unrenewedKeys.includes(object));
+    // The test revoked the leases of the missing keys, and the controller may have meant them to expire anyway.
     if (differences.length === 0 && finding.differences.length > 0)
       throw new RunEnded({
         kind: "inconclusive",
         why: `only keys are missing whose lease it was never seen to renew: ${unrenewedKeys[0]}`,
       });
     const reportedFinding = { ...finding, differences };
+    // An extra leased key suggests that a lock has two holders, so it gets no extended wait.
     if (differences.some(isExtraLeasedKey) || !this.#extendedWait.startOrContinue(reportedFinding)) this.#endWithFinding(reportedFinding);
   }
   #recordRecovery(): void {
@@ -544,7 +552,7 @@ export class Run {
       ...[...deniedRequests].map((request) => `RBAC denied it: ${request}`),
       ...(finding.kind === "step" ? [...closedPorts] : []).map((port) => `a webhook was called, but the program did not open port ${port}`),
     ].join("\n");
-    // Until its fault hits, a plan is just another run without faults.
+    // Until its fault hits, a plan is just another run without faults, so a different value points to a race in the controller.
     if (this.#isBeforeFirstFault && finding.kind === "state" && mayBeRace(finding))
       throw new RunEnded({ kind: "race", finding, step: this.#step });
     // API misuse ("conduct") and violated invariants need no comparison, and count with or without a fault.

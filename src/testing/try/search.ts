@@ -34,6 +34,7 @@ export interface SearchOptions {
   readonly stop: AbortSignal;
   /** Returns the path of a plan's files, without an extension. */
   readonly basePathFor: (number: number) => string;
+  /** The user's list of known failures, which do not fail the test. */
   readonly accepted: AcceptedFindings;
   readonly onStopped: (plan: StoppedPlan) => void;
   readonly onFinished: (result: PlanResult) => void;
@@ -156,6 +157,7 @@ class PlanJudge {
     );
   }
 
+  /** Returns whether every differing value is one that also varies without faults. The comparison rules "mask" such fields. */
   #isRace(finding: Finding): boolean {
     const { rules } = this.#prepared.baseline;
     const isRacing = (difference: Difference): boolean =>
@@ -199,6 +201,7 @@ class PlanJudge {
     const packedBaseline = verdict === "failed" || verdict === "late" ? packBaseline(cached, setupState, containerEnvs) : undefined;
     writeFileSync(files.plan, serializePlanFile({ scenario: config.scenario, plan, reference: packedBaseline }));
   }
+  /** Sets `sameAs` to the number of an earlier plan whose report already covers this result, if there is one. */
   #withEarlierReport(result: PlanResult, groupingKeys: readonly string[]): PlanResult {
     const keys = groupingKeys.map((groupingKey) => `${result.verdict} ${groupingKey}`);
     const sameAs = keys.map((key) => this.#reported.get(key)).find((number) => number !== undefined);
@@ -217,6 +220,7 @@ export async function runWithCachedBaseline(
   file: PlanFile,
   options: SearchOptions,
 ): Promise<{ readonly reference: Baseline; readonly results: readonly PlanResult[] } | undefined> {
+  // `reference` is the name of the baseline in the plan file and in the result.
   const cached = file.reference === undefined ? undefined : unpackBaseline(file.reference, setupState);
   if (cached === undefined) return undefined;
   const { baseline, resources, alarm: fingerprint } = cached;
@@ -228,6 +232,7 @@ export async function runWithCachedBaseline(
     const { result } = await runFirstAttempt({ config, baseline, invariants }, { number: 1, plan: file.plan }, options, {
       isReportable: isRecordedFinding,
     });
+    // "another trace" is a pass in which the controller reached the right states in a different way.
     if (!["passed", "another trace", "failed", "accepted"].includes(result.verdict)) return undefined;
     if (result.files !== undefined) writeFileSync(result.files.plan, serializePlanFile({ ...file, scenario: config.scenario }));
     return { reference: baseline, results: [result] };

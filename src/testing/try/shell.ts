@@ -12,13 +12,16 @@ import type { ShellName } from "./types.js";
 
 /** Precedes a step's exit status. It travels with the output, so the output is complete when it arrives. */
 const STATUS_MARK = "\u001etrimast-status ";
-/** This is reported instead of status 0 if the step's subshell survives. After `exit 0` or `exec` it is gone, and so are the step's settings. */
+/**
+ * The status of a step that succeeded and whose subshell is still running. Status "0" means that the step ended its
+ * subshell with `exit 0` or `exec`, so that its shell settings are lost.
+ */
 const SUBSHELL_ALIVE = "ok";
 
 /**
  * Reads one step from each input line and runs it in a subshell. If the step succeeds, that subshell runs the later steps, with everything
  * that the step has defined. If it fails, including by `exit` or `set -e`, the parent continues, so the step can be retried from the state
- * in which it began.
+ * in which it began. Steps arrive on file descriptor 8, and statuses are written to 9.
  */
 const DRIVER = `exec 8<&0 9>&1 2>&1 </dev/null
 _try_newline='
@@ -60,6 +63,7 @@ function buildShellCommand({ name, file, directory }: ShellOptions): readonly st
   if (file === undefined) return [...shell, `${DRIVER}\n_try_serve`];
   const path = file.startsWith("../") ? file : `./${file}`;
   if (name !== "bash" || directory === undefined) return [...shell, `${DRIVER}\n_try_serve`, path];
+  // Nest the folder one level deeper for each ".." in the path, so that the driver stays inside the run's directory.
   const folder = join(directory, "shell", ...path.split("/").flatMap((part) => (part === ".." ? ["up"] : [])));
   for (const needed of [folder, dirname(join(folder, path))]) mkdirSync(needed, { recursive: true });
   writeFileSync(join(folder, path), DRIVER);
@@ -68,7 +72,7 @@ function buildShellCommand({ name, file, directory }: ShellOptions): readonly st
 
 const quoteAsLine = (text: string): string => `'${text.replaceAll("'", "'\\''").replaceAll("\n", `'"$_try_newline"'`)}'\n`;
 
-/** etcdctl rejects this flag if ETCDCTL_ENDPOINTS is also set. */
+/** etcdctl rejects `--endpoints` if ETCDCTL_ENDPOINTS is also set. */
 export const hasEndpointsFlag = (text: string): boolean => text.includes("--endpoints");
 
 class Step implements Command {

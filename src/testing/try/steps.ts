@@ -25,7 +25,7 @@ function isLeadIn(command: string): boolean {
   return isFunction || command.endsWith("&") || (isPreamble(command) && !command.includes("$(") && !command.includes("`"));
 }
 
-/** Returns undefined on Windows, where each step runs in its own `cmd`. */
+/** Chooses the shell for a script. Returns undefined on Windows, where each step runs in its own `cmd`. */
 export function shellFor(text: string): ShellName | undefined {
   if (process.platform === "win32") return undefined;
   return text.includes("pipefail") || /^#!.*bash/.test(text) ? "bash" : "sh";
@@ -52,10 +52,10 @@ export function findUnsupportedInterpreter(text: string): string | undefined {
   return names.some((name) => SHELLS.includes(name)) ? undefined : names.find((name) => name !== "env" && !name.startsWith("-"));
 }
 
-/** A step may turn on extended patterns for the later ones, so bash parses each with them. */
+/** A step may enable `extglob` for later steps, so bash checks the syntax of every step with it enabled. */
 const syntaxCheckFlags = (shell: ShellName): readonly string[] => (shell === "bash" ? ["-n", "-O", "extglob"] : ["-n"]);
 
-/** Has the shell parse the command without running it. An open quote, here-document or continuation swallows the closing brace. */
+/** Has the shell parse the command, wrapped in braces. An open quote, here-document or continuation swallows the closing brace, and so fails. */
 async function isComplete(command: string, shell: ShellName | undefined): Promise<boolean> {
   if (shell === undefined) return !["\\", "|", "&&"].some((end) => command.trimEnd().endsWith(end));
   return (await tryProgram(shell, syntaxCheckFlags(shell), { input: `{ ${command}\n}\n` })).exitCode === 0;

@@ -86,6 +86,7 @@ export interface SearchConfig extends RunEnvironment {
   readonly keys: Keys;
   /** The store's content after the setup. It is undefined while the setup itself runs. */
   readonly setupSnapshot: ClusterSnapshot | undefined;
+  /** The pod that the controller stands in for (`--for`), and the service account under which it runs. */
   readonly workload?: Workload | undefined;
   readonly account?: Account | undefined;
   /** This is true if the workload's volumes can be mounted at their real paths. */
@@ -100,7 +101,7 @@ export class Testbed {
   readonly history: History;
   readonly initialState: Snapshot;
   readonly log = new RunLog();
-  /** Holds the events of the controller's replicas. */
+  /** Records the requests of the controller's replicas, the watch events sent to them, and the faults that hit them. */
   readonly events: ClientEvent[] = [];
   /** Holds the controller's requests that RBAC denied. */
   readonly deniedRequests = new Set<string>();
@@ -109,6 +110,7 @@ export class Testbed {
    * once a connection succeeds.
    */
   readonly closedPorts = new Set<number>();
+  /** Tracks the controller's failed writes that it may still retry. */
   readonly failures = new UnresolvedFailures();
   /** Holds the variables that `--for` added to the controller's environment. */
   containerEnv: NodeJS.ProcessEnv = {};
@@ -271,7 +273,7 @@ export class Testbed {
     return all.filter((watch, i) => all.findIndex((other) => isSameWatch(watch, other)) === i);
   }
 
-  /** Opens the controller's ports, which must exist before a connection fault is set. */
+  /** Opens the ports through which the controller reaches the cluster. They must exist before a connection fault is injected. */
   async openPorts(): Promise<void> {
     await this.#buildEnv(FIRST_REPLICA_USER);
   }
@@ -293,6 +295,7 @@ export class Testbed {
   /** A failed step can be started again, because the shell returns to its state before the step. */
   async startStep(step: string, name: string): Promise<Command> {
     const { scenario, setupSnapshot, guard } = this.config;
+    // There is no snapshot yet while the setup runs.
     const shell = setupSnapshot === undefined ? scenario.setupShell : scenario.stepsShell;
     if (shell === undefined) return this.startCommand(step, name);
     const options = { env: await this.#buildEnv(undefined), log: this.log, guard };
@@ -330,6 +333,7 @@ export class Testbed {
     if (this.#directory !== undefined) await rm(this.#directory, { recursive: true, force: true }).catch(() => {});
   }
 
+  /** Returns the environment for that replica, or for the administrator if `user` is undefined. */
   async #buildEnv(user: string | undefined): Promise<NodeJS.ProcessEnv> {
     const credentials =
       user === undefined ? {} : omitUndefined({ user, outages: this.hasOutages, endpoints: this.config.scenario.endpoints });
@@ -390,6 +394,7 @@ export class Testbed {
   }
 
   #onOtherUserEvent(event: ClientEvent): void {
+    // A request from anyone other than the cluster's built-in components comes from the current test step.
     if (!isOwnComponent(event.user) && isResourceRequest(event)) this.stepFirstRequestMs ??= this.nowMs;
   }
   #onEvent(event: ClientEvent): void {
@@ -416,6 +421,7 @@ export class Testbed {
     const fault = this.injector.faults().find(({ id }) => id === event.fault);
     const request = [event.verb, event.resource, event.name].filter(Boolean).join(" ");
     this.failedCall ??= [event.verb, event.resource, event.subresource].filter(Boolean).join(" ");
+    // Only a fault's first few hits restart the recovery timeout, or a retrying client would postpone it forever.
     if ((fault?.hits ?? 0) <= TIMEOUT_RESETS_MAX)
       this.recordDisruption(`${fault === undefined ? event.fault : formatFault(fault)} hits "${request}"`);
     else if (event.verb === "watch") this.#repeatedlyFailingWatches.add(toWatchKey(event));

@@ -15,6 +15,7 @@ export interface Scenario {
   readonly steps: readonly string[];
   /** The invariants are CEL expressions. */
   readonly invariants: readonly string[];
+  /** The number of simulated nodes. */
   readonly nodes: number;
   /** The number of URLs in the controller's ETCD_ENDPOINTS: 1 (the default) or 3. */
   readonly endpoints?: number;
@@ -48,7 +49,7 @@ export interface Scenario {
   readonly asPod?: boolean;
   /**
    * [NAMESPACE/]NAME of the controller's service account. It defaults to the Deployment's. Without either, the
-   * controller may do everything.
+   * controller has unrestricted access.
    */
   readonly account?: string;
 }

@@ -33,7 +33,7 @@ export interface CachedBaseline {
   readonly baseline: Baseline;
   /** The user's CEL invariants are compiled against these API resources. */
   readonly resources: readonly string[];
-  /** Identifies the failure that this plan caused when the file was written (see `fingerprintFinding`). */
+  /** A fingerprint of the failure that this plan caused when the file was written (see `fingerprintFinding`). */
   readonly alarm: string;
 }
 
@@ -62,7 +62,10 @@ const matchesDigest = ({ expected, actual }: Difference): boolean =>
 export const fingerprintFinding = (finding: Finding, step: number): string =>
   computeDigest(JSON.stringify([step, listSymptoms(finding), finding.differences.map(({ actual }) => actual)]));
 
-/** Ties the data to the Trimast version and the test settings that it was recorded with, and detects corruption. */
+/**
+ * Ties the data to the Trimast version and the test settings that it was recorded with, and detects corruption. The
+ * recovery timeout (`patienceMs`) is left out, so that changing it does not invalidate the baseline.
+ */
 const computeChecksum = (scenario: Scenario, data: string): string =>
   computeDigest(JSON.stringify([VERSION, { ...scenario, patienceMs: 0 }, data]));
 
@@ -156,5 +159,6 @@ export function unpackBaseline(encoded: string, setup: SetupState): CachedBaseli
     runs.map((run) => run.map(unpackPhase)),
     (difference) => matchesDigest(difference) || isIgnoredBy(scenario.ignore ?? [], difference),
   );
+  // The baseline is only usable if its runs agree with each other.
   return learned.kind === "agreed" ? { ...rest, baseline: { ...learned.baseline, relations } } : undefined;
 }

@@ -28,6 +28,7 @@ export function describeFailedCall({ kind, actions }: Plan, failedCall: string |
   return failedCall === undefined ? "" : `${PLAN_KINDS[fault].family} ${failedCall}`;
 }
 
+/** Returns the controller's first log line about an injected error. Its lines begin with a time and the label "program". */
 function findLoggedError(log: string): string {
   const line = log.split("\n").find((candidate) => candidate.includes(INJECTED_ERROR_TEXT) && /^ *[\d.]+ program/.test(candidate));
   return line === undefined ? "" : maskVarying(line);
@@ -42,7 +43,7 @@ export function listGroupingKeys(
   const { finding } = outcome;
   // "late" means that the controller recovered, but only after the recovery timeout.
   if (outcome.kind === "late") return [`healed after ${Math.round(outcome.healedMs / TIMER_STEP_MS)}`];
-  // Races and harmless differences are grouped by the fields that differ.
+  // The remaining outcomes (a race in the controller, or a harmless difference) are grouped by the fields that differ.
   if (outcome.kind !== "failed") return finding.differences.map(({ object, path }) => `${object} ${path}`);
   // Timing can decide between "deaf" (no reaction) and "state" (wrong state), so treat them as one kind. Any other kind
   // indicates a different bug, even after the same failed request.

@@ -7,7 +7,7 @@ import type { Difference } from "../../../faults/search/index.js";
 const listRuleSplits = (rule: string): readonly { readonly objects: string; readonly path: string }[] =>
   [...rule.matchAll(/:/g)].map(({ index }) => ({ objects: rule.slice(0, index), path: rule.slice(index + 1).replace(/^\./, "") }));
 
-/** A path may be `*` but must not contain one, because it would match nothing. */
+/** The whole path may be `*`. A `*` within a longer path is rejected, because it is not a wildcard there. */
 export const isIgnoreRule = (rule: string): boolean =>
   listRuleSplits(rule).some(({ objects, path }) => objects !== "" && path !== "" && (path === "*" || !path.includes("*")));
 
@@ -16,6 +16,7 @@ const hasPathPrefix = (text: string, prefix: string, separators: string): boolea
 
 /** `objects` is a resource, with or without its group and optionally followed by a namespace and a name, or an etcd key or key prefix. */
 function matchesObjects(object: string, objects: string): boolean {
+  // `object` is the ID to test, such as "deployments.apps/default/web". It is tried with and without its API group.
   const [resource = "", ...rest] = object.split("/");
   return [object, [resource.split(".")[0], ...rest].join("/")].some((name) => hasPathPrefix(name, objects.replace(/\/$/, ""), "/ "));
 }

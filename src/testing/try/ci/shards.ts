@@ -6,7 +6,7 @@ import type { Plan } from "../../../faults/search/index.js";
 /**
  * Returns the plan's shard, counted from 1. Each job derives the plans from its own runs without faults, in which
  * writes may come in another order. So the shard depends only on the plan's actions, not on its position in the list or
- * on its text, which numbers the writes.
+ * on its description, which refers to writes by their position.
  */
 export function assignShard({ kind, actions }: Plan, shardCount: number): number {
   // Omit the action fields `owners` and `pods`. Their values are observed in each job's runs without faults, and may

@@ -36,7 +36,9 @@ export function listSymptoms(finding: Finding): readonly string[] {
   // which of the two occurs, so treat them as the same kind.
   const normalizedKind = kind === "deaf" ? "state" : kind;
   const symptoms = differences.map(({ object, path, isMissing }) => {
+    // "deleted" means that the controller deleted an object more often than in the runs without faults.
     if (kind === "deleted") return `${normalizedKind} ${object} ${path}`;
+    // An empty path means that the whole object is missing or unexpected.
     return `${normalizedKind} ${object} ${path || (isMissing ? "(missing)" : "(surplus)")}`;
   });
   return [...new Set(symptoms.length > 0 ? symptoms : [`${kind} ${summarizeStably(finding)}`])]

@@ -77,7 +77,7 @@ export class LocalContainer {
     const paths = [...this.#mounts.map(({ mountPath }) => mountPath), ...(this.#hasAccountFiles ? [ACCOUNT_PATH] : [])];
     for (const path of ["/tmp", ...paths].map((entry) => this.#localPath(entry)))
       if (!this.#files.has(path)) mkdirSync(path, { recursive: true });
-    // An emptyDir at /tmp must not hide a script on this machine.
+    // Other volumes are not mounted over an existing path: an emptyDir at /tmp, for example, could hide the user's script.
     const canMountAtPodPath = (path: string): boolean => path === ACCOUNT_PATH || this.#apiBackedPaths.has(path) || !existsSync(path);
     this.#mountedPaths = options.pod === undefined ? [] : paths.filter(canMountAtPodPath);
     const mounts = this.#mountedPaths.map((path) => ({ source: this.#localPath(path), target: posix.resolve("/", path) }));
@@ -96,8 +96,8 @@ export class LocalContainer {
     };
   }
   /**
-   * The user's command replaces the container's `command`. Only paths in volumes filled from the API are redirected: others must not hide
-   * a local script.
+   * The user's command replaces the container's `command`. With `takesArgs`, the container's `args` are appended. Paths
+   * are only rewritten for volumes whose content comes from the API, because any other path may name a local script.
    */
   buildCommand([program = "", ...userArgs]: readonly string[], { takesArgs }: { readonly takesArgs: boolean }): readonly string[] {
     const podArgs = (takesArgs ? (this.#workload.container.args ?? []) : []).map((arg) => expand(arg, (name) => this.#variables.get(name)));

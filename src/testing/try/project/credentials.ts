@@ -7,10 +7,10 @@ import { type Account, findServices, type Workload } from "./installed.js";
 // Provides credentials for the controller under test when `trimast try` runs it locally, under its service account or in
 // place of its Deployment.
 
-/** All replicas share one service account, so an additional group lets faults distinguish them. */
+/** All replicas share one service account, so an additional group lets an injected fault target just one of them. */
 const REPLICA_GROUP = "trimast:try:";
 
-/** Returns the name by which faults address a caller: the replica's name if it has such a group, and otherwise the user name. */
+/** Returns the name by which an injected fault targets a caller: the replica's name if it has such a group, and otherwise the user name. */
 export const clientNameOf = ({ name, groups }: { readonly name: string; readonly groups: readonly string[] }): string =>
   groups.find((group) => group.startsWith(REPLICA_GROUP))?.slice(REPLICA_GROUP.length) ?? name;
 

@@ -56,6 +56,7 @@ function toWorkload({ metadata, spec: { template } }: Deployment, snapshot: Snap
     spec: { ...template.spec, nodeName: simulatedPod?.spec.nodeName },
   } as Pod;
   const { containers } = pod.spec;
+  // Kubebuilder projects name the controller's container "manager".
   const mainContainerName = pod.metadata.annotations?.["kubectl.kubernetes.io/default-container"] ?? "manager";
   return {
     pod,
@@ -68,7 +69,7 @@ export function findInstalled({ deployment, account }: Pick<Scenario, "deploymen
   const workload = deployment === undefined ? undefined : toWorkload(findOne(snapshot, "deployments.apps", deployment, "--for"), snapshot);
   const qualifiedName = account ?? (workload && `${workload.pod.metadata.namespace}/${workload.pod.spec.serviceAccountName || "default"}`);
   if (qualifiedName === undefined) return {};
-  // Without controllers, the default service account is never created.
+  // Do not look up the default service account, which does not exist if the cluster's built-in controllers are off.
   if (qualifiedName.endsWith("/default"))
     return { workload, account: { namespace: qualifiedName.slice(0, qualifiedName.indexOf("/")), name: "default" } };
   const serviceAccount = findOne<ServiceAccount>(snapshot, "serviceaccounts", qualifiedName, account === undefined ? "--for" : "--as");

@@ -10,7 +10,10 @@ export interface Mount {
   readonly target: string;
 }
 
-/** `mount` reads all mounts from one table, because a process for each would slow every start of the controller. */
+/**
+ * Creates the mounts and runs the command in the new root. It uses one fstab file, because a `mount` process for each
+ * entry would slow every start of the controller.
+ */
 const ENTER_SCRIPT =
   'mount --all --no-mtab --fstab "$1/fstab" && root="$1/root" && shift && exec unshare --root="$root" --wd="$PWD" -- "$@"';
 
@@ -37,8 +40,8 @@ export function prepareMounts(directory: string, requested: readonly Mount[]): r
   const resolved = requested.map(({ source, target }) => ({ source, target: resolveLinks(target) }));
   const mounts = resolved.filter(({ target }) => !resolved.some((other) => other.target !== target && isBelow(target, other.target)));
   const root = join(directory, "root");
-  // The new root lies in a directory that is itself bound below the root. Mark it unbindable, or that directory would
-  // recursively contain the host's whole file system, and a process that empties /tmp would also delete /usr.
+  // The new root usually lies below /tmp, and /tmp is bind-mounted into the new root. Unless the root is unbindable,
+  // that /tmp would contain the root with all its mounts, and a process that empties /tmp would also delete /usr.
   const lines = [`${escapeField(root)} ${escapeField(root)} none bind,unbindable 0 0`];
   const bind = (source: string, target: string, isFolder: boolean, options: string): void => {
     if (isFolder) mkdirSync(join(root, target));

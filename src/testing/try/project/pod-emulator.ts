@@ -27,7 +27,8 @@ export class PodEmulator {
 
   /**
    * Returns the replica's container, and creates it on first use. A second replica gets a different pod name, because
-   * that name is often its identity in leader election. Rejects if the pod could not start.
+   * that name is often its identity in leader election. Rejects if the pod could not start. `podAccess` holds the API
+   * server's CA and URL, and is only given if the volumes can be mounted at the same paths as in the pod.
    */
   async ensureContainer(replica: string, directory: string, podAccess: ContainerOptions["pod"]): Promise<LocalContainer> {
     const existing = this.#containers.get(replica);

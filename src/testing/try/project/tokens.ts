@@ -27,7 +27,7 @@ export class PodTokens {
     return this.#replicaById.get(extra?.get(CREDENTIAL_ID)?.[0] ?? "");
   }
 
-  /** Returns the tokens by audience. Without controllers the default service account does not exist, so it gets no token. */
+  /** Returns the tokens by audience. There are none if the account does not exist, as with `default` when the built-in controllers are off. */
   async issue(replica: string, { pod }: Workload, { namespace, name }: Account): Promise<ReadonlyMap<string, string>> {
     const projections = (pod.spec.volumes ?? []).flatMap(({ projected }) => projected?.sources ?? []);
     const audiences = new Set([
