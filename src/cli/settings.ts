@@ -42,7 +42,7 @@ const EXAMPLES = {
 type FlagKey = keyof typeof EXAMPLES;
 const ALL_FLAGS = Object.keys(EXAMPLES) as readonly FlagKey[];
 const MASTER_FLAGS: readonly FlagKey[] = ["roles", "schedulerConfig", "grpcServer"];
-const FLAGS_WITHOUT_VARIABLE: readonly FlagKey[] = ["images", "dualStack", "tlsSan"];
+const FLAGS_WITHOUT_ENV_VARIABLE: readonly FlagKey[] = ["images", "dualStack", "tlsSan"];
 
 export interface ClusterFlags {
   readonly masters?: string;
@@ -59,7 +59,7 @@ export const flagName = (key: string): string => key.replace(/[A-Z]/g, (letter) 
 export function readSettingFlags(flags: SettingFlags, keys = ALL_FLAGS, env = process.env): Layer {
   const entries = keys.flatMap((key) => {
     const name = flagName(key);
-    const variable = flags[key] !== undefined || FLAGS_WITHOUT_VARIABLE.includes(key) ? undefined : readFlagOrEnv(undefined, name, env);
+    const variable = flags[key] !== undefined || FLAGS_WITHOUT_ENV_VARIABLE.includes(key) ? undefined : readFlagOrEnv(undefined, name, env);
     const rawValue = flags[key] ?? variable?.value;
     // `CLUSTER_WIDE` defines the settings that all masters share. `grpcServer` is set for each master, so it is not
     // there.

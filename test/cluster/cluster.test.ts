@@ -18,10 +18,10 @@ import {
 } from "../../src/cluster/directory/index.js";
 import {
   describePortOwner,
+  findExposedUrls,
   findPortsInUse,
   freePorts,
   isPortOfOthers,
-  offLoopback,
   ownerOfPort,
   withFreePorts,
 } from "../../src/cluster/processes/index.js";
@@ -144,7 +144,7 @@ describe("ports", () => {
 
   test("only loopback counts as loopback", () => {
     const [m1] = defaultClusterSpec(1).masters;
-    const at = (url: string) => offLoopback(m1 ? [{ ...m1, clientUrls: [url] }] : []);
+    const at = (url: string) => findExposedUrls(m1 ? [{ ...m1, clientUrls: [url] }] : []);
     expect(["http://127.0.0.1:1", "http://localhost:1", "http://[::1]:1", "http://127.8.9.1:1"].flatMap(at)).toEqual([]);
     expect(["http://0.0.0.0:1", "http://10.0.0.1:1", "http://127.example.com:1"].flatMap(at)).toHaveLength(3);
     expect(["https://0.0.0.0:1", "unix:///run/s", "unixs://s"].flatMap(at)).toEqual([]);
@@ -153,7 +153,7 @@ describe("ports", () => {
   test("peers off loopback need the peers' certificates, not their encryption alone", () => {
     const [m1] = defaultClusterSpec(1).masters;
     const files = { kind: "files", certFile: "c", keyFile: "k" } as const;
-    const at = (peer: TlsSide) => offLoopback(m1 ? [{ ...m1, peerUrls: ["https://10.0.0.1:1"], tls: { peer } }] : []);
+    const at = (peer: TlsSide) => findExposedUrls(m1 ? [{ ...m1, peerUrls: ["https://10.0.0.1:1"], tls: { peer } }] : []);
     expect(at({ kind: "auto", days: 1 })).toHaveLength(1);
     expect(at(files)).toHaveLength(1);
     expect(at({ ...files, trustedCaFile: "ca" })).toEqual([]);

@@ -13,7 +13,7 @@ import {
   TransportError,
   type TransportRequest,
 } from "../../src/kube/client/index.js";
-import { CONNECTION_CHECK_MS, READY_MS_MAX, SILENT_AFTER_CHECKS } from "../../src/kube/client/limits.js";
+import { CONNECTION_CHECK_MS, READINESS_TIMEOUT_MS, SILENT_AFTER_CHECKS } from "../../src/kube/client/limits.js";
 import { assertDefined } from "../../src/lib/base/index.js";
 import type { SimClock } from "../../src/lib/host/sim/index.js";
 import { type RunningLoops, releaseLeases, startLoops } from "../../src/master/loops/index.js";
@@ -218,7 +218,7 @@ export class Masters {
           () => {},
         );
     }
-    await this.#stage.waitFor(READY_MS_MAX, () => found.ready !== undefined || found.silent.length === 0);
+    await this.#stage.waitFor(READINESS_TIMEOUT_MS, () => found.ready !== undefined || found.silent.length === 0);
     return { ...found };
   }
 }

@@ -28,11 +28,12 @@ export interface JoinFlags extends MachineSetupFlags {
  * a machine that has already joined.
  */
 export async function join(flags: JoinFlags, out: Out): Promise<ExitCode> {
-  const member = flags.token === undefined && flags.tokenFile === undefined ? readMachineFile(resolveMachineDir(flags)) : undefined;
+  const existingMachine =
+    flags.token === undefined && flags.tokenFile === undefined ? readMachineFile(resolveMachineDir(flags)) : undefined;
   // The phase "ready" means that an earlier `init` or `join` has finished setting up this machine.
-  if (member?.phase.kind === "ready") {
+  if (existingMachine?.phase.kind === "ready") {
     const options = readOptions(flags);
-    printReconnected(await reconnectMachine(options, member), { name: member.name, server: options.server }, out);
+    printReconnected(await reconnectMachine(options, existingMachine), { name: existingMachine.name, server: options.server }, out);
   } else {
     const options = { token: readToken(flags), ...readOptions(flags) };
     await joinMachine(options, (event) => printEvent(event, options.dataDir, out));

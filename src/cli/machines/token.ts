@@ -24,7 +24,7 @@ export async function tokenCreate(flags: TokenFlags, out: Out): Promise<ExitCode
   const options = { ttlMs: parseTtl(flags), dataDir: dataDirOf(flags.dataDir, process.env) };
   const { invitation: joinCommand, server } = await createToken(options, flags.worker ? "worker" : "master");
   out.print(flags.output === "json" ? JSON.stringify(joinCommand) : joinCommand.command);
-  warnIfLocal(options.dataDir, server, out);
+  warnIfLoopback(options.dataDir, server, out);
   return EXIT.done;
 }
 
@@ -34,7 +34,7 @@ export async function nodeToken(flags: TokenFlags & { readonly command?: boolean
   const { server, token, kubeconfig, seccompDefault } = await createNodeToken(options);
   const seccomp = seccompDefault ? " --seccomp-default" : "";
   out.print(flags.command ? `trimast node --server ${server} --token ${token} --runtime containers${seccomp}` : kubeconfig.trimEnd());
-  warnIfLocal(options.dataDir, server, out);
+  warnIfLoopback(options.dataDir, server, out);
   return EXIT.done;
 }
 
@@ -45,7 +45,7 @@ function parseTtl({ ttl }: TokenFlags): number | undefined {
   throw new CliError("TE0002", `--ttl ${ttl}: must be a duration such as 30m or 24h`, { fix: "repeat the command with --ttl 30m" });
 }
 
-function warnIfLocal(dataDir: string, server: string, out: Out): void {
+function warnIfLoopback(dataDir: string, server: string, out: Out): void {
   // `complain` prints to standard error, and `advise` returns the fix that suits the way the cluster was started.
   if (isLoopback(hostOf(server)))
     out.complain(

@@ -42,7 +42,7 @@ export async function uninstall(flags: UninstallFlags, out: Out): Promise<ExitCo
   return result.kind === "declined" ? EXIT.failed : EXIT.done;
 }
 
-const FOLDERS = {
+const FOLDER_DESCRIPTIONS = {
   store: "this master's copy of the store and of the cluster's images",
   backups: "its backups",
   keys: "the cluster's keys",
@@ -52,5 +52,5 @@ const MEGABYTE = 2 ** 20;
 function describeData(data: StoredData): string {
   if (data.kind === "volumes") return `${listVolumes(data.volumes)}, of which no other machine has a copy`;
   if (data.kind === "node") return `${data.path}: the node's images, logs and certificate`;
-  return `${data.path}: ${FOLDERS[data.kind]} (${megabytes(Math.max(data.bytes, MEGABYTE))})`;
+  return `${data.path}: ${FOLDER_DESCRIPTIONS[data.kind]} (${megabytes(Math.max(data.bytes, MEGABYTE))})`;
 }

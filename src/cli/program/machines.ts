@@ -9,10 +9,10 @@ type SetExitCode = (code: ExitCode) => void;
 const addDataDirFlag = (command: Command): Command =>
   command.option("--data-dir <dir>", `this machine's data directory (default: ${MACHINE_DIRECTORY}, or TRIMAST_DATA_DIR)`);
 
-const addMachineSetupFlags = (command: Command, address: string): Command =>
+const addMachineSetupFlags = (command: Command, defaultAddressText: string): Command =>
   addDataDirFlag(command)
     .option("--name <name>", "name of the master and the node (default: the machine's)")
-    .option("--address <ip>", `address at which the others reach this machine (default: ${address})`)
+    .option("--address <ip>", `address at which the others reach this machine (default: ${defaultAddressText})`)
     .option("--images <files...>", "archives of images that pods may use")
     .option("--no-node", "run no pods here")
     .option("--no-service", "write no systemd unit; print what to run instead");

@@ -3,14 +3,14 @@ import { networkInterfaces } from "node:os";
 import type { ClusterFile } from "../../cluster/directory/index.js";
 import {
   describePortOwner,
+  findExposedUrls,
+  findLoadBalancerPortInUse,
   findPortsInUse,
-  frontTaken,
-  offLoopback,
   ownerOfPort,
   type PortTaken,
+  replaceTakenPorts,
   withFreeApiPorts,
   withFreePorts,
-  withoutTakenPorts,
 } from "../../cluster/processes/index.js";
 import { type ClusterSpec, changedKeys, readFlagOrEnv } from "../../cluster/settings/index.js";
 import { OperationError } from "../../operations/base/index.js";
@@ -47,9 +47,9 @@ export async function planUp(dataDir: string, previous: ClusterFile | undefined,
   const needsFreePorts = !hasStoredApiPorts && (useAutoPorts || resolved.ports === "auto");
   const specWithPorts = needsFreePorts ? await (previous === undefined ? withFreePorts : withFreeApiPorts)(resolved.spec) : resolved.spec;
   const specWithListen = withListen(specWithPorts, flags);
-  const spec = previous !== undefined && useAutoPorts ? await withoutTakenPorts(specWithListen) : specWithListen;
+  const spec = previous !== undefined && useAutoPorts ? await replaceTakenPorts(specWithListen) : specWithListen;
   // Reject newly added addresses that would be reachable from the network without TLS.
-  const nonLoopbackUrl = offLoopback(spec.masters).find((url) => !offLoopback(previous?.spec.masters ?? []).includes(url));
+  const nonLoopbackUrl = findExposedUrls(spec.masters).find((url) => !findExposedUrls(previous?.spec.masters ?? []).includes(url));
   if (nonLoopbackUrl !== undefined)
     throw new OperationError("notLoopback", `${stripHttpScheme(nonLoopbackUrl)} in ${resolved.origin} is not a loopback address`);
   // Only a cluster with an API has nodes. Throw if nodes that run containers are requested without a runtime, or if
@@ -92,7 +92,7 @@ export async function findPendingSettings(running: ClusterFile, flags: UpFlags):
 
 export async function assertPortsAvailable({ spec }: UpPlan, previous: ClusterFile | undefined): Promise<void> {
   // Check the ports of the masters first, and then the port of the load balancer.
-  const portInUse = (await findPortsInUse(spec.masters))[0] ?? (await frontTaken(spec));
+  const portInUse = (await findPortsInUse(spec.masters))[0] ?? (await findLoadBalancerPortInUse(spec));
   if (portInUse === undefined) return;
   const error = portError(portInUse, previous !== undefined);
   // `copiedFrom` is set if the data directory is a copy of another, whose cluster may be the one that uses the port.

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { DEFAULT_DATA_DIR } from "../../cluster/directory/index.js";
-import { offLoopback } from "../../cluster/processes/index.js";
+import { findExposedUrls } from "../../cluster/processes/index.js";
 import { issueCertificates } from "../../operations/certificates/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { shellQuote } from "../hints.js";
@@ -18,7 +18,7 @@ export interface CertsFlags {
 
 export async function certs(flags: CertsFlags, out: Out): Promise<ExitCode> {
   const { spec, origin: from } = await resolveMasterSettings(flags);
-  const open = offLoopback(spec.masters)[0];
+  const open = findExposedUrls(spec.masters)[0];
   if (open !== undefined)
     throw new CliError("TE0102", `${stripHttpScheme(open)} in ${from} is not a loopback address`, { fix: CLUSTER_TLS_FIX });
   const dataDir = chosenDataDir(flags.dataDir, process.env) ?? DEFAULT_DATA_DIR;

@@ -1,6 +1,6 @@
 import { randomBytes, X509Certificate } from "node:crypto";
 import { pkiDirectory } from "../../cluster/directory/index.js";
-import { adminAccess, apiNames, kubeconfigPath, kubeconfigText, namesHost, readPki } from "../../cluster/pki/index.js";
+import { adminAccess, apiNames, isValidForHost, kubeconfigPath, kubeconfigText, readPki } from "../../cluster/pki/index.js";
 import { fixFor, parseDuration } from "../../cluster/settings/index.js";
 import { createOnce, httpsTransport, isNotFound, RestClient, readKubeconfig } from "../../kube/client/index.js";
 import { parseHostAndPort } from "../../lib/base/index.js";
@@ -37,7 +37,7 @@ const BACKDATE_MS = 5 * 60_000;
  */
 const USER_NAME_PATTERN = /^[A-Za-z0-9][\w.@+-]{0,63}$/;
 const ADMINISTRATOR = "kubernetes-admin";
-const GROUP_BYTES = 5;
+const GROUP_ID_BYTES = 5;
 
 /** Only the kubeconfig goes to standard output, so that it can be redirected to a file. */
 export async function kubeconfig(flags: KubeconfigFlags, out: Out): Promise<ExitCode> {
@@ -52,7 +52,7 @@ export async function kubeconfig(flags: KubeconfigFlags, out: Out): Promise<Exit
   const authority = readCa(dataDir, expiresMs);
   // Bind the role to a group that is unique to this kubeconfig. Binding it to the user name would also restore access
   // for revoked certificates with that name.
-  const id = randomBytes(GROUP_BYTES).toString("hex");
+  const id = randomBytes(GROUP_ID_BYTES).toString("hex");
   const [group, binding] = [`trimast:kubeconfig:${id}`, `trimast:kubeconfig:${user}:${id}`];
   const notBefore = new Date(Date.now() - BACKDATE_MS);
   const days = (expiresMs - notBefore.getTime()) / DAY_MS;
@@ -77,7 +77,7 @@ export async function kubeconfig(flags: KubeconfigFlags, out: Out): Promise<Exit
 function checkServer(dataDir: string, server: string): void {
   const { host } = parseHostAndPort(new URL(server).origin);
   const names = new Set(apiNames(dataDir, requireClusterFile(dataDir).spec));
-  if (names.has(host) || namesHost(new X509Certificate(readPki(dataDir).serverCert), host)) return;
+  if (names.has(host) || isValidForHost(new X509Certificate(readPki(dataDir).serverCert), host)) return;
   throw new CliError("TE0002", `--server ${server}: the API's certificates are for ${[...names].join(", ")}`, {
     fix: `name one of these; or add ${host} to spec.tlsSan in the cluster's settings, and restart the masters`,
   });

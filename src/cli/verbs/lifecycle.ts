@@ -11,22 +11,22 @@ import { resolveNonServiceDataDir } from "../resolve.js";
 import { printStartEvents } from "../start-events.js";
 import { ok, warn } from "../style.js";
 
-export interface LifeFlags {
+export interface LifecycleFlags {
   readonly dataDir?: string;
   readonly all?: boolean;
   readonly rolling?: boolean;
   readonly yes?: boolean;
 }
 
-const dataDirIn = (flags: LifeFlags): string => resolveNonServiceDataDir(flags.dataDir, process.env);
+const dataDirIn = (flags: LifecycleFlags): string => resolveNonServiceDataDir(flags.dataDir, process.env);
 
-export async function start(names: readonly string[], flags: LifeFlags, out: Out): Promise<ExitCode> {
+export async function start(names: readonly string[], flags: LifecycleFlags, out: Out): Promise<ExitCode> {
   const dataDir = dataDirIn(flags);
   await startCluster({ dataDir, names, all: flags.all === true, report: printStartEvents(dataDir, out) });
   return EXIT.done;
 }
 
-export async function down(flags: LifeFlags, out: Out): Promise<ExitCode> {
+export async function down(flags: LifecycleFlags, out: Out): Promise<ExitCode> {
   const dataDir = dataDirIn(flags);
   const stopped = await stopCluster(dataDir, printStartEvents(dataDir, out));
   if (stopped === 0) out.print(ok(out.style, `nothing runs in ${dataDir}`));
@@ -35,7 +35,7 @@ export async function down(flags: LifeFlags, out: Out): Promise<ExitCode> {
   return EXIT.done;
 }
 
-export async function reset(flags: LifeFlags, out: Out): Promise<ExitCode> {
+export async function reset(flags: LifecycleFlags, out: Out): Promise<ExitCode> {
   const dataDir = dataDirIn(flags);
   const result = await resetCluster({
     dataDir,

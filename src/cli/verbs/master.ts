@@ -11,7 +11,7 @@ import {
   withMaster,
 } from "../../cluster/directory/index.js";
 import { findMissingSharedKeyFile, prepareCertificates, waitForClock } from "../../cluster/pki/index.js";
-import { offLoopback } from "../../cluster/processes/index.js";
+import { findExposedUrls } from "../../cluster/processes/index.js";
 import { buildProvenance, type MasterSpec, mergeSecuritySettings } from "../../cluster/settings/index.js";
 import { assertDefined } from "../../lib/base/index.js";
 import { createNodeClock, createNodeLog } from "../../lib/host/node/index.js";
@@ -106,7 +106,7 @@ async function plan(dataDir: string, flags: MasterFlags): Promise<Planned> {
     spec.masters.find((m) => m.name === name),
     "a master that was found by name",
   );
-  const outside = offLoopback([mine])[0];
+  const outside = findExposedUrls([mine])[0];
   if (outside !== undefined)
     throw new CliError("TE0102", `${stripHttpScheme(outside)} of ${name} in ${from} is not a loopback address`, { fix: CLUSTER_TLS_FIX });
   await checkNewSettings({ ...spec, masters: [mine] }, stored?.spec);

@@ -5,13 +5,13 @@ import { quorumLines } from "../printers.js";
 import { dataDirOf } from "../resolve.js";
 import { printStartEvents } from "../start-events.js";
 import { ok } from "../style.js";
-import type { LifeFlags } from "./lifecycle.js";
+import type { LifecycleFlags } from "./lifecycle.js";
 
 /**
  * Implements `trimast restart`, which restarts the named masters, or without names everything on this machine except
  * containers. With `--rolling` it restarts them one at a time.
  */
-export async function restart(names: readonly string[], { rolling = false, ...flags }: LifeFlags, out: Out): Promise<ExitCode> {
+export async function restart(names: readonly string[], { rolling = false, ...flags }: LifecycleFlags, out: Out): Promise<ExitCode> {
   const dataDir = dataDirOf(flags.dataDir, process.env);
   await restartCluster({ dataDir, names, rolling, report: (event) => printEvent(event, dataDir, out) });
   return EXIT.done;

@@ -38,7 +38,7 @@ export function findLinkProblems(members: readonly MemberView[]): readonly LinkP
   );
 }
 
-const isLocal = ({ peerUrl }: MemberView): boolean =>
+const isOnThisMachine = ({ peerUrl }: MemberView): boolean =>
   peerUrl.startsWith("unix") || (URL.canParse(peerUrl) && isLoopback(new URL(peerUrl).hostname.replace("[", "").replace("]", "")));
 
 /** Returns one line for each member and kind of broken link, and one for each slow pair. */
@@ -52,7 +52,7 @@ export function describeLinkProblems(
     if (sameKind[0] !== link) return [];
     const names = sameKind.map(({ to }) => to);
     const to = names.join(", ");
-    if (!members.filter(({ name }) => names.includes(name)).every(isLocal))
+    if (!members.filter(({ name }) => names.includes(name)).every(isOnThisMachine))
       return [{ what: describeLink({ ...link, to }), fix: "check the network and the firewalls between them" }];
     const what = link.kind === "noConnection" ? `${link.from} is still connecting to ${to}` : describeLink({ ...link, to });
     return [{ what, fix: `wait, if the machine is busy; otherwise see the log of ${link.from}` }];

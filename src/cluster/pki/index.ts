@@ -14,7 +14,7 @@ export {
   storeClient,
 } from "./machine-pki.js";
 export { ensurePki, type Pki, readPki, signerOf, temporaryPki } from "./pki.js";
-export { isValidForAtLeast, KeyDamaged, namesHost } from "./pki-files.js";
+export { isValidForAtLeast, isValidForHost, KeyDamaged } from "./pki-files.js";
 export {
   findEarliestExpiry,
   futureNotBefore,

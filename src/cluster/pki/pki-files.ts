@@ -114,7 +114,7 @@ export function keptLeaf(
   const isWhole = cert !== undefined && key !== undefined && cert.checkPrivateKey(key);
   if (certPem !== undefined && keyPem !== undefined && isWhole) {
     const by = new X509Certificate(ca.certPem);
-    const hasNames = hosts.every((host) => namesHost(cert, host)) && !withdrawn.some((host) => namesHost(cert, host));
+    const hasNames = hosts.every((host) => isValidForHost(cert, host)) && !withdrawn.some((host) => isValidForHost(cert, host));
     const isGood = isValidForAtLeast(cert, RENEW_BEFORE_MS) && cert.checkIssued(by) && cert.verify(by.publicKey) && hasNames;
     if (isGood || (ca.keyPem === undefined && isValidForAtLeast(cert, 0))) return { certPem, keyPem };
   }
@@ -127,7 +127,7 @@ export function keptLeaf(
   return save(directory, name, make(signer, lastingLifetime(signer, cert)));
 }
 
-export const namesHost = (cert: X509Certificate, host: string): boolean =>
+export const isValidForHost = (cert: X509Certificate, host: string): boolean =>
   (isIP(host) === 0 ? cert.checkHost(host, { subject: "never" }) : cert.checkIP(host)) !== undefined;
 
 /** A key without a certificate. Only one that is missing is made: what a damaged one has signed would be refused from then on. */

@@ -7,28 +7,28 @@ export { NODE_ANNOTATIONS, WORKER_VARIABLE } from "./node-annotations.js";
 export { addNodeGroup, forgetNodeGroups, type NodesArguments, nodeGroupsOf, nodesPlan } from "./nodes.js";
 export { keepOwnLogShort } from "./own-log.js";
 export {
-  endPods,
   endProcesses,
+  killNodesKeepingPods,
   ProcessLate,
   processPlans,
+  removeLeftoverPods,
   type StartedProcess,
   startProcess,
-  stopNodesKeepingPods,
 } from "./own-processes.js";
 export { describePortOwner, isPortOfOthers, ownerOfPort } from "./port-owner.js";
 export {
   acceptsConnections,
+  findExposedUrls,
+  findLoadBalancerPortInUse,
   findPortsInUse,
   freePorts,
-  frontTaken,
   isOwnAddress,
-  offLoopback,
   type PortTaken,
   portsOfCluster,
+  replaceTakenPorts,
   withFreeApiPorts,
   withFreePorts,
   withoutApi,
-  withoutTakenPorts,
 } from "./ports.js";
 export type { ProcessArguments, ProcessMessage, ProcessPlan } from "./process-plan.js";
 export { bundled, ENGINE_FLAGS, MASTER_ENVIRONMENT, ownProgram } from "./spawn.js";

@@ -16,7 +16,7 @@ import {
 } from "../directory/index.js";
 import { DIRECTORY_MODE, EXIT_POLL_MS, FILE_MODE, PROCESS_STOP_MS_MAX, READY_TIMEOUT_MS } from "../limits/index.js";
 import { kubeconfigPath } from "../pki/index.js";
-import { COMPONENTS, type Component, OWN_PROCESSES, type OwnProcess, processName } from "../settings/index.js";
+import { type ChildProcessComponent, COMPONENTS, type Component, OWN_PROCESSES, processName } from "../settings/index.js";
 import { containerNodeProcess } from "./container-nodes.js";
 import { nodeGroupsOf, nodesPlan } from "./nodes.js";
 import type { ProcessArguments, ProcessMessage, ProcessPlan } from "./process-plan.js";
@@ -24,7 +24,7 @@ import { bundled, ENGINE_FLAGS, isDetached, ONE_ARENA, openLog } from "./spawn.j
 
 type Cluster = Pick<ClusterFile, "spec" | "addedNodes">;
 /** Components that do not have exactly one process. */
-const PLANS: Partial<Readonly<Record<OwnProcess, (cluster: Cluster) => readonly ProcessPlan[]>>> = {
+const PLANS: Partial<Readonly<Record<ChildProcessComponent, (cluster: Cluster) => readonly ProcessPlan[]>>> = {
   "hollow nodes": (cluster) => nodeGroupsOf(cluster).map(nodesPlan),
   "container node": (cluster) => onePlan("container node", cluster).flatMap((plan) => nodePlans(plan, cluster)),
 };
@@ -44,7 +44,7 @@ export function processPlans(cluster: Cluster): readonly ProcessPlan[] {
 }
 
 /** A component runs when the cluster's file asks for it by one of its keys; their values are its arguments. */
-function onePlan(component: OwnProcess, { spec }: Cluster): readonly ProcessPlan[] {
+function onePlan(component: ChildProcessComponent, { spec }: Cluster): readonly ProcessPlan[] {
   const row: Component | undefined = COMPONENTS.find(({ name }) => name === component);
   const keys = row?.config ?? [];
   const args = Object.fromEntries(Object.entries(spec).filter(([key]) => keys.includes(key)));
@@ -124,7 +124,7 @@ export async function endProcesses(ending: readonly ComponentProcess[]): Promise
 }
 
 /** Ends what a node's process left when it was killed. The node's log says why it cannot. */
-export async function endPods(dataDir: string, plan: ProcessPlan): Promise<void> {
+export async function removeLeftoverPods(dataDir: string, plan: ProcessPlan): Promise<void> {
   const ending = startProcess({ dataDir, plan: { ...plan, args: { ...plan.args, endsPods: true } }, attached: false });
   try {
     await ending.ready;
@@ -139,7 +139,7 @@ export async function endPods(dataDir: string, plan: ProcessPlan): Promise<void>
  * Ends these processes so that others can go on with what they carried. They are killed, because a node that is told to end shuts its pods down;
  * containers have groups of their own, and the next process finds them.
  */
-export async function stopNodesKeepingPods({ nodes = [] }: Pick<ClusterFile, "nodes">): Promise<void> {
+export async function killNodesKeepingPods({ nodes = [] }: Pick<ClusterFile, "nodes">): Promise<void> {
   for (const running of nodes) killGroup(running);
   await untilGone(nodes);
 }

@@ -55,7 +55,7 @@ export async function findPortsInUse(masters: readonly MasterSpec[]): Promise<re
 }
 
 /** The address that all apiservers share, when another program of this machine has it. An address elsewhere is not ours to try. */
-export async function frontTaken({ front }: ClusterSpec): Promise<PortTaken | undefined> {
+export async function findLoadBalancerPortInUse({ front }: ClusterSpec): Promise<PortTaken | undefined> {
   if (front === undefined || (await tryAddress(front)) !== "EADDRINUSE") return undefined;
   const { port } = new URL(front);
   return { url: front, port: Number(port), member: "all masters", use: "shared API", code: "EADDRINUSE" };
@@ -82,8 +82,8 @@ async function tryAddress(url: string): Promise<string | undefined> {
 }
 
 /** Free ports instead of those that others use, where a member can move: peers' addresses are its identity. */
-export async function withoutTakenPorts(cluster: ClusterSpec): Promise<ClusterSpec> {
-  const taken = [...(await findPortsInUse(cluster.masters)), await frontTaken(cluster)].flatMap((t) =>
+export async function replaceTakenPorts(cluster: ClusterSpec): Promise<ClusterSpec> {
+  const taken = [...(await findPortsInUse(cluster.masters)), await findLoadBalancerPortInUse(cluster)].flatMap((t) =>
     t === undefined || t.use === "peer" || t.code !== "EADDRINUSE" ? [] : [t.url],
   );
   if (taken.length === 0) return cluster;
@@ -143,7 +143,7 @@ export async function withFreePorts(cluster: ClusterSpec): Promise<ClusterSpec> 
 }
 
 /** Addresses that are open to the network: without TLS, and those of peers also without the peers' certificates. */
-export function offLoopback(masters: readonly MasterSpec[]): readonly string[] {
+export function findExposedUrls(masters: readonly MasterSpec[]): readonly string[] {
   return masters.flatMap((m) => [
     ...m.clientUrls.filter((url) => isOpen(url, true)),
     ...m.peerUrls.filter((url) => isOpen(url, demandsCertificates(m.tls?.peer))),

@@ -1,12 +1,12 @@
 import type { NodeRange } from "../directory/index.js";
-import type { OwnProcess } from "../settings/index.js";
+import type { ChildProcessComponent } from "../settings/index.js";
 
 // Components such as nodes can run in child processes of their own. These types describe how the parent starts one, and
 // how it reports back.
 
 /** The arguments that all component processes have. They are passed in a JSON file, with the component's own arguments. */
 export interface ProcessArguments {
-  readonly component: OwnProcess;
+  readonly component: ChildProcessComponent;
   readonly kubeconfig: string;
   /** True if the process exits when its parent does. */
   readonly attached: boolean;
@@ -19,7 +19,7 @@ export type ProcessMessage = { readonly kind: "ready" } | { readonly kind: "fail
 
 /** One process of a component, before it is started. */
 export interface ProcessPlan {
-  readonly component: OwnProcess;
+  readonly component: ChildProcessComponent;
   /** The name is unique in the cluster. The log file and the argument file are named after it. */
   readonly name: string;
   readonly args: object;

@@ -38,7 +38,7 @@ const peerTlsChangeError = (hadTls: boolean): SettingsRefused =>
  * Returns the masters' addresses for restarting an existing cluster. Throws if names or peer addresses changed, because
  * they identify the Raft members. Automatically chosen ports take precedence over those in the configuration file.
  */
-export function resolveRestartAddresses({ stored, requested, isFromFile, autoPorts, ports: recorded }: RestartRequest): Addresses {
+export function resolveRestartAddresses({ stored, requested, isFromFile, autoPorts, ports: recordedPortMode }: RestartRequest): Addresses {
   const matchesFile = isFromFile && formatPeerAddresses(stored) === formatPeerAddresses(requested);
   // `defaultClusterSpec(5)` is the built-in default spec for five masters. Smaller default clusters use a prefix of its
   // addresses.
@@ -47,7 +47,7 @@ export function resolveRestartAddresses({ stored, requested, isFromFile, autoPor
     if (matchesFile || usesDefaultPorts) return "fixed";
     return isFromFile && autoPorts ? "auto" : undefined;
   };
-  const ports = recorded ?? inferPortMode();
+  const ports = recordedPortMode ?? inferPortMode();
   const mismatchError = new SettingsRefused(
     "identity",
     `the cluster was made with ${formatPeerAddresses(stored)}, not with ${formatPeerAddresses(requested)}`,

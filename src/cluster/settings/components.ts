@@ -62,10 +62,10 @@ export type Role = MasterComponent["name"];
 export type Loop = Exclude<Role, "store" | "apiserver">;
 
 /** A component whose processes `up` starts beside the masters. */
-export type OwnProcess = Extract<(typeof COMPONENTS)[number], { readonly runsOn: "own process" }>["name"];
-export const OWN_PROCESSES: readonly OwnProcess[] = COMPONENTS.flatMap((c) => (c.runsOn === "own process" ? [c.name] : []));
+export type ChildProcessComponent = Extract<(typeof COMPONENTS)[number], { readonly runsOn: "own process" }>["name"];
+export const OWN_PROCESSES: readonly ChildProcessComponent[] = COMPONENTS.flatMap((c) => (c.runsOn === "own process" ? [c.name] : []));
 /** In the names of its files. */
-export const processName = (component: OwnProcess): string => component.replaceAll(" ", "-");
+export const processName = (component: ChildProcessComponent): string => component.replaceAll(" ", "-");
 
 const ofMaster: readonly MasterComponent[] = COMPONENTS.filter((c) => c.runsOn === "master");
 export const ROLES: readonly Role[] = ofMaster.map((c) => c.name);

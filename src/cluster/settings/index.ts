@@ -4,7 +4,16 @@ export { advise, type ClusterKind, fixFor, type Problem, resolveFix } from "./ad
 export type { AuditWebhookSettings } from "./audit-webhook.js";
 export { type BackupSettings, DEFAULT_BACKUPS } from "./backups.js";
 export { AUTO_COMPACTION } from "./compaction.js";
-export { COMPONENTS, type Component, LOOPS, type Loop, OWN_PROCESSES, type OwnProcess, processName, ROLES } from "./components.js";
+export {
+  type ChildProcessComponent,
+  COMPONENTS,
+  type Component,
+  LOOPS,
+  type Loop,
+  OWN_PROCESSES,
+  processName,
+  ROLES,
+} from "./components.js";
 export { parseDuration, parseGoDuration } from "./duration.js";
 export { changedKeys, effectiveKeys, formatEffectiveValue } from "./effective.js";
 export { ConfigError, SettingsRefused } from "./error.js";

@@ -77,7 +77,7 @@ export const SECURITY_GATES: ReadonlyMap<string, string> = new Map([
   ["ManifestBasedAdmissionControlConfig", "policies and webhooks from files would not be enforced"],
 ]);
 /** These names enable many gates at once. That is safe to ignore: a security gate acts only on extra configuration, which is rejected. */
-const GROUPS: ReadonlyMap<string, string> = new Map([
+const GATE_GROUPS: ReadonlyMap<string, string> = new Map([
   ["AllAlpha", "alpha gates"],
   ["AllBeta", "beta gates that are off by default"],
 ]);
@@ -87,12 +87,14 @@ export function evaluateGate(gate: string, isOn: boolean | undefined): ToggleRes
   const name = gate.startsWith("kube:") ? gate.slice("kube:".length) : gate;
   const refused = (why: string): ToggleResult => ({ kind: "refused", why });
   const isOnByDefault = splitNames(ON_BY_DEFAULT).includes(name);
-  if (!isOnByDefault && !GROUPS.has(name) && !splitNames(OFF_BY_DEFAULT).includes(name))
+  if (!isOnByDefault && !GATE_GROUPS.has(name) && !splitNames(OFF_BY_DEFAULT).includes(name))
     return refused(`unrecognized feature gate: ${name}`);
   if (isOn === undefined) return refused(`write ${name}=true or ${name}=false`);
   if (name === "AllBeta" && !isOn) return refused("gates cannot be switched off, and most beta gates are on");
   if (isOn === isOnByDefault) return { kind: "unchanged" };
   if (!isOn) return refused(`gates cannot be switched off, and ${name} is on, as by default in 1.36`);
   const consequence = SECURITY_GATES.get(name);
-  return consequence === undefined ? { kind: "missing", what: GROUPS.get(name) ?? name } : refused(`${name} is off, so ${consequence}`);
+  return consequence === undefined
+    ? { kind: "missing", what: GATE_GROUPS.get(name) ?? name }
+    : refused(`${name} is off, so ${consequence}`);
 }

@@ -9,7 +9,7 @@ const SECTIONS: Readonly<Record<FlagDefinition["fate"], string>> = {
   refused: "Refused",
 };
 
-function describe(row: FlagDefinition): string {
+function describeFlag(row: FlagDefinition): string {
   if (row.fate === "effect" && row.byDefault !== "") return `${row.text} (default: ${row.byDefault})`;
   // `except` lists the values that are allowed although the flag is otherwise rejected.
   const allowed = row.fate === "refused" ? row.except.filter((value) => value !== "") : [];
@@ -20,7 +20,7 @@ function describe(row: FlagDefinition): string {
 export function helpText(): string {
   const rows = Object.entries<FlagDefinition>(FLAGS).toSorted(([a], [b]) => (a < b ? -1 : 1));
   const sections = Object.entries(SECTIONS).map(([fate, title]) => {
-    const lines = rows.filter(([, row]) => row.fate === fate).map(([name, row]) => `  --${name}  ${describe(row)}`);
+    const lines = rows.filter(([, row]) => row.fate === fate).map(([name, row]) => `  --${name}  ${describeFlag(row)}`);
     return `${title}:\n${lines.join("\n")}`;
   });
   return ["Usage: trimast kube-apiserver [flags]", "Takes kube-apiserver's own flags, with their defaults.", ...sections].join("\n\n");

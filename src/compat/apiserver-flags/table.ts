@@ -19,9 +19,9 @@ const refused = (type: FlagType, text: string, ...except: readonly string[]) => 
 
 const FIXED_CONCURRENCY = "priority and fairness shares 600 seats";
 const STOPS_AT_ONCE = "open requests and watches end when the server stops";
-const CACHE = "one cache holds all objects";
+const SINGLE_CACHE = "one cache holds all objects";
 const NO_POLLING = "the store is not polled for metrics";
-const HEALTH = "health checks use Trimast's own timeout for the store";
+const FIXED_HEALTH_TIMEOUT = "health checks use Trimast's own timeout for the store";
 const AUDIT_QUEUE = "events are appended in the background; those beyond a queue of 16 MiB are dropped and counted";
 const NO_TRUNCATION = "events are not truncated";
 const NO_PROFILES = "there is no /debug/pprof; use node --cpu-prof";
@@ -65,7 +65,7 @@ export const FLAGS = {
   "strict-transport-security-directives": refused("strings", "no Strict-Transport-Security header is sent", ""),
 
   // Etcd
-  "default-watch-cache-size": accepted("int", CACHE),
+  "default-watch-cache-size": accepted("int", SINGLE_CACHE),
   "delete-collection-workers": accepted("int", "collections are deleted with Trimast's own concurrency"),
   "enable-garbage-collector": refused("bool", "deletions always honour propagationPolicy", "true"),
   "encryption-provider-config": supported("string", "an EncryptionConfiguration"),
@@ -75,17 +75,17 @@ export const FLAGS = {
   "etcd-compaction-interval": supported("duration", "how often history is compacted; 0: never", "5m"),
   "etcd-count-metric-poll-period": accepted("duration", NO_POLLING),
   "etcd-db-metric-poll-interval": accepted("duration", NO_POLLING),
-  "etcd-healthcheck-timeout": accepted("duration", HEALTH),
+  "etcd-healthcheck-timeout": accepted("duration", FIXED_HEALTH_TIMEOUT),
   "etcd-keyfile": supported("string", "the key of that certificate"),
   "etcd-prefix": supported("string", "the prefix of all keys in the store; with encryption only the default", "/registry"),
-  "etcd-readycheck-timeout": accepted("duration", HEALTH),
+  "etcd-readycheck-timeout": accepted("duration", FIXED_HEALTH_TIMEOUT),
   "etcd-servers": supported("strings", "URLs of the store, Trimast or etcd; required"),
   "etcd-servers-overrides": refused("strings", "all resources are in one store", ""),
   "lease-reuse-duration-seconds": accepted("int", "events share leases for Trimast's own period"),
   "storage-backend": refused("string", "the store is used through etcd's v3 API", "", "etcd3"),
   "storage-media-type": accepted("string", "objects are written in Trimast's usual encoding; JSON and protobuf are both read"),
-  "watch-cache": accepted("bool", CACHE),
-  "watch-cache-sizes": accepted("strings", CACHE),
+  "watch-cache": accepted("bool", SINGLE_CACHE),
+  "watch-cache-sizes": accepted("strings", SINGLE_CACHE),
 
   // Secure serving
   "bind-address": supported("ip", "the address to listen on", "0.0.0.0"),

@@ -36,9 +36,9 @@ export interface EnvtestOptions {
 export function writeLaunchers(options: EnvtestOptions, report: Report<Warning>): string {
   if (process.platform === "win32")
     throw new OperationError("usage", "the launchers are shell scripts, which Windows cannot run", { fix: "use WSL" });
-  const trimast = [process.execPath, realpathSync(options.script)];
-  const directory = resolve(options.directory || defaultDirectory(trimast, options.env));
-  const launchers = new Map(["etcd", "kube-apiserver"].map((subcommand) => [join(directory, subcommand), [...trimast, subcommand]]));
+  const trimastCommand = [process.execPath, realpathSync(options.script)];
+  const directory = resolve(options.directory || defaultDirectory(trimastCommand, options.env));
+  const launchers = new Map(["etcd", "kube-apiserver"].map((subcommand) => [join(directory, subcommand), [...trimastCommand, subcommand]]));
   makeDirectory(directory);
   for (const path of launchers.keys()) if (classifyFile(path) === "other") throw foreignFileError(path);
   const kubectl = join(directory, "kubectl");
@@ -58,8 +58,8 @@ export function writeLaunchers(options: EnvtestOptions, report: Report<Warning>)
  * Each installation and each Node.js has its own directory, so that projects on different versions can run their tests
  * at the same time.
  */
-function defaultDirectory(trimast: readonly string[], env: NodeJS.ProcessEnv): string {
-  const name = createHash("sha256").update(trimast.join("\n")).digest("hex").slice(0, 12);
+function defaultDirectory(trimastCommand: readonly string[], env: NodeJS.ProcessEnv): string {
+  const name = createHash("sha256").update(trimastCommand.join("\n")).digest("hex").slice(0, 12);
   return join(env["XDG_CACHE_HOME"] || join(homedir(), ".cache"), "trimast", "envtest", name);
 }
 function makeDirectory(directory: string): void {

@@ -3,7 +3,7 @@ import {
   type ApiServerOptions,
   parseAuthentication,
   type StaticToken,
-  type TokenTerms,
+  type TokenSettings,
   tokenAlgorithmOf,
 } from "../../control-plane/apiserver/index.js";
 import { readKubeconfig } from "../../kube/client/index.js";
@@ -35,7 +35,7 @@ export function buildAuthentication(flags: Flags, file: AuthenticationConfig | u
     authentication,
     tokenTerms: tokenSettings,
     tokenKey: readSigningKey(flags),
-    staticTokens: readFileFlag(flags, "token-auth-file", readTokens),
+    staticTokens: readFileFlag(flags, "token-auth-file", readStaticTokens),
     refusesBootstrapTokens: !flags.isOn("enable-bootstrap-token-auth"),
     requestHeader: buildRequestHeaderConfig(flags, caPem),
     tokenReviewer: readFileFlag(flags, "authentication-token-webhook-config-file", (path) => ({
@@ -75,7 +75,7 @@ function readPublicKeys(path: string): readonly KeyObject[] {
 
 /** These are Kubernetes' limits for a token's lifetime. */
 const [LIFETIME_SECONDS_MIN, LIFETIME_SECONDS_MAX] = [3_600, 2 ** 32];
-function readTokenSettings(flags: Flags): TokenTerms {
+function readTokenSettings(flags: Flags): TokenSettings {
   const [first, ...others] = flags.list("service-account-issuer");
   if (first === undefined) throw new FlagError("--service-account-issuer is a required flag");
   const issuers = [first, ...others] as const;
@@ -97,7 +97,7 @@ function readTokenSettings(flags: Flags): TokenTerms {
 }
 
 /** Lines without a token are skipped, as in Kubernetes. */
-function readTokens(path: string): readonly StaticToken[] {
+function readStaticTokens(path: string): readonly StaticToken[] {
   const lines = readText(path).replaceAll("\r\n", "\n").split("\n");
   return lines.flatMap((line, i) => {
     if (line === "") return [];
@@ -138,24 +138,24 @@ function buildOidcConfig(flags: Flags): AuthenticationConfig | undefined {
 }
 
 /** The headers in which an authenticating proxy passes the user. Other names are rejected: only these are stripped before aggregation. */
-const HEADERS = [
+const PROXY_HEADERS = [
   { part: "user", flag: "requestheader-username-headers", header: "X-Remote-User" },
   { part: "uid", flag: "requestheader-uid-headers", header: "X-Remote-Uid" },
   { part: "group", flag: "requestheader-group-headers", header: "X-Remote-Group" },
   { part: "extra", flag: "requestheader-extra-headers-prefix", header: "X-Remote-Extra-" },
 ] as const;
-function buildRequestHeaderConfig(flags: Flags, usersCa: string): ApiServerOptions["requestHeader"] {
-  for (const { flag, header } of HEADERS)
+function buildRequestHeaderConfig(flags: Flags, clientCaPem: string): ApiServerOptions["requestHeader"] {
+  for (const { flag, header } of PROXY_HEADERS)
     if (flags.list(flag).some((name) => name.toLowerCase() !== header.toLowerCase()))
       throw new FlagError(`--${flag}: only ${header} is supported`);
   const ca = readFileFlag(flags, "requestheader-client-ca-file", readCertificates);
   if (ca === undefined) return undefined;
   const names = flags.list("requestheader-allowed-names");
-  if (names.length === 0 && certificatePems(ca).some((pem) => usersCa.includes(pem)))
+  if (names.length === 0 && certificatePems(ca).some((pem) => clientCaPem.includes(pem)))
     throw new FlagError(
       "--requestheader-client-ca-file and --client-ca-file overlap, so any user could impersonate another: set --requestheader-allowed-names",
     );
-  const unset = HEADERS.filter(({ flag }) => flags.list(flag).length === 0).map(({ part }) => part);
+  const unset = PROXY_HEADERS.filter(({ flag }) => flags.list(flag).length === 0).map(({ part }) => part);
   if (unset.includes("user")) throw new FlagError("--requestheader-client-ca-file needs --requestheader-username-headers=X-Remote-User");
   return { ca, names, ignored: unset.filter((part) => part !== "user") };
 }

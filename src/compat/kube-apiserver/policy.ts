@@ -4,7 +4,7 @@ import {
   type Admission,
   Auditor,
   type AuditWebhook,
-  type Configured,
+  type ConfiguredAuthorizer,
   PLUGIN_NAMES,
   parsePolicy,
 } from "../../control-plane/apiserver/index.js";
@@ -18,16 +18,16 @@ import { attributeToFlag, readChoice, readFileFlag, readNumberInRange } from "./
 // Converts the authorization, admission and audit flags of `trimast kube-apiserver`, which are those of kube-apiserver,
 // into the API server's options. Each function throws FlagError for an invalid flag or file.
 
-const MODE_FLAGS = (Object.keys(FLAGS) as FlagName[]).filter(
+const AUTHORIZER_FLAGS = (Object.keys(FLAGS) as FlagName[]).filter(
   (name) => name === "authorization-mode" || name.startsWith("authorization-webhook-"),
 );
 /** This is Kubernetes' limit for an authorization webhook. */
-const WEBHOOK_MS_MAX = 30_000;
+const WEBHOOK_TIMEOUT_MS = 30_000;
 
 /** Returns the authorizers in their order. `file` has those of --authorization-config. */
-export function buildAuthorizers(flags: Flags, file: readonly Configured[] | undefined): readonly Configured[] {
+export function buildAuthorizers(flags: Flags, file: readonly ConfiguredAuthorizer[] | undefined): readonly ConfiguredAuthorizer[] {
   if (file !== undefined) {
-    const conflictingFlag = MODE_FLAGS.find((name) => flags.has(name));
+    const conflictingFlag = AUTHORIZER_FLAGS.find((name) => flags.has(name));
     if (conflictingFlag !== undefined) throw new FlagError(`--authorization-config and --${conflictingFlag} are mutually exclusive`);
     return file;
   }
@@ -42,7 +42,7 @@ export function buildAuthorizers(flags: Flags, file: readonly Configured[] | und
     throw new FlagError(`--authorization-mode=${kind} is not supported: must be one of AlwaysAllow, AlwaysDeny, Node, RBAC, Webhook`);
   });
 }
-function buildWebhookAuthorizer(flags: Flags): Configured {
+function buildWebhookAuthorizer(flags: Flags): ConfiguredAuthorizer {
   const kubeconfig = flags.text("authorization-webhook-config-file");
   return {
     kind: "Webhook",
@@ -50,7 +50,7 @@ function buildWebhookAuthorizer(flags: Flags): Configured {
     kubeconfig,
     at: attributeToFlag("authorization-webhook-config-file", () => readKubeconfig(kubeconfig)),
     reviewVersion: readChoice(flags, "authorization-webhook-version", ["v1", "v1beta1"]),
-    timeoutMs: WEBHOOK_MS_MAX,
+    timeoutMs: WEBHOOK_TIMEOUT_MS,
     // These say how long an allowed and a denied decision are cached.
     allowedMs: flags.number("authorization-webhook-cache-authorized-ttl"),
     refusedMs: flags.number("authorization-webhook-cache-unauthorized-ttl"),
@@ -122,7 +122,7 @@ export function buildAuditor(flags: Flags, host: Pick<Host, "clock" | "log" | "r
   return new Auditor({ ...host, policy, file, rotation, webhook });
 }
 function buildAuditWebhook(flags: Flags, path: string): AuditWebhook {
-  const backoff = flags.has("audit-webhook-batch-initial-backoff")
+  const backoffFlag = flags.has("audit-webhook-batch-initial-backoff")
     ? "audit-webhook-batch-initial-backoff"
     : "audit-webhook-initial-backoff";
   const rate = () => ({
@@ -132,7 +132,7 @@ function buildAuditWebhook(flags: Flags, path: string): AuditWebhook {
   return {
     at: readKubeconfig(path),
     mode: readChoice(flags, "audit-webhook-mode", ["batch", "blocking", "blocking-strict"]),
-    backoffMs: readNumberInRange(flags, backoff, 0),
+    backoffMs: readNumberInRange(flags, backoffFlag, 0),
     batches: {
       bufferSize: readNumberInRange(flags, "audit-webhook-batch-buffer-size", 1),
       sizeMax: readNumberInRange(flags, "audit-webhook-batch-max-size", 1),

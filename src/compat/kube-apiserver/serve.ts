@@ -11,8 +11,15 @@ import { connectStore, type Files, readFiles } from "../../master/process/index.
 import { FlagError, type FlagName, type Flags } from "../apiserver-flags/index.js";
 import { buildAuthentication } from "./authentication.js";
 import { buildAdmission, buildAuditor, buildAuthorizers } from "./policy.js";
-import { checkGatesAndApis, readAddresses, readNodePortRange, readServiceCidrs, readTlsProtocol, servingCertificate } from "./serving.js";
-import { privilegedClient, standaloneControllers } from "./standalone.js";
+import {
+  checkGatesAndApis,
+  prepareServingCertificate,
+  readAddresses,
+  readNodePortRange,
+  readServiceCidrs,
+  readTlsProtocol,
+} from "./serving.js";
+import { prepareStandaloneControllers, privilegedClient } from "./standalone.js";
 import {
   attributeToFlag,
   type KeyPair,
@@ -114,7 +121,7 @@ function configure(flags: Flags, host: ApiHost) {
   } satisfies Partial<ApiConfig>;
   const protocol = readTlsProtocol(flags);
   const audit = buildAuditor(flags, host);
-  const readServingCert = servingCertificate(
+  const readServingCert = prepareServingCertificate(
     flags,
     [addresses.at.host, addresses.host, validatedOptions.advertise.ip],
     validatedOptions.serviceCidrs,
@@ -172,7 +179,7 @@ export const serveKubeApiserver = (flags: Flags, controllers: readonly string[])
 async function start(flags: Flags, controllers: readonly string[], disposers: Disposers): Promise<KubeApiserver> {
   const host = { clock: createNodeClock(), log: createLog(flags), random: createNodeRandom() };
   const { clock, log } = host;
-  const startControllers = standaloneControllers(controllers);
+  const startControllers = prepareStandaloneControllers(controllers);
   const store = readStoreOptions(flags);
   const prefix = readEtcdPrefix(flags);
   const delayMs = readNumberInRange(flags, "shutdown-delay-duration", 0);

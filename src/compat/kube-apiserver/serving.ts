@@ -10,7 +10,7 @@ import { hostPort } from "../../lib/http/index.js";
 import { selfSigned } from "../../lib/pki/index.js";
 import { apiServerIdentity, chooseAdvertisedAddress } from "../../master/process/index.js";
 import { FlagError, type Flags, findUnsupported, findUnsupportedGates, readBoolean, type ToggleResult } from "../apiserver-flags/index.js";
-import { attributeToFlag, type KeyPair, readChoice, readKeyPairFlags, readNumberInRange, readPair } from "./values.js";
+import { attributeToFlag, type KeyPair, readChoice, readKeyPairFiles, readKeyPairFlags, readNumberInRange } from "./values.js";
 
 // Reads the flags of `trimast kube-apiserver` that concern serving: addresses, Service ranges, TLS, and the enabled
 // APIs and feature gates. They are kube-apiserver's own flags. Each function throws FlagError for an invalid value.
@@ -86,13 +86,13 @@ export function readTlsProtocol(flags: Flags): NonNullable<ApiServerOptions["tls
 }
 
 /** Returns a function that reads the serving certificate. If there is no certificate, a self-signed one is first written to --cert-dir. */
-export function servingCertificate(flags: Flags, hosts: readonly string[], serviceCidrs: readonly string[]): () => KeyPair {
+export function prepareServingCertificate(flags: Flags, hosts: readonly string[], serviceCidrs: readonly string[]): () => KeyPair {
   const readConfiguredPair = () => readKeyPairFlags(flags, "tls-cert-file", "tls-private-key-file");
   if (readConfiguredPair() !== undefined) return () => readConfiguredPair() as KeyPair;
   const directory = flags.text("cert-dir");
   const [certFile, keyFile] = [join(directory, "apiserver.crt"), join(directory, "apiserver.key")];
   if (directory !== "" && (existsSync(certFile) || existsSync(keyFile)))
-    return () => attributeToFlag("cert-dir", () => readPair(certFile, keyFile));
+    return () => attributeToFlag("cert-dir", () => readKeyPairFiles(certFile, keyFile));
   const names = [
     "localhost",
     "127.0.0.1",
@@ -112,7 +112,7 @@ export function servingCertificate(flags: Flags, hosts: readonly string[], servi
     replaceFile(keyFile, key);
     replaceFile(certFile, cert);
   });
-  return () => readPair(certFile, keyFile);
+  return () => readKeyPairFiles(certFile, keyFile);
 }
 
 /**

@@ -22,7 +22,7 @@ export function privilegedClient(api: Api, clock: Clock, user: string): RestClie
 }
 
 /** Checks the names of TRIMAST_CONTROLLERS, and returns the function that starts them. Throws FlagError. */
-export function standaloneControllers(names: readonly string[]) {
+export function prepareStandaloneControllers(names: readonly string[]) {
   const controllers = names.flatMap((name) => {
     // One name may stand for several controllers.
     const required = STANDALONE_CONTROLLERS.get(name);

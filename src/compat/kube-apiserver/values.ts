@@ -49,7 +49,7 @@ export interface KeyPair {
   readonly key: string;
 }
 /** Throws if the key is not the certificate's. */
-export function readPair(certFile: string, keyFile: string): KeyPair {
+export function readKeyPairFiles(certFile: string, keyFile: string): KeyPair {
   const pair = { cert: readCertificates(certFile), key: readText(keyFile) };
   try {
     createSecureContext(pair);
@@ -61,5 +61,5 @@ export function readPair(certFile: string, keyFile: string): KeyPair {
 /** Returns undefined if neither flag is set. */
 export function readKeyPairFlags(flags: Flags, cert: FlagName, key: FlagName): KeyPair | undefined {
   if ((flags.text(cert) === "") !== (flags.text(key) === "")) throw new FlagError(`--${cert} and --${key} must be specified together`);
-  return readFileFlag(flags, cert, (path) => readPair(path, flags.text(key)));
+  return readFileFlag(flags, cert, (path) => readKeyPairFiles(path, flags.text(key)));
 }

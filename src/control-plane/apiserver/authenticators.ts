@@ -19,15 +19,15 @@ import {
   type StaticToken,
   staticTokens,
   TokenKey,
+  type TokenSettings,
   TokenSources,
-  type TokenTerms,
   USUAL_TERMS,
   usesMarker,
 } from "./tokens/index.js";
 
 /** Holds the options that kube-apiserver's flags set. Without them, the API authenticates like one that kubeadm has set up. */
 export interface AuthenticationChoices {
-  readonly tokenTerms?: TokenTerms | undefined;
+  readonly tokenTerms?: TokenSettings | undefined;
   readonly staticTokens?: readonly StaticToken[] | undefined;
   readonly refusesBootstrapTokens?: boolean;
   readonly refusesAnonymous?: boolean;

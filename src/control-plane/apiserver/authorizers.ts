@@ -10,10 +10,10 @@ export type FileAuthorizer =
   | Exclude<AuthorizerConfig, { readonly kind: "Webhook" }>
   | (Extract<AuthorizerConfig, { readonly kind: "Webhook" }> & { readonly at: ServerAt });
 /** AlwaysAllow and AlwaysDeny can only be set with kube-apiserver's --authorization-mode. */
-export type Configured = FileAuthorizer | { readonly kind: "AlwaysAllow" | "AlwaysDeny" };
+export type ConfiguredAuthorizer = FileAuthorizer | { readonly kind: "AlwaysAllow" | "AlwaysDeny" };
 
 /** As kubeadm configures it. */
-const USUAL: readonly Configured[] = [{ kind: "Node" }, { kind: "RBAC" }];
+const USUAL: readonly ConfiguredAuthorizer[] = [{ kind: "Node" }, { kind: "RBAC" }];
 
 const EVERYTHING: Rules = {
   resourceRules: [{ verbs: ["*"], apiGroups: ["*"], resources: ["*"], resourceNames: [] }],
@@ -55,12 +55,12 @@ class Replaceable implements Authorizer {
 }
 
 interface OrderParts {
-  readonly authorization?: readonly Configured[] | undefined;
+  readonly authorization?: readonly ConfiguredAuthorizer[] | undefined;
   readonly clock: Clock;
   readonly log: Log;
 }
 /** As in Kubernetes, the cluster's own authorizers leave at a start only: a slip in a file must not lock out all nodes or users at once. */
-function refuseLoss(before: readonly Configured[], after: readonly Configured[]): void {
+function refuseLoss(before: readonly ConfiguredAuthorizer[], after: readonly ConfiguredAuthorizer[]): void {
   const lost = before.find(({ kind }) => kind !== "Webhook" && !after.some((one) => one.kind === kind));
   if (lost !== undefined)
     throw new AuthenticationConfigError(
@@ -70,7 +70,7 @@ function refuseLoss(before: readonly Configured[], after: readonly Configured[])
 
 interface OrderedAuthorizers {
   readonly asked: readonly Authorizer[];
-  readonly useAuthorization: (authorization: readonly Configured[]) => void;
+  readonly useAuthorization: (authorization: readonly ConfiguredAuthorizer[]) => void;
   readonly measures: Pick<WebhookMeasures, "families">;
 }
 /** All authorizers in their order. system:masters is checked first, so that no configuration can lock administrators out. */
@@ -79,13 +79,13 @@ export function orderedAuthorizers(
   own: { readonly node: Authorizer; readonly rbac: Authorizer },
 ): OrderedAuthorizers {
   const measures = new WebhookMeasures();
-  const made = (all: readonly Configured[]): readonly Authorizer[] =>
+  const made = (all: readonly ConfiguredAuthorizer[]): readonly Authorizer[] =>
     all.map((one) => {
       if (one.kind === "Webhook") return new WebhookAuthorizer(one, one.at, { clock, log, measures });
       return { ...CONSTANT, Node: own.node, RBAC: own.rbac }[one.kind];
     });
   const configured = new Replaceable(made(authorization));
-  const useAuthorization = (all: readonly Configured[]): void => {
+  const useAuthorization = (all: readonly ConfiguredAuthorizer[]): void => {
     refuseLoss(authorization, all);
     configured.use(made(all));
   };

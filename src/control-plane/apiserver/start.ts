@@ -19,7 +19,7 @@ import type { AuditParts } from "./audit/index.js";
 import type { AuthenticationConfig } from "./authentication/index.js";
 import { type AuthenticationChoices, authenticating } from "./authenticators.js";
 import type { TokenReviewer } from "./authorization/index.js";
-import { type Configured, type FileAuthorizer, orderedAuthorizers } from "./authorizers.js";
+import { type ConfiguredAuthorizer, type FileAuthorizer, orderedAuthorizers } from "./authorizers.js";
 import { type Advertised, ApiAddresses, type BootstrapFacts, bootstrap, builtInApiServices, ObjectKeeper } from "./bootstrap/index.js";
 import {
   type ApiRequest,
@@ -32,7 +32,7 @@ import {
   refusal,
 } from "./chain/index.js";
 import { configuredAdmission } from "./configured.js";
-import { createTerminatingCrdPlugin, customRules, DEFINITIONS, Definitions, definitionRow, webhookConverters } from "./custom/index.js";
+import { CRD_RESOURCE, CrdTracker, createTerminatingCrdPlugin, customRules, definitionRow, webhookConverters } from "./custom/index.js";
 import { Encryption, encryptedStore, KeysAway, type Rule, WAITS } from "./encryption/index.js";
 import { FaultInterceptor, resolveResourceName, storedResources } from "./faults/index.js";
 import { Fairness, FlowSchemaStatuses } from "./flowcontrol/index.js";
@@ -87,7 +87,7 @@ export interface ApiServerOptions extends Omit<BootstrapFacts, "trust">, Authent
   /** A server that knows more tokens. */
   readonly tokenReviewer?: TokenReviewer | undefined;
   /** Authorizers in their order. Absent: Node, then RBAC. */
-  readonly authorization?: readonly Configured[] | undefined;
+  readonly authorization?: readonly ConfiguredAuthorizer[] | undefined;
   /** Absent: Kubernetes' default plugins. */
   readonly admission?: Admission | undefined;
   /** The store's election timeout, if it is known. Deadlines are derived from it. */
@@ -239,7 +239,7 @@ function outgoingOf({ dial, localWebhook, webhooks: given }: ApiServerOptions, r
 type Following = ConstructorParameters<typeof FlowSchemaStatuses>[0] &
   Pick<ConstructorParameters<typeof ApiAddresses>[0], "store" | "reader"> &
   Pick<ConstructorParameters<typeof AddressKeeper>[0], "claims"> &
-  Pick<ConstructorParameters<typeof ObjectKeeper>[0], "api"> & { readonly definitions: Definitions };
+  Pick<ConstructorParameters<typeof ObjectKeeper>[0], "api"> & { readonly definitions: CrdTracker };
 const followersOf = (following: Following, options: ApiServerOptions): readonly Follower[] => [
   new ObjectKeeper({ ...following, facts: factsOf(options) }),
   new AddressKeeper(following),
@@ -354,13 +354,13 @@ function assemble(options: ApiServerOptions, life: Life, more: More) {
   const cacher = new Cacher(store, clock, log, { unknown: unknownVersion, late: LATE, packed: shortLived });
   const compactor = new Compactor(store, clock, log, options.historyMs);
   const table = new ResourceTable(rowsWith(options.eventTtlMs));
-  table.set(definitionRow(table.row(DEFINITIONS.group, DEFINITIONS.resource) as ResourceRow));
+  table.set(definitionRow(table.row(CRD_RESOURCE.group, CRD_RESOURCE.resource) as ResourceRow));
   const claims = new Claims(store, { ...options, ids });
   const hooks = hooksOf(claims, () => serviceRanges(reader, options), { registry: () => registry, table, clock, log });
   const registry: Registry = new Registry(store, { hooks, recent: (key) => cacher.get(key), ids });
   const reader = cachedReader(table, cacher, store);
   const { pick, client, webhooks, converterOf, elsewhere } = outgoingOf(options, reader, ids);
-  const definitions = new Definitions({ cacher, registry, table, clock, log, rules: customRules, converterOf });
+  const definitions = new CrdTracker({ cacher, registry, table, clock, log, rules: customRules, converterOf });
   const rbac = new RbacAuthorizer(reader, versionOf(cacher, life, RBAC));
   // Health checks are allowed before the other authorizers run, so access reviews do not include them.
   const nodes = nodeAccess({ reader, cacher, table, authorizers: () => authorizers });

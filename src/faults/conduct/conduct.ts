@@ -87,9 +87,9 @@ export class MisuseDetector {
     const otherHolders = [...leases].map(([name, ownHolder]) => {
       const { holder = "", user = event.user, sinceMs = 0 } = this.#holders.get(name) ?? {};
       // A write that was sent before the takeover and stored nothing did no harm, however late its response is.
-      const wasInTime = !isStored && event.atMs - (event.tookMs ?? 0) < sinceMs;
+      const wasSentBeforeTakeover = !isStored && event.atMs - (event.tookMs ?? 0) < sinceMs;
       const isTakenOver = holder !== "" && holder !== ownHolder && user !== event.user;
-      return isTakenOver && !wasInTime ? { name, holder } : undefined;
+      return isTakenOver && !wasSentBeforeTakeover ? { name, holder } : undefined;
     });
     const [first] = otherHolders;
     if (first === undefined || otherHolders.includes(undefined)) return undefined;

@@ -54,7 +54,7 @@ export class Injector {
   readonly #gates = new Set<WatchGate>();
   readonly #journal: Journal;
   readonly #listeners = new Set<(event: ClientEvent) => void>();
-  readonly #setListeners = new Set<(activeFault: ActiveFault) => void>();
+  readonly #faultSetListeners = new Set<(activeFault: ActiveFault) => void>();
   readonly #gateHost: GateHost;
   readonly #onChange: () => void;
   #lastFaultId = 0;
@@ -87,7 +87,7 @@ export class Injector {
     this.#journal.observe(fault.user);
     const timer = fault.forMs === undefined ? undefined : this.#clock.after(fault.forMs, () => this.end(id));
     activeFault.whenEnded(() => timer?.cancel());
-    for (const listener of [...this.#setListeners]) listener(activeFault);
+    for (const listener of [...this.#faultSetListeners]) listener(activeFault);
     this.#hitOpenWatches(activeFault);
     return activeFault;
   }
@@ -196,8 +196,8 @@ export class Injector {
   }
   /** Calls the listener for each fault as it is set, before open watches are hit. */
   onSet(listener: (activeFault: ActiveFault) => void): () => void {
-    this.#setListeners.add(listener);
-    return () => void this.#setListeners.delete(listener);
+    this.#faultSetListeners.add(listener);
+    return () => void this.#faultSetListeners.delete(listener);
   }
 
   /**
@@ -230,8 +230,8 @@ export class Injector {
     // A fault at the injection point "call" hits every kind of call, including watches.
     for (const activeFault of [...this.#dueFaults("watch", subject), ...this.#dueFaults("call", subject)]) {
       // A fault with a `revision` simulates a compaction, and applies only if it is the one that expires this watch.
-      const expiresOtherHistory = activeFault.fault.revision !== undefined && activeFault !== expired;
-      if (gate.isOver || expiresOtherHistory) continue;
+      const isUnrelatedCompaction = activeFault.fault.revision !== undefined && activeFault !== expired;
+      if (gate.isOver || isUnrelatedCompaction) continue;
       if (!activeFault.claimHit()) continue;
       gate.apply(activeFault);
       this.#reportHit(activeFault, subject);

@@ -1,6 +1,6 @@
 import type { Clock, Timer } from "../../lib/host/index.js";
 import { type ClientEvent, type ClientsReport, isOwnComponent } from "../table/index.js";
-import { JOURNAL_EVENTS_MAX, JOURNAL_NAMES_MAX, OBSERVE_MS } from "./limits.js";
+import { JOURNAL_EVENTS_MAX, JOURNAL_OBJECTS_MAX, OBSERVE_MS } from "./limits.js";
 
 /** Counts the objects that the client received (`shown`) or wrote (`changed`), as an estimate of the event's memory use. */
 function countObjects(event: ClientEvent): number {
@@ -54,7 +54,7 @@ export class Journal {
   add(event: ClientEvent): void {
     this.#events.push(event);
     this.#objectCount += countObjects(event);
-    if (this.#events.length <= JOURNAL_EVENTS_MAX && this.#objectCount <= JOURNAL_NAMES_MAX) return;
+    if (this.#events.length <= JOURNAL_EVENTS_MAX && this.#objectCount <= JOURNAL_OBJECTS_MAX) return;
     const dropped = this.#events.splice(0, Math.ceil(this.#events.length / 2));
     for (const old of dropped) this.#objectCount -= countObjects(old);
     this.#sinceMs = (dropped.at(-1)?.atMs ?? 0) + 1;

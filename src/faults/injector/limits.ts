@@ -11,7 +11,7 @@ export const JOURNAL_EVENTS_MAX = 10_000;
  */
 export const OBJECTS_PER_EVENT_MAX = 500;
 /** Limits the total number of object names in a journal's events. */
-export const JOURNAL_NAMES_MAX = 100_000;
+export const JOURNAL_OBJECTS_MAX = 100_000;
 /** A fault delays at most this many bytes of one watch's events. Beyond that, the watch is reset like a slow client's. */
 export const BUFFERED_BYTES_MAX = 16 * 1024 * 1024;
 /** A report lists at most this many open watches. */

@@ -1,5 +1,5 @@
 import type { ReadCoverage } from "../table/index.js";
-import { READ_AFTER_OPEN_MS, RECENT_MAX, REOPEN_WITHOUT_FAULT_MS, SUCCESSOR_AMBIGUITY_MS } from "./limits.js";
+import { READ_AFTER_OPEN_MS, RECENT_READS_MAX, REOPEN_WITHOUT_FAULT_MS, SUCCESSOR_AMBIGUITY_MS } from "./limits.js";
 import { type EndedWatch, isEndedByFault, type Watch, type WatchOpening } from "./watch.js";
 
 // Works out which new watch resumes which ended one, so that a chaos run can check that clients resume their watches
@@ -102,7 +102,8 @@ export class WatchGroup {
     this.#confirmPoll(read.atMs);
     if (this.#openCount > 0 && read.atMs - this.#openedMs > READ_AFTER_OPEN_MS) this.#possiblePollMs ??= read.atMs;
     this.reads.push(read);
-    if (this.reads.length > RECENT_MAX) this.readsDroppedUntilMs = this.reads.splice(0, RECENT_MAX / 2).at(-1)?.atMs ?? read.atMs;
+    if (this.reads.length > RECENT_READS_MAX)
+      this.readsDroppedUntilMs = this.reads.splice(0, RECENT_READS_MAX / 2).at(-1)?.atMs ?? read.atMs;
   }
 
   /** Matches the new openings. Call it between two faults, when all ends are known. Returns the pairs that no later event can change. */
@@ -140,13 +141,14 @@ export class WatchGroup {
       return;
     }
     // Another candidate matters only if it disagrees with the best one on whether a fault ended the watch.
-    const hasOtherCandidate = candidates.some((other) => other.end.atMs < atMs && isEndedByFault(other) !== isEndedByFault(ended));
-    if (hasOtherCandidate) this.unrelatedOpeningMs = atMs;
+    const hasConflictingCandidate = candidates.some((other) => other.end.atMs < atMs && isEndedByFault(other) !== isEndedByFault(ended));
+    if (hasConflictingCandidate) this.unrelatedOpeningMs = atMs;
     if (ended.end.how === "by the client" && ended.end.fault === undefined) this.reopensWatchesRoutinely = true;
     ended.successor = next;
     next.followsFault = isEndedByFault(ended);
     this.awaitingSuccessor.splice(this.awaitingSuccessor.indexOf(ended), 1);
-    const isDoubtful = hasOtherCandidate || atMs - ended.end.atMs > ended.reopenTimeoutMs || ended.opening.client !== next.opening.client;
+    const isDoubtful =
+      hasConflictingCandidate || atMs - ended.end.atMs > ended.reopenTimeoutMs || ended.opening.client !== next.opening.client;
     this.#pairs.push({ ended, next, isAmbiguous: isDoubtful && !isExactMatch(ended, next) });
   }
 }

@@ -39,7 +39,7 @@ export const DELIVERY_PAUSE_MS = 200;
 /** At most this many pauses are remembered for each watch. */
 export const DELIVERY_PAUSES_MAX = 16;
 /** At most this many reads are remembered for each user and scope. */
-export const RECENT_MAX = 2_000;
+export const RECENT_READS_MAX = 2_000;
 /** At most this many pairs of user and scope are tracked. Further watches are not checked. */
 export const GROUPS_MAX = 100_000;
 /** The commit times of this many revisions are remembered. Beyond that, the older half is dropped. */

@@ -5,12 +5,12 @@ import type { Scope } from "../table/index.js";
 
 export const isSingleKey = ({ start, end }: Scope): boolean => end === `${start}\0`;
 export const hasKey = ({ start, end }: Scope, key: string): boolean => key >= start && (end === undefined || key < end);
-const endsLater = (one: Scope, other: Scope): boolean => one.end === undefined || (other.end !== undefined && one.end >= other.end);
+const endsNoEarlier = (one: Scope, other: Scope): boolean => one.end === undefined || (other.end !== undefined && one.end >= other.end);
 
 /** Returns whether everything in `inner` is in `outer`. Selectors are compared as they are written. */
 export function covers(outer: Scope, inner: Scope): boolean {
-  const isSelected = (outer.labels ?? inner.labels) === inner.labels && (outer.fields ?? inner.fields) === inner.fields;
-  return isSelected && outer.start <= inner.start && endsLater(outer, inner);
+  const selectorsCover = (outer.labels ?? inner.labels) === inner.labels && (outer.fields ?? inner.fields) === inner.fields;
+  return selectorsCover && outer.start <= inner.start && endsNoEarlier(outer, inner);
 }
 
 /** Returns whether the two ranges share a key, whatever their selectors are. */

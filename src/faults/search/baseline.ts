@@ -76,8 +76,8 @@ export function buildBaseline(runs: readonly (readonly Phase[])[], isIgnored: Ba
       .map((run) => findDifferences(snapshot, run[phase]?.snapshot ?? new Map(), rules).filter((one) => !isIgnored(one)));
     const runDifferences = byRun.flat();
     // An empty path means that a whole object is missing or surplus.
-    const objects = runDifferences.filter(({ path }) => path === "");
-    if (objects.length > 0) return { kind: "differ", phase, differences: objects };
+    const wholeObjectDifferences = runDifferences.filter(({ path }) => path === "");
+    if (wholeObjectDifferences.length > 0) return { kind: "differ", phase, differences: wholeObjectDifferences };
     const racing = findRaces(byRun);
     for (const { object, path, values } of racing) {
       const earlier = races.get(`${object} ${path}`)?.values ?? [];

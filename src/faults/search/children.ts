@@ -29,7 +29,7 @@ const findReadyField = (item: Item): readonly [string, string] | undefined =>
   [...flattenFields(item, (uid) => uid)].find(([path, value]) => path.startsWith("status.") && READY_VALUES[path]?.includes(value));
 
 /** A controller need not recreate these: a volume's data is lost, and a Job has already run. Pods have their own plans. */
-const NOT_REPLACED = ["persistentvolumeclaims", "jobs.batch", "pods"];
+const RESOURCES_NOT_RECREATED = ["persistentvolumeclaims", "jobs.batch", "pods"];
 const OWNER_DEPTH_MAX = 5;
 
 /** Returns the item followed by its chain of owners. */
@@ -90,7 +90,7 @@ function driftPlans(baseline: Baseline): readonly Plan[] {
   const children = run.flatMap(({ events, snapshot }, step) =>
     [...idsCreatedBy(events, snapshot)]
       .flatMap((id) => (rules.isStableId(id) && !run[step - 1]?.snapshot.has(id) ? (snapshot.get(id) ?? []) : []))
-      .filter((item) => parseBody(item).metadata?.ownerReferences !== undefined && !NOT_REPLACED.includes(item.resource))
+      .filter((item) => parseBody(item).metadata?.ownerReferences !== undefined && !RESOURCES_NOT_RECREATED.includes(item.resource))
       .filter((item) => checkpoints[step]?.watches.some(({ resource }) => resource === item.resource))
       .map((item) => ({ item, step })),
   );

@@ -37,8 +37,10 @@ function isOwnLock(id: string, events: readonly ClientEvent[], changes: readonly
   );
   // An item without a resource is a plain etcd key.
   const keyChanges = changes.filter(({ item }) => item.resource === "" && item.name === id);
-  const replaced = keyChanges.flatMap(({ isGone, revision }, i) => (isGone && ownRevisions.has(revision) ? [keyChanges[i - 1]] : []));
-  return replaced.length > 0 && replaced.every((put) => put?.item.isLeased && ownRevisions.has(put.revision));
+  const putsBeforeDeletions = keyChanges.flatMap(({ isGone, revision }, i) =>
+    isGone && ownRevisions.has(revision) ? [keyChanges[i - 1]] : [],
+  );
+  return putsBeforeDeletions.length > 0 && putsBeforeDeletions.every((put) => put?.item.isLeased && ownRevisions.has(put.revision));
 }
 
 /** An object is temporary if, without faults, it is always deleted within the test step that created it. */

@@ -12,7 +12,7 @@ const SHORT_OUTAGE = { forMs: 3_000, graceMs: 10_000 };
 /** This outage outlasts the usual timeouts and Leases. client-go's backoff reaches 30 s, and its jitter may double that. */
 const LONG_OUTAGE = { forMs: 35_000, graceMs: 60_000 };
 /** client-go notices a dead connection after 45 s, and may then back off. */
-const DEAD_GRACE_MS = 75_000;
+const DEAD_CONNECTION_GRACE_MS = 75_000;
 
 /**
  * Returns the first step after startup in which the controller uses this server, preferring one in which it writes. If
@@ -60,7 +60,11 @@ function plansForServer(side: Side, baseline: Baseline, endpointCount: number): 
     ...endpointDownPlans(0),
     createPlan("goaway", step, `${server} sends GOAWAY`),
     // `excusesExit` allows the controller to exit, as a leader should if it cannot renew its Lease.
-    { ...createPlan("connection-dead", step, `its connections to ${server} go dead`), graceMs: DEAD_GRACE_MS, excusesExit: true },
+    {
+      ...createPlan("connection-dead", step, `its connections to ${server} go dead`),
+      graceMs: DEAD_CONNECTION_GRACE_MS,
+      excusesExit: true,
+    },
     ...(events.some(({ kind }) => kind === "new token") ? [createPlan("token-expire", step, "its token expires")] : []),
   ];
 }

@@ -52,11 +52,13 @@ function secondReplicaPlans({ runs: [run = []], checkpoints }: Baseline): readon
 
 /** Returns the plans for etcd clients: expired leases, a member without a leader, and fragmented watch responses. */
 function storePlans({ runs: [run = []] }: Baseline): readonly Plan[] {
-  const grants = run.flatMap(({ events }, phase) => events.filter(({ kind }) => kind === "lease granted").map(() => phase));
+  const stepOfEachGrant = run.flatMap(({ events }, phase) => events.filter(({ kind }) => kind === "lease granted").map(() => phase));
   const leases = findGrantedLeases(run.flatMap(({ events }) => events))
     .flatMap((lease, nth): readonly Plan[] => {
-      const actions = [{ before: (grants[nth] ?? 0) + 1, do: "end lease", nth }] as const;
-      return expiresDuringDowntime(lease) ? [{ kind: "lease-end", text: `its lease ${nth + 1} of ${grants.length} ends`, actions }] : [];
+      const actions = [{ before: (stepOfEachGrant[nth] ?? 0) + 1, do: "end lease", nth }] as const;
+      return expiresDuringDowntime(lease)
+        ? [{ kind: "lease-end", text: `its lease ${nth + 1} of ${stepOfEachGrant.length} ends`, actions }]
+        : [];
     })
     .slice(0, LEASES_MAX);
   const activeSteps = [...run.keys()].filter((step) =>

@@ -13,7 +13,7 @@ const FAILING_MS = 2_000;
 const RETRY_GRACE_MS = 10_000;
 /** If a controller reads many objects in a step, or discovers every group, only a few of those requests are tested. */
 const READS_MAX = 6;
-const DOCUMENTS_MAX = 4;
+const DISCOVERY_DOCUMENTS_MAX = 4;
 
 type ReadEvent = Extract<ClientEvent, { readonly kind: "read" }>;
 /** One recorded read, with the fault that makes it fail and its description for the report. */
@@ -117,7 +117,7 @@ function discoveryPlans({ runs: [run = []] }: Baseline): readonly Plan[] {
   if (all[0] === undefined) return [];
   const fault = { kind: "discovery-error", side: "api" } as const;
   const perDocumentPlans = uniqueBy(all, ({ path }) => path)
-    .slice(-DOCUMENTS_MAX)
+    .slice(-DISCOVERY_DOCUMENTS_MAX)
     .toReversed()
     .map(({ step, path }) => failOnce({ ...fault, target: path }, step, `its discovery of ${path} fails`));
   return [...perDocumentPlans, failTemporarily(fault, all[0].step, "its discovery fails")];

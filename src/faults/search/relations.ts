@@ -59,11 +59,11 @@ const mayBeTime = (value: string): boolean => (Number.isFinite(Number(value)) &&
 function randomFields(snapshots: readonly Snapshot[]): readonly (FieldRef & { readonly values: readonly string[] })[] {
   const [first = new Map<string, Item>(), second] = snapshots;
   const changed = [...first.values()].filter((item) => second?.get(idOf(item))?.text !== item.text);
-  const names = changed
+  const identifiers = changed
     .flatMap((item) => [uidOf(item), (item.resource === LEASES && parseObject(item).spec?.holderIdentity) || ""])
     .filter(Boolean);
   const isRandom = (value: string): boolean =>
-    value.length >= RANDOM_CHARS_MIN && !mayBeTime(value) && !names.some((name) => value.includes(name));
+    value.length >= RANDOM_CHARS_MIN && !mayBeTime(value) && !identifiers.some((name) => value.includes(name));
   // Bookkeeping items, such as Events and leader locks, are never compared.
   return changed
     .filter((item) => second !== undefined && !isBookkeeping(item))

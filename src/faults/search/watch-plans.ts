@@ -7,7 +7,7 @@ import type { Phase, Plan, PlannedFault, WatchTarget } from "./types.js";
 // description is the controller under test.
 
 /** This delay gives the controller time to act on events of other resources first. */
-const SKEW_MS = 1_500;
+const WATCH_DELAY_MS = 1_500;
 
 const ENDING_DESCRIPTIONS = {
   "watch-end": "ends",
@@ -81,8 +81,10 @@ function plansForWatch(watch: WatchTarget, baseline: Baseline): readonly Plan[] 
   const pairs = findCreateDeletePairs(run, watch).filter(([from]) => steps.includes(from));
   const delayPlan = (step: number): Plan => ({
     kind: "watch-late",
-    text: `its watch of ${watch.resource} is ${formatShortDuration(SKEW_MS)} late during step ${step}`,
-    actions: [{ before: step, do: "set", fault: { ...createWatchFault("watch-late", watch), delayMs: SKEW_MS, forMs: SKEW_MS } }],
+    text: `its watch of ${watch.resource} is ${formatShortDuration(WATCH_DELAY_MS)} late during step ${step}`,
+    actions: [
+      { before: step, do: "set", fault: { ...createWatchFault("watch-late", watch), delayMs: WATCH_DELAY_MS, forMs: WATCH_DELAY_MS } },
+    ],
   });
   const endings: readonly Ending[] = ["watch-expire", "watch-gone", watch.side === "api" ? "watch-reset" : "watch-end"];
   return [

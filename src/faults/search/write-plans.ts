@@ -91,7 +91,7 @@ function appliesToWrite(kind: FaultKind, { write }: WriteTarget, { checkpoints }
 }
 
 /** Ranks deletions and creations first, because they cannot simply be repeated, and then writes that have more to follow. */
-function rankWrite({ write, isIntermediate }: WriteTarget): number {
+function priorityOfWrite({ write, isIntermediate }: WriteTarget): number {
   let priority = 0;
   if (write.verb.startsWith("delete")) priority += 4;
   if (write.verb === "create") priority += 2;
@@ -101,7 +101,7 @@ function rankWrite({ write, isIntermediate }: WriteTarget): number {
 }
 
 export function writePlans(baseline: Baseline): readonly Plan[] {
-  const writeTargets = findWriteTargets(baseline).toSorted((a, b) => rankWrite(b) - rankWrite(a));
+  const writeTargets = findWriteTargets(baseline).toSorted((a, b) => priorityOfWrite(b) - priorityOfWrite(a));
   const singleFaultPlans = Object.entries(PLAN_TEXTS).flatMap(([name, describePlan]) => {
     const kind = name as FaultKind;
     const delay = getFaultDefinition(kind).needs === "delay" && { delayMs: OWN_EVENT_DELAY_MS };

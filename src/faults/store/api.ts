@@ -1,6 +1,6 @@
 import { type CallContext, type EtcdApi, EtcdError } from "../../store/etcd/api/index.js";
 import { FaultInjectingCalls, identifyUser, type StoreFaultDependencies } from "./calls.js";
-import { ResponseCounter } from "./responses.js";
+import { ResponseReporter } from "./responses.js";
 import { describeStoreCall, findFirstWrittenRange } from "./subjects.js";
 import { ExpiredTokens } from "./tokens.js";
 import { FaultInjectingWatchStream, onNoLeader } from "./watch.js";
@@ -13,7 +13,7 @@ export function withClientFaults(deps: StoreFaultDependencies): EtcdApi {
   const { api, injector } = deps;
   const tokens = new ExpiredTokens(injector);
   const calls = new FaultInjectingCalls(deps, tokens);
-  const responses = new ResponseCounter(injector);
+  const responses = new ResponseReporter(injector);
   /**
    * Returns the caller's name if its calls are recorded or targeted by a fault. Otherwise the call goes straight to the
    * store.

@@ -6,7 +6,7 @@ import { isServerError } from "./calls.js";
  * Reports the outcome of each etcd call to the fault injector's `onResponse` callback. `trimast run --chaos` uses these
  * reports to measure errors and outages as clients see them.
  */
-export class ResponseCounter {
+export class ResponseReporter {
   readonly #injector: Injector;
   constructor(injector: Injector) {
     this.#injector = injector;

@@ -4,7 +4,7 @@ import { type ApiObject, RESOURCES, type Resource } from "../api/index.js";
 import { apiVersionOf, failure, StatusError } from "../meta/index.js";
 import { parseStrictYaml } from "../schema/index.js";
 import { isNotFound } from "./errors.js";
-import { DEFINITION_POLL_MS, DEFINITION_WAIT_MS_MAX } from "./limits.js";
+import { CRD_POLL_MS, CRD_WAIT_MS_MAX } from "./limits.js";
 import type { WriteOptions } from "./resource-client.js";
 import type { RestClient } from "./rest.js";
 import type { Manifest } from "./typed.js";
@@ -64,7 +64,7 @@ async function findResource(client: RestClient, { apiVersion, kind }: Pick<Manif
 
 /** Waits until a CRD is served, so that the caller can use the new kind immediately. */
 async function waitUntilCrdServed(client: RestClient, name: string, signal: AbortSignal | undefined): Promise<void> {
-  const deadlineMs = client.clock.monotonicMs() + DEFINITION_WAIT_MS_MAX;
+  const deadlineMs = client.clock.monotonicMs() + CRD_WAIT_MS_MAX;
   for (;;) {
     const { spec, status } = await client.resource(RESOURCES.customResourceDefinitions).get(name, signal && { signal });
     const findCondition = (type: string) => status.conditions?.find((condition) => condition.type === type);
@@ -74,7 +74,7 @@ async function waitUntilCrdServed(client: RestClient, name: string, signal: Abor
     const resources = await Promise.all(served.map((apiVersion) => findResource(client, { apiVersion, kind: spec.names.kind }, signal)));
     if (findCondition("Established")?.status === "True" && !resources.includes(undefined)) return;
     if (client.clock.monotonicMs() > deadlineMs) throw failure("Timeout", `the CRD ${name} is stored but not yet established`);
-    await new Promise<void>((resolve) => client.clock.after(DEFINITION_POLL_MS, resolve));
+    await new Promise<void>((resolve) => client.clock.after(CRD_POLL_MS, resolve));
   }
 }
 

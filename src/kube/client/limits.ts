@@ -38,11 +38,11 @@ export const SILENT_AFTER_CHECKS = 7;
 /** An upload of at least 128 KiB/s is not mistaken for an unresponsive server. */
 export const UPLOAD_BYTES_PER_CHECK = 32 * 1024;
 /** Timeout for a new connection and its response to /readyz. Source: --etcd-readycheck-timeout. */
-export const READY_MS_MAX = 2_000;
+export const READINESS_TIMEOUT_MS = 2_000;
 /** Within that timeout, a server that is not ready is polled at this interval. */
-export const READY_AGAIN_MS = 100;
+export const READINESS_POLL_MS = 100;
 /** The interval and maximum number of searches for a ready server after a GOAWAY, while neither that server nor any other is ready. */
-export const SEARCH_AGAIN_MS = 500;
+export const SEARCH_RETRY_MS = 500;
 export const SEARCHES_MAX = 20;
 /** Maximum number of times that one request fails over to another server. */
 export const FAILOVERS_MAX = 3;
@@ -123,7 +123,7 @@ export const CREDENTIALS_MS_MAX = 30_000;
 export const CERTIFICATE_FILES_MS = 5 * 60_000;
 
 /** `apply` waits this long for a CRD to be served, as Helm does. */
-export const DEFINITION_WAIT_MS_MAX = 60_000;
-export const DEFINITION_POLL_MS = 50;
+export const CRD_WAIT_MS_MAX = 60_000;
+export const CRD_POLL_MS = 50;
 /** Maximum number of times that `changeOnce` rereads after a conflict. */
 export const CHANGE_CONFLICTS_MAX = 10;

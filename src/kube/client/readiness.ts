@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { http1Transport } from "./http1.js";
 import type { HttpsOptions } from "./https-options.js";
-import { READY_AGAIN_MS, READY_MS_MAX } from "./limits.js";
+import { READINESS_POLL_MS, READINESS_TIMEOUT_MS } from "./limits.js";
 import { type Transport, TransportError } from "./transport.js";
 
 const OK = 200;
@@ -22,7 +22,7 @@ export interface Readiness {
  */
 export async function findReady(servers: readonly string[], access: Omit<HttpsOptions, "server">, path = "/readyz"): Promise<Readiness> {
   const done = new AbortController();
-  const timer = setTimeout(() => done.abort(), READY_MS_MAX);
+  const timer = setTimeout(() => done.abort(), READINESS_TIMEOUT_MS);
   const silent = new Set(servers);
   const unready = new Set<string>();
   let ready: string | undefined;
@@ -40,7 +40,7 @@ export async function findReady(servers: readonly string[], access: Omit<HttpsOp
       while (!(await isReady(transport, path, signal))) {
         unready.add(server);
         markSettled(server, true);
-        await sleep(READY_AGAIN_MS, undefined, { signal });
+        await sleep(READINESS_POLL_MS, undefined, { signal });
       }
       silent.delete(server);
       unready.delete(server);

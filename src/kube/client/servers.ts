@@ -1,5 +1,5 @@
 import type { EndpointSlice } from "../api/index.js";
-import { SEARCH_AGAIN_MS, SEARCHES_MAX, SERVERS_MAX } from "./limits.js";
+import { SEARCH_RETRY_MS, SEARCHES_MAX, SERVERS_MAX } from "./limits.js";
 import type { Readiness } from "./readiness.js";
 
 const HTTPS_PORT = 443;
@@ -23,7 +23,7 @@ export const serversOf = ({ endpoints, ports }: EndpointSlice): readonly string[
  */
 export class ApiServers {
   readonly #first: string;
-  readonly #observers = new Set<(chosen: string) => void>();
+  readonly #listeners = new Set<(chosen: string) => void>();
   #others: readonly string[] = [];
   #current: string;
   #search: Promise<void> | undefined;
@@ -56,8 +56,8 @@ export class ApiServers {
 
   /** Calls `listener` whenever a server is chosen, even the same one again, until `stop` is called. */
   onChosen(listener: (chosen: string) => void): { stop(): void } {
-    this.#observers.add(listener);
-    return { stop: () => this.#observers.delete(listener) };
+    this.#listeners.add(listener);
+    return { stop: () => this.#listeners.delete(listener) };
   }
 
   /**
@@ -73,7 +73,7 @@ export class ApiServers {
       this.#search = undefined;
       // Only "leaving" needs a retry timer. Other problems are reported again if they persist, but a server sends GOAWAY only once.
       if (hasChosen || reason !== "leaving" || attempt >= SEARCHES_MAX) return;
-      this.#retryTimer = setTimeout(() => this.doubt(server, reason, findReady, attempt + 1), SEARCH_AGAIN_MS).unref();
+      this.#retryTimer = setTimeout(() => this.doubt(server, reason, findReady, attempt + 1), SEARCH_RETRY_MS).unref();
     });
     return this.#search;
   }
@@ -85,7 +85,7 @@ export class ApiServers {
     const chosen = ready ?? (reason === "unreachable" ? unready[0] : undefined);
     if (chosen === undefined) return false;
     this.#current = chosen;
-    for (const listener of [...this.#observers]) listener(chosen);
+    for (const listener of [...this.#listeners]) listener(chosen);
     return true;
   }
 }

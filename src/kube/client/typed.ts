@@ -121,18 +121,24 @@ export function defineResource<Spec, Status = unknown>(definition: ResourceDefin
 
 /** Builds a CRD for a resource, with a status subresource. Without an OpenAPI `schema` it keeps any fields. */
 export function definitionOf(
-  of: TypedResource<ApiObject>,
+  resource: TypedResource<ApiObject>,
   schema: object = ANY_FIELDS,
 ): Input<CustomResourceDefinition> & Named & Manifest {
-  const version = { name: of.version, served: true, storage: true, subresources: { status: {} }, schema: { openAPIV3Schema: schema } };
+  const version = {
+    name: resource.version,
+    served: true,
+    storage: true,
+    subresources: { status: {} },
+    schema: { openAPIV3Schema: schema },
+  };
   return {
     apiVersion: "apiextensions.k8s.io/v1",
     kind: "CustomResourceDefinition",
-    metadata: { name: `${of.resource}.${of.group}` },
+    metadata: { name: `${resource.resource}.${resource.group}` },
     spec: {
-      group: of.group,
-      scope: of.namespaced ? "Namespaced" : "Cluster",
-      names: { kind: of.kind, plural: of.resource },
+      group: resource.group,
+      scope: resource.namespaced ? "Namespaced" : "Cluster",
+      names: { kind: resource.kind, plural: resource.resource },
       versions: [version],
     },
   };

@@ -2,7 +2,7 @@
 // The command publishes a request for each step, and waits until the nodes have confirmed it on their Node objects.
 
 /** The ConfigMap whose CA bundle nodes watch. Every node may read it, and only administrators write in its namespace. */
-export const NODE_TRUST = { namespace: "kube-system", name: "kube-root-ca.crt" } as const;
+export const CA_BUNDLE_CONFIG_MAP = { namespace: "kube-system", name: "kube-root-ca.crt" } as const;
 
 /** On the CA bundle's ConfigMap, this holds a `RotationRequest` as JSON. On a Node, it holds the last `step` that the node has confirmed. */
 export const ROTATION_ANNOTATION = "trimast.dev/rotation";
@@ -12,7 +12,7 @@ export const ROTATION_PROBLEM_ANNOTATION = "trimast.dev/rotation-problem";
  * On a token Secret, this holds the `tokenFingerprint` of a token that is due for replacement. That token stays valid
  * while its key is trusted.
  */
-export const FORMER_TOKEN_ANNOTATION = "trimast.dev/former-token";
+export const OUTDATED_TOKEN_ANNOTATION = "trimast.dev/former-token";
 const FINGERPRINT_CHARACTERS = 24;
 /** The end of a token's signature: enough to tell tokens apart, and too little to use one. */
 export const tokenFingerprint = (token: string): string => token.slice(-FINGERPRINT_CHARACTERS);

@@ -1,5 +1,5 @@
 import { resolve } from "node:path";
-import { offLoopback } from "../../cluster/processes/index.js";
+import { findExposedUrls } from "../../cluster/processes/index.js";
 import { type ClusterSpec, DEFAULT_STORE, type MasterSpec, parseDuration } from "../../cluster/settings/index.js";
 import { omitUndefined } from "../../lib/base/index.js";
 import type { TlsFiles } from "../../lib/host/index.js";
@@ -104,7 +104,7 @@ function buildMasterSpecs({ name, peers, listen, tls, join }: Options): readonly
     const peerUrlFields = { peerUrls: [], advertisePeerUrls: ["http://localhost:2380"] };
     const singleMaster = [{ name: SINGLE_MEMBER_NAME, clientUrls, advertiseClientUrls: clientUrls, ...peerUrlFields, ...tlsSettings }];
     // Only warn, because earlier versions accepted this.
-    for (const url of offLoopback(singleMaster)) process.emitWarning(insecureUrlMessage(url), "TrimastWarning");
+    for (const url of findExposedUrls(singleMaster)) process.emitWarning(insecureUrlMessage(url), "TrimastWarning");
     return singleMaster;
   }
   if (name === undefined || !peers.has(name))
@@ -117,7 +117,7 @@ function buildMasterSpecs({ name, peers, listen, tls, join }: Options): readonly
     // it comes back with an empty directory.
     return { ...common, clientUrls, advertiseClientUrls: clientUrls.length > 0 ? clientUrls : peerUrls };
   });
-  const [nonLoopbackUrl] = offLoopback(masters);
+  const [nonLoopbackUrl] = findExposedUrls(masters);
   if (nonLoopbackUrl !== undefined) throw new TypeError(insecureUrlMessage(nonLoopbackUrl));
   return masters;
 }

@@ -211,13 +211,13 @@ async function checkPeersAfterReplay(config: MemberConfig, member: StoreMember):
 async function checkMemberIdentity(config: MemberConfig, member: StoreMember): Promise<PeersCheck> {
   // For compatibility with earlier versions, accept a mismatch if the caller passed `join` or the peers that
   // bootstrapped the store, because the membership may have changed since.
-  const isTrusted = config.initialState === "existing" || member.parts.config.initialMembers.length > 0;
+  const toleratesMismatch = config.initialState === "existing" || member.parts.config.initialMembers.length > 0;
   const verdict = await checkPeersAfterReplay(config, member);
   // Never accept a mismatch for a store that has always had one member: the other peers may have bootstrapped a separate
   // store.
   const { members } = member.state;
   const wasAlwaysAlone = members.list().length === 1 && members.removed().length === 0 && config.cluster.masters.length > 1;
-  if (!isTrusted || wasAlwaysAlone) throwIfMismatch(config, verdict);
+  if (!toleratesMismatch || wasAlwaysAlone) throwIfMismatch(config, verdict);
   return verdict;
 }
 

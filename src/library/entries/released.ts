@@ -8,7 +8,7 @@ import type { MasterFaults } from "../../master/faults/index.js";
 type Fault = table.Released<table.ClientFault>;
 type FaultView = table.Released<table.FaultView>;
 type Event = Exclude<table.ClientEvent, { readonly kind: "discovered" | "new token" | "progress" | "lease renewal" }>;
-type Moment = Extract<table.InjectionPoint, "write" | "stored write" | "watch" | "list" | "renewal" | "call">;
+type ReleasedInjectionPoint = Extract<table.InjectionPoint, "write" | "stored write" | "watch" | "list" | "renewal" | "call">;
 
 interface Report extends Omit<table.ClientsReport, "faults" | "events"> {
   readonly faults: readonly FaultView[];
@@ -35,7 +35,11 @@ interface StoreInjector extends Pick<Injector, UnchangedMethods> {
   faults(): readonly FaultView[];
   viewOf(activeFault: ReleasedActiveFault): FaultView;
   report(): Report;
-  take(at: Moment, subject: table.RequestAttributes, can?: (kind: Fault["kind"]) => boolean): ReleasedActiveFault | undefined;
+  take(
+    at: ReleasedInjectionPoint,
+    subject: table.RequestAttributes,
+    can?: (kind: Fault["kind"]) => boolean,
+  ): ReleasedActiveFault | undefined;
   takeStored(subject: table.RequestAttributes): ReleasedActiveFault | undefined;
   hit(activeFault: ReleasedActiveFault, subject: table.RequestAttributes): void;
   expiredFor(subject: table.WatchSubject, present?: number): ReleasedActiveFault | undefined;

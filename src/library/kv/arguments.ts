@@ -49,7 +49,7 @@ const lease = optional((value, path) => readers.lease(requireObject(value, path)
  * Rejects conditions that are explicitly undefined. Otherwise `{ ifRevision: entry?.revision }` would become an
  * unconditional write if the entry is missing.
  */
-const withConditions =
+const rejectingUndefinedConditions =
   <T>(read: Read<T>): Read<T> =>
   (value, path) => {
     const options = read(value, path);
@@ -62,8 +62,8 @@ const withConditions =
 
 export const readCallOptions = optionsObject({ signal });
 export const readListOptions = optionsObject({ limit: optional(atLeast(1)), signal });
-export const readPutOptions = withConditions(optionsObject({ ifRevision, ifHeld, lease, signal }));
-export const readUpdateOptions = withConditions(optionsObject({ ifHeld, lease, signal }));
-export const readDeleteOptions = withConditions(optionsObject({ prefix, ifRevision, ifHeld, signal }));
+export const readPutOptions = rejectingUndefinedConditions(optionsObject({ ifRevision, ifHeld, lease, signal }));
+export const readUpdateOptions = rejectingUndefinedConditions(optionsObject({ ifHeld, lease, signal }));
+export const readDeleteOptions = rejectingUndefinedConditions(optionsObject({ prefix, ifRevision, ifHeld, signal }));
 export const readWatchOptions = optionsObject({ prefix, initial: withDefault(flag, false), after: optional(atLeast(0)), signal });
 export const readLockOptions = optionsObject({ ttl: withDefault(readTtl, LOCK_TTL_SECONDS), signal });

@@ -23,13 +23,13 @@ import type { Change, Watch } from "./types.js";
 /** Each batch holds whole revisions, in order. */
 export type Batches = AsyncGenerator<readonly Change[], void>;
 // These call options disable the timeout. `what` names the operation in error messages.
-const UNLIMITED_CALL = { what: "watch", limitMs: Number.POSITIVE_INFINITY } as const;
+const CALL_WITHOUT_TIMEOUT = { what: "watch", limitMs: Number.POSITIVE_INFINITY } as const;
 
 const toChange = ({ type, kv }: WatchEvent): Change =>
   type === "put" ? { type, ...toEntry(kv) } : { type, key: toText(kv.key), keyBytes: Buffer.from(kv.key), revision: kv.modRevision };
 
 async function readReset(session: Session, range: KeyRange, signal: AbortSignal): Promise<Change> {
-  return { type: "reset", ...(await readRange(session, range, { ...UNLIMITED_CALL, signal })) };
+  return { type: "reset", ...(await readRange(session, range, { ...CALL_WITHOUT_TIMEOUT, signal })) };
 }
 
 /** Yields the responses of one etcd watch stream until it ends, and pauses the stream while the reader is behind. */
@@ -140,7 +140,7 @@ async function readStart(
   if (initial) return readReset(session, range, signal);
   if (after !== undefined) return after;
   const request = rangeRequest({ key: range.key, countOnly: true });
-  return (await session.retry({ ...UNLIMITED_CALL, signal }, (context) => session.api.range(context, request))).header.revision;
+  return (await session.retry({ ...CALL_WITHOUT_TIMEOUT, signal }, (context) => session.api.range(context, request))).header.revision;
 }
 
 /** Starts the watch immediately, not at the first `next`. `select` maps the changes to the values that the reader gets. */

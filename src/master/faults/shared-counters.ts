@@ -5,7 +5,7 @@ import type { FaultCounters, SharedCountersLocation } from "../../faults/injecto
 // them in a shared file, in which each byte is one of the following markers.
 
 /** A write that matches the fault was committed ("stored"). This count is used by faults that trigger only after a number of writes. */
-const STORED_MARKER = 0;
+const COMMITTED_WRITE_MARKER = 0;
 /** The fault hit watches that were already open. All such markers together count as one hit. */
 const OPEN_WATCHES_MARKER = 1;
 /** A master claims a hit by writing this value plus its index (`seat`). */
@@ -55,7 +55,7 @@ class FileCounters implements FaultCounters {
     this.#append(OPEN_WATCHES_MARKER);
   }
   countStored(): void {
-    this.#append(STORED_MARKER);
+    this.#append(COMMITTED_WRITE_MARKER);
   }
   close(): void {
     if (this.#fd !== undefined) closeSync(this.#fd);
@@ -79,7 +79,7 @@ class FileCounters implements FaultCounters {
     }
   }
   #count(marker: number): void {
-    if (marker === STORED_MARKER) this.#stored++;
+    if (marker === COMMITTED_WRITE_MARKER) this.#stored++;
     else if (marker !== OPEN_WATCHES_MARKER || !this.#hasOpenWatches) this.#hits++;
     if (marker === OPEN_WATCHES_MARKER) this.#hasOpenWatches = true;
     if (marker === this.#ownMarker) this.#lastClaimPosition = this.#hits;

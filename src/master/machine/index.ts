@@ -18,6 +18,7 @@ export { addJoiningMember, JoinRejectedError, retryMembershipChange } from "./me
 export { MembershipReconciler } from "./membership-reconciler.js";
 export { checkRecoveryIsSafe, fetchMemberStatuses } from "./recovery.js";
 export {
+  excludeCurrentMembers,
   forgetOldMaster,
   inheritRecoveries,
   parseRecovery,
@@ -26,7 +27,6 @@ export {
   readRecovery,
   toOldMasters,
   updateRecoveryRecord,
-  withoutMembers,
 } from "./recovery-record.js";
 export {
   buildClusterSpec,

@@ -72,7 +72,7 @@ export const toOldMasters = (members: readonly { readonly name: string; readonly
   members.flatMap(({ name, peerUrls }) => peerUrls.map((peerUrl) => ({ name, peerUrl })));
 
 /** Deduplicates the old masters by address, and drops those whose address belongs to a current member. */
-export const withoutMembers = (masters: readonly OldMaster[], memberUrls: readonly string[]): readonly OldMaster[] =>
+export const excludeCurrentMembers = (masters: readonly OldMaster[], memberUrls: readonly string[]): readonly OldMaster[] =>
   masters
     .filter(({ peerUrl }, index) => !memberUrls.includes(peerUrl) && masters.findIndex((m) => m.peerUrl === peerUrl) === index)
     .slice(0, OLD_MASTERS_MAX);
@@ -81,5 +81,5 @@ export const withoutMembers = (masters: readonly OldMaster[], memberUrls: readon
 export function inheritRecoveries(recovery: RecoveryInfo, earlier: readonly RecoveryRecord[], ownUrls: readonly string[]): RecoveryInfo {
   const ancestors = new Set([...recovery.ancestors, ...earlier.flatMap((record) => [record.clusterId, ...record.ancestors])]);
   const masters = [recovery, ...earlier].flatMap(({ oldMasters }) => oldMasters.map(({ name, peerUrl }) => ({ name, peerUrl })));
-  return { ...recovery, ancestors: [...ancestors].slice(0, ANCESTORS_MAX), oldMasters: withoutMembers(masters, ownUrls) };
+  return { ...recovery, ancestors: [...ancestors].slice(0, ANCESTORS_MAX), oldMasters: excludeCurrentMembers(masters, ownUrls) };
 }

@@ -173,9 +173,9 @@ interface StartResources {
 /** Returns undefined if this master has no API server or the cluster uses no virtual IP. `place` is the IP and its network interface. */
 function createVipManager(
   { thread, frontAddress: vip }: StartResources,
-  holderOptions: Omit<VipManagerOptions, "place" | "isListening">,
+  managerOptions: Omit<VipManagerOptions, "place" | "isListening">,
 ): VipManager | undefined {
-  return vip && thread && new VipManager({ ...holderOptions, place: vip, isListening: () => thread.frontFd() !== undefined });
+  return vip && thread && new VipManager({ ...managerOptions, place: vip, isListening: () => thread.frontFd() !== undefined });
 }
 
 /**
@@ -199,12 +199,19 @@ async function prepareMember(options: StartOptions, spec: MasterSpec, disk: Host
     etcdRefused: createEtcdPeerWarning(log, spec.name),
   });
   const host: Host = { clock, net, log, disk, random: createNodeRandom() };
-  const location = { ...options, clusterDir: start.clusterDir, spec, log };
-  const guardDependencies = buildGuardDependencies(location, options, { ...host, security: security.peer });
+  const startContext = { ...options, clusterDir: start.clusterDir, spec, log };
+  const guardDependencies = buildGuardDependencies(startContext, options, { ...host, security: security.peer });
   guard = await StartGuard.check(guardDependencies);
   // Error messages include this advice on how to rejoin the cluster, or how to force a new one.
   const { rejoinFix, forceFix } = guardDependencies.messageContext;
-  return { host, security, admit, place: location, guard, config: { ...memberConfig(options, spec, guard.identity), rejoinFix, forceFix } };
+  return {
+    host,
+    security,
+    admit,
+    place: startContext,
+    guard,
+    config: { ...memberConfig(options, spec, guard.identity), rejoinFix, forceFix },
+  };
 }
 
 /**

@@ -4,12 +4,12 @@ import { findLiveSupervisor, listLiveProcesses, updateClusterFileUnlessDiskFull 
 import type { ContainerNode, ProcessPlan } from "../../cluster/processes/index.js";
 import {
   containerNodes,
-  endPods,
   endProcesses,
+  killNodesKeepingPods,
   NODES_FOLDER,
   processPlans,
+  removeLeftoverPods,
   startProcess,
-  stopNodesKeepingPods,
 } from "../../cluster/processes/index.js";
 
 // Starts, stops, kills and restarts the container nodes (those that run real containers rather than simulate them) of a
@@ -39,9 +39,9 @@ export type KillResult = "killed" | "restarts" | "down";
 export async function killNode(dataDir: string, file: ClusterFile, node: ContainerNode): Promise<KillResult> {
   const running = listLiveProcesses(file).filter(({ name }) => name === node.processName);
   if (running.length === 0 && !(await hasLeftoverPods(dataDir, node))) return "down";
-  await stopNodesKeepingPods({ nodes: running });
+  await killNodesKeepingPods({ nodes: running });
   if (findLiveSupervisor(file)?.restart === true) return "restarts";
-  await endPods(dataDir, findProcessPlan(file, node));
+  await removeLeftoverPods(dataDir, findProcessPlan(file, node));
   return "killed";
 }
 
@@ -51,12 +51,12 @@ export async function killNode(dataDir: string, file: ClusterFile, node: Contain
  */
 export async function stopNode(dataDir: string, file: ClusterFile, node: ContainerNode): Promise<void> {
   const forceKilled = await endProcesses(listLiveProcesses(file).filter(({ name }) => name === node.processName));
-  if (forceKilled.length > 0 || (await hasLeftoverPods(dataDir, node))) await endPods(dataDir, findProcessPlan(file, node));
+  if (forceKilled.length > 0 || (await hasLeftoverPods(dataDir, node))) await removeLeftoverPods(dataDir, findProcessPlan(file, node));
 }
 
 /** Restarts the node's process while its containers keep running. */
 export async function restartNode(dataDir: string, file: ClusterFile, node: ContainerNode): Promise<void> {
-  await stopNodesKeepingPods({ nodes: listLiveProcesses(file).filter(({ name }) => name === node.processName) });
+  await killNodesKeepingPods({ nodes: listLiveProcesses(file).filter(({ name }) => name === node.processName) });
   if (findLiveSupervisor(file)?.restart !== true) await startNode(dataDir, file, node);
 }
 
@@ -80,7 +80,8 @@ export async function stopProcesses(dataDir: string): Promise<void> {
     const plan = plans.find(({ name }) => name === node.processName);
     // A process that did not exit cleanly leaves packet filter rules behind, even if it had no pods.
     const hasCrashed = [...deadProcesses, ...forceKilled].some(({ name }) => name === node.processName);
-    if (plan !== undefined && (hasCrashed || (await hasLeftoverPods(dataDir, node)))) await endPods(dataDir, plan).catch(() => {});
+    if (plan !== undefined && (hasCrashed || (await hasLeftoverPods(dataDir, node))))
+      await removeLeftoverPods(dataDir, plan).catch(() => {});
   }
 }
 

@@ -3,7 +3,7 @@ import { dirname, join } from "node:path";
 import { serveControl } from "../../cluster/control/index.js";
 import { watchForDirectoryRemoval } from "../../cluster/directory/index.js";
 import { keepOwnLogShort, type NodesArguments, type ProcessArguments, type ProcessMessage } from "../../cluster/processes/index.js";
-import type { OwnProcess } from "../../cluster/settings/index.js";
+import type { ChildProcessComponent } from "../../cluster/settings/index.js";
 import { createNodeLog } from "../../lib/host/node/index.js";
 import { heldNetwork, needsNamespaces, runInNamespaces } from "./held-node.js";
 import type { OwnNodeArguments } from "./own-node.js";
@@ -12,7 +12,7 @@ import type { OwnNodeArguments } from "./own-node.js";
 type Start = (args: never, ready: () => void) => Promise<void>;
 
 /** How the components of `COMPONENTS` start that have processes of their own. Each process loads one of them. */
-const STARTS: Readonly<Record<OwnProcess, Start>> = {
+const STARTS: Readonly<Record<ChildProcessComponent, Start>> = {
   "hollow nodes": async (args: NodesArguments, ready) => (await import("./index.js")).runNodes(args, ready),
   "container node": startNode,
 };

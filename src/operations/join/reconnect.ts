@@ -13,7 +13,7 @@ import { joinKubeconfigPath, nodeRoot, readServiceProcesses, UNIT } from "../ser
 import type { JoinOptions } from "./join.js";
 
 /** The timeout for each step. It is generous because both services may be restarting with their new addresses. */
-const STEP_MS_MAX = 20_000;
+const STEP_TIMEOUT_MS = 20_000;
 const POLL_MS = 300;
 const JOIN_WITH_TOKEN_HINT =
   "after trimast recover, trimast remove or a missed CA rotation, join with a token: trimast token create, on a master";
@@ -46,7 +46,7 @@ interface ReconnectTarget {
 async function reconnectMaster({ dataDir, name, server }: ReconnectTarget, { ports }: MasterSettings): Promise<ReconnectResult> {
   const [host, socket] = [hostOf(server), controlSocketPath(dataDir, name)];
   const fetchStatus = createStatusFetcher(dataDir, requireClusterFile(dataDir));
-  const peerStatus = await pollUntil(STEP_MS_MAX, () => fetchStatus(httpsUrl(host, ports.client)), POLL_MS);
+  const peerStatus = await pollUntil(STEP_TIMEOUT_MS, () => fetchStatus(httpsUrl(host, ports.client)), POLL_MS);
   if (peerStatus === undefined)
     throw new OperationError("cannotJoin", `no master with this cluster's certificates responds at ${httpsUrl(host, ports.client)}`, {
       fix: `specify a master's current IP address, and start its service; ${JOIN_WITH_TOKEN_HINT}`,
@@ -64,7 +64,7 @@ async function reconnectMaster({ dataDir, name, server }: ReconnectTarget, { por
     const isConnected = (await statusOf({ socket }))?.peers.some((peer) => peer.name === peerStatus.name && peer.up);
     return isConnected ? true : undefined;
   };
-  if (await pollUntil(STEP_MS_MAX, tryConnect, POLL_MS)) return { kind: "master", peer: peerStatus.name, host };
+  if (await pollUntil(STEP_TIMEOUT_MS, tryConnect, POLL_MS)) return { kind: "master", peer: peerStatus.name, host };
   if ((await statusOf({ socket })) === undefined)
     throw new OperationError("cannotJoin", `the master ${name} is not running`, {
       fix: `systemctl start ${UNIT}, then repeat the command; ${JOIN_WITH_TOKEN_HINT}`,
@@ -76,7 +76,7 @@ async function reconnectMaster({ dataDir, name, server }: ReconnectTarget, { por
 
 async function reconnectWorker({ dataDir, name, server }: ReconnectTarget): Promise<ReconnectResult> {
   const credentials = { kubeconfig: joinKubeconfigPath(dataDir), name, directory: resolve(nodeRoot(dataDir), name) };
-  await switchApiServer(credentials, server, AbortSignal.timeout(STEP_MS_MAX)).catch((error: Error) => {
+  await switchApiServer(credentials, server, AbortSignal.timeout(STEP_TIMEOUT_MS)).catch((error: Error) => {
     const isRefused = error instanceof StatusError && error.status.code === 401;
     const fix = isRefused
       ? JOIN_WITH_TOKEN_HINT

@@ -56,7 +56,7 @@ export async function resetCluster({ dataDir, confirm, removeContext }: ResetOpt
  * because Trimast did not create them.
  */
 export async function deleteClusterFiles({ dataDir, names, lastFile, removeContext }: DeleteOptions): Promise<readonly string[]> {
-  await removeNode(dataDir);
+  await removeLocalNodes(dataDir);
   // Remove the volumes that an interrupted restore has left in its staging folder.
   await discardVolumes(dataDir, {});
   await removeContext();
@@ -75,7 +75,7 @@ export async function deleteClusterFiles({ dataDir, names, lastFile, removeConte
  * Removes the files of the nodes that run containers on this machine. It retries, because a node needs some time to
  * stop its pods after the masters have exited.
  */
-async function removeNode(dataDir: string): Promise<void> {
+async function removeLocalNodes(dataDir: string): Promise<void> {
   const root = join(dataDir, "node");
   if (!existsSync(root)) return;
   const { removeNodes } = await import("../../node/containers/index.js");

@@ -67,7 +67,7 @@ export async function startCluster({ dataDir, names, all, report }: StartOptions
   started.throwIfAnyExited();
 }
 
-const CONNECT_MS_MAX = 30_000;
+const CONNECT_TIMEOUT_MS = 30_000;
 const CONNECT_POLL_MS = 500;
 
 /**
@@ -82,7 +82,7 @@ async function hasQuorumOnceConnected(dataDir: string, report: Report<StartEvent
   };
   const first = await checkQuorum();
   if (first === undefined) report({ kind: "connecting" });
-  return (first ?? (await pollUntil(CONNECT_MS_MAX, checkQuorum, CONNECT_POLL_MS)))?.hasQuorum === true;
+  return (first ?? (await pollUntil(CONNECT_TIMEOUT_MS, checkQuorum, CONNECT_POLL_MS)))?.hasQuorum === true;
 }
 
 /**

@@ -12,7 +12,7 @@ import type { UnitCommand } from "./place.js";
 // This is the last step of `trimast init`, `join` and `recover`: it installs and starts the machine's systemd service.
 
 /** A master that has joined must receive the whole store before it is ready. */
-const READY_MS_MAX = 10 * 60_000;
+const READY_TIMEOUT_MS = 10 * 60_000;
 
 export type LaunchEvent =
   | { readonly kind: "unitStarted" }
@@ -59,7 +59,7 @@ async function waitUntilReady(dataDir: string, subject: string, isReady: () => P
   let lastProcess = { pid: 0, sinceMs: performance.now() };
   let lastStableMs = performance.now();
   const outcome = await pollUntil(
-    READY_MS_MAX,
+    READY_TIMEOUT_MS,
     async () => {
       const pid = readServiceProcesses(dataDir).service?.pid ?? 0;
       const nowMs = performance.now();

@@ -30,12 +30,12 @@ export function requireClusterFile(dataDir: string): ClusterFile {
   if (name === undefined) throw new OperationError("notRunning", `no cluster in ${dataDir}`);
   const otherNames = listNamedClusters().flatMap((entry) => (entry.name === name ? [] : [entry.name]));
   // A very short name is close to every other name, so make no suggestion.
-  const suggestion = name.length < NAME_LETTERS_MIN ? undefined : nearest(name, otherNames);
+  const suggestion = name.length < SUGGESTION_NAME_LENGTH_MIN ? undefined : nearest(name, otherNames);
   throw new OperationError("notRunning", `no cluster is named ${name}${suggestion === undefined ? "" : `. Did you mean ${suggestion}?`}`, {
     fix: suggestion === undefined ? `trimast up --name ${name}` : "trimast ls",
   });
 }
-const NAME_LETTERS_MIN = 4;
+const SUGGESTION_NAME_LENGTH_MIN = 4;
 
 /**
  * Returns the kubeconfig's path, and throws if the cluster is stopped. In a copied data directory, the kubeconfig would

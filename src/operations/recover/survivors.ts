@@ -33,8 +33,8 @@ export async function checkRecoveryIsNeeded({
     return fetchMemberStatuses(urls, createStatusFetcher(directory, file));
   };
   const statuses = keys === undefined ? await fetchStatuses(dataDir) : await withTemporaryKeys(keys, fetchStatuses);
-  const objection = checkRecoveryIsSafe({ name: master.name, usesOwnData, statuses });
-  if (objection !== undefined) throw new OperationError("recoveryNotNeeded", objection.why, { fix: objection.fix });
+  const reasonToRefuse = checkRecoveryIsSafe({ name: master.name, usesOwnData, statuses });
+  if (reasonToRefuse !== undefined) throw new OperationError("recoveryNotNeeded", reasonToRefuse.why, { fix: reasonToRefuse.fix });
   return statuses;
 }
 

@@ -9,7 +9,7 @@ import {
   throwIfRestoreUnfinished,
 } from "../../cluster/directory/index.js";
 import { type ClusterView, type MemberView, restartMasters, STATUS_TIMEOUT_MS } from "../../cluster/members/index.js";
-import { stopNodesKeepingPods } from "../../cluster/processes/index.js";
+import { killNodesKeepingPods } from "../../cluster/processes/index.js";
 import { advise, VERSION } from "../../cluster/settings/index.js";
 import { findReady } from "../../kube/client/index.js";
 import { assertDefined, omitUndefined } from "../../lib/base/index.js";
@@ -215,6 +215,6 @@ async function restartNodeProcesses(dataDir: string, started: StartedProcesses, 
   const file = requireClusterFile(dataDir);
   if (findLiveSupervisor(file) !== undefined) return;
   // Kill them, because a graceful stop would shut their pods down. The new processes adopt the running containers.
-  await stopNodesKeepingPods(file);
+  await killNodesKeepingPods(file);
   await startStoppedComponents(dataDir, started, report);
 }

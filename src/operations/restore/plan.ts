@@ -56,7 +56,7 @@ export interface RestorePlan extends Resolution {
   readonly origin: string;
 }
 
-const MASTERS_BY_DEFAULT = 3;
+const DEFAULT_MASTER_COUNT = 3;
 
 /**
  * Determines the settings of the restored cluster. Has no side effects. Throws SettingsRefused if a security setting
@@ -137,9 +137,9 @@ function resolveSettings(
   previous: RecordedSettings | undefined,
 ): RestorePlan {
   const builtInDefault: RequestedCluster = {
-    requested: defaultClusterSpec(MASTERS_BY_DEFAULT),
+    requested: defaultClusterSpec(DEFAULT_MASTER_COUNT),
     isFromFile: false,
-    origin: defaultConfigPath(MASTERS_BY_DEFAULT),
+    origin: defaultConfigPath(DEFAULT_MASTER_COUNT),
   };
   const { requested: requestedSpec, isFromFile, origin } = cluster ?? builtInDefault;
   if (isOneMember) {

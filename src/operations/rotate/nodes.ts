@@ -1,12 +1,18 @@
 import { type ConfigMap, type Node, RESOURCES } from "../../kube/api/index.js";
 import { isNotFound, type RestClient } from "../../kube/client/index.js";
-import { isHollowNode, NODE_TRUST, ROTATION_ANNOTATION, ROTATION_PROBLEM_ANNOTATION, type RotationRequest } from "../../kube/meta/index.js";
+import {
+  CA_BUNDLE_CONFIG_MAP,
+  isHollowNode,
+  ROTATION_ANNOTATION,
+  ROTATION_PROBLEM_ANNOTATION,
+  type RotationRequest,
+} from "../../kube/meta/index.js";
 import type { PendingTarget, Rotation } from "../../master/rotation/index.js";
 
 // This is the coordinator's side of a key rotation on nodes. It publishes the current phase in an annotation on a
 // ConfigMap that all nodes watch, and each node confirms it in an annotation on its Node.
 
-const trustConfigMaps = (client: RestClient) => client.resource<ConfigMap>(RESOURCES.configMaps, NODE_TRUST.namespace);
+const trustConfigMaps = (client: RestClient) => client.resource<ConfigMap>(RESOURCES.configMaps, CA_BUNDLE_CONFIG_MAP.namespace);
 
 export interface NodeRotationStatus {
   readonly pending: readonly PendingTarget[];
@@ -32,10 +38,10 @@ export async function requestNodeRotation(
   const request: RotationRequest = { step: `${id}/${phase}`, phase, ...(next.ca === undefined ? {} : { authority: next.ca }) };
   const annotations = { [ROTATION_ANNOTATION]: JSON.stringify(request) };
   const maps = trustConfigMaps(client);
-  const map = await maps.get(NODE_TRUST.name).catch(ignoreNotFound);
-  if (map === undefined) await maps.create({ metadata: { ...NODE_TRUST, annotations }, data: { "ca.crt": ca } });
+  const map = await maps.get(CA_BUNDLE_CONFIG_MAP.name).catch(ignoreNotFound);
+  if (map === undefined) await maps.create({ metadata: { ...CA_BUNDLE_CONFIG_MAP, annotations }, data: { "ca.crt": ca } });
   else if (map.metadata.annotations?.[ROTATION_ANNOTATION] !== annotations[ROTATION_ANNOTATION])
-    await maps.patch(NODE_TRUST.name, "merge", { metadata: { annotations } });
+    await maps.patch(CA_BUNDLE_CONFIG_MAP.name, "merge", { metadata: { annotations } });
   const { items } = await client.resource<Node>(RESOURCES.nodes).listAll();
   const nodes = items.filter((node) => (nodeScope === "all" || !isHollowNode(node)) && !skipped.includes(node.metadata.name));
   const pending = nodes
@@ -46,7 +52,7 @@ export async function requestNodeRotation(
 
 export async function clearNodeRotationRequest(client: RestClient): Promise<void> {
   await trustConfigMaps(client)
-    .patch(NODE_TRUST.name, "merge", { metadata: { annotations: { [ROTATION_ANNOTATION]: null } } })
+    .patch(CA_BUNDLE_CONFIG_MAP.name, "merge", { metadata: { annotations: { [ROTATION_ANNOTATION]: null } } })
     .catch(ignoreNotFound);
 }
 

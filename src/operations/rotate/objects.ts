@@ -1,6 +1,6 @@
 import { type ConfigMap, RESOURCES, type Secret } from "../../kube/api/index.js";
 import type { RestClient } from "../../kube/client/index.js";
-import { FORMER_TOKEN_ANNOTATION, NODE_TRUST, tokenFingerprint } from "../../kube/meta/index.js";
+import { CA_BUNDLE_CONFIG_MAP, OUTDATED_TOKEN_ANNOTATION, tokenFingerprint } from "../../kube/meta/index.js";
 import { readJwt } from "../../lib/pki/codec/index.js";
 import { publicKeyHash, readBundle } from "../../lib/pki/index.js";
 import type { PendingTarget, Rotation } from "../../master/rotation/index.js";
@@ -40,8 +40,8 @@ export async function renewTokenSecrets(client: RestClient, { next }: Rotation):
     if (readJwt(token, { spelling: "canonical" })?.header["kid"] === keyId) continue;
     pending.push(secret.immutable ? immutableSecretProblem(secret) : { name: `Secret ${namespace}/${name}` });
     const fingerprint = tokenFingerprint(token);
-    if (secret.immutable || annotations?.[FORMER_TOKEN_ANNOTATION] === fingerprint) continue;
-    const patch = { metadata: { annotations: { [FORMER_TOKEN_ANNOTATION]: fingerprint } } };
+    if (secret.immutable || annotations?.[OUTDATED_TOKEN_ANNOTATION] === fingerprint) continue;
+    const patch = { metadata: { annotations: { [OUTDATED_TOKEN_ANNOTATION]: fingerprint } } };
     await secretsIn(client, namespace).patch(name, "merge", patch).catch(ignoreNotFound);
   }
   return pending;
@@ -68,7 +68,7 @@ export async function publishBundles(client: RestClient, { phase, next }: Rotati
   const rewrite = ({ metadata }: ConfigMap, data: object): Promise<unknown> =>
     mapsIn(client, metadata.namespace).patch(metadata.name, "merge", { data }).catch(ignoreNotFound);
   // `NODE_TRUST.name` is kube-root-ca.crt, the ConfigMap that exists in every namespace.
-  const { items: rootCaMaps } = await mapsIn(client, "").listAll({ fieldSelector: `metadata.name=${NODE_TRUST.name}` });
+  const { items: rootCaMaps } = await mapsIn(client, "").listAll({ fieldSelector: `metadata.name=${CA_BUNDLE_CONFIG_MAP.name}` });
   for (const map of rootCaMaps) if (!isCurrent(map.data?.[CA_KEY])) await rewrite(map, { [CA_KEY]: bundles.ca });
 
   const [clientCa, proxyCa] = ["client-ca-file", "requestheader-client-ca-file"];

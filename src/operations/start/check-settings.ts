@@ -9,7 +9,10 @@ import { OperationError } from "../base/index.js";
 function referencedFiles(spec: ClusterSpec): readonly unknown[] {
   // `loops`, the list of controllers and schedulers to run, is undefined if the cluster runs only the store.
   const apiFiles = spec.loops === undefined ? [] : listReferencedFiles(spec).filter((file) => file !== spec.schedulerConfig);
-  return [...apiFiles, ...spec.masters.flatMap(({ tls }) => [tls?.client, tls?.peer]).filter((side) => side?.kind === "files")];
+  return [
+    ...apiFiles,
+    ...spec.masters.flatMap(({ tls }) => [tls?.client, tls?.peer]).filter((tlsSettings) => tlsSettings?.kind === "files"),
+  ];
 }
 
 /**

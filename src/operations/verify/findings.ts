@@ -20,11 +20,11 @@ export interface DescribeOptions {
   readonly hasLogDisk?: boolean;
 }
 
-export function describeSurvey(survey: MemberScan, { member, isConfigured, hasLogDisk }: DescribeOptions): readonly Finding[] {
-  const { onDisk } = survey;
+export function describeMemberScan(scan: MemberScan, { member, isConfigured, hasLogDisk }: DescribeOptions): readonly Finding[] {
+  const { onDisk } = scan;
   const plan = planStartup(isConfigured ? onDisk : withFlags(onDisk, { hasConfiguredPeers: true }));
   if (plan.kind === "bootstrap") return [noDataFinding(member)];
-  const componentFindings = [termAndVoteFinding(survey), walFinding(onDisk, plan), backendFinding(survey, plan)];
+  const componentFindings = [termAndVoteFinding(scan), walFinding(onDisk, plan), backendFinding(scan, plan)];
   if (hasLogDisk && onDisk.log.kind === "absent")
     return [
       ...componentFindings,

@@ -51,7 +51,7 @@ const HASH_TIMEOUT_MS_MIN = 120_000;
 const CATCH_UP_POLL_MS = 50;
 const deadlineIn = (ms: number): CallContext => ({ deadlineMonotonicMs: performance.now() + ms });
 const byName = (a: Member, b: Member): number => a.name.localeCompare(b.name);
-const isResponding = (contact: ProbeResult): contact is SuccessfulProbe => contact.kind === "answering";
+const isResponding = (probe: ProbeResult): probe is SuccessfulProbe => probe.kind === "answering";
 
 async function contact(urls: readonly string[], connectOptions: ConnectOptions): Promise<ProbeResult> {
   try {

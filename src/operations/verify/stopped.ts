@@ -22,7 +22,7 @@ import { beginLoad, MVCC_FROM, MVCC_TO } from "../../store/mvcc/index.js";
 import { openWal, WalCorrupt, WalTooNew } from "../../store/wal/index.js";
 import { damagedFinding, type Finding, unknownFinding, unreadableFinding } from "./checks.js";
 import type { Replica } from "./compare.js";
-import { type AdviceTarget, alarmFinding, describeSurvey, noDataFinding } from "./findings.js";
+import { type AdviceTarget, alarmFinding, describeMemberScan, noDataFinding } from "./findings.js";
 import { type BackendCopies, modificationStamp, readOnlyDisk } from "./read-only.js";
 
 // This is the part of `trimast verify` that inspects the directory of a stopped member. It reads the WAL, the backend
@@ -79,12 +79,12 @@ async function inspect(memberDir: MemberDirectory, copies: BackendCopies): Promi
   const disk = readOnlyDisk(await createNodeDisk(directory));
   const ids = await resolveIds(memberDir, disk);
   if (ids === undefined) return { name, findings: [damagedFinding("directory", UNKNOWN_MEMBER_DETAIL, UNKNOWN_MEMBER_FIX)] };
-  const survey = await readMemberDirectory(memberDir, { disk, ids, copies });
-  await survey.wal?.close();
-  const { state } = survey;
+  const scan = await readMemberDirectory(memberDir, { disk, ids, copies });
+  await scan.wal?.close();
+  const { state } = scan;
   const member = toAdviceTarget(memberDir, ids.id, state?.members.get(ids.id));
   const findings = [
-    ...describeSurvey(survey, { member, isConfigured: configured !== undefined, hasLogDisk: hasSeparateWalDir(directory) }),
+    ...describeMemberScan(scan, { member, isConfigured: configured !== undefined, hasLogDisk: hasSeparateWalDir(directory) }),
     ...(await unfinishedRepairFindings(disk)),
     ...(state === undefined ? [] : alarmFindings(state)),
   ];

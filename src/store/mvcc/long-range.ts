@@ -2,7 +2,7 @@ import type { Bytes, Steps, WorkMeter } from "../../lib/base/index.js";
 import { EtcdError, type KeyValue, type RangeRequest, type RangeResult } from "../etcd/api/index.js";
 import { NONE } from "./index/revision-log.js";
 import { BYTES_PER_WORK, RECORD_WORK } from "./limits.js";
-import { buildKeyValue, countFromLog, NO_KVS, passesRevisionFilters, pointRange, recordReadCost, revisionsOf } from "./range-items.js";
+import { buildKeyValue, NO_KVS, passesRevisionFilters, pointRange, recordReadCost, revisionsOf, tryQuickCount } from "./range-items.js";
 import { type Ordering, sortedIndexes } from "./sort.js";
 import type { Store } from "./store.js";
 import { hasRevisionFilters, isDefaultOrder, isSorted, keySpan } from "./validate.js";
@@ -38,7 +38,7 @@ export function* longRange(
 }
 
 /** Up to this many records are read in key order. More are first sorted into the order in which they were written. */
-const UNORDERED_READS_MAX = 32;
+const KEY_ORDER_READS_MAX = 32;
 
 /**
  * One running range read. Between steps it keeps slots and never positions: compaction moves records, but a key that
@@ -109,8 +109,8 @@ class RangeReader {
 
   *#count(from: string, to: string | undefined): Steps<number> {
     // The quick count corrects the current count with the records since the revision. It gives up if they are too many.
-    const loggedCount = this.#visibleSubRevisions === ALL_SUB_REVISIONS ? countFromLog(this.#store, from, to, this.#revision) : undefined;
-    if (loggedCount !== undefined) return loggedCount;
+    const quickCount = this.#visibleSubRevisions === ALL_SUB_REVISIONS ? tryQuickCount(this.#store, from, to, this.#revision) : undefined;
+    if (quickCount !== undefined) return quickCount;
     let count = 0;
     yield* this.#scan(from, to, () => {
       count++;
@@ -175,7 +175,7 @@ class RangeReader {
    */
   *#readEach<T>(slots: readonly number[], readsRecords: boolean, read: (pos: number) => T): Steps<T[]> {
     const store = this.#store;
-    const order = readsRecords && slots.length > UNORDERED_READS_MAX ? yield* this.#sortByWriteOrder(slots) : undefined;
+    const order = readsRecords && slots.length > KEY_ORDER_READS_MAX ? yield* this.#sortByWriteOrder(slots) : undefined;
     const results = new Array<T>(slots.length);
     for (let i = 0; i < slots.length; i++) {
       const index = order?.[i] ?? i;

@@ -25,7 +25,7 @@ export function pointRange(store: Store, request: RangeRequest, at: number): Ran
  * Counts the keys that existed at a revision, by correcting the current count with the records since. Each page of a long list counts all
  * remaining keys, so this must be cheap. Returns undefined if it would take more than one step, or more than visiting each key.
  */
-export function countFromLog(store: Store, from: string, to: string | undefined, at: number): number | undefined {
+export function tryQuickCount(store: Store, from: string, to: string | undefined, at: number): number | undefined {
   const { log, table, tree } = store;
   let count = tree.countLive(from, to);
   if (at >= store.readRevision) return count;

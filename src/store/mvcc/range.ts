@@ -3,7 +3,7 @@ import { EtcdError, type KeyValue, type RangeRequest, type RangeResult } from ".
 import { NONE } from "./index/revision-log.js";
 import { READ_STEP_WORK, RECORD_WORK } from "./limits.js";
 import { longRange } from "./long-range.js";
-import { buildKeyValue, countFromLog, NO_KVS, pointRange, recordReadCost } from "./range-items.js";
+import { buildKeyValue, NO_KVS, pointRange, recordReadCost, tryQuickCount } from "./range-items.js";
 import type { Store } from "./store.js";
 import { hasRevisionFilters, isSorted, keySpan, validateRange } from "./validate.js";
 
@@ -43,7 +43,7 @@ function keyOrderRange(store: Store, request: RangeRequest, revision: number): R
   const span = keySpan(request);
   if (span.kind === "point") return pointRange(store, request, revision);
   if (request.countOnly) {
-    const count = countFromLog(store, span.from, span.to, revision);
+    const count = tryQuickCount(store, span.from, span.to, revision);
     return count === undefined ? tryInOneStep(store, request, revision) : { kind: "range", kvs: NO_KVS, more: false, count };
   }
   const limit = request.limit > 0 ? request.limit : Number.POSITIVE_INFINITY;
@@ -61,7 +61,7 @@ function keyOrderRange(store: Store, request: RangeRequest, revision: number): R
     return firstKeyAfterLimit === undefined && work < READ_STEP_WORK;
   });
   if (work >= READ_STEP_WORK) return undefined;
-  const countAfterLimit = firstKeyAfterLimit === undefined ? 0 : countFromLog(store, firstKeyAfterLimit, span.to, revision);
+  const countAfterLimit = firstKeyAfterLimit === undefined ? 0 : tryQuickCount(store, firstKeyAfterLimit, span.to, revision);
   if (countAfterLimit === undefined) return tryInOneStep(store, request, revision);
   const kvs: KeyValue[] = [];
   for (let i = 0; i < length; i++) kvs.push(buildKeyValue(store, request, positions[i] as number));

@@ -22,13 +22,13 @@ import type { World } from "./world.js";
 /** Every node reports the standard kubelet port in its status. The real port is random, and is kept out of the stored objects. */
 const NODE_PORT = 10_250;
 const NODE_HOST = "127.0.0.1";
-const NODE_NAMES = [NODE_HOST, "localhost"];
+const NODE_HOSTNAMES = [NODE_HOST, "localhost"];
 
 /** Routes the API server's connections to nodes to the addresses on which the nodes listen. */
 export const dialNodes =
   (running: () => RunningNodes | undefined, dialOthers = dialTcp): Dial =>
   (target, signal) => {
-    const isNode = NODE_NAMES.includes(target.host) && target.port === NODE_PORT;
+    const isNode = NODE_HOSTNAMES.includes(target.host) && target.port === NODE_PORT;
     return isNode ? dialTcp({ ...target, port: running()?.port ?? target.port }, signal) : dialOthers(target, signal);
   };
 

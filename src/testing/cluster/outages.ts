@@ -29,7 +29,7 @@ export const openEndpoints = (server: Port, client: Client): Promise<Endpoints> 
   startOrUnwind((disposers) => assemble(server, client, disposers));
 
 async function assemble(server: Port, { injector, side, user, endpoints }: Client, disposers: Disposers): Promise<Endpoints> {
-  const subject: RequestAttributes = { side, user, verb: "connect", resource: "", subresource: "", name: "" };
+  const connectRequest: RequestAttributes = { side, user, verb: "connect", resource: "", subresource: "", name: "" };
   const relays: Relay[] = [];
   /**
    * Holds the faults that were set while the client had no connection. They are injected only when it connects: a relay
@@ -47,7 +47,7 @@ async function assemble(server: Port, { injector, side, user, endpoints }: Clien
       if (kind === "server-away" || (kind === "endpoint-down" && relay === lastUsedRelay)) activeFault.whenEnded(relay.refuse());
       if (kind === "server-away" || kind === "endpoint-down") relay.reset();
     }
-    injector.hit(activeFault, subject);
+    injector.hit(activeFault, connectRequest);
   };
   const onActivity = (relay: Relay): void => {
     lastUsedRelay = relay;
@@ -62,7 +62,7 @@ async function assemble(server: Port, { injector, side, user, endpoints }: Clien
     disposers.defer(() => relay.close());
   }
   const stopListening = injector.onSet((activeFault) => {
-    if (getFaultDefinition(activeFault.fault.kind).at !== "connection" || !matchesRequest(activeFault.fault, subject)) return;
+    if (getFaultDefinition(activeFault.fault.kind).at !== "connection" || !matchesRequest(activeFault.fault, connectRequest)) return;
     if (lastUsedRelay !== undefined && relays.some(({ hasClients }) => hasClients)) return inject(activeFault);
     if (activeFault.fault.kind === "goaway") return injector.end(activeFault.id);
     pendingFaults.add(activeFault);

@@ -33,7 +33,7 @@ export function runCleanupProcess<Flags>({ up, reset }: ClusterCommands<Flags>):
   const cleanUp = async (): Promise<void> => {
     shutdown.abort();
     // After a normal exit, unregistered processes are spared, because the user's command left them running on purpose.
-    killAll(isParentDone ? processesToKill : [...processesToKill, ...findUnreported(directory)]);
+    killAll(isParentDone ? processesToKill : [...processesToKill, ...findUnregisteredChildren(directory)]);
     await cluster;
     await removeDirectory(directory, reset);
     for (const abandoned of abandonedDirectories()) await removeDirectory(abandoned, reset).catch(ignore);
@@ -65,7 +65,7 @@ export function runCleanupProcess<Flags>({ up, reset }: ClusterCommands<Flags>):
  * Finds child processes that the parent had no time to register before it was killed. They are recognized by their
  * KUBECACHEDIR variable, which points into the directory.
  */
-const findUnreported = (directory: string): readonly ProcessToKill[] =>
+const findUnregisteredChildren = (directory: string): readonly ProcessToKill[] =>
   startedWith(`KUBECACHEDIR=${directory}${sep}`).map((ref) => ({ ...ref, isGroup: false }));
 
 function killAll(processes: readonly ProcessToKill[]): void {

@@ -48,11 +48,11 @@ export class ExtendedWait {
    * Call this when the expected state has been reached. `cause` gives the test step and the real time at which the fault
    * occurred. If it is undefined, the recovery is not reported as late.
    */
-  recordRecovery(delay: { readonly step: number; readonly sinceMs: number } | undefined): void {
+  recordRecovery(cause: { readonly step: number; readonly sinceMs: number } | undefined): void {
     if (this.#currentWait === undefined) return;
     const { finding } = this.#currentWait;
-    if (delay !== undefined)
-      this.late ??= { kind: "late", finding, step: delay.step, healedMs: Math.round(performance.now() - delay.sinceMs) };
+    if (cause !== undefined)
+      this.late ??= { kind: "late", finding, step: cause.step, healedMs: Math.round(performance.now() - cause.sinceMs) };
     this.#currentWait = undefined;
     this.#testbed.log.add("alarm", "it has healed");
   }

@@ -156,7 +156,7 @@ export class PlanExecutor {
     switch (action.do) {
       case "set":
         if (isOutage(action)) await this.#testbed.openPorts();
-        if (this.#delaysStep(action)) return this.#setFaultWithDeferredTimer(action.fault);
+        if (this.#needsDeferredTimer(action)) return this.#setFaultWithDeferredTimer(action.fault);
         return this.#setFaultWithHandlers(action.fault, action.lastsMs);
       case "hold":
         this.#holdFault = this.#setFault({ kind: "watch-silent", side: action.watch.side, target: action.watch.resource });
@@ -267,7 +267,7 @@ export class PlanExecutor {
     await activeFault.ended();
     clearTimeout(timer);
   }
-  #delaysStep(action: ActionTiming & Extract<Action, { readonly do: "set" }>): boolean {
+  #needsDeferredTimer(action: ActionTiming & Extract<Action, { readonly do: "set" }>): boolean {
     const isBeforeStep = "before" in action && this.#testbed.config.scenario.steps[action.before - 1] !== undefined;
     const { kind, forMs } = action.fault;
     return (

@@ -21,7 +21,7 @@ export const serializePlanFile = (file: PlanFile): string =>
   `${JSON.stringify({ formatVersion: FORMAT_VERSION, ...file }, undefined, 2)}\n`;
 
 type Validator = (value: unknown) => boolean;
-const isCount: Validator = (value) => typeof value === "number" && Number.isFinite(value) && value >= 0;
+const isNonNegativeNumber: Validator = (value) => typeof value === "number" && Number.isFinite(value) && value >= 0;
 const isString: Validator = (value) => typeof value === "string";
 const isStringArray: Validator = (value) => Array.isArray(value) && value.every(isString);
 const isBoolean: Validator = (value) => typeof value === "boolean";
@@ -46,13 +46,13 @@ const SCENARIO_FIELDS: Readonly<Record<keyof Scenario, Validator>> = {
   setup: isStringArray,
   steps: isStringArray,
   invariants: isStringArray,
-  nodes: isCount,
+  nodes: isNonNegativeNumber,
   endpoints: optional((value) => value === 1 || value === 3),
   controllers: isBoolean,
   restarts: isBoolean,
-  quietMs: isCount,
-  patienceMs: isCount,
-  stepLimitMs: (value) => value === undefined || (isCount(value) && value !== 0),
+  quietMs: isNonNegativeNumber,
+  patienceMs: isNonNegativeNumber,
+  stepLimitMs: (value) => value === undefined || (isNonNegativeNumber(value) && value !== 0),
   stepsShell: optional(isShell),
   setupShell: optional(isShell),
   stepsFile: optional(isRelativePath),
@@ -69,12 +69,12 @@ const PLAN_FIELDS: Readonly<Record<keyof Plan, Validator>> = {
   kind: (value) => isPlanKind(String(value)),
   text: isString,
   actions: Array.isArray,
-  graceMs: (value) => value === undefined || isCount(value),
+  graceMs: (value) => value === undefined || isNonNegativeNumber(value),
   excusesExit: (value) => value === undefined || isBoolean(value),
 };
 /** Lists the fields of each kind of action. `Action` documents what they mean. */
 const ACTION_FIELDS: Readonly<Record<Action["do"], Readonly<Record<string, Validator>>>> = {
-  set: { fault: isFault, lastsMs: (value) => value === undefined || isCount(value) },
+  set: { fault: isFault, lastsMs: (value) => value === undefined || isNonNegativeNumber(value) },
   hold: { watch: isWatch },
   release: { fault: isFault, again: (value) => value === undefined || isFault(value) },
   stop: {},
@@ -83,18 +83,18 @@ const ACTION_FIELDS: Readonly<Record<Action["do"], Readonly<Record<string, Valid
   pause: { fault: isFault },
   resume: {},
   cordon: {},
-  uncordon: { owners: isStringArray, pods: optional(isCount) },
+  uncordon: { owners: isStringArray, pods: optional(isNonNegativeNumber) },
   "delete child": { id: isString },
   "edit child": {
     id: isString,
     path: (value) => isStringArray(value) && (value as unknown[]).length === 2,
-    value: (value) => isString(value) || isCount(value),
+    value: (value) => isString(value) || isNonNegativeNumber(value),
   },
   "fail pod": {},
   "evict pod": {},
-  "time travel": { resource: isString, nth: isCount },
+  "time travel": { resource: isString, nth: isNonNegativeNumber },
   "second copy": {},
-  "end lease": { nth: isCount },
+  "end lease": { nth: isNonNegativeNumber },
 };
 
 function checkFields(value: unknown, fields: Readonly<Record<string, Validator>>, path: string): void {

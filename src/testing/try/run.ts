@@ -286,14 +286,14 @@ export class Run {
    */
   get #phaseMsMax(): number {
     if (this.#plan === undefined) return Number.POSITIVE_INFINITY;
-    const faults = this.#plan.actions.map((action) => (action.do === "set" ? (action.lastsMs ?? action.fault.forMs ?? 0) : 0));
-    const usualMs = this.#baseline?.runs[0]?.[this.#step]?.tookMs ?? 0;
+    const faultDurationsMs = this.#plan.actions.map((action) => (action.do === "set" ? (action.lastsMs ?? action.fault.forMs ?? 0) : 0));
+    const baselineMs = this.#baseline?.runs[0]?.[this.#step]?.tookMs ?? 0;
     const waitsMs = resolveStepLimitMs(this.#testbed.config.scenario) + START_MS_MAX + TAKEOVER_MS_MAX;
     return (
       waitsMs +
       this.#extendedWait.totalExtensionMs +
-      DEADLINE_FACTOR * (usualMs + this.#recoveryTimeoutMs) +
-      faults.reduce((sum, ms) => sum + ms, 0)
+      DEADLINE_FACTOR * (baselineMs + this.#recoveryTimeoutMs) +
+      faultDurationsMs.reduce((sum, ms) => sum + ms, 0)
     );
   }
   /** Returns what the baseline runs recorded at the end of the current step. */
@@ -327,16 +327,16 @@ export class Run {
     let reachedMs: number | undefined;
     // These requests also fail in the baseline runs, so no retry is awaited for them.
     const expectedFailures = this.#baseline === undefined ? [] : findExpectedFailures(this.#baseline, this.#step);
-    let compared: { readonly revision: number; readonly isSame: boolean } | undefined;
+    let lastComparison: { readonly revision: number; readonly isSame: boolean } | undefined;
     await this.#waitUntil(() => {
       const { nowMs } = testbed;
       if (this.#replica.isStarting || this.#executor.isBusy) sinceMs = nowMs;
       const isTimedOut = nowMs - Math.max(sinceMs, testbed.lastDisruptionMs ?? 0) > recoveryTimeoutMs;
-      const isRecovering = nowMs - (testbed.lastDisruptionMs ?? Number.NEGATIVE_INFINITY) < quietMs * AFTER_FAULT_FACTOR;
-      const isIdle = sinceMs !== nowMs && !isRecovering && this.#isQuietFor(this.#settleMs);
-      if (isIdle && compared?.revision !== testbed.history.revision)
-        compared = { revision: testbed.history.revision, isSame: this.#findStateDifferences().length === 0 };
-      if (isIdle && compared?.isSame) {
+      const isJustAfterFault = nowMs - (testbed.lastDisruptionMs ?? Number.NEGATIVE_INFINITY) < quietMs * AFTER_FAULT_FACTOR;
+      const isIdle = sinceMs !== nowMs && !isJustAfterFault && this.#isQuietFor(this.#settleMs);
+      if (isIdle && lastComparison?.revision !== testbed.history.revision)
+        lastComparison = { revision: testbed.history.revision, isSame: this.#findStateDifferences().length === 0 };
+      if (isIdle && lastComparison?.isSame) {
         reachedMs ??= nowMs;
         if (isTimedOut || (this.#hasRecovered && !this.#mayRetry(reachedMs, expectedFailures))) return true;
       }
@@ -507,16 +507,16 @@ export class Run {
     const isJob = !asPod && (this.#baseline?.isJob ?? replica.hasFinishedStarting);
     if (process.hasSucceeded && isJob) return;
     // A controller may exit on purpose to be restarted, for example with the certificate that it has just made.
-    const isRestarted =
+    const shouldRestart =
       this.#baseline === undefined
         ? asPod && (replica.hasFinishedStarting || replica.restarts > 0)
         : isJob || excusesExit || restarts || asPod;
     this.#executor.onControllerExit();
-    if (isRestarted && replica.mayRestart)
+    if (shouldRestart && replica.mayRestart)
       return replica.restart(process.exitDescription, { delayMs: asPod ? replica.nextBackoffMs() : 0 });
     this.#fail(
       "died",
-      `it ${process.exitDescription}${replica.restarts > 0 && isRestarted ? `, after ${replica.restarts} restarts` : ""}`,
+      `it ${process.exitDescription}${replica.restarts > 0 && shouldRestart ? `, after ${replica.restarts} restarts` : ""}`,
       process,
     );
   }

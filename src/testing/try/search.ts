@@ -9,7 +9,7 @@ import {
   type Plan,
 } from "../../faults/search/index.js";
 import { type CachedBaseline, fingerprintFinding, packBaseline, unpackBaseline } from "./ci/cached-baseline.js";
-import { describeFailedCall, type Evidence, listGroupingKeys } from "./ci/causes.js";
+import { type CauseClues, describeFailedCall, listGroupingKeys } from "./ci/causes.js";
 import { type AcceptedFindings, listSymptoms, toCauseKey } from "./ci/symptoms.js";
 import { evidenceFilePaths, saveEvidence, saveLog } from "./evidence.js";
 import { CONFIRMATIONS_MAX } from "./limits.js";
@@ -80,11 +80,11 @@ async function runFirstAttempt(
   { number, plan }: NumberedPlan,
   { basePathFor, onStopped, accepted }: SearchOptions,
   { isReportable = () => true, ...runOptions }: FirstAttemptOptions,
-): Promise<{ readonly result: PlanResult; readonly evidence: Evidence }> {
+): Promise<{ readonly result: PlanResult; readonly evidence: CauseClues }> {
   const basePath = basePathFor(number);
   const startMs = performance.now();
   let judged: Pick<PlanResult, "verdict" | "files"> | undefined;
-  let evidence: Evidence = { failedCall: undefined, log: "" };
+  let evidence: CauseClues = { failedCall: undefined, log: "" };
   const outcome = await runPlanOnce(inputs, plan, {
     ...runOptions,
     onEnded: async (testbed, end) => {

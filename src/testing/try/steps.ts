@@ -13,7 +13,7 @@ import type { Scenario, ShellName } from "./types.js";
 export const resolveStepLimitMs = ({ stepLimitMs, patienceMs }: Scenario): number => stepLimitMs ?? Math.max(STEP_LIMIT_MS, patienceMs);
 
 /** Matches a line that only changes the shell's state. */
-const isPreamble = (line: string): boolean =>
+const onlyChangesShellState = (line: string): boolean =>
   /^(?:(?:set|cd|export|source|\.) |[A-Za-z_]\w*=(?:"[^"]*"|'[^']*'|[^\s"']*)$)/.test(line) && !/[;&|]/.test(line);
 const HERE_DOCUMENT = /(?<!<)<<-? ?["']?([A-Za-z_]\w*)/;
 /** This marker separates a step's lead-in commands from its main command. */
@@ -22,7 +22,7 @@ const MAIN_COMMAND_MARK = "\n#:step\n";
 /** Guesses whether the command is a lead-in. A wrong guess changes only the steps' numbers, not what the shell does. */
 function isLeadIn(command: string): boolean {
   const isFunction = /^[\w-]+ ?\(\)/.test(command) && command.endsWith("}");
-  return isFunction || command.endsWith("&") || (isPreamble(command) && !command.includes("$(") && !command.includes("`"));
+  return isFunction || command.endsWith("&") || (onlyChangesShellState(command) && !command.includes("$(") && !command.includes("`"));
 }
 
 /** Chooses the shell for a script. Returns undefined on Windows, where each step runs in its own `cmd`. */
@@ -102,13 +102,13 @@ export const extractLeadIn = (step: string): string => step.slice(0, Math.max(0,
 /** Returns the part of a step's lead-in that can run again without starting a background job twice. */
 export function extractSettings(step: string): string {
   const lines = extractLeadIn(step).split("\n");
-  return (lines.some((line) => line.endsWith("&")) ? lines.filter(isPreamble) : lines).join("\n");
+  return (lines.some((line) => line.endsWith("&")) ? lines.filter(onlyChangesShellState) : lines).join("\n");
 }
 
 const TITLE_CHARS_MAX = 80;
 /** Returns the first line of the step's main command. */
 export function formatStepTitle(step: string): string {
   const lines = (step.split(MAIN_COMMAND_MARK).at(-1) ?? "").split("\n");
-  const line = lines.find((one) => !isPreamble(one)) ?? lines[0] ?? "";
+  const line = lines.find((one) => !onlyChangesShellState(one)) ?? lines[0] ?? "";
   return line.length > TITLE_CHARS_MAX ? `${line.slice(0, TITLE_CHARS_MAX - 3)}...` : line;
 }

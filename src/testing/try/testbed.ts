@@ -359,9 +359,9 @@ export class Testbed {
         this.closedPorts.delete(target.port);
         return socket;
       } catch (error) {
-        const mayOpen = this.#shell?.isInStep && this.#replicas.some((replica) => !replica.hasEnded);
-        if (mayOpen) this.closedPorts.add(target.port);
-        if (!mayOpen || (error as NodeJS.ErrnoException).code !== "ECONNREFUSED") throw error;
+        const mayStillOpenPort = this.#shell?.isInStep && this.#replicas.some((replica) => !replica.hasEnded);
+        if (mayStillOpenPort) this.closedPorts.add(target.port);
+        if (!mayStillOpenPort || (error as NodeJS.ErrnoException).code !== "ECONNREFUSED") throw error;
       }
     }
   };

@@ -1,13 +1,13 @@
 import { expect, test } from "vitest";
 import { getOwnEndpoint } from "../../../src/master/process/api/api.js";
 import {
+  ACCEPT_SLOW_MASTER_AFTER_MS,
   DISK_GRACE_MS,
-  EQUALLY_SLOW_MS,
-  NO_QUORUM_WATCH_MS,
+  NO_QUORUM_WATCH_LIFETIME_MS,
+  OTHERS_UNKNOWN_WATCH_LIFETIME_MS,
   type OtherMastersState,
   PROBE_INTERVAL_MS,
   StepAside,
-  UNKNOWN_WATCH_MS,
 } from "../../../src/master/process/api/step-aside.js";
 import type { Sickness } from "../../../src/store/etcd/member/index.js";
 import { ManualClock } from "../../kube/client/manual-clock.js";
@@ -60,7 +60,7 @@ test.each([
 ] as const)("while the others are slow too, a master that is %s at first does %j", async (sickness, expected) => {
   const { acts, world, become, clock } = master("ready");
   world.areSlow = true;
-  await become(sickness, (EQUALLY_SLOW_MS[sickness] ?? 2_000) - 1_000);
+  await become(sickness, (ACCEPT_SLOW_MASTER_AFTER_MS[sickness] ?? 2_000) - 1_000);
   expect(acts).toEqual(expected);
   await clock.advance(2_000);
   expect(acts.at(-1)).toBe(`aside ${sickness}`);
@@ -76,7 +76,7 @@ test("it serves again when the last ready master fails", async () => {
 
 test("without any quorum it goes on, and ends watches as late as kube-apiserver", async () => {
   const { acts, become, clock } = master("none");
-  await become("noLeader", NO_QUORUM_WATCH_MS - 1_000);
+  await become("noLeader", NO_QUORUM_WATCH_LIFETIME_MS - 1_000);
   expect(acts).toEqual([]);
   await clock.advance(2_000);
   expect(acts).toEqual(["end watches"]);
@@ -84,7 +84,7 @@ test("without any quorum it goes on, and ends watches as late as kube-apiserver"
 
 test("if it reaches no other master, it sends clients away but refuses none", async () => {
   const { acts, become } = master("unknown");
-  await become("noLeader", UNKNOWN_WATCH_MS + 1_000);
+  await become("noLeader", OTHERS_UNKNOWN_WATCH_LIFETIME_MS + 1_000);
   expect(acts).toEqual(["goaway", "end watches"]);
 });
 

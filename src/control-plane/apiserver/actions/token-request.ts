@@ -12,7 +12,7 @@ import {
 } from "../../../kube/meta/index.js";
 import type { ApiResponse } from "../chain/index.js";
 import type { ObjectReader } from "../resources/index.js";
-import type { TokenTerms } from "../tokens/index.js";
+import type { TokenSettings } from "../tokens/index.js";
 import {
   admitMutating,
   admitValidating,
@@ -33,7 +33,7 @@ const INJECTED_SECONDS = 3_607;
 const EXTENDED_SECONDS = 365 * 86_400;
 
 export interface Issuer {
-  readonly terms: TokenTerms;
+  readonly terms: TokenSettings;
   sign(claims: object): string;
 }
 

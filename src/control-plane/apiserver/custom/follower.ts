@@ -20,7 +20,7 @@ import { servedDefinition } from "./definition.js";
 import { REMAINING_POLL_MS, REMAINING_TELL_MS, RETRY_MS, SWEEP_MS } from "./limits.js";
 import { child, flag, isTrue, specOf, statusOf, text, versionsOf } from "./read.js";
 
-export const DEFINITIONS = { group: "apiextensions.k8s.io", resource: "customresourcedefinitions" } as const satisfies GroupResource;
+export const CRD_RESOURCE = { group: "apiextensions.k8s.io", resource: "customresourcedefinitions" } as const satisfies GroupResource;
 const SYSTEM = { name: "system:apiserver", uid: "", groups: ["system:masters"], extra: new Map() } as const;
 
 interface DefinitionParts {
@@ -56,7 +56,7 @@ interface Known {
  * Keeps a resource row for each custom resource definition in the cache. Small loops accept names, set conditions, and delete the objects
  * of deleted definitions. Every master runs them: the one that loses a race finds the work done.
  */
-export class Definitions {
+export class CrdTracker {
   readonly #parts: DefinitionParts;
   readonly #row: ResourceRow;
   readonly #known = new Map<string, Known>();
@@ -69,7 +69,7 @@ export class Definitions {
 
   constructor(parts: DefinitionParts) {
     this.#parts = parts;
-    this.#row = parts.table.row(DEFINITIONS.group, DEFINITIONS.resource) as ResourceRow;
+    this.#row = parts.table.row(CRD_RESOURCE.group, CRD_RESOURCE.resource) as ResourceRow;
   }
 
   /** The cache is filled: rows are there when this returns. */

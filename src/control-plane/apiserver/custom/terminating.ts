@@ -1,16 +1,16 @@
 import { forbidden, notFound } from "../../../kube/meta/index.js";
 import type { AdmissionPlugin } from "../admission/index.js";
-import { DEFINITIONS, type Definitions } from "./follower.js";
+import { CRD_RESOURCE, type CrdTracker } from "./follower.js";
 
 /** An admission plugin that rejects new custom resources while their CRD is terminating or deleted, because nothing would clean them up. */
-export const createTerminatingCrdPlugin = (crds: Definitions): AdmissionPlugin => ({
+export const createTerminatingCrdPlugin = (crds: CrdTracker): AdmissionPlugin => ({
   name: "CustomResourceTerminating",
   // `row` describes the requested resource. The plugin applies to custom resources only.
   concerns: ({ row }) => row.custom !== undefined,
   admit: (request) => {
     if (request.operation !== "CREATE") return;
     const { group, resource } = request.row;
-    const notFoundError = () => notFound(DEFINITIONS, `${resource}.${group}`);
+    const notFoundError = () => notFound(CRD_RESOURCE, `${resource}.${group}`);
     const terminatingError = () =>
       forbidden({ group, resource }, request.name, "create not allowed while custom resource definition is terminating");
     const crd = crds.stateOf(group, resource);
@@ -19,7 +19,7 @@ export const createTerminatingCrdPlugin = (crds: Definitions): AdmissionPlugin =
     // The cached CRD may be stale, so `createWithin` makes the write conditional on the CRD's revision. `check` runs if
     // the CRD has changed.
     request.createWithin?.({
-      ...DEFINITIONS,
+      ...CRD_RESOURCE,
       name: crd.name,
       revision: crd.revision,
       check: (current) => {

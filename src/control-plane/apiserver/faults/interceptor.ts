@@ -8,7 +8,7 @@ import { RevisionCompacted, type StoredWrite } from "../storage/index.js";
 import type { Exchange, Interceptor } from "../verbs/index.js";
 import { includesConcurrentWrite, injectConcurrentWrite, touchObject, touchOwner } from "./concurrent-write.js";
 import { findOverwrittenVersion } from "./overwritten-version.js";
-import { acceptsPages, injectDiscoveryFaults, injectReadFaults, SHORT_PAGE_ITEMS, withShortPage } from "./reads.js";
+import { injectDiscoveryFaults, injectReadFaults, isPaginatedList, SHORT_PAGE_ITEMS, withShortPage } from "./reads.js";
 import { describeRequiredRule, isFromCluster, objectNameFromKey, toScope, toSubject, toWatchSubject } from "./subjects.js";
 import { FaultInjectingSink, tooOldMessage } from "./watch.js";
 
@@ -23,7 +23,7 @@ const INJECTED_ERRORS: Partial<Record<FaultKind, () => StatusError>> = {
 };
 const HTTP_TOO_MANY_REQUESTS = 429;
 const HTTP_SERVER_ERROR = 500;
-const isServerError = (code: number): boolean => code === HTTP_TOO_MANY_REQUESTS || code >= HTTP_SERVER_ERROR;
+const isServerErrorOrThrottling = (code: number): boolean => code === HTTP_TOO_MANY_REQUESTS || code >= HTTP_SERVER_ERROR;
 const httpStatusOf = (error: unknown): number => (error instanceof StatusError ? error.status.code : undefined) ?? HTTP_SERVER_ERROR;
 
 /**
@@ -53,7 +53,7 @@ export class FaultInterceptor implements Interceptor {
     if (onResponse === undefined || isFromCluster(request) || request.isGone) return;
     const { isResource, path } = requestInfo(request.method, request.url);
     if (isResource || isDiscoveryPath(path))
-      onResponse({ kind: "response", isWrite: request.method !== "GET", isError: isServerError(code) });
+      onResponse({ kind: "response", isWrite: request.method !== "GET", isError: isServerErrorOrThrottling(code) });
   }
 
   async request(exchange: Exchange, serve: Serve): Promise<ApiResponse> {
@@ -86,7 +86,7 @@ export class FaultInterceptor implements Interceptor {
     try {
       return await serve(exchange);
     } catch (error) {
-      wasDelivered = !isServerError(httpStatusOf(error));
+      wasDelivered = !isServerErrorOrThrottling(httpStatusOf(error));
       throw error;
     } finally {
       // Record the version that the client saw (`shown`) and the key range that it read (`covers`). The version comes from
@@ -104,7 +104,7 @@ export class FaultInterceptor implements Interceptor {
   async #list(exchange: Exchange, subject: RequestAttributes, serve: Serve): Promise<ApiResponse> {
     const acceptsStale = exchange.info.query.get("resourceVersion") === "0";
     // If a fault is waiting for a second page, lower the limit so that the list has one.
-    const isPaged = acceptsPages(exchange.info);
+    const isPaged = isPaginatedList(exchange.info);
     const shouldShortenPage =
       isPaged && Number(exchange.info.query.get("limit")) > SHORT_PAGE_ITEMS && this.#injector.awaits("page", subject);
     const observedExchange: Exchange = {
@@ -170,7 +170,7 @@ export class FaultInterceptor implements Interceptor {
         },
       });
     } catch (error) {
-      const outcome = isServerError(httpStatusOf(error)) ? "failed" : "refused";
+      const outcome = isServerErrorOrThrottling(httpStatusOf(error)) ? "failed" : "refused";
       this.#injector.record(subject, { kind: "write", outcome, changed: [], ...describeAttempt() });
       throw error;
     }

@@ -16,7 +16,7 @@ export function injectReadFaults(injector: Injector, subject: RequestAttributes,
 }
 
 /** A list with resourceVersion=0 is served from the cache without pagination. */
-export const acceptsPages = ({ query }: RequestInfo): boolean => Number(query.get("limit")) > 0 && query.get("resourceVersion") !== "0";
+export const isPaginatedList = ({ query }: RequestInfo): boolean => Number(query.get("limit")) > 0 && query.get("resourceVersion") !== "0";
 
 export const SHORT_PAGE_ITEMS = 1;
 

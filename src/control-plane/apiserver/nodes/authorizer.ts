@@ -1,5 +1,5 @@
 import type { Ingress, Pod } from "../../../kube/api/index.js";
-import { hasTrimastIngressClass, NODE_TRUST, parseFieldSelector } from "../../../kube/meta/index.js";
+import { CA_BUNDLE_CONFIG_MAP, hasTrimastIngressClass, parseFieldSelector } from "../../../kube/meta/index.js";
 import type { Attributes, Authorizer, Decision } from "../chain/index.js";
 import type { ObjectReader } from "../resources/index.js";
 import type { BoundPodsLookup } from "./bound-pods.js";
@@ -67,7 +67,7 @@ async function isIngressCertificate(a: Attributes, reader: ObjectReader): Promis
 }
 /** A node may read the ConfigMaps of its pods, and the CA bundle that nodes watch. */
 const configMapOfNode: Rule = (node, a, parts) =>
-  (a.namespace === NODE_TRUST.namespace && a.name === NODE_TRUST.name) || ofPods("configmaps")(node, a, parts);
+  (a.namespace === CA_BUNDLE_CONFIG_MAP.namespace && a.name === CA_BUNDLE_CONFIG_MAP.name) || ofPods("configmaps")(node, a, parts);
 const volumeOfNode: Rule = async (node, a, { podsOf, reader }) => {
   if (a.name === "") return "No Object name found";
   const volume = await readObject(reader, "persistentVolumes", { namespace: "", name: a.name });

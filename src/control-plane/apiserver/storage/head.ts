@@ -9,7 +9,7 @@ const ESCAPED_STRING = String.raw`"[^"\\]*(?:\\.[^"\\]*)*"`;
 /** Matches a field whose value is a string, a number, a boolean or null. */
 const SCALAR_MEMBER = String.raw`${PLAIN_STRING}:(?:${ESCAPED_STRING}|[\w.-]+)`;
 const UP_TO_METADATA = String.raw`\{(?:"(?:kind|apiVersion)":${PLAIN_STRING},)*"metadata":\{`;
-const METADATA_NAME = '"metadata":{';
+const METADATA_OPENING = '"metadata":{';
 const METADATA = new RegExp(UP_TO_METADATA, "y");
 const UID = new RegExp(`${UP_TO_METADATA}(?:${SCALAR_MEMBER},)*?"uid":${PLAIN_STRING}`, "y");
 const LABELS = new RegExp(String.raw`${UP_TO_METADATA}(?:${SCALAR_MEMBER},)*"labels":(\{(?:${PLAIN_STRING}:${PLAIN_STRING},?)*\})`, "y");
@@ -26,7 +26,7 @@ function findMatchEnd(pattern: RegExp, json: string): number | undefined {
 /** Returns the offset of the `metadata` field, if only kind and apiVersion precede it. */
 export function metadataStart(json: string): number | undefined {
   const end = findMatchEnd(METADATA, json);
-  return end && end - METADATA_NAME.length;
+  return end && end - METADATA_OPENING.length;
 }
 /** Returns the offset just after the `metadata.uid` field. */
 export const uidEnd = (json: string): number | undefined => findMatchEnd(UID, json);

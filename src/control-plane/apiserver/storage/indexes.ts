@@ -109,8 +109,8 @@ export class Indexes {
    * Returns the objects below `prefix`, starting at the key `from`, that may have the given value. `indexPrefix` is the
    * prefix that was passed to `prepare`. Returns undefined if that index is missing or incomplete.
    */
-  snapshot(scope: string, { facet, value }: FieldMatch, { prefix, from }: { prefix: string; from: string }): Snapshot | undefined {
-    const index = this.#byId.get(scope + facet.id);
+  snapshot(indexPrefix: string, { facet, value }: FieldMatch, { prefix, from }: { prefix: string; from: string }): Snapshot | undefined {
+    const index = this.#byId.get(indexPrefix + facet.id);
     return index === undefined || index.building !== undefined ? undefined : index.snapshot(value, prefix, from);
   }
 }

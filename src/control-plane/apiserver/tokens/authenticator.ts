@@ -10,7 +10,7 @@ import { type MarkUsed, partsOf, SecretTokens } from "./secret-tokens.js";
 export const ISSUER = "https://kubernetes.default.svc.cluster.local";
 
 /** Configures service account tokens, like kube-apiserver's --service-account-* flags and --api-audiences. */
-export interface TokenTerms {
+export interface TokenSettings {
   /** New tokens name the first issuer, and all of them are accepted. */
   readonly issuers: readonly [string, ...string[]];
   /** A request's token must have one of these audiences, which are the API's own. */
@@ -22,7 +22,7 @@ export interface TokenTerms {
   /** Whether tokens that are injected into pods stay valid for a year. */
   readonly extendsInjected: boolean;
 }
-export const USUAL_TERMS: TokenTerms = { issuers: [ISSUER], audiences: [ISSUER], extendsInjected: true };
+export const USUAL_TERMS: TokenSettings = { issuers: [ISSUER], audiences: [ISSUER], extendsInjected: true };
 
 /** Masters' clocks differ a little: a token that another master has just signed must be valid at once. */
 const CLOCK_SKEW_SECONDS = 60;
@@ -62,7 +62,7 @@ export class ServiceAccountTokens {
   readonly #reader: ObjectReader;
   readonly #nowMs: () => number;
   readonly #ofSecrets: SecretTokens;
-  readonly #terms: TokenTerms;
+  readonly #terms: TokenSettings;
 
   constructor(key: Pick<TokenKey, "verify">, reader: ObjectReader, nowMs: () => number, markUsed: MarkUsed, terms = USUAL_TERMS) {
     this.#terms = terms;

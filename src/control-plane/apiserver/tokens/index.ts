@@ -1,4 +1,12 @@
-export { accountUser, bearerToken, ISSUER, ServiceAccountTokens, type TokenAnswer, type TokenTerms, USUAL_TERMS } from "./authenticator.js";
+export {
+  accountUser,
+  bearerToken,
+  ISSUER,
+  ServiceAccountTokens,
+  type TokenAnswer,
+  type TokenSettings,
+  USUAL_TERMS,
+} from "./authenticator.js";
 export { bootstrapTokens } from "./bootstrap-tokens.js";
 export { type TokenClaims, TokenKey, tokenAlgorithmOf } from "./jwt.js";
 export { forApiServerAudience, type Identified, type TokenSource, TokenSources } from "./sources.js";

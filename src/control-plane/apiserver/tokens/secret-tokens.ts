@@ -1,4 +1,4 @@
-import { FORMER_TOKEN_ANNOTATION, type KubeObject, tokenFingerprint } from "../../../kube/meta/index.js";
+import { type KubeObject, OUTDATED_TOKEN_ANNOTATION, tokenFingerprint } from "../../../kube/meta/index.js";
 import { counter, type Family } from "../../../lib/base/index.js";
 import type { CredentialNotes } from "../chain/index.js";
 import type { ObjectReader } from "../resources/index.js";
@@ -58,7 +58,7 @@ export class SecretTokens {
     if (!kept || kept.metadata.deletionTimestamp) return { fault: "Token has been invalidated" };
     const data = kept["data"] as Readonly<Record<string, string>> | undefined;
     // During a rotation, pods use the former token until their volumes are refreshed.
-    const isFormer = kept.metadata.annotations?.[FORMER_TOKEN_ANNOTATION] === tokenFingerprint(token);
+    const isFormer = kept.metadata.annotations?.[OUTDATED_TOKEN_ANNOTATION] === tokenFingerprint(token);
     if (data?.["token"] !== Buffer.from(token).toString("base64") && !isFormer) return { fault: "Token does not match server's copy" };
     const found = await this.#reader.get("", "serviceaccounts", namespace, account);
     if (!found) return { fault: `serviceaccounts "${account}" not found` };

@@ -97,14 +97,14 @@ function* protobufChunks(list: LazyList, kind: KindSchema): Generator<Bytes> {
   const sizes = ITEM_SIZES.get(kind) ?? new WeakMap<object, number>();
   ITEM_SIZES.set(kind, sizes);
   let declaredBytes = 0;
-  for (let i = 0, work = 0; i < list.length; i++) {
+  for (let i = 0, bytesSinceYield = 0; i < list.length; i++) {
     const cachedSize = sizes.get(list.identity(i));
     const size = cachedSize ?? encodeListItem(list.element(i), kind).length;
     if (cachedSize === undefined) sizes.set(list.identity(i), size);
     declaredBytes += size;
-    work += cachedSize === undefined ? size : LOOKUP_BYTES;
-    if (work < LIST_CHUNK_BYTES) continue;
-    work = 0;
+    bytesSinceYield += cachedSize === undefined ? size : LOOKUP_BYTES;
+    if (bytesSinceYield < LIST_CHUNK_BYTES) continue;
+    bytesSinceYield = 0;
     // An empty chunk lets the caller yield to the event loop.
     yield NO_BYTES;
   }

@@ -57,8 +57,8 @@ export function balancerAddresses(
   const published = sortByAddress(candidates.filter(({ ip }) => !apiServerAddresses.includes(ip)));
   if (service.spec.externalTrafficPolicy !== "Local") return published;
   // Machines without a pod drop the traffic. If there is no pod at all, keep all addresses, because installers wait for an address.
-  const withPods = addressesWithPods(nodes, slices);
-  return published.some(({ ip }) => withPods.has(ip)) ? published.filter(({ ip }) => withPods.has(ip)) : published;
+  const podHostAddresses = addressesWithPods(nodes, slices);
+  return published.some(({ ip }) => podHostAddresses.has(ip)) ? published.filter(({ ip }) => podHostAddresses.has(ip)) : published;
 }
 function addressesWithPods(nodes: readonly Node[], slices: readonly EndpointSlice[]): ReadonlySet<string> {
   const ready = slices.flatMap(({ endpoints }) => endpoints ?? []).filter(({ conditions }) => conditions?.ready !== false);

@@ -1,5 +1,5 @@
 import type { Secret, ServiceAccount } from "../../../kube/api/index.js";
-import { FORMER_TOKEN_ANNOTATION, tokenFingerprint } from "../../../kube/meta/index.js";
+import { OUTDATED_TOKEN_ANNOTATION, tokenFingerprint } from "../../../kube/meta/index.js";
 
 export const TOKEN_TYPE = "kubernetes.io/service-account-token";
 const ACCOUNT_NAME = "kubernetes.io/service-account.name";
@@ -30,7 +30,7 @@ interface TokenSource {
 export function filled(secret: Secret, account: ServiceAccount, source: TokenSource): Secret | undefined {
   const { data = {}, metadata } = secret;
   const ca = encoded(source.rootCa);
-  const former = metadata.annotations?.[FORMER_TOKEN_ANNOTATION];
+  const former = metadata.annotations?.[OUTDATED_TOKEN_ANNOTATION];
   const token =
     former !== undefined && former === tokenFingerprint(Buffer.from(data["token"] ?? "", "base64").toString()) ? undefined : data["token"];
   if (data["ca.crt"] === ca && data["namespace"] && token) return undefined;

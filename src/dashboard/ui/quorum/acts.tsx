@@ -54,7 +54,7 @@ const actionsWhileRunning = (peers: readonly string[]): ActionGroups => ({
     { act: "jumpClock", text: "Clock +5 min", tooltip: "its wall clock jumps ahead", successText: "is 5 minutes ahead" },
   ],
 });
-const QUORUM_BREAKING_COMMANDS: readonly Act[] = ["kill", "pause", "cut", "cutLink", "cutOneWay", "hangDisk"];
+const QUORUM_BREAKING_ACTIONS: readonly Act[] = ["kill", "pause", "cut", "cutLink", "cutOneWay", "hangDisk"];
 const BUTTON_CLASSES: Readonly<Partial<Record<Act, string>>> = { kill: "danger", start: "main", resume: "main" };
 
 interface ActionResult {
@@ -93,7 +93,7 @@ export function MasterActions({ frame, member, pinSelection }: MasterActionsProp
   const runAction = async (action: Action): Promise<void> => {
     pinSelection();
     // `canLose` is the number of further master failures that the quorum can tolerate.
-    const wouldLoseQuorum = frame.canLose === 0 && frame.leader !== null && QUORUM_BREAKING_COMMANDS.includes(action.act);
+    const wouldLoseQuorum = frame.canLose === 0 && frame.leader !== null && QUORUM_BREAKING_ACTIONS.includes(action.act);
     if (wouldLoseQuorum && awaitingConfirmation !== action.text) {
       setAwaitingConfirmation(action.text);
       return setResult({ text: `No other master may fail: this stops all writes. Press "${action.text}" again to do it.`, tone: "warn" });

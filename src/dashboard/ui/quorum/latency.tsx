@@ -9,13 +9,13 @@ const HEIGHT = 250;
 const MARGIN = { left: 54, right: 14, top: 50, bottom: 24 } as const;
 const BASELINE_Y = HEIGHT - MARGIN.bottom;
 /** The axis is logarithmic, because a failover takes about a hundred times as long as a normal write. */
-const DECADES = ["1 ms", "10 ms", "100 ms", "1 s", "10 s"] as const;
+const LATENCY_AXIS_LABELS = ["1 ms", "10 ms", "100 ms", "1 s", "10 s"] as const;
 /** A newly opened page shows a shorter span, so that its first writes are not crowded into a corner. */
 const SPANS_MS = [15_000, 30_000, CHART_SPAN_MS] as const;
-const TICKS = [0, 1, 2, 3] as const;
+const TIME_AXIS_TICKS = [0, 1, 2, 3] as const;
 
 const latencyToY = (ms: number): number =>
-  BASELINE_Y - (BASELINE_Y - MARGIN.top) * Math.min(1, Math.log10(Math.max(1, ms)) / (DECADES.length - 1));
+  BASELINE_Y - (BASELINE_Y - MARGIN.top) * Math.min(1, Math.log10(Math.max(1, ms)) / (LATENCY_AXIS_LABELS.length - 1));
 
 /** Charts the latency of the test writes that the dashboard sends, with marks for events such as a killed master or an election. */
 export function Latency() {
@@ -45,7 +45,7 @@ export function Latency() {
           role="img"
           aria-label={["Chart of the last writes", ...visibleMarks.map((mark) => mark.text)].join("; ")}
         >
-          {DECADES.map((text, i) => (
+          {LATENCY_AXIS_LABELS.map((text, i) => (
             <g key={text} transform={`translate(0 ${latencyToY(10 ** i)})`}>
               <path class="axis" d={`M${MARGIN.left} 0H${right}`} />
               <text x={MARGIN.left - 8} y="4" text-anchor="end">
@@ -53,7 +53,7 @@ export function Latency() {
               </text>
             </g>
           ))}
-          {TICKS.map((i) => (
+          {TIME_AXIS_TICKS.map((i) => (
             <text key={i} x={timeToX(nowMs - (i * spanMs) / 3)} y={HEIGHT - 4} text-anchor={i === 0 ? "end" : "middle"}>
               {i === 0 ? "now" : `${(i * spanMs) / 3_000} s ago`}
             </text>

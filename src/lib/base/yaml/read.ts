@@ -25,7 +25,7 @@ export const YAML_NESTING_MAX = 500;
 export const YAML_TOKENS_MAX = 600_000;
 const STEP_TOKENS = 1_000;
 
-export interface YamlFault {
+export interface YamlReadError {
   readonly kind: "fault";
   /** The YAML library's error code, or TOO_DEEP or TOO_LONG. */
   readonly code: string;
@@ -33,7 +33,7 @@ export interface YamlFault {
   readonly line: number;
   readonly col: number;
 }
-export type YamlRead = { readonly kind: "document"; readonly document: Document; readonly lines: LineCounter } | YamlFault;
+export type YamlRead = { readonly kind: "document"; readonly document: Document; readonly lines: LineCounter } | YamlReadError;
 
 interface YamlOptions
   extends Pick<ParseOptions, "uniqueKeys">,
@@ -57,7 +57,7 @@ export function* readYamlSteps(text: string, { keepsLoneCr = false, ...options }
 /** Parses all documents of a file, empty ones too, within the same limits. */
 export function readYamlDocuments(
   text: string,
-): { readonly kind: "documents"; readonly documents: readonly Document[]; readonly lines: LineCounter } | YamlFault {
+): { readonly kind: "documents"; readonly documents: readonly Document[]; readonly lines: LineCounter } | YamlReadError {
   const parsed = runAll(parseTokens(normalizeLoneCr(text), Number.POSITIVE_INFINITY));
   if (parsed.kind === "fault") return parsed;
   const { tokens, lines } = parsed;
@@ -79,7 +79,7 @@ interface Tokens {
 const normalizeLoneCr = (text: string): string => text.replace(/\r(?!\n)/g, "\n");
 
 /** Works like the library's `Parser.parse`, which keeps open collections in a list and does not recurse. It reads one document more than `documentsMax`, to detect an excess. */
-function* parseTokens(text: string, documentsMax: number): Steps<Tokens | YamlFault> {
+function* parseTokens(text: string, documentsMax: number): Steps<Tokens | YamlReadError> {
   const lines = new LineCounter();
   const parser = new Parser(lines.addNewLine);
   lines.addNewLine(0);
@@ -115,7 +115,7 @@ function withoutStackTraces<T>(compose: () => T): T {
   }
 }
 
-const createError = (lines: LineCounter, offset: number, code: string, message: string): YamlFault => ({
+const createError = (lines: LineCounter, offset: number, code: string, message: string): YamlReadError => ({
   kind: "fault",
   code,
   message,
@@ -123,7 +123,7 @@ const createError = (lines: LineCounter, offset: number, code: string, message: 
 });
 
 /** Adds a hint about look-alike characters, such as curly quotes. The library may report them one line too early or too late. */
-function createSyntaxError({ lines, text }: Tokens, { pos: [offset], code, message }: YAMLError): YamlFault {
+function createSyntaxError({ lines, text }: Tokens, { pos: [offset], code, message }: YAMLError): YamlReadError {
   const { line } = lines.linePos(offset);
   const notes = [line, line - 1, line + 1].map((lineNumber) => {
     const start = lines.lineStarts[lineNumber - 1] ?? text.length;

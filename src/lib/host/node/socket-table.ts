@@ -89,11 +89,11 @@ function findRowsWithAddress(rows: string, server: string): readonly (readonly s
 export function toAddressPairs({ remoteAddress = "", remotePort = 0, localAddress = "", localPort = 0 }: Socket): AddressPairs {
   const [remote, local] = [parseIpWithoutZone(remoteAddress), parseIpWithoutZone(localAddress)];
   if (remote === undefined || local === undefined) return [];
-  const pairs = (prefix: readonly number[]): AddressPairs[number] => {
+  const formatPair = (prefix: readonly number[]): AddressPairs[number] => {
     const formatAddress = (ip: Ip, port: number): string => `${hexAddress([...prefix, ...unmappedBytes(ip)])}:${hexPort(port)}`;
     return { client: formatAddress(remote, remotePort), server: formatAddress(local, localPort) };
   };
-  return unmappedBytes(remote).length === WORD_BYTES ? [pairs([]), pairs(MAPPED_PREFIX)] : [pairs([])];
+  return unmappedBytes(remote).length === WORD_BYTES ? [formatPair([]), formatPair(MAPPED_PREFIX)] : [formatPair([])];
 }
 /** The tables omit IPv6 zones, such as %eth0 in fe80::1%eth0. */
 const parseIpWithoutZone = (address: string): Ip | undefined => parseIp(address.split("%", 1)[0] ?? "");

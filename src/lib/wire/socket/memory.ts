@@ -116,18 +116,18 @@ export class ConnectionMemoryBudget {
    * request needs more headroom, so that small ones pass while large ones wait.
    */
   whenMemoryAvailable(bytes: number, proceed: () => void): void {
-    if (this.#hasRoom(bytes)) return proceed();
+    if (this.#hasMemoryFor(bytes)) return proceed();
     if (this.#waiting.size === 0) setTimeout(this.#admit, MEMORY_POLL_MS).unref();
     this.#waiting.add({ bytes, proceed, waitedMs: 0 });
   }
-  #hasRoom(bytes: number): boolean {
+  #hasMemoryFor(bytes: number): boolean {
     return this.#processTotal + Math.min(bytes * UPLOAD_HEADROOM_FACTOR, this.#limitBytes / 2) <= this.#limitBytes;
   }
   readonly #admit = (): void => {
     this.recount();
     for (const waiting of this.#waiting) {
       waiting.waitedMs += MEMORY_POLL_MS;
-      if (waiting.waitedMs < MEMORY_WAIT_MS_MAX && !this.#hasRoom(waiting.bytes)) continue;
+      if (waiting.waitedMs < MEMORY_WAIT_MS_MAX && !this.#hasMemoryFor(waiting.bytes)) continue;
       this.#waiting.delete(waiting);
       waiting.proceed();
     }
@@ -157,10 +157,10 @@ export class ConnectionMemoryBudget {
   }
 }
 
-const BY_LIMIT = new Map<number, ConnectionMemoryBudget>();
+const BUDGETS_BY_LIMIT = new Map<number, ConnectionMemoryBudget>();
 /** Returns the budget that all listeners of this thread with the same limit share, regardless of their address and protocol. */
 export function getMemoryBudget(bytesMax = CONNECTIONS_BYTES_MAX): ConnectionMemoryBudget {
-  const memory = BY_LIMIT.get(bytesMax) ?? new ConnectionMemoryBudget(bytesMax);
-  BY_LIMIT.set(bytesMax, memory);
+  const memory = BUDGETS_BY_LIMIT.get(bytesMax) ?? new ConnectionMemoryBudget(bytesMax);
+  BUDGETS_BY_LIMIT.set(bytesMax, memory);
   return memory;
 }

@@ -51,9 +51,9 @@ export class ResponseQueue {
   }
   /** Clients that read very slowly never count as stalled, so after MEMORY_WAIT_MS_MAX one response starts even without free memory. */
   #mayBegin(): boolean {
-    return this.#hasRoom || this.#blockedMs >= MEMORY_WAIT_MS_MAX;
+    return this.#hasFreeMemory || this.#blockedMs >= MEMORY_WAIT_MS_MAX;
   }
-  get #hasRoom(): boolean {
+  get #hasFreeMemory(): boolean {
     return this.#memory.buffered < this.#memory.bytesMax * RESPONSES_SHARE;
   }
 
@@ -78,7 +78,7 @@ export class ResponseQueue {
       const { heldBytes, sentBytes } = account;
       const last = previous.get(account);
       const stalledMs = last?.heldBytes === heldBytes && last.sentBytes === sentBytes ? last.stalledMs + MEMORY_POLL_MS : 0;
-      if (stalledMs < STALLED_MS_MAX || this.#hasRoom) this.#progress.set(account, { heldBytes, sentBytes, stalledMs });
+      if (stalledMs < STALLED_MS_MAX || this.#hasFreeMemory) this.#progress.set(account, { heldBytes, sentBytes, stalledMs });
       else {
         this.#memory.unregister(account);
         account.disconnect();

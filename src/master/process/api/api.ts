@@ -59,7 +59,7 @@ interface ClusterApiOptions {
 }
 
 /** Builds an API server's configuration from a cluster's settings and keys. The store may be in this process or remote. */
-export function configureClusterApi({ settings, spec, host, clusterDir, auditLog }: ClusterApiOptions, pki: ActiveKeys) {
+export function configureClusterApi({ settings, spec, host, clusterDir, auditLog }: ClusterApiOptions, activeKeys: ActiveKeys) {
   const advertise = { ...chooseAdvertisedAddress(addressOf(spec.url), spec.front), own: getOwnEndpoint(spec) };
   const { allowedHosts = [], allowedOrigins = [] } = settings.serving ?? {};
   const isReplay = clusterDir !== undefined && readClusterFile(clusterDir)?.recording !== undefined;
@@ -70,11 +70,11 @@ export function configureClusterApi({ settings, spec, host, clusterDir, auditLog
     ...(isReplay && { dial: rejectDial, authorization: [] }),
     clock: host.clock,
     log: host.log,
-    tokenKey: pki.serviceAccountKey,
-    kubeletClient: pki.nodeClient,
-    frontProxy: pki.frontProxy,
-    caPem: pki.ca,
-    tls: pki.tls,
+    tokenKey: activeKeys.serviceAccountKey,
+    kubeletClient: activeKeys.nodeClient,
+    frontProxy: activeKeys.frontProxy,
+    caPem: activeKeys.ca,
+    tls: activeKeys.tls,
     advertise,
     identity: apiServerIdentity(advertise, spec.url),
     // These are the allowed Origin and Host headers for requests from browsers.
@@ -88,18 +88,18 @@ export function configureClusterApi({ settings, spec, host, clusterDir, auditLog
 /** Starts a master's apiserver at its own address, and at the front address that all masters share. */
 export async function serveApi(options: ServeApiOptions, disposers: Disposers): Promise<ServedApi> {
   const { name, settings, etcd, health, injector, links, host, spec, clusterDir, frontFd, joinsFront = false, apiFd, dashboard } = options;
-  const pki = new ActiveKeys(readPki(clusterDir));
-  const config = configureClusterApi(options, pki);
+  const activeKeys = new ActiveKeys(readPki(clusterDir));
+  const config = configureClusterApi(options, activeKeys);
   const ownAddress = apiFd === undefined ? addressOf(spec.url) : { fd: apiFd };
   // With `joinsFront`, other masters already accept on the inherited front socket, so this one joins them only once it is ready.
   const listen = [ownAddress, ...(frontFd === undefined || joinsFront ? [] : [{ fd: frontFd }])];
   const storeHealth = { isSick: () => health.sickness !== undefined, isSlow: () => health.isSlow === true };
   const api = await assembleApi({ ...config, electionMs: settings.store?.electionMs, etcd, listen, injector, ...storeHealth }, disposers);
-  disposers.use(reloadCertificatesPeriodically({ readPki: () => readPki(clusterDir), keys: pki, api, host }));
+  disposers.use(reloadCertificatesPeriodically({ readPki: () => readPki(clusterDir), keys: activeKeys, api, host }));
   serveJoin(api, { etcd, links, dataDir: clusterDir, host });
-  const key = (): string => pki.serviceAccountKey;
+  const key = (): string => activeKeys.serviceAccountKey;
   disposers.use(dashboard && serveDashboard({ ...dashboard, name, api, etcd, host, version: VERSION, dataDir: clusterDir, key }));
-  const loops = disposers.use(startControlLoops(options, api, pki));
+  const loops = disposers.use(startControlLoops(options, api, activeKeys));
   const frontAddress = spec.front === undefined ? undefined : addressOf(spec.front);
   const front = disposers.use(
     new SharedAddressListener({
@@ -116,9 +116,15 @@ export async function serveApi(options: ServeApiOptions, disposers: Disposers): 
     disposers.use(new SharedAddressListener({ api, host, address, retryMs })),
   );
   const ownEndpointUrl = ownEndpointUrlOf(config.advertise);
-  const others = new OtherMasters({ api, clock: host.clock, configuredUrls: spec.others ?? [], ownEndpointUrl, tls: pki.nodeClient });
+  const others = new OtherMasters({
+    api,
+    clock: host.clock,
+    configuredUrls: spec.others ?? [],
+    ownEndpointUrl,
+    tls: activeKeys.nodeClient,
+  });
   disposers.use(stepAsideWhenUnhealthy(options, { api, fronts: [front, ...extraListeners], others, loops }));
-  return { ...api, reloadKeys: () => pki.apply(readPki(clusterDir), api) };
+  return { ...api, reloadKeys: () => activeKeys.apply(readPki(clusterDir), api) };
 }
 
 /**
@@ -134,7 +140,7 @@ function extraListenAddresses({ settings: { tlsSan = [] }, spec: { url, front = 
 function startControlLoops(
   { name, settings, spec, clusterDir, etcd, links, host }: ServeApiOptions,
   api: RunningApiServer,
-  pki: ActiveKeys,
+  activeKeys: ActiveKeys,
 ) {
   // `loops` names the control loops to run, and `mirrorOf` lists the upstream registries that the built-in image registry mirrors.
   const { loops = [], mirrorOf = [], schedulerConfig, bootstrapSigner } = settings;
@@ -145,13 +151,13 @@ function startControlLoops(
     host,
     api,
     addons: api,
-    registry: { mirrorOf, etcd, url: spec.url, directory: join(clusterDir, name, "images"), tls: pki.nodeClient },
-    masters: () => listReservedMasterNames(clusterDir, pki.tls.cert, (spec.others ?? []).map(urlHost)),
+    registry: { mirrorOf, etcd, url: spec.url, directory: join(clusterDir, name, "images"), tls: activeKeys.nodeClient },
+    masters: () => listReservedMasterNames(clusterDir, activeKeys.tls.cert, (spec.others ?? []).map(urlHost)),
     get caPem() {
-      return pki.ca;
+      return activeKeys.ca;
     },
-    onCaPem: (run) => pki.onCaChanged(run),
-    signer: signerOf(pki),
+    onCaPem: (run) => activeKeys.onCaChanged(run),
+    signer: signerOf(activeKeys),
     ...omitUndefined({ schedulerConfig }),
     ...(bootstrapSigner && { signContent: detachedSignature }),
   });

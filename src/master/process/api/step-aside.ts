@@ -6,21 +6,21 @@ export const PROBE_INTERVAL_MS = 250;
 /** The delay before the first probe if the disk has stalled. Stalls are reported quickly, and one slow write must not move all clients. */
 export const DISK_GRACE_MS = 1_000;
 /** If no ready master is found in this time, clients get GOAWAY, because they may reach masters that this one cannot. */
-export const GOAWAY_MS = 300;
+export const GOAWAY_DELAY_MS = 300;
 /** How often watches are ended while another master that may be healthy does not respond. */
-export const UNKNOWN_WATCH_MS = 5_000;
+export const OTHERS_UNKNOWN_WATCH_LIFETIME_MS = 5_000;
 /**
  * How often watches are ended while all others are known to be unhealthy or down. kube-apiserver ends them about this long after etcd
  * loses its leader.
  */
-export const NO_QUORUM_WATCH_MS = 30_000;
+export const NO_QUORUM_WATCH_LIFETIME_MS = 30_000;
 
 /**
  * A `Sickness` is the reason why a member is unhealthy. If it only lags (`behind`) or its disk has stalled, it at first hands its
  * clients only to a master that has not been slow itself. Once the same problem has lasted this long, any ready master will do. The
  * time is shorter for a disk, because a stall that lasts means that a single write is hanging.
  */
-export const EQUALLY_SLOW_MS: Readonly<Partial<Record<Sickness, number>>> = { behind: 30_000, diskStalled: 4_000 };
+export const ACCEPT_SLOW_MASTER_AFTER_MS: Readonly<Partial<Record<Sickness, number>>> = { behind: 30_000, diskStalled: 4_000 };
 
 /** The state of the other masters. `none` means that each is down or not ready, and `alone` that there are no others. */
 export type OtherMastersState = "ready" | "none" | "unknown" | "alone";
@@ -85,7 +85,7 @@ export class StepAside {
     const { health, host, probeOtherMasters, promptReconnect } = this.#options;
     const outage = this.#outage;
     if (outage === undefined) return true;
-    outage.goaway ??= host.clock.after(GOAWAY_MS, () => promptReconnect({ endsWatches: false }));
+    outage.goaway ??= host.clock.after(GOAWAY_DELAY_MS, () => promptReconnect({ endsWatches: false }));
     const others = await probeOtherMasters(this.#needsFastMaster() ? "/readyz?unlessSlow" : "/readyz");
     if (outage !== this.#outage || health.sickness === undefined) return true;
     if (others !== "unknown") outage.goaway.cancel();
@@ -97,7 +97,7 @@ export class StepAside {
       return false;
     }
     this.#resumeServing("no other master is ready");
-    const watchLifetimeMs = others === "unknown" ? UNKNOWN_WATCH_MS : NO_QUORUM_WATCH_MS;
+    const watchLifetimeMs = others === "unknown" ? OTHERS_UNKNOWN_WATCH_LIFETIME_MS : NO_QUORUM_WATCH_LIFETIME_MS;
     if (nowMs - outage.watchesEndedMs < watchLifetimeMs) return false;
     outage.watchesEndedMs = nowMs;
     promptReconnect({ endsWatches: true });
@@ -110,7 +110,7 @@ export class StepAside {
    */
   #needsFastMaster(): boolean {
     const { health, host } = this.#options;
-    const patienceMs = (health.sickness && EQUALLY_SLOW_MS[health.sickness]) ?? 0;
+    const patienceMs = (health.sickness && ACCEPT_SLOW_MASTER_AFTER_MS[health.sickness]) ?? 0;
     return !this.#isAside && host.clock.monotonicMs() - this.#healthChangedMs < patienceMs;
   }
 

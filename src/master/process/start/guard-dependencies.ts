@@ -41,7 +41,7 @@ export function buildGuardDependencies(context: MasterStartContext, options: Gua
       fetchEtcdVersion: (url, timeoutMs) => probeEtcdVersion(url, { security, timeoutMs }),
     },
     machine: createHostRecords(context),
-    messageContext: buildGuardMessages(context),
+    messageContext: buildMessageContext(context),
     // The guard uses these dependencies to inspect the member's WAL and backend without starting the member.
     createScanDeps: ({ id, clusterId, members: seeds, isInitialMember }) => ({
       host,
@@ -78,7 +78,7 @@ function buildGuardFlags(context: MasterStartContext, { initialState, start, for
 }
 
 /** Returns the names and the suggested commands that the guard uses in its error messages. */
-function buildGuardMessages(context: MasterStartContext): MessageContext {
+function buildMessageContext(context: MasterStartContext): MessageContext {
   const { spec, dataDir } = context;
   return {
     name: spec.name,

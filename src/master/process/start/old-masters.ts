@@ -4,7 +4,7 @@ import type { OldMaster } from "../../../cluster/directory/index.js";
 import { isSuccessorOf } from "../../../store/etcd/decision/index.js";
 import type { StartGuard } from "../../../store/etcd/guard/index.js";
 import { MemberApi, type StoreMember } from "../../../store/etcd/member/index.js";
-import { hostOf, type RecoveryRecord, toOldMasters, updateRecoveryRecord, withoutMembers } from "../../machine/index.js";
+import { excludeCurrentMembers, hostOf, type RecoveryRecord, toOldMasters, updateRecoveryRecord } from "../../machine/index.js";
 import { readOwnRecovery, usesClusterKeys } from "./host-records.js";
 import type { MasterStartContext } from "./start-context.js";
 
@@ -111,7 +111,7 @@ export class OldMasterNotifier {
   /** Updates the record, and drops the addresses that have rejoined this cluster. */
   async #updateRecord(cachedRecord: RecoveryRecord, change: (masters: readonly OldMaster[]) => readonly OldMaster[]): Promise<void> {
     const apply = (record: RecoveryRecord | undefined): RecoveryRecord | undefined =>
-      record && { ...record, oldMasters: withoutMembers(change(record.oldMasters), this.#memberUrls()) };
+      record && { ...record, oldMasters: excludeCurrentMembers(change(record.oldMasters), this.#memberUrls()) };
     if (this.#member.isLearner || JSON.stringify(apply(cachedRecord)) === JSON.stringify(cachedRecord)) return;
     await updateRecoveryRecord(new MemberApi(this.#member), { user: "root" }, apply);
   }

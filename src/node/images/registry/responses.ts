@@ -27,7 +27,7 @@ export async function readBody(response: IncomingMessage, bytesMax: number): Pro
 }
 
 /** Parses a JSON object. Returns an empty object if the bytes are anything else. */
-export function parseFields(bytes: Bytes): Readonly<Record<string, unknown>> {
+export function parseJsonObject(bytes: Bytes): Readonly<Record<string, unknown>> {
   try {
     const value: unknown = JSON.parse(utf8Text(bytes));
     return isRecord(value) ? value : {};
@@ -66,7 +66,7 @@ interface Failure {
   readonly retryAfterMs: number | undefined;
 }
 async function readFailure({ url, status, response }: Reply): Promise<Failure> {
-  const fields = await readBody(response, ERROR_BYTES_MAX).then(parseFields, () => ({}));
+  const fields = await readBody(response, ERROR_BYTES_MAX).then(parseJsonObject, () => ({}));
   const challenge = parseChallenge(response.headers["www-authenticate"]);
   const text = describeErrors(fields) || (challenge?.kind === "bearer" ? (challenge.error ?? "") : "");
   const retryAfterMs = TRANSIENT_STATUSES.has(status) ? parseRetryAfter(response) : undefined;

@@ -2,7 +2,7 @@ import { utf8 } from "../../../lib/base/index.js";
 import { RegistryError } from "./errors.js";
 import { TOKEN_BYTES_MAX } from "./limits.js";
 import { type Exchange, followRedirects, type RegistryRequest, sharesCredentials } from "./requests.js";
-import { isSuccess, parseFields, type Reply, readBody, readTokenError } from "./responses.js";
+import { isSuccess, parseJsonObject, type Reply, readBody, readTokenError } from "./responses.js";
 
 // This module fetches bearer tokens from an image registry's token service, as in Docker's token authentication
 // specification.
@@ -72,7 +72,7 @@ function getToken(exchange: Exchange, { realm, service, scopes }: TokenRequest, 
 
 async function readToken(reply: Reply, startMs: number): Promise<Token> {
   if (!isSuccess(reply)) throw await readTokenError(reply);
-  const { access_token, token, expires_in } = parseFields(await readBody(reply.response, TOKEN_BYTES_MAX));
+  const { access_token, token, expires_in } = parseJsonObject(await readBody(reply.response, TOKEN_BYTES_MAX));
   const value = access_token || token;
   if (typeof value !== "string" || value === "") throw new RegistryError("unauthorized", `${reply.url.host} sent no token`);
   // A token without a lifetime is used until the registry rejects it.

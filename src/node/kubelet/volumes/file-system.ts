@@ -52,19 +52,19 @@ async function mount({ device, folder }: Disk, { fsType, isReadOnly, flags }: Di
   if (contentType === undefined && isReadOnly)
     throw new ConfigError(`${device} has no file system, and a read-only volume is not formatted`);
   const mode = isReadOnly || flags.includes("ro") ? "ro" : "rw";
-  const sharedMode = await readSuperblockMode(device);
+  const existingMode = await readSuperblockMode(device);
   if (contentType === undefined) await format(device, type);
-  else if (mode === "rw" && sharedMode === undefined) await repair(device);
+  else if (mode === "rw" && existingMode === undefined) await repair(device);
   await mkdir(folder, { recursive: true, mode: 0o750 });
   // All mounts of a device share one superblock, so an additional mount must first use the existing mode, and is
   // remounted below if needed.
-  const options = [...(flags.length === 0 ? [] : ["-o", flags.join()]), (sharedMode ?? mode) === "ro" ? "-r" : "-w"];
+  const options = [...(flags.length === 0 ? [] : ["-o", flags.join()]), (existingMode ?? mode) === "ro" ? "-r" : "-w"];
   await runProgram("mount", ["-t", type, ...options, "--", device, folder], LONG_TIMEOUT).catch((error: Error) => {
     const why =
       contentType === undefined || contentType === type ? error.message : `it holds ${contentType}, and the volume's fsType is ${type}`;
     throw new ConfigError(`cannot mount ${device}: ${why}`, { cause: error });
   });
-  if (sharedMode === undefined || sharedMode === mode) return;
+  if (existingMode === undefined || existingMode === mode) return;
   await runProgram("mount", ["-o", mode === "ro" ? "remount,bind,ro" : "remount,rw", "--", folder], LONG_TIMEOUT).catch(
     async (error: Error) => {
       await runProgram("umount", [folder], LONG_TIMEOUT);

@@ -1,7 +1,7 @@
 import { X509Certificate } from "node:crypto";
 import { type ConfigMap, RESOURCES } from "../../../kube/api/index.js";
 import { type HttpsOptions, InformerFactory, type InformerFactoryOptions, isNotFound } from "../../../kube/client/index.js";
-import { NODE_TRUST, ROTATION_ANNOTATION, ROTATION_PROBLEM_ANNOTATION, type RotationRequest } from "../../../kube/meta/index.js";
+import { CA_BUNDLE_CONFIG_MAP, ROTATION_ANNOTATION, ROTATION_PROBLEM_ANNOTATION, type RotationRequest } from "../../../kube/meta/index.js";
 import { DelayedTask } from "../../../lib/host/index.js";
 import { findIssuer, publicKeyHash, readBundle } from "../../../lib/pki/index.js";
 import type { ServingCertificate } from "../serving.js";
@@ -61,7 +61,10 @@ export class NodeKeyRotator {
     };
     this.#informers = new InformerFactory(options);
     this.#informers
-      .of<ConfigMap>(RESOURCES.configMaps, { namespace: NODE_TRUST.namespace, fieldSelector: `metadata.name=${NODE_TRUST.name}` })
+      .of<ConfigMap>(RESOURCES.configMaps, {
+        namespace: CA_BUNDLE_CONFIG_MAP.namespace,
+        fieldSelector: `metadata.name=${CA_BUNDLE_CONFIG_MAP.name}`,
+      })
       .addHandlers({ add: onConfigMap, update: (_before, map) => onConfigMap(map) });
     this.#informers.start();
   }

@@ -49,8 +49,8 @@ async function openIngress(
   { gateway, closeWithNode, ownServices, nodeTopology }: IngressAndBalancerContext,
 ): Promise<void> {
   const { client, log, addons, runtime } = options;
-  const wait = { clock: options.clock, server: options.servers.current, timeoutMs: ACCESS_REVIEW_TIMEOUT_MS };
-  const [readsIngresses, readsSecrets, readsGateways] = await retryUntilReachable(wait, () =>
+  const retryOptions = { clock: options.clock, server: options.servers.current, timeoutMs: ACCESS_REVIEW_TIMEOUT_MS };
+  const [readsIngresses, readsSecrets, readsGateways] = await retryUntilReachable(retryOptions, () =>
     Promise.all([
       canWatch(client, "networking.k8s.io", "ingresses"),
       canWatch(client, "", "secrets"),

@@ -56,8 +56,8 @@ export function decideOnDisconnectedVoters(input: DisconnectedVotersInput): Disc
   const working = foreignMajority.find(hasLeader);
   // If the other cluster was not restored, members that lost their disks bootstrapped it, and this member may have the only
   // copy of the data. A peer that does not say which is the case is assumed to be restored.
-  const isSuccessor = foreignMajority.some(({ url }) => replies.standing.get(url)?.isRestored !== false);
-  if (working !== undefined && (isSuccessor || input.hasNoUniqueData)) return { kind: "stop", rule: "missedRestore", foreign, working };
+  const mayBeRestored = foreignMajority.some(({ url }) => replies.standing.get(url)?.isRestored !== false);
+  if (working !== undefined && (mayBeRestored || input.hasNoUniqueData)) return { kind: "stop", rule: "missedRestore", foreign, working };
   const by = removingPeers.filter(hasLeader);
   return by.length > 0 ? { kind: "stop", rule: "leftBehind", by } : { kind: "goOn", foreign };
 }

@@ -80,15 +80,15 @@ export class PeerMonitor {
   async awaitRemoval(): Promise<boolean> {
     const { member, replacementDetector, timers } = this.#deps;
     const { host, messageContext } = this.#guardDeps;
-    let isReported = false;
+    let hasLoggedSplit = false;
     for (let leaderlessChecks = 0; leaderlessChecks < LEADERLESS_CHECKS_MAX; await timers.wait(REMOVAL_CHECK_EVERY_MS)) {
       if (member.stopped) return false;
       const isForced = replacementDetector.detectForceNewCluster();
       if (member.state.members.wasRemoved(member.id) || isRemovalProven(this.#collectRemovalReports())) return true;
       if (isForced) continue;
       leaderlessChecks = member.status.leader === NO_MEMBER ? leaderlessChecks + 1 : 0;
-      if (leaderlessChecks > 0 || isReported) continue;
-      isReported = true;
+      if (leaderlessChecks > 0 || hasLoggedSplit) continue;
+      hasLoggedSplit = true;
       host.log.error("a peer has removed this member, but the other members have not: the cluster may be split, keep this data directory", {
         fix: "stop the master that was started with --force-new-cluster, and add it to this cluster again",
       });

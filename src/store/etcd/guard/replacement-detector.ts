@@ -215,7 +215,7 @@ export class ReplacementDetector {
       );
     };
     const mayKeepRunning = (
-      await Promise.all([...urls.map(confirmsOldCluster), ageMs !== undefined && this.#isRunByOlderVersion()])
+      await Promise.all([...urls.map(confirmsOldCluster), ageMs !== undefined && this.#majorityRunsOlderVersion()])
     ).includes(true);
     if (member.stopped) return;
     if (mayKeepRunning) return this.#keepRunningDespite(successorCluster);
@@ -230,7 +230,7 @@ export class ReplacementDetector {
    * Whether a majority runs a version before 0.5.0 and has a leader. Those versions do not stop for a successor, so
    * stopping this member would only block their rolling upgrade.
    */
-  async #isRunByOlderVersion(): Promise<boolean> {
+  async #majorityRunsOlderVersion(): Promise<boolean> {
     const { identity } = this.#guardDeps;
     const peerClient = this.#peerClient;
     const voters = this.#member.state.members.list().filter(({ isLearner }) => !isLearner);

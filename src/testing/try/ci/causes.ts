@@ -6,7 +6,7 @@ import { maskVarying, toCauseKey } from "./symptoms.js";
 // keys that failures with the same cause tend to share, so that the bug is reported only once.
 
 /** Additional information from a failed run that points to the cause. */
-export interface Evidence {
+export interface CauseClues {
   /** The request that the fault hit first. */
   readonly failedCall: string | undefined;
   readonly log: string;
@@ -38,7 +38,7 @@ function findLoggedError(log: string): string {
 export function listGroupingKeys(
   plan: Plan,
   outcome: Outcome & { readonly finding: Finding },
-  { failedCall, log }: Evidence,
+  { failedCall, log }: CauseClues,
 ): readonly string[] {
   const { finding } = outcome;
   // "late" means that the controller recovered, but only after the recovery timeout.

@@ -21,7 +21,7 @@ const NODE: NodeView = {
 /** These variables are not passed on, because they describe the image or would point to another cluster. */
 const EXCLUDED_VARIABLES = ["PATH", "HOME", "KUBECONFIG", "ETCD_ENDPOINTS", "KUBERNETES_SERVICE_HOST", "KUBERNETES_SERVICE_PORT"];
 
-const ACCOUNT_PATH = "/var/run/secrets/kubernetes.io/serviceaccount";
+const SERVICE_ACCOUNT_PATH = "/var/run/secrets/kubernetes.io/serviceaccount";
 
 export interface ContainerOptions {
   /** This snapshot is kept up to date with the store. */
@@ -74,11 +74,12 @@ export class LocalContainer {
         "create what is missing in --setup, or use --as",
       );
     }
-    const paths = [...this.#mounts.map(({ mountPath }) => mountPath), ...(this.#hasAccountFiles ? [ACCOUNT_PATH] : [])];
+    const paths = [...this.#mounts.map(({ mountPath }) => mountPath), ...(this.#hasAccountFiles ? [SERVICE_ACCOUNT_PATH] : [])];
     for (const path of ["/tmp", ...paths].map((entry) => this.#localPath(entry)))
       if (!this.#files.has(path)) mkdirSync(path, { recursive: true });
     // Other volumes are not mounted over an existing path: an emptyDir at /tmp, for example, could hide the user's script.
-    const canMountAtPodPath = (path: string): boolean => path === ACCOUNT_PATH || this.#apiBackedPaths.has(path) || !existsSync(path);
+    const canMountAtPodPath = (path: string): boolean =>
+      path === SERVICE_ACCOUNT_PATH || this.#apiBackedPaths.has(path) || !existsSync(path);
     this.#mountedPaths = options.pod === undefined ? [] : paths.filter(canMountAtPodPath);
     const mounts = this.#mountedPaths.map((path) => ({ source: this.#localPath(path), target: posix.resolve("/", path) }));
     this.#commandPrefix = mounts.length === 0 ? [] : prepareMounts(`${options.root}.mounts`, mounts);
@@ -88,7 +89,7 @@ export class LocalContainer {
   get env(): NodeJS.ProcessEnv {
     const paths = this.#mounts.map(({ mountPath }) => mountPath);
     const inherited = [...this.#variables].filter(([name]) => !EXCLUDED_VARIABLES.includes(name));
-    const server = this.#files.has(this.#localPath(`${ACCOUNT_PATH}/token`)) ? this.#options.pod?.server : undefined;
+    const server = this.#files.has(this.#localPath(`${SERVICE_ACCOUNT_PATH}/token`)) ? this.#options.pod?.server : undefined;
     return {
       TMPDIR: this.#localPath("/tmp"),
       ...(server && { KUBERNETES_SERVICE_HOST: server.hostname, KUBERNETES_SERVICE_PORT: server.port }),
@@ -121,7 +122,7 @@ export class LocalContainer {
   /** Admission mounts the service account's files unless the pod opts out or mounts something else at their path. */
   get #hasAccountFiles(): boolean {
     const { pod, mountsToken } = this.#workload;
-    const isPathOccupied = this.#mounts.some(({ mountPath }) => posix.resolve("/", mountPath) === ACCOUNT_PATH);
+    const isPathOccupied = this.#mounts.some(({ mountPath }) => posix.resolve("/", mountPath) === SERVICE_ACCOUNT_PATH);
     return this.#options.pod !== undefined && (pod.spec.automountServiceAccountToken ?? mountsToken ?? true) && !isPathOccupied;
   }
   #accountFiles(): readonly (readonly [string, Bytes])[] {
@@ -131,7 +132,7 @@ export class LocalContainer {
       token: this.#options.tokens.get(API_AUDIENCE),
     };
     return Object.entries(this.#hasAccountFiles ? asText : {}).flatMap(([name, text]) =>
-      typeof text === "string" ? [[this.#localPath(`${ACCOUNT_PATH}/${name}`), utf8(text)] as const] : [],
+      typeof text === "string" ? [[this.#localPath(`${SERVICE_ACCOUNT_PATH}/${name}`), utf8(text)] as const] : [],
     );
   }
   #localPath(path: string): string {

@@ -20,7 +20,7 @@ const ENTER_SCRIPT =
 const isBelow = (path: string, folder: string): boolean => path.startsWith(join(folder, "/"));
 /** Resolves symlinks, because `/var/run` is one on most machines and the mount belongs at its target. */
 const resolveLinks = (path: string): string => (existsSync(path) ? realpathSync(path) : join(resolveLinks(dirname(path)), basename(path)));
-const escapeField = (path: string): string => path.replace(/[\s\\#]/g, (c) => `\\${c.charCodeAt(0).toString(8).padStart(3, "0")}`);
+const escapeFstabField = (path: string): string => path.replace(/[\s\\#]/g, (c) => `\\${c.charCodeAt(0).toString(8).padStart(3, "0")}`);
 
 function listEntries(folder: string): readonly Dirent[] {
   try {
@@ -42,11 +42,11 @@ export function prepareMounts(directory: string, requested: readonly Mount[]): r
   const root = join(directory, "root");
   // The new root usually lies below /tmp, and /tmp is bind-mounted into the new root. Unless the root is unbindable,
   // that /tmp would contain the root with all its mounts, and a process that empties /tmp would also delete /usr.
-  const lines = [`${escapeField(root)} ${escapeField(root)} none bind,unbindable 0 0`];
+  const lines = [`${escapeFstabField(root)} ${escapeFstabField(root)} none bind,unbindable 0 0`];
   const bind = (source: string, target: string, isFolder: boolean, options: string): void => {
     if (isFolder) mkdirSync(join(root, target));
     else writeFileSync(join(root, target), "");
-    lines.push(`${escapeField(source)} ${escapeField(join(root, target))} none ${options} 0 0`);
+    lines.push(`${escapeFstabField(source)} ${escapeFstabField(join(root, target))} none ${options} 0 0`);
   };
   const mirror = (folder: string): void => {
     mkdirSync(join(root, folder), { recursive: true });

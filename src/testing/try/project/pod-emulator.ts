@@ -16,7 +16,7 @@ export class PodEmulator {
   readonly #account: Account;
   readonly #history: History;
   readonly #containers = new Map<string, LocalContainer>();
-  #revision = 0;
+  #lastRefreshRevision = 0;
 
   constructor(workload: Workload, account: Account, history: History, { client }: StartedCluster["cluster"]) {
     this.#workload = workload;
@@ -43,8 +43,8 @@ export class PodEmulator {
   }
   /** Rewrites the volumes' files if the store has changed. */
   refreshFiles(): void {
-    if (this.#revision === this.#history.revision) return;
-    this.#revision = this.#history.revision;
+    if (this.#lastRefreshRevision === this.#history.revision) return;
+    this.#lastRefreshRevision = this.#history.revision;
     for (const container of this.#containers.values()) container.refresh();
   }
   targetPortFor(service: Parameters<typeof findTargetPort>[2]): number | undefined {

@@ -16,7 +16,7 @@ type User = { readonly extra?: ReadonlyMap<string, readonly string[]> };
  */
 export class PodTokens {
   readonly #client: StartedCluster["cluster"]["client"];
-  readonly #replicaById = new Map<string, string>();
+  readonly #replicaByCredentialId = new Map<string, string>();
 
   constructor(client: StartedCluster["cluster"]["client"]) {
     this.#client = client;
@@ -24,7 +24,7 @@ export class PodTokens {
 
   /** Returns the name of the replica whose token authenticated this user. */
   findReplica({ extra }: User): string | undefined {
-    return this.#replicaById.get(extra?.get(CREDENTIAL_ID)?.[0] ?? "");
+    return this.#replicaByCredentialId.get(extra?.get(CREDENTIAL_ID)?.[0] ?? "");
   }
 
   /** Returns the tokens by audience. There are none if the account does not exist, as with `default` when the built-in controllers are off. */
@@ -43,7 +43,7 @@ export class PodTokens {
         body: { spec: { audiences: audience === API_AUDIENCE ? [] : [audience], expirationSeconds: TOKEN_SECONDS } },
       });
       const { jti } = JSON.parse(Buffer.from(status.token.split(".")[1] ?? "", "base64url").toString()) as { readonly jti: string };
-      this.#replicaById.set(`JTI=${jti}`, replica);
+      this.#replicaByCredentialId.set(`JTI=${jti}`, replica);
       tokens.set(audience, status.token);
     }
     return tokens;

@@ -133,8 +133,8 @@ class Transfer {
 
   async run(snapshot: BackendSnapshot, sizeBytes: number): Promise<void> {
     const { peers, clock, chunkBytes } = this.#options;
-    const nextBytes = (): number => Math.min(chunkBytes, this.#congestionWindow.bytes / SNAPSHOT_WINDOW_CHUNKS);
-    for await (const chunk of splitIntoChunks(snapshot, { stream: this.#stream, sizeBytes }, nextBytes)) {
+    const nextChunkBytes = (): number => Math.min(chunkBytes, this.#congestionWindow.bytes / SNAPSHOT_WINDOW_CHUNKS);
+    for await (const chunk of splitIntoChunks(snapshot, { stream: this.#stream, sizeBytes }, nextChunkBytes)) {
       const bytes = [...(chunk.key ?? []), ...(chunk.value ?? [])].reduce((sum, part) => sum + part.length, 0);
       this.#unacknowledged.push({ chunk, bytes, sentAt: clock.monotonicMs() });
       this.#bytesInFlight += bytes;

@@ -178,8 +178,8 @@ function determineLogEnd(onDisk: DiskContents, base: LogPosition): LogEnd {
     describeTruncation(log.position, hardStateRecord?.position) ?? (isInstalling ? undefined : describeLogBehindState(last, base));
   if (last === undefined || why !== undefined) return { lastEntry: cleanEnd, isIntact: false, isInDoubt: false, why };
   const isInDoubt = log.kind === "sound" && log.isTailInDoubt && cleanEnd === undefined;
-  const isReplaced = isInstalling && log.kind === "sound";
-  const lastEntry = isReplaced ? base : { term: last.term, index: last.index };
+  const isSupersededBySnapshot = isInstalling && log.kind === "sound";
+  const lastEntry = isSupersededBySnapshot ? base : { term: last.term, index: last.index };
   return { lastEntry, isIntact: true, isInDoubt, why: isInDoubt ? "the last batch of the log is incomplete" : undefined };
 }
 
@@ -211,8 +211,10 @@ function findUsableRun({ log }: DiskContents, base: LogPosition, end: LogEnd): P
     const [first] = run.entries;
     // `run.before` is undefined if damage has hidden which entry precedes the run. The last run of a log with an intact end
     // is usable anyway if it starts right after `base`: no later write has replaced its entries, and `base` is committed.
-    const isFinal = end.isIntact && run === log.runs.at(-1) && run.before === undefined && !isSamePosition(end.lastEntry, base);
-    const entries = isFinal && first?.index === base.index + 1 && first.term >= base.term ? run.entries : entriesAfter(run, base);
+    const isLastRunWithUnknownStart =
+      end.isIntact && run === log.runs.at(-1) && run.before === undefined && !isSamePosition(end.lastEntry, base);
+    const entries =
+      isLastRunWithUnknownStart && first?.index === base.index + 1 && first.term >= base.term ? run.entries : entriesAfter(run, base);
     if (entries !== undefined) return { entries, hardState: run.hardState };
   }
   return undefined;
@@ -253,16 +255,16 @@ interface FloorFacts {
 /** Returns the highest log position that the member may have acknowledged but no longer has, or undefined if nothing is lost. */
 function computeFloor(onDisk: DiskContents, { end, last, hardState, hasPeers }: FloorFacts): Floor | undefined {
   const unknownPosition = { term: hardState.term, index: UNKNOWN_INDEX };
-  const isRebuilding = hasPeers && (onDisk.legacyRebuildIndex ?? 0) > hardState.commit;
+  const hasUnfinishedLegacyRebuild = hasPeers && (onDisk.legacyRebuildIndex ?? 0) > hardState.commit;
   // Each of these positions is a loss unless the kept log reaches it. `isProven` is false if the missing entries may be a
   // torn write that was never acknowledged.
-  const losses = [
+  const possibleLosses = [
     intactRecord(onDisk)?.floor,
     { ...(end.lastEntry ?? unknownPosition), isProven: true },
     end.isInDoubt ? { ...unknownPosition, isProven: false } : undefined,
-    isRebuilding ? { ...unknownPosition, isProven: true } : undefined,
+    hasUnfinishedLegacyRebuild ? { ...unknownPosition, isProven: true } : undefined,
   ];
   let floor: Floor | undefined;
-  for (const loss of losses) if (loss !== undefined && !reaches(last, loss)) floor = raiseFloor(floor, loss);
+  for (const loss of possibleLosses) if (loss !== undefined && !reaches(last, loss)) floor = raiseFloor(floor, loss);
   return floor;
 }

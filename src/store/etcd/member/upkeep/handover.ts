@@ -2,7 +2,7 @@ import { hexId, type MemberId } from "../../../../lib/base/index.js";
 import { CallKind } from "../../../../lib/wire/gen/trimast-peer.js";
 import type { Raft } from "../../../raft/types.js";
 import { ETCD_ERRORS } from "../../api/index.js";
-import { HANGING_DISK_ELECTIONS, NEARER_FACTOR, NEARER_SEARCH_ELECTIONS, SLOW_CHECKS_MIN } from "../limits.js";
+import { HANGING_DISK_ELECTION_TIMEOUTS, NEARER_FACTOR, SEARCH_INTERVAL_ELECTION_TIMEOUTS, SLOW_CHECKS_MIN } from "../limits.js";
 import type { Loop } from "../loop.js";
 import type { MemberDeps } from "../options.js";
 import type { LeadershipPort, StatePort } from "../ports.js";
@@ -68,7 +68,7 @@ export class LeaderTransferMonitor {
    */
   async #transferToFasterDisk(): Promise<void> {
     const member = this.#member;
-    const isHanging = member.nowMs() - this.#stalledSinceMs > HANGING_DISK_ELECTIONS * member.parts.config.electionMs;
+    const isHanging = member.nowMs() - this.#stalledSinceMs > HANGING_DISK_ELECTION_TIMEOUTS * member.parts.config.electionMs;
     if (isHanging) return this.#transferTo(this.pickTransferee(), "the disk stalls");
     if (this.#isAskingCandidates) return;
     this.#isAskingCandidates = true;
@@ -90,7 +90,7 @@ export class LeaderTransferMonitor {
   async #searchBetterConnectedVoter(): Promise<void> {
     const member = this.#member;
     const { term } = member.status;
-    this.#nextSearchMs = member.nowMs() + NEARER_SEARCH_ELECTIONS * member.parts.config.electionMs;
+    this.#nextSearchMs = member.nowMs() + SEARCH_INTERVAL_ELECTION_TIMEOUTS * member.parts.config.electionMs;
     let isChosen = false;
     const ownRoundTrip = majorityRoundTripMs(member);
     const considerVoter = async (id: MemberId): Promise<void> => {

@@ -76,7 +76,7 @@ export class UnaryCall<Channel extends { close(): void }, A> {
     const { endpoints, isIdempotent, clock, send } = this.#options;
     const endpoint = endpoints.current;
     const attemptNumber = ++this.#attempts;
-    let lingerTimer: Timer | undefined;
+    let giveUpTimer: Timer | undefined;
     const call = send(endpoint.channel, (outcome) => {
       cleanUp();
       if (this.#isSettled || "answer" in outcome) return this.#finish(outcome);
@@ -89,7 +89,7 @@ export class UnaryCall<Channel extends { close(): void }, A> {
       this.#scheduleAttempt();
     });
     const giveUp = (): void => {
-      lingerTimer = undefined;
+      giveUpTimer = undefined;
       if (endpoints.isSuspect(endpoint)) this.#finish({ error: new EtcdError("timeoutConnectionLost") });
     };
     // On a failover a read is retried at once. A write cannot be, so it waits a little longer for its response and then
@@ -98,14 +98,14 @@ export class UnaryCall<Channel extends { close(): void }, A> {
       if (attemptNumber < this.#attempts) return;
       if (isIdempotent && this.#hasAttemptsLeft) this.#scheduleAttempt();
       else
-        lingerTimer ??= clock.after(
+        giveUpTimer ??= clock.after(
           Math.max(0, Math.min(WRITE_LINGER_MS, WRITE_SILENCE_MS_MAX - endpoints.pendingProbeMs(endpoint))),
           giveUp,
         );
     });
     const cleanUp = (): void => {
       unregister();
-      lingerTimer?.cancel();
+      giveUpTimer?.cancel();
       this.#runningAttempts.delete(stop);
     };
     const stop = (): void => {
