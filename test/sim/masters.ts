@@ -1,5 +1,5 @@
 import { signerOf, temporaryPki } from "../../src/cluster/pki/index.js";
-import { linksOf } from "../../src/cluster/processes/index.js";
+import { connectedMajority, type Links, linksOf } from "../../src/cluster/processes/index.js";
 import { LOOPS } from "../../src/cluster/settings/index.js";
 import { type ApiRequest, type ApiResponse, type RunningApiServer, startApiServer } from "../../src/control-plane/apiserver/index.js";
 import { StepAsideGate } from "../../src/control-plane/apiserver/step-aside-gate.js";
@@ -18,6 +18,7 @@ import { assertDefined } from "../../src/lib/base/index.js";
 import type { SimClock } from "../../src/lib/host/sim/index.js";
 import { type RunningLoops, releaseLeases, startLoops } from "../../src/master/loops/index.js";
 import { StepAside } from "../../src/master/process/api/step-aside.js";
+import type { StoreMember } from "../../src/store/etcd/member/index.js";
 import { identifiersOf } from "../../src/testing/cluster/virtual.js";
 import { delegate } from "./bug-hooks.js";
 import type { Stage } from "./stage.js";
@@ -90,7 +91,7 @@ export class Masters {
     this.#masters.set(name, master);
     const inner: Handle = (request) => api.server.handle(request);
     const server = delegate(api.server, { handle: this.#options.loopsDoor?.(inner, node) ?? inner });
-    const parts = { host, api: delegate(api, { server }), name, links: linksOf(member), caPem: keys.ca };
+    const parts = { host, api: delegate(api, { server }), name, links: this.#linksOf(member), caPem: keys.ca };
     const loops = this.#options.hasLoops
       ? startLoops({ ...parts, loops: LOOPS.filter((loop) => loop !== "registry"), signer: signerOf(keys) })
       : undefined;
@@ -121,6 +122,12 @@ export class Masters {
         loops?.setAside(false);
       },
     });
+  }
+
+  /** Real sockets close the link to a paused process after five seconds without an answer to their pings. The simulated network has none. */
+  #linksOf(member: StoreMember): Links {
+    const isPaused = (name: string): boolean => this.#stage.nodes.some((node) => node.name === name && node.clock.paused);
+    return { ...linksOf(member), connectedMajority: () => connectedMajority(member).filter((name) => !isPaused(name)) };
   }
 
   /** The loops end their work and give their Leases back, as before a restart. */
