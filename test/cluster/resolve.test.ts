@@ -77,7 +77,9 @@ describe.each(["up", "master"] as const)("%s", (way) => {
   });
 
   test("settings of a role that is off are named", () =>
-    expect(start({ roles: "store", auditPolicy: "x" }, { command: way }).warnings).toContain("do not have the role apiserver: auditPolicy"));
+    expect(start({ roles: "store", auditPolicy: "x" }, { command: way }).warnings).toContain(
+      "do not have the role apiserver: auditPolicy",
+    ));
 });
 
 test("a flag is remembered until a file sets or unsets its key", () => {

@@ -72,6 +72,7 @@ export class Health implements MemberHealth {
   #isSlow = false;
   #lastSlowWriteMs = Number.NEGATIVE_INFINITY;
   #lastSlowReadMs = Number.NEGATIVE_INFINITY;
+  #lastElectionMs = 0;
   readonly #slownessObservers = new Set<() => void>();
 
   constructor(member: HealthPort, writer: Pick<LogWriter, "writingMs">, log: Log) {
@@ -150,8 +151,10 @@ export class Health implements MemberHealth {
   #updateSlowness(stallMs: number): void {
     const { sickMs, diskStallMs } = this.#member.times;
     if (this.#writer.writingMs() > diskStallMs / 2) this.#lastSlowWriteMs = this.#nowMs();
-    if (Math.max(stallMs, this.#oldestProbeMs) > sickMs / 2) this.#lastSlowReadMs = this.#nowMs();
-    const isSlow = this.hasSlowDisk || this.#isRecent(this.#lastSlowReadMs);
+    // Reads that were slow under an earlier leader, or while there was none, say nothing about this member.
+    const readMs = Math.min(this.#oldestProbeMs, this.#nowMs() - this.#lastElectionMs);
+    if (Math.max(stallMs, readMs) > sickMs / 2) this.#lastSlowReadMs = this.#nowMs();
+    const isSlow = this.hasSlowDisk || (this.#lastSlowReadMs > this.#lastElectionMs && this.#isRecent(this.#lastSlowReadMs));
     if (isSlow === this.#isSlow) return;
     this.#isSlow = isSlow;
     for (const run of [...this.#slownessObservers]) run();
@@ -171,6 +174,7 @@ export class Health implements MemberHealth {
     const isElection = status.leader !== this.#leader || status.leader === NO_MEMBER;
     const { sickMs, readRetryMs } = this.#member.times;
     if (isElection) for (const probe of this.#probes) probe.sinceMs = Math.max(probe.sinceMs, now - sickMs + readRetryMs);
+    if (isElection) this.#lastElectionMs = now;
     this.#leader = status.leader;
   }
 
