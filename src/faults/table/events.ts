@@ -55,7 +55,7 @@ export interface WatchStart {
   readonly acceptsFragments?: true;
 }
 
-/** A response that a client was still waiting for. `isError` means 429, 5xx or a gRPC equivalent. */
+/** A response that was delivered before the client disconnected or timed out. `isError` means 429, 5xx or a gRPC equivalent. */
 export interface Response {
   readonly kind: "response";
   readonly isWrite: boolean;
@@ -81,7 +81,7 @@ export type EventDetails =
       readonly revision?: number;
       readonly acceptsStale?: true;
       readonly isPaged?: true;
-      /** A fault on later pages shortened this page. It counts as a hit only if the client requests the next page. */
+      /** A fault that fails continuation requests truncated this page, to make the client request another. Only that request is a hit. */
       readonly isShortened?: true;
       readonly covers?: ReadCoverage;
     }
@@ -182,7 +182,7 @@ export function isOwnComponent(user: string): boolean {
 export const toRequestKey = ({ verb, resource, name, subresource }: RequestAttributes): string =>
   [verb, resource, name, subresource].join(" ");
 
-/** Returns whether the client requested objects or keys, or hit a fault. Discovery and logins are only preparation. */
+/** Returns whether the client requested objects or keys, or hit a fault. Watch traffic, renewals, discovery and logins do not count. */
 export const isResourceRequest = ({ kind }: EventDetails): boolean =>
   !["sent", "progress", "lease renewal", "watch ended", "discovered", "new token"].includes(kind);
 

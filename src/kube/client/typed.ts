@@ -8,8 +8,8 @@ import type { ResourceClient, WriteOptions } from "./resource-client.js";
 
 /**
  * An object as programs write it. Any field may be absent, because the server applies defaults. An enumeration may be
- * any string, because TypeScript widens the literals of an object that is stored in a variable. This type is narrower
- * than `Sendable`, and must stay so, because programs also read values of it.
+ * any string, because TypeScript widens the literals of an object that is stored in a variable. Keep it narrower than
+ * `Sendable`: programs also read these values, and would otherwise have to handle `null` and numeric quantities.
  */
 export type Input<T> = Json extends T
   ? unknown

@@ -35,6 +35,7 @@ export interface LocalMaster {
   /** The settings that the cluster was created with, with settings.yaml applied. */
   readonly settings: MasterSettings;
   readonly master: MasterSpec;
+  /** The whole cluster as these settings and the member list describe it. `master` is this machine's entry in it. */
   readonly spec: ClusterSpec;
 }
 
@@ -95,7 +96,7 @@ export function recordSpec(dataDir: string, spec: ClusterSpec): void {
 export function virtualIpSettings(ip: string, ports: MasterSettings["ports"]): Pick<MasterSettings["cluster"], "front" | "holdFront"> {
   if (isIP(ip) === 0)
     throw new OperationError("wrongValue", `--front ${ip}: must be an IP address`, {
-      fix: "for a name or a load balancer: spec.front in the settings (--config of init)",
+      fix: "to use a DNS name or a load balancer, set spec.front in the file that you pass to trimast init --config",
     });
   return { front: httpsUrl(ip, ports.api), holdFront: true };
 }

@@ -98,7 +98,7 @@ export async function compareSecurityWithBackup(
   const file = await readUnset(path);
   try {
     return assertNotWeakened({ previous: backupSpec, next, file }).map(
-      (key) => `the backup's cluster was more restricted by ${key} than this machine, whose settings stay   fix: set it in ${path}`,
+      (key) => `${key} was stricter in the backup than on this machine, whose value is kept   fix: set it in ${path}`,
     );
   } catch (error) {
     if (!(error instanceof SettingsRefused)) throw error;
@@ -135,7 +135,7 @@ function prepareExistingMachine(machine: MachineFile, options: RecoverOptions): 
 /** A new machine takes the settings and the keys from the backup. */
 function prepareNewMachine(options: RecoverOptions, source: SourceBackup | undefined): MachineFile {
   if (source === undefined)
-    throw new OperationError("wrongMachineState", "this machine is not a master of trimast init or join", {
+    throw new OperationError("wrongMachineState", "this machine was not set up as a master with trimast init or trimast join", {
       fix: "trimast recover --from BACKUP",
     });
   if (source.cluster === undefined)
@@ -164,7 +164,7 @@ function validateRecoverySettings(options: RecoverOptions, machine: MachineFile,
   // themselves. `spec` has settings.yaml applied, which must not override --front or --no-front.
   const isOverridden = spec.front !== machine.settings?.cluster.front || (options.front !== false && !spec.holdFront);
   if (options.front !== undefined && isOverridden)
-    throw new OperationError("wrongValue", `a flag and ${settingsPath(options.dataDir)} both set the shared address`, {
+    throw new OperationError("wrongValue", `--front or --no-front conflicts with spec.front in ${settingsPath(options.dataDir)}`, {
       fix: "leave one of them out",
     });
   try {

@@ -18,7 +18,7 @@ import { toServerTls, type World } from "./world.js";
 // the API server or the etcd-compatible store. A relay is a TCP proxy in front of such a port, at which connection
 // faults can be injected.
 
-/** The identity of a client outside this process. */
+/** The identity of a client outside this process, and the ports that it gets. */
 export interface Credentials {
   /** Defaults to the administrator in the API, and to system:anonymous in the store. */
   readonly user?: string;
@@ -26,7 +26,7 @@ export interface Credentials {
   readonly groups?: readonly string[];
   /** Gives the user its own ports, where connection faults can be injected. This costs a copy of all its traffic. */
   readonly outages?: boolean;
-  /** The number of the store's URLs, 1 or 3, which are then separated by commas. 3 implies `outages` for the store. */
+  /** How many store URLs `grpc()` returns, separated by commas: 1 or 3. With 3, connection faults can be injected at each. */
   readonly endpoints?: number;
 }
 

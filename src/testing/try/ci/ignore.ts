@@ -3,7 +3,7 @@ import type { Difference } from "../../../faults/search/index.js";
 // Implements the `--ignore RESOURCE:PATH` rules of `trimast try`, which exclude objects or fields when the state after
 // a fault is compared with the state without faults.
 
-/** Returns one way to split the rule for each colon, because an object name or a path can contain colons too, as in `system:viewer`. */
+/** Returns every possible split of the rule, one per colon, because an object name or a path can contain colons too, as in `system:viewer`. */
 const listRuleSplits = (rule: string): readonly { readonly objects: string; readonly path: string }[] =>
   [...rule.matchAll(/:/g)].map(({ index }) => ({ objects: rule.slice(0, index), path: rule.slice(index + 1).replace(/^\./, "") }));
 

@@ -66,6 +66,7 @@ export class SpotCheck {
       const revision = mvcc.revision();
       // With an active alarm, compare all data, because the difference may be in an older record.
       const results = [...(this.#hasOwnCorruptAlarm() ? await compareAllData(member) : await this.#compareNewestRecords()).values()];
+      // The results are void if a snapshot or a repair replaced the store during the comparison.
       if (member.stopped || !member.hasState || member.mvcc !== mvcc) return;
       if (results.every((result) => result === "same")) this.#lastAgreedRevision = revision;
       const hasMajority = await this.#actOnResults(results);
