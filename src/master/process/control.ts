@@ -135,7 +135,7 @@ export function statusOf({
     ...omitUndefined({ repairing, outOfService: member.outOfService, sickness: member.health.sickness }),
     ...omitUndefined({ syncMs: syncMs && Math.round(syncMs), backups: backups?.status, front: front?.status, service, rotation }),
     ...omitUndefined({ deadlock: deadlock && { why: describeDeadlock(deadlock), waitsFor: deadlock.silent } }),
-    isStarting: !links.isWarmedUp,
+    isStarting: !links.isSettled,
     ...(member.hasState ? { versions: member.versions } : {}),
   };
 }
@@ -174,7 +174,7 @@ async function probe({ member }: ControlOptions): Promise<ProbeAnswer> {
 
 function setLinks({ member, faults, links }: ControlOptions, request: FaultRequest): void {
   if ("clear" in request) {
-    links.reset();
+    links.forget();
     return faults.heal(member.peers);
   }
   const { peers, drop, delayMs, forMs } = request;

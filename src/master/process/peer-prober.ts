@@ -59,7 +59,7 @@ export class PeerProber {
   }
 
   /** False during the first few rounds after startup, when peers may not have reconnected yet. */
-  get isWarmedUp(): boolean {
+  get isSettled(): boolean {
     return this.#rounds >= BROKEN_ROUNDS;
   }
 
@@ -76,7 +76,7 @@ export class PeerProber {
   }
 
   /** Discards all measurements. Those taken under injected faults are meaningless once the faults have ended. */
-  reset(): void {
+  forget(): void {
     this.#links.clear();
   }
   stop(): void {
