@@ -48,7 +48,7 @@ describe.skipIf(lacks(missingForMachines() ?? missingUnless(has("perl", ["-v"]),
     expect(lines.map(([, address]) => address)).toEqual(["10.78.0.1", "10.78.0.1"]);
     await put("a", "k/1");
     expect(await fleet.trimast("a", "init", "--no-service")).toContain("is a master already");
-    expect(await fleet.refusal("a", "init", "--name", "other")).toContain("another --name");
+    expect(await fleet.refusal("a", "init", "--name", "other")).toContain("a different --name");
     expect(await fleet.refusal("a", "reset", "--yes")).toContain("belongs to the service");
     expect(await keysOn("a"), LOST).toEqual(["k/1"]);
   });
@@ -221,7 +221,7 @@ describe.skipIf(lacks(missingForMachines() ?? missingUnless(has("perl", ["-v"]),
     await fleet.stop("d");
     expect(await fleet.refusal("d", "recover", "--bump-revision", "0")).toContain("TE0002");
     const text = await fleet.trimast("d", "recover", "--from", "last.db", "--yes", "--bump-revision", "5000");
-    expect(text).toMatch(/is unknown[\s\S]*cannot be stopped/);
+    expect(text).toMatch(/may have seen higher revisions elsewhere[\s\S]*cannot be stopped/);
     fleet.powerOn("d");
     expect(await until("d takes a write", revision), violation("a revision is used twice")).toBeGreaterThan(before + 5000);
     fleet.powerOn(old);
