@@ -159,7 +159,7 @@ test("names and grants are accepted up to their limit, and the error names it", 
   await api.auth.roleAdd({}, name);
   await expect(api.auth.roleAdd({}, `${name}€`)).rejects.toMatchObject({ code: "requestTooLarge" });
   const tooLong = calls.unary(rpc.AuthService.userAdd, {}, { name: `${name}€`, password: "p" });
-  await expect(tooLong).rejects.toMatchObject({ cause: { details: expect.stringContaining(`at most ${NAME_BYTES_MAX} bytes`) } });
+  await expect(tooLong).rejects.toMatchObject({ cause: { details: expect.stringContaining(`must not exceed ${NAME_BYTES_MAX} bytes`) } });
   const grants = Array.from({ length: 8 }, (_, i) => {
     const permission = { type: "read", key: Buffer.alloc(GRANTS_BYTES_MAX / 4 - 100, i), rangeEnd: utf8("") } as const;
     return api.auth.roleGrantPermission({}, { role: name, permission });
