@@ -135,13 +135,19 @@ async function loaded(sides: Sides, options: BenchOptions, what: Load): Promise<
 const WATCHED = "/api/v1/namespaces/default/configmaps?watch=true&labelSelector=watched%3Dtrue";
 const CHANGES_A_SECOND = 50;
 const WARM_CHANGES = 1_000;
-const FANS = [
+interface Fan {
+  readonly watchers: number;
+  readonly connections: number;
+  readonly objects: number;
+  readonly changesMax?: number;
+}
+const FANS: readonly Fan[] = [
   { watchers: 200, connections: 20, objects: CHANGES_A_SECOND },
   { watchers: 1_000, connections: 50, objects: CHANGES_A_SECOND },
-  // The writes compete as soon as one takes longer than 20 ms.
-  { watchers: 1_000, connections: 50, objects: 1 },
+  // The writes compete as soon as one takes longer than 20 ms. They then pile up until they are refused, so this is only a burst.
+  { watchers: 1_000, connections: 50, objects: 1, changesMax: 150 },
 ];
-const FANS_SHORT = [{ watchers: 20, connections: 4, objects: 2 }];
+const FANS_SHORT: readonly Fan[] = [{ watchers: 20, connections: 4, objects: 2 }];
 /** What is not delivered so long after the last change counts as lost. */
 const LATE_MS = 5_000;
 
@@ -156,9 +162,10 @@ async function watchersOf(sides: Sides, options: BenchOptions): Promise<Row[]> {
   for (const side of [sides.ours, ...(sides.peer ? [sides.peer] : [])])
     for (let n = 0; n < CHANGES_A_SECOND; n++) made(await call(side, "POST", MAPS, watchedMap(n)));
   for (const fan of options.keys < LISTED ? FANS_SHORT : FANS) {
+    const changes = Math.min(options.changes, fan.changesMax ?? options.changes);
     // Unmeasured: new clusters have rows of their own.
-    await alternate(sides, 1, (side) => fannedOut(side, fan, Math.min(options.changes, WARM_CHANGES)));
-    const runs = await alternate(sides, options.pairs, (side) => fannedOut(side, fan, options.changes));
+    await alternate(sides, 1, (side) => fannedOut(side, fan, Math.min(changes, WARM_CHANGES)));
+    const runs = await alternate(sides, options.pairs, (side) => fannedOut(side, fan, changes));
     const name = `${fan.watchers} watchers on ${fan.connections} connections${fan.objects === 1 ? ", one object" : ""}`;
     rows.push(
       ...timeRows(name, runs),
@@ -170,7 +177,7 @@ async function watchersOf(sides: Sides, options: BenchOptions): Promise<Row[]> {
   return rows;
 }
 
-async function fannedOut(side: ApiSystem, fan: (typeof FANS)[number], changes: number): Promise<Heard & { readonly clientShare: number }> {
+async function fannedOut(side: ApiSystem, fan: Fan, changes: number): Promise<Heard & { readonly clientShare: number }> {
   const { resourceVersion } = (
     JSON.parse(made(await call(side, "GET", `${MAPS}?limit=1`)).text) as { metadata: { resourceVersion: string } }
   ).metadata;
