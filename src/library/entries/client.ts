@@ -7,7 +7,7 @@ import { readers } from "../../store/etcd/checked/index.js";
 export type * from "../../kube/api/index.js";
 /** All generated types as a namespace. It includes `DeleteOptions`, `Lease` and `ObjectReference`, which the client's own types hide below. */
 export type * as kinds from "../../kube/api/index.js";
-// `UNSTORED` lists the built-in resources that the API server answers but never stores, such as SelfSubjectReviews.
+// `UNSTORED` lists the built-in resources that the API server serves but never stores, such as SelfSubjectReviews.
 export { RESOURCES, resource, UNSTORED } from "../../kube/api/index.js";
 export type { DeleteOptions, Lease, ObjectReference } from "../../kube/client/index.js";
 export * from "../../kube/client/public/index.js";

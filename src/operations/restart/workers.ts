@@ -52,7 +52,7 @@ export async function findWorkers(
 }
 
 /**
- * Restarts a worker by annotating its Node. This is no security risk: whoever may patch a Node can already evict its
+ * Restarts a worker by annotating its Node. This is no security risk: permission to patch a Node can already evict its
  * pods.
  */
 function restartableByAnnotation(admin: HttpsOptions, originalNode: Node): Restartable {

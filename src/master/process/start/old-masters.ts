@@ -100,7 +100,7 @@ export class OldMasterNotifier {
       const hasQuorum = (await peerClient.fetchMemberList(peerUrl, "quorum")) !== undefined;
       if (hasQuorum) replacementDetector.report({ kind: "predecessor", at: name });
     } else if (peerAncestry.overruled.includes(record.clusterId)) {
-      // An operator has told the peer to ignore this recovery and keep serving.
+      // An operator has configured the peer to ignore this recovery and keep serving.
       await this.#updateRecord(record, (masters) => masters.map((m) => (m.peerUrl === peerUrl ? { ...m, goesOn: true } : m)));
     } else if (isSuccessorOf(await replacementDetector.buildStatus(), peerAncestry)) {
       // The peer has accepted the recovery. Add its members, because some may have joined or moved after the backup was taken.

@@ -79,7 +79,7 @@ function findAddedMember(evidence: Evidence): ResolvedIdentity | EvidenceRequest
     const ids = { id: candidate.entry.id, clusterId: candidate.list.clusterId };
     return resolved({ ...ids, members: candidate.list.members, isInitialMember: false, isRestored: false }, { kind: "storeIdentity", ids });
   }
-  // No single entry was found. `lists` tells the error message how up to date the member lists were.
+  // No single entry was found. `lists` records, for the error message, how up to date the member lists were.
   if (linearizableLists.length > 0) return rejectStart({ rule: "notAdded", lists: "current" });
   return mayWait ? { kind: "wait", rule: "notAdded" } : rejectStart({ rule: "notAdded", lists: lists.length > 0 ? "stale" : "none" });
 }
