@@ -40,7 +40,7 @@ export interface ServiceProxyOptions {
   readonly ports?: { readonly health: number; readonly status: number };
   /** Returns whether rules of Services or NetworkPolicies are known to be missing from the kernel. */
   readonly lacksRules: () => boolean;
-  /** Stays as it is. */
+  /** The Services that the node serves itself. `replaceOwn` changes them. */
   readonly own: OwnServices;
   /** Services of the node's own that the API may lack: a service that is made in another way keeps the address. */
   expected(): readonly Service[];
@@ -68,7 +68,8 @@ export class ServiceProxy {
   readonly #sync: DelayedTask;
   readonly #metrics: ProxyMetrics;
   readonly #stopListening: readonly (() => void)[];
-  readonly #books = { IPv4: new RuleBook(), IPv6: new RuleBook() };
+  #own: OwnServices;
+  #books = { IPv4: new RuleBook(), IPv6: new RuleBook() };
   #here: NodeTopology | undefined;
   #rules: readonly ServiceRule[] = [];
   #applied: (() => void)[] = [];
@@ -78,6 +79,7 @@ export class ServiceProxy {
   constructor(options: ServiceProxyOptions) {
     const { clock, log, informers, network, address, nodeName } = options;
     this.#options = options;
+    this.#own = options.own;
     this.#metrics = new ProxyMetrics(clock);
     const health = new ProxyHealth(clock, options.secondPlane === undefined ? ["IPv4"] : ["IPv4", "IPv6"], options.lacksRules);
     this.#health = health;
@@ -131,16 +133,26 @@ export class ServiceProxy {
    */
   async ready(): Promise<void> {
     this.#isStarted = true;
-    await new Promise<void>((resolve) => {
-      this.#applied.push(resolve);
-      this.#sync.after(0);
-    });
+    await this.#syncNow();
     const { ports, plane, network, log } = this.#options;
     const failed = ({ message }: Error): void => log.info("half-closed connections keep the kernel's time limit", { why: message });
     // The sysctl exists only once a rule needs connection tracking.
     if (!plane.listens) await raiseCloseWaitTimeout(network).catch(failed);
     if (ports === undefined || !this.#opensPorts) return;
     await Promise.all([this.#healthServer.open(ports.health), this.#statusServer.open(ports.status)]);
+  }
+  /** Gives the node's own Services other backends. Resolves when the rules are applied, or immediately if there are no rules yet. */
+  async replaceOwn(own: OwnServices): Promise<void> {
+    this.#own = own;
+    // The cached rules contain the old backends.
+    this.#books = { IPv4: new RuleBook(), IPv6: new RuleBook() };
+    if (this.#isStarted) await this.#syncNow();
+  }
+  #syncNow(): Promise<void> {
+    return new Promise((resolve) => {
+      this.#applied.push(resolve);
+      this.#sync.after(0);
+    });
   }
   /**
    * From now on it listens at the machine's ports, and, without a packet filter, at services' addresses. Of several nodes in a network one does, for all
@@ -190,7 +202,7 @@ export class ServiceProxy {
     return true;
   }
   async #carryOut(here: NodeTopology, services: readonly Service[], slices: readonly EndpointSlice[]): Promise<readonly ServiceRule[]> {
-    const { clock, plane, secondPlane, own, expected, network } = this.#options;
+    const { clock, plane, secondPlane, expected, network } = this.#options;
     const readMs = clock.monotonicMs();
     const addresses = Object.values(networkInterfaces()).flatMap((all = []) => all.map(({ address }) => address));
     const spared = { addresses: new Set(addresses), ports: network.reservedPorts() };
@@ -200,7 +212,7 @@ export class ServiceProxy {
       ["IPv6", secondPlane],
     ] as const) {
       if (carrier === undefined) continue;
-      const wanted = this.#books[family].rulesFor({ services: withExpected(services, expected()), slices, here, own, family });
+      const wanted = this.#books[family].rulesFor({ services: withExpected(services, expected()), slices, here, own: this.#own, family });
       const rules = wanted.map((rule) => withoutSpared(rule, spared));
       if (carrier.listens && !this.#opensPorts) continue;
       await this.#metrics.sync(family, () => carrier.apply({ rules, ranges: this.#clusterRanges(family) }));

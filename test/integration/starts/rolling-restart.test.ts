@@ -109,6 +109,16 @@ function init(): void {
     expect(readServiceProcesses(fleet.dataDir("w")).service?.pid).not.toBe(before);
   });
 
+  test("the kubernetes Service leads to a master while the worker's node process is stopped", async () => {
+    const kubeconfig = `--kubeconfig=${join(fleet.dataDir("a"), "kubeconfig")}`;
+    const getNamespace = () =>
+      fleet.run("w", ["kubectl", kubeconfig, "--server=https://10.96.0.1", "--request-timeout=10s", "get", "namespace", "default"]);
+    await until("the node serves the Service", getNamespace);
+    await fleet.stop("w");
+    expect(await getNamespace()).toContain("Active");
+    fleet.powerOn("w");
+  });
+
   test("remove strands a worker's volume only with --force", async () => {
     const nodeSelectorTerms = [{ matchExpressions: [{ key: "kubernetes.io/hostname", operator: "In", values: ["w"] }] }];
     const place = { local: { path: "/data" }, nodeAffinity: { required: { nodeSelectorTerms } } };

@@ -1,7 +1,9 @@
-import { connect, type Socket } from "node:net";
+import { connect, isIPv4, type Socket } from "node:net";
+import { isLoopback } from "../../../cluster/settings/index.js";
 import type { ApiServers } from "../../../kube/client/index.js";
 import { parseHostAndPort } from "../../../lib/base/index.js";
 import { type Listener, type NodeNetwork, openRelay, relayTo } from "../../../networking/network/index.js";
+import type { Backend } from "../../../networking/proxy/index.js";
 
 export const API_SERVICE = "default/kubernetes";
 /** The limit on concurrent connections from pods to the API. */
@@ -53,6 +55,15 @@ export async function openApiRelay({ network, address, servers }: ApiRelayOption
       listener.close();
     },
   };
+}
+
+/**
+ * Returns an API server that pods can reach without the proxy, and that does not stop together with this machine's service.
+ * The one that the node uses is preferred.
+ */
+export function findRemoteApiServer(servers: Pick<ApiServers, "all">, machineAddress: string): Backend | undefined {
+  const server = servers.all.map(addressOf).find(({ host }) => isIPv4(host) && !isLoopback(host) && host !== machineAddress);
+  return server && { address: server.host, port: server.port };
 }
 
 function addressOf(server: string): { readonly host: string; readonly port: number } {

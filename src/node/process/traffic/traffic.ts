@@ -26,7 +26,7 @@ import {
   UserspacePlane,
 } from "../../../networking/proxy/index.js";
 import { secondMachineAddress } from "../../kubelet/index.js";
-import { API_SERVICE, openApiRelay } from "./api-relay.js";
+import { API_SERVICE, findRemoteApiServer, openApiRelay } from "./api-relay.js";
 import { DNS_SERVICE, dnsServiceBeside, publishDns } from "./dns-service.js";
 import { openExit } from "./exit.js";
 import { letPodsThrough } from "./forward-rules.js";
@@ -43,6 +43,8 @@ const DOMAIN = "cluster.local";
 /** A node without a range for pods, or without the right to read services, still joins. */
 const STARTED_MS_MAX = 5_000;
 const PUBLISH_AGAIN_MS = 250;
+/** A stopping node waits at most this long for the rule that bypasses its API proxy. */
+const BYPASS_MS_MAX = 1_000;
 /** Where balancers and monitors ask whether a node serves. Source: kube-proxy. */
 const PROXY_PORTS = { health: 10_256, status: 10_249 } as const;
 
@@ -64,6 +66,8 @@ export class Traffic {
   #isClosed = false;
   #marks: LinkMarks | undefined;
   #proxy: ServiceProxy | undefined;
+  /** The backends of the Services that this process serves. It is set only if the kernel could forward them to other machines. */
+  #redirectableServices: OwnServices | undefined;
   /** While another node has the machine's ports. */
   #waiting: Turn | undefined;
   /** Resolves when all is carried, or cannot be: the log says why. */
@@ -82,11 +86,21 @@ export class Traffic {
   stopWaiting(): void {
     this.#waiting?.end();
   }
-  /** Pods that go on keep their rules: services work for them, while names and the API wait for the next process. */
+  /** Pods that keep running keep their rules, so Services still work for them. DNS is unavailable until the next process starts. */
   async close({ removesRules }: { readonly removesRules: boolean }): Promise<void> {
     this.#isClosed = true;
+    if (!removesRules) await this.#bypassApiRelay();
     for (const undo of this.#served.reverse()) undo();
     if (removesRules) for (const undo of this.#changed.reverse()) await undo();
+  }
+
+  /** The API proxy stops with this process, so the `kubernetes` Service leads directly to a master until the next process starts. */
+  async #bypassApiRelay(): Promise<void> {
+    const { clock, servers, address } = this.#options;
+    const server = findRemoteApiServer(servers, address);
+    if (server === undefined || this.#redirectableServices === undefined) return;
+    const services = new Map(this.#redirectableServices).set(API_SERVICE, new Map([["https", server]]));
+    await Promise.race([this.#proxy?.replaceOwn(services), pause(clock, BYPASS_MS_MAX)]);
   }
 
   /** How fast services follow the cluster. */
@@ -143,6 +157,7 @@ export class Traffic {
       portTaken: this.#tellTakenPorts(),
     });
     this.#proxy = proxy;
+    if (hasFilter && network.isMachine) this.#redirectableServices = places;
     this.#serve({ close: () => proxy.stop() });
     this.#watchConnections();
     await informers.synced();
