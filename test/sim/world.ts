@@ -330,6 +330,7 @@ export class World {
       sha1: (data) => createHash("sha1").update(data).digest(),
       fatal: (error) => (node.life === life ? this.#fatal(node, error) : undefined),
       onRule: (rule) => void this.decisions.set(rule, (this.decisions.get(rule) ?? 0) + 1),
+      onForceNewCluster: ({ committedRevision }) => this.note(`${node.name} is forced, with commits up to revision ${committedRevision};`),
       roundTrip: (_, ms) => void this.roundTripsMs.push(ms),
     };
   }

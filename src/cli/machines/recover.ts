@@ -74,9 +74,14 @@ function printEvent(event: RecoverEvent, dataDir: string, out: Out): void {
   if (event.kind === "ownDataSaved") return print(`saved a snapshot of ${event.name}'s data: ${event.path}`);
   // "replaced" means that the new cluster's data has taken the place of this master's old data.
   if (event.kind !== "replaced") return printSetupEvent(event, dataDir, out);
+  const hasUncommitted = event.keptRevision > event.committedRevision;
   print(
-    `${event.name} goes on alone as cluster ${event.clusterId}, with all writes up to revision ${event.keptRevision}; later ones are lost`,
+    `${event.name} goes on alone as cluster ${event.clusterId}, with all writes up to revision ${event.committedRevision}; later ones ${hasUncommitted ? "may be" : "are"} lost`,
   );
+  if (hasUncommitted)
+    print(
+      `it also keeps its revisions up to ${event.keptRevision}, which it did not know to be committed: the old cluster may have used them for other writes`,
+    );
   if (event.setAside !== undefined) print(`its earlier data is kept in ${event.setAside}`);
   print(`the revision is raised to ${event.newRevision}; the highest that this machine knew was ${event.highestKnownRevision}`);
 }

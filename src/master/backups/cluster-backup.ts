@@ -13,6 +13,11 @@ export interface ClusterBackup {
   readonly snapshot?: string;
   /** An ISO timestamp, present since release 0.5.0. The file's modification time is no substitute, because copying changes it. */
   readonly savedAt?: string;
+  /**
+   * This is set if the snapshot may include uncommitted entries, as the one that `trimast recover` saves does. The snapshot has
+   * all of the cluster's writes up to this revision. The cluster may have given later revisions to other writes.
+   */
+  readonly committedRevision?: number;
   readonly spec: ClusterSpec;
   readonly provenance?: ClusterFile["provenance"];
   readonly addedNodes: readonly NodeGroup[];

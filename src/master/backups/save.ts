@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import type { ClusterFile } from "../../cluster/directory/index.js";
 import { DEFAULT_BACKUPS, VERSION } from "../../cluster/settings/index.js";
+import { omitUndefined } from "../../lib/base/index.js";
 import { buildClusterBackup } from "./cluster-backup.js";
 import { toBackupFailed } from "./failure.js";
 import { backupFileName, createFolder, readBackups, readDiskSpace, removeBackup, removeUnfinished, resolveBackupFolder } from "./folder.js";
@@ -16,6 +17,8 @@ export interface SaveBackupOptions {
   readonly chunks: SnapshotChunks;
   /** The parts of cluster.json that are saved next to the snapshot. */
   readonly file: Pick<ClusterFile, "spec" | "addedNodes">;
+  /** The last revision that is known to be committed, if the snapshot may include uncommitted entries. */
+  readonly committedRevision?: number;
   /** Default: now. */
   readonly time?: Date;
 }
@@ -31,6 +34,7 @@ async function saveAndPrune({
   reason,
   chunks,
   file,
+  committedRevision,
   time = new Date(),
 }: SaveBackupOptions): Promise<{ readonly path: string }> {
   const { keep, diskPercent } = file.spec.backups ?? DEFAULT_BACKUPS;
@@ -43,7 +47,8 @@ async function saveAndPrune({
     const spaceError = checkDiskSpace({ ...size, folder, reason, diskPercent, disk: await readDiskSpace(folder) });
     if (spaceError !== undefined) throw spaceError;
   };
-  await writeBackup({ path, chunks, checkRoom, cluster: buildClusterBackup(dataDir, file) });
+  const cluster = { ...buildClusterBackup(dataDir, file), ...omitUndefined({ committedRevision }) };
+  await writeBackup({ path, chunks, checkRoom, cluster });
   const [backups, disk] = [await readBackups(folder, name), await readDiskSpace(folder)];
   for (const expired of selectExpired({ backups, disk, keep, diskPercent, saved: { ...metadata, path } })) await removeBackup(expired.path);
   return { path };

@@ -321,13 +321,14 @@ interface MemberDependencies {
   readonly host: Host;
   readonly config: MemberConfig;
   readonly removed?: () => void;
+  readonly onForceNewCluster?: (state: { readonly committedRevision: number }) => void;
   readonly metrics: Metrics;
 }
 type MemberOptions = Pick<StartOptions, "cluster" | "dataDir" | "faults" | "fatal">;
 
 export async function openMember(
   options: MemberOptions,
-  { host, config, removed = () => {}, metrics }: MemberDependencies,
+  { host, config, removed = () => {}, onForceNewCluster = () => {}, metrics }: MemberDependencies,
 ): Promise<StoreMember> {
   const { log, disk } = host;
   const backendPaths = { directory: "backend", nativeDirectory: join(options.dataDir, "backend") };
@@ -359,6 +360,7 @@ export async function openMember(
     sha1: (data: Bytes) => sha1(data),
     fatal: options.fatal,
     removed,
+    onForceNewCluster,
     roundTrip: (to, ms) => metrics.roundTrip(to, ms),
     late: onLateTick,
   });

@@ -102,9 +102,13 @@ const MEMBER_FILES = [WAL_DIRECTORY, "backend", "promise.1", "promise.2"];
 /**
  * Passes `save` a snapshot that includes every entry in the member's WAL, committed or not, because any of them may
  * have been acknowledged to a client. It applies them by forcing a single-member cluster on a copy of the data, so the
- * original stays usable.
+ * original stays usable. `save` also gets the last revision that the member knew to be committed. The rest of the cluster
+ * may have given later revisions to other writes.
  */
-export function snapshotAlone<T>(stoppedMaster: StoppedMaster, save: (chunks: AsyncIterable<SnapshotChunk>) => Promise<T>): Promise<T> {
+export function snapshotAlone<T>(
+  stoppedMaster: StoppedMaster,
+  save: (chunks: AsyncIterable<SnapshotChunk>, committedRevision: number) => Promise<T>,
+): Promise<T> {
   const directory = masterDirectory(stoppedMaster.dataDir, stoppedMaster.master.name);
   const { cluster, master, log } = stoppedMaster;
   const copyAndSave = async (copy: string): Promise<T> => {
@@ -118,10 +122,14 @@ export function snapshotAlone<T>(stoppedMaster: StoppedMaster, save: (chunks: As
     const config = memberConfig(standaloneOptions, master, { ...ids, members: [], isInitialMember: false, isRestored: false });
     let fail: (error: unknown) => void = () => {};
     const options = { cluster, dataDir: copy, faults: new MasterFaults(), fatal: (error: unknown) => fail(error) };
-    const member = await openMember(options, { host, config, metrics: new Metrics() });
+    let committedRevision = 0;
+    const onForceNewCluster = (state: { readonly committedRevision: number }): void => {
+      committedRevision = state.committedRevision;
+    };
+    const member = await openMember(options, { host, config, onForceNewCluster, metrics: new Metrics() });
     const saved = new Promise<T>((resolve, reject) => {
       fail = reject;
-      save(new MemberApi(member).snapshot({ user: "root" })).then(resolve, reject);
+      save(new MemberApi(member).snapshot({ user: "root" }), committedRevision).then(resolve, reject);
     });
     // There is no other member to transfer the leadership to.
     return saved.finally(() => member.stop({ transfer: false }));

@@ -11,7 +11,7 @@ import {
 import { shellQuote } from "../../cluster/settings/index.js";
 import { hexId, omitUndefined } from "../../lib/base/index.js";
 import { SILENT } from "../../lib/host/index.js";
-import { installBackupKeys, listBackups, saveBackup } from "../../master/backups/index.js";
+import { installBackupKeys, listBackups, readClusterBackup, saveBackup } from "../../master/backups/index.js";
 import { toListedMasters, toOldMasters } from "../../master/machine/index.js";
 import { OperationError, type Report, type Warning } from "../base/index.js";
 import { recordSpec } from "../machine/index.js";
@@ -27,7 +27,9 @@ export type ReplaceEvent =
       readonly kind: "replaced";
       readonly name: string;
       readonly clusterId: string;
-      /** The last revision whose writes were kept. */
+      /** All of the old cluster's writes up to this revision were kept. */
+      readonly committedRevision: number;
+      /** The last revision of the kept data. Revisions after `committedRevision` come from uncommitted entries. */
       readonly keptRevision: number;
       readonly highestKnownRevision: number;
       readonly newRevision: number;
@@ -58,6 +60,7 @@ export async function replaceCluster(
   if (source?.cluster !== undefined) installBackupKeys(dataDir, source.cluster);
   const backup = await backUpLocalData(recovery, report);
   const backupInfo = await readBackupInfo(backup);
+  const committedRevision = readClusterBackup(backup)?.committedRevision ?? backupInfo.revision;
   const fromBackups = await collectRecoveryInfoFromBackups(
     { dataDir, localMaster, facts: knownState.recovery, source: backupInfo },
     report,
@@ -74,7 +77,7 @@ export async function replaceCluster(
   // 3. The data is complete. In the phase "founding", a rerun only bootstraps the new cluster.
   const recoveredMachine = writeMachineFile(dataDir, { ...nextMachineFile, phase: { kind: "founding" } });
   const revisions = { keptRevision: backupInfo.revision, highestKnownRevision: highestRevision, newRevision: member.revision };
-  report({ kind: "replaced", name: machine.name, clusterId: member.clusterId, setAside: member.setAside, ...revisions });
+  report({ kind: "replaced", name: machine.name, clusterId: member.clusterId, setAside: member.setAside, committedRevision, ...revisions });
   return recoveredMachine;
 }
 
@@ -130,8 +133,8 @@ async function backUpLocalData(recovery: RecoveryContext, report: Report<Replace
   if (source !== undefined && (isPartlyReplaced || !hasMemberData(masterDirectory(dataDir, name)))) return source.path;
   try {
     // The snapshot is taken from a copy of the data, and includes uncommitted entries.
-    const { path } = await snapshotAlone(toStoppedMaster(recovery), (chunks) =>
-      saveBackup({ dataDir, name, reason: "recovery", chunks, file: { spec: localMaster.spec } }),
+    const { path } = await snapshotAlone(toStoppedMaster(recovery), (chunks, committedRevision) =>
+      saveBackup({ dataDir, name, reason: "recovery", chunks, committedRevision, file: { spec: localMaster.spec } }),
     );
     report({ kind: "ownDataSaved", name, path });
     return source?.path ?? path;

@@ -1,5 +1,7 @@
 // Force must ask every member that may still run, also one that only the log names.
 import { expect, test } from "vitest";
+import { utf8 } from "../../../src/lib/base/index.js";
+import { putRequest } from "../../../src/store/etcd/api/index.js";
 import { LINEAGE_FILES } from "../../../src/store/etcd/member/index.js";
 import { type Copy, copyOf, EMPTY_COPY, putStateBack } from "../damage.js";
 import { takeDown } from "../scene.js";
@@ -105,3 +107,17 @@ test("force warns of no loss for a member that has come and gone", () =>
     await site.demandService(first, "after force");
     expect(site.world.trace.join("\n")).not.toContain("are lost");
   }));
+
+test("force keeps the uncommitted writes of a leader without a quorum, but does not report their revisions as committed", () =>
+  play(async (site) => {
+    const leader = site.stage.leader as Node;
+    const others = site.nodes.filter((node) => node !== leader);
+    const put = (key: string) => site.stage.ask(leader, (api) => api.put(AS_ROOT, putRequest({ key: utf8(key), value: utf8("1") })));
+    const committed = (await put("committed"))?.header.revision ?? 0;
+    takeDown(site, others);
+    expect(await put("uncommitted")).toBeUndefined();
+    takeDown(site, [leader]);
+    await force(site, leader);
+    expect(leader.member?.mvcc.revision()).toBe(committed + 1);
+    expect(site.world.trace.join("\n")).toContain(`with commits up to revision ${committed};`);
+  }, 3));

@@ -92,6 +92,8 @@ export interface MemberDeps {
   readonly roundTrip?: (to: MemberId, ms: number) => void;
   /** Told several times a second by how many milliseconds the loop is late. */
   readonly late?: (ms: number) => void;
+  /** Called when --force-new-cluster takes effect, with the last revision that this member knew to be committed. */
+  readonly onForceNewCluster?: (state: { readonly committedRevision: number }) => void;
   /** Called when an election or repair rule decides. */
   readonly onRule?: OnRule;
   readonly tuning?: Tuning;

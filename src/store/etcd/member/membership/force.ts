@@ -1,9 +1,9 @@
 import { utf8 } from "../../../../lib/base/index.js";
 import type { Disk } from "../../../../lib/host/index.js";
 import { listQuarantined, removeScratch } from "../../../disposal/index.js";
-import type { HardState, LogPosition } from "../../../raft/types.js";
+import type { Entry, HardState, LogPosition } from "../../../raft/types.js";
 import type { Wal } from "../../../wal/types.js";
-import type { State } from "../applier.js";
+import { applyEntriesOffline, type State } from "../applier.js";
 import type { MemberDeps } from "../options.js";
 import type { HardStateFile } from "../start/hard-state-file.js";
 import type { ResumePlan } from "../start/startup-plan.js";
@@ -67,7 +67,12 @@ export async function forceNewCluster(deps: MemberDeps, survivor: SurvivorStorag
   // incarnation.
   const lineage = appendIncarnation(survivor.lineage, config.id, host);
   await writeLineage(host.disk, lineage);
-  const source: IncarnationSource = { kind: "survivor", id: config.id, state, unappliedEntries: plan.entries, termAndVote: plan.hardState };
+  // The committed entries are applied separately, because only the revisions up to here are certainly those of the old cluster.
+  const isCommitted = ({ index }: Entry): boolean => index <= plan.hardState.commit;
+  applyEntriesOffline(state, plan.entries.filter(isCommitted));
+  deps.onForceNewCluster?.({ committedRevision: state.mvcc.revision() });
+  const unappliedEntries = plan.entries.filter((entry) => !isCommitted(entry));
+  const source: IncarnationSource = { kind: "survivor", id: config.id, state, unappliedEntries, termAndVote: plan.hardState };
   const { base, hardState } = await beginIncarnation(source, {
     backend: store,
     beginLog: (start, initialHardState) => wal.reset(start, initialHardState),
