@@ -13,11 +13,12 @@ export async function promptForConfirmation(question: string): Promise<boolean> 
 
 /**
  * Returns whether a destructive command may proceed. Call it after printing what the command would do. Throws if there
- * is neither --yes nor a terminal.
+ * is neither --yes nor a terminal. `command` is the subcommand's name, such as "uninstall".
  */
-export async function confirmDestructiveAction({ yes }: { readonly yes?: boolean }, verb: string, out: Out): Promise<boolean> {
+export async function confirmDestructiveAction({ yes }: { readonly yes?: boolean }, command: string, out: Out): Promise<boolean> {
   if (yes) return true;
-  if (!process.stdin.isTTY) throw new CliError("TE0205", `${verb} cannot be undone`);
+  // The error code TE0205 means that a confirmation is required. Its default hint tells the user to pass --yes.
+  if (!process.stdin.isTTY) throw new CliError("TE0205", `${command} cannot be undone`);
   if (await promptForConfirmation("go on?")) return true;
   out.print(warn(out.style, "nothing was changed"));
   return false;

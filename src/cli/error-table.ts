@@ -1,7 +1,12 @@
 import { advise, type Fix, fixFor } from "../cluster/settings/index.js";
 
-// Lists every error code of the CLI with its exit code, title, explanation and suggested fix. Some fixes depend on how
-// the cluster was started (`kind`); `fixFor` and `advise` look those up by the name of the situation.
+// Lists every error code of the CLI with its exit code, title, explanation and suggested fix. A master is one instance of the control
+// plane, with a member of the etcd-compatible store.
+//
+// Some fixes depend on how the cluster was started, which is passed as `kind`. For example, a cluster is stopped with `trimast down` if
+// it was started with `trimast up`, but with systemctl if it was set up with `trimast init`. `advise(problem, kind)` returns the right
+// command for a named problem: for "running" it stops the cluster, and for "stopped" it starts it. `fixFor(problem)` defers that lookup
+// until the error is printed.
 
 /** `stayDown` (EX_CONFIG) tells systemd not to restart the service. */
 export const EXIT = { done: 0, failed: 1, usage: 2, notReady: 3, quorumLost: 4, locked: 5, stayDown: 78, interrupted: 130 } as const;
@@ -38,8 +43,8 @@ export const ERRORS = {
   TE0102: defineError(
     EXIT.usage,
     "not a loopback address",
-    "Without TLS anybody on the network could read and change everything, so `up` and `master` listen on loopback only. Peers' addresses need the peers' certificates too: `spec.tls.peer.trustedCaFile`.",
-    "use 127.0.0.1 in the configuration, or give it `spec.tls`",
+    "Without TLS anybody on the network could read and change everything, so `trimast up` and `trimast master` listen on loopback only. A non-loopback peer address also requires a CA that verifies the peers' certificates: `spec.tls.peer.trustedCaFile`.",
+    "use 127.0.0.1 in the configuration, or set `spec.tls`",
   ),
   TE0103: defineError(
     EXIT.usage,
@@ -51,8 +56,8 @@ export const ERRORS = {
   TE0105: defineError(
     EXIT.failed,
     "the data directory belongs to another cluster or member",
-    "The log says which cluster and member it was written by. Opening it under another name would mix two histories.",
-    "use the configuration that it was made with, or another --data-dir",
+    "The write-ahead log records the cluster and member that wrote it. Opening it as another member would mix two histories.",
+    "use the configuration that it was created with, or another --data-dir",
   ),
   TE0106: defineError(
     EXIT.failed,
@@ -69,7 +74,7 @@ export const ERRORS = {
   ),
   TE0109: defineError(
     EXIT.failed,
-    "an address cannot be listened on",
+    "cannot listen on an address",
     "The operating system did not allow binding to the address.",
     "trimast config print --show-origin",
   ),
@@ -77,24 +82,24 @@ export const ERRORS = {
     EXIT.usage,
     "the directory holds files that are not Trimast's",
     "A cluster needs a dedicated directory, so that its files are not mixed with others. Nothing was written.",
-    "name a subdirectory that does not exist yet: --data-dir DIR/trimast",
+    "specify a subdirectory that does not exist yet: --data-dir DIR/trimast",
   ),
   TE0111: defineError(
     EXIT.usage,
     "the directory holds the data of a real etcd",
     "etcd keeps its data in `member`, in a format of its own. Starting here would create an empty store next to it. Nothing was written.",
-    "trimast import DATA-DIR brings the data over; or name another --data-dir",
+    "convert the data with trimast import DATA-DIR, or use another --data-dir",
   ),
   TE0112: defineError(
     EXIT.failed,
     "a key is damaged",
     "This key cannot be regenerated: existing tokens or certificates depend on it. The cluster's data is intact.",
-    "put the file back from a backup: snapshot save writes the keys to FILE.cluster",
+    "restore the file from a backup: the snapshot save command writes the keys to FILE.cluster",
   ),
   TE0113: defineError(
     EXIT.notReady,
     "the API cannot be reached",
-    "The masters run, and the API does not respond at the address that clients use, or not with the cluster's certificate. They were stopped again.",
+    "The masters started, but the API does not respond at the address that clients use, or presents a certificate that is not the cluster's. The masters have been stopped.",
     "trimast doctor",
   ),
   TE0114: defineError(
@@ -112,13 +117,13 @@ export const ERRORS = {
   TE0116: defineError(
     EXIT.failed,
     "a file or directory cannot be read or written",
-    "The path in the message is another user's, its mode forbids the access, or its file system is mounted read-only. It may be a single file, such as one that a run with sudo left behind. This is not damage: delete nothing.",
-    "give this user access to the file or directory that is named; if its file system is read-only, mount it for writing",
+    "The path in the message belongs to another user, its mode forbids the access, or its file system is mounted read-only. It may be a single file, such as one that a run with sudo left behind. The data is not damaged, so do not delete anything.",
+    "give this user access to the file or directory in the message; if its file system is read-only, remount it read-write",
   ),
   TE0117: defineError(
     EXIT.failed,
-    "the file system lacks what a cluster needs",
-    "Masters need locks and Unix sockets in their data directory. Network file systems and shared folders may have none.",
+    "the file system is not supported",
+    "Masters need locks and Unix sockets in their data directory. Network file systems and shared folders may not support them.",
     fixFor("unfitDisk"),
   ),
   TE0118: defineError(
@@ -130,31 +135,31 @@ export const ERRORS = {
   TE0119: defineError(
     EXIT.failed,
     "a master has lost its data",
-    "It has run before, and its directory is empty. With its old member ID it could vote twice and elect a leader that is missing acknowledged writes. As the only member, it would start an empty cluster.",
+    "The master has run before, but its directory is empty. With its old member ID it could vote twice and elect a leader that is missing acknowledged writes. As the only member, it would start an empty cluster.",
     replaceOrRestore,
   ),
   TE0120: defineError(
     EXIT.failed,
-    "the other masters are another cluster",
-    "This master is new, has data from before a restore, or was left behind. If it ran, there would be two clusters with the same certificates.",
+    "the other masters belong to another cluster",
+    "This master is new, has data from before a restore, or belongs to a cluster that the others have replaced. If it ran, there would be two clusters with the same certificates.",
     fixFor("memberLost"),
   ),
   TE0121: defineError(
     EXIT.failed,
     "--force-new-cluster is not needed",
-    "It removes all other members, and drops writes that only they have. Use it only if the quorum is permanently lost. It takes effect only once.",
+    "The flag removes all other members, and drops writes that only they have. Use it only if the quorum is permanently lost. It takes effect only once.",
     "start without the flag",
   ),
-  // The "front" is the address that clients use to reach the API servers. Here it is a virtual IP.
+  // spec.front is the address that clients use to reach the API servers. spec.holdFront makes it a virtual IP that the masters manage.
   TE0130: defineError(
     EXIT.usage,
-    "this machine cannot hold the front's address",
+    "this machine cannot assign the virtual IP",
     "With spec.holdFront, a master adds the virtual IP in spec.front to its network interface. It must be an unused address of a subnet that all masters share.",
-    "name such an address, and run the master as root on Linux",
+    "set spec.front to such an address, and run the master as root on Linux",
   ),
   TE0201: defineError(
     EXIT.failed,
-    "nothing runs here",
+    "no cluster is running",
     "No cluster was started in this data directory, or all its masters are stopped.",
     fixFor("stopped"),
   ),
@@ -173,40 +178,39 @@ export const ERRORS = {
   ),
   TE0205: defineError(
     EXIT.usage,
-    "this needs a confirmation",
-    "The command destroys data or cannot be undone, and there is no terminal to ask on.",
+    "confirmation is required",
+    "The command destroys data or cannot be undone, and there is no terminal on which to prompt for confirmation.",
     "repeat it with --yes",
   ),
   TE0206: defineError(
     EXIT.failed,
-    "a cluster runs in this directory",
+    "a cluster is running in this directory",
     "The command would remove files that running masters use.",
-    (kind) => `${advise("running", kind)}, then again`,
+    (kind) => `${advise("running", kind)}, then repeat the command`,
   ),
-  // `trimast up` is "attached" if it runs in the foreground, without --detach.
   TE0207: defineError(
     EXIT.failed,
     "the masters belong to another release",
-    "An attached `trimast up` starts masters from the package that it was started from. They keep running that version until it exits.",
-    (kind) => `end the attached command with ctrl-c, and start it from the new release: ${advise("stopped", kind)}`,
+    "A `trimast up` that runs in the foreground starts masters from its own installation of Trimast. They keep running that version until the command exits.",
+    (kind) => `stop the foreground command with ctrl-c, and run it again with the new release: ${advise("stopped", kind)}`,
   ),
   TE0208: defineError(
     EXIT.failed,
     "the upgrade cannot be finished yet",
     "The cluster's version is raised only while every member runs this release, is connected, and has the same data. Nothing was changed.",
-    "start the members that are named with this release, or remove them; if their data differs: trimast verify",
+    "run this release on the members listed in the message, or remove them; if their data differs: trimast verify",
   ),
   TE0251: defineError(
     EXIT.failed,
     "the keys cannot be rotated now",
-    "A rotation runs on a master that has the keys, while all masters run this release, and for one kind of keys at a time.",
+    "The command must be run on a master that has the keys, all masters must run this release, and only one kind of key can be rotated at a time.",
     "trimast status",
   ),
   TE0252: defineError(
     EXIT.notReady,
     "a rotation is not finished",
     "A phase begins only when all masters and nodes have confirmed the one before. The cluster keeps working in the meantime, however long that takes.",
-    "start or remove what is named, and repeat the command",
+    "start or remove the masters or nodes listed in the message, and repeat the command",
   ),
   TE0301: defineError(
     EXIT.locked,
@@ -224,27 +228,23 @@ export const ERRORS = {
     EXIT.quorumLost,
     "no quorum",
     "Fewer than a majority of the masters run, reach each other and have all their data. Writes and linearizable reads wait, and continue as soon as a majority is back, so start the unreachable masters first. If they are permanently lost, or all respond but none can be elected, restore a backup or continue with the master that has the newest log. Writes that it has not received are then lost.",
-    (kind) => `${advise("mastersDown", kind)}; only if they are lost for good, for the survivor: ${advise("majorityLost", kind)}`,
+    (kind) =>
+      `${advise("mastersDown", kind)}; only if they are permanently lost, continue with a surviving master: ${advise("majorityLost", kind)}`,
   ),
-  TE0402: defineError(
-    EXIT.notReady,
-    "not ready in time",
-    "The condition that was waited for did not come true before the timeout.",
-    "trimast status",
-  ),
+  TE0402: defineError(EXIT.notReady, "not ready in time", "The command timed out while waiting for a condition.", "trimast status"),
   TE0403: defineError(
     EXIT.quorumLost,
-    "not served in time",
+    "the request timed out",
     "The contacted masters are unresponsive, slow or partitioned from the others. Whether the cluster has a quorum is unknown from here. A write may still be carried out.",
     "trimast status",
   ),
   TE0404: defineError(
     EXIT.notReady,
-    "a process has ended after its start",
+    "a process exited after starting",
     "A master or a node that this command started has exited. Its log has the reason. The other processes keep running.",
     "trimast status",
   ),
-  TE0501: defineError(EXIT.failed, "no endpoint answers", "None of the client addresses accepts a connection.", "trimast status"),
+  TE0501: defineError(EXIT.failed, "no endpoint is reachable", "None of the client addresses accepts a connection.", "trimast status"),
   TE0502: defineError(EXIT.failed, "the store refused the request", "The store's error is above, in etcd's wording.", "trimast kv --help"),
   TE0503: defineError(
     EXIT.usage,
@@ -254,21 +254,21 @@ export const ERRORS = {
   ),
   TE0504: defineError(
     EXIT.failed,
-    "the service does not answer here",
-    "None of its addresses takes a connection from this machine: it has no pod that is ready, it is for pods alone, or another program has its port.",
+    "the service is not reachable from this machine",
+    "None of its addresses accepts a connection from this machine: it has no ready pod, it is reachable only from pods, or another program uses its port.",
     "trimast kubectl get endpointslices; a service of type NodePort has a port on every node",
   ),
   TE0505: defineError(
     EXIT.failed,
     "there is no dashboard",
-    "The masters have no API, or the cluster's file turns the dashboard off.",
+    "The masters run no API server, or the cluster's configuration disables the dashboard.",
     fixFor("noDashboard"),
   ),
   TE0601: defineError(
     EXIT.failed,
     "the snapshot cannot be read",
     "The file is not a Trimast or etcd snapshot, is incomplete, or its checksum does not match. Nothing was written.",
-    "trimast snapshot save FILE takes a new one",
+    "take a new snapshot: trimast snapshot save FILE",
   ),
   TE0602: defineError(
     EXIT.failed,
@@ -279,19 +279,19 @@ export const ERRORS = {
   TE0603: defineError(
     EXIT.failed,
     "the backup's cluster file cannot be read",
-    "A snapshot comes with a `.cluster` file that holds the roles, nodes and keys of its cluster. It is damaged, or was written with another snapshot.",
-    "--from DATA-DIR takes the same from a data directory; without the file the cluster gets the roles of `up` and new keys",
+    "A snapshot comes with a `.cluster` file that holds the keys and nodes of its cluster, and the components that its masters run. That file is damaged, or belongs to another snapshot.",
+    "use --from DATA-DIR to read these from a data directory; without the file, the cluster gets the default components and new keys",
   ),
   TE0604: defineError(
     EXIT.failed,
     "the recording cannot be replayed",
     "The file is not a recording, was written by a newer Trimast, or does not contain the requested revision. Nothing was written.",
-    "leave out --to-revision; trimast record FILE makes a new one",
+    "omit --to-revision, or make a new recording: trimast record FILE",
   ),
   TE0605: defineError(
     EXIT.failed,
     "the volumes of a backup cannot be saved or restored",
-    "The files of PVCs are saved in a `.volumes` archive next to the snapshot. It is damaged, was written with another snapshot, or the directory has such volumes already.",
+    "The files of PVCs are saved in a `.volumes` archive next to the snapshot. The archive is damaged or belongs to another snapshot, or the data directory already contains these volumes.",
     "move FILE.volumes away to restore the cluster without its volumes",
   ),
   TE0701: defineError(
@@ -310,45 +310,45 @@ export const ERRORS = {
   TE0801: defineError(
     EXIT.failed,
     "no Trimast node on this machine",
-    "Images belong to a node that runs containers without an engine. None has been started with these directories.",
+    "Images are stored by a node that uses Trimast's built-in container runtime. No such node has been started with these directories.",
     fixFor("noNode"),
   ),
   TE0802: defineError(EXIT.failed, "the image cannot be used", "The node's error is above.", "trimast image ls"),
   TE0803: defineError(
     EXIT.failed,
     "the image was not built",
-    "docker, podman, nerdctl or buildah builds it, whichever is there. buildah needs neither root nor a daemon.",
+    "Images are built with docker, podman, nerdctl or buildah, whichever is installed. buildah needs neither root nor a daemon.",
     "apt-get install -y --no-install-recommends buildah",
   ),
   // In TE0901 and TE0902, the "program" is the user's client or controller that `trimast run` or `trimast try` tests.
   TE0901: defineError(
     EXIT.usage,
     "the program does not start",
-    "It cannot be run, exits immediately, or sends no request to the cluster in KUBECONFIG or ETCD_ENDPOINTS.",
+    "The program under test cannot be run, exits immediately, or sends no request to the cluster in KUBECONFIG or ETCD_ENDPOINTS.",
     "try it by itself: trimast run -- PROGRAM",
   ),
   TE0902: defineError(
     EXIT.notReady,
     "no verdict",
-    "Runs with faults are compared with three runs without. Those must succeed, become idle, and agree on which objects exist.",
+    "The test cannot tell whether the program handles faults correctly. It compares runs with faults against three baseline runs without faults, which must succeed, become idle, and agree on which objects exist.",
     "trimast try --help",
   ),
   TE1001: defineError(
     EXIT.failed,
     "the machine is in the wrong state",
     "`init` creates a cluster, `join` adds the machine to one, and its service runs it from then on. This command conflicts with the contents of the data directory. Nothing was changed.",
-    "trimast status; to begin again: trimast uninstall",
+    "trimast status; to start over: trimast uninstall",
   ),
   TE1002: defineError(
     EXIT.failed,
     "the machine cannot join",
-    "The master does not respond, does not match the token, or rejects the token or the machine. The same command can be repeated.",
-    "trimast token create, on a master, prints a new line",
+    "The master does not respond, does not have the CA that the token identifies, or rejects the token or the machine. The same command can be repeated.",
+    "get a new join command by running this on a master: trimast token create",
   ),
   TE1003: defineError(
     EXIT.failed,
-    "the cluster cannot do without this machine now",
-    "Without it fewer than a majority of the voting masters would be healthy, or its pods have nowhere to go.",
+    "the cluster still needs this machine",
+    "Without it fewer than a majority of the voting masters would be healthy, or its pods could not be moved to another node.",
     "trimast status",
   ),
   TE1004: defineError(
@@ -359,8 +359,8 @@ export const ERRORS = {
   ),
   TE1005: defineError(
     EXIT.failed,
-    "the machine lacks what its service needs",
-    "A node needs Linux, root and a few programs; the service needs an address, an installed package, and the name trimast.service. Nothing was changed.",
+    "the machine does not meet the service's requirements",
+    "A node needs Linux, root and a few programs; the systemd service needs an IP address and an installed Trimast package, and the unit name trimast.service must be available. Nothing was changed.",
     "trimast doctor",
   ),
 } as const satisfies Record<string, ErrorDefinition>;

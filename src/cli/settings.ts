@@ -23,11 +23,12 @@ import { assertContainersSupported } from "./platform.js";
 import { userFileExists } from "./terminal/index.js";
 
 // Resolves the cluster settings for `trimast up`, `trimast master` and similar commands. They come from flags, TRIMAST_
-// environment variables, a configuration file, the spec stored in the data directory, and the defaults bundled with the
-// package.
+// environment variables, the user's configuration file, the spec (the complete settings) stored in the data directory, and the default
+// configuration files that are shipped with the package. A master is a control-plane process. `trimast up` starts all masters of a
+// cluster on this machine, and `trimast master` runs a single one.
 
-/** Maps each flag that is also a key of the configuration file to an example value for error messages. */
-const EXAMPLES = {
+/** Lists the flags that override a key of the configuration file. Each has an example value, which error messages suggest. */
+const SETTING_FLAG_EXAMPLES = {
   roles: "store,apiserver",
   schedulerConfig: "FILE",
   grpcServer: "wire",
@@ -36,11 +37,13 @@ const EXAMPLES = {
   // This counts the nodes that run real containers, whereas `nodes` counts simulated ones.
   containerNodes: "3",
   images: "FILE",
+  // This flag takes no value.
   dualStack: "",
   tlsSan: "k8s.example.com",
 } as const;
-type FlagKey = keyof typeof EXAMPLES;
-const ALL_FLAGS = Object.keys(EXAMPLES) as readonly FlagKey[];
+type FlagKey = keyof typeof SETTING_FLAG_EXAMPLES;
+const ALL_FLAGS = Object.keys(SETTING_FLAG_EXAMPLES) as readonly FlagKey[];
+/** `trimast master` accepts only these flags from the list above. */
 const MASTER_FLAGS: readonly FlagKey[] = ["roles", "schedulerConfig", "grpcServer"];
 const FLAGS_WITHOUT_ENV_VARIABLE: readonly FlagKey[] = ["images", "dualStack", "tlsSan"];
 
@@ -53,25 +56,27 @@ export type SettingFlags = ClusterFlags & Readonly<Partial<Record<FlagKey, strin
 export const flagName = (key: string): string => key.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
 
 /**
- * Parses the given flags, or their environment variables, into a layer of settings that overrides the configuration
- * file.
+ * Parses the flags named in `keys`, or their environment variables. The result is a `Layer`, a partial set of settings that overrides
+ * the configuration file.
  */
 export function readSettingFlags(flags: SettingFlags, keys = ALL_FLAGS, env = process.env): Layer {
   const entries = keys.flatMap((key) => {
     const name = flagName(key);
     const variable = flags[key] !== undefined || FLAGS_WITHOUT_ENV_VARIABLE.includes(key) ? undefined : readFlagOrEnv(undefined, name, env);
     const rawValue = flags[key] ?? variable?.value;
-    // `CLUSTER_WIDE` defines the settings that all masters share. `grpcServer` is set for each master, so it is not
-    // there.
+    // `CLUSTER_WIDE` has the value types of the settings that all masters share. `grpcServer` is set per master, so it is not listed.
     const type = key === "grpcServer" ? oneOf(...GRPC_ADAPTERS) : CLUSTER_WIDE[key].type;
-    // Only the type of a single value has a `read` method, which parses it. A nested section has none.
+    // `type.read` parses a value. The check for it excludes nested sections of the configuration file, which have no such method.
     if (rawValue === undefined || !("read" in type)) return [];
-    // `read` resolves relative paths against the directory of the given file. Pass a dummy file in the working
-    // directory.
-    const value = type.read(rawValue, resolve(name));
-    // `read` returns a Refusal for an invalid value.
+    // `read` expects the path of the configuration file, and resolves relative paths against that file's directory. A path in a flag is
+    // relative to the working directory, so pass any path in that directory. It does not have to exist.
+    const pathInWorkingDirectory = resolve(name);
+    const value = type.read(rawValue, pathInWorkingDirectory);
+    // For an invalid value, `read` returns a Refusal with the reason in `why`.
     if (value instanceof Refusal)
-      throw new CliError("TE0002", `${variable?.from ?? `--${name}`} ${value.why}`, { fix: `leave it out, or --${name} ${EXAMPLES[key]}` });
+      throw new CliError("TE0002", `${variable?.from ?? `--${name}`} ${value.why}`, {
+        fix: `leave it out, or --${name} ${SETTING_FLAG_EXAMPLES[key]}`,
+      });
     return [[key, value]];
   });
   const layer: Layer = Object.fromEntries(entries);
@@ -83,25 +88,26 @@ export function readSettingFlags(flags: SettingFlags, keys = ALL_FLAGS, env = pr
   return layer;
 }
 
+/** Returns true for `--ports auto`, which chooses free ports. `ports.from` is the name of the flag or variable that was set. */
 export function isAutoPorts(ports: Pick<Resolved<string>, "value" | "from"> | undefined): boolean {
   if (ports === undefined) return false;
   if (ports.value === "auto") return true;
   throw new CliError("TE0002", `${ports.from} ${ports.value}: the only valid value is auto`, { fix: "leave it out, or --ports auto" });
 }
 
-/** Returns whether a flag or variable selects the cluster, by its file or its number of masters. */
+/** Returns true if --config or --masters is set, as a flag or as an environment variable. */
 export const selectsCluster = (flags: ClusterFlags): boolean =>
   (readFlagOrEnv(flags.config, "config", process.env) ?? readFlagOrEnv(flags.masters, "masters", process.env)) !== undefined;
 
-/** `requested` is the requested cluster spec, and `isFromFile` is true if it came from the user's configuration file. */
+/** `requested` is the spec before flags are applied. `isFromFile` is true if it came from the user's configuration file. */
 interface RequestedCluster extends Pick<SpecSources, "requested" | "isFromFile"> {
   /** The path of the configuration, for error messages. */
   readonly origin: string;
 }
 
 /**
- * Reads the configuration file given by `--config` or its variable. Without one, returns the spec stored in the data
- * directory, or a bundled default.
+ * Reads the configuration file given by --config. With only --masters, returns the shipped default for that number of masters. With
+ * neither, returns the spec stored in the data directory, or else the shipped default for three masters.
  */
 export async function readRequestedCluster(flags: ClusterFlags, stored?: Pick<ClusterFile, "spec" | "origin">): Promise<RequestedCluster> {
   if (stored !== undefined && !selectsCluster(flags)) return { requested: stored.spec, isFromFile: false, origin: stored.origin };
@@ -112,11 +118,12 @@ export async function readRequestedCluster(flags: ClusterFlags, stored?: Pick<Cl
     throw new CliError("TE0002", `${masters?.from} ${masters?.value}: a quorum has 1, 3 or 5 masters`, { fix: "--masters 3" });
   if (config === undefined)
     return { requested: defaultClusterSpec(count), isFromFile: false, origin: stored?.origin ?? defaultConfigPath(count) };
+  // `cluster-configs`, in the advice below, is the package's directory of configuration files.
   if (!userFileExists(config.value))
     throw new CliError("TE0101", `${config.from}: there is no file ${config.value}`, { fix: "ls cluster-configs" });
   const requestedSpec = await readClusterConfig(config.value);
   if (masters !== undefined && requestedSpec.masters.length !== count)
-    throw new CliError("TE0002", `${masters.from} says ${count} masters, ${config.value} has ${requestedSpec.masters.length}`, {
+    throw new CliError("TE0002", `${masters.from} specifies ${count} masters, but ${config.value} has ${requestedSpec.masters.length}`, {
       fix: `leave ${masters.from} out`,
     });
   return { requested: requestedSpec, isFromFile: true, origin: config.value };
@@ -124,6 +131,7 @@ export async function readRequestedCluster(flags: ClusterFlags, stored?: Pick<Cl
 
 export type ResolvedSettings = Resolution & Pick<RequestedCluster, "origin">;
 
+/** Resolves the settings of `trimast up`. `stored` is the data directory's cluster.json, if the cluster has run before. */
 export async function resolveUpSettings(
   flags: SettingFlags & { readonly ports?: string },
   stored: ClusterFile | undefined,
@@ -133,6 +141,7 @@ export async function resolveUpSettings(
   return { origin, ...resolveSpec({ command: "up", ...cluster, flags: readSettingFlags(flags), wantsAuto: useAutoPorts, stored }) };
 }
 
+/** The stored spec, the path that it came from (`origin`), the source of each setting (`provenance`), and the command that stored it. */
 type Stored = Pick<ClusterFile, "spec" | "origin" | "provenance" | "startedBy">;
 
 /** Fills in which command started the cluster. Versions before 0.5.0 did not store that, and a rolling upgrade does not add it. */
@@ -142,20 +151,20 @@ export const withStartedBy = (dataDir: string, stored: Stored): Stored => ({
 });
 
 /**
- * Resolves the settings of `trimast master`. Without a configuration file it uses the bundled defaults, unless the
- * stored cluster was created by `trimast up` or has different peers than the default. In those cases it keeps the stored
- * spec.
+ * Resolves the settings of `trimast master`. Without a configuration file it uses the shipped default. It keeps the stored spec instead
+ * if the cluster was started by `trimast up` or has other peer addresses, because the default does not describe such a cluster.
  */
 export async function resolveMasterSettings(flags: SettingFlags, stored?: Stored): Promise<ResolvedSettings> {
   const useStoredSpec =
     stored !== undefined && (stored.startedBy === "up" || formatPeerAddresses(stored.spec) !== formatPeerAddresses(defaultClusterSpec(3)));
-  const { origin, requested: spec, isFromFile: isUserConfig } = await readRequestedCluster(flags, useStoredSpec ? stored : undefined);
-  // Here bundled defaults count as a file too (`isShipped` marks them). Only the stored spec does not.
-  const isStoredSpec = spec === stored?.spec;
+  const { origin, requested: spec, isFromFile: isFromUserFile } = await readRequestedCluster(flags, useStoredSpec ? stored : undefined);
+  // `resolveSpec` applies all settings of `requested` only if `isFromFile` is true. `trimast master` needs that for the shipped default
+  // file as well as for the user's file. `isShipped` tells the two apart, because only the user's file may weaken a security setting.
+  const isFromUserOrShippedFile = spec !== stored?.spec;
   const sources = {
     requested: spec,
-    isFromFile: !isStoredSpec,
-    isShipped: !isUserConfig,
+    isFromFile: isFromUserOrShippedFile,
+    isShipped: !isFromUserFile,
     flags: readSettingFlags(flags, MASTER_FLAGS),
     stored,
   };

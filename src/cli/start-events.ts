@@ -19,7 +19,7 @@ export const printStartEvents =
       case "warning":
         return out.complain(warn(out.errorStyle, event.text));
       case "alreadyRunning":
-        return out.print(ok(out.style, `${event.name} is running already`));
+        return out.print(ok(out.style, `${event.name} is already running`));
       case "masterStarted":
         return out.print(ok(out.style, `${event.name} started   ${Math.round(event.tookMs)} ms`));
       case "nodeStarted":
@@ -30,11 +30,11 @@ export const printStartEvents =
         return out.print("    the masters are still connecting");
       case "componentReady":
         return out.print(ok(out.style, event.text));
-      // This is the last event. If there is still no quorum, suggest a command that suits the way the cluster was
-      // started.
+      // This is the last event, sent after all start attempts have finished. If there is still no quorum, suggest a next step.
       case "startsDone": {
         const { view } = event;
         for (const line of quorumLines(out.style, view)) out.print(line);
+        // `advise` returns the instructions for starting the stopped masters, which depend on how the cluster was set up.
         const next = view.members.some((m) => m.state === "down") ? advise("mastersDown", detectClusterKind(dataDir)) : "trimast status";
         if (!hasQuorum(view.quorum)) out.print(addDataDirToHint(`    next: ${next}`, dataDir));
       }

@@ -87,7 +87,7 @@ describe("cluster configuration", () => {
     {
       name: "a key that is like nothing gets the list",
       text: `${HEAD}spec:\n${ONE}  xyzzyplugh: 1\n`,
-      says: "c.yaml:8:3: unknown key `xyzzyplugh`: known are masters, store, tls",
+      says: "c.yaml:8:3: unknown key `xyzzyplugh`: known keys: masters, store, tls",
     },
     {
       name: "a wrong kind",

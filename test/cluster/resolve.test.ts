@@ -119,14 +119,14 @@ describe("addresses", () => {
     const stored = start({ allowedUsers: "*" }, { wantsAuto: true });
     const [m1] = start({ ...moved, allowedUsers: 997, tls: { client: { auto: true } } }, { stored }).spec.masters;
     expect(m1).toMatchObject({ clientUrls: ["https://127.0.0.1:7011"], serving: { allowedUsers: [997] } });
-    expect(() => start({ tls: { peer: { auto: true } } }, { stored })).toThrow("was made without TLS between its masters");
+    expect(() => start({ tls: { peer: { auto: true } } }, { stored })).toThrow("was created without TLS between its masters");
   });
   test("fixed ports follow the file, except those of peers", () => {
     const stored = start({});
     expect(start({ masters: [{ ...master(1), client: "127.0.0.1:1" }] }, { stored }).spec.masters[0]?.clientUrls).toEqual([
       "http://127.0.0.1:1",
     ]);
-    expect(() => start(moved, { stored })).toThrow("was made with");
+    expect(() => start(moved, { stored })).toThrow("was created with");
   });
   test("ports of unknown origin stay, with a warning until --ports auto is given", () => {
     const { spec } = start({});

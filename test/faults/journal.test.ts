@@ -49,7 +49,7 @@ test.each(["full", "gone"])("a journal that is %s makes the verdicts unknown", (
   injector.record(SUBJECT, READ);
   reader.read(0);
   const text = formatChaosReport(PLAIN, { ...REPORT, journalProblem: reader.problem, client: newTally().summary });
-  expect(text).toMatch(new RegExp(`conduct are unknown\n.*lost is unknown.*\n.*${state}`));
+  expect(text).toMatch(new RegExp(`watches could not be checked\n.*not all acknowledged writes could be checked.*\n.*${state}`));
 });
 
 const CUT = { name: "cut", who: ["m1"], startMs: 1_100, endMs: 3_900, healedMs: 4_100 };
@@ -70,7 +70,7 @@ test("a server error ends no gap, the command's last sleep is none, and miscondu
   tally.add(response(4_000));
   const text = await reportOf(tally, faults);
   expect(text).toMatch(/cut +m1 +2.8 s +200 ms +3 s +- +-\n.* kill .* - +- +-\n/);
-  expect(text).toContain("no response and no event after +4 s, so 1 fault did not test it");
+  expect(text).toContain("no response and no event after +4 s, so it was not tested against 1 later fault");
   expect(text).toMatch(/23 requests, 21 answered with a server error \(20 writes\)\n.*\n.*conduct: app repeated "put a" 20 times/);
 });
 
@@ -82,7 +82,7 @@ test("a resumption whose history cannot be read is counted, and gets no tick", a
   tally.add({ kind: "journal ended", atMs: 1_200, noticedMs: 1_300, source: "m1" });
   tally.add({ ...opened, present: 9, atMs: 2_000, source: "m2" });
   const text = await reportOf(tally, [CUT]);
-  expect(text).toMatch(/1 of 1 after 800 ms.*! watches: faults ended 1; 1 not judged\n.*could not be read: no master/s);
+  expect(text).toMatch(/1 of 1 after 800 ms.*! watches: 1 terminated by faults; 1 not judged\n.*could not be read: no master/s);
   expect(text).not.toContain("no broken rule");
 });
 

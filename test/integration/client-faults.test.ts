@@ -43,7 +43,7 @@ describe.skipIf(lacks(missingUnless(KUBECTL, "kubectl"), missingProgram("etcdctl
   test("a fault hits a watch that was open before, and status and clients show it until heal", async () => {
     const watch = background(KUBECTL, `get secrets --watch -o name ${AS_APP}`.split(" "));
     await until("it watches", async () => (await watchesOf("app")).length === 1);
-    expect(await trimast("fault --user app watch-late secret 1h")).toContain("it has hit open watches");
+    expect(await trimast("fault --user app watch-late secret 1h")).toContain("has already affected open watches");
     await kubectl("create secret generic late");
     await until("the event is held", async () => (await watchesOf("app"))[0]?.heldEvents === 1);
     for (const verb of ["status", "clients"]) expect(await trimast(verb)).toContain("fault for app: watch-late secrets 3600 s (1 hit)");
@@ -143,6 +143,6 @@ describe.skipIf(lacks(missingUnless(KUBECTL, "kubectl"), missingProgram("etcdctl
     background(KUBECTL, `create configmap failover ${AS_APP}`.split(" "));
     expect(await killing).toMatch(/m\d.* killed/);
     await until("the write has survived", () => kubectl("get configmap failover"));
-    expect(await trimast("fault --user app watch-end")).toMatch(/not on m\d/);
+    expect(await trimast("fault --user app watch-end")).toMatch(/not set on m\d/);
   });
 });

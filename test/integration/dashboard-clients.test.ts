@@ -64,7 +64,7 @@ test("only a user who may kill every master sets and ends faults", async () => {
 test.each([
   [{ kind: "burn" }, 409, "unknown fault burn"],
   [{ kind: "watch-late" }, 409, "watch-late needs a delay"],
-  [{ kind: "kill" }, 409, "only the command line signals a client's process"],
+  [{ kind: "kill" }, 409, "can only be set from the command line"],
   [{ kind: "kill-leader", user: "" }, 409, "requires a user"],
   [{ target: 7 }, 400, "target (string)"],
   [{ pid: 7 }, 400, '{"act": "set", "fault"'],

@@ -136,7 +136,7 @@ describe("masters with directories of their own", () => {
     const rejoin = (config: string) => at.run(["rejoin", "m2", "--config", config, "--data-dir", "h1"]);
     expect((await rejoin("three.yaml")).stderr).toContain("m2 is running");
     at.write("moved.yaml", at.read("three.yaml").replace(lan.peer(2), lan.peer(4)));
-    expect((await rejoin("moved.yaml")).stderr).toContain(`the cluster has a m2 at http://${lan.peer(2)}`);
+    expect((await rejoin("moved.yaml")).stderr).toContain(`the cluster already has a member named m2 at http://${lan.peer(2)}`);
     expect(await lan.keys(2), LOST).toEqual(["kept"]);
 
     await lan.kill(2);
@@ -190,7 +190,9 @@ describe("masters with directories of their own", () => {
     await lan.put(2, "second");
     lan.start(1, "one.yaml");
     await lan.put(1, "kept");
-    await until("m2 reports it", () => /another cluster.*h2\/m2 holds a second one.*trimast rejoin m2/.test(second[0]?.output() ?? ""));
+    await until("m2 reports it", () =>
+      /another cluster.*h2\/m2 contains a separately bootstrapped cluster.*trimast rejoin m2/.test(second[0]?.output() ?? ""),
+    );
     await lan.kill(2, 3);
     // The second finds the only place for a learner taken.
     for (const n of [2, 3]) await at.done("rejoin", `m${n}`, "--config", "three.yaml", "--data-dir", `h${n}`);

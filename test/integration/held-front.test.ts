@@ -117,7 +117,7 @@ describe.skipIf(lacks(missingForMachines() ?? missingUnless(has("perl", ["-v"]),
       join(cwd, "six.yaml"),
       configOf("[fd78::100]", ["m6"], () => "[fd77::6]"),
     );
-    await expect(lan.trimast("six", run, { cwd })).rejects.toThrow(/TE0130 the front fd78::100 is not in any subnet of this machine/);
+    await expect(lan.trimast("six", run, { cwd })).rejects.toThrow(/TE0130 the virtual IP fd78::100 is not in any subnet of this machine/);
 
     writeFileSync(join(cwd, "six.yaml"), `${configOf(`[${front}]`, ["m6"], () => "[fd77::6]")}  store: { quota: 1Mi }\n`);
     lan.start("six", "six", run, { cwd });

@@ -268,7 +268,7 @@ describe.skipIf(lacks(missingLinux()))("in envtest's place", () => {
       ["--v=1", 'there is no controller "gc"', "namespace,gc"],
       ["--authorization-mode=ABAC", "ABAC is not supported"],
       ["--enable-admission-plugins=Nothing", 'plugin "Nothing" is unknown'],
-      [`--token-auth-file=${ca.write("short", "token,user\n")}`, "line 1: write token,user,uid"],
+      [`--token-auth-file=${ca.write("short", "token,user\n")}`, "line 1: expected token,user,uid"],
       [`--tls-cert-file=${ca.caFile} --tls-private-key-file=${ca.write("other", otherKey)}`, "is not the PEM key of"],
       [`--requestheader-client-ca-file=${ca.caFile}`, "overlap"],
       [`--service-account-key-file=${shop.path("none")}`, "--service-account-key-file: ENOENT"],

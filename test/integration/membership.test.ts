@@ -152,7 +152,7 @@ describe.skipIf(lacks(missingProgram("etcdctl")))("members", () => {
     c.startMaster(m2, flagsOf(c, ["m1", "m2"]));
     const refused = m2.process;
     expect(await new Promise((resolve) => refused?.once("exit", resolve))).toBe(1);
-    expect(c.log(m2)).toMatch(/m1 at \S+ is an etcd [\d.]+, and m2 is a Trimast/);
+    expect(c.log(m2)).toMatch(/m1 at \S+ runs etcd [\d.]+, and m2 runs Trimast/);
 
     c.startMaster(m3, flagsOf(c, ["m3"]));
     await c.ready([m3]);

@@ -96,7 +96,7 @@ describe("a restored cluster", () => {
     const taken = await at.run(["snapshot", "restore", "b.db", "--data-dir", "taken"]);
     expect([taken.code, taken.stderr]).toEqual([1, expect.stringContaining("TE0602 taken/pki holds other keys than b.db.cluster")]);
     expect(readdirSync(at.path("taken"))).toEqual(["pki"]);
-    expect(await at.done("snapshot", "restore", "b.db", "--data-dir", "new")).toContain("3 hollow nodes; keys as before");
+    expect(await at.done("snapshot", "restore", "b.db", "--data-dir", "new")).toContain("3 hollow nodes; the private keys are unchanged");
     expect(at.clusterFile("new").spec).toEqual({ ...before.spec, schedulerConfig: at.path("new", "scheduler-config.yaml") });
     await start("--data-dir", "new");
     await nodesJoin("new", ["node-1", "node-2", "node-3"]);
@@ -115,7 +115,7 @@ describe("a restored cluster", () => {
 
     const said = await at.done("snapshot", "restore", "b.db", "--data-dir", "new", "--masters", "1", "--ports", "auto");
     expect(said).toMatch(/roles store, apiserver, scheduler, controllers, registry; 3 hollow nodes/);
-    expect(said).toMatch(/copy ca.crt, ca.key and sa.key from the old DATA-DIR\/pki to new\/pki before the first start/);
+    expect(said).toMatch(/copy ca.crt, ca.key and sa.key from OLD-DATA-DIR\/pki to new\/pki before starting/);
     await start("--data-dir", "new");
     await converges(TestApi.of(at.path("new")), "fresh");
     expect(await isKnown("new", token)).toBe(false);

@@ -153,7 +153,7 @@ test("the key of tokens changes, and a master that is down holds the phase", { t
     return ended.stderr.includes("phase trust still waits for master m3") && ended;
   });
   expect([held.code, held.stderr]).toEqual([3, expect.stringContaining("trimast remove --data-dir m1 m3")]);
-  expect((await rotate("authority")).stderr).toContain("a rotation of the tokens is in phase trust");
+  expect((await rotate("authority")).stderr).toContain("another rotation (tokens) is unfinished, in phase trust");
   startMaster("m3");
   await until("m3 serves", () => get(withToken("m3", oldToken), "/api"));
   const everywhere = (token: string) => Promise.all(NAMES.map((name) => get(withToken(name, token), "/api")));

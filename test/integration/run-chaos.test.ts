@@ -44,7 +44,7 @@ describe.skipIf(lacks(missingLinux(), missingUnless(KUBECTL, "kubectl")))("run -
     const script = `until grep -qs "steps aside" logs/m*.log; do sleep 0.2; done
       until grep -qs "serves again" logs/m*.log; do sleep 0.2; done`;
     const { code, stderr } = await runScript(["--nodes", "1"], script);
-    expect([code, stderr]).toEqual([0, expect.stringMatching(/no request of the command was seen.*none of the command was seen/s)]);
+    expect([code, stderr]).toEqual([0, expect.stringMatching(/saw no requests from the command.*saw no writes from the command/s)]);
   });
 
   test("reports a watch that skips events, and fails the run for it with --strict", async () => {
@@ -73,7 +73,7 @@ describe.skipIf(lacks(missingLinux(), missingUnless(KUBECTL, "kubectl")))("run -
     const script = `kill -STOP $PPID; trap 'kill -CONT $PPID' EXIT
       trimast kill m2; "${process.execPath}" -e '${holdsPort}' $PPID`;
     const { code, stderr } = await runScript(["--roles", "store"], script);
-    expect([code, stderr]).toEqual([0, expect.not.stringMatching(/did not recover|unknown/)]);
+    expect([code, stderr]).toEqual([0, expect.not.stringMatching(/did not recover|unknown|be checked/)]);
   });
 
   test("a signal ends the wait for a master that does not recover", async () => {
@@ -81,7 +81,7 @@ describe.skipIf(lacks(missingLinux(), missingUnless(KUBECTL, "kubectl")))("run -
       trimast kill m2; rm -r m2
       (while kill -0 $$; do sleep 0.2; done; while [ -e cluster.json ] && kill -TERM $PPID; do sleep 0.2; done) >/dev/null 2>&1 &`;
     const { stderr } = await runScript(["--roles", "store"], script);
-    expect(stderr).toMatch(/Ctrl-C skips that.*lost is unknown.*the last check was interrupted/s);
+    expect(stderr).toMatch(/Ctrl-C skips that.*not all acknowledged writes could be checked.*the last check was interrupted/s);
   });
 
   test.each([

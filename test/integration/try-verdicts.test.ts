@@ -42,9 +42,9 @@ describe.skipIf(lacks(missingProgram("etcdctl")))("trimast try", () => {
     const program = `await loop((value) => put("out", value).catch(() => appendFileSync(process.env.TRIMAST_TRY_DIR + "/dropped", "")));`;
     const check = 'cd "$TRIMAST_TRY_DIR"; echo >> checks; test ! -e dropped || test $(wc -l < checks) -gt 60';
     const { code, stdout } = await search("late", program, ["--only", "write-throttle", "--check", check]);
-    expect([code, stdout]).toEqual([0, expect.stringMatching(/: late, healed after \d+ s\n.*--check exited.*\(1 late\)/s)]);
+    expect([code, stdout]).toEqual([0, expect.stringMatching(/: late, recovered after \d+ s\n.*--check exited.*\(1 late\)/s)]);
     const again = await at.run(["try", "--plan", "try/1.json", "--patience", "1s", "--", process.execPath, "program.mjs"], { cwd: "late" });
-    expect([again.code, again.stdout]).toEqual([1, expect.stringContaining("the patience was a deadline")]);
+    expect([again.code, again.stdout]).toEqual([1, expect.stringContaining("the recovery timeout was a hard deadline")]);
   });
 
   test.concurrent("calls a lock that a retry releases once more another trace", async ({ expect }) => {

@@ -34,7 +34,7 @@ describe.skipIf(lacks(missingProgram("kubectl"), missingProgram("etcdctl")))("tr
       /3 runs without faults agree: 2 writes, 1 watch\n.*plan 1 of 2: its write 1, "create secrets.*\n +secrets.size\(\) <= 1 is false/,
     );
     expect(stdout).toMatch(
-      /again: trimast try --plan try\/1.json -- .*\n.*trimast replay try\/1.recording.gz.*\n.*partial run: 1 of \d+ plans played.*\n.*1 of 2 plans failed \(1 not played\)/,
+      /rerun: trimast try --plan try\/1.json -- .*\n.*trimast replay try\/1.recording.gz.*\n.*partial run: 1 of \d+ plans played.*\n.*1 of 2 plans failed \(1 not played\)/,
     );
     expect(at.read("invariant/out/junit.xml")).toMatch(
       /tests="1" failures="1".*<failure type="invariant" message="secrets.size\(\) &#60;= 1/s,

@@ -23,7 +23,9 @@ const save = (...args: readonly string[]) => at.done("snapshot", "save", ...args
 const restore = (to: string) => at.run(["snapshot", "restore", at.path("b.db"), "--data-dir", at.path(to), "--ports", "auto"]);
 
 test("a backup names the volumes that it does not hold, and so does its restore", async () => {
-  expect(await save(at.path("b.db"))).toContain("not in it: 2 volumes of claims: shop/data, pvc-2; use --volumes to include them");
+  expect(await save(at.path("b.db"))).toContain(
+    "not included in the backup: 2 volumes of claims: shop/data, pvc-2; use --volumes to include them",
+  );
   const { stdout, code } = await restore("without");
   expect(code).toBe(0);
   expect(stdout).toContain("not in the backup: the files of 2 volumes of claims: shop/data, pvc-2");

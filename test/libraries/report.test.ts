@@ -5,7 +5,7 @@ import { findDisagreements, parseFindings } from "./report.js";
 const HISTORY: readonly Change[] = [1, 2, 3, 4].map((revision) => ({ scope: "k/", key: "k/a", kind: "put", revision, acknowledgedMs: 0 }));
 const skipped = (count: number, revision: number): string =>
   `skipped ${count} events in 1 resumption; the first is "k/a" at revision ${revision}, after "kill" at +2 s`;
-const DEAF = 'deaf since "kill" at +2 s; the first event that it missed is "k/a" at revision 2';
+const DEAF = 'not reopened since "kill" at +2 s; the first event that it missed is "k/a" at revision 2';
 
 /** `receipts` is short for a client's lines: "put 1, list 3". */
 function compare(receipts: string, finding: string | undefined, isDeaf = false): string {

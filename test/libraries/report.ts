@@ -3,7 +3,7 @@ import type { Subject } from "./subjects.js";
 
 const PHRASES = {
   skipped: /^skipped (\d+) /,
-  deaf: /^deaf since [^(]*(?:\((\d+) watches)?/,
+  deaf: /^not reopened since [^(]*(?:\((\d+) watches)?/,
   "would skip": /^would have skipped /,
   "not judged": /^(\d+) not judged/,
   repeated: /^was sent (\d+) /,

@@ -15,7 +15,7 @@ export interface MachineSetupFlags {
   readonly name?: string;
   readonly address?: string;
   readonly images?: readonly string[];
-  /** Whether the machine runs a node. `--no-node` turns it off. */
+  /** Whether the machine runs a Kubernetes node. `--no-node` turns it off. */
   readonly node: boolean;
   /** Whether to install a systemd unit. `--no-service` turns it off. */
   readonly service: boolean;
@@ -28,10 +28,11 @@ export function readMachineSetupFlags(flags: MachineSetupFlags): MachineSetupOpt
   const dataDir = resolveMachineDir(flags);
   const phase = readMachineFile(dataDir)?.phase.kind;
   // After setup, the --images paths are only compared with the stored ones, so the archives need not exist any more.
-  // The phases "founding" and "joining" mean that an earlier `init` or `join` has not finished.
+  // The phase "founding" means that an earlier `init` has not finished, and "joining" means the same for `join`.
   const isSetUp = phase !== undefined && phase !== "founding" && phase !== "joining";
   const images = isSetUp ? flags.images?.map((file) => resolve(file)) : readSettingFlags(flags, ["images"]).images;
-  // The systemd unit runs this same program. `stayDownCode` is the exit code after which systemd must not restart it.
+  // The systemd unit runs this same program. Here, `node` is the path of the Node.js executable, and `stayDownCode` is the exit code
+  // after which systemd must not restart the service.
   const unit = { node: process.execPath, program: assertDefined(process.argv[1], "the path of the program"), stayDownCode: EXIT.stayDown };
   return { dataDir, name: flags.name, address: flags.address, images, hasNode: flags.node, unit: flags.service ? unit : undefined };
 }

@@ -9,7 +9,7 @@ import { printJoinCommands, printSetupEvent, rethrowStartError } from "./print.j
 
 export interface InitFlags extends MachineSetupFlags {
   readonly config?: string;
-  /** A virtual IP address that one healthy master at a time holds for clients. */
+  /** The value of --front: a virtual IP address for the API, which one healthy master (control-plane machine) holds at a time. */
   readonly front?: string;
   readonly tlsSan?: readonly string[];
 }
@@ -22,7 +22,7 @@ export async function init(flags: InitFlags, out: Out): Promise<ExitCode> {
   const setup = readMachineSetupFlags(flags);
   const { dataDir } = setup;
   const { tlsSan } = readSettingFlags(flags, ["tlsSan"]);
-  const options = { ...setup, config: flags.config, front: flags.front, ...(flags.tlsSan ? { tlsSan } : { defaultTlsSan: tlsSan }) };
+  const options = { ...setup, config: flags.config, front: flags.front, tlsSan };
   const joinCommands = await initMachine(options, (event) => printEvent(event, dataDir, out)).catch(rethrowStartError);
   // There are no join commands if this machine had already been initialized.
   if (joinCommands === undefined) out.print(addDataDirToHint("    next: trimast status, or trimast token create", dataDir));

@@ -49,10 +49,10 @@ const readOptions = (flags: JoinFlags): Omit<JoinOptions, "token"> => ({
 
 function readToken(flags: JoinFlags): JoinToken {
   if (flags.token !== undefined && flags.tokenFile !== undefined)
-    throw new CliError("TE0002", "the token is given twice", { fix: "leave out the argument, or --token-file" });
+    throw new CliError("TE0002", "the token is given twice", { fix: "pass the token either on the command line or with --token-file" });
   const text = readSecretFlag("--token", flags.token, flags.tokenFile);
   const token = parseJoinToken(text ?? "");
-  const fix = "trimast token create, on a master, prints the whole line";
+  const fix = "run trimast token create on a master, which prints the complete join command";
   if (token === undefined) throw new CliError("TE0002", `the token is ${text === undefined ? "missing" : "incomplete"}`, { fix });
   if (flags.worker && !flags.node)
     throw new CliError("TE0002", "--worker cannot be combined with --no-node, because a worker runs only a node");
@@ -62,6 +62,7 @@ function readToken(flags: JoinFlags): JoinToken {
   return token;
 }
 
+/** Describes the role in the store's Raft cluster that a new master has joined as. */
 const JOINED_AS = {
   member: "is a member",
   learner: "has joined as a learner",
@@ -72,11 +73,12 @@ function printEvent(event: JoinEvent, dataDir: string, out: Out): void {
   const print = (line: string): void => out.print(ok(out.style, line));
   switch (event.kind) {
     case "joinedEarlier":
-      return print(`${event.name} has joined with this token already`);
+      return print(`${event.name} has already joined with this token`);
     case "workerJoined":
       return print(`${event.machine.name} at ${event.machine.address} has joined as a worker`);
     case "masterJoined":
       print(`${event.machine.name} at ${event.machine.address} ${JOINED_AS[event.as]}   data ${dataDir}`);
+      // `setAside` is the directory to which the machine's previous data was moved.
       if (event.setAside !== undefined) print(`its earlier data is kept in ${event.setAside}`);
       return;
     // The masters have promoted or demoted themselves to keep the number of Raft voters odd.

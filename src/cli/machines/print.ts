@@ -25,9 +25,10 @@ export function printSetupEvent(event: Warning | LaunchEvent, dataDir: string, o
     case "warning":
       return printWarnings([event.text], out);
     case "unitStarted":
-      out.print(ok(out.style, `${UNIT} is started, and starts with the machine`));
+      out.print(ok(out.style, `${UNIT} is running, and will start at boot`));
       return printWarnings(unitWarnings(process.execPath, process.env), out);
-    // No systemd unit was started, so the user has to run the service.
+    // No systemd unit was started, so the user has to run the service. `toTypeableHint` puts `npx` before the command
+    // if this process was started through npm.
     case "serviceNeeded":
       return out.print(
         warn(
@@ -37,6 +38,7 @@ export function printSetupEvent(event: Warning | LaunchEvent, dataDir: string, o
           ),
         ),
       );
+    // `event.part` is "master" or "node".
     case "ready":
       return out.print(ok(out.style, `${event.part} ${event.name} is ready`));
   }
@@ -45,7 +47,7 @@ export function printSetupEvent(event: Warning | LaunchEvent, dataDir: string, o
 export function printJoinCommands(dataDir: string, joinCommands: readonly JoinCommand[], out: Out): void {
   const createTokenCommand = `trimast token create${dataDirFlag(dataDir)}`;
   out.print(
-    `\n  Run one of these commands on each additional master. Each can be used once, within an hour; \`${createTokenCommand}\` prints another, also for --worker.\n`,
+    `\n  Run one of these commands on each additional master. Each can be used once, within an hour.\n  To get another command, run \`${createTokenCommand}\`. Add --worker to join a worker.\n`,
   );
   for (const { command } of joinCommands) out.print(`    ${command}\n`);
   out.print(`  For kubectl here: ${kubeconfigExportCommand(kubeconfigPath(dataDir))}`);
@@ -56,7 +58,7 @@ export function printVoters(view: ClusterView, out: Out): void {
   for (const line of quorumLines(out.style, view)) out.print(line);
   // As in etcd, a member that was added but has never started has an empty name.
   const learners = (clusterMembers(view.members) ?? []).filter((m) => m.isLearner && m.name !== "").map((m) => m.name);
-  if (learners.length > 0) out.print(`    without a vote, since an even number of voters adds no fault tolerance: ${learners.join(", ")}`);
+  if (learners.length > 0) out.print(`    non-voting, because an even number of voters adds no fault tolerance: ${learners.join(", ")}`);
 }
 
 /** Rethrows an operation's error. If a master failed to start, the error gets the code of the underlying cause. */

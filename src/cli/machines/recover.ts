@@ -15,7 +15,10 @@ import { printJoinCommands, printSetupEvent, rethrowStartError } from "./print.j
 
 export interface RecoverFlags extends MachineSetupFlags {
   readonly from?: string;
-  /** The virtual IP address that one healthy master at a time holds for clients. `--no-front` makes it false. */
+  /**
+   * The value of `--front`: a virtual IP address for clients, which is held by one healthy master at a time. `--no-front` sets it to
+   * false.
+   */
   readonly front?: string | false;
   readonly bumpRevision?: string;
   readonly yes?: boolean;
@@ -62,10 +65,12 @@ function describeLosses({ name, others, backup, bump }: RecoveryPlan): readonly 
       : `all writes after revision ${backup.revision} are lost; the backup was saved at ${backup.savedAt ?? "an unknown time"}`,
     ...(backup?.hasOtherKeys
       ? [
-          "the backup's keys differ from this machine's, which are kept: run trimast rotate tokens afterwards, to renew the tokens in Secrets",
+          "the backup's CA or token signing keys differ from this machine's, which are kept: " +
+            "run trimast rotate tokens afterwards, to renew the tokens in Secrets",
         ]
       : []),
-    `the revision goes ${bump} above the highest on this machine. Clients may have seen higher revisions elsewhere: after a recovery or restore on another machine, give a larger --bump-revision`,
+    `the revision is raised to ${bump} above the highest revision on this machine. Clients may have seen higher revisions elsewhere: ` +
+      "after a recovery or restore on another machine, give a larger --bump-revision",
   ];
 }
 
@@ -76,20 +81,24 @@ function printEvent(event: RecoverEvent, dataDir: string, out: Out): void {
   if (event.kind !== "replaced") return printSetupEvent(event, dataDir, out);
   const hasUncommitted = event.keptRevision > event.committedRevision;
   print(
-    `${event.name} goes on alone as cluster ${event.clusterId}, with all writes up to revision ${event.committedRevision}; later ones ${hasUncommitted ? "may be" : "are"} lost`,
+    `${event.name} continues as the only master of cluster ${event.clusterId}, ` +
+      `with all writes up to revision ${event.committedRevision}; later ones ${hasUncommitted ? "may be" : "are"} lost`,
   );
   if (hasUncommitted)
     print(
       `it also keeps its revisions up to ${event.keptRevision}, which it did not know to be committed: the old cluster may have used them for other writes`,
     );
-  if (event.setAside !== undefined) print(`its earlier data is kept in ${event.setAside}`);
-  print(`the revision is raised to ${event.newRevision}; the highest that this machine knew was ${event.highestKnownRevision}`);
+  const oldDataPath = event.setAside;
+  if (oldDataPath !== undefined) print(`its earlier data is kept in ${oldDataPath}`);
+  print(`the revision is raised to ${event.newRevision}; the highest revision known to this machine was ${event.highestKnownRevision}`);
 }
 
 function printOldMasters({ oldMasters }: RecoveryResult, out: Out): void {
   const masters = oldMasters.map(({ name, peerUrl }) => `${name} (${hostOf(peerUrl)})`).join(", ");
   if (masters === "") return;
-  out.print(`  Former masters will be stopped until they rejoin: ${masters}. If one is permanently lost: trimast remove NAME`);
+  out.print(
+    `  If these old masters come back, they are stopped and must rejoin: ${masters}. If one is permanently lost: trimast remove NAME`,
+  );
   out.print(
     warn(
       out.style,

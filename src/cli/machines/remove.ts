@@ -12,14 +12,17 @@ export interface RemoveFlags {
 }
 
 /**
- * Implements `trimast remove`, which drains a machine and removes it from a multi-machine cluster. An "old master"
- * belonged to the cluster before a `trimast recover`, so only the record of it is removed.
+ * Implements `trimast remove`, which drains a machine and removes it from a multi-machine cluster.
+ *
+ * `name` may also be an "old master": a master of the cluster that `trimast recover` has replaced. The new cluster keeps trying to
+ * notify such a master that it was replaced and must stop. Removing it only ends those attempts.
  */
 export async function remove(name: string, flags: RemoveFlags, out: Out): Promise<ExitCode> {
   const options = { dataDir: dataDirOf(flags.dataDir, process.env), name, force: flags.force === true };
   const removed = await removeMachine(options, (event) => printEvent(event, out));
   if (removed === "oldMaster") return EXIT.done;
   const next = removed === "thisMachine" ? "trimast uninstall" : `trimast uninstall on ${name}, which still has its data and credentials`;
+  // `rotate authority` replaces the cluster's certificate authority.
   out.print(
     `    next: ${next}. If that machine may be compromised: trimast token rm for its token, trimast rotate authority, and trimast rotate tokens`,
   );

@@ -7,17 +7,25 @@ import { startError } from "../verbs/master.js";
 import { resolveMachineDir } from "./flags.js";
 
 /**
- * After these errors a restart would fail in the same way, so the exit code tells systemd not to try it. In order, they
- * mean: unrepairable data, missing certificates, lost data, a different cluster, and a machine that is not set up.
+ * After these errors a restart would fail in the same way, so the process exits with `EXIT.stayDown`, which tells systemd not to restart
+ * it.
  */
-const NON_RETRYABLE_CODES: readonly ErrorCode[] = ["TE0108", "TE0114", "TE0119", "TE0120", "TE1001"];
+const NON_RETRYABLE_CODES: readonly ErrorCode[] = [
+  "TE0108", // The data is damaged and cannot be repaired.
+  "TE0114", // Certificates are missing.
+  "TE0119", // The master has lost its data.
+  "TE0120", // The other masters belong to a different cluster.
+  "TE1001", // The machine has not been set up.
+];
 
 /**
  * Implements `trimast serve`, which runs this machine's master and node in the foreground. The systemd service runs
  * this command.
  */
 export async function serve(flags: { readonly dataDir?: string }): Promise<ExitCode> {
-  return serveMachine(resolveMachineDir(flags), createNodeLog({})).catch(async (error: unknown) => {
+  const dataDir = resolveMachineDir(flags);
+  const stderrLog = createNodeLog({});
+  return serveMachine(dataDir, stderrLog).catch(async (error: unknown) => {
     if (!(error instanceof MasterStartError || error instanceof OperationError)) throw error;
     const { code, message, fix, exit } =
       error instanceof MasterStartError ? await startError(error.master, error.cause) : toCliError(error);

@@ -22,8 +22,9 @@ export interface TokenFlags {
 /** Only the command goes to standard output, so that a script can run it on the other machine. */
 export async function tokenCreate(flags: TokenFlags, out: Out): Promise<ExitCode> {
   const options = { ttlMs: parseTtl(flags), dataDir: dataDirOf(flags.dataDir, process.env) };
-  const { invitation: joinCommand, server } = await createToken(options, flags.worker ? "worker" : "master");
-  out.print(flags.output === "json" ? JSON.stringify(joinCommand) : joinCommand.command);
+  // `invitation.command` is the command line with which the other machine joins.
+  const { invitation, server } = await createToken(options, flags.worker ? "worker" : "master");
+  out.print(flags.output === "json" ? JSON.stringify(invitation) : invitation.command);
   warnIfLoopback(options.dataDir, server, out);
   return EXIT.done;
 }
@@ -46,11 +47,11 @@ function parseTtl({ ttl }: TokenFlags): number | undefined {
 }
 
 function warnIfLoopback(dataDir: string, server: string, out: Out): void {
-  // `complain` prints to standard error, and `advise` returns the fix that suits the way the cluster was started.
-  if (isLoopback(hostOf(server)))
-    out.complain(
-      addDataDirToHint(`other machines cannot reach this address: ${advise("loopbackOnly", detectClusterKind(dataDir))}`, dataDir),
-    );
+  if (!isLoopback(hostOf(server))) return;
+  // The suggested fix depends on the command with which the cluster was started.
+  const fix = advise("loopbackOnly", detectClusterKind(dataDir));
+  // `complain` prints to standard error.
+  out.complain(addDataDirToHint(`other machines cannot reach this address: ${fix}`, dataDir));
 }
 
 export async function tokenList(flags: TokenFlags, out: Out): Promise<ExitCode> {
@@ -70,6 +71,6 @@ function expiryText(expires: string | null): string {
 /** Each argument is a token's id, or the whole token. */
 export async function tokenRemove(tokens: readonly string[], flags: TokenFlags, out: Out): Promise<ExitCode> {
   const ids = tokens.map((token) => token.split(".")[0] ?? "");
-  await removeTokens(dataDirOf(flags.dataDir, process.env), ids, ({ id }) => out.print(ok(out.style, `token ${id} has ended`)));
+  await removeTokens(dataDirOf(flags.dataDir, process.env), ids, ({ id }) => out.print(ok(out.style, `token ${id} revoked`)));
   return EXIT.done;
 }

@@ -17,13 +17,15 @@ export interface UninstallFlags {
 
 /**
  * Implements `trimast uninstall`, which removes the systemd service, the pods and the data that `init` or `join` put on
- * this machine.
+ * this machine. `out` is the terminal to which it prints.
  */
 export async function uninstall(flags: UninstallFlags, out: Out): Promise<ExitCode> {
   const dataDir = resolveMachineDir(flags);
   const print = (line: string): void => out.print(ok(out.style, line));
   const confirm = ({ machine, data }: UninstallPlan): Promise<boolean> => {
-    out.print(warn(out.style, `this ends ${machine.name}${machine.node ? " and its pods" : ""}${data.length > 0 ? ", and deletes:" : ""}`));
+    out.print(
+      warn(out.style, `this will stop ${machine.name}${machine.node ? " and its pods" : ""}${data.length > 0 ? ", and delete:" : ""}`),
+    );
     for (const item of data) out.print(`      ${describeData(item)}`);
     return confirmDestructiveAction(flags, "uninstall", out);
   };
@@ -33,12 +35,12 @@ export async function uninstall(flags: UninstallFlags, out: Out): Promise<ExitCo
   );
   // "noMachine" means that `init` or `join` has not set up this directory. A systemd unit may still have existed.
   if (result.kind === "noMachine")
-    print(result.hadUnit ? `removed ${UNIT}; ${dataDir} holds no data of it` : `nothing is installed in ${dataDir}`);
+    print(result.hadUnit ? `removed ${UNIT}; no data was found in ${dataDir}` : `nothing is installed in ${dataDir}`);
   if (result.kind === "dataKept")
     print(`${result.name} is stopped, data kept in ${dataDir}. To start it again, repeat the command that set it up`);
   // `mayBeListed` is true if the cluster may still list this machine as a member or a node.
   if (result.kind === "deleted" && result.mayBeListed)
-    out.print(`    next, if not done already: trimast remove ${result.name}, on a master`);
+    out.print(`    next: run trimast remove ${result.name} on a master, unless you already have`);
   return result.kind === "declined" ? EXIT.failed : EXIT.done;
 }
 
@@ -50,7 +52,7 @@ const FOLDER_DESCRIPTIONS = {
 const MEGABYTE = 2 ** 20;
 
 function describeData(data: StoredData): string {
-  if (data.kind === "volumes") return `${listVolumes(data.volumes)}, of which no other machine has a copy`;
+  if (data.kind === "volumes") return `${listVolumes(data.volumes)} (no other machine has a copy)`;
   if (data.kind === "node") return `${data.path}: the node's images, logs and certificate`;
   return `${data.path}: ${FOLDER_DESCRIPTIONS[data.kind]} (${megabytes(Math.max(data.bytes, MEGABYTE))})`;
 }

@@ -4,6 +4,8 @@ import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { runTrimastCommand } from "../terminal/index.js";
 import { type NodeImagesFlags, resolveNodeLocation } from "./node-images.js";
 
+const WRONG_VALUE_CODE = "TE0002";
+
 export interface BuildFlags extends NodeImagesFlags {
   readonly engine?: string;
 }
@@ -15,7 +17,7 @@ export interface BuildFlags extends NodeImagesFlags {
 export async function imageBuild(args: readonly string[], flags: BuildFlags): Promise<ExitCode> {
   const tags = parseTags(args);
   if (tags.length === 0)
-    throw new CliError("TE0002", "the image needs the name that pods use", {
+    throw new CliError(WRONG_VALUE_CODE, "an image name is required, so that pods can refer to the image", {
       fix: `trimast image build -t NAME ${args.join(" ")}`.trimEnd(),
     });
   for (const tag of tags) checkName(tag);
@@ -31,7 +33,7 @@ function checkName(tag: string): void {
     // Expanding the name to its full form throws if it is not a valid image reference.
     fullName(tag);
   } catch (error) {
-    throw new CliError("TE0002", `-t ${tag}: ${(error as Error).message}`, { fix: "trimast image build -t shop:1 ." });
+    throw new CliError(WRONG_VALUE_CODE, `-t ${tag}: ${(error as Error).message}`, { fix: "trimast image build -t shop:1 ." });
   }
 }
 
@@ -47,7 +49,7 @@ export function parseTags(args: readonly string[]): readonly string[] {
 function parseEngine(requested: string | undefined): Engine | undefined {
   const match = ENGINES.find((engine) => engine === requested);
   if (requested !== undefined && match === undefined)
-    throw new CliError("TE0002", `--engine ${requested}: must be one of ${ENGINES.join(", ")}`, {
+    throw new CliError(WRONG_VALUE_CODE, `--engine ${requested}: must be one of ${ENGINES.join(", ")}`, {
       fix: "omit it to use the engine that is installed",
     });
   return match;

@@ -7,7 +7,8 @@ import { CliError } from "../errors.js";
 import type { Out } from "../out.js";
 import { readSecretFlag } from "../secrets.js";
 
-// Finds the registry credentials for `trimast image pull` and `trimast image push`, and tries them in turn.
+// Finds the registry credentials for `trimast image pull` and `trimast image push`, and tries them in turn. A login is one
+// set of credentials.
 
 export interface LoginFlags {
   readonly creds?: string;
@@ -18,7 +19,7 @@ export type Logins = readonly (RegistryCredentials | undefined)[];
 
 /**
  * Returns the credentials from `--creds` if it is set, and otherwise those saved by `docker login`. Call it only once,
- * because the flag may read standard input.
+ * because the flag may read standard input. Warnings are printed to standard error with `out.complain`.
  */
 export async function findLogins(action: "pull" | "push", image: string, flags: LoginFlags, out: Pick<Out, "complain">): Promise<Logins> {
   const creds = readSecretFlag("--creds", flags.creds, flags.credsFile);

@@ -18,7 +18,7 @@ const IN_NAMESPACE_VARIABLE = "TRIMAST_IMAGES_INSIDE";
 export const resolveNodeLocation = ({ dataDir, rootDir }: NodeImagesFlags): NodeLocation =>
   rootDir === undefined ? { dataDir: dataDirOf(dataDir, process.env) } : { rootDir };
 
-/** Runs `work` with the images of one node on this machine. */
+/** Runs `work` with the images of the first node found on this machine. A running node is preferred. */
 export async function withNodeImages(flags: NodeImagesFlags, work: (images: NodeImages) => Promise<ExitCode>): Promise<ExitCode> {
   return runWithImages((await findNodes(resolveNodeLocation(flags))).slice(0, 1), ([images]) => work(images as NodeImages));
 }
@@ -32,6 +32,7 @@ async function runWithImages(nodes: readonly LocalNode[], work: (nodes: readonly
   if (!needsUserNamespace(nodes) || process.env[IN_NAMESPACE_VARIABLE] !== undefined) return withImages(nodes, work);
   // Re-execute the command in the same kind of namespaces as a rootless node uses: a user namespace that maps the
   // user's subordinate IDs, and a mount namespace.
-  const code = await rerunInNamespaces([...(await ownUserNamespace()), "--mount"], { [IN_NAMESPACE_VARIABLE]: "1" });
+  const unshareArguments = [...(await ownUserNamespace()), "--mount"];
+  const code = await rerunInNamespaces(unshareArguments, { [IN_NAMESPACE_VARIABLE]: "1" });
   return (code ?? EXIT.failed) as ExitCode;
 }

@@ -29,11 +29,11 @@ export function addTestingCommands(
     .option("--user <name>", "the client, as trimast clients lists it; system:anonymous has no credentials")
     .option("--store", "target its etcd gRPC calls instead of its API requests; the target is then a key prefix")
     .option("--for <duration>", "heal after this time, such as 10s")
-    .option("--times <n>", "stop after affecting this many requests (default: 1 for kills and for ends of watches and leases)")
+    .option("--times <n>", "stop after affecting this many requests (default: 1 for faults that kill a process or end a watch or lease)")
     .option("--verb <verb>", "only these requests: create, update, patch, delete, get, list; in the store put, delete, txn")
     .option("--object <namespace/name>", "only requests for this object")
     .option("--skip <n>", "let this many matching writes succeed first")
-    .option("--revision <n>", "for stale-list, watch-expire and watch-gone (default: the present one)")
+    .option("--revision <n>", "for stale-list, watch-expire and watch-gone (default: the current revision)")
     .option("--pid <pid>", "for kill: the client's process on this machine")
     .action(async (args, flags) => setExitCode(await (await import("../verbs/fault.js")).fault(args, flags, out)));
   addClusterSelectionFlags(program.command("clients"))
@@ -56,7 +56,7 @@ function addTryCommand(program: Command, out: Out, setExitCode: SetExitCode): vo
       "give the program the account, environment, volumes and webhooks of a Deployment that --setup installs",
     )
     .option("--as-pod", "with --for: append the container's arguments, and restart the program whenever it exits")
-    .option("--as <account>", "run the program as this service account, NAME or NAMESPACE/NAME (default: it may do everything)")
+    .option("--as <account>", "run the program as this service account, NAME or NAMESPACE/NAME (default: full permissions)")
     .option("--plan <file>", "rerun one plan, with the steps and settings in its file")
     .option("--invariant <cel>", "must hold at every revision, such as 'pods.size() <= 3'; may be repeated", collect)
     .option(
@@ -73,10 +73,13 @@ function addTryCommand(program: Command, out: Out, setExitCode: SetExitCode): vo
     )
     .option("--shard <i/n>", "run one of n shards of the plans, such as 1/4")
     .option("--ignore <resource:path>", "do not compare this field, such as databases:status.attempts; may be repeated", collect)
-    .option("--accept <file>", "known failures to accept: lines from the alarms.txt of an earlier run")
+    .option("--accept <file>", "known failures to accept: lines from alarms.txt, the list of failures that an earlier run wrote")
     .option("--restart", "start the program again when it dies, instead of failing the plan")
     .option("--quiet <duration>", "the program counts as idle after this long without a change (default: 1s)")
-    .option("--patience <duration>", "how long a wrong state may last before it fails (default: it is late after 20s, and wrong after 90s)")
+    .option(
+      "--patience <duration>",
+      "how long an incorrect state may last before the plan fails (default: 90s; a recovery that takes over 20s is reported as late)",
+    )
     .option("--step-limit <duration>", "how long a step may run while nothing changes (default: 1m, or --patience if longer)")
     // As in Kubemark, hollow nodes simulate pods without running containers.
     .option("--nodes <n>", "hollow nodes (default: 3)")

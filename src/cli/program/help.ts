@@ -16,7 +16,10 @@ export const HELP: Readonly<Record<string, Readonly<Record<string, Entry>>>> = {
     up: ["start a cluster on this machine, one process per master", "up", "up --masters 1 --runtime containers --detach"],
     down: ["stop all masters; the data stays", "down"],
     start: ["start stopped masters and container nodes", "start m2", "start --all"],
-    restart: ["restart masters, also on other machines; without names, everything here except containers", "restart --rolling"],
+    restart: [
+      "restart the named masters, even on other machines; by default, restart all local processes but keep containers running",
+      "restart --rolling",
+    ],
     reset: ["stop all masters and delete their data", "reset --yes"],
     ls: ["list your clusters with state, release, directory and context", "ls"],
     wait: ["wait until the cluster is ready, or has a quorum or leader", "wait --for ready --timeout 60s"],
@@ -27,7 +30,7 @@ export const HELP: Readonly<Record<string, Readonly<Record<string, Entry>>>> = {
     dashboard: ["print a single-use link to the dashboard", "dashboard --open"],
     doctor: ["check what this machine supports, for a bug report", "doctor"],
     config: ["show the configuration"],
-    "config print": ["print the effective configuration under the file's key names", "config print --show-origin"],
+    "config print": ["print the effective configuration, with the keys of the configuration file", "config print --show-origin"],
     explain: ["explain an error code, or list all", "explain TE0401"],
     record: ["record history, quorum and requests to a file for a bug report", "record fault.recording.gz --for 10m"],
     replay: ["serve a recording as an API without controllers", "replay fault.recording.gz --to-revision 4711"],
@@ -90,7 +93,7 @@ export const HELP: Readonly<Record<string, Readonly<Record<string, Entry>>>> = {
   "Multi-machine": {
     init: ["create a cluster: this machine becomes a master and a node, run by a service", "init", "init --address 10.0.0.1"],
     join: [
-      "add this machine to a cluster, with the line that init or token create prints; without a token, tell it a master's new address",
+      "add this machine to a cluster (init and token create print the command); without a token, update the address of a master",
       "join 10.0.0.1 TOKEN",
       "join 10.0.0.1 --worker --token-file -",
       "join 192.168.1.7",

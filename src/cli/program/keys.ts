@@ -19,6 +19,8 @@ export function addKeyCommands(program: Command, out: Out, setExitCode: SetExitC
     .action(async (flags) => setExitCode(await (await import("../verbs/kubeconfig.js")).kubeconfig(flags, out)));
   const rotate = program.command("rotate");
   const collect = (value: string, before: readonly string[] = []): readonly string[] => [...before, value];
+  // A rotation has three phases: "trust" accepts the new key or CAs too, "sign" starts to sign with them, and "drop"
+  // rejects the old ones. Only real nodes need a grace period, because simulated nodes run no containers.
   for (const kind of ["tokens", "authority"] as const)
     addClusterSelectionFlags(rotate.command(kind))
       .addOption(new Option("--until <phase>", "pause after this phase; repeat the command to continue").choices(["trust", "sign"]))

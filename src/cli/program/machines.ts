@@ -6,9 +6,12 @@ import { addClusterSelectionFlags } from "../which-cluster.js";
 
 type SetExitCode = (code: ExitCode) => void;
 
+const DEFAULT_ROUTE_ADDRESS_TEXT = "its address on the default route";
+
 const addDataDirFlag = (command: Command): Command =>
   command.option("--data-dir <dir>", `this machine's data directory (default: ${MACHINE_DIRECTORY}, or TRIMAST_DATA_DIR)`);
 
+/** `defaultAddressText` describes the default of --address in the help text. */
 const addMachineSetupFlags = (command: Command, defaultAddressText: string): Command =>
   addDataDirFlag(command)
     .option("--name <name>", "name of the master and the node (default: the machine's)")
@@ -22,7 +25,7 @@ const addMachineSetupFlags = (command: Command, defaultAddressText: string): Com
  * code is loaded on demand.
  */
 export function addMachineCommands(program: Command, out: Out, setExitCode: SetExitCode): void {
-  addMachineSetupFlags(program.command("init"), "that of the default route")
+  addMachineSetupFlags(program.command("init"), DEFAULT_ROUTE_ADDRESS_TEXT)
     .option("--front <ip>", "a virtual IP for clients: a free address in the masters' subnet, held by one healthy master")
     .option("--tls-san <names...>", "more host names and IP addresses of the API")
     .option("--config <file>", "a cluster configuration without masters; machines that join get a copy")
@@ -38,7 +41,7 @@ export function addMachineCommands(program: Command, out: Out, setExitCode: SetE
   addClusterSelectionFlags(program.command("remove <machine>"))
     .option("--force", "remove it even if its pods or volumes cannot be moved")
     .action(async (name, flags) => setExitCode(await (await import("../machines/remove.js")).remove(name, flags, out)));
-  addMachineSetupFlags(program.command("recover"), "that of the default route")
+  addMachineSetupFlags(program.command("recover"), DEFAULT_ROUTE_ADDRESS_TEXT)
     .option("--from <backup>", "recover from this backup instead of this master's data")
     .option("--front <ip>", "a different virtual IP, such as for a new site")
     .option("--no-front", "recover without a virtual IP")

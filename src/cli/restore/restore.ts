@@ -12,31 +12,46 @@ import { ok, type Style, warn } from "../style.js";
 import { printWarnings } from "../warnings.js";
 
 // Implements `trimast snapshot restore` and `trimast import`. Both create a new cluster's data directory, from a
-// snapshot or from a stopped etcd's data directory.
+// snapshot or from a stopped etcd's data directory. These sources contain only the store's data. The cluster's settings and its
+// private keys (of the CA, and for signing ServiceAccount tokens) come from the `.cluster` file that Trimast saves next to a snapshot.
+// A master is a control-plane process with one store member.
 
 export interface RestoreFlags extends ClusterFlags {
   readonly dataDir: string;
+  /** Another `.cluster` file, or an old data directory, from which to take the settings and private keys. */
   readonly from?: string;
+  /** With "auto", the new cluster gets free ports. */
   readonly ports?: string;
+  /** Restores only the member with this name, because the others are on other machines. */
   readonly name?: string;
+  /** This flag and `markCompacted` have the same meaning as in `etcdutl snapshot restore`. */
   readonly bumpRevision?: string;
   readonly markCompacted?: boolean;
 }
+
+/** Passed instead of `process.env` where TRIMAST_ environment variables are to be ignored. */
+const EMPTY_ENV = {};
 
 export async function restore(file: string, flags: RestoreFlags, out: Out): Promise<ExitCode> {
   const requestedBump = wholeNumber(flags.bumpRevision, "--bump-revision");
   if (requestedBump < 0) throw new CliError("TE0002", "--bump-revision must not be negative", { fix: "write a positive number" });
   const isBumped = requestedBump > 0;
   if (isBumped !== (flags.markCompacted === true)) {
-    throw new CliError("TE0002", "--bump-revision and --mark-compacted go together: clients must not watch from the skipped revisions", {
-      fix: "give both, or neither",
-    });
+    throw new CliError(
+      "TE0002",
+      "--bump-revision and --mark-compacted must be used together, so that clients cannot watch from the skipped revisions",
+      {
+        fix: "specify both flags, or neither",
+      },
+    );
   }
   const bumpRevision = flags.bumpRevision === undefined ? undefined : requestedBump;
   const restored = await restoreSnapshot({ ...(await resolveDestination(flags)), file, bumpRevision });
   for (const [name, member] of restored.members)
     out.print(ok(out.style, `${name} restored at revision ${member.revision}: ${describeMember(member)}`));
-  const bumpNotice = `Kubernetes data: revision raised by ${restored.bumpRevision} and marked compacted, so that its clients list again (off: --bump-revision 0)`;
+  const bumpNotice =
+    `the snapshot holds Kubernetes data: revision raised by ${restored.bumpRevision} and marked compacted, ` +
+    "so that clients relist (disable this with --bump-revision 0)";
   // Without --bump-revision, a snapshot that holds Kubernetes data is bumped by default, so tell the user.
   if (restored.bumpRevision !== requestedBump) out.print(ok(out.style, bumpNotice));
   return printRestored(restored, flags, out);
@@ -47,11 +62,14 @@ export async function importData(
   rawFlags: Partial<RestoreFlags> & { readonly walDir?: string },
   out: Out,
 ): Promise<ExitCode> {
-  const flags = { ...rawFlags, dataDir: resolveNonServiceDataDir(rawFlags.dataDir, {}) };
+  // This rejects the data directory of the system service that `trimast init` or `trimast join` has installed.
+  const flags = { ...rawFlags, dataDir: resolveNonServiceDataDir(rawFlags.dataDir, EMPTY_ENV) };
   const imported = await importEtcdDirectory({ ...(await resolveDestination(flags)), etcdDirectory, etcdWalDirectory: flags.walDir });
   for (const [name, member] of imported.members) {
-    const log = member.entries === 0 ? "" : `, ${member.entries} entries of its log`;
-    out.print(ok(out.style, `${name} has the data of ${etcdDirectory} at revision ${member.revision}: ${describeMember(member)}${log}`));
+    const walNote = member.entries === 0 ? "" : `, plus ${member.entries} entries from etcd's WAL`;
+    out.print(
+      ok(out.style, `${name} has the data of ${etcdDirectory} at revision ${member.revision}: ${describeMember(member)}${walNote}`),
+    );
   }
   return printRestored(imported, flags, out);
 }
@@ -60,9 +78,10 @@ const resolveDestination = async (flags: RestoreFlags): Promise<RestoreDestinati
   dataDir: flags.dataDir,
   from: flags.from,
   member: flags.name,
-  // With `--ports auto`, the restored cluster gets free ports.
-  wantsAuto: isAutoPorts(readFlagOrEnv(flags.ports, "ports", {})),
+  wantsAuto: isAutoPorts(readFlagOrEnv(flags.ports, "ports", EMPTY_ENV)),
+  // --config and --masters request a different configuration for the new cluster.
   cluster: selectsCluster(flags) ? await readRequestedCluster(flags) : undefined,
+  // If the restore is interrupted, the next startup tells the user to repeat this command.
   command: formatCommandLine(),
 });
 
@@ -73,12 +92,13 @@ const resolveDestination = async (flags: RestoreFlags): Promise<RestoreDestinati
 export const formatCommandLine = (): string =>
   `cd ${shellQuote(process.cwd())} && trimast ${process.argv.slice(2).map(shellQuote).join(" ")}`;
 
-const describeMember = ({ pairs: keyValuePairs, clusterId }: Restored): string => `${keyValuePairs} pairs, cluster ${clusterId}`;
+const describeMember = ({ pairs, clusterId }: Restored): string => `${pairs} key-value pairs, cluster ${clusterId}`;
 
 function printRestored(restored: RestoredCluster, flags: RestoreFlags, out: Out): ExitCode {
   const { dataDir } = flags;
   const { volumes } = restored;
   for (const line of describeRolesAndKeys(out.style, dataDir, restored)) out.print(line);
+  // A backup may include the files of the cluster's local PersistentVolumes.
   if (volumes.kind === "restored") out.print(ok(out.style, `restored ${listVolumes(volumes.volumes)}`));
   if (volumes.kind === "missing") out.print(warn(out.style, `not in the backup: the files of ${listVolumes(volumes.volumes)}`));
   printWarnings(restored.warnings, out);
@@ -92,23 +112,28 @@ function printRestored(restored: RestoredCluster, flags: RestoreFlags, out: Out)
 }
 
 /**
- * Describes the restored cluster's components (roles), its simulated (hollow) nodes, and whether it kept its CA and
- * token-signing keys.
+ * Describes the restored cluster's roles (the components that it runs, such as "store" and "apiserver"), its simulated (hollow) nodes,
+ * and whether it still has its old private keys (`hasKeys`). `sourcePath` is the `.cluster` file or old data directory that supplied the
+ * settings. It is undefined if none was found.
  */
 function describeRolesAndKeys(style: Style, dataDir: string, restored: RestoredCluster): readonly string[] {
   const { spec, hollowNodes, sourcePath, hasKeys } = restored;
   const roles = deriveRoles(spec);
   const summary = `roles ${roles.join(", ")}; ${hollowNodes} hollow node${hollowNodes === 1 ? "" : "s"}`;
   if (!roles.includes("apiserver")) return [ok(style, summary)];
-  if (hasKeys) return [ok(style, `${summary}; keys as before${sourcePath ? ` (${sourcePath})` : ""}: earlier kubeconfigs and tokens work`)];
+  if (hasKeys) {
+    const sourceNote = sourcePath ? ` (${sourcePath})` : "";
+    return [ok(style, `${summary}; the private keys are unchanged${sourceNote}, so existing kubeconfigs and tokens still work`)];
+  }
+  const settingsNote =
+    sourcePath === undefined
+      ? "a snapshot contains no settings, so these come from --config or are the defaults"
+      : `these settings come from ${sourcePath}`;
   return [
-    warn(
-      style,
-      `${summary}: ${sourcePath === undefined ? "the defaults of `up`, since a snapshot holds only keys and values" : `as ${sourcePath} says`}`,
-    ),
-    warn(style, "the cluster gets new keys: kubeconfigs, certificates and tokens in secrets from before will be refused"),
-    `    keep them: copy ca.crt, ca.key and sa.key from the old DATA-DIR/pki to ${shellQuote(pkiDirectory(dataDir))} before the first start,`,
-    "               or restore with --from OLD-DATA-DIR, which also restores roles, nodes and ports",
+    warn(style, `${summary}: ${settingsNote}`),
+    warn(style, "the cluster gets new private keys: existing kubeconfigs, certificates and tokens in Secrets will be rejected"),
+    `    to keep them valid: copy ca.crt, ca.key and sa.key from OLD-DATA-DIR/pki to ${shellQuote(pkiDirectory(dataDir))} before starting,`,
+    "                        or restore with --from OLD-DATA-DIR, which also restores roles, nodes and ports",
     "    otherwise, after starting: distribute the new kubeconfig, and remove data.token from secrets of type kubernetes.io/service-account-token",
   ];
 }

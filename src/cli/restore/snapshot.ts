@@ -13,9 +13,9 @@ export interface SaveFlags extends KvFlags {
 }
 
 /**
- * Implements `trimast snapshot save`, which saves a backup of the running store, like `etcdctl snapshot save`. For a
- * local cluster it also writes `clusterFile`, with the cluster's components (roles), nodes and private keys, and with
- * --volumes an archive of the persistent volumes.
+ * Implements `trimast snapshot save`, which saves a snapshot of the running store, like `etcdctl snapshot save`. If the cluster runs
+ * on this machine, the command also writes a second file (`clusterFile`) with the cluster's settings, nodes and private keys. With
+ * --volumes, it adds an archive of the persistent volumes. Together, these files are the backup.
  */
 export const save = (file: string, flags: SaveFlags, out: Out): Promise<ExitCode> =>
   withStore(flags, async ({ api }) => {
@@ -37,15 +37,21 @@ const savedJson = (file: string, { bytes, clusterFile, volumes }: SavedBackup): 
 function printSaved(file: string, { bytes, tookMs, clusterFile, volumes, hasPushedImages }: SavedBackup, out: Out): void {
   const { style } = out;
   out.print(ok(style, `saved ${file}: ${bytes} bytes in ${Math.round(tookMs)} ms`));
-  if (clusterFile !== undefined) out.print(ok(style, `saved ${clusterFile}: its roles, nodes and keys; keep the two together`));
-  if (volumes.kind === "leftOut") out.print(warn(style, `not in it: ${listVolumes(volumes.volumes)}; use --volumes to include them`));
+  if (clusterFile !== undefined)
+    out.print(ok(style, `saved ${clusterFile}: the cluster's settings, nodes and keys; keep this file with the snapshot`));
+  if (volumes.kind === "leftOut")
+    out.print(warn(style, `not included in the backup: ${listVolumes(volumes.volumes)}; use --volumes to include them`));
   if (volumes.kind === "saved") {
     out.print(ok(style, `saved ${volumes.file}: ${listVolumes(volumes.volumes)} (${volumes.bytes} bytes)`));
     if (volumes.isChanged)
-      out.print(warn(style, "files changed while they were copied: for a consistent copy, scale their pods down first"));
+      out.print(
+        warn(style, "volume files changed while they were being copied; for a consistent copy, first scale down the pods that use them"),
+      );
   }
   if (hasPushedImages)
-    out.print(warn(style, "not in it: layers of images that were pushed to this cluster: push them again after a restore"));
+    out.print(
+      warn(style, "not included in the backup: layers of images that were pushed to this cluster; push them again after a restore"),
+    );
   out.print(`    next: trimast snapshot status ${shellQuote(file)}`);
 }
 
@@ -66,6 +72,7 @@ export async function fileStatus(file: string, flags: { readonly output?: string
   if (flags.output === "json") out.print(JSON.stringify(info, undefined, 2));
   else {
     const { revision, records, index, term, bytes, sha256, members } = info;
+    // `index` and `term` are the snapshot's position in the Raft log.
     const rows = {
       revision,
       records,

@@ -32,13 +32,19 @@ export async function verify(flags: KvFlags, out: Out): Promise<ExitCode> {
     for (const client of clients) client.close();
   });
   if (report.checks.length === 0)
-    throw new CliError("TE0201", `no cluster and no member in ${dataDir}`, { fix: "trimast verify --data-dir DIR, or --endpoints URL" });
+    throw new CliError("TE0201", `no cluster or store member found in ${dataDir}`, {
+      fix: "trimast verify --data-dir DIR, or --endpoints URL",
+    });
   out.print(flags.output === "json" ? JSON.stringify(report, undefined, 2) : formatReport(out.style, report, dataDir));
   return report.verdict === "sound" ? EXIT.done : EXIT.failed;
 }
 
 const FORMATTERS = { sound: ok, unsound: bad, unknown: warn } as const;
 
+/**
+ * Formats the checks in one block for each `subject`, which is a member, an endpoint or "cluster". Each line begins with the
+ * `part` that was checked, such as "log" or "alarm".
+ */
 function formatReport(style: Style, { verdict, checks }: VerifyReport, dataDir: string | undefined): string {
   const subjects = [...new Set(checks.map((check) => check.subject))];
   const partWidth = Math.max(...checks.map((check) => check.part.length));

@@ -2,9 +2,20 @@ import { formatShortDuration } from "../../faults/table/index.js";
 import { type ChaosReport, gapDurationMs, type WatchFinding } from "../../testing/chaos/index.js";
 import { bad, ok, type Style, table, warn } from "../style.js";
 
-// Formats the report of `trimast run --chaos`, which injects faults into the masters while the user's command runs. The
-// report lists the faults, the errors and outages that the command saw, its API misuse (`conduct`), and any acknowledged
-// write that was lost.
+// Formats the report of `trimast run --chaos`, which injects faults into the masters (control-plane processes) while the user's command
+// runs. The report lists the faults, the errors and outages that the command saw, and any acknowledged write that was lost. It also lists
+// the command's violations of the rules for API clients, which the data and the output call its "conduct".
+//
+// What the command did is known from the masters' request logs (journals). If those are incomplete, `journalProblem` says why.
+//
+// A "resumption" is the client's reaction to a watch that a fault terminated. Each one has a verdict:
+// - "fine": the client resumed the watch correctly.
+// - "repeated": the client received some events twice, which is harmless.
+// - "skipped": the client missed events.
+// - "would skip": the client resumed in a way that can miss events, but no event occurred in the meantime.
+// - "deaf": the client never reopened the watch, although there were new events.
+// - "not judged": the evidence is inconclusive.
+// A `WatchFinding` groups similar resumptions whose verdict is not "fine".
 
 const FINDINGS_SHOWN = 30;
 const NONE = "-";
@@ -13,17 +24,24 @@ const pluralize = (count: number, one: string, many = `${one}s`): string => `${c
 const formatSpan = (fromMs: number, toMs: number): string =>
   Number.isFinite(toMs) ? formatShortDuration(Math.max(0, toMs - fromMs)) : "unknown";
 
-/** Returns whether `--strict` fails the run. If the masters' request logs (journals) are incomplete, no violation can be proven. */
-export function hasBrokenRule({ client: { conduct, watches }, journalProblem }: ChaosReport): boolean {
-  // `skipped` counts the watches that missed events when they resumed, and `deaf` those that were never reopened.
-  return journalProblem === undefined && conduct.length + watches.verdicts.skipped + watches.verdicts.deaf > 0;
+/**
+ * Returns whether the command violated a rule for API clients or missed watch events, which fails the run under `--strict`. Incomplete
+ * journals cannot prove a violation.
+ */
+export function hasBrokenRule({ client: { conduct: violations, watches }, journalProblem }: ChaosReport): boolean {
+  return journalProblem === undefined && violations.length + watches.verdicts.skipped + watches.verdicts.deaf > 0;
 }
 
 export function formatChaosReport(style: Style, report: ChaosReport): string {
+  // These are failures of masters that were not injected.
   const masterProblems = report.troubles.map((text) => warn(style, text));
   return [...faultLines(style, report), ...masterProblems, ...clientLines(style, report), ...lossLines(style, report)].join("\n");
 }
 
+/**
+ * Formats a table with one row for each fault. `fault.who` names the affected masters. The fault was removed at `endMs`, and all masters
+ * accepted writes again at `healedMs`.
+ */
 function faultLines(style: Style, report: ChaosReport): readonly string[] {
   const { faults, seed, startMs, endMs } = report;
   if (faults.length === 0) return [warn(style, `no fault was injected: the command exited after ${formatSpan(startMs, endMs)}`)];
@@ -59,11 +77,15 @@ function clientCells({ client: { requestGaps, watches }, faults, journalProblem 
 }
 
 function clientLines(style: Style, report: ChaosReport): readonly string[] {
-  const { requests, serverErrors, failedWrites, conduct, watches } = report.client;
-  if (report.journalProblem !== undefined) return [warn(style, "the command's gaps, its watches and its conduct are unknown")];
+  const { requests, serverErrors, failedWrites, conduct: violations, watches } = report.client;
+  if (report.journalProblem !== undefined)
+    return [warn(style, "the request logs are incomplete, so the command's requests and watches could not be checked")];
   if (requests === 0)
     return [
-      warn(style, 'no request of the command was seen: it must use KUBECONFIG or ETCD_ENDPOINTS (etcdctl --endpoints "$ETCD_ENDPOINTS")'),
+      warn(
+        style,
+        'the cluster saw no requests from the command: it must use KUBECONFIG or ETCD_ENDPOINTS (etcdctl --endpoints "$ETCD_ENDPOINTS")',
+      ),
     ];
   const errors = `${serverErrors} answered with a server error${serverErrors > 0 ? ` (${pluralize(failedWrites, "write")})` : ""}`;
   const isClean = !hasBrokenRule(report) && watches.isComplete && watches.verdicts["not judged"] === 0;
@@ -71,19 +93,21 @@ function clientLines(style: Style, report: ChaosReport): readonly string[] {
     (serverErrors < requests ? ok : warn)(style, `${pluralize(requests, "request")}, ${errors}`),
     ...silenceLines(style, report),
     ...watchLines(style, report),
-    ...conduct.map(({ user, text, count }) => bad(style, `conduct: ${user} ${text}${count > 1 ? ` (${count} times)` : ""}`)),
+    ...violations.map(({ user, text, count }) => bad(style, `conduct: ${user} ${text}${count > 1 ? ` (${count} times)` : ""}`)),
     ...(isClean ? [ok(style, "conduct: no broken rule was seen")] : []),
   ];
 }
 
 /**
- * Warns about faults that came after the command's last response, because it may have hung. The last fault is left out
- * if it was still active when the command ended.
+ * Warns about faults that came after the command's last response, because it may have hung. A fault is left out if the cluster
+ * had not yet recovered from it when the command exited.
  */
 function silenceLines(style: Style, { client: { lastServedMs }, faults, startMs, endMs }: ChaosReport): readonly string[] {
-  const untested = faults.filter((fault) => fault.startMs > lastServedMs && fault.healedMs < endMs).length;
-  const text = `the command got no response and no event after +${formatSpan(startMs, lastServedMs)}, so ${pluralize(untested, "fault")} did not test it`;
-  return untested === 0 ? [] : [warn(style, text)];
+  const faultsAfterLastResponse = faults.filter((fault) => fault.startMs > lastServedMs && fault.healedMs < endMs).length;
+  const since = `+${formatSpan(startMs, lastServedMs)}`;
+  const laterFaults = pluralize(faultsAfterLastResponse, "later fault");
+  const text = `the command got no response and no event after ${since}, so it was not tested against ${laterFaults}`;
+  return faultsAfterLastResponse === 0 ? [] : [warn(style, text)];
 }
 
 function watchLines(style: Style, report: ChaosReport): readonly string[] {
@@ -91,67 +115,76 @@ function watchLines(style: Style, report: ChaosReport): readonly string[] {
   const ended = Object.values(verdicts).reduce((sum, count) => sum + count, 0);
   const interrupted = isComplete ? [] : [warn(style, "watches: the last resumptions were not judged, because the check was interrupted")];
   if (opened === 0) return [];
-  if (ended === 0) return isComplete ? [warn(style, "watches: no fault ended one, so no resumption was judged")] : interrupted;
-  // A `repeated` watch received some events twice, which is harmless. "would skip" is an unsafe resumption that happened
-  // to miss no event.
+  if (ended === 0)
+    return isComplete ? [warn(style, "watches: no watch was terminated by a fault, so there was no resumption to check")] : interrupted;
   const parts = [
     [verdicts.fine + verdicts.repeated, "resumed without a skip"],
     [verdicts.skipped, "resumed with skipped events"],
-    [verdicts.deaf, "never came back"],
+    [verdicts.deaf, "never reopened"],
     [verdicts["would skip"], "resumed in a way that can skip events"],
     [verdicts["not judged"], "not judged"],
   ] as const;
   const counts = parts.filter(([count]) => count > 0).map(([count, label]) => `${count} ${label}`);
   const allResumedSafely = verdicts.fine + verdicts.repeated === ended && isComplete;
-  let mark = allResumedSafely ? ok : warn;
-  if (verdicts.skipped + verdicts.deaf > 0) mark = bad;
+  let formatHeadline = allResumedSafely ? ok : warn;
+  if (verdicts.skipped + verdicts.deaf > 0) formatHeadline = bad;
   const shown = findings.toSorted((a, b) => rankFinding(a) - rankFinding(b)).slice(0, FINDINGS_SHOWN);
   return [
-    mark(style, `watches: faults ended ${ended}; ${counts.join(", ")}`),
+    formatHeadline(style, `watches: ${ended} terminated by faults; ${counts.join(", ")}`),
     ...shown.map((finding) => `      ${formatFinding(finding, report)}`),
     ...(findings.length > shown.length ? [`      and ${findings.length - shown.length} more`] : []),
     ...interrupted,
   ];
 }
 
-/** If there are too many findings, harmless repetitions must not hide those that may mean lost events. */
+/** Findings are shown in this order, so that the most serious ones remain if the list is truncated. */
 const RANKS = { skipped: 0, deaf: 0, "would skip": 1, "not judged": 2, repeated: 3, fine: 4 } as const;
 const rankFinding = ({ first: { verdict } }: WatchFinding): number => RANKS[verdict.kind];
 
+/** Describes a finding by its first resumption. `times` is the number of its resumptions, and `events` counts the affected events. */
 function formatFinding(
   { first: { watch, verdict, fault, endedMs }, times, events }: WatchFinding,
   { faults, startMs }: ChaosReport,
 ): string {
   const subject = `${watch.user}, watch of ${watch.resource}${watch.selection && ` (${watch.selection})`}`;
+  // `fault` is an index into `faults`. It is undefined if the watch was terminated because its master died between two faults.
   const { name = "a master's death", startMs: faultMs = endedMs } = faults[fault ?? -1] ?? {};
   const cause = `"${name}" at +${formatSpan(startMs, faultMs)}`;
   const [resumptions, eventsText] = [pluralize(times, "resumption"), pluralize(events, "event")];
-  const first = "first" in verdict && verdict.first ? `${JSON.stringify(verdict.first.key)} at revision ${verdict.first.revision}` : "";
+  const firstEvent =
+    "first" in verdict && verdict.first ? `${JSON.stringify(verdict.first.key)} at revision ${verdict.first.revision}` : "";
   switch (verdict.kind) {
     case "skipped":
-      return `${subject}: skipped ${eventsText} in ${resumptions}; the first is ${first}, after ${cause}`;
+      return `${subject}: skipped ${eventsText} in ${resumptions}; the first is ${firstEvent}, after ${cause}`;
     case "deaf":
-      return `${subject}: deaf since ${cause}${times > 1 ? ` (${times} watches)` : ""}; the first event that it missed is ${first}`;
+      return `${subject}: not reopened since ${cause}${times > 1 ? ` (${times} watches)` : ""}; the first event that it missed is ${firstEvent}`;
     case "repeated":
       return `${subject}: was sent ${eventsText} again in ${resumptions}`;
     case "not judged":
       return `${subject}: ${times} not judged: ${verdict.why}`;
     default:
-      return `${subject}: would have skipped ${watch.side === "api" ? "deletions" : "events"} in ${resumptions} without a revision, but none happened meanwhile`;
+      // The verdict is "would skip". A Kubernetes watch without a revision starts with the current objects, so it only misses deletions.
+      return `${subject}: would have skipped ${watch.side === "api" ? "deletions" : "events"} in ${resumptions} without a start revision, but none occurred while it was disconnected`;
   }
 }
 
 /** Formats the `audit`, which checks that every acknowledged write is in the masters' history. */
 function lossLines(style: Style, { audit, client, journalProblem }: ChaosReport): readonly string[] {
-  const unknown = [...(journalProblem === undefined ? [] : [journalProblem]), ...audit.unknown];
+  // These are the reasons why a lost write may have gone unnoticed.
+  const uncertainties = [...(journalProblem === undefined ? [] : [journalProblem]), ...audit.unknown];
   if (audit.lost > 0) {
-    const examples = audit.examples.map(({ side, resource, name, isGone, revision, master }) => {
+    const examples = audit.examples.map(({ side, resource, name, isGone: isDeletion, revision, master }) => {
+      // `side` is "api" for a write through the Kubernetes API. Otherwise the write used the etcd API.
       const target = side === "api" ? `${resource}/${name}` : `key ${JSON.stringify(name)}`;
-      return `      the ${isGone ? "deletion" : "write"} of ${target} at revision ${revision} is not in the history of ${master}`;
+      return `      the ${isDeletion ? "deletion" : "write"} of ${target} at revision ${revision} is not in the history of ${master}`;
     });
     return [bad(style, `at least ${pluralize(audit.lost, "acknowledged write")} lost`), ...examples];
   }
-  if (unknown.length === 0 && client.writes === 0) return [warn(style, "no write was lost, but none of the command was seen")];
-  if (unknown.length === 0) return [ok(style, `0 of ${pluralize(client.writes, "acknowledged write")} lost`)];
-  return [warn(style, "whether an acknowledged write was lost is unknown; no loss was seen"), ...unknown.map((why) => `      ${why}`)];
+  if (uncertainties.length === 0 && client.writes === 0)
+    return [warn(style, "no write was lost, but the cluster saw no writes from the command")];
+  if (uncertainties.length === 0) return [ok(style, `0 of ${pluralize(client.writes, "acknowledged write")} lost`)];
+  return [
+    warn(style, "no lost write was found, but not all acknowledged writes could be checked"),
+    ...uncertainties.map((why) => `      ${why}`),
+  ];
 }

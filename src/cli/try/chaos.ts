@@ -12,11 +12,16 @@ const SEED_MAX = 2 ** 32 - 1;
 /** Random seeds stay below this, so that they are short enough to type. */
 const RANDOM_SEED_LIMIT = 1_000_000;
 const MASTERS_MIN = 3;
-/** Signals in this period after the command has exited do not skip the final check, because npx delivers a signal twice. */
+/**
+ * After the user's command has exited, a final check looks for lost writes, and a signal skips that check. Signals do not skip it
+ * during this initial period, because npx delivers a signal twice.
+ */
 const DUPLICATE_SIGNAL_WINDOW_MS = 5_000;
 
 export interface ChaosFindings {
+  /** True if the cluster lost a write that it had acknowledged. */
   readonly hasLoss: boolean;
+  /** True if the user's command misbehaved as a client, for example by not reopening a watch. With --strict, this fails the run. */
   readonly hasBrokenRule: boolean;
 }
 
@@ -26,8 +31,10 @@ export interface ChaosFindings {
  */
 export class ChaosRun {
   readonly #seed: number;
+  /** All output goes through `complain`, which prints to stderr. `ok` and `warn` only format a line. */
   readonly #out: Out;
 
+  /** `seed` is the value of --chaos, or true if the flag has no value, in which case a random seed is used. */
   constructor(seed: string | true, out: Out) {
     this.#seed = seed === true ? randomInt(RANDOM_SEED_LIMIT) : Number(seed);
     this.#out = out;
@@ -39,7 +46,7 @@ export class ChaosRun {
       throw new CliError("TE0002", "--chaos pauses processes, which Windows cannot do", { fix: "run it in WSL" });
   }
 
-  /** Returns extra environment variables for the masters. */
+  /** Returns environment variables that make each master log its requests to a journal file, on which the report is based. */
   prepareMasters(tempDir: string): NodeJS.ProcessEnv {
     return prepareJournals(tempDir);
   }
@@ -47,7 +54,9 @@ export class ChaosRun {
   /** Returns extra environment variables for the user's command. */
   prepareCommand(spec: ClusterSpec, dataDir: string, tempDir: string): NodeJS.ProcessEnv {
     if (spec.masters.length < MASTERS_MIN)
-      throw new CliError("TE0002", `--chaos fails a minority of the masters, and needs at least ${MASTERS_MIN}`, { fix: "--masters 3" });
+      throw new CliError("TE0002", `--chaos needs at least ${MASTERS_MIN} masters, because it disrupts only a minority of them`, {
+        fix: "--masters 3",
+      });
     // The seed is printed now, because a run that is killed prints no report.
     this.#out.complain(ok(this.#out.errorStyle, `chaos with seed ${this.#seed}`));
     return writeCommandKubeconfig(spec, dataDir, tempDir);
@@ -66,7 +75,9 @@ export class ChaosRun {
   /** Waiting for masters that do not recover can take minutes, so the user may interrupt it. */
   async #waitForUserInterrupt(signal: AbortSignal): Promise<void> {
     await sleep(DUPLICATE_SIGNAL_WINDOW_MS, undefined, { signal });
-    this.#out.complain(warn(this.#out.errorStyle, "waiting for the masters, to check the last writes; Ctrl-C skips that"));
+    this.#out.complain(
+      warn(this.#out.errorStyle, "waiting for the masters to recover, in order to check the last writes; Ctrl-C skips that"),
+    );
     await Promise.race(["SIGINT", "SIGTERM", "SIGHUP"].map((name) => once(process, name, { signal })));
   }
 }

@@ -8,7 +8,7 @@ export type Cleanup = CleanupProcess<UpFlags, ErrorCode>;
 
 /**
  * Starts the cleanup process, a child process that owns the temporary directory and cluster of `trimast run` and
- * `trimast try`, and removes them even if this process is killed. Its output is printed to standard error.
+ * `trimast try`, and removes them even if this process is killed. Its output is printed to standard error (`out.complain`).
  */
 export const startCleanup = (out: Out): Promise<Cleanup> =>
   CleanupProcess.start<UpFlags, ErrorCode>({

@@ -36,7 +36,7 @@ export interface TryFlags {
   readonly restart?: boolean;
   /** How long nothing must change before the controller counts as idle. */
   readonly quiet?: string;
-  /** The recovery timeout: how long a wrong state may last. */
+  /** The recovery timeout: how long the controller may take to bring the cluster to the expected state. */
   readonly patience?: string;
   readonly stepLimit?: string;
   readonly only?: string;
@@ -74,11 +74,11 @@ export interface TryRequest {
   readonly jobs: number;
   /** The `--time-limit` for the whole search, or Infinity. */
   readonly limitMs: number;
-  /** Returns the path of a plan's files, without an extension. */
-  readonly basePathFor: (number: number) => string;
+  /** Returns the path, without an extension, of the files that are saved for the plan with this number. */
+  readonly basePathFor: (planNumber: number) => string;
   /** The path, without an extension, for the log and recording of a failed run without faults. */
   readonly baselineBasePath: string;
-  /** The detected failures are written to this file, in the format that `--accept` reads. */
+  /** The findings (detected failures) are written to this file, normally alarms.txt, in the format that `--accept` reads. */
   readonly findingsFile: string;
   /** The known failures from `--accept`, which do not fail the test. */
   readonly accepted: AcceptedFindings;
@@ -94,7 +94,7 @@ async function parseFlagFile<T>(file: string | undefined, flag: string, parse: (
   }
 }
 
-function wholeNumber(text: string | undefined, flag: string, [min, max]: readonly [number, number]): number | undefined {
+function parseIntegerFlag(text: string | undefined, flag: string, [min, max]: readonly [number, number]): number | undefined {
   if (text === undefined) return undefined;
   const value = text.trim() === "" ? Number.NaN : Number(text);
   if (!Number.isInteger(value) || value < min || value > max)
@@ -107,7 +107,8 @@ async function readScript(file: string | undefined, flag: string, warnings: stri
     const [shell, unsupportedInterpreter] = [shellFor(text), findUnsupportedInterpreter(text)];
     if (shell !== undefined && unsupportedInterpreter !== undefined)
       warnings.push(`${flag} ${file} names ${unsupportedInterpreter} in its shebang line, but is run by ${shell}`);
-    return { shell, steps: await parseSteps(text, shell), file: shell && relative(".", file ?? "") };
+    // The shell gets the script's path as `$0`. On Windows, `shell` is undefined and the path is not needed.
+    return { shell, steps: await parseSteps(text, shell), file: shell === undefined ? undefined : relative(".", file ?? "") };
   });
 }
 
@@ -116,7 +117,7 @@ function parseDeployment(text: string | undefined): string | undefined {
   const [kind = "", ...name] = text.split("/");
   if (["deployment", "deployments", "deploy", "deployment.apps"].includes(kind) && name.length > 0) return name.join("/");
   throw new CliError("TE0002", `--for ${text} is not deployment/NAME or deployment/NAMESPACE/NAME`, {
-    fix: "for another kind of workload, name its account with --as",
+    fix: "for another kind of workload, specify its service account with --as",
   });
 }
 
@@ -128,14 +129,14 @@ async function buildScenario(flags: TryFlags, savedScenario: Scenario | undefine
     setup: setup?.steps ?? savedScenario?.setup ?? [],
     steps: script?.steps ?? savedScenario?.steps ?? [],
     invariants: flags.invariant ?? savedScenario?.invariants ?? [],
-    nodes: wholeNumber(flags.nodes, "--nodes", [0, TRY_NODES_MAX]) ?? savedScenario?.nodes ?? TRY_DEFAULTS.nodes,
+    nodes: parseIntegerFlag(flags.nodes, "--nodes", [0, TRY_NODES_MAX]) ?? savedScenario?.nodes ?? TRY_DEFAULTS.nodes,
     controllers,
     restarts: flags.restart ?? savedScenario?.restarts ?? false,
     quietMs: parseDurationFlag(flags.quiet, "--quiet") ?? savedScenario?.quietMs ?? TRY_DEFAULTS.quietMs,
     patienceMs: parseDurationFlag(flags.patience, "--patience") ?? savedScenario?.patienceMs ?? TRY_DEFAULTS.patienceMs,
     ...omitUndefined({
       stepLimitMs: parseDurationFlag(flags.stepLimit, "--step-limit") ?? savedScenario?.stepLimitMs,
-      endpoints: wholeNumber(flags.endpoints, "--endpoints", [1, 3]) ?? savedScenario?.endpoints,
+      endpoints: parseIntegerFlag(flags.endpoints, "--endpoints", [1, 3]) ?? savedScenario?.endpoints,
       setupShell: setup?.shell ?? savedScenario?.setupShell,
       stepsShell: script?.shell ?? savedScenario?.stepsShell,
       setupFile: setup?.file ?? savedScenario?.setupFile,
@@ -155,11 +156,11 @@ async function buildScenario(flags: TryFlags, savedScenario: Scenario | undefine
     throw new CliError("TE0002", "--quiet must be more than 0, and --patience at least twice as long", {
       fix: "--quiet 1s --patience 20s",
     });
-  if (flags.steps !== undefined && scenario.steps.length === 0) throw new CliError("TE0002", `--steps ${flags.steps} has no command`);
+  if (flags.steps !== undefined && scenario.steps.length === 0) throw new CliError("TE0002", `--steps ${flags.steps} contains no commands`);
   const invalid = flags.ignore?.find((rule) => !isIgnoreRule(rule));
   if (invalid !== undefined)
     throw new CliError("TE0002", `--ignore ${invalid} is not RESOURCE:PATH`, {
-      fix: "--ignore databases:status.attempts   a path covers all below it, and * is only valid as the whole path",
+      fix: "--ignore databases:status.attempts   a path includes its nested fields, and * is only valid as the whole path",
     });
   if (scenario.asPod && scenario.deployment === undefined)
     throw new CliError("TE0001", "--as-pod requires --for, because it uses that Deployment's arguments", {
@@ -171,12 +172,12 @@ async function buildScenario(flags: TryFlags, savedScenario: Scenario | undefine
 }
 
 function parseJobs(text: string | undefined): number {
-  if (text !== "auto") return wholeNumber(text, "--jobs", [1, TRY_JOBS_MAX]) ?? 1;
+  if (text !== "auto") return parseIntegerFlag(text, "--jobs", [1, TRY_JOBS_MAX]) ?? 1;
   const bytes = Math.min(totalmem(), process.constrainedMemory() || Number.POSITIVE_INFINITY);
   return Math.min(TRY_JOBS_MAX, TRY_JOBS_PER_CPU * availableParallelism(), Math.ceil(bytes / TRY_JOB_BYTES));
 }
 
-function shardFilter(text = "1/1"): (plan: Plan) => boolean {
+function createShardFilter(text = "1/1"): (plan: Plan) => boolean {
   const [, shard = 0, shards = 0] = /^(\d+)\/(\d+)$/.exec(text)?.map(Number) ?? [];
   if (shard < 1 || shard > shards || shards > TRY_SHARDS_MAX)
     throw new CliError("TE0002", `--shard ${text} is not I/N, with I from 1 to N and N up to ${TRY_SHARDS_MAX}`, { fix: "--shard 1/4" });
@@ -188,14 +189,14 @@ function parseFaultKinds(list: string | undefined, flag: string): readonly strin
   const invalid = kinds?.find((kind) => expandKindName(kind).length === 0);
   if (invalid !== undefined)
     throw new CliError("TE0002", `${flag}: unknown fault ${invalid}`, {
-      fix: `name faults of docs/try.md, or families: ${FAMILIES.join(", ")}`,
+      fix: `use the fault names in docs/try.md, or these fault families: ${FAMILIES.join(", ")}`,
     });
   return kinds?.flatMap(expandKindName);
 }
 
 function createPlanFilter(flags: TryFlags): TryRequest["selectPlans"] {
   const [only, except = []] = [parseFaultKinds(flags.only, "--only"), parseFaultKinds(flags.except, "--except")];
-  const isInShard = shardFilter(flags.shard);
+  const isInShard = createShardFilter(flags.shard);
   return (plans) => plans.filter(isInShard).filter(({ kind }) => (only?.includes(kind) ?? true) && !except.includes(kind));
 }
 
@@ -216,8 +217,8 @@ export async function parseTryFlags(flags: TryFlags): Promise<TryRequest> {
   };
   const [conflictingFlag] = Object.entries(searchOnlyFlags).find(([, value]) => value !== undefined) ?? [];
   if (savedPlan !== undefined && conflictingFlag !== undefined)
-    throw new CliError("TE0001", `--plan plays one plan with the steps in its file, and takes no ${conflictingFlag}`, {
-      fix: `leave ${conflictingFlag} out`,
+    throw new CliError("TE0001", `--plan cannot be combined with ${conflictingFlag}, because it replays one plan with its saved steps`, {
+      fix: `remove ${conflictingFlag}`,
     });
   // A plan that is run again gets new file names, so that the original files are kept.
   const replayName = flags.plan === undefined ? undefined : `${basename(flags.plan, ".json").replace(/-again$/, "")}-again`;
@@ -240,7 +241,7 @@ export async function parseTryFlags(flags: TryFlags): Promise<TryRequest> {
     findingsFile,
     jobs: parseJobs(flags.jobs),
     limitMs: parseDurationFlag(flags.timeLimit, "--time-limit") ?? Number.POSITIVE_INFINITY,
-    basePathFor: (number) => join(directory, replayName ?? String(number)),
+    basePathFor: (planNumber) => join(directory, replayName ?? String(planNumber)),
     baselineBasePath: join(directory, "without-faults"),
   };
 }

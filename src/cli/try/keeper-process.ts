@@ -21,6 +21,7 @@ const out: Out = {
 
 function reportFailure(error: unknown): void {
   const { code, message, fix } = toCliError(error);
+  // The suggested fix can depend on the kind of cluster. The kind "run" stands for a temporary test cluster.
   sendToParent({ kind: "failed", failure: { code, message, fix: resolveFix(fix, "run") } });
 }
 
@@ -28,7 +29,7 @@ runCleanupProcess<UpFlags>({
   up: async (flags, dataDir, signal) => {
     // `context: false` keeps the temporary cluster out of the user's kubeconfig.
     const upFlags = { ...flags, dataDir, ports: "auto", context: false, json: true };
-    // `up` calls this once the masters are serving. `nodes` resolves when the nodes have joined too.
+    // `up` calls its `joined` callback as soon as the masters are serving. `nodes` resolves later, when the nodes have joined.
     const onNodesJoining = (nodes: Promise<void>): void => void nodes.then(() => sendToParent({ kind: "ready" }), reportFailure);
     await (await import("../up/up.js")).up(upFlags, out, { signal, joined: onNodesJoining }).catch(reportFailure);
   },

@@ -6,29 +6,44 @@ import { shellQuote } from "../hints.js";
 import { formatAge } from "../printers.js";
 import { bad, ok, paint, type Style, warn } from "../style.js";
 
-// Formats the results of `trimast try` as text, JSON and JUnit XML. That command tests a controller by running it under
-// many fault plans, and comparing the cluster's state with baseline runs that had no faults. Two verdicts are only
-// warnings: "late" means that the controller recovered only after the recovery timeout (`--patience`), and "another
-// trace" that the state is right but was reached in a different way.
+// Formats the results of `trimast try` as text, JSON and JUnit XML. That command tests a controller (the "program" in
+// messages). It first records a baseline from runs without faults. It then runs ("plays") many plans, each of which
+// injects faults, and compares the cluster's state with the baseline. Each plan gets one of these verdicts:
+//
+// - "passed" or "failed". A failure only counts if a rerun confirms it.
+// - "unconfirmed": the plan failed once, but no rerun reproduced the failure.
+// - "accepted": the plan failed in a way that the user has listed in the `--accept` file.
+// - "late": the controller recovered, but only after the recovery timeout (`--patience`).
+// - "another trace": the controller reached the right state, but in a different way than in the baseline.
+// - "race": a field differed from the baseline, but that field also varies without faults.
+// - "not reached": the controller never sent the request that the fault was meant to affect.
+// - "inconclusive": the run could not continue, for a reason other than the controller.
 
 export interface TryReport {
+  /** The controller's command line. */
   readonly command: readonly string[];
+  /** The test's steps and settings. */
   readonly scenario: Scenario;
+  /** The number of plans that run in parallel. */
   readonly jobs: number;
-  /** The recovery timeout was a hard deadline, so a plan may have failed only because the controller was slow. */
+  /**
+   * True if `--patience` or `--plan` was given. A controller that misses the recovery timeout then fails instead of being
+   * "late", so a plan may have failed only because the controller was slow.
+   */
   readonly hasDeadline: boolean;
-  /** The baseline: the behavior on which the runs without faults agreed. */
+  /** The baseline, which is the behavior on which the runs without faults agreed. Plan files and the JSON output call it "reference". */
   readonly reference: Baseline;
-  /** The baseline came from the plan's file. */
+  /** True if the baseline was read from the file given with `--plan`, instead of being recorded. */
   readonly isReferenceCached: boolean;
   /** Requests of the controller that RBAC has denied, in any run. */
   readonly denied: readonly string[];
+  /** The file to which the failures were written, in the format that `--accept` reads. */
   readonly findingsFile: string;
   /** The lines of the `--accept` file that matched no failure. */
   readonly unusedAccepted: readonly string[];
-  /** The number of plans, including those that were not run. */
+  /** The number of plans that were selected to run, including those that were not run because the search stopped early. */
   readonly plans: number;
-  /** The number of plans, including those that flags excluded. */
+  /** The number of plans before flags such as `--only` and `--shard` selected some of them. */
   readonly allPlans: number;
   /** The plans that were aborted before they had a result. */
   readonly stopped: readonly StoppedPlan[];
@@ -46,7 +61,8 @@ const withVerdict = ({ results }: Pick<TryReport, "results">, verdict: PlanResul
   results.filter((result) => result.verdict === verdict);
 
 function summarizeBaseline(baseline: Baseline) {
-  // Writes to leader election `locks` are not counted. `masked` lists the fields that differ between the baseline runs.
+  // `locks` holds bookkeeping objects such as leader-election Leases, whose writes are not counted. `masked` lists the
+  // fields that are not compared, because they differ between the baseline runs.
   const { runs, locks, masked } = baseline;
   const writes = selectReconcileWrites(
     (runs[0] ?? []).flatMap(({ events }) => events),
@@ -55,7 +71,7 @@ function summarizeBaseline(baseline: Baseline) {
   return { runs: runs.length, writes, watches: listWatches(baseline).length, maskedFields: masked.length, masked };
 }
 
-export const SAVED_BASELINE_LINE = `  compared with the runs without faults in the plan's file; remove its "reference" to learn them again`;
+export const SAVED_BASELINE_LINE = '  compared with the baseline in the plan file; remove its "reference" field to record a new one';
 
 export function baselineLine(style: Style, baseline: Baseline): string {
   const { runs, writes, watches, maskedFields } = summarizeBaseline(baseline);
@@ -67,7 +83,7 @@ export function baselineLine(style: Style, baseline: Baseline): string {
     style,
     `${runs} runs without faults agree: ${pluralize(writes, "write")}, ${pluralize(watches, "watch", "watches")}${masked}`,
   );
-  const names = [...baseline.masked.slice(0, FIELDS_SHOWN), ...(maskedFields > FIELDS_SHOWN ? ["... -o json has all"] : [])];
+  const names = [...baseline.masked.slice(0, FIELDS_SHOWN), ...(maskedFields > FIELDS_SHOWN ? ["... use -o json to see all"] : [])];
   return [head, ...names.map((name) => `    ${paint(style, "dim", name)}`)].join("\n");
 }
 
@@ -94,13 +110,16 @@ function findingLines({ outcome }: PlanResult, shown: number): readonly string[]
 const mayBeLate = ({ outcome }: PlanResult): boolean =>
   "finding" in outcome && ["state", "deaf", "check", "restless"].includes(outcome.finding.kind);
 
-/** Returns the text after a plan's description, or undefined if the plan needs no report. Races are reported in the summary instead. */
+/**
+ * Returns the suffix for a plan's description, or undefined if the plan needs no report. Races are reported in the summary
+ * instead. A failed plan is labeled "wrong", unless a hard deadline may have cut off the controller's recovery.
+ */
 function verdictText(result: PlanResult, hasDeadline: boolean): string | undefined {
   const { verdict, outcome, isCutShort } = result;
   if (verdict === "failed") return hasDeadline && mayBeLate(result) ? "" : ": wrong";
   if (verdict === "unconfirmed")
-    return `: failed once, and ${isCutShort ? "the search ended before that was confirmed" : "not when it was played again"}`;
-  if (verdict === "late" && outcome.kind === "late") return `: late, healed after ${Math.round(outcome.healedMs / 1_000)} s`;
+    return `: failed once, and ${isCutShort ? "the search ended before a rerun could confirm it" : "a rerun did not confirm it"}`;
+  if (verdict === "late" && outcome.kind === "late") return `: late, recovered after ${Math.round(outcome.healedMs / 1_000)} s`;
   if (verdict === "another trace") return ": another trace";
   return verdict === "inconclusive" ? ": no verdict" : undefined;
 }
@@ -116,8 +135,9 @@ export function resultText(
   // `sameAs` is the number of an earlier plan with the same verdict and cause. The summary lists such duplicates.
   if (note === undefined || result.sameAs !== undefined) return undefined;
   const head = `plan ${number} of ${plans}: ${plan.text}${note}`;
+  // These lines give the commands to rerun the plan, and to look at the recording of its run.
   const nextSteps = files && [
-    `again: trimast try --plan ${shellQuote(files.plan)} -- ${command.map(shellQuote).join(" ")}`,
+    `rerun: trimast try --plan ${shellQuote(files.plan)} -- ${command.map(shellQuote).join(" ")}`,
     `look:  trimast replay ${shellQuote(files.recording)}      output: ${files.log}`,
   ];
   const lines = [...findingLines(result, DIFFERENCES_SHOWN), ...(nextSteps ?? []).map((line) => paint(style, "dim", line))];
@@ -143,17 +163,19 @@ function partialLines(style: Style, report: TryReport): readonly string[] {
   return isPartial(report) ? [warn(style, `${partialRunText(report)}${estimate}`), ...stopped] : [];
 }
 
+/** Supplies the subject of a summary line such as "the failure of plan 3 also occurred in 2 more plans". */
 const DUPLICATE_LABELS: Partial<Record<PlanResult["verdict"], string>> = {
-  failed: "the cause",
-  late: "the delay",
-  "another trace": "the trace",
-  unconfirmed: "the unconfirmed alarm",
+  failed: "the failure",
+  late: "the late recovery",
+  "another trace": "the different trace",
+  unconfirmed: "the unconfirmed failure",
 };
 
 function duplicateLines(style: Style, { results }: TryReport): readonly string[] {
   return results.flatMap(({ number, verdict }) => {
     const duplicates = results.filter(({ sameAs }) => sameAs === number).map((one) => `${one.number} (${one.plan.kind})`);
-    const text = `${DUPLICATE_LABELS[verdict]} of plan ${number} came in ${pluralize(duplicates.length, "more plan")}: ${duplicates.join(", ")}`;
+    const otherPlans = `${pluralize(duplicates.length, "more plan")}: ${duplicates.join(", ")}`;
+    const text = `${DUPLICATE_LABELS[verdict]} of plan ${number} also occurred in ${otherPlans}`;
     return duplicates.length === 0 || DUPLICATE_LABELS[verdict] === undefined ? [] : [(verdict === "failed" ? bad : warn)(style, text)];
   });
 }
@@ -169,23 +191,26 @@ function raceLines(style: Style, report: TryReport): readonly string[] {
   const races = collectRaces(report);
   const formatRace = ({ object, path, values }: Race): string =>
     warn(style, `a race in the program: ${object} ${path} ends as ${values.map(truncate).join(" or ")}, even without faults`);
-  const more = races.length > FIELDS_SHOWN ? [`      and ${races.length - FIELDS_SHOWN} more; -o json has all`] : [];
+  const more = races.length > FIELDS_SHOWN ? [`      and ${races.length - FIELDS_SHOWN} more; use -o json to see all`] : [];
   return [...races.slice(0, FIELDS_SHOWN).map(formatRace), ...more];
 }
 
-/** Returns the hints below the summary. They call a detected failure an "alarm", and running a plan "playing" it. */
+/** Returns the hints below the summary. */
 function noteLines(report: TryReport): readonly string[] {
   const { scenario, findingsFile, unusedAccepted } = report;
-  const outside = `effects outside the cluster${scenario.check === undefined ? "" : " that --check does not test"}`;
+  const outside = `effects outside the cluster${scenario.check === undefined ? "" : " that --check does not cover"}`;
   return [
-    ...(withVerdict(report, "failed").length > 0 ? [`to accept an alarm, copy its lines from ${findingsFile} to a file for --accept`] : []),
+    ...(withVerdict(report, "failed").length > 0
+      ? [`to accept a known failure, copy its lines from ${findingsFile} to a file for --accept`]
+      : []),
     ...(report.hasDeadline && withVerdict(report, "failed").some(mayBeLate)
       ? [
-          `the patience was a deadline; without --patience and --plan, an alarm gets ${formatShortDuration(EXTENDED_WAIT_MS)} more, and is only late if it heals`,
+          "the recovery timeout was a hard deadline; without --patience and --plan, the program gets another " +
+            `${formatShortDuration(EXTENDED_WAIT_MS)}, and a recovery in that time counts as late instead of failed`,
         ]
       : []),
-    ...(isPartial(report) ? [] : unusedAccepted.map((line) => `accepted, but not raised: ${line}`)),
-    `not seen: ${outside}${scenario.nodes > 0 ? ", and what pods would do: hollow nodes run nothing" : ""}`,
+    ...(isPartial(report) ? [] : unusedAccepted.map((line) => `listed in --accept, but did not occur: ${line}`)),
+    `not tested: ${outside}${scenario.nodes > 0 ? ", and the behavior of pods, because simulated nodes run no containers" : ""}`,
   ];
 }
 
@@ -216,7 +241,7 @@ function medianMs(results: readonly PlanResult[]): number | undefined {
 /** `limitMs` is the remainder of the time limit. */
 export function progressText(report: Pick<TryReport, "results" | "plans" | "jobs">, limitMs: number): string {
   const leftMs = estimateMs(report, report.plans - report.results.length);
-  const limit = leftMs !== undefined && limitMs < leftMs ? `, but the time limit ends in ${formatAge(Math.max(0, limitMs))}` : "";
+  const limit = leftMs !== undefined && limitMs < leftMs ? `, but the time limit expires in ${formatAge(Math.max(0, limitMs))}` : "";
   const left = leftMs === undefined ? "" : `, about ${formatAge(leftMs)} left${limit}`;
   return `  ${report.results.length} of ${pluralize(report.plans, "plan")} played, ${withVerdict(report, "failed").length} failed${left}`;
 }
@@ -296,7 +321,7 @@ export function junitText(report: TryReport): string {
   );
 }
 
-/** A search without a verdict writes a report too, so that a build server shows the reason instead of an earlier run's results. */
+/** Formats an error that aborted `trimast try`, so that a CI server shows the reason instead of an earlier run's results. */
 export function junitErrorText(command: readonly string[], message: string): string {
   const error = `<error message="${escapeXml(message.split("\n")[0] ?? "")}">${escapeXml(message)}</error>`;
   return junitSuite(command, 'tests="1" failures="0" errors="1" skipped="0"', [

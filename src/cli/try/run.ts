@@ -13,15 +13,16 @@ import { bad, ok, warn } from "../style.js";
 import { checkFlags, type UpFlags } from "../up/plan.js";
 import { startCleanup } from "./cleanup.js";
 
-// Implements `trimast run`, which runs the user's command against a temporary cluster. A separate cleanup process owns
-// the cluster and removes it afterwards. If the command fails, the cluster's history is saved as a recording for
-// `trimast replay`. As in Kubemark, hollow nodes simulate pods without running containers.
+// Implements `trimast run`, which runs the user's command against a temporary cluster. A separate cleanup process starts
+// the cluster (`cleanup.up`) and removes it afterwards (`cleanup.end`). If the command fails, the cluster's history is saved as a
+// recording for `trimast replay`. As in Kubemark, hollow nodes simulate pods without running containers.
 
 export interface RunFlags extends UpFlags {
   /** With false, no recording is made. */
   readonly recording?: string | false;
-  /** This is a seed, or true for a random one. */
+  /** Injects faults while the command runs. The value is the seed, or true for a random seed. */
   readonly chaos?: string | true;
+  /** With `chaos`, also fails the run if the command misuses the API or misses watch events. */
   readonly strict?: boolean;
 }
 
@@ -48,13 +49,13 @@ export async function run(
     const { ended } = await startCommand(options).catch(throwStartError);
     const { hasLoss = false, hasBrokenRule = false } = (await chaos?.injectFaultsUntil(ended, dataDir, cleanup.directory)) ?? {};
     const { code, wasInterrupted } = await ended;
-    let finding: string | undefined;
-    if (hasLoss) finding = "a write was lost";
-    else if (strict && hasBrokenRule && code === 0) finding = "the command broke a rule";
-    const failureReason = code === 0 ? finding : `the command ended with ${code}`;
+    let chaosFailure: string | undefined;
+    if (hasLoss) chaosFailure = "a write was lost";
+    else if (strict && hasBrokenRule && code === 0) chaosFailure = "the command misused the API or missed watch events";
+    const failureReason = code === 0 ? chaosFailure : `the command exited with code ${code}`;
     if (failureReason !== undefined && !wasInterrupted && recording !== false)
-      await saveRecording({ dataDir, file: recording ?? recordingName(new Date()), failed: failureReason }, out);
-    return finding === undefined ? (code as ExitCode) : EXIT.failed;
+      await saveRecording({ dataDir, file: recording ?? recordingName(new Date()), failureReason }, out);
+    return chaosFailure === undefined ? (code as ExitCode) : EXIT.failed;
   } finally {
     await cleanup.end();
   }
@@ -82,12 +83,12 @@ function throwStartError(error: unknown): never {
 }
 
 async function saveRecording(
-  { dataDir, file, failed: failureReason }: { readonly dataDir: string; readonly file: string; readonly failed: string },
+  { dataDir, file, failureReason }: { readonly dataDir: string; readonly file: string; readonly failureReason: string },
   out: Out,
 ): Promise<void> {
   try {
     await recordExistingHistory(dataDir, file);
-    out.complain(bad(out.errorStyle, `${failureReason}. What the cluster did: trimast replay ${shellQuote(file)}`));
+    out.complain(bad(out.errorStyle, `${failureReason}. To inspect the cluster's history, run: trimast replay ${shellQuote(file)}`));
   } catch (error) {
     out.complain(warn(out.errorStyle, `${failureReason}, and there is no recording: ${toCliError(error).message}`));
   }

@@ -2,21 +2,22 @@ import { SearchAbortedError } from "../../testing/try/types.js";
 import { TRY_LEARNING_GRACE_MS, TRY_LIMIT_CHECK_MS, TRY_VERDICT_GRACE_MS } from "../limits.js";
 
 /**
- * Enforces the `--time-limit` of `trimast try`, which counts from this object's construction. The command first runs
- * the user's test without faults, and then once for each plan (fault scenario). Both parts get a grace period after the
- * limit.
+ * Enforces the `--time-limit` of `trimast try`, which tests a controller by injecting faults. The time counts from this object's
+ * construction. The command has two stages, and each may exceed the limit by its own grace period:
+ * - Baseline: it sets up a cluster and runs the user's test steps without faults, to record the expected behavior.
+ * - Plans: it runs the steps again once for each plan. A plan says which faults to inject and when.
  */
 export class TimeLimit {
   readonly #graceExpired = new AbortController();
   readonly #limitReached = new AbortController();
-  /** This aborts everything that still runs when the grace period after the limit is over. */
+  /** This signal is aborted when the current stage's grace period has expired too. All remaining work must then stop. */
   readonly signal: AbortSignal = this.#graceExpired.signal;
-  /** This aborts the plans when the limit is reached. */
+  /** This signal is aborted when the limit is reached during the plans. No further plan starts, and running plans are cut short. */
   readonly stop: AbortSignal = this.#limitReached.signal;
   readonly #deadlineMs: number;
   readonly #logPath: string;
 
-  /** `logPath` is the log file that the error message points to if a run without faults times out. */
+  /** `logPath` is the log of the baseline stage. The error message refers to it if that stage times out. */
   constructor(limitMs: number, logPath: string) {
     this.#deadlineMs = performance.now() + limitMs;
     this.#logPath = logPath;
@@ -25,12 +26,13 @@ export class TimeLimit {
     return this.#deadlineMs - performance.now();
   }
   /**
-   * Runs the plans. `stop` aborts at the limit, and `signal` after a grace period in which detected failures can still
-   * be confirmed.
+   * Runs `work`, which executes the plans. The grace period leaves time to confirm a failure that was detected before the limit, by
+   * running its plan again.
    */
   duringPlans<T>(work: () => Promise<T>): Promise<T> {
     return this.#runWithDeadline(this.#graceExpired, () => this.#runWithDeadline(this.#limitReached, work, 0), TRY_VERDICT_GRACE_MS);
   }
+  /** Runs `work`, and aborts `controller` if `work` is still running `graceMs` after the limit. */
   #runWithDeadline<T>(controller: AbortController, work: () => Promise<T>, graceMs: number): Promise<T> {
     const check = (): void => {
       if (this.leftMs + graceMs <= 0) controller.abort();
@@ -40,17 +42,17 @@ export class TimeLimit {
     return work().finally(() => clearInterval(timer));
   }
   /**
-   * Limits the runs without faults, whose steps otherwise have no deadline while the cluster keeps changing. Throws
-   * SearchAbortedError.
+   * Runs `work`, which is part of the baseline stage. Without this limit, a step could wait forever for a cluster whose objects never
+   * stop changing. Throws SearchAbortedError, which ends the command, if `work` fails after the grace period has expired.
    */
   async beforePlans<T>(work: () => Promise<T>): Promise<T> {
     try {
       return await this.#runWithDeadline(this.#graceExpired, work, TRY_LEARNING_GRACE_MS);
     } catch (error) {
       if (!this.signal.aborted) throw error;
-      const fix = `raise it, or look for a step that does not end in ${this.#logPath}`;
-      // The category "reference" means that the runs without faults could not be completed.
-      throw new SearchAbortedError("reference", "the setup and the runs without faults did not end within --time-limit", fix);
+      const fix = `increase --time-limit, or check ${this.#logPath} for a step that never finishes`;
+      // "reference" is the error category for failures of the baseline stage.
+      throw new SearchAbortedError("reference", "the setup and the runs without faults did not finish within --time-limit", fix);
     }
   }
 }

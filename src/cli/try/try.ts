@@ -29,10 +29,16 @@ import {
 } from "./report.js";
 import { TimeLimit } from "./time-limit.js";
 
-// Implements `trimast try`, which searches for bugs in a controller by injecting faults. It runs the user's steps
-// without faults to record a baseline, derives fault plans from that, and runs the steps again with each plan. Reports
-// and error categories call the baseline the "reference".
+// Implements `trimast try`, which searches for bugs in a Kubernetes controller (the "program" in messages) by injecting faults.
+// The user supplies the controller's command line and a shell script of test steps. The search has three phases:
+// 1. It runs the steps several times without faults, and records the controller's behavior as the baseline.
+// 2. It derives plans from the baseline. A plan says which fault to inject, and when.
+// 3. It runs the steps again for each plan, and compares the outcome with the baseline.
 
+/**
+ * The CLI error code for each reason to abort the search: the controller did not start ("start"), no usable baseline could be
+ * recorded ("reference"), or the user's input is invalid ("input").
+ */
 const ERROR_CODES = { start: "TE0901", reference: "TE0902", input: "TE0002" } as const satisfies Record<
   SearchAbortedError["category"],
   ErrorCode
@@ -51,7 +57,7 @@ export async function tryProgram(command: readonly string[], flags: TryFlags, ou
   for (const warning of request.warnings) printer.warn(warning);
   const cleanup = await startCleanup(out);
   try {
-    const report = await search({ command, request, flags, cleanup, screen: printer, signal: interrupted });
+    const report = await search({ command, request, flags, cleanup, printer, signal: interrupted });
     saveJunit(junitText(report));
     saveFindings(report.findingsFile, report.results);
     printer.print(summaryText(out.style, report));
@@ -59,6 +65,7 @@ export async function tryProgram(command: readonly string[], flags: TryFlags, ou
     if (flags.output === "json") out.print(JSON.stringify(json, undefined, 2));
     if (json.verdict === "failed") return EXIT.failed;
     if (interrupted.aborted) return EXIT.interrupted;
+    // The remaining verdict, "none", means that the search was inconclusive. It shares its exit code with timeouts.
     return json.verdict === "passed" ? EXIT.done : EXIT.notReady;
   } catch (error) {
     if (interrupted.aborted) return EXIT.interrupted;
@@ -75,13 +82,17 @@ export async function tryProgram(command: readonly string[], flags: TryFlags, ou
 
 interface SearchContext {
   readonly command: readonly string[];
+  /** The settings that were parsed from `flags`. */
   readonly request: TryRequest;
   readonly flags: TryFlags;
+  /** A helper process that removes the temporary directory and kills child processes, even if this process is killed. */
   readonly cleanup: Cleanup;
-  readonly screen: ProgressPrinter;
+  readonly printer: ProgressPrinter;
+  /** Aborts when the user interrupts the command. */
   readonly signal: AbortSignal;
 }
 
+/** Applies --only, --except and --shard. Throws if no plan is left. */
 function choosePlans(all: readonly Plan[], { request, flags }: SearchContext): readonly Plan[] {
   const plans = request.selectPlans(all);
   if (plans.length > 0) return plans;
@@ -89,36 +100,48 @@ function choosePlans(all: readonly Plan[], { request, flags }: SearchContext): r
     throw new SearchAbortedError(
       "reference",
       "the program neither writes nor watches, so no fault can hit it",
-      "give it work with --steps",
+      "use --steps to create objects for it to act on",
     );
-  const faults = `its plans have these faults: ${[...new Set(all.map(({ kind }) => kind))].join(",")}`;
-  if (flags.shard !== undefined) throw new SearchAbortedError("input", `shard ${flags.shard} has no plan`, `use fewer shards; ${faults}`);
-  throw new SearchAbortedError("input", "--only and --except leave no plan for this program", faults);
+  const faultKindsHint = `the plans for this program use these faults: ${[...new Set(all.map(({ kind }) => kind))].join(",")}`;
+  if (flags.shard !== undefined)
+    throw new SearchAbortedError("input", `shard ${flags.shard} has no plan`, `use fewer shards; ${faultKindsHint}`);
+  throw new SearchAbortedError("input", "--only and --except leave no plan for this program", faultKindsHint);
 }
 
-async function search(context: SearchContext): Promise<TryReport> {
-  const { command, request, flags, cleanup, screen: printer, signal } = context;
-  const { scenario, saved, jobs, limitMs, basePathFor, baselineBasePath, accepted, findingsFile, hasDeadline } = request;
-  const limit = new TimeLimit(limitMs, `${baselineBasePath}.log`);
-  const startMs = performance.now();
-  const denied = new Set<string>();
-  printer.progress("  setting up");
-  const prepared = await limit.beforePlans(() =>
+/** Sets up the search within the time limit. Each request of the controller that RBAC denies is added to `deniedRequests`. */
+function setUpSearch({ command, request, cleanup, printer, signal }: SearchContext, limit: TimeLimit, deniedRequests: Set<string>) {
+  const { scenario, jobs, baselineBasePath } = request;
+  return limit.beforePlans(() =>
     prepareSearch(scenario, {
       command,
       tempDir: cleanup.directory,
       // The cleanup process kills the child's process group if this process exits first.
-      guard: (child) => cleanup.guard(child, true),
+      guard: (child) => cleanup.guard(child, /* isGroup */ true),
       signal: AbortSignal.any([signal, limit.signal]),
+      // A baseline run that fails saves its log and recording at this path.
       referenceFiles: baselineBasePath,
       isParallel: jobs > 1,
       warn: (text) => printer.warn(text),
       onDenied: (deniedRequest) => {
-        if (!denied.has(deniedRequest)) printer.print(warn(printer.style, `RBAC denied the program: ${deniedRequest}`));
-        denied.add(deniedRequest);
+        if (!deniedRequests.has(deniedRequest)) printer.print(warn(printer.style, `RBAC denied the program: ${deniedRequest}`));
+        deniedRequests.add(deniedRequest);
       },
     }),
   );
+}
+
+async function search(context: SearchContext): Promise<TryReport> {
+  const { command, request, flags, printer } = context;
+  const { scenario, jobs, limitMs, basePathFor, baselineBasePath, findingsFile, hasDeadline } = request;
+  // --plan replays one plan from a file, and --accept lists known failures that do not fail the search.
+  const { saved: planFile, accepted: acceptedFailures } = request;
+  const limit = new TimeLimit(limitMs, `${baselineBasePath}.log`);
+  const startMs = performance.now();
+  const deniedRequests = new Set<string>();
+  printer.progress("  setting up");
+  const prepared = await setUpSearch(context, limit, deniedRequests);
+  // `plans` counts the selected plans, and `allPlans` includes those that flags exclude. Both start at 1, which is correct
+  // for --plan, and are updated after the baseline runs. `stopped` collects the plans that were aborted without a result.
   const progress = { command, jobs, hasDeadline, plans: 1, allPlans: 1, results: [] as PlanResult[], stopped: [] as StoppedPlan[] };
   const showProgress = (): void => printer.progress(progressText(progress, limit.leftMs));
   const onFinished = (result: PlanResult): void => {
@@ -129,14 +152,28 @@ async function search(context: SearchContext): Promise<TryReport> {
   };
   const failuresMax = flags.failFast ? 1 : Number.POSITIVE_INFINITY;
   const onStopped = (plan: StoppedPlan): void => void progress.stopped.push(plan);
-  const options: SearchOptions = { jobs, failuresMax, hasDeadline, stop: limit.stop, basePathFor, accepted, onFinished, onStopped };
+  const options: SearchOptions = {
+    jobs,
+    failuresMax,
+    // If true, a controller that has not recovered from a fault within --patience fails, and gets no extra time.
+    hasDeadline,
+    // `limit.stop` aborts at --time-limit. `limit.signal` aborts only after an additional grace period.
+    stop: limit.stop,
+    basePathFor,
+    accepted: acceptedFailures,
+    onFinished,
+    onStopped,
+  };
+  // In a report, the baseline is named `reference`.
   const report = (outcome: Pick<TryReport, "reference" | "results" | "isReferenceCached">): TryReport => {
-    const unusedAccepted = saved === undefined ? accepted.unused : [];
-    return { ...progress, ...outcome, scenario, denied: [...denied], findingsFile, unusedAccepted, tookMs: performance.now() - startMs };
+    // Report the --accept entries that matched no failure, unless only a single plan was replayed.
+    const unusedAccepted = planFile === undefined ? acceptedFailures.unused : [];
+    const denied = [...deniedRequests];
+    return { ...progress, ...outcome, scenario, denied, findingsFile, unusedAccepted, tookMs: performance.now() - startMs };
   };
 
-  // `saved` is the file given with --plan. If its stored baseline can be used, the runs without faults are skipped.
-  const cachedRun = saved && (await runWithCachedBaseline(prepared, saved, options));
+  // If the plan file contains a usable baseline, the baseline runs are skipped.
+  const cachedRun = planFile && (await runWithCachedBaseline(prepared, planFile, options));
   if (cachedRun !== undefined) {
     printer.print(SAVED_BASELINE_LINE);
     cachedRun.results.forEach(onFinished);
@@ -147,13 +184,13 @@ async function search(context: SearchContext): Promise<TryReport> {
   await limit.beforePlans(() => prepared.recordBaseline(onBaselineRunFinished));
   const { baseline } = prepared;
   printer.print(baselineLine(printer.style, baseline));
-  const all = saved === undefined ? request.dropOptInPlans(generatePlans(baseline, scenario.endpoints)) : [saved.plan];
+  const all = planFile === undefined ? request.dropOptInPlans(generatePlans(baseline, scenario.endpoints)) : [planFile.plan];
   const plans = choosePlans(all, context);
   progress.plans = plans.length;
   progress.allPlans = all.length;
   showProgress();
   const results = await limit.duringPlans(() => runPlans(prepared, plans, options));
-  // Read the baseline again, because confirming a failure may have added runs to it.
+  // Read the baseline again, because more baseline runs may have been made to confirm that a failure was real.
   return report({ reference: prepared.baseline, results, isReferenceCached: false });
 }
 
@@ -178,8 +215,10 @@ class ProgressPrinter {
   }
   warn(text: string): void {
     this.progress("");
+    // `complain` prints a line to standard error.
     this.#out.complain(warn(this.#out.errorStyle, text));
   }
+  /** Replaces the progress line. An empty text clears it. */
   progress(text: string): void {
     if (process.stderr.isTTY) process.stderr.write(`\r\u001b[K${text}`);
     else if (text !== "" && performance.now() - this.#lastProgressMs > TRY_PROGRESS_MS) {

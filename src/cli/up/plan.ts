@@ -20,16 +20,19 @@ import { validateContainerNodes } from "../nodes/count.js";
 import { stripHttpScheme } from "../printers.js";
 import { flagName, isAutoPorts, type ResolvedSettings, readSettingFlags, resolveUpSettings, type SettingFlags } from "../settings.js";
 
-// Works out the cluster that `trimast up` will start, and checks its flags and ports before any process starts.
-// `previous` is the cluster that the data directory already holds, if any. `spec.front` is the URL of the load balancer
-// in front of the masters' API servers.
+// Works out the cluster that `trimast up` will start on this machine, and checks its flags and ports before any process
+// starts. A cluster consists of masters (control-plane processes), each with a member of the etcd-compatible store and
+// usually a Kubernetes API server. `previous` is the cluster that the data directory already holds, if any.
 
 export interface UpFlags extends SettingFlags {
   readonly dataDir?: string;
   readonly detach?: boolean;
   readonly json?: boolean;
+  /** The only valid value is "auto", which picks free ports. */
   readonly ports?: string;
+  /** An IP address of this machine at which other machines can reach the Kubernetes API. */
   readonly listen?: string;
+  /** If true, `up` restarts masters that exit. */
   readonly restart?: boolean;
   /** If false, no context is added to the user's kubeconfig. */
   readonly context?: boolean;
@@ -42,46 +45,60 @@ export interface UpPlan extends ResolvedSettings {
 /** Resolves the settings of `up`, and completes them with this machine's free ports and addresses. */
 export async function planUp(dataDir: string, previous: ClusterFile | undefined, flags: UpFlags): Promise<UpPlan> {
   const resolved = await resolveUpSettings(flags, previous);
+  const { origin: configPath, origins: settingSources } = resolved;
   const useAutoPorts = isAutoPorts(readFlagOrEnv(flags.ports, "ports", process.env));
+  // Ports are picked only once, and are then stored in the data directory. A new cluster needs all of its ports. An existing
+  // cluster that has run without API servers needs ports only for those. `resolved.ports` says how the cluster gets its ports:
+  // "auto" if they are picked, and "fixed" if they are configured.
   const hasStoredApiPorts = previous?.spec.masters[0]?.apiUrl !== undefined;
   const needsFreePorts = !hasStoredApiPorts && (useAutoPorts || resolved.ports === "auto");
-  const specWithPorts = needsFreePorts ? await (previous === undefined ? withFreePorts : withFreeApiPorts)(resolved.spec) : resolved.spec;
-  const specWithListen = withListen(specWithPorts, flags);
-  const spec = previous !== undefined && useAutoPorts ? await replaceTakenPorts(specWithListen) : specWithListen;
+  const assignFreePorts = previous === undefined ? withFreePorts : withFreeApiPorts;
+  const specWithPorts = needsFreePorts ? await assignFreePorts(resolved.spec) : resolved.spec;
+  const specWithListenAddress = withListenAddress(specWithPorts, flags);
+  // For an existing cluster, `--ports auto` replaces only the client and API ports that another process is now using.
+  const spec = previous !== undefined && useAutoPorts ? await replaceTakenPorts(specWithListenAddress) : specWithListenAddress;
   // Reject newly added addresses that would be reachable from the network without TLS.
   const nonLoopbackUrl = findExposedUrls(spec.masters).find((url) => !findExposedUrls(previous?.spec.masters ?? []).includes(url));
   if (nonLoopbackUrl !== undefined)
-    throw new OperationError("notLoopback", `${stripHttpScheme(nonLoopbackUrl)} in ${resolved.origin} is not a loopback address`);
-  // Only a cluster with an API has nodes. Throw if nodes that run containers are requested without a runtime, or if
-  // lowering their number would drop a node that has volumes.
-  if (spec.front !== undefined) validateContainerNodes(dataDir, spec);
+    throw new OperationError("notLoopback", `${stripHttpScheme(nonLoopbackUrl)} in ${configPath} is not a loopback address`);
+  // `spec.front` is the URL of the load balancer in front of the API servers, so it is set only if the cluster has an API.
+  const hasKubernetesApi = spec.front !== undefined;
+  // Throw if nodes that run containers are requested without a runtime, or if lowering their number would drop a node that has volumes.
+  if (hasKubernetesApi) validateContainerNodes(dataDir, spec);
   if (flags.images !== undefined && spec.runtime === undefined)
-    throw new OperationError("wrongValue", "--images is for nodes that run containers", { fix: "add --runtime containers" });
-  // Validate only a new scheduler configuration. The previous one may have been deleted, in which case its stored copy
-  // is used.
+    throw new OperationError("wrongValue", "--images applies only to nodes that run containers", { fix: "add --runtime containers" });
+  // `readSchedulerWarnings` is called only because it throws for an invalid file. An unchanged path is not checked: that file
+  // may have been deleted, in which case the copy in the data directory is used.
   if (spec.schedulerConfig !== previous?.spec.schedulerConfig) await readSchedulerWarnings(spec.schedulerConfig);
   await checkNewSettings(spec, previous?.spec);
-  const keepsPorts = useAutoPorts && resolved.ports === "fixed" && !needsFreePorts && spec === specWithListen;
+  const hasReplacedPorts = spec !== specWithListenAddress;
+  const autoPortsHadNoEffect = useAutoPorts && resolved.ports === "fixed" && !needsFreePorts && !hasReplacedPorts;
   const warnings = [
     ...resolved.warnings,
-    ...(keepsPorts ? ["--ports auto: keeping the ports stored in the data directory, because they are free"] : []),
+    ...(autoPortsHadNoEffect ? ["--ports auto: keeping the ports stored in the data directory, because they are free"] : []),
   ];
+  const hasListenAddress = specWithListenAddress !== specWithPorts;
   return {
     ...resolved,
     dataDir,
     spec,
     warnings,
-    // `origins` records where each setting came from. If --listen changed `front`, that is a flag.
-    origins: { ...resolved.origins, ...(specWithListen !== specWithPorts && { front: "flag" }) },
+    // `origins` records where each setting came from. With --listen, the load balancer's URL (`front`) comes from a flag.
+    origins: { ...settingSources, ...(hasListenAddress && { front: "flag" }) },
   };
 }
 
-/** Returns the flags and keys that differ from the running cluster, and so would take effect only after a restart. */
+/**
+ * Returns the settings that differ from those of the running cluster, and so would take effect only after a restart. Each is
+ * named by its flag if it was given as one, and otherwise by its configuration key. If the settings are invalid, the only item
+ * describes the error.
+ */
 export async function findPendingSettings(running: ClusterFile, flags: UpFlags): Promise<readonly string[]> {
   try {
     const { spec, origins } = await resolveUpSettings(flags, running);
-    const changed = changedKeys({ nodes: 0, ...running.spec }, { nodes: 0, ...withListen(spec, flags) }).map(({ key }) => key);
+    const changed = changedKeys({ nodes: 0, ...running.spec }, { nodes: 0, ...withListenAddress(spec, flags) }).map(({ key }) => key);
     if (spec.masters[0]?.serving?.grpcServer !== running.spec.masters[0]?.serving?.grpcServer) changed.push("grpcServer");
+    // --container-nodes is omitted because the caller handles a change of it while the cluster is running.
     return changed
       .map((key) => (Reflect.get(origins, key) === "flag" ? `--${flagName(key)}` : key))
       .filter((name) => name !== "--container-nodes");
@@ -105,20 +122,23 @@ export function checkFlags(flags: UpFlags): void {
   isAutoPorts(readFlagOrEnv(flags.ports, "ports", process.env));
   if (flags.detach && flags.restart)
     throw new OperationError("wrongValue", "--restart cannot be used with --detach: `up` must keep running to restart masters", {
-      fix: "leave --detach or --restart out",
+      fix: "remove either --detach or --restart",
     });
 }
 
-/** Applies `--listen`: the API also gets an address that other machines can reach, while the masters stay on loopback. */
-function withListen(spec: ClusterSpec, flags: UpFlags): ClusterSpec {
+/**
+ * Applies `--listen`: the API's load balancer (`spec.front`) gets an address that other machines can reach, while the masters
+ * stay on loopback. Returns `spec` itself if the flag is not set or the cluster has no API.
+ */
+function withListenAddress(spec: ClusterSpec, flags: UpFlags): ClusterSpec {
   const requested = readFlagOrEnv(flags.listen, "listen", process.env);
   if (requested === undefined || spec.front === undefined) return spec;
   const addresses = Object.values(networkInterfaces()).flatMap((all) => (all ?? []).map(({ address }) => address));
-  const { value, from } = requested;
+  const { value, from: flagOrVariableName } = requested;
   if (!addresses.includes(value))
     throw new OperationError(
       "wrongValue",
-      `${from} ${value}: must be an address of this machine: ${addresses.filter(isRoutable).join(", ")}`,
+      `${flagOrVariableName} ${value}: must be an address of this machine: ${addresses.filter(isRoutable).join(", ")}`,
       {
         fix: `trimast up --listen ${addresses.find(isRoutable) ?? "127.0.0.1"}`,
       },
@@ -128,6 +148,7 @@ function withListen(spec: ClusterSpec, flags: UpFlags): ClusterSpec {
 }
 const isRoutable = (address: string): boolean => !/^(127\.|::1$|fe80:)/.test(address);
 
+/** Builds the error for a port that cannot be bound. `portInUse.use` is the port's purpose, such as "client" or "peer". */
 function portError(portInUse: PortTaken, hasStoredPorts: boolean): OperationError {
   if (portInUse.code !== "EADDRINUSE")
     return new OperationError(
@@ -135,11 +156,11 @@ function portError(portInUse: PortTaken, hasStoredPorts: boolean): OperationErro
       `${stripHttpScheme(portInUse.url)} (${portInUse.use} address of ${portInUse.member}): ${portInUse.code}`,
     );
   const owner = ownerOfPort(portInUse.port);
-  const killHint = owner ? `end it (kill ${owner.pid})` : "end it";
+  const killHint = owner ? `stop that process (kill ${owner.pid})` : "stop that process";
   let fix = `trimast up --ports auto     or ${killHint}`;
-  if (!hasStoredPorts) fix = "trimast up --ports auto     or other ports with --config";
+  if (!hasStoredPorts) fix = "trimast up --ports auto     or choose other ports with --config";
   else if (portInUse.use === "peer")
-    fix = `${killHint}: a member is known to the others by this address; or trimast up --data-dir OTHER --ports auto`;
+    fix = `${killHint}, because the other members connect to this address; or run trimast up --data-dir OTHER --ports auto`;
   return new OperationError(
     "portInUse",
     `port ${portInUse.port} (${portInUse.use} address of ${portInUse.member}) is used by ${describePortOwner(portInUse.port)}`,

@@ -13,8 +13,8 @@ export interface ClientsFlags {
 }
 
 /**
- * Implements `trimast clients`, which lists the cluster's clients with their requests, watches and injected faults. It
- * also shows their API misuse (`conduct`), such as retrying without backoff.
+ * Implements `trimast clients`, which lists the cluster's clients with their requests, watches and injected faults. It also shows how
+ * they misuse the API, for example by retrying without backoff.
  */
 export async function clients(flags: ClientsFlags, out: Out): Promise<ExitCode> {
   const view = await observeClients((await observeRunningCluster(flags)).view);
@@ -22,14 +22,18 @@ export async function clients(flags: ClientsFlags, out: Out): Promise<ExitCode> 
   return EXIT.done;
 }
 
-function formatClients(style: Style, { clients: all, sinceMs = Date.now(), unknown: mastersWithoutReport }: ClientsView): string {
+function formatClients(style: Style, view: ClientsView): string {
+  const { clients: all, sinceMs = Date.now() } = view;
+  // API misuse can only be detected if every master (control-plane process) has reported what it sent to its clients.
+  const mastersWithoutReport = view.unknown;
   // The column "OF" shows what the user is a client of: the Kubernetes API, the store, or both.
   const head = ["USER", "OF", "WATCHES", "LAG", "READS", "WRITES", "FAILED"];
-  const notes = all.flatMap(({ user, faults, conduct }) => [
+  const notes = all.flatMap(({ user, faults, conduct: misuses }) => [
     ...faults.map((fault) => warn(style, describeClientFault(fault))),
-    ...conduct.map(({ text, count }) => bad(style, `${user} ${text}${count > 1 ? ` (${count} times)` : ""}`)),
+    ...misuses.map(({ text, count }) => bad(style, `${user} ${text}${count > 1 ? ` (${count} times)` : ""}`)),
   ]);
-  if (mastersWithoutReport.length > 0) notes.push(warn(style, `conduct is unknown: no report from ${mastersWithoutReport.join(",")}`));
+  if (mastersWithoutReport.length > 0)
+    notes.push(warn(style, `cannot check the clients for API misuse: no report from ${mastersWithoutReport.join(",")}`));
   return [
     all.length === 0 ? "  no client has an open watch, or has made a request since counting began" : table([head, ...all.map(toTableRow)]),
     "",
@@ -40,6 +44,7 @@ function formatClients(style: Style, { clients: all, sinceMs = Date.now(), unkno
 
 function toTableRow({ user, sides, watches, reads, writes, failedWrites }: ClientView): readonly string[] {
   const lagMs = Math.max(0, ...watches.map((watch) => watch.lagMs));
+  // `sides` lists the servers that the user has called: "api" is the Kubernetes API, and "store" is the etcd API.
   const servers = sides.map((side) => (side === "api" ? "API" : side)).join(", ");
   return [
     user,

@@ -15,13 +15,14 @@ import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { addDataDirToHint } from "../hints.js";
 import type { Out } from "../out.js";
 import { listenForInterrupt } from "../signals.js";
-import { bad, ok, table, warn } from "../style.js";
+import { ok, bad as styleAsError, table, warn } from "../style.js";
 import { type FaultFlags, observeRunningCluster, parseDurationFlag } from "./faults.js";
 import { kill } from "./kill.js";
 
-// Implements `trimast fault`, which injects a failure into the requests of one client of a running cluster, to test how
-// that client copes. A fault "hits" when it affects a request. For the faults that kill the client or the leader, this
-// command waits for the hit and then sends the signal itself.
+// Implements `trimast fault`, which injects a failure into the requests of one client of a running cluster, to test how that client
+// copes. The fault is set on the masters (the control-plane processes), and applies to one `side`: the Kubernetes API or the
+// etcd-compatible store. A fault "hits" when it affects a request. For the faults that kill the client or the Raft leader, this command
+// waits for the hit and then sends the signal itself.
 
 export interface ClientFaultFlags extends FaultFlags {
   readonly user?: string;
@@ -34,6 +35,7 @@ export interface ClientFaultFlags extends FaultFlags {
   readonly pid?: string;
 }
 
+/** These flags configure a fault, so they are an error if no fault is given. */
 const FAULT_FLAGS = ["user", "store", "for", "times", "verb", "object", "skip", "revision", "pid"] as const;
 /** The user of the cluster's kubeconfig, which the simulated (hollow) nodes of `trimast up` use too. */
 const ADMINISTRATOR = "kubernetes-admin";
@@ -44,33 +46,36 @@ export async function fault(args: readonly string[], flags: ClientFaultFlags, ou
   const requestedFault = parseFault(args, flags);
   const victim = findProcessToKill(requestedFault.kind, flags.pid);
   const { view, dataDir } = await observeRunningCluster(flags);
-  // A fault that kills must be removed when this command is interrupted, so the handlers are installed before it is set.
-  const signal = killsClient(requestedFault.kind) || requestedFault.kind === "kill-leader" ? listenForInterrupt() : undefined;
+  // A fault that kills must be removed when this command is interrupted, so listen for Ctrl-C before setting it.
+  const killsProcess = killsClient(requestedFault.kind) || requestedFault.kind === "kill-leader";
+  const signal = killsProcess ? listenForInterrupt() : undefined;
   const activeFault = await setClientFault(view, requestedFault).catch((error: unknown) => {
+    // TE0001 and TE0002 are the CLI's error codes for wrong usage and for an invalid value. `fix` is printed as advice.
     throw error instanceof ClientFaultError ? new CliError("TE0002", error.message, { fix: "trimast fault   lists the faults" }) : error;
   });
   const durationNote = flags.for === undefined ? "" : `, for ${flags.for}`;
-  out.print(
-    ok(
-      out.style,
-      `${activeFault.user}: ${formatFault(activeFault)}${durationNote}: ${getFaultDefinition(activeFault.kind)[activeFault.side]}`,
-    ),
-  );
+  const effectOnClient = getFaultDefinition(activeFault.kind)[activeFault.side];
+  out.print(ok(out.style, `${activeFault.user}: ${formatFault(activeFault)}${durationNote}: ${effectOnClient}`));
   const skippedMasters = view.members.filter(({ state }) => state !== "running" && state !== "removed").map(({ name }) => name);
   if (skippedMasters.length > 0)
-    out.print(warn(out.style, `not on ${skippedMasters.join(",")}: the fault is set only on masters that are running on this machine`));
+    out.print(
+      warn(
+        out.style,
+        `the fault was not set on ${skippedMasters.join(",")}: it can be set only on masters that are running on this machine`,
+      ),
+    );
   const hasLocalNodes = (view.file.nodes ?? []).length > 0;
   if (activeFault.side === "api" && activeFault.user === ADMINISTRATOR && hasLocalNodes)
     out.print(
       warn(
         out.style,
-        `the hollow nodes and volumes of up are ${ADMINISTRATOR} too, so the fault also affects them. Use a separate user for your client: kubectl --as NAME`,
+        `the hollow nodes and the volumes that trimast up manages also use the user ${ADMINISTRATOR}, so the fault affects them too. Use a separate user for your client: kubectl --as NAME`,
       ),
     );
   if (signal !== undefined) return killOnFirstHit({ view, dataDir, fault: activeFault, victim, signal }, out);
-  out.print(
-    addDataDirToHint(`    ${activeFault.hits > 0 ? "it has hit open watches. " : ""}next: trimast clients      trimast heal`, dataDir),
-  );
+  const hitNote = activeFault.hits > 0 ? "the fault has already affected open watches. " : "";
+  // The hint suggests two commands: `clients` shows how the clients behave, and `heal` removes the faults.
+  out.print(addDataDirToHint(`    ${hitNote}next: trimast clients      trimast heal`, dataDir));
   return EXIT.done;
 }
 
@@ -79,11 +84,11 @@ function listFaults(flags: ClientFaultFlags, out: Out): ExitCode {
   if (setFlag !== undefined)
     throw new CliError("TE0001", `--${setFlag} requires a fault as an argument`, { fix: "trimast fault   lists the faults" });
   const rows = FAULT_KINDS.map((kind) => {
-    // `api` and `store` describe the fault for a client of the Kubernetes API and of the etcd store (its two "sides"),
-    // and are absent where it does not apply. `at` is the point at which it is injected.
-    const { api, store, needs, at } = getFaultDefinition(kind);
-    const sides = [api && "API", store && "store"].filter(Boolean).join(", ");
-    return [needs === "delay" ? `${kind} DELAY` : kind, sides, `${api ?? store}${at === "connection" ? " (only in try and tests)" : ""}`];
+    // An effect is undefined if the fault does not exist on that side.
+    const { api: apiEffect, store: storeEffect, needs: extraParameter, at: injectionPoint } = getFaultDefinition(kind);
+    const sides = [apiEffect && "API", storeEffect && "store"].filter(Boolean).join(", ");
+    const restriction = injectionPoint === "connection" ? " (only in trimast try and in test clusters)" : "";
+    return [extraParameter === "delay" ? `${kind} DELAY` : kind, sides, `${apiEffect ?? storeEffect}${restriction}`];
   });
   out.print(table([["FAULT", "FOR", "WHAT THE CLIENT SEES"], ...rows]));
   out.print("\n    next: trimast clients      trimast fault --user NAME watch-late secrets 3s");
@@ -98,13 +103,15 @@ function parseFault([kind = "", ...rest]: readonly string[], flags: ClientFaultF
       fix: "trimast fault",
     });
   }
-  const { api, needs } = getFaultDefinition(kind);
+  const { api: apiEffect, needs: extraParameter } = getFaultDefinition(kind);
   if (flags.user === undefined)
     throw new CliError("TE0001", "--user is required: the client to inject the fault for", { fix: "trimast clients" });
-  const delayMs = needs === "delay" ? parseDurationFlag(rest.pop(), "the delay") : undefined;
+  const delayMs = extraParameter === "delay" ? parseDurationFlag(rest.pop(), "the delay") : undefined;
   const [target, extraArgument] = rest;
   if (extraArgument !== undefined)
-    throw new CliError("TE0001", `${kind} takes one resource or key, and ${extraArgument} is a second`, { fix: "trimast fault --help" });
+    throw new CliError("TE0001", `unexpected argument ${extraArgument}: ${kind} takes only one resource or key`, {
+      fix: "trimast fault --help",
+    });
   const counts = {
     skip: parseCount(flags.skip, "--skip"),
     times: parseCount(flags.times, "--times"),
@@ -112,7 +119,7 @@ function parseFault([kind = "", ...rest]: readonly string[], flags: ClientFaultF
   };
   return {
     kind,
-    side: flags.store || api === undefined ? "store" : "api",
+    side: flags.store || apiEffect === undefined ? "store" : "api",
     user: flags.user,
     ...omitUndefined({ target, delayMs, verb: flags.verb, name: flags.object, forMs: parseDurationFlag(flags.for, "--for"), ...counts }),
   };
@@ -124,8 +131,9 @@ function parseCount(text: string | undefined, flag: string): number | undefined 
   return Number(text);
 }
 
-function findProcessToKill(kind: FaultKind, text: string | undefined): TargetProcess | undefined {
-  const pid = parseCount(text, "--pid");
+/** Validates --pid, and returns the client's process for a fault that kills the client. Returns undefined for any other fault. */
+function findProcessToKill(kind: FaultKind, pidFlag: string | undefined): TargetProcess | undefined {
+  const pid = parseCount(pidFlag, "--pid");
   if (!killsClient(kind) && pid === undefined) return undefined;
   const fix = `trimast fault --user NAME ${killsClient(kind) ? kind : "kill"} --pid PID`;
   if (!killsClient(kind)) throw new CliError("TE0001", `--pid is for the fault kill or kill-before, not for ${kind}`, { fix });
@@ -139,17 +147,18 @@ interface KillOptions {
   readonly view: ClusterView;
   readonly dataDir: string;
   readonly fault: FaultView;
+  /** The client's process. If it is undefined, the Raft leader is killed instead. */
   readonly victim: TargetProcess | undefined;
   readonly signal: AbortSignal;
 }
 
 async function killOnFirstHit({ victim, ...options }: KillOptions, out: Out): Promise<ExitCode> {
-  out.print("    waiting for its write; Ctrl-C ends the fault");
+  out.print("    waiting for the client's write; press Ctrl-C to remove the fault");
   const code = await runOnFaultHit(options, async () => {
     if (victim === undefined) return kill("leader", { dataDir: options.dataDir }, out);
     killTargetProcess(victim);
     const writeOutcome = options.fault.kind === "kill-before" ? "is not stored" : "is stored";
-    out.print(bad(out.style, `process ${victim.pid} killed (SIGKILL): its write ${writeOutcome}, and was never answered`));
+    out.print(styleAsError(out.style, `process ${victim.pid} killed (SIGKILL): its write ${writeOutcome}, and was never answered`));
     return EXIT.done;
   });
   return code ?? EXIT.interrupted;

@@ -16,8 +16,8 @@ export interface FinishUpgradeFlags extends KvFlags {
 const NO_ROLLBACK_NOTICE = "release 0.3.0 and earlier ones can no longer open this cluster's data";
 
 /**
- * Implements `trimast finish-upgrade`, which raises the cluster version once all members run this version. After that, a
- * rollback is no longer possible.
+ * Implements `trimast finish-upgrade`, which raises the cluster version once all members run the new release of Trimast. A rollback
+ * to a release that does not support the new cluster version is then impossible, so the members save backups first.
  */
 export async function finishUpgrade(flags: FinishUpgradeFlags, out: Out): Promise<ExitCode> {
   // Require explicit endpoints or a local cluster. The upgrade cannot be undone, and etcd's default address might belong
@@ -26,9 +26,9 @@ export async function finishUpgrade(flags: FinishUpgradeFlags, out: Out): Promis
   const endpoints = resolveStoreEndpoints(flags);
   const timeoutMs = parseDurationFlag(flags.timeout, "--timeout");
   const optionsFor = createClientOptionsFactory(flags);
-  const members = endpoints.map((endpoint) => optionsFor([endpoint]));
+  const clientOptionsPerMember = endpoints.map((endpoint) => optionsFor([endpoint]));
   const result = await raiseClusterVersion({
-    members,
+    members: clientOptionsPerMember,
     timeoutMs,
     confirm: async () => flags.yes === true || askForConfirmation(),
     // Every event other than a warning reports a backup that a member has saved.

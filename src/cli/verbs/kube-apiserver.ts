@@ -46,8 +46,8 @@ function toStartError(error: unknown): unknown {
       cause: error,
     });
   const { name, message, syscall } = error as NodeJS.ErrnoException;
-  // This error means that the etcd endpoints could not be reached.
-  if (name === "StoreAway")
+  const isEtcdUnreachable = name === "StoreAway";
+  if (isEtcdUnreachable)
     return new CliError("TE0501", message, { fix: "start the store, or name another with --etcd-servers", cause: error });
   if (syscall === "listen") return new CliError("TE0002", message, { fix: "choose another --bind-address or --secure-port", cause: error });
   return error;

@@ -58,13 +58,14 @@ export async function kubeconfig(flags: KubeconfigFlags, out: Out): Promise<Exit
   const days = (expiresMs - notBefore.getTime()) / DAY_MS;
   const clientCert = issue(authority, { commonName: user, organizations: [group], usages: ["client"], notBefore, days });
   const expiresAt = new Date(expiresMs).toISOString();
-  await createRoleBinding({ ...flags, dataDir, group, binding, until: expiresAt });
-  // The field `admin` holds the kubeconfig's client certificate, which here is the user's.
+  await createRoleBinding({ ...flags, dataDir, group, binding, expiresAt });
+  // Reuse the administrator's connection settings, but replace the administrator's client certificate with the user's.
   out.print(
     kubeconfigText({ ...access, server: flags.server ?? access.server, admin: clientCert, name: `${user}@${access.name}` }).trimEnd(),
   );
   const { role, namespace } = flags;
   const bindingRef = namespace === undefined ? `clusterrolebinding ${binding}` : `rolebinding -n ${namespace} ${binding}`;
+  // `out.complain` writes to standard error.
   out.complain(ok(out.errorStyle, `${user} is ${role} in ${namespace ?? "all namespaces"} until ${expiresAt}`));
   out.complain(`    to revoke it: kubectl delete ${bindingRef}`);
   // During a rotation, ca.key holds both the old and the new key.
@@ -113,13 +114,14 @@ function readCa(dataDir: string, expiresMs: number): { readonly certPem: string;
   return { certPem: ca, keyPem: caKey };
 }
 
-interface Binding extends KubeconfigFlags {
+interface RoleBindingOptions extends KubeconfigFlags {
   readonly dataDir: string;
   readonly group: string;
   readonly binding: string;
-  readonly until: string;
+  readonly expiresAt: string;
 }
-async function createRoleBinding({ dataDir, role, namespace, group, binding, until: expiresAt }: Binding): Promise<void> {
+async function createRoleBinding({ dataDir, role, namespace, group, binding, expiresAt }: RoleBindingOptions): Promise<void> {
+  // Connect with the administrator's kubeconfig. This throws if the cluster is stopped.
   const access = readKubeconfig(runningKubeconfig(dataDir));
   const client = new RestClient({ transport: httpsTransport(access), clock: createNodeClock(), userAgent: "trimast" });
   const mustExist = async (kind: string, collection: string, name: string): Promise<void> => {
@@ -146,8 +148,9 @@ async function createRoleBinding({ dataDir, role, namespace, group, binding, unt
           subjects: [{ apiGroup: RBAC, kind: "Group", name: group }],
         },
       });
-    // `createOnce` retries after a lost response without creating the binding twice.
-    await createOnce(create, () => undefined);
+    // `createOnce` retries after a lost response. If the retry finds that the binding exists, the first attempt has succeeded.
+    const onAlreadyCreated = () => undefined;
+    await createOnce(create, onAlreadyCreated);
   } catch (error) {
     if (error instanceof CliError || error instanceof OperationError) throw error;
     throw new CliError("TE0113", `cannot create the binding at ${access.server}: ${(error as Error).message}`, {

@@ -22,13 +22,13 @@ export interface RejoinFlags extends KvFlags {
  */
 export async function rejoin(name: string, flags: RejoinFlags, out: Out): Promise<ExitCode> {
   const dataDir = resolveNonServiceDataDir(flags.dataDir, process.env);
-  const isConfigured = readFlagOrEnv(flags.config, "config", process.env) !== undefined;
+  const hasConfigFile = readFlagOrEnv(flags.config, "config", process.env) !== undefined;
   const { isStarted } = await rejoinMaster({
     dataDir,
     name,
-    // Resolve the configuration as the master will at startup, so that one which would drop a security setting is
-    // rejected before the member is replaced.
-    configured: isConfigured ? (await resolveMasterSettings(flags, readClusterFile(dataDir))).spec : undefined,
+    // `configured` is the cluster spec from the --config file. Resolve it as the master will at startup, so that a file that would drop
+    // a security setting is rejected before the member is replaced.
+    configured: hasConfigFile ? (await resolveMasterSettings(flags, readClusterFile(dataDir))).spec : undefined,
     endpoints: readFlagOrEnv(flags.endpoints, "endpoints", process.env)
       ?.value.split(",")
       .map((url) => url.trim()),
@@ -44,7 +44,8 @@ export async function rejoin(name: string, flags: RejoinFlags, out: Out): Promis
 }
 
 function printEvent(event: RejoinEvent, { name, dataDir }: { readonly name: string; readonly dataDir: string }, out: Out): void {
-  // "otherStarted" means that another stopped master was started first.
+  // "otherStarted" means that the operation also started another master that was stopped. `setAside` is the directory to which the old
+  // data was moved.
   if (event.kind === "otherStarted") out.print(ok(out.style, `${event.name} started`));
   else if (event.kind === "rejoined") {
     if (event.removedId !== undefined) out.print(ok(out.style, `removed member ${event.removedId}`));

@@ -8,8 +8,8 @@ import { ok } from "../style.js";
 import type { LifecycleFlags } from "./lifecycle.js";
 
 /**
- * Implements `trimast restart`, which restarts the named masters, or without names everything on this machine except
- * containers. With `--rolling` it restarts them one at a time.
+ * Implements `trimast restart`, which restarts the named masters (control-plane processes). Without names, it restarts all
+ * of the cluster's processes on this machine, but leaves containers running. With `--rolling` it restarts them one at a time.
  */
 export async function restart(names: readonly string[], { rolling = false, ...flags }: LifecycleFlags, out: Out): Promise<ExitCode> {
   const dataDir = dataDirOf(flags.dataDir, process.env);
@@ -22,6 +22,7 @@ function printEvent(event: RestartEvent, dataDir: string, out: Out): void {
     const versionNote = event.release === null ? "" : `, and runs ${event.release}`;
     out.print(ok(out.style, `${event.name} restarted${versionNote}   ${Math.round(event.tookMs)} ms`));
   } else if (event.kind === "restartsDone") {
+    // `event.view` is the cluster's status after the last restart.
     for (const line of quorumLines(out.style, event.view)) out.print(line);
   } else printStartEvents(dataDir, out)(event);
 }

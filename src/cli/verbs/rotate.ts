@@ -11,9 +11,9 @@ import { dataDirOf } from "../resolve.js";
 import { ok, warn } from "../style.js";
 import { parseDurationFlag } from "./faults.js";
 
-// Implements `trimast rotate tokens` and `trimast rotate authority`, which replace the key that signs service account
-// tokens, or the CAs, while the cluster runs. A rotation has three phases: everything first trusts the new keys, then
-// signs with them, and finally drops the old ones.
+// Implements two commands that replace keys while the cluster runs. `trimast rotate tokens` replaces the key that signs service account
+// tokens, and `trimast rotate authority` replaces the certificate authorities (CAs). A rotation has three phases: all components first
+// "trust" the new keys, then "sign" with them, and finally "drop" the old ones.
 
 export interface RotateFlags extends Pick<KvFlags, "dataDir" | "user" | "passwordFile"> {
   readonly until?: Phase;
@@ -62,7 +62,7 @@ export async function rotate(kind: RotationKind, flags: RotateFlags, out: Out): 
   if (outcome.kind === "paused" && kind === "authority" && outcome.phase === "trust")
     out.print("    now restart pods that read ca.crt only once, as client-go does: they then trust both CAs");
   if (outcome.kind === "paused")
-    out.print(warn(out.style, `paused after ${outcome.phase}, and the old keys are still trusted; to go on: ${resumeCommand}`));
+    out.print(warn(out.style, `paused after ${outcome.phase}, and the old keys are still trusted; to continue: ${resumeCommand}`));
   else
     out.print(
       ["", "  Remaining manual steps:", ...listFollowUps(outcome.rotated, dataDir).map((followUp) => `  - ${followUp}`)].join("\n"),
@@ -77,7 +77,7 @@ function describeEvent(event: RotationEvent, kind: RotationKind, { style }: Out)
     case "confirmed":
       return ok(style, `${event.phase}: ${PHASE_RESULTS[kind][event.phase]}`);
     case "grace":
-      return `    programs get ${event.ms / 1_000} s to read ${kind === "tokens" ? "their new tokens" : "the new CAs"} (--grace)`;
+      return `    waiting ${event.ms / 1_000} s for clients to read ${kind === "tokens" ? "their new tokens" : "the new CAs"} (--grace)`;
     case "waiting": {
       const { what, fix } = describeWait(event.wait);
       return `${warn(style, `${event.phase}: waiting for ${what}`)}\n    ${fix}`;
@@ -87,22 +87,28 @@ function describeEvent(event: RotationEvent, kind: RotationKind, { style }: Out)
 
 function describeWait(wait: WaitReason): { readonly what: string; readonly fix: string } {
   if (wait.kind === "error") return { what: `the cluster: ${wait.message}`, fix: "trimast status" };
-  const { on, pending } = wait;
+  const { on: waitingFor, pending } = wait;
   const shown = pending.slice(0, NAMES_SHOWN_MAX).map(({ name, problem }) => (problem === undefined ? name : `${name} (${problem})`));
   const names = `${shown.join(", ")}${pending.length > shown.length ? ` and ${pending.length - shown.length} more` : ""}`;
-  const first = pending.length === 1 ? pending[0]?.name : "NAME";
+  const nameArg = pending.length === 1 ? pending[0]?.name : "NAME";
   const plural = pending.length > 1 ? "s" : "";
   // The rotation waits for masters, for nodes, or for API objects such as Secrets that still have old tokens.
-  if (on === "objects") return { what: names, fix: "the controllers replace tokens in Secrets: check that they run" };
-  if (on === "masters")
-    return { what: `master${plural} ${names}`, fix: `start it with this release, or if it is gone for good: trimast remove ${first}` };
+  if (waitingFor === "objects") return { what: names, fix: "the controllers replace tokens in Secrets: check that they are running" };
+  if (waitingFor === "masters")
+    return {
+      what: `master${plural} ${names}`,
+      fix: `start it with this Trimast version, or if it is permanently lost: trimast remove ${nameArg}`,
+    };
   return {
     what: `node${plural} ${names}`,
-    fix: `start it with this release, or go on without it: --skip-node ${first}, or kubectl delete node ${first}`,
+    fix: `start it with this Trimast version, or continue without it: --skip-node ${nameArg}, or kubectl delete node ${nameArg}`,
   };
 }
 
-/** Lists the manual steps for each set of keys that was rotated. "sa" is the key that signs service account tokens. */
+/**
+ * Lists the manual steps after a rotation. A `RingName` identifies one key ring, which holds the old and new keys for one purpose: "sa"
+ * signs service account tokens, and the others are CAs.
+ */
 function listFollowUps(rotated: readonly RingName[], dataDir: string): readonly string[] {
   const followUps: Readonly<Record<RingName, readonly string[]>> = {
     sa: [

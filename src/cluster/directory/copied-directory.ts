@@ -7,9 +7,10 @@ import type { ClusterProcess, DirectoryRef } from "./process-state.js";
 // directory it belongs to.
 
 /**
- * Adds the data directory's path and inode to the file. They are also added to each process entry, because an older
- * version may start processes in a copy without updating the top-level field. In a copy, the top-level field keeps
- * pointing to the original until a master (control-plane process) has been started there.
+ * Returns the content of cluster.json with the data directory's path and inode added, for writing. They are also added to each process
+ * entry, because an older version may start processes in a copy without updating the top-level `directory` field. In a copy, that
+ * field keeps pointing to the original until a master (control-plane process) has been started there. `copiedFrom` is not stored:
+ * `withoutOriginalProcesses` derives it.
  */
 export function withDirectory({ copiedFrom, ...file }: ClusterFile, dataDir: string): ClusterFile {
   const directory = { path: realpathSync(dataDir), inode: readInode(dataDir) };
@@ -24,7 +25,10 @@ export function withDirectory({ copiedFrom, ...file }: ClusterFile, dataDir: str
   };
 }
 
-/** If `dataDir` is a copy, drops the process entries that belong to the original directory. */
+/**
+ * If `dataDir` is a copy, drops the process entries that belong to the original directory. If no master has been started in the copy,
+ * it also sets `copiedFrom` to the original's path.
+ */
 export function withoutOriginalProcesses(file: ClusterFile, dataDir: string): ClusterFile {
   const { supervisor, directory, ...rest } = file;
   if (directory === undefined || !isOriginalOf(directory, dataDir)) return file;
@@ -41,8 +45,8 @@ export function withoutOriginalProcesses(file: ClusterFile, dataDir: string): Cl
 }
 
 /**
- * Returns true if `dataDir` is a copy of the recorded directory. If the recorded directory is no longer at its path, it
- * was moved, not copied.
+ * Returns true if the recorded directory is the original from which `dataDir` was copied. If the recorded directory is no longer at
+ * its path, it was moved, not copied.
  */
 const isOriginalOf = ({ path, inode }: DirectoryRef, dataDir: string): boolean =>
   readInode(path) === inode && isOtherDirectory(path, dataDir);
@@ -54,6 +58,7 @@ export function isOtherDirectory(path: string, dataDir: string): boolean {
 }
 
 const UNKNOWN_INODE = "";
+/** Returns "DEVICE:INODE", which identifies a directory regardless of its path. */
 function readInode(path: string): string {
   try {
     const { dev, ino } = statSync(path, { bigint: true });

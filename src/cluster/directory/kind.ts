@@ -31,11 +31,11 @@ export function detectClusterKind(dataDir: string | undefined, fallback: Cluster
  * Infers the kind if cluster.json has no `startedBy`, which is the case after a restore and before version 0.5.0.
  * Masters (control-plane processes) have argument files only if `trimast up` or `trimast start` launched them.
  */
-function inferKind(dataDir: string, { spec, masters }: ClusterFile): ClusterKind {
+function inferKind(dataDir: string, { spec, masters: startedMasters }: ClusterFile): ClusterKind {
   if (spec.masters.some(({ name }) => existsSync(argumentsPath(dataDir, name)))) return "up";
-  // `spec.masters` lists the configured masters, and `masters` the processes that were started in this directory.
+  // `spec.masters` lists all configured masters. `isNetworkedCluster` is true if some of them may be on other machines.
   const areAllMastersLocal = spec.masters.every(({ name }) => existsSync(masterDirectory(dataDir, name)));
-  const runsMastersSeparately = masters.length > 0 || !areAllMastersLocal || isNetworkedCluster(spec);
+  const runsMastersSeparately = startedMasters.length > 0 || !areAllMastersLocal || isNetworkedCluster(spec);
   return runsMastersSeparately ? "master" : "up";
 }
 

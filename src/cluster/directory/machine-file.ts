@@ -31,14 +31,16 @@ export interface MasterSettings {
 export type NodeSettings = Pick<ClusterSpec, "seccompDefault" | "podLogsDir" | "containerLogsDir">;
 
 /**
- * The setup state. The systemd service starts only in the phase `ready`. Any other phase means that a setup command is
- * still running or was interrupted: `founding` is `trimast init`, `joining` is `trimast join`, and so on.
+ * The setup state. The systemd service starts only in the phase `ready`. Any other phase means that a setup command is still running or
+ * was interrupted. `founding` means that `trimast init` is bootstrapping a new cluster. The other phases are named after their
+ * commands.
  */
 export type MachinePhase =
   | { readonly kind: "ready" | "founding" | "joining" | "uninstalling" }
   /**
-   * `backup` is the path of the backup being restored, and is set as soon as that file exists. From then on the member's
-   * directory may be partly overwritten, so the old cluster's ID is kept in `replaces`.
+   * `trimast recover` is replacing a cluster that lost its quorum. `backup` is the path of the backup being restored, and is set as
+   * soon as that file exists. `replaces` is the old cluster's ID. It is saved here because the restore overwrites the store's data,
+   * from which it could otherwise be read.
    */
   | { readonly kind: "recovering"; readonly backup?: string; readonly replaces?: string };
 
@@ -46,7 +48,7 @@ export type MachinePhase =
 export interface OldMaster {
   readonly name: string;
   readonly peerUrl: string;
-  /** True if this master reported that the old cluster is still serving despite the recovery. */
+  /** True if this master has reported that an operator told it to ignore the recovery, so that the old cluster keeps serving. */
   readonly goesOn?: boolean;
 }
 /** The information that `trimast recover` keeps about the clusters that it replaced. */
@@ -66,18 +68,21 @@ export interface MachineFile {
   readonly address: string;
   /** The network interface that has `address`. If the interface gets another address, the machine switches to it. */
   readonly link: string;
-  /** This is absent if the machine runs no pods. */
+  /** This is absent if the machine runs no pods. `images` holds the paths of the image archives that were passed with --images. */
   readonly node?: NodeSettings & { readonly images: readonly string[] };
   /** Set on masters only, once they have reached the phase `ready`. */
   readonly settings?: MasterSettings;
   /**
-   * The bootstrap token of the last join. `claim` is a random secret that lets this machine, and no other, reuse the
-   * token.
+   * The ID of the bootstrap token that was used for the last join. `claim` is a random secret that is sent with the join request. It
+   * lets this machine, and no other, retry an interrupted join with the same token.
    */
   readonly token?: { readonly id: string; readonly claim: string };
   /** Kept here from the start of `trimast recover` until the new cluster has saved it in its store. */
   readonly recovery?: RecoveryInfo;
-  /** The highest revision that `recover` has seen or assigned here. The next recovery goes above it, even if the data is lost by then. */
+  /**
+   * The highest store revision that `recover` has seen or assigned on this machine. The next recovery starts the new cluster at a
+   * higher revision, even if the store's data is lost by then.
+   */
   readonly knownRevision?: number;
 }
 export const MACHINE_FORMAT = 1;

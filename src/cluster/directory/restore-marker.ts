@@ -8,9 +8,9 @@ import { isAlive } from "./process-state.js";
 import { StartRefused } from "./start-failures.js";
 
 /**
- * The contents of the marker file `restoring`. A restore, import or replay creates it before it writes to a data
- * directory, and removes it when it has finished. Members refuse to start while it exists, because their data may be
- * incomplete.
+ * The contents of the marker file `restoring`. A command that fills a data directory (by restoring a snapshot, importing data or
+ * replaying a recorded history) creates the marker first, and removes it when it has finished. This file calls all of them restores.
+ * Store members do not start while the marker exists, because their data may be incomplete.
  */
 export interface RestoreMarker {
   /** The command line with which to retry the restore. It is absent if the restore was started through the library API. */
@@ -19,7 +19,10 @@ export interface RestoreMarker {
   readonly owner?: ProcessRef;
   /** The members' directories, relative to the directory of the marker file. */
   readonly members: readonly string[];
-  /** For each member, a fingerprint of the WAL that was moved into place. */
+  /**
+   * For each member, a fingerprint of the write-ahead log that the restore moved into the member's directory. A retry or a rollback
+   * uses it to recognize the data that it may delete.
+   */
   readonly logs: Readonly<Record<string, string>>;
   /** A fingerprint of each volume that was moved into place, keyed by its relative path. */
   readonly volumes: Readonly<Record<string, string>>;

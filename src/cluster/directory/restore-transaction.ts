@@ -17,7 +17,7 @@ const WAL_DIRECTORY = "wal";
 const NON_DATA_FILES = new RegExp(`^(LOCK|control\\.sock|${RESTORE_MARKER_FILE}(\\.\\d+\\.tmp)?)$`);
 
 /**
- * Makes a restore, import or replay into a data directory crash-safe, with a marker file that stays until all data is in
+ * Makes it crash-safe to fill a data directory, for example from a backup, with a marker file that stays until all data is in
  * place. Each step is durable before the next begins:
  *
  *   begin     write the marker; discard what an interrupted attempt left
@@ -25,6 +25,9 @@ const NON_DATA_FILES = new RegExp(`^(LOCK|control\\.sock|${RESTORE_MARKER_FILE}(
  *   publish   record the staged files in the marker, then move them out of the staging folders
  *   (caller)  put volumes, keys and cluster.json into place
  *   finish    remove the marker
+ *
+ * The marker records the staged files in `logs`, which maps each member to a fingerprint of its WAL (file names, sizes and
+ * modification times).
  *
  * No member starts from a marked directory. The staging folder is inside the member's directory because that may be a mount point, which
  * cannot be renamed over.
@@ -60,7 +63,7 @@ export class RestoreTransaction {
   }
 
   #markAsRestoring(attempt: Pick<RestoreMarker, "command" | "members">): void {
-    // The marker identifies this process by its pid and start time, so that others can detect a restore that is still
+    // The marker identifies this process by its pid and start time (`refOf`), so that others can detect a restore that is still
     // running.
     const owner = refOf(process.pid);
     if (this.#isRetry) {

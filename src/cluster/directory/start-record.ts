@@ -98,8 +98,9 @@ export function lostDataError(dataDir: string, spec: ClusterSpec, name: string, 
   const master = spec.masters.find((m) => m.name === name);
   const hasOtherCopies =
     (master !== undefined && hasRemoteMasters(spec, master)) || spec.masters.some((m) => hasTrimastWal(masterDirectory(dataDir, m.name)));
+  // `kind` names the command that started the cluster, such as "up" or "init". "master" is the fallback if the directory has no cluster.
+  // The recovery instructions differ between these commands, so `advise` looks them up by the problem and by `kind`.
   const kind = detectClusterKind(dataDir, "master");
-  // `kind` is the command that started the cluster. `advise` returns the fix for a situation that suits that command.
   const newClusterAdvice = kind === "init" ? "" : `; for a new, empty cluster delete ${shellQuote(dirname(startRecordPath(directory)))}`;
   const restoreAdvice = `${advise("allDataLost", kind, { dataDir })}${newClusterAdvice}`;
   return new StartRefused({

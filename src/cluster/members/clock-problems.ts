@@ -7,15 +7,17 @@ const COMPARE_CLOCKS_FIX = `compare the dates of both machines, and ${SET_CLOCK_
  * Returns the clock problems that `trimast status` prints: a clock outside the validity of a certificate, or drift
  * between two members. If two clocks differ, it is unknown which one is wrong.
  */
-export function findClockProblems({ members, certificatesBegin, untimelyUrls = [] }: ClusterView): readonly ClusterProblem[] {
-  // `certificatesBegin` is set only if a local certificate's notBefore time is in the future. `untimelyUrls` lists the
-  // members whose certificate has expired or is not valid yet.
-  if (certificatesBegin !== undefined)
-    return [{ what: `the clock of this machine is behind its certificates, which begin at ${certificatesBegin}`, fix: SET_CLOCK_ADVICE }];
+export function findClockProblems(view: ClusterView): readonly ClusterProblem[] {
+  // `futureNotBefore` is set only if a certificate of this machine is not valid yet.
+  const { members, certificatesBegin: futureNotBefore, untimelyUrls: urlsWithInvalidCertificate = [] } = view;
+  if (futureNotBefore !== undefined)
+    return [
+      { what: `the clock of this machine is behind its certificates, which are valid from ${futureNotBefore}`, fix: SET_CLOCK_ADVICE },
+    ];
   const certificateProblems = members
-    .filter(({ clientUrl }) => untimelyUrls.includes(clientUrl))
-    .map(({ name }) => `the certificate of ${name} is not valid by the clock of this machine`);
-  // `ownFaults` lists the faults that were injected into a member. An injected clock offset is reported separately.
+    .filter(({ clientUrl }) => urlsWithInvalidCertificate.includes(clientUrl))
+    .map(({ name }) => `the certificate of ${name} has expired or is not valid yet, according to this machine's clock`);
+  // Skip members whose clock was shifted by fault injection (`ownFaults`), because injected faults are reported separately.
   const withoutClockFault = members.filter(({ status }) => status?.ownFaults?.clockOffsetMs === undefined);
   const drifts = withoutClockFault.flatMap((member, index) =>
     withoutClockFault.slice(index + 1).flatMap((other) => describeDrift(member, other) ?? describeDrift(other, member) ?? []),

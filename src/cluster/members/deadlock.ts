@@ -4,7 +4,7 @@ import type { ClusterProblem, ClusterView } from "./view.js";
 
 // An election is deadlocked if the running members cannot elect a leader among themselves, for example because some of
 // them have lost data. Members report this in their status, with the voters that they wait for, and `trimast status`
-// prints it with a fix. `advise` returns the commands that suit the way in which the cluster was started (`ClusterKind`).
+// prints it with a fix.
 
 /** Returns the report that waits for the fewest voters, because its member is in contact with the most peers. */
 function selectDeadlockReport({ quorum, members }: ClusterView) {
@@ -12,6 +12,10 @@ function selectDeadlockReport({ quorum, members }: ClusterView) {
   return reports.sort((a, b) => a.waitsFor.length - b.waitsFor.length)[0];
 }
 
+/**
+ * Returns the deadlock as a problem with a suggested fix, or an empty list. The commands in the fix depend on how the cluster was
+ * started (`kind`), and `advise` looks them up. A "master" is the control-plane process that contains a member.
+ */
 export function findDeadlockProblems(view: ClusterView, kind: ClusterKind): readonly ClusterProblem[] {
   const deadlock = selectDeadlockReport(view);
   if (deadlock === undefined) return [];

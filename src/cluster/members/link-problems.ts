@@ -14,13 +14,16 @@ export interface LinkProblem {
 
 const findPeerStatus = (observer: MemberView, other: MemberView) => observer.status?.peers.find((peer) => peer.name === other.name);
 
+/** A live member has the state "running" if it is on this machine, and "connected" if it is on another machine. */
+const isDownOrStarting = ({ state, status }: MemberView): boolean =>
+  status?.isStarting === true || (state !== "running" && state !== "connected");
+
 /**
  * Returns why messages sent by `from` do not reach `to`, based on the status of both. Returns undefined if either
  * member is down or starting, because that is reported separately.
  */
 export function diagnoseLink(from: MemberView, to: MemberView): LinkProblem["kind"] | undefined {
-  // A live member has the state "running" if it is on this machine, and "connected" if it is on another.
-  if ([from, to].some((m) => m.status?.isStarting === true || (m.state !== "running" && m.state !== "connected"))) return undefined;
+  if (isDownOrStarting(from) || isDownOrStarting(to)) return undefined;
   if (findPeerStatus(from, to)?.cannotConnect) return "noConnection";
   return findPeerStatus(to, from)?.isSilent ? "silent" : undefined;
 }

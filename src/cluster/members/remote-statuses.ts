@@ -11,7 +11,10 @@ export type FetchMemberStatus = (clientUrl: string) => Promise<MasterStatus | un
 /** Each round may discover further members in the member lists of those that responded. */
 const ROUNDS_MAX = 3;
 
-/** The states "connected" and "unreachable" (without a local process) are used for members on other machines. */
+/**
+ * True if the member is on another machine. Such a member has the state "connected" if it has responded or a peer has a
+ * connection to it. Otherwise it is "unreachable", and has no local process.
+ */
 const isRemote = (m: MemberView): boolean => m.state === "connected" || isUnreachableRemote(m);
 
 /** Completes this machine's view by querying every other member in the cluster's member list. */
@@ -46,6 +49,7 @@ async function withClientUrls(members: readonly MemberView[], fetchStatus: Fetch
 
 /** Adds and removes members to match the cluster's member list, which may be newer than the local cluster.json. */
 function alignWithMemberList(members: readonly MemberView[]): readonly MemberView[] {
+  // This is the member list as reported by the member that has applied the most entries.
   const memberList = clusterMembers(members);
   if (memberList === undefined) return members;
   const added = memberList.filter((entry) => !members.some((m) => isSameMember(m, entry))).map(toMemberView);
@@ -53,6 +57,7 @@ function alignWithMemberList(members: readonly MemberView[]): readonly MemberVie
     const listEntry = memberList.find((entry) => isSameMember(m, entry));
     if (listEntry === undefined) return { ...m, state: "removed" };
     if (!isRemote(m) || m.status !== undefined) return m;
+    // A connection does not count if nothing has arrived on it for two election timeouts (`isSilent`).
     const hasConnectedPeer = members.some((other) => other.status?.peers.some((p) => p.name === m.name && p.up && !p.isSilent));
     return { ...m, clientUrl: listEntry.clientUrls?.[0] ?? m.clientUrl, state: hasConnectedPeer ? "connected" : "unreachable" };
   });

@@ -1,40 +1,57 @@
 import type { RivalStatus } from "../control/index.js";
 import type { MemberView } from "./view.js";
 
-// This module reports split brain. A rival is another running cluster with the same origin as this one: it was
-// recovered from this cluster ("successor"), this cluster was recovered from it ("predecessor"), or masters with empty
-// data directories bootstrapped the same cluster a second time ("founding").
+// Reports split brain for `trimast status`: a second cluster with the same origin as this one is running, and both may accept
+// writes. The masters (control-plane processes) of this cluster list the other cluster's masters in their status, as `rivals`.
+
+/**
+ * How the other cluster is related to this one:
+ * - "successor": it was created from this cluster by a disaster recovery.
+ * - "predecessor": this cluster was created from it by a disaster recovery.
+ * - "bootstrappedTwice": masters with empty data directories bootstrapped the same cluster a second time.
+ */
+type Relation = RivalStatus["kind"] | "bootstrappedTwice";
+
+const relationOf = (rival: RivalStatus): Relation => (rival.isSecondFounding ? "bootstrappedTwice" : rival.kind);
+
+/** Returns the names of the other cluster's masters with this relation, such as "m1, m2", or "" if there are none. */
+function formatMasterNames(rivals: readonly RivalStatus[], relation: Relation): string {
+  const names = rivals.filter((rival) => relationOf(rival) === relation).map(({ at: masterName }) => masterName);
+  return [...new Set(names)].sort().join(", ");
+}
 
 const KEEP_ONE_CLUSTER_FIX = "unless this is a drill, stop the masters of one cluster, and add them to the other";
 const STOP_EMPTY_MASTERS_FIX = "stop the masters that started with an empty directory; then mount their disks, or add them as new members";
 
 /**
- * Returns the problems for `trimast status` to print. The rivals that any master reports are merged, and are returned only
- * for the first master that reports one, so that they are printed once.
+ * Returns the problems to print for `member`, each with a description (`what`) and advice (`fix`). So that each problem is
+ * printed only once, the reports of all members are merged, and returned only for the first member that reports a rival.
  */
 export function findSplitBrainProblems(
   member: MemberView,
   members: readonly MemberView[],
 ): readonly { readonly what: string; readonly fix: string }[] {
-  if (members.find(({ status }) => status?.rivals?.length)?.name !== member.name) return [];
+  const firstReporter = members.find(({ status }) => status?.rivals?.length);
+  if (firstReporter?.name !== member.name) return [];
   const rivals = members.flatMap(({ status }) => status?.rivals ?? []);
-  // Returns the names (`at`) of the masters that belong to rivals of this kind.
-  const listRivals = (kind: RivalStatus["kind"] | "founding"): string =>
-    [...new Set(rivals.flatMap((r) => ((r.isSecondFounding ? "founding" : r.kind) === kind ? [r.at] : [])))].sort().join(", ");
-  const [successors, predecessors, duplicateBootstraps] = [listRivals("successor"), listRivals("predecessor"), listRivals("founding")];
-  // A rival with an `address` is an old master that is reported until it joins again or is removed.
-  const address = rivals.find((rival) => rival.address !== undefined)?.address;
-  // `status.front` describes the cluster's load-balanced API address, which only one of the two clusters can hold.
-  const frontNote = member.status?.front === undefined ? "" : ", and keeps the shared API address";
-  const fix =
-    address === undefined
+  const successors = formatMasterNames(rivals, "successor");
+  const predecessors = formatMasterNames(rivals, "predecessor");
+  const duplicateBootstraps = formatMasterNames(rivals, "bootstrappedTwice");
+  // A master of the predecessor that has an `address` is reported even while it is unreachable, until it joins this cluster or
+  // the user removes that address.
+  const removableAddress = rivals.find((rival) => rival.address !== undefined)?.address;
+  const predecessorFix =
+    removableAddress === undefined
       ? KEEP_ONE_CLUSTER_FIX
-      : `${KEEP_ONE_CLUSTER_FIX}. For an old master that is gone for good: trimast remove ${address}`;
+      : `${KEEP_ONE_CLUSTER_FIX}. If an old master is permanently gone, run: trimast remove ${removableAddress}`;
+  // `front` is set if the masters share a virtual IP for the API. This cluster does not take it while the predecessor is running.
+  const hasVirtualIp = member.status?.front !== undefined;
+  const virtualIpNote = hasVirtualIp ? ", and that cluster keeps the shared API address" : "";
   const problems: { what: string; fix: string }[] = [];
   if (successors !== "")
     problems.push({ what: `a second cluster, recovered from this one, runs at ${successors}`, fix: KEEP_ONE_CLUSTER_FIX });
   if (predecessors !== "")
-    problems.push({ what: `the cluster that this one replaces is still running at ${predecessors}${frontNote}`, fix });
+    problems.push({ what: `the cluster that this one replaces is still running at ${predecessors}${virtualIpNote}`, fix: predecessorFix });
   if (duplicateBootstraps !== "")
     problems.push({
       what: `this cluster was bootstrapped twice, and the other one runs at ${duplicateBootstraps}`,

@@ -2,13 +2,17 @@ import type { MasterStatus } from "../control/index.js";
 import type { ClusterFile, MasterProcess } from "../directory/index.js";
 import type { NodeView } from "../processes/index.js";
 
-// These types describe a cluster's state as seen from this machine. Commands such as `trimast status` build the view
-// from cluster.json, the local processes and the members' status reports.
+// These types describe a cluster's state as seen from this machine. Commands such as `trimast status` build the view from cluster.json,
+// the local processes and the members' status reports. A master is a control-plane process, and runs one member of the store's Raft
+// cluster.
 
 export interface Quorum {
   /** The number of voting members in the cluster's member list, which may differ from the number of configured masters. */
   readonly members: number;
-  /** The size of the largest group of running voters that can reach one possible leader. */
+  /**
+   * The number of running voters. During a network partition, it counts only the largest group that consists of one voter and the
+   * voters that it can reach, because only such a group could elect a leader.
+   */
   readonly up: number;
   /**
    * The failure tolerance: how many more voters may fail without losing quorum. It is 0 if quorum is already lost.
@@ -45,11 +49,14 @@ export interface ClusterView {
   readonly nodes?: readonly NodeView[];
   /** Free space on the data directory's disk. Absent if the operating system does not report it. */
   readonly freeBytes?: number;
-  /** The earliest expiry of this machine's certificates, as an ISO time. It is set only for `trimast status`. */
+  /** The earliest notAfter time of this machine's certificates, in ISO 8601 format. It is set only for `trimast status`. */
   readonly certificatesExpire?: string;
-  /** The latest notBefore time of this machine's certificates, if it is in the future. */
+  /**
+   * The time at which all of this machine's certificates become valid (their latest notBefore). It is set only if that is in the
+   * future.
+   */
   readonly certificatesBegin?: string;
-  /** Client URLs whose certificate has expired or is not valid yet, by this machine's clock. */
+  /** The client URLs of the members whose serving certificate has expired or is not valid yet, according to this machine's clock. */
   readonly untimelyUrls?: readonly string[];
 }
 

@@ -7,8 +7,8 @@ import { withPkiLock } from "./pki.js";
 import { AUTHORITY, readText } from "./pki-files.js";
 
 /**
- * The keys that all masters share: file name to the CA's common name. `sa` is the service account signing key, which
- * has no certificate.
+ * Lists the keys that all control-plane hosts share, and maps each key's file name to its CA's common name. `ca` is the Kubernetes CA,
+ * and `STORE_AUTHORITY` is "etcd-ca". `sa` is the service account signing key, which has no certificate.
  */
 const COMMON_NAMES = {
   sa: undefined,
@@ -62,7 +62,10 @@ export class KeyRing {
     return certificate && { keyPem, certPem: certificate.toString() };
   }
 
-  /** Generates a key for `trust`. A CA gets a new name too, because some clients look up an issuer by its name alone. */
+  /**
+   * Generates a new key without storing it; pass it to `trust` for that. A CA also gets a new common name, because some clients look up
+   * an issuer by its name alone.
+   */
   generate(): RingKey {
     const commonName = COMMON_NAMES[this.name];
     if (commonName === undefined) return { keyPem: keyPemOf(newKeyPair()) };

@@ -18,7 +18,8 @@ export const NODE_ANNOTATIONS = {
 } as const;
 
 /**
- * On a worker machine, a system service spawns the node process and sets this environment variable for it. It tells the
- * node that it may ask the service, by an IPC message, to exit and be restarted.
+ * On a worker machine, the system service (`trimast serve`) spawns the node process with this environment variable set.
+ * It tells the node process that it may send its parent a restart request over IPC. The service then exits, and the
+ * service manager starts it again.
  */
 export const WORKER_VARIABLE = "TRIMAST_NODE_OF_WORKER";

@@ -8,6 +8,7 @@ import { FREE_PORTS, FREE_PORTS_FROM, PORT_BLOCK_SIZE, PORT_BLOCKS_HELD_MAX } fr
  * process can bind it, and it is released when that process exits.
  */
 
+/** The blocks divide a range of `FREE_PORTS` consecutive ports, which begins at port `FREE_PORTS_FROM`. */
 const BLOCK_COUNT = FREE_PORTS / PORT_BLOCK_SIZE;
 /** The oldest reservation is first. */
 const reservations: Socket[] = [];
@@ -15,8 +16,9 @@ const reservations: Socket[] = [];
 let nextBlock = process.pid;
 
 /**
- * Reserves a block in which all ports are free, and returns them. The ports of a crashed master are thus not reassigned
- * while any other master in its block is running.
+ * Reserves a block in which all ports are free, and returns them, except for the first port, which holds the reservation. A block in
+ * which any port is in use is skipped entirely. So if one master (control-plane process) of a cluster has crashed while others are
+ * still running, its ports are not given to another cluster.
  */
 export async function reservePortBlock(isFree: (port: number) => Promise<boolean>): Promise<readonly number[]> {
   for (let tried = 0; tried < BLOCK_COUNT; tried++) {

@@ -10,24 +10,28 @@ export interface ProcessArguments {
   readonly kubeconfig: string;
   /** True if the process exits when its parent does. */
   readonly attached: boolean;
-  /** The path of a socket that tells this process from a later one with the same pid. Absent if the operating system can tell them apart. */
+  /**
+   * The path of a socket on which the process listens, to prove that it is still running. A pid alone is no proof, because pids
+   * are reused. It is absent if the operating system reports the start times of processes, which serve the same purpose.
+   */
   readonly socket?: string;
 }
 
 /** A message from a component's process to its parent. */
 export type ProcessMessage = { readonly kind: "ready" } | { readonly kind: "failed"; readonly message: string };
 
-/** One process of a component, before it is started. */
+/** Describes how to start one process of a component. */
 export interface ProcessPlan {
   readonly component: ChildProcessComponent;
   /** The name is unique in the cluster. The log file and the argument file are named after it. */
   readonly name: string;
+  /** The component's own arguments, which are added to the `ProcessArguments`. */
   readonly args: object;
   /** The simulated nodes (hollow nodes, as in kubemark) that the process runs. */
   readonly nodes?: NodeRange;
   /** The message to print when the process is ready. */
   readonly ready: string;
-  /** How long the parent waits for the process to become ready. */
+  /** The timeout for the process to report that it is ready. */
   readonly readyMs: number;
   /** True if the process starts before the API is ready, because its setup is slow. It then waits for the API itself. */
   readonly isEarly: boolean;

@@ -5,17 +5,27 @@ import type { Provenance } from "./layers.js";
 import { defaultClusterSpec } from "./shipped.js";
 import type { ClusterSpec, MasterSpec } from "./spec.js";
 
-// When `trimast up` restarts an existing cluster, the requested configuration may differ from the stored one. This
-// module decides which addresses the masters get, and rejects changes to what identifies the Raft members.
+// When `trimast up` restarts an existing cluster, the requested configuration may differ from the stored one. This module decides which
+// addresses the masters (control-plane processes) get. Each master runs a Raft member, which is identified by its name and peer URLs,
+// so changes to these are rejected with a `SettingsRefused` error whose reason is "identity".
 
+/**
+ * Says how the masters' ports were chosen when the cluster was created: "auto" if Trimast picked free ports, and "fixed" if it used
+ * the configured or default ports. It is undefined if that is unknown.
+ */
+type PortMode = Provenance["ports"];
+
+/** Returns the masters' names and peer addresses, such as "m1 127.0.0.1:12380, m2 127.0.0.1:22380". */
 export const formatPeerAddresses = ({ masters }: ClusterSpec): string =>
   masters.map((m) => `${m.name} ${m.advertisePeerUrls.join().replaceAll("http://", "")}`).join(", ");
 
-/** `ports` records how the ports were chosen: "auto" (free ports), "fixed" (as configured), or undefined if that is unknown. */
+/** The masters with their addresses, and the `PortMode` (in `ports`) to store for the next restart. */
 export interface Addresses extends Pick<Provenance, "ports"> {
   readonly masters: readonly MasterSpec[];
 }
-interface RestartRequest extends Pick<Provenance, "ports"> {
+interface RestartRequest {
+  /** The port mode that was stored with the cluster, if any. */
+  readonly ports?: PortMode;
   readonly stored: ClusterSpec;
   readonly requested: ClusterSpec;
   /** True if the requested spec comes from a configuration file. */
@@ -26,12 +36,12 @@ interface RestartRequest extends Pick<Provenance, "ports"> {
 
 export const hasSecurePeers = ({ masters }: ClusterSpec): boolean => masters.some((m) => m.peerUrls.some(isSecure));
 
-/** The reason "identity" marks errors about settings that identify the Raft members. The last argument is the suggested fix. */
+/** Builds the error for an attempt to turn peer TLS on or off, which would change the scheme of the peer URLs. */
 const peerTlsChangeError = (hadTls: boolean): SettingsRefused =>
   new SettingsRefused(
     "identity",
-    `the cluster was made ${hadTls ? "with" : "without"} TLS between its masters, which know each other by their ${hadTls ? "https" : "http"} addresses`,
-    "start it with the earlier file, then trimast snapshot save FILE, and trimast snapshot restore FILE --config THIS-FILE --data-dir NEW; tls.client alone can change at any start",
+    `the cluster was created ${hadTls ? "with" : "without"} TLS between its masters. This cannot be changed, because the masters are identified by their ${hadTls ? "https" : "http"} peer URLs`,
+    "start the cluster with its previous configuration and run trimast snapshot save FILE, then run trimast snapshot restore FILE --config NEW-CONFIG --data-dir NEW-DIR. Only tls.client can be changed without a restore",
   );
 
 /**
@@ -39,30 +49,37 @@ const peerTlsChangeError = (hadTls: boolean): SettingsRefused =>
  * they identify the Raft members. Automatically chosen ports take precedence over those in the configuration file.
  */
 export function resolveRestartAddresses({ stored, requested, isFromFile, autoPorts, ports: recordedPortMode }: RestartRequest): Addresses {
-  const matchesFile = isFromFile && formatPeerAddresses(stored) === formatPeerAddresses(requested);
+  const peersMatchFile = isFromFile && formatPeerAddresses(stored) === formatPeerAddresses(requested);
   // `defaultClusterSpec(5)` is the built-in default spec for five masters. Smaller default clusters use a prefix of its
   // addresses.
   const usesDefaultPorts = formatPeerAddresses(defaultClusterSpec(5)).startsWith(formatPeerAddresses(stored));
-  const inferPortMode = (): Provenance["ports"] => {
-    if (matchesFile || usesDefaultPorts) return "fixed";
+  // If no port mode was stored, infer it from whether the stored addresses are the configured or default ones.
+  const inferPortMode = (): PortMode => {
+    if (peersMatchFile || usesDefaultPorts) return "fixed";
     return isFromFile && autoPorts ? "auto" : undefined;
   };
-  const ports = recordedPortMode ?? inferPortMode();
+  const portMode = recordedPortMode ?? inferPortMode();
   const mismatchError = new SettingsRefused(
     "identity",
-    `the cluster was made with ${formatPeerAddresses(stored)}, not with ${formatPeerAddresses(requested)}`,
+    `the cluster was created with ${formatPeerAddresses(stored)}, not with ${formatPeerAddresses(requested)}`,
   );
   if (stored.masters.length !== requested.masters.length) throw mismatchError;
-  if (!isFromFile) return { masters: stored.masters, ports };
-  if (stored.store.token !== requested.store.token) throw new SettingsRefused("identity", "the cluster was made with another store.token");
-  // With automatic ports, version 0.4.0 stored peer certificates even though the peer URLs stayed http. Such clusters
-  // must still start.
-  const hasSamePeerCertificates = ports !== "fixed" && Boolean(stored.masters[0]?.tls?.peer) === Boolean(requested.masters[0]?.tls?.peer);
-  if (hasSecurePeers(stored) !== hasSecurePeers(requested) && !hasSamePeerCertificates) throw peerTlsChangeError(hasSecurePeers(stored));
-  if (ports === "fixed" && !autoPorts) {
-    if (!matchesFile) throw mismatchError;
-    return { masters: requested.masters, ports };
+  // Without a configuration file, no particular addresses were requested.
+  if (!isFromFile) return { masters: stored.masters, ports: portMode };
+  // Member IDs are derived from `store.token`, which corresponds to etcd's --initial-cluster-token.
+  if (stored.store.token !== requested.store.token)
+    throw new SettingsRefused("identity", "the cluster was created with a different store.token");
+  // If ports were automatic, version 0.4.0 stored http peer URLs even though peer TLS was configured. Such a cluster must still start
+  // with its unchanged configuration file, although that file yields https URLs.
+  const isPeerTlsSettingUnchanged = Boolean(stored.masters[0]?.tls?.peer) === Boolean(requested.masters[0]?.tls?.peer);
+  const mayDifferInScheme = portMode !== "fixed" && isPeerTlsSettingUnchanged;
+  if (hasSecurePeers(stored) !== hasSecurePeers(requested) && !mayDifferInScheme) throw peerTlsChangeError(hasSecurePeers(stored));
+  // With fixed ports, the configuration file determines the addresses, and its peer addresses must equal the stored ones.
+  if (portMode === "fixed" && !autoPorts) {
+    if (!peersMatchFile) throw mismatchError;
+    return { masters: requested.masters, ports: portMode };
   }
+  // Otherwise, keep the stored addresses, and take only the TLS settings from the file.
   const masters = stored.masters.map(({ tls: _tls, ...master }, i) => {
     const requestedMaster = requested.masters[i];
     if (requestedMaster?.name !== master.name) throw mismatchError;
@@ -72,5 +89,5 @@ export function resolveRestartAddresses({ stored, requested, isFromFile, autoPor
     );
     return { ...master, clientUrls, advertiseClientUrls: clientUrls, ...omitUndefined({ tls: requestedMaster.tls }) };
   });
-  return { masters, ports };
+  return { masters, ports: portMode };
 }

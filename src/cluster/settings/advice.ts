@@ -56,13 +56,14 @@ const ADVICE = {
     other: "specify the directory of a cluster that serves the API: --data-dir DIR",
   }),
   noDashboard: () => ({
-    up: "trimast up, without spec.dashboard: off and with the role apiserver",
+    up: "remove `dashboard: off` from the spec, make sure that the masters have the role apiserver, and run trimast up",
     worker: ON_A_MASTER,
     other: "set spec.dashboard in the settings of masters that serve the API, and restart them",
   }),
+  /** The masters listen only on loopback addresses, so other machines cannot reach them. */
   loopbackOnly: () => ({
     up: "trimast down, then trimast up --listen ADDRESS",
-    other: "give the masters addresses of their network in their configuration, and restart them",
+    other: "configure the masters with non-loopback addresses, and restart them",
   }),
   diskFull: () => ({
     up: "free some space there, then trimast up",
@@ -74,7 +75,7 @@ const ADVICE = {
     ...forSystemdMachines("stop the other process"),
     other: "stop the other process, or configure another port",
   }),
-  /** The data directory's file system lacks locks or Unix sockets, as a network file system may. */
+  /** The data directory's file system does not support locks or Unix sockets, like some network file systems. */
   unfitDisk: () => ({
     up: "use a directory on a local disk: trimast up --data-dir /var/tmp/$(id -un)/trimast",
     run: "set TMPDIR to a folder on a disk of this machine",
@@ -85,6 +86,7 @@ const ADVICE = {
     up: "trimast up --data-dir OTHER, or trimast reset to start afresh",
     other: "use the configuration that it was made with, or another --data-dir",
   }),
+  /** cluster.json, which holds the cluster's settings, cannot be read. */
   clusterFileLost: () => ({
     up: "trimast up --config FILE, with the configuration that the cluster was made with: it writes the file again",
     ...forSystemdMachines("systemctl restart trimast; the service writes the file again"),
@@ -107,7 +109,7 @@ const ADVICE = {
       master: rejoin,
       ...forSystemdMachines("run trimast token create on a master, and then the command that it prints on this machine"),
       etcd: `move ${dataDir === undefined ? "its directory" : shellQuote(dataDir)} away; etcdctl member remove ID, if the cluster lists this member; ${add}; then start it with --initial-cluster-state existing`,
-      kv: "at a running member call api.memberRemove for it if it is listed, and api.memberAdd, then open an empty directory with join: true",
+      kv: "on a running member, call api.memberRemove (if this one is listed) and api.memberAdd; then open an empty directory with join: true",
       other: "remove the member from its cluster, and add it again",
     };
   },

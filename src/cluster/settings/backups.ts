@@ -7,7 +7,7 @@ import * as value from "./values.js";
 const INTERVAL_MS_MIN = 1_000;
 
 export const BACKUP_KEYS = {
-  enabled: key({ type: value.boolean, default: true, about: "false: masters save no backups by themselves" }),
+  enabled: key({ type: value.boolean, default: true, about: "whether masters save backups automatically" }),
   folder: key({
     type: value.file,
     about: "where each master creates a folder for its backups, such as another disk; relative to this file",
@@ -17,7 +17,7 @@ export const BACKUP_KEYS = {
   keep: key({
     type: value.integer({ minimum: 1 }),
     default: 5,
-    about: "scheduled backups that each master keeps, and as many from before upgrades",
+    about: "how many scheduled backups each master keeps; the same limit applies separately to pre-upgrade backups",
   }),
   diskPercent: key({
     type: value.integer({ minimum: 1, maximum: 100 }),
@@ -28,9 +28,10 @@ export const BACKUP_KEYS = {
 export type BackupSettings = Omit<Settings<typeof BACKUP_KEYS>, "folder"> & { readonly folder?: string };
 export const DEFAULT_BACKUPS: BackupSettings = defaultsOf(BACKUP_KEYS);
 
-/** `refuse` builds a validation error that points to the given key in the file. */
-export function parseBackupSettings({ values, refuse }: Part<typeof BACKUP_KEYS>): BackupSettings {
+/** Applies the defaults to the values from the configuration file, and validates the result. */
+export function parseBackupSettings({ values, refuse: createErrorAtKey }: Part<typeof BACKUP_KEYS>): BackupSettings {
   const settings = { ...DEFAULT_BACKUPS, ...values };
-  if (settings.intervalMs < INTERVAL_MS_MIN) throw refuse("interval: write at least 1s; `enabled: false` turns backups off", "intervalMs");
+  if (settings.intervalMs < INTERVAL_MS_MIN)
+    throw createErrorAtKey("interval: must be at least 1s; to turn backups off, set `enabled: false`", "intervalMs");
   return settings;
 }

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import type { TlsSettings, TlsSide } from "../../lib/host/index.js";
-import type { Keys } from "./key.js";
+import type { Keys as KeyDefinitions } from "./key.js";
 import { DEFAULT_STORE, MASTER, SPEC } from "./keys.js";
 import type { ClusterSpec, MasterSpec } from "./spec.js";
 import { deriveRoles } from "./spec.js";
@@ -8,16 +8,21 @@ import { duration } from "./values.js";
 
 // This module lists a cluster's effective configuration, including defaults, under the key names of the configuration
 // file. Commands use it to print the settings, and to report which of them a restart changes.
+//
+// The file and the parsed `ClusterSpec` differ in some names and formats. For example, the file has a duration as "5m", and
+// the `ClusterSpec` has it in milliseconds. The functions here convert such values back to the form that the file uses.
 
 /** A key under `spec` in the cluster's configuration file, with its effective value. */
 export interface EffectiveKey {
+  /** The dotted path of the key, such as "store.autoCompaction.mode". */
   readonly key: string;
   /** The value in the syntax of the configuration file, or null if the key is unset and has no fixed default. */
   readonly value: unknown;
   readonly isDefault: boolean;
-  /** Describes the default, if that depends on circumstances. */
+  /** Describes the default in words, if it is not a fixed value. */
   readonly note?: string | undefined;
 }
+/** The values of one section (a YAML mapping) of the configuration, by property name. */
 type Values = Readonly<Record<string, unknown>>;
 
 const UNITS = Object.entries({ h: 3_600_000, m: 60_000, s: 1_000 });
@@ -27,19 +32,28 @@ function formatDuration(ms: number): string {
   return `${ms / unitSizeMs}${unit}`;
 }
 
-/** Flattens the key definitions and their values into rows. An unset section gets one row, and lists are skipped. */
-function listKeys(keys: Keys, values: Values, prefix: string): readonly EffectiveKey[] {
-  return Object.entries(keys).flatMap(([setting, { type, ...definition }]): readonly EffectiveKey[] => {
-    const [key, value] = [`${prefix}${definition.key ?? setting}`, values[setting]];
-    if ("items" in type) return [];
-    // `assumed` is a default that is documented but not written into the spec.
+/**
+ * Returns an entry for each key in `definitions`, and descends into nested sections. A section that is not set gets a single
+ * entry. `prefix` is the path of the enclosing section, such as "store.".
+ */
+function listKeys(definitions: KeyDefinitions, values: Values, prefix: string): readonly EffectiveKey[] {
+  return Object.entries(definitions).flatMap(([property, { type, ...definition }]): readonly EffectiveKey[] => {
+    // `definition.key` is set only if the name in the file differs from the property name.
+    const key = `${prefix}${definition.key ?? property}`;
+    const value = values[property];
+    // Skip lists of sections. `effectiveKeys` adds the entries for the list of masters separately.
+    const isSectionList = "items" in type;
+    if (isSectionList) return [];
+    // `assumed` is a default that the parser does not fill in, because the component that uses the value applies it.
     if (value === undefined)
       return [{ key, value: definition.default ?? definition.assumed ?? null, isDefault: true, note: definition.defaultNote }];
-    if ("keys" in type) return listKeys(type.keys, value as Values, `${key}.`);
-    // A default is written in the file's syntax, so parse it before comparing.
+    const isSection = "keys" in type;
+    if (isSection) return listKeys(type.keys, value as Values, `${key}.`);
+    // A default is written in the file's syntax, so parse it before comparing. It comes from no file, so the file path is empty.
     if (definition.default !== undefined && type.read(definition.default, "") === value)
       return [{ key, value: definition.default, isDefault: true }];
-    return [{ key, value: type.schema === duration.schema ? formatDuration(value as number) : value, isDefault: false }];
+    const isDuration = type.schema === duration.schema;
+    return [{ key, value: isDuration ? formatDuration(value as number) : value, isDefault: false }];
   });
 }
 
@@ -48,11 +62,13 @@ function compactionValues({ store: { autoCompaction: setting } }: ClusterSpec): 
   return { mode: setting.kind, retention: setting.kind === "revision" ? setting.retention : formatDuration(setting.retentionMs) };
 }
 
+/** Converts the TLS settings for either client or peer connections. "auto" means generated certificates, as with etcd's --auto-tls. */
 function tlsSideValues(side: TlsSide | undefined): Values | undefined {
   if (side?.kind === "auto") return { auto: true, validityDays: side.days };
   return side?.kind === "files" ? { ...side } : undefined;
 }
 const tlsValues = ({ client, peer, minVersion, maxVersion, cipherSuites }: TlsSettings): Values => ({
+  // The kind "cluster" means that the cluster's own CA issues the certificates.
   cluster: client?.kind === "cluster" || peer?.kind === "cluster",
   client: tlsSideValues(client),
   peer: tlsSideValues(peer),
@@ -61,8 +77,10 @@ const tlsValues = ({ client, peer, minVersion, maxVersion, cipherSuites }: TlsSe
   cipherSuites,
 });
 
-function masterKeys(master: MasterSpec): readonly EffectiveKey[] {
-  const { name: _name, ...keys } = MASTER;
+/** Lists the keys of one master (control-plane process), such as "masters.m1.client". */
+function listMasterKeys(master: MasterSpec): readonly EffectiveKey[] {
+  // The name is already part of the path of each key, so it gets no entry.
+  const { name: _name, ...definitions } = MASTER;
   const urls = {
     client: master.clientUrls,
     peer: master.peerUrls,
@@ -70,25 +88,35 @@ function masterKeys(master: MasterSpec): readonly EffectiveKey[] {
     advertisePeer: master.advertisePeerUrls,
   };
   const addresses = Object.entries(urls).map(([key, list]) => [key, list.map((url) => url.replace(/^https?:\/\//, "")).join()]);
-  return listKeys(keys, { ...Object.fromEntries(addresses), apiUrl: master.apiUrl }, `masters.${master.name}.`);
+  return listKeys(definitions, { ...Object.fromEntries(addresses), apiUrl: master.apiUrl }, `masters.${master.name}.`);
 }
 
-/** Lists all keys by their names in the configuration file. Certificate paths are taken from the first master. */
+/** Lists all keys by their names in the configuration file. */
 export function effectiveKeys(spec: ClusterSpec): readonly EffectiveKey[] {
-  const [first] = spec.masters;
+  const [firstMaster] = spec.masters;
   const store = { ...DEFAULT_STORE, ...spec.store, autoCompaction: compactionValues(spec) };
-  const values = { ...spec, ...first?.serving, roles: spec.roles ?? deriveRoles(spec), store, tls: first?.tls && tlsValues(first.tls) };
-  return [{ key: "name", value: spec.name, isDefault: false }, ...spec.masters.flatMap(masterKeys), ...listKeys(SPEC, values, "")];
+  // The file has the TLS settings and the listener settings (`serving`, such as the allowed hosts) once for the whole cluster,
+  // whereas the `ClusterSpec` has them for each master. Take them from the first master.
+  const values = {
+    ...spec,
+    ...firstMaster?.serving,
+    roles: spec.roles ?? deriveRoles(spec),
+    store,
+    tls: firstMaster?.tls && tlsValues(firstMaster.tls),
+  };
+  return [{ key: "name", value: spec.name, isDefault: false }, ...spec.masters.flatMap(listMasterKeys), ...listKeys(SPEC, values, "")];
 }
 
-/** Returns the keys of `after` whose value has changed. A new key counts if it is not at its default, or if it is a section that is now unset. */
+/** Returns the keys of `after` whose effective value differs from that in `before`. */
 export function changedKeys(before: ClusterSpec, after: ClusterSpec): readonly EffectiveKey[] {
   const oldKeys = effectiveKeys(before);
-  const values = new Map(oldKeys.map(({ key, value }) => [key, value]));
-  const wasSection = (key: string): boolean => oldKeys.some((row) => row.key.startsWith(`${key}.`));
-  return effectiveKeys(after).filter(({ key, value, isDefault }) =>
-    values.has(key) ? !isDeepStrictEqual(values.get(key), value) : !isDefault || wasSection(key),
-  );
+  const oldValues = new Map(oldKeys.map(({ key, value }) => [key, value]));
+  return effectiveKeys(after).filter(({ key, value, isDefault }) => {
+    if (oldValues.has(key)) return !isDeepStrictEqual(oldValues.get(key), value);
+    // The key is listed only in `after`. If it has its default value, it is a change only if it stands for a whole section
+    // that was removed, in which case `before` lists keys below it.
+    return !isDefault || oldKeys.some((oldKey) => oldKey.key.startsWith(`${key}.`));
+  });
 }
 
 export const formatEffectiveValue = ({ value, note }: EffectiveKey): string =>

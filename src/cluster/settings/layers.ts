@@ -5,20 +5,25 @@ import { DEFAULT_STORE } from "./keys.js";
 import type { ClusterSpec, GrpcAdapter, ServingSettings } from "./spec.js";
 import { deriveRoles } from "./spec.js";
 
-// A cluster's settings are merged from several sources: flags, the configuration file, the values stored by the last
-// start, and defaults. Each source is a layer. This module converts between layers and the `ClusterSpec`, and tracks
-// which source set each value.
+// A cluster's settings are merged from several sources. In order of precedence, they are the flags, the configuration file, the
+// settings that were saved when the cluster last started, and the defaults. The settings from one source form a layer. This
+// module converts between layers and the merged `ClusterSpec`, and tracks which source set each value.
+//
+// The two forms describe differently which components the masters (control-plane processes) run:
+// - A layer has `roles`, as in --roles. An example is ["store", "apiserver", "scheduler"].
+// - A merged spec has an `apiUrl` for each master that runs an API server, and lists the remaining roles, such as "scheduler" and
+//   "controllers", in `loops` (short for control loops).
 
 /**
- * The settings from one source. They are flat, so that one source can override another key by key. Master names, store
- * addresses and TLS settings are not layered. Nor are `loops` (whether the controllers and the scheduler run), which
- * follows from the roles, and `unset` (the keys that a configuration file explicitly clears).
+ * The settings from one source. A layer is flat, so that one source can override another key by key. It omits the fields of a
+ * spec that are not merged: `name`, `masters`, `loops`, and `unset` (the keys that a configuration file explicitly clears).
  */
 export interface Layer extends Partial<Omit<ClusterSpec, "name" | "masters" | "loops" | "unset">> {
-  /** These are in the order of the masters, with null for a master without an API. */
+  /** The URL of each master's API server, in the order of the masters. It is null for a master without an API server. */
   readonly apiUrls?: readonly (string | null)[];
   /** The settings of the masters' listeners, such as the allowed users, hosts and origins. */
   readonly serving?: ServingSettings;
+  /** The gRPC implementation on the etcd client port. A spec keeps it inside each master's `serving`. */
   readonly grpcServer?: GrpcAdapter;
 }
 export type LayerKey = keyof Layer;
@@ -26,6 +31,7 @@ export const layerKeys = (layer: Layer): readonly LayerKey[] => Object.keys(laye
 export const filterLayer = (layer: Layer, isKept: (key: LayerKey) => boolean): Layer =>
   Object.fromEntries(Object.entries(layer).filter(([key]) => isKept(key as LayerKey)));
 
+/** Flattens a spec into a layer. All masters have the same listener settings, so those of the first one are used. */
 export function specToLayer({ name: _name, loops: _loops, unset: _unset, masters, ...settings }: ClusterSpec): Layer {
   const { grpcServer, ...serving } = masters[0]?.serving ?? {};
   const apiUrls = masters.map(({ apiUrl }) => apiUrl ?? null);
@@ -37,19 +43,18 @@ export function specToLayer({ name: _name, loops: _loops, unset: _unset, masters
   };
 }
 
-/**
- * Converts a stored spec to a layer. A stored spec has no list of roles, so they are derived from its API addresses and from
- * `loops`, which lists whether the controllers and the scheduler run. A restore by version 0.1.0 dropped `loops`; the roles
- * are then left unset.
- */
+/** Converts the spec that was saved when the cluster last started to a layer, and reconstructs `roles` from it. */
 export function storedLayer(spec: ClusterSpec): Layer {
   const roles = deriveRoles(spec);
-  return { ...specToLayer(spec), ...((spec.loops !== undefined || !roles.includes("apiserver")) && { roles }) };
+  // Version 0.1.0 dropped `loops` when it restored a backup. If such a cluster has API servers, its other roles are unknown.
+  const areRolesKnown = spec.loops !== undefined || !roles.includes("apiserver");
+  return { ...specToLayer(spec), ...(areRolesKnown && { roles }) };
 }
 
+/** Builds a spec from the cluster's name, its masters, and the layer that results from merging all sources. */
 export function layerToSpec({ name, masters }: Pick<ClusterSpec, "name" | "masters">, layer: Layer): ClusterSpec {
   const { roles = [], front, apiUrls = [], serving, grpcServer, store = DEFAULT_STORE, ...settings } = layer;
-  // `front` is the API address that all masters share. It and `loops` apply only if the masters serve the API.
+  // The shared API address (`front`) and the control loops apply only if the masters run API servers.
   const hasApi = roles.includes("apiserver");
   return {
     name,
@@ -65,23 +70,31 @@ export function layerToSpec({ name, masters }: Pick<ClusterSpec, "name" | "maste
 }
 
 /**
- * Where a setting came from. `chosen` means that it was fixed by an earlier startup, through a flag or as the default
- * for a new cluster.
+ * Where the value of a setting came from:
+ * - "flag": a flag of the current command.
+ * - "file": the configuration file.
+ * - "chosen": an earlier command, which took the value from a flag or a default and saved it. It is kept on later starts.
+ * - "default": the built-in default.
+ * - "unknown": the value was saved, but there is no matching record of its source.
  */
 export type Origin = "flag" | "file" | "chosen" | "default" | "unknown";
 export type Origins = Readonly<Partial<Record<LayerKey, Origin>>>;
 
 /**
- * Records where each stored setting came from. It includes the values, to detect when an older version has changed the
- * spec without updating this record.
+ * Records where each saved setting came from. A setting that came from the configuration file must be dropped when it is removed
+ * from that file, whereas the others are kept. The record includes the values, to detect when an older version of Trimast has
+ * changed the spec without updating the record.
  */
 export interface Provenance {
+  /** The settings that came from the configuration file. */
   readonly file: Layer;
+  /** The settings that came from flags or defaults. At the next start, their origin is "chosen". */
   readonly chosen: Layer;
-  /** This is absent if it was never recorded how the ports were chosen. */
+  /** Whether Trimast picked free ports ("auto") or the ports are fixed. It is absent if that was not recorded. */
   readonly ports?: "auto" | "fixed" | undefined;
 }
 
+/** Builds the record that is saved together with `spec`. A setting without an entry in `origins` counts as "chosen". */
 export function buildProvenance(
   spec: ClusterSpec,
   { origins, ports }: Pick<Provenance, "ports"> & { readonly origins: Origins },
@@ -91,9 +104,13 @@ export function buildProvenance(
   return { file: settingsFrom("file"), chosen: settingsFrom("flag", "chosen", "default"), ports };
 }
 
-export function findStoredOrigin(key: LayerKey, stored: Layer, provenance: Provenance | undefined): Origin {
-  // These keys can only come from the file. They may grant access, which must be revoked when they are removed from it.
+/** Returns the origin of one setting in `saved`, which is the result of `storedLayer`. */
+export function findStoredOrigin(key: LayerKey, saved: Layer, provenance: Provenance | undefined): Origin {
+  // The etcd store's settings and the listener settings can only come from the configuration file. They may grant access, which
+  // must be revoked when they are removed from the file.
   if (key === "store" || key === "serving") return "file";
+  // This setting comes from the --grpc-server flag, not from the configuration file.
   if (key === "grpcServer") return "chosen";
-  return (["chosen", "file"] as const).find((origin) => isDeepStrictEqual(provenance?.[origin][key], stored[key])) ?? "unknown";
+  // The record counts only if it still has the same value as the saved spec.
+  return (["chosen", "file"] as const).find((origin) => isDeepStrictEqual(provenance?.[origin][key], saved[key])) ?? "unknown";
 }

@@ -94,7 +94,7 @@ export const findWeakened = (change: SettingsChange): readonly string[] => weake
 /**
  * Called before every startup or operation that applies new settings. Only the user's own configuration file may weaken
  * a security setting. Returns the keys that this file weakens without listing them in `spec.unset`, so that the caller
- * can warn. Throws SettingsRefused if the weakening is not allowed.
+ * can warn. If the weakening is not allowed, it throws SettingsRefused with the reason "file", which stands for conflicting settings.
  */
 export function assertNotWeakened({ previous, next, file }: SettingsChange): readonly string[] {
   const weakened = weakenedProtections({ previous, next, file });
@@ -103,12 +103,12 @@ export function assertNotWeakened({ previous, next, file }: SettingsChange): rea
       throw new SettingsRefused(
         "file",
         `these settings weaken the cluster's ${key}: it ${consequence}`,
-        `name the cluster's own file with --config FILE${needsUnset ? `; to continue without ${key}, add \`unset: [${key}]\` to its spec` : ""}`,
+        `pass the cluster's own configuration file with --config FILE${needsUnset ? `; to continue without ${key}, add \`unset: [${key}]\` to its spec` : ""}`,
       );
     if (needsUnset)
       throw new SettingsRefused(
         "file",
-        `the cluster has ${key}, and ${consequence}`,
+        `the cluster has ${key} configured, and ${consequence}`,
         `put spec.${key} back; if the removal is intended, add \`unset: [${key}]\` to spec`,
       );
   }
@@ -132,8 +132,9 @@ export function mergeSecuritySettings(running: ClusterSpec, stored: ClusterSpec)
   const widenedLists = ALLOW_LISTS.filter((key) => weakenedIfAllowListGrows(key)(running, stored));
   const masters = stored.masters.map((master) => {
     const runningMaster = running.masters.find(({ name }) => name === master.name);
-    const grants = widenedLists.map((key) => [key, commonItems(master.serving?.[key], runningMaster?.serving?.[key])]);
-    const narrowed = grants.length === 0 ? master : { ...master, serving: { ...master.serving, ...Object.fromEntries(grants) } };
+    const narrowedLists = widenedLists.map((key) => [key, commonItems(master.serving?.[key], runningMaster?.serving?.[key])]);
+    const narrowed =
+      narrowedLists.length === 0 ? master : { ...master, serving: { ...master.serving, ...Object.fromEntries(narrowedLists) } };
     return isClientTlsRemoved(running, stored) && runningMaster?.tls?.client ? withClientTls(narrowed, runningMaster.tls.client) : narrowed;
   });
   const stillDisabled = stored.disableAdmissionPlugins?.filter((plugin) => running.disableAdmissionPlugins?.includes(plugin));

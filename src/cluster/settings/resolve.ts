@@ -22,9 +22,15 @@ import { isLoopback } from "./loopback.js";
 import { assertNotWeakened } from "./protections.js";
 import type { ClusterSpec } from "./spec.js";
 
-// This module computes the settings with which a cluster starts, by merging layers (flat sets of settings): defaults, the
-// values stored by the last start, the configuration file, and flags. A master is one control-plane process, and `front` is
-// the API address that all masters share. The module also produces warnings about settings that changed or have no effect.
+// This module computes the settings with which a cluster starts (its spec), and warns about settings that changed or have no effect.
+// It merges several layers, each of which is the flat set of settings from one source: the defaults, the values that were stored when
+// the cluster last started, the configuration file, and the flags.
+//
+// A master is one control-plane process. These settings get special treatment:
+// - `roles` lists the components that each master runs, such as "store", "apiserver" and "scheduler".
+// - `apiUrls` holds the URL of each master's own API server, or null for a master without one.
+// - `front` is the API URL that all masters share, and that clients use.
+// - `unset`, in the configuration file, lists the settings whose stored values the user wants to discard.
 
 export interface SpecSources {
   /**
@@ -36,8 +42,8 @@ export interface SpecSources {
   readonly requested: ClusterSpec;
   readonly isFromFile: boolean;
   /**
-   * True if the user specified no file and the built-in default is used. That file is not allowed to weaken a security
-   * setting.
+   * True if the configuration file is the default one that is shipped with the package, because the user specified none. That file
+   * is not allowed to weaken a security setting.
    */
   readonly isShipped?: boolean;
   /** The settings from flags and environment variables. */
@@ -46,12 +52,12 @@ export interface SpecSources {
   readonly wantsAuto?: boolean;
   /** Settings from the cluster's creation, or from the backup that it was restored from. */
   readonly inherited?: Layer;
-  /** The settings of the last start in the data directory. */
+  /** The settings that were stored in the data directory when the cluster last started. `provenance` records the source of each. */
   readonly stored?: { readonly spec: ClusterSpec; readonly provenance?: Provenance | undefined } | undefined;
 }
 /** `origins` gives the source of each setting, and `ports` says whether the ports are "auto", "fixed" or of unknown origin (undefined). */
 export interface Resolution extends Pick<Provenance, "ports"> {
-  /** If the cluster needs new automatic ports, they are not chosen yet in this specification. */
+  /** The merged settings. With `--ports auto`, a new cluster's free ports are chosen later and are not in this spec yet. */
   readonly spec: ClusterSpec;
   readonly origins: Origins;
   readonly warnings: readonly string[];
@@ -75,14 +81,17 @@ export function resolveSpec(input: SpecSources): Resolution {
   const previousLayer = stored ? storedLayer(stored.spec) : {};
   const previousOrigin = (key: LayerKey): Origin => findStoredOrigin(key, previousLayer, stored?.provenance);
   const isUnset = (key: LayerKey): boolean => requested.unset?.includes(nameInFile(key)) === true;
-  // The cluster's addresses depend on these keys, so they keep their stored values.
+  // The cluster's addresses depend on these keys, so `spec.unset` cannot discard their stored values.
   const isImmutable = (key: LayerKey): boolean => key === "dualStack" || (ignoresAddresses && isAddress(key));
+  // Without a file, every stored value is kept. With a file, `trimast master` keeps none. `trimast up` keeps the values that did not
+  // come from the file, such as earlier flags, so that a setting that is deleted from the file returns to its default.
   const keepsStoredValue = (key: LayerKey): boolean => {
     if (!isFromFile) return true;
     if (command !== "up") return false;
     return isImmutable(key) || (!isUnset(key) && previousOrigin(key) !== "file");
   };
   const retained = filterLayer(previousLayer, keepsStoredValue);
+  // These are the values from all sources except the defaults.
   const explicit = { ...filterLayer(inherited, (key) => !isUnset(key)), ...retained, ...file, ...flags };
   const undoesDualStack = previousLayer.dualStack === true && explicit.dualStack === false;
   if (undoesDualStack) explicit.dualStack = true;
@@ -92,30 +101,28 @@ export function resolveSpec(input: SpecSources): Resolution {
   if (layer.roles?.includes("apiserver") && apiUrls.includes(null))
     throw new SettingsRefused(
       "file",
-      `${masters[apiUrls.indexOf(null)]?.name} has no \`apiserver\` address, and roles are ${layer.roles.join(", ")}`,
-      "add `apiserver: HOST:6443` to each master, or start stores alone: --roles store",
+      `${masters[apiUrls.indexOf(null)]?.name} has no \`apiserver\` address, but its roles (${layer.roles.join(", ")}) require one`,
+      "add `apiserver: HOST:6443` to each master, or run only the store with --roles store",
     );
   const spec = layerToSpec({ name: (command === "up" ? stored?.spec.name : undefined) ?? requested.name, masters }, layer);
   const originOf = (key: LayerKey): Origin => {
     if (key in flags) return "flag";
     if (key in file) return "file";
     if (key in retained) return previousOrigin(key);
-    // "chosen" means that the value was settled earlier, when the cluster was created or restored.
+    // Any other configured value is inherited. Its origin is "chosen", which means that an earlier command chose it.
     return key in explicit ? "chosen" : "default";
   };
+  // If the source of a stored value was not recorded, the user may have deleted it from the file and expect the default.
   const hasUnknownOrigin = (key: LayerKey): boolean =>
     isFromFile &&
     originOf(key) === "unknown" &&
     !isImmutable(key) &&
     !isDeepStrictEqual(retained[key], newClusterDefaults(sources, {})[key]);
+  const removedKeys = layerKeys(previousLayer).filter((key) => !(key in explicit));
   const warnings = [
     ...layerKeys(retained).filter(hasUnknownOrigin).map(nameInFile).map(unknownOriginWarning),
     ...(isFromFile ? layerKeys(retained).filter(isUnset).map(nameInFile).map(immutableWarning) : []),
-    ...changeWarnings(
-      sources,
-      spec,
-      layerKeys(previousLayer).filter((key) => !(key in explicit)),
-    ),
+    ...changeWarnings(sources, spec, removedKeys),
     ...(undoesDualStack ? [DUAL_STACK_WARNING] : []),
     ...unusedWarnings(command, { ...(isFromFile && specToLayer(requested)), ...flags }, layer),
     ...(isFromFile ? addressWarnings(sources, spec, ports) : []),
@@ -124,6 +131,8 @@ export function resolveSpec(input: SpecSources): Resolution {
 }
 
 /**
+ * `store.token` is the equivalent of etcd's --initial-cluster-token.
+ *
  * Versions before 0.6.0 parsed `token: 0010` as "10". A cluster that was created that way must keep the token, because
  * its member IDs are derived from it.
  */
@@ -139,7 +148,10 @@ function resolveAddresses({ command, requested, isFromFile, wantsAuto: autoPorts
   return resolveRestartAddresses({ stored: stored.spec, requested, isFromFile, autoPorts, ports: stored.provenance?.ports });
 }
 
-/** The masters' API ports are 16443, 26443 and so on. `front` is the load-balancing proxy in front of them. */
+/**
+ * The masters share port 6443, and their own API ports are 16443, 26443 and so on. `nodes` is the number of simulated nodes. A cluster
+ * with a container runtime gets none.
+ */
 const newClusterDefaults = ({ requested }: SpecSources, { runtime }: Layer): Layer => ({
   roles: ROLES,
   front: `https://127.0.0.1:${API_PORT}`,
@@ -156,10 +168,13 @@ function defaultsFor(sources: SpecSources, explicit: Layer, previousLayer: Layer
   const { command, requested, flags, stored, inherited } = sources;
   const allMastersHaveApiUrl = explicit.apiUrls?.includes(null) === false;
   if (command === "master") return { roles: allMastersHaveApiUrl ? ROLES : ["store"] };
+  // A user who lists the roles gets simulated nodes only on request. If a stored node count exists, stored roles do not count as listed.
   const usesDefaultNodeCount = "nodes" in previousLayer ? (flags?.roles ?? requested.roles) === undefined : explicit.roles === undefined;
   const applies: Partial<Record<LayerKey, boolean>> = {
+    // An existing cluster that has API servers but no shared address does not get one.
     front: "front" in previousLayer || !("apiUrls" in previousLayer),
     nodes: usesDefaultNodeCount,
+    // This default applies if the cluster had the setting before, or if it is a new cluster with an API server.
     seccompDefault:
       "seccompDefault" in previousLayer || ((stored ?? inherited) === undefined && explicit.roles?.includes("apiserver") !== false),
   };
@@ -172,7 +187,7 @@ const unknownOriginWarning = (name: string): string =>
 const DUAL_STACK_WARNING = "dualStack stays true, because Services may have IPv6 addresses   fix: set it to true in the file";
 
 const immutableWarning = (name: string): string =>
-  `spec.unset: ${name} cannot be unset, because the cluster's addresses depend on it   fix: take it out of spec.unset`;
+  `spec.unset: ${name} cannot be unset, because the cluster's addresses depend on it   fix: remove it from spec.unset`;
 
 /**
  * Returns warnings for the keys that the file weakens or resets to their defaults. Throws if a security setting would
@@ -210,21 +225,25 @@ function unusedWarnings(command: "up" | "master", explicit: Layer, { roles = [] 
 /** These set the number of simulated nodes, the container runtime, and the number of nodes that run real containers. */
 const UP_ONLY_KEYS: readonly LayerKey[] = ["nodes", "runtime", "containerNodes"];
 
+/** Warns about addresses and TLS settings in the file that do not take effect, and about an even number of masters. */
 function addressWarnings({ command, requested }: SpecSources, spec: ClusterSpec, ports: Provenance["ports"]): readonly string[] {
   const { front } = requested;
   const masterCount = requested.masters.length;
   const hostOf = (url: string | undefined): string => (url === undefined ? "localhost" : parseHostAndPort(url).host);
+  const evenCountAdvice =
+    command === "up" ? "trimast up cannot change the number of masters later, so begin with 1, 3 or 5" : "add another one";
+  // The stored addresses differ from the file's, and there is no record of whether they were chosen automatically.
+  const hasUnexplainedAddresses = ports === undefined;
   return [
-    ports === undefined &&
-      "the masters keep the data directory's addresses, which differ from the file's   fix: add --ports auto, if that is intended",
+    hasUnexplainedAddresses &&
+      "the masters keep their stored addresses, which differ from those in the file   fix: add --ports auto, if that is intended",
     ports === "auto" &&
       !isLoopback(hostOf(front)) &&
       hostOf(front) !== hostOf(spec.front) &&
-      "automatic ports replace front   fix: --listen ADDRESS",
+      "spec.front is ignored, because the ports are chosen automatically   fix: set the address with --listen ADDRESS",
     hasSecurePeers(requested) &&
       !hasSecurePeers(spec) &&
       "the masters still talk to each other in plain text   fix: trimast snapshot save, then snapshot restore with --config",
-    masterCount % 2 === 0 &&
-      `${masterCount} masters survive no more failures than ${masterCount - 1}: ${command === "up" ? "trimast up cannot change the number of masters later, so begin with 1, 3 or 5" : "add another one"}`,
+    masterCount % 2 === 0 && `${masterCount} masters tolerate no more failures than ${masterCount - 1} would: ${evenCountAdvice}`,
   ].filter((warning) => warning !== false);
 }

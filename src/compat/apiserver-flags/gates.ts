@@ -68,7 +68,7 @@ const splitNames = (text: string): readonly string[] =>
 /** The outcome of a flag that sets a feature gate or an API. */
 export type ToggleResult =
   | { readonly kind: "unchanged" }
-  /** The flag enables something that Trimast does not implement. Requests that use it fail, and everything else works. */
+  /** The flag enables a feature (`what`) that is missing from Trimast. Requests that use it fail, and everything else works. */
   | { readonly kind: "missing"; readonly what: string }
   | { readonly kind: "refused"; readonly why: string };
 
@@ -76,7 +76,10 @@ export type ToggleResult =
 export const SECURITY_GATES: ReadonlyMap<string, string> = new Map([
   ["ManifestBasedAdmissionControlConfig", "policies and webhooks from files would not be enforced"],
 ]);
-/** These names enable many gates at once. That is safe to ignore: a security gate acts only on extra configuration, which is rejected. */
+/**
+ * Each of these names enables many gates. A group only causes a warning, even though it may include one of `SECURITY_GATES`. That is
+ * safe because such a gate has no effect without further configuration (`staticManifestsDir`), and Trimast rejects that configuration.
+ */
 const GATE_GROUPS: ReadonlyMap<string, string> = new Map([
   ["AllAlpha", "alpha gates"],
   ["AllBeta", "beta gates that are off by default"],

@@ -4,8 +4,11 @@ import { FlagError } from "./error.js";
 import { evaluateGate, type ToggleResult } from "./gates.js";
 import { FLAGS, type FlagDefinition, type FlagType } from "./table.js";
 
-// Parses the command line of `trimast kube-apiserver` as Go's pflag does. `table.ts` lists every flag of kube-apiserver
-// with its level of support (`fate`): it has an effect, is accepted without one, or is rejected.
+// Parses the command line of `trimast kube-apiserver` as Go's pflag does. `table.ts` defines every flag of kube-apiserver. A
+// definition's `fate` is the level of support:
+// - "effect": the flag is supported, and `byDefault` is its default value.
+// - "accepted": the flag is ignored, and `text` says what Trimast does instead.
+// - "refused": the flag is rejected with `text` as the reason, unless its value is listed in `except`.
 
 /** Only flags that have an effect can be read. */
 export type FlagName = { [K in keyof typeof FLAGS]: (typeof FLAGS)[K]["fate"] extends "effect" ? K : never }[keyof typeof FLAGS];
@@ -18,7 +21,7 @@ export interface Flags {
   /** A duration is returned in milliseconds. */
   number(name: FlagName): number;
   isOn(name: FlagName): boolean;
-  /** The flags that were accepted without their effect, and what happens instead. They go to the log. */
+  /** The flags on the command line that are ignored, each with a description of what Trimast does instead. They are logged. */
   readonly notes: readonly { readonly flag: string; readonly instead: string }[];
 }
 
@@ -104,8 +107,8 @@ function checkFlag(name: string, definition: FlagDefinition, values: readonly st
   const invalid = values.find((value) => !isValid(value) && !(name === "version" && value === "raw"));
   if (invalid !== undefined) throw new FlagError(`invalid argument ${JSON.stringify(invalid)} for "--${name}" flag: expected ${expected}`);
   if (definition.fate !== "refused") return;
-  // A rejected flag still allows the values in `except`, which match what Trimast does anyway.
-  // For a flag that is not a list, only the last value counts.
+  // The values in `except` are allowed because they match what Trimast does anyway. For a flag that is not a list, only the last value
+  // counts.
   for (const value of definition.type === "strings" || definition.type === "stringArray" ? values : values.slice(-1))
     if (!definition.except.includes(definition.type === "bool" ? String(readBoolean(value)) : value))
       throw new FlagError(`--${name}=${value} is not supported: ${definition.text}`);
@@ -123,6 +126,7 @@ export function findUnsupported(
       const [name = "", value = ""] = entry.split("=").map((part) => part.trim());
       const result = evaluate(name, value);
       if (result.kind === "refused") throw new FlagError(`--${flag}=${entry}: ${result.why}`);
+      // "missing" means that the entry enables a feature that Trimast does not implement, and `what` names that feature.
       return result.kind === "missing" ? [result.what] : [];
     });
   return [...new Set(missing)];
@@ -136,8 +140,8 @@ export function findUnsupportedGates(flags: Flags): readonly string[] {
 /** Reads arguments as pflag does. Throws FlagError. */
 export function parseFlags(args: readonly string[]): Flags {
   const values = collectValues(args);
-  const rows = [...values].map(([name, all]) => ({ name, all, row: FLAG_DEFINITIONS.get(name) as FlagDefinition }));
-  for (const { name, row: definition, all } of rows) checkFlag(name, definition, all);
+  const givenFlags = [...values].map(([name, all]) => ({ name, all, definition: FLAG_DEFINITIONS.get(name) as FlagDefinition }));
+  for (const { name, definition, all } of givenFlags) checkFlag(name, definition, all);
   const getValues = (name: FlagName): readonly string[] =>
     values.get(name) ?? (FLAGS[name].byDefault === "" ? [] : [FLAGS[name].byDefault]);
   const text = (name: FlagName): string => getValues(name).at(-1) ?? "";
@@ -147,9 +151,9 @@ export function parseFlags(args: readonly string[]): Flags {
     list: (name) => (FLAGS[name].type === "strings" ? getValues(name).flatMap((value) => splitCsv(value) ?? []) : getValues(name)),
     number: (name) => (FLAGS[name].type === "duration" ? parseGoDuration(text(name)) : Number(text(name))),
     isOn: (name) => readBoolean(text(name)) === true,
-    notes: rows
-      .filter(({ row: definition }) => definition.fate === "accepted")
-      .map(({ name, row: definition }) => ({ flag: `--${name}`, instead: definition.text })),
+    notes: givenFlags
+      .filter(({ definition }) => definition.fate === "accepted")
+      .map(({ name, definition }) => ({ flag: `--${name}`, instead: definition.text })),
   };
   // The result is not needed, but the call throws for a gate that is rejected.
   findUnsupportedGates(flags);

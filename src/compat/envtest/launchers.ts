@@ -47,7 +47,10 @@ export function writeLaunchers(options: EnvtestOptions, report: Report<Warning>)
     if (program !== undefined) launchers.set(kubectl, [program]);
     else {
       rmSync(kubectl, { force: true });
-      report({ kind: "warning", text: "there is no kubectl on the PATH, so the folder has none: only tests that run kubectl need it" });
+      report({
+        kind: "warning",
+        text: "there is no kubectl on the PATH, so no launcher was written for it; only tests that run kubectl need one",
+      });
     }
   }
   for (const [path, command] of launchers) writeLauncher(path, command);
@@ -55,8 +58,8 @@ export function writeLaunchers(options: EnvtestOptions, report: Report<Warning>)
 }
 
 /**
- * Each installation and each Node.js has its own directory, so that projects on different versions can run their tests
- * at the same time.
+ * Each combination of a Trimast installation and a Node.js executable gets its own directory, so that projects on different
+ * versions can run their tests at the same time.
  */
 function defaultDirectory(trimastCommand: readonly string[], env: NodeJS.ProcessEnv): string {
   const name = createHash("sha256").update(trimastCommand.join("\n")).digest("hex").slice(0, 12);
@@ -73,7 +76,7 @@ function makeDirectory(directory: string): void {
 }
 
 const foreignFileError = (path: string): OperationError =>
-  new OperationError("wrongValue", `${path} was not written by trimast envtest, so it stays`, {
+  new OperationError("wrongValue", `${path} was not written by trimast envtest, so it will not be overwritten`, {
     fix: "trimast envtest --dir EMPTY_FOLDER",
   });
 

@@ -12,8 +12,8 @@ interface MemberVersionInfo {
 
 /**
  * Polls until all members run this version while the cluster version is still the older one, and then logs a hint to run
- * `trimast finish-upgrade`. Other clusters get this hint from `trimast status`, which cannot reach members that `trimast
- * etcd` started.
+ * `trimast finish-upgrade`. Normally `trimast status` prints this hint, but it cannot reach members that were started with
+ * `trimast etcd`, so these log it themselves.
  */
 export function suggestFinishUpgrade(member: MemberVersionInfo, log: Log): void {
   const timer = setInterval(() => {
@@ -24,7 +24,7 @@ export function suggestFinishUpgrade(member: MemberVersionInfo, log: Log): void 
     if (cluster < newest && blockers.length > 0) return;
     clearInterval(timer);
     if (cluster >= newest) return;
-    log.info("all members run this release, and can still go back to the one before; if they will not, finish the upgrade", {
+    log.info("all members run this release, and a downgrade is still possible; if you do not plan to downgrade, finish the upgrade", {
       command: "trimast finish-upgrade --endpoints URL",
     });
   }, CHECK_EVERY_MS).unref();

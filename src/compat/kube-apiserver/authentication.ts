@@ -29,10 +29,11 @@ export function buildAuthentication(flags: Flags, file: AuthenticationConfig | u
   const tokenSettings = readTokenSettings(flags);
   const conflictingIssuer = authentication?.issuers.find(({ url }) => tokenSettings.issuers.includes(url));
   if (conflictingIssuer !== undefined)
-    throw new FlagError(`--service-account-issuer=${conflictingIssuer.url}: an OpenID issuer has this URL too`);
+    throw new FlagError(`--service-account-issuer=${conflictingIssuer.url}: this URL is already used by an OpenID issuer`);
   return {
     caPem,
     authentication,
+    // These two fields configure how service account tokens are issued and verified.
     tokenTerms: tokenSettings,
     tokenKey: readSigningKey(flags),
     staticTokens: readFileFlag(flags, "token-auth-file", readStaticTokens),
@@ -81,16 +82,17 @@ function readTokenSettings(flags: Flags): TokenSettings {
   const issuers = [first, ...others] as const;
   const invalid = issuers.find((one, i) => one === "" || issuers.indexOf(one) !== i || (one.includes(":") && !URL.canParse(one)));
   if (invalid !== undefined)
-    throw new FlagError(`--service-account-issuer=${invalid}: write a URL or a name without a colon, and each only once`);
+    throw new FlagError(`--service-account-issuer=${invalid}: each issuer must be unique, and must be a URL or a name without a colon`);
   const audiences = flags.list("api-audiences");
-  const isLimited = flags.number("service-account-max-token-expiration") !== 0;
+  const hasMaxLifetime = flags.number("service-account-max-token-expiration") !== 0;
   const readMaxLifetimeMs = () =>
     readNumberInRange(flags, "service-account-max-token-expiration", LIFETIME_SECONDS_MIN * 1_000, LIFETIME_SECONDS_MAX * 1_000);
   return {
     issuers,
     audiences: audiences.length === 0 ? issuers : audiences,
     publicKeys: attributeToFlag("service-account-key-file", () => flags.list("service-account-key-file").flatMap(readPublicKeys)),
-    secondsMax: isLimited ? Math.floor(readMaxLifetimeMs() / 1_000) : undefined,
+    // A token request for a longer lifetime is shortened to this many seconds.
+    secondsMax: hasMaxLifetime ? Math.floor(readMaxLifetimeMs() / 1_000) : undefined,
     // If true, tokens that are injected into pods stay valid for a year.
     extendsInjected: flags.isOn("service-account-extend-token-expiration"),
   };
@@ -103,7 +105,7 @@ function readStaticTokens(path: string): readonly StaticToken[] {
     if (line === "") return [];
     const [token, name, uid, groups = ""] = splitCsv(line) ?? [];
     if (token === undefined || name === undefined || uid === undefined)
-      throw new Error(`${path}, line ${i + 1}: write token,user,uid,"group,group"`);
+      throw new Error(`${path}, line ${i + 1}: expected token,user,uid,"group,group"`);
     return token === "" ? [] : [{ token, name, uid, groups: groups === "" ? [] : groups.split(",") }];
   });
 }
@@ -157,5 +159,6 @@ function buildRequestHeaderConfig(flags: Flags, clientCaPem: string): ApiServerO
     );
   const unset = PROXY_HEADERS.filter(({ flag }) => flags.list(flag).length === 0).map(({ part }) => part);
   if (unset.includes("user")) throw new FlagError("--requestheader-client-ca-file needs --requestheader-username-headers=X-Remote-User");
+  // The API server must not read a header whose flag is unset, because the proxy may pass it on from a client.
   return { ca, names, ignored: unset.filter((part) => part !== "user") };
 }

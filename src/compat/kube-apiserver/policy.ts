@@ -24,12 +24,15 @@ const AUTHORIZER_FLAGS = (Object.keys(FLAGS) as FlagName[]).filter(
 /** This is Kubernetes' limit for an authorization webhook. */
 const WEBHOOK_TIMEOUT_MS = 30_000;
 
-/** Returns the authorizers in their order. `file` has those of --authorization-config. */
-export function buildAuthorizers(flags: Flags, file: readonly ConfiguredAuthorizer[] | undefined): readonly ConfiguredAuthorizer[] {
-  if (file !== undefined) {
+/** Returns the authorizers in their order. `fromConfigFile` lists those of the --authorization-config file, if it was given. */
+export function buildAuthorizers(
+  flags: Flags,
+  fromConfigFile: readonly ConfiguredAuthorizer[] | undefined,
+): readonly ConfiguredAuthorizer[] {
+  if (fromConfigFile !== undefined) {
     const conflictingFlag = AUTHORIZER_FLAGS.find((name) => flags.has(name));
     if (conflictingFlag !== undefined) throw new FlagError(`--authorization-config and --${conflictingFlag} are mutually exclusive`);
-    return file;
+    return fromConfigFile;
   }
   const modes = flags.list("authorization-mode");
   if (modes.length === 0 || new Set(modes).size < modes.length)
@@ -44,14 +47,16 @@ export function buildAuthorizers(flags: Flags, file: readonly ConfiguredAuthoriz
 }
 function buildWebhookAuthorizer(flags: Flags): ConfiguredAuthorizer {
   const kubeconfig = flags.text("authorization-webhook-config-file");
+  const connection = attributeToFlag("authorization-webhook-config-file", () => readKubeconfig(kubeconfig));
   return {
     kind: "Webhook",
     name: "default",
     kubeconfig,
-    at: attributeToFlag("authorization-webhook-config-file", () => readKubeconfig(kubeconfig)),
+    // `at` holds the webhook's URL and the credentials for calling it.
+    at: connection,
     reviewVersion: readChoice(flags, "authorization-webhook-version", ["v1", "v1beta1"]),
     timeoutMs: WEBHOOK_TIMEOUT_MS,
-    // These say how long an allowed and a denied decision are cached.
+    // These are the cache TTLs for allowed and for denied requests.
     allowedMs: flags.number("authorization-webhook-cache-authorized-ttl"),
     refusedMs: flags.number("authorization-webhook-cache-unauthorized-ttl"),
     // This is `failurePolicy: NoOpinion`: if the webhook fails, the next authorizer decides.
@@ -130,6 +135,7 @@ function buildAuditWebhook(flags: Flags, path: string): AuditWebhook {
     burst: readNumberInRange(flags, "audit-webhook-batch-throttle-burst", 1),
   });
   return {
+    // `at` holds the webhook's URL and the credentials for calling it.
     at: readKubeconfig(path),
     mode: readChoice(flags, "audit-webhook-mode", ["batch", "blocking", "blocking-strict"]),
     backoffMs: readNumberInRange(flags, backoffFlag, 0),

@@ -67,7 +67,7 @@ function readStoreOptions(flags: Flags) {
 function readEtcdPrefix(flags: Flags): string | undefined {
   const prefix = posix.resolve("/", flags.text("etcd-prefix"));
   if (prefix === "/registry") return undefined;
-  if (prefix === "/") throw new FlagError("--etcd-prefix: write a folder, such as /registry");
+  if (prefix === "/") throw new FlagError("--etcd-prefix: must be a path below the root, such as /registry");
   // Encryption authenticates each value with its key, and would use the key below /registry instead of the real one.
   if (flags.text("encryption-provider-config") !== "")
     throw new FlagError(
@@ -92,6 +92,7 @@ function configure(flags: Flags, host: ApiHost) {
   checkGatesAndApis(flags, host.log);
   const files = readConfigFiles(flags);
   const addresses = readAddresses(flags);
+  const listenAddress = addresses.at;
   const authentication = buildAuthentication(flags, files.authentication?.value);
   const authorization = buildAuthorizers(flags, files.authorization?.value);
   const allowsAll = authorization.some(({ kind }) => kind === "AlwaysAllow");
@@ -123,15 +124,15 @@ function configure(flags: Flags, host: ApiHost) {
   const audit = buildAuditor(flags, host);
   const readServingCert = prepareServingCertificate(
     flags,
-    [addresses.at.host, addresses.host, validatedOptions.advertise.ip],
+    [listenAddress.host, addresses.host, validatedOptions.advertise.ip],
     validatedOptions.serviceCidrs,
   );
   const ca = [authentication.caPem, authentication.requestHeader?.ca ?? ""].filter((pem) => pem !== "");
   const tls = { ...readServingCert(), ca, protocol };
   // Without a client CA, the serving certificate is used as the CA of nodes. It has signed nothing, so no node is trusted.
   return {
-    readServing: readServingCert,
-    at: addresses.at,
+    readServingCert,
+    listenAddress,
     options: { ...validatedOptions, audit, tls, nodeCaPem: authentication.caPem || tls.cert },
   };
 }
@@ -142,7 +143,7 @@ function watchCertificate(read: () => KeyPair, tls: ApiServerOptions["tls"], api
   const pollTask = new DelayedTask({
     clock,
     againMs: CERTIFICATE_POLL_MS,
-    failed: ({ message }) => log.warn("cannot read the serving certificate again", { why: message }),
+    failed: ({ message }) => log.warn("cannot reload the serving certificate", { why: message }),
     run: async () => {
       const pair = read();
       if (pair.cert !== cert) for (const listener of api.listeners) listener.setTls({ ...tls, ...pair });
@@ -170,8 +171,8 @@ async function warnIfServiceCidrsDiffer(api: RunningApiServer, cidrs: readonly s
 }
 
 /**
- * Starts an API server from kube-apiserver's flags, on a remote store. `controllers` lists the controllers to run in the
- * same process. Throws FlagError, or StoreAway if the store is unreachable.
+ * Starts an API server from kube-apiserver's flags, on a remote store. `controllers` lists the controllers to run in the same process.
+ * It rejects with a `FlagError` if a flag is invalid, and with a `StoreAway` error if the store is unreachable.
  */
 export const serveKubeApiserver = (flags: Flags, controllers: readonly string[]): Promise<KubeApiserver> =>
   startOrUnwind((disposers) => start(flags, controllers, disposers));
@@ -183,8 +184,9 @@ async function start(flags: Flags, controllers: readonly string[], disposers: Di
   const store = readStoreOptions(flags);
   const prefix = readEtcdPrefix(flags);
   const delayMs = readNumberInRange(flags, "shutdown-delay-duration", 0);
-  const { readServing: readServingCert, at: listenAddress, options } = configure(flags, host);
-  const remote = await connectStore(store, { clock, waits: (why) => log.warn("waiting for the store", { why }) }, disposers);
+  const { readServingCert, listenAddress, options } = configure(flags, host);
+  const logWaiting = (why: string): void => log.warn("waiting for the store", { why });
+  const remote = await connectStore(store, { clock, waits: logWaiting }, disposers);
   const etcd = prefix === undefined ? remote : prefixedStore(remote, prefix);
   let isStopping = false;
   // `isSick` makes /readyz fail once the shutdown has begun.

@@ -19,7 +19,10 @@ const PORT_MAX = 65_535;
 /** Kubernetes requires a Service range of at least eight addresses. */
 const HOST_BITS_MIN = 3;
 
-/** Returns the address on which the server listens, and the one that it advertises. */
+/**
+ * Returns the address on which the server listens (`at`), the host name under which clients reach it (`host`), and the server options
+ * that follow from them, including the address that it advertises to pods.
+ */
 export function readAddresses(flags: Flags) {
   const listenAddress = { host: flags.text("bind-address") || "0.0.0.0", port: readNumberInRange(flags, "secure-port", 1, PORT_MAX) };
   const defaultAdvertise = chooseAdvertisedAddress(
@@ -27,7 +30,9 @@ export function readAddresses(flags: Flags) {
     undefined,
   );
   if (isIP(defaultAdvertise.ip) === 6)
-    throw new FlagError(`${defaultAdvertise.ip} cannot be advertised, since Services are IPv4 first: set --advertise-address`);
+    throw new FlagError(
+      `${defaultAdvertise.ip} cannot be advertised, because the primary Service IP family is IPv4: set --advertise-address`,
+    );
   // A server that listens on all addresses advertises this machine's address. The `scope` of an advertised address is
   // "own" if pods can reach this server at it, and "none" if it is only a placeholder, as for a server on loopback.
   const bindsAllAddresses = ["0.0.0.0", "::"].includes(listenAddress.host) && flags.text("advertise-address") === "";
@@ -152,12 +157,15 @@ function findUnsupportedApis(flags: Flags): readonly string[] {
     return { kind: "refused", why: "write GROUP/VERSION, GROUP/VERSION/RESOURCE or api/all" };
   });
 }
-/** Logs one warning for all APIs and gates that the flags enable but Trimast does not implement. Throws FlagError for a refused one. */
+/**
+ * Logs one warning for all APIs and feature gates that the flags enable but Trimast does not implement. Throws FlagError if a setting
+ * is invalid or cannot be ignored.
+ */
 export function checkGatesAndApis(flags: Flags, log: Pick<Log, "warn">): void {
   const lists = Object.entries({ apis: findUnsupportedApis(flags), gates: findUnsupportedGates(flags) }).filter(
     ([, names]) => names.length > 0,
   );
   if (lists.length === 0) return;
   const named = Object.fromEntries(lists.map(([field, names]) => [field, names.join(", ")]));
-  log.warn("not served, although the flags ask for it: only the default APIs and feature gates of 1.36 exist", named);
+  log.warn("ignoring unsupported APIs and feature gates: only the defaults of Kubernetes 1.36 are implemented", named);
 }

@@ -28,11 +28,12 @@ export function prepareStandaloneControllers(names: readonly string[]) {
     const required = STANDALONE_CONTROLLERS.get(name);
     if (required !== undefined) return required;
     throw new FlagError(
-      `TRIMAST_CONTROLLERS: there is no controller "${name}"; write ${[...STANDALONE_CONTROLLERS.keys()].join()} or one of them`,
+      `TRIMAST_CONTROLLERS: there is no controller "${name}"; valid names are ${[...STANDALONE_CONTROLLERS.keys()].join(", ")}`,
     );
   });
   return (api: Api, host: Pick<Host, "clock" | "log" | "random">): { stop(): Promise<void> } => {
     if (controllers.length === 0) return { stop: async () => {} };
+    // Each controller acts as its own service account. The account "" stands for the controller manager itself.
     const toUserName = (account: string) =>
       account === "" ? "system:kube-controller-manager" : `system:serviceaccount:kube-system:${account}`;
     return runControllers([...new Set(controllers)], {

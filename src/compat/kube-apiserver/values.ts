@@ -24,7 +24,7 @@ export function readFileFlag<T>(flags: Flags, name: FlagName, read: (path: strin
 
 export function readChoice<const T extends string>(flags: Flags, name: FlagName, values: readonly T[]): T {
   const value = values.find((one) => one === flags.text(name));
-  if (value === undefined) throw new FlagError(`--${name}=${flags.text(name)}: write ${values.join(" or ")}`);
+  if (value === undefined) throw new FlagError(`--${name}=${flags.text(name)}: must be ${values.join(" or ")}`);
   return value;
 }
 

@@ -11,15 +11,18 @@ export interface StepAsideControl {
   stepAside(reason: string): void;
   /** Undoes `stepAside`, so that the server serves clients again. */
   comeBack(): void;
-  /** Asks clients to reconnect (with GOAWAY on HTTP/2), but keeps serving. */
+  /** Asks clients to reconnect (with GOAWAY on HTTP/2), but keeps serving. With `endsWatches`, it also ends the open watches. */
   sendAway(options: { readonly endsWatches: boolean }): void;
+}
+
+/** While continuous draining is on, the listener closes every connection after its next request. */
+function setContinuousDraining({ leaving: connectionDrainer }: Listener, isOn: boolean): void {
+  connectionDrainer.isLasting = isOn;
 }
 
 /** Keeps a network listener in `listeners` until it is closed, so that it steps aside together with the server's other listeners. */
 export function registerListener(listener: Listener, listeners: Listener[], gate: StepAsideGate): Listener {
-  // `leaving` is the listener's connection drainer. While its `isLasting` flag is set, it closes every connection after the
-  // next request.
-  listener.leaving.isLasting = gate.hasSteppedAside;
+  setContinuousDraining(listener, gate.hasSteppedAside);
   listeners.push(listener);
   const close = (): Promise<void> => {
     if (listeners.includes(listener)) listeners.splice(listeners.indexOf(listener), 1);
@@ -28,9 +31,13 @@ export function registerListener(listener: Listener, listeners: Listener[], gate
   return { ...listener, close };
 }
 
+/**
+ * `gate` is the request filter that rejects requests and ends watches while the server has stepped aside. `addresses` maintains
+ * the endpoints of the `kubernetes` Service.
+ */
 export function createStepAsideControl(gate: StepAsideGate, listeners: readonly Listener[], addresses: ApiAddresses): StepAsideControl {
   const setSteppedAside = (hasSteppedAside: boolean): void => {
-    for (const { leaving: connectionDrainer } of listeners) connectionDrainer.isLasting = hasSteppedAside;
+    for (const listener of listeners) setContinuousDraining(listener, hasSteppedAside);
     // Remove this server's address from the `kubernetes` Service's endpoints, or add it again.
     addresses.setAside(hasSteppedAside);
   };

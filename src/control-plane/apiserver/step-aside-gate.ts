@@ -23,7 +23,7 @@ type Stream = Extract<ApiResponse, { readonly kind: "stream" }>;
 interface PendingRequest {
   readonly request: ApiRequest;
   /** The request's cancellation context. `end` cancels the request, and `mayHaveStored` tells whether it may have written to the store. */
-  readonly work: RequestWork;
+  readonly context: RequestWork;
   readonly resolve: (response: ApiResponse) => void;
   isRejected: boolean;
 }
@@ -35,6 +35,7 @@ interface PendingRequest {
  * clients bypass the gate.
  */
 export class StepAsideGate {
+  /** Holds the requests that have no response yet. `Slots` is an unordered collection that creates less garbage than a Set. */
   readonly #pending = new Slots<PendingRequest>();
   readonly #watchTerminators = new Set<() => void>();
   #stepAsideReason: string | undefined;
@@ -49,12 +50,12 @@ export class StepAsideGate {
       const info = parseRequestInfo(pending.request);
       // Logs, exec and proxies wait for a node or a pod, not for the store.
       if (pending.isRejected || !info.isResource || (isLongRunning(info) && info.verb !== "watch")) continue;
-      const { request, work } = pending;
+      const { request, context } = pending;
       const error = createRetryableError(info, reason);
       pending.isRejected = true;
-      work.end(error);
+      context.end(error);
       pending.resolve(
-        work.mayHaveStored
+        context.mayHaveStored
           ? buildErrorResponse(request, info, withUnknownOutcome(error))
           : buildErrorResponse(request, info, error, RETRY_ELSEWHERE_HEADERS),
       );
@@ -79,9 +80,9 @@ export class StepAsideGate {
         );
     }
     return new Promise((resolve, reject) => {
-      const work = new RequestContext(request);
-      request.work = work;
-      const pending: PendingRequest = { request, work, resolve, isRejected: false };
+      const context = new RequestContext(request);
+      request.work = context;
+      const pending: PendingRequest = { request, context, resolve, isRejected: false };
       const slot = this.#pending.add(pending);
       handle(request).then(
         (response) => {
@@ -115,6 +116,7 @@ export class StepAsideGate {
         const wasOpen = this.#watchTerminators.delete(terminateWatch);
         if (wasOpen) sink.end();
       };
+      // `EndingSink` forwards writes to `sink`, but calls `onStreamEnd` in place of `sink.end`.
       const handlers = response.start(new EndingSink(sink, onStreamEnd));
       return { drained: () => handlers.drained(), closed: releaseWatch };
     };
@@ -129,7 +131,7 @@ const parseRequestInfo = ({ method, url }: ApiRequest): RequestInfo => requestIn
  * error other than 429 would make its reflector relist.
  */
 function createRetryableError(info: RequestInfo, reason: string): StatusError {
-  const message = `the store has no quorum or no leader at the moment for this master (${reason}); another master is ready`;
+  const message = `the store has no quorum or no leader at the moment, as seen from this master (${reason}); another master is ready`;
   const details = { retryAfterSeconds: RETRY_SECONDS };
   return info.verb === "watch" ? tooManyRequests(message, RETRY_SECONDS) : failure("ServiceUnavailable", message, { details });
 }

@@ -18,7 +18,8 @@ export function translateStoreError(error: unknown): StatusError | undefined {
   }
   if (error.code === "requestTooLarge") return errorWithoutReason(error.message);
   if (!TRANSIENT_CODES.includes(error.code)) return internalError(error.message, error);
-  // The store's client has already failed over from an unresponsive endpoint to a healthy one, so the request can be retried immediately.
+  // After "timeoutConnectionLost", the store's client has already failed over from an unresponsive endpoint to a healthy one, so the
+  // request can be retried immediately.
   const retryAfterSeconds = error.code === "timeoutConnectionLost" ? 0 : 1;
   return failure("ServiceUnavailable", `the store has no quorum or no leader at the moment: ${error.message}`, {
     details: { retryAfterSeconds },

@@ -10,7 +10,7 @@ export interface Masters {
   leader(): Promise<string | undefined>;
   kill(name: string): Promise<void>;
   pause(name: string): void;
-  /** Drops all traffic between these masters and the others. Connections stay open. */
+  /** Partitions the network: drops all traffic between these masters and the others. Connections stay open. */
   cut(minority: readonly string[]): Promise<void>;
   slow(name: string, delayMs: number): Promise<void>;
   /** Resolves when all masters are running and connected, and accept writes. */
@@ -29,7 +29,7 @@ export interface Attack {
   readonly name: string;
   /** The relative probability with which the attack is drawn. */
   readonly weight: number;
-  /** Scales the fault's duration. Peers notice a kill immediately, but other faults only after a timeout. */
+  /** Scales the fault's duration. */
   readonly durationFactor: number;
   /** Resolves to the victims once the fault has lasted long enough. The nemesis then heals it. */
   perform(context: AttackContext): Promise<readonly string[]>;
@@ -57,6 +57,11 @@ const chooseOne: ChooseVictims = async ({ masters: { names }, random }) => [asse
 const chooseMinority: ChooseVictims = async ({ masters: { names }, random }) =>
   shuffle(random, names).slice(0, 1 + random.below(Math.max(1, Math.floor((names.length - 1) / 2))));
 
+/** Peers notice a kill immediately. They notice the other faults only after a timeout, so those last twice as long. */
+const KILL_DURATION_FACTOR = 1;
+const SILENT_FAULT_DURATION_FACTOR = 2;
+
+/** Returns a factory for the attacks that inject one kind of fault. The factory takes a name, a weight and a way to choose victims. */
 const defineAttack =
   (durationFactor: number, inject: (context: AttackContext, victims: readonly string[]) => unknown) =>
   (name: string, weight: number, choose: ChooseVictims): Attack => ({
@@ -71,12 +76,14 @@ const defineAttack =
     },
   });
 
-export const killAttack = defineAttack(1, ({ masters }, victims) => Promise.all(victims.map((name) => masters.kill(name))));
-const pauseAttack = defineAttack(2, ({ masters }, victims) => {
+export const killAttack = defineAttack(KILL_DURATION_FACTOR, ({ masters }, victims) =>
+  Promise.all(victims.map((name) => masters.kill(name))),
+);
+const pauseAttack = defineAttack(SILENT_FAULT_DURATION_FACTOR, ({ masters }, victims) => {
   for (const name of victims) masters.pause(name);
 });
-const cutAttack = defineAttack(2, ({ masters }, victims) => masters.cut(victims));
-const slowAttack = defineAttack(2, ({ masters, random }, victims) =>
+const cutAttack = defineAttack(SILENT_FAULT_DURATION_FACTOR, ({ masters }, victims) => masters.cut(victims));
+const slowAttack = defineAttack(SILENT_FAULT_DURATION_FACTOR, ({ masters, random }, victims) =>
   Promise.all(victims.map((name) => masters.slow(name, SLOW_MS_MIN + random.below(SLOW_MS_MAX - SLOW_MS_MIN)))),
 );
 

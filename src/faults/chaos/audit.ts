@@ -16,7 +16,7 @@ interface AuditedWrite extends AcknowledgedChange {
 export interface AuditResult {
   readonly lost: number;
   readonly examples: readonly (AuditedWrite & { readonly master: string })[];
-  /** Lists the reasons why further writes may have been lost. It is empty if every write was checked on every master. */
+  /** The reasons why it is unknown whether further writes were lost. It is empty if every write was checked on every master. */
   readonly unknown: readonly string[];
 }
 
@@ -93,13 +93,14 @@ export class WriteAudit {
       const from = remaining[0].revision;
       const to = Math.min(from + PAGE_REVISIONS_MAX - 1, remaining.at(-1)?.revision ?? from);
       const page = await this.#readHistory(master, { from, to });
+      // If the range has been compacted, `page.revision` is the compaction's revision, and the writes up to it cannot be checked.
       const end = page.kind === "compacted" ? Math.max(from, page.revision) : to;
-      const covered = remaining.filter(({ revision }) => revision <= end);
-      remaining = remaining.slice(covered.length);
+      const writesInPage = remaining.filter(({ revision }) => revision <= end);
+      remaining = remaining.slice(writesInPage.length);
       if (page.kind === "changes") {
         const log = new CommittedLog(page.changes);
-        yield* covered.filter((write) => !log.has(write));
-      } else if (covered.some((write) => !this.#lastVerified.has(write)))
+        yield* writesInPage.filter((write) => !log.has(write));
+      } else if (writesInPage.some((write) => !this.#lastVerified.has(write)))
         this.#uncheckedReasons.add("some writes were compacted before they were checked");
     }
   }

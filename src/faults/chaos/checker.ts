@@ -70,7 +70,8 @@ export class CommittedLog {
   has({ side, name, revision, isGone }: AcknowledgedChange): boolean {
     // The common prefix of a range may end in the middle of a UTF-8 character.
     const prefix = isGone && name.endsWith("*") ? name.slice(0, -1).split("\uFFFD")[0] : undefined;
-    // Masters record at most KEY_BYTES_MAX bytes of an acknowledged key, so a name of that length is only a prefix.
+    // Masters record at most KEY_BYTES_MAX bytes of an acknowledged key, so a name of that length is only a prefix. Its last
+    // character is ignored, because the truncation may have split it.
     const isSameKey = (key: string): boolean => key === name || (utf8(name).length >= KEY_BYTES_MAX && key.startsWith(name.slice(0, -1)));
     const matchesName = (key: string): boolean => {
       if (side === "api") return key.endsWith(`/${name}`);
@@ -110,6 +111,10 @@ export function checkMembersAgree(logs: ReadonlyMap<string, readonly Change[]>):
   });
 }
 
+/**
+ * Checks that the log agrees with the outcome that the client saw. The outcome is "done" if the write was acknowledged,
+ * "conditionFailed" if its comparison was false, "refused" if it failed and certainly wrote nothing, and otherwise "unknown".
+ */
 function checkWrite(write: Write, log: CommittedLog): Finding[] {
   const outcome = write.outcome;
   const occurrences = write.changes.map((change) => (change.value === undefined ? [] : log.puts(change.key, change.value)));
@@ -140,14 +145,9 @@ function checkAcknowledged(write: Write, log: CommittedLog): Finding[] {
   return write.changes.flatMap(({ key, value }): Finding[] => {
     if (value === undefined) return checkDeletion(write, { key, ...outcome }, log);
     const committedRevision = log.puts(key, value)[0]?.revision;
-    return committedRevision === outcome.revision
-      ? []
-      : [
-          {
-            rule: "lost",
-            text: `acknowledged ${describeOperation(write)} at revision ${outcome.revision} is at ${committedRevision ?? "no revision"}`,
-          },
-        ];
+    if (committedRevision === outcome.revision) return [];
+    const problem = committedRevision === undefined ? "is not in the log" : `is at ${committedRevision} in the log`;
+    return [{ rule: "lost", text: `acknowledged ${describeOperation(write)} at revision ${outcome.revision} ${problem}` }];
   });
 }
 
@@ -230,6 +230,7 @@ function checkUnrequestedChanges(writes: readonly Write[], log: CommittedLog): F
   }
   for (const key of log.keys()) {
     const count = log.deletes(key).length;
+    // Keys with a lease are exempt, because the store itself deletes them when the lease ends.
     if (!key.startsWith(LEASED_KEY_PREFIX) && count > (deletes.get(key) ?? 0))
       findings.push({
         rule: "invented",

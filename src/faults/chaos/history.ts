@@ -34,8 +34,9 @@ export type WriteOutcome =
   /** `changed` is false for a delete that found nothing. */
   | { readonly kind: "done"; readonly revision: number; readonly changed: boolean }
   | { readonly kind: "conditionFailed"; readonly revision: number; readonly found: string | undefined }
-  /** The client knows that nothing was written. */
+  /** The request failed, and the client knows that nothing was written. */
   | { readonly kind: "refused" }
+  /** The request may or may not have been applied, for example after a timeout. */
   | { readonly kind: "unknown" };
 
 export interface Read {
@@ -59,10 +60,11 @@ export interface ReceivedEvent extends Change {
 export interface WatchRecord {
   readonly client: number;
   readonly prefix: string;
-  /** The watch must have delivered all revisions from `from` to `upTo`, inclusive. */
+  /** The watch must have delivered all revisions between this one and `upTo`, both inclusive. */
   readonly from: number;
   /** The events in the order of their arrival. */
   readonly receivedEvents: ReceivedEvent[];
+  /** The last revision that the watch must have delivered. */
   upTo: number;
 }
 

@@ -17,7 +17,9 @@ export interface FaultRecord {
 }
 
 export interface NemesisOptions {
+  /** Controls the cluster's masters: it can kill, pause, partition and heal them. */
   readonly masters: Masters;
+  /** The kinds of fault to choose from. An `Attack` selects the affected masters and injects one fault each time it is performed. */
   readonly attacks: readonly Attack[];
   readonly random: Random;
   /** The longest duration of a fault, before it is multiplied by the attack's `durationFactor`. */
@@ -41,12 +43,12 @@ export class Nemesis {
     this.#options = options;
   }
 
-  /** Injects each kind of fault (`Attack`) once in random order, and then picks further ones at random by their weights. */
+  /** Performs each attack once in random order, and then picks further attacks at random according to their weights. */
   async run(): Promise<void> {
-    const { attacks, random, calmMs, wait, beforeFault } = this.#options;
+    const { attacks, random, calmMs: meanIntervalMs, wait, beforeFault } = this.#options;
     const untried = shuffle(random, attacks);
     while (!this.#isStopped) {
-      await wait(calmMs / 2 + random.below(calmMs));
+      await wait(meanIntervalMs / 2 + random.below(meanIntervalMs));
       if (!this.#isStopped) await beforeFault?.();
       if (!this.#isStopped) await this.#attack(untried.pop() ?? drawAttack(random, attacks));
     }
@@ -57,7 +59,7 @@ export class Nemesis {
   }
 
   async #attack(attack: Attack): Promise<void> {
-    const { masters, random, harmMs, nowMs, wait } = this.#options;
+    const { masters, random, harmMs: maxDurationMs, nowMs, wait } = this.#options;
     const record: FaultRecord = {
       name: attack.name,
       who: [],
@@ -66,7 +68,7 @@ export class Nemesis {
       healedMs: Number.POSITIVE_INFINITY,
     };
     this.faults.push(record);
-    const halfMs = (harmMs * attack.durationFactor) / 2;
+    const halfMs = (maxDurationMs * attack.durationFactor) / 2;
     try {
       record.who = await attack.perform({ masters, random, wait, durationMs: halfMs + random.below(halfMs) });
       record.endMs = nowMs();

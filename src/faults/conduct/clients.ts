@@ -1,8 +1,9 @@
 import type { ClientEvent, ClientsReport, FaultView, Side, WatchView } from "../table/index.js";
-import { type Misconduct, MisuseDetector } from "./conduct.js";
+import { MisuseDetector, type Misconduct as Violation } from "./conduct.js";
 
 // Merges the reports of the masters (control-plane processes) about client activity into one summary for each user, which
-// the CLI and the dashboard show. The `conduct` field lists the client's API misuse, such as retrying without backoff (see `conduct.ts`).
+// the CLI and the dashboard show. A summary includes the client's violations of the rules for correct API use, such as
+// retrying without backoff. `MisuseDetector` finds them.
 
 /** Summarizes one user of the cluster across all masters. */
 export interface ClientView {
@@ -17,7 +18,7 @@ export interface ClientView {
   readonly watches: readonly (WatchView & { readonly master: string })[];
   readonly faults: readonly FaultView[];
   /** Holds the latest violation for each rule and resource. */
-  readonly conduct: readonly (Misconduct & { readonly count: number })[];
+  readonly conduct: readonly (Violation & { readonly count: number })[];
 }
 
 export interface ClientsView {
@@ -41,7 +42,7 @@ export interface MasterReport {
 
 /**
  * Merges the copies of an injected fault that is set on several masters. Their hits (the requests that the fault
- * affected) are added up, unless they are already a shared total (`isTotal`).
+ * affected) are added up, except that a copy with `isTotal` already reports a total that the masters count together.
  */
 export function mergeFaults(faults: readonly FaultView[]): readonly FaultView[] {
   return [...new Map(faults.map((fault) => [fault.id, fault])).values()].map(({ isTotal: _, ...fault }) => {
@@ -52,22 +53,26 @@ export function mergeFaults(faults: readonly FaultView[]): readonly FaultView[] 
 }
 
 export function summarizeClients(masters: readonly MasterReport[]): ClientsView {
-  const reports = masters.flatMap(({ master, reports: own = [] }) => own.map((report) => ({ master, ...report })));
-  const unknown = masters.filter(({ reports: own }) => own === undefined).map(({ master }) => master);
+  const reports = masters.flatMap(({ master, reports: masterReports = [] }) => masterReports.map((report) => ({ master, ...report })));
+  const unresponsiveMasters = masters.filter((entry) => entry.reports === undefined).map(({ master }) => master);
   // Before the last master began recording, the record of what clients were sent is incomplete.
   const sinceMs = Math.max(...reports.map((report) => report.sinceMs ?? Number.POSITIVE_INFINITY));
   const events = reports.flatMap((report) => report.events.filter(({ atMs }) => atMs >= sinceMs)).sort((a, b) => a.atMs - b.atMs);
   const detector = new MisuseDetector();
-  const conduct = unknown.length > 0 ? [] : events.flatMap((event) => detector.check(event) ?? []);
-  const watches = reports.flatMap(({ master, watches: own }) => own.map((watch) => ({ ...watch, master })));
+  const violations = unresponsiveMasters.length > 0 ? [] : events.flatMap((event) => detector.check(event) ?? []);
+  const watches = reports.flatMap((report) => report.watches.map((watch) => ({ ...watch, master: report.master })));
   const faults = mergeFaults(reports.flatMap((report) => report.faults));
   const users = [...new Set([...events, ...watches, ...faults].map(({ user }) => user))].sort();
   const clients = users.map((user) => {
-    const own = <T extends { readonly user: string }>(all: readonly T[]): readonly T[] => all.filter((item) => item.user === user);
-    return summarizeClient(user, own(events), { watches: own(watches), faults: own(faults), conduct: latestViolations(own(conduct)) });
+    const ofUser = <T extends { readonly user: string }>(all: readonly T[]): readonly T[] => all.filter((item) => item.user === user);
+    return summarizeClient(user, ofUser(events), {
+      watches: ofUser(watches),
+      faults: ofUser(faults),
+      conduct: latestViolations(ofUser(violations)),
+    });
   });
   const watchesLeftOut = reports.reduce((sum, report) => sum + report.watchesLeftOut, 0);
-  return { ...(Number.isFinite(sinceMs) && { sinceMs }), unknown, watchesLeftOut, clients };
+  return { ...(Number.isFinite(sinceMs) && { sinceMs }), unknown: unresponsiveMasters, watchesLeftOut, clients };
 }
 
 function summarizeClient(
@@ -88,7 +93,7 @@ function summarizeClient(
   };
 }
 
-export function latestViolations(violations: readonly Misconduct[]): ClientView["conduct"] {
+export function latestViolations(violations: readonly Violation[]): ClientView["conduct"] {
   const latest = new Map<string, ClientView["conduct"][number]>();
   for (const item of violations) {
     const key = `${item.rule} ${item.resource}`;

@@ -1,23 +1,34 @@
 import { type ClientEvent, isLeaseOrEvent, isSameResource, LEASES, toRequestKey } from "../table/index.js";
 
-// Detects common bugs of Kubernetes and etcd clients ("misconduct"), such as overwriting a version that the client
-// never read or retrying without backoff. The input is the journal in which the servers record each client's requests
-// and the watch events sent to it.
+// Detects common bugs of Kubernetes and etcd clients, such as overwriting a version that the client never read or retrying without
+// backoff. Such a bug is called misconduct. The input is the journal in which the servers record each client's requests and the
+// watch events sent to it. A client is identified by its user name. The `side` of an event is "api" for the Kubernetes API, and
+// "store" for etcd.
 
+/** The kinds of misconduct. */
 export type Rule =
+  /** The client deleted an object that had been recreated since it last saw it. */
   | "deleted unseen"
+  /** The client overwrote a version of an object that it had not received. */
   | "overwrote unseen"
+  /** The client wrote after another replica had taken over its leader-election Lease. */
   | "wrote without its Lease"
+  /** The client resumed a watch from too old a revision, and received events twice. */
   | "resumed too early"
+  /** The client resumed a watch from too new a revision, and missed an event. */
   | "resumed too late"
+  /** The client retried a failing write without backoff. */
   | "retried without waiting";
 
-/** A violation of a rule that applies to every client, whatever its purpose. */
+/** The rule that a check found violated and a description of what the client did, or undefined if the check passed. */
+type Violation = readonly [rule: Rule, text: string] | undefined;
+
+/** One violation of a rule by one client. The rules apply to every client, whatever its purpose. */
 export interface Misconduct {
   readonly rule: Rule;
   readonly user: string;
   readonly resource: string;
-  /** Describes what the client did, as a sentence without its subject. */
+  /** Describes what the client did, as a sentence without its subject. For example, it may begin with "overwrote version 7 of". */
   readonly text: string;
   readonly atMs: number;
 }
@@ -33,7 +44,7 @@ type EventOf<Kind extends ClientEvent["kind"]> = Extract<ClientEvent, { readonly
 
 /** Tracks what one client has seen and done, according to the journal. */
 class ClientState {
-  /** Maps each resource and name to the newest version that the client has received. */
+  /** The newest version of each object that the client has received or written. `isGone` means that the object was deleted. */
   readonly seenVersions = new Map<string, { readonly revision: number; readonly isGone?: true }>();
   /** Maps each resource to the revision of the client's newest list. */
   readonly listRevisions = new Map<string, number>();
@@ -41,11 +52,11 @@ class ClientState {
   endedWatches: EventOf<"watch ended">[] = [];
   /** Maps each write to the times of its latest failures. */
   readonly failures = new Map<string, number[]>();
-  /** Maps each Lease to the holder that the client last wrote into it. */
+  /** Maps each Lease to the `holderIdentity` that the client last wrote into it. */
   readonly leases = new Map<string, string>();
   /**
-   * Holds the writes that the client attempted while it held no Lease. A replica makes these whether or not it is the
-   * leader, for example to create its namespace, so a later attempt that stores nothing is not a violation.
+   * The writes that the client attempted while it held no Lease. A replica makes such writes whether or not it is the leader, for
+   * example to create its namespace. Repeating one after losing the Lease is therefore allowed, as long as it changes no data.
    */
   readonly candidateWrites = new Set<string>();
 }
@@ -53,7 +64,7 @@ class ClientState {
 /** Checks each client's recorded events, in order, against the rules. A violation is reported only if the events prove it. */
 export class MisuseDetector {
   readonly #clients = new Map<string, ClientState>();
-  /** Maps each Lease to its holder, the user who wrote that holder, and the time since which it has been held. */
+  /** The state of each Lease: its `holderIdentity`, the client (`user`) that last wrote it, and when that holder acquired it. */
   readonly #holders = new Map<string, { readonly holder: string; readonly user: string; readonly sinceMs: number }>();
 
   check(event: ClientEvent): Misconduct | undefined {
@@ -69,6 +80,7 @@ export class MisuseDetector {
   }
 
   #checkWrite(client: ClientState, event: EventOf<"write">): Violation {
+    // The outcome "failed" is an error that may be transient (429 or 5xx). "stored" is a success that changed the data.
     let violation: Violation;
     if (event.outcome === "failed") violation = checkRetryRate(client, event);
     else if (event.outcome === "stored") violation = checkStaleWrite(client, event);
@@ -81,6 +93,7 @@ export class MisuseDetector {
    * them.
    */
   #checkLeaseHolder({ leases, candidateWrites }: ClientState, event: EventOf<"write">): Violation {
+    // A replica that is not the leader may still write Lease objects and Kubernetes Events.
     if (leases.size === 0 || isLeaseOrEvent(event) || event.isDryRun) return undefined;
     const isStored = event.outcome === "stored";
     if (!isStored && candidateWrites.has(toRequestKey(event))) return undefined;
@@ -91,6 +104,7 @@ export class MisuseDetector {
       const isTakenOver = holder !== "" && holder !== ownHolder && user !== event.user;
       return isTakenOver && !wasSentBeforeTakeover ? { name, holder } : undefined;
     });
+    // An undefined entry is a Lease that the client still holds, or held when it sent the write.
     const [first] = otherHolders;
     if (first === undefined || otherHolders.includes(undefined)) return undefined;
     return [
@@ -107,6 +121,7 @@ export class MisuseDetector {
       const key = `${event.resource} ${name}`;
       if (version.revision >= (client.seenVersions.get(key)?.revision ?? 0)) client.seenVersions.set(key, version);
     }
+    // Only a read that lists objects has a revision.
     if (event.kind === "read" && event.revision !== undefined) {
       client.listRevisions.set(event.resource, Math.max(event.revision, client.listRevisions.get(event.resource) ?? 0));
     }
@@ -123,13 +138,11 @@ export class MisuseDetector {
     const name = event.changed[0]?.name ?? event.name;
     const existing = this.#holders.get(name);
     this.#holders.set(name, { holder, user, sinceMs: existing?.holder === holder ? existing.sinceMs : atMs });
+    // An empty holder means that the client released the Lease.
     if (holder === "") leases.delete(name);
     else leases.set(name, holder);
   }
 }
-
-/** Holds the violated rule and a description, or is undefined if no rule was violated. */
-type Violation = readonly [Rule, string] | undefined;
 
 const formatObjectPath = ({ resource, name, changed }: EventOf<"write">): string =>
   [resource, name || changed[0]?.name].filter(Boolean).join("/");
@@ -139,10 +152,10 @@ const formatObjectPath = ({ resource, name, changed }: EventOf<"write">): string
  * object is not reported, because it overwrites on purpose.
  */
 function checkStaleWrite({ seenVersions, listRevisions }: ClientState, event: EventOf<"write">): Violation {
+  // `replaced` describes the stored version that this write overwrote or deleted. Its `createdAt` is a revision, not a time.
   const { replaced, resource, name, verb } = event;
   const lastSeen = seenVersions.get(`${resource} ${name}`);
   if (replaced === undefined || lastSeen === undefined || lastSeen.isGone) return undefined;
-  // `replaced` describes the stored version that this write overwrote or deleted without a precondition.
   const knownRevision = Math.max(lastSeen.revision, listRevisions.get(resource) ?? 0);
   if (verb === "delete" && knownRevision < replaced.createdAt) {
     const text = `deleted ${formatObjectPath(event)}, which was recreated at revision ${replaced.createdAt}; it had only seen the earlier object`;
@@ -169,25 +182,29 @@ function checkRetryRate({ failures }: ClientState, event: EventOf<"write">): Vio
 }
 
 /**
- * Detects a watch that resumes at the wrong revision. Repeated events are reported only if the old watch ended cleanly,
- * because after a reset it is unknown which events arrived.
+ * Detects a watch that resumes at the wrong revision. Resuming too early is reported only if the server closed the old watch cleanly,
+ * because after a connection reset it is unknown which events reached the client.
  */
 function checkResumption(client: ClientState, event: EventOf<"watch opened">): Violation {
-  const { side, resource, selection, after } = event;
-  // `after` is the revision from which the new watch starts. For an ended watch, `sent` is the last revision that was
-  // delivered, and `unsent` the first that was not.
+  // `selection` holds the watch's namespace and selectors, or its event filters in etcd. `startsAfter` is undefined if the client
+  // specified no revision.
+  const { side, resource, selection, after: startsAfter } = event;
   const predecessors = client.endedWatches.filter((end) => end.side === side && end.resource === resource && end.selection === selection);
-  const problems = predecessors.map((end): Violation => {
-    if (after !== undefined && end.how === "cleanly" && end.sent !== undefined && after < end.sent)
+  const problems = predecessors.map(({ how: howItEnded, sent: lastSentRevision, unsent: firstUnsentRevision }): Violation => {
+    if (startsAfter !== undefined && howItEnded === "cleanly" && lastSentRevision !== undefined && startsAfter < lastSentRevision)
       return [
         "resumed too early",
-        `resumed its watch of ${resource} after revision ${after}, though it had been sent ${end.sent}: it gets old events again`,
+        `resumed its watch of ${resource} after revision ${startsAfter}, though it had been sent ${lastSentRevision}: it gets old events again`,
       ];
-    // Without a revision, a Kubernetes watch starts with the whole state, but an etcd watch (`side` is "store") starts with nothing.
-    const skipsUnsentEvent = end.unsent !== undefined && (after === undefined ? side === "store" : after >= end.unsent);
+    // Without a revision, a Kubernetes watch first sends all existing objects, whereas an etcd watch sends only future changes.
+    const skipsUnsentEvent =
+      firstUnsentRevision !== undefined && (startsAfter === undefined ? side === "store" : startsAfter >= firstUnsentRevision);
     if (!skipsUnsentEvent) return undefined;
-    const from = after === undefined ? "at the present" : `after revision ${after}`;
-    return ["resumed too late", `resumed its watch of ${resource} ${from} without reading again, and missed the change at ${end.unsent}`];
+    const from = startsAfter === undefined ? "at the present" : `after revision ${startsAfter}`;
+    return [
+      "resumed too late",
+      `resumed its watch of ${resource} ${from} without reading again, and missed the change at ${firstUnsentRevision}`,
+    ];
   });
   // If several identical watches ended, assume that this one resumes the first for which it breaks no rule.
   const resumed = predecessors[Math.max(0, problems.indexOf(undefined))];

@@ -2,35 +2,44 @@ import { omitUndefined } from "../../lib/base/index.js";
 import { type ClientFault, type FaultView, getFaultDefinition, matchesRequest, maxHits, type RequestAttributes } from "../table/index.js";
 import type { FaultCounters } from "./counters.js";
 
-// Tracks one fault that is injected into a client's requests, such as failed writes or a silent watch, from the moment
-// at which it is set until it ends. The `Injector` consults it for every matching request.
+// Tracks one fault that is injected into a client's requests, such as writes that fail or a watch that stops delivering events, from
+// the moment at which it is set until it ends. The fault injector consults it for every matching request.
+//
+// A "hit" is a request that the fault has affected. A fault may be limited to a number of hits or to a duration (`forMs`), and may let
+// a number of matching writes (`skip`) pass before its first hit.
 
-/** A fault that is currently being injected. It counts its hits (the requests that it affected) and notifies listeners when it ends. */
+/** A fault that is currently being injected. It counts its hits and notifies listeners when it ends. */
 export class ActiveFault {
   readonly id: string;
   readonly fault: ClientFault;
-  /** The fault's counters of hits and of skipped writes, which several masters (control-plane processes) may share. */
+  /**
+   * The fault's counters: `hits`, and `stored` for the matching writes that it let pass into the store. Several masters (control-plane
+   * processes) may share them, because a client may send its requests to any of them.
+   */
   readonly tally: FaultCounters;
   readonly #expiresAtMs: number | undefined;
   /** This is undefined once the fault has ended. */
   #endListeners: Set<() => void> | undefined = new Set();
 
-  constructor(id: string, fault: ClientFault, nowMs: number, tally: FaultCounters) {
-    this.tally = tally;
+  constructor(id: string, fault: ClientFault, nowMs: number, counters: FaultCounters) {
+    this.tally = counters;
     this.id = id;
     this.fault = fault;
     this.#expiresAtMs = fault.forMs === undefined ? undefined : nowMs + fault.forMs;
   }
 
-  /** The count is capped at the fault's limit, because the counter that masters share also includes attempts made after the last hit. */
+  /**
+   * Returns the number of hits so far. A shared counter can exceed the fault's limit, because a master increments it first and only
+   * then learns whether a hit was left. The result is therefore capped.
+   */
   get hits(): number {
     return Math.min(this.tally.hits, maxHits(this.fault));
   }
-  /** The two setters exist for compatibility: the public API of version 0.4.0 let callers assign these counters. */
+  /** The setters of `hits` and `skipped` exist for compatibility: the public API of version 0.4.0 let callers assign them. */
   set hits(count: number) {
     this.tally.hits = count;
   }
-  /** Returns how many matching writes the fault has let pass. It lets `skip` of them pass before its first hit. */
+  /** Returns how many matching writes the fault has let pass before its first hit. */
   get skipped(): number {
     return this.tally.stored;
   }
@@ -41,7 +50,7 @@ export class ActiveFault {
   get isSkipping(): boolean {
     return this.skipped < (this.fault.skip ?? 0);
   }
-  /** Returns false if another master has just claimed the last hit. */
+  /** Counts a hit and returns true, or returns false if none is left, for example because another master has just claimed the last. */
   claimHit(): boolean {
     return this.tally.claimHit(maxHits(this.fault));
   }
@@ -49,11 +58,14 @@ export class ActiveFault {
   get isSpent(): boolean {
     return this.hits >= maxHits(this.fault);
   }
-  /** Returns whether the fault can be removed: it has no hits left, and its kind does not hold back events or responses. */
+  /**
+   * Returns whether the fault has no further effect and can be removed. Having no hits left is not enough for faults that withhold a
+   * response or watch events (`holds`), because they keep withholding them until they end.
+   */
   get isUseless(): boolean {
     return this.isSpent && !getFaultDefinition(this.fault.kind).holds;
   }
-  /** Returns whether the fault should hit this request now. */
+  /** Returns whether the fault should now hit the request that `subject` describes. */
   isDue(subject: RequestAttributes): boolean {
     return matchesRequest(this.fault, subject) && !this.isSpent && !this.isSkipping;
   }
@@ -64,7 +76,7 @@ export class ActiveFault {
     this.#endListeners?.add(run);
     return () => void this.#endListeners?.delete(run);
   }
-  /** Resolves when the fault ends, or the client gives up. */
+  /** The promise form of `whenEnded`. It also resolves when `signal` is aborted, such as when the client cancels its request. */
   ended(signal?: AbortSignal): Promise<void> {
     return new Promise((resolve) => {
       if (signal?.aborted || this.#endListeners === undefined) return resolve();
@@ -88,6 +100,7 @@ export class ActiveFault {
   /** Returns the fault's current state as plain data, for reports. */
   view(nowMs: number): FaultView {
     const leftMs = this.#expiresAtMs === undefined ? undefined : Math.max(0, Math.round(this.#expiresAtMs - nowMs));
+    // `isTotal` tells the reader of the report that `hits` is the total for all masters, and not only for this one.
     return { ...this.fault, id: this.id, hits: this.hits, ...omitUndefined({ leftMs, isTotal: this.tally.isShared || undefined }) };
   }
 }

@@ -1,17 +1,19 @@
-// Counts how many requests an injected fault has affected (its "hits"), so that a fault such as "fail three writes"
-// stops in time.
+// Counts how many requests an injected fault has affected (its "hits"), so that a fault such as "fail three writes" ends after
+// the third one.
 
-/** Holds the counters of one fault. Masters (control-plane processes) share them, because a client may send requests to any of them. */
+/** Holds the counters of one fault. */
 export interface FaultCounters {
+  /** True if several masters (control-plane processes) share the counters, because a client may send its requests to any of them. */
   readonly isShared: boolean;
-  /** The counts can be assigned only if they are not shared. */
+  /** The number of hits so far. Callers may assign to `hits` and `stored` only if `isShared` is false. */
   hits: number;
-  /** Counts the matching writes that succeeded, for faults that let the first few writes pass. */
+  /** The number of matching writes that were committed to the store. Some faults let the first few such writes pass. */
   stored: number;
-  /** Counts a hit, unless `max` has been reached. */
+  /** Counts a hit and returns true, or returns false if there have been `max` hits already. */
   claimHit(max: number): boolean;
-  /** Counts a single hit for all the watches that are open when the fault is set, even across masters. */
+  /** Counts the watches that are open when the fault is injected. Together they count as one hit, even across masters. */
   countOpenWatches(): void;
+  /** Increments `stored`. */
   countStored(): void;
   close(): void;
 }
@@ -36,8 +38,10 @@ export class LocalFaultCounters implements FaultCounters {
   close(): void {}
 }
 
-/** Locates the file in which masters share the counters. `seat` is the zero-based index of this master's slot in it. */
+/** Tells a master where to find the shared counters. */
 export interface SharedCountersLocation {
+  /** The path of the file in which the masters share the counters. */
   readonly file: string;
+  /** The zero-based index that identifies this master in the file. */
   readonly seat: number;
 }

@@ -21,7 +21,7 @@ export interface WatchControls {
 
 /** A batch of complete events on its way to a client. */
 export interface EventBatch {
-  /** Lists the object versions in the batch. It is empty for bookmarks and similar notifications. */
+  /** The object versions that these events show to the client. The list is empty for bookmarks and similar notifications. */
   readonly shown: readonly ObjectVersion[];
   /** Initial events show the state at the start of the watch, and are not ordered by revision. */
   readonly isInitial: boolean;
@@ -43,7 +43,7 @@ interface BufferedBatch {
   readonly atMs: number;
 }
 
-/** Sits between one watch and its client. It can delay or hold events, always whole and in order, and can end the watch. */
+/** Sits between one watch and its client. It can delay events, which it buffers and later sends in order, and can end the watch. */
 export class WatchGate {
   readonly id: number;
   /** Identifies the watch's user and what it watches. */
@@ -51,13 +51,13 @@ export class WatchGate {
   readonly #controls: WatchControls;
   readonly #host: GateHost;
   readonly #openedMs: number;
-  /** Maps each fault that holds this watch to the function that unsubscribes the gate from it. */
+  /** Maps each fault that delays this watch to the function that unsubscribes the gate from it. */
   #delayingFaults: Map<ActiveFault, () => void> | undefined;
   #buffered: BufferedBatch[] | undefined;
   #bufferedBytes = 0;
   #timer: Timer | undefined;
   #lastSentRevision: number | undefined;
-  #isOver = false;
+  #isClosed = false;
 
   constructor(id: number, subject: WatchSubject, controls: WatchControls, host: GateHost) {
     this.id = id;
@@ -68,8 +68,9 @@ export class WatchGate {
   }
 
   get isOver(): boolean {
-    return this.#isOver;
+    return this.#isClosed;
   }
+  /** Whether any events are waiting in the buffer. */
   get isHolding(): boolean {
     return this.#buffered !== undefined;
   }
@@ -80,7 +81,7 @@ export class WatchGate {
 
   /** Sends a batch to the client, or buffers it while a fault delays the watch. */
   pass(batch: EventBatch): void {
-    if (this.#isOver) return;
+    if (this.#isClosed) return;
     if (this.#buffered === undefined && this.#delayMsFor(batch) === 0) return this.#send(batch);
     this.#buffered ??= [];
     this.#buffered.push({ batch, atMs: this.#host.clock.monotonicMs() });
@@ -97,7 +98,7 @@ export class WatchGate {
   /** Applies a fault, which either ends the watch or delays its events for as long as the fault lasts. */
   apply(activeFault: ActiveFault): void {
     const { kind, revision = 0 } = activeFault.fault;
-    if (this.#isOver) return;
+    if (this.#isClosed) return;
     // "watch-gone" differs only later, when the client resumes the watch and gets HTTP 410.
     if (kind === "watch-end" || kind === "watch-gone") return this.#terminate("cleanly", () => this.#controls.end());
     if (kind === "watch-reset") return this.#terminate("reset", () => this.#controls.reset());
@@ -110,13 +111,13 @@ export class WatchGate {
     this.#delayingFaults.set(activeFault, activeFault.whenEnded(onFaultEnded));
   }
 
-  /** Ends the watch, and drops any held events. */
+  /** Ends the watch, and drops any buffered events. */
   close(how: WatchEnd, { isTimeout = false } = {}): void {
-    if (this.#isOver) return;
-    this.#isOver = true;
+    if (this.#isClosed) return;
+    this.#isClosed = true;
     this.#timer?.cancel();
     for (const unsubscribe of this.#delayingFaults?.values() ?? []) unsubscribe();
-    const unsent = this.#buffered?.find(({ batch }) => !batch.isInitial && batch.shown.length > 0)?.batch.shown[0]?.revision;
+    const firstUnsentRevision = this.#buffered?.find(({ batch }) => !batch.isInitial && batch.shown.length > 0)?.batch.shown[0]?.revision;
     this.#buffered = undefined;
     this.#delayingFaults = undefined;
     this.#host.closed(this);
@@ -126,10 +127,11 @@ export class WatchGate {
       watch: this.id,
       selection,
       how,
-      ...omitUndefined({ sent: this.#lastSentRevision, unsent, isTimeout: isTimeout || undefined }),
+      ...omitUndefined({ sent: this.#lastSentRevision, unsent: firstUnsentRevision, isTimeout: isTimeout || undefined }),
     });
   }
 
+  /** Returns the watch's current state for status reports. `side` tells whether it is on the API server or on the store. */
   view(): WatchView {
     const { side, user, resource, selection } = this.subject;
     const nowMs = this.#host.clock.monotonicMs();
@@ -164,7 +166,7 @@ export class WatchGate {
     return delayMs;
   }
 
-  /** Sends the held events that are due, and sets a timer for the next. */
+  /** Sends the buffered events that are due, and sets a timer for the next. */
   #flushDue(): void {
     this.#timer?.cancel();
     for (let next = this.#buffered?.[0]; next !== undefined; next = this.#buffered?.[0]) {

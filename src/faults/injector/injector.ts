@@ -22,10 +22,14 @@ import { type GateHost, type WatchControls, WatchGate } from "./gate.js";
 import { Journal } from "./journal.js";
 import { FAULTS_MAX, REPORTED_WATCHES_MAX, SHARED_COUNTERS_POLL_MS } from "./limits.js";
 
-// Injects faults into the requests of chosen clients, to test how controllers cope with them. The API server and the
-// etcd-compatible store each have one injector, which they consult at fixed points while they handle a request. A fault
-// "hits" a request when it affects it. A `subject` describes a request: its user, verb and resource, and which of the
-// two servers (`side`) received it.
+// Injects faults into the requests of chosen clients, to test how controllers cope with them. The API server and the etcd-compatible
+// store each have one injector, which they consult at fixed injection points while they handle a request, for example before and after
+// a write. Both servers run in masters (control-plane processes).
+//
+// - A fault "hits" a request when it affects it. A fault may be limited to a number of hits.
+// - A `subject` describes a request: its user, verb and resource, and which of the two servers (`side`) received it.
+// - A gate (`WatchGate`) filters the events of one open watch, so that a fault can delay them or end the watch.
+// - The journal is an in-memory log of recent client activity, for reports.
 
 interface ApiUser {
   readonly name: string;
@@ -40,7 +44,7 @@ export class FaultRefused extends Error {
 
 /** Holds the faults that target clients, the open watches that they can hit, and a journal of client activity. */
 export class Injector {
-  /** This is false if no fault is set and nothing records or listens to events. A request then checks nothing else. */
+  /** This is false if no fault is set, the journal is off and there are no listeners. The servers then skip fault injection entirely. */
   isActive = false;
   /** Returns the name of an API user in faults and events. A test may override it to distinguish clients that share an account. */
   clientNameOf = (user: ApiUser): string => user.name;
@@ -50,7 +54,7 @@ export class Injector {
   onResponse: ((response: Response) => void) | undefined;
   readonly #clock: Clock;
   readonly #activeFaults = new Map<string, ActiveFault>();
-  /** Each open watch has a gate, through which its events pass so that faults can delay them or end the watch. */
+  /** The gates of all open watches. */
   readonly #gates = new Set<WatchGate>();
   readonly #journal: Journal;
   readonly #listeners = new Set<(event: ClientEvent) => void>();
@@ -80,10 +84,11 @@ export class Injector {
       throw new FaultRefused(problem ?? `${FAULTS_MAX} faults are set already: heal them first`);
     }
     this.end(id);
-    // Counters that several masters share have to be polled, to notice hits on the other masters.
     const activeFault = new ActiveFault(id, fault, this.#clock.monotonicMs(), counters);
+    // If several masters share the hit counters, poll them to notice hits on the other masters.
     if (counters.isShared) this.#pollSharedCounter(activeFault);
     this.#activeFaults.set(id, activeFault);
+    // Start recording, so that a report can show how the client reacts to the fault.
     this.#journal.observe(fault.user);
     const timer = fault.forMs === undefined ? undefined : this.#clock.after(fault.forMs, () => this.end(id));
     activeFault.whenEnded(() => timer?.cancel());
@@ -91,6 +96,7 @@ export class Injector {
     this.#hitOpenWatches(activeFault);
     return activeFault;
   }
+  /** Ends the fault with this ID, if it is set. */
   end(id: string): void {
     const activeFault = this.#activeFaults.get(id);
     this.#activeFaults.delete(id);
@@ -107,7 +113,7 @@ export class Injector {
     this.heal();
     this.#journal.stop();
   }
-  /** Keeps the journal recording for the next few minutes. */
+  /** Turns the journal on, or keeps it on. It turns itself off ten minutes after the last call. */
   observe(): void {
     if (!this.#isStopped) this.#journal.observe();
   }
@@ -140,15 +146,18 @@ export class Injector {
 
   // ---------------------------------------------------------------- for the servers
 
-  /** If this returns false, the user's calls need no further inspection. */
+  /**
+   * Returns whether this user's requests are of interest to a listener, the journal or a fault. If not, a server can serve them without
+   * consulting the injector again.
+   */
   observes(user: string): boolean {
     return (
       this.#listeners.size > 0 || this.#journal.observes(user) || [...this.#activeFaults.values()].some(({ fault }) => fault.user === user)
     );
   }
   /**
-   * Adds an event to the journal and passes it to the listeners. `isOwn` marks a request of the cluster's own
-   * components.
+   * Adds an event to the journal and passes it to the listeners. `isOwn` is set if the request came from one of the cluster's own
+   * components, such as a master or a node.
    */
   record({ side, user, verb, resource, subresource, name, isOwn }: RequestAttributes, details: EventDetails): void {
     if (!this.isActive) return;
@@ -157,41 +166,43 @@ export class Injector {
     for (const listener of this.#listeners) listener(event);
   }
   /**
-   * Returns the first fault that hits this call now, and counts the hit. `isApplicable` checks whether a kind of fault would
-   * have an effect.
+   * Picks the fault that the server must apply to this request at the given injection point, if any, and takes one of its remaining
+   * hits. With `isApplicable`, the caller can exclude kinds of fault that would have no effect on the request.
    */
   take(at: InjectionPoint, subject: RequestAttributes, isApplicable: (kind: FaultKind) => boolean = () => true): ActiveFault | undefined {
     return this.#dueFaults(at, subject).find((activeFault) => isApplicable(activeFault.fault.kind) && this.hit(activeFault, subject));
   }
-  /** Returns whether a fault is waiting to hit this request at the given injection point. Unlike `take`, it counts no hit. */
+  /** Returns whether a fault is waiting to hit this request at the given injection point. Unlike `take`, it does not count a hit. */
   awaits(at: InjectionPoint, subject: RequestAttributes): boolean {
     return this.#dueFaults(at, subject).length > 0;
   }
   /**
-   * Like `take`, for a write that changed something. It also counts the write for each fault that lets its first `skip`
-   * matching writes pass.
+   * Like `take`, for the point after a write has been stored. A fault can be configured to skip a number of matching writes before its
+   * first hit, so this method also counts the write for each fault that is still skipping.
    */
   takeStored(subject: RequestAttributes): ActiveFault | undefined {
     const hitFault = this.take("stored write", subject);
+    // `tally` holds the fault's `FaultCounters`.
     for (const activeFault of this.#activeFaults.values())
       if (matchesRequest(activeFault.fault, subject) && activeFault.isSkipping) activeFault.tally.countStored();
     return hitFault;
   }
-  /** Counts a hit. Returns false if the fault has no hits left. */
+  /** Counts a hit of the fault on this request and records it. Returns false if the fault has no hits left. */
   hit(activeFault: ActiveFault, subject: RequestAttributes): boolean {
     if (!activeFault.claimHit()) return false;
     this.#reportHit(activeFault, subject);
     return true;
   }
   /**
-   * Returns the fault that simulates a compaction of the revision at which this watch starts, if there is one.
-   * Revisions from `currentRevision` on never count as compacted.
+   * Returns the fault that makes this watch fail because its start revision has expired, if there is one. Such a fault simulates a
+   * compaction at `fault.revision`. Revisions from `currentRevision` on never count as compacted.
    */
   expiredFor(subject: WatchSubject, currentRevision = Number.POSITIVE_INFINITY): ActiveFault | undefined {
-    const { after } = subject;
-    if (!this.isActive || after === undefined) return undefined;
-    // etcd keeps the events of the revision at which it compacts; the API's cache keeps those after its oldest.
-    const neededRevision = subject.side === "store" ? after + 1 : after;
+    const { after: startAfterRevision } = subject;
+    if (!this.isActive || startAfterRevision === undefined) return undefined;
+    // An etcd watch fails if the first revision that it would deliver is below the compaction revision. An API watch fails if the
+    // revision before that (its resourceVersion) is.
+    const neededRevision = subject.side === "store" ? startAfterRevision + 1 : startAfterRevision;
     return this.#dueFaults("watch", subject).find(({ fault }) => neededRevision < Math.min(fault.revision ?? 0, currentRevision));
   }
   /** Calls the listener for each fault as it is set, before open watches are hit. */
@@ -201,15 +212,18 @@ export class Injector {
   }
 
   /**
-   * Creates a watch's gate. Every watch needs one from its start, because a fault may be set while it is open.
-   * `controls` lets a fault end the watch; call `begin` as soon as they can be used.
+   * Creates the gate for a new watch. Every watch needs a gate, because a fault may be set while it is open. `controls` has the
+   * callbacks with which a fault ends the watch. As soon as they are ready to be called, the server must call `begin`.
    */
   openWatch(subject: WatchSubject, controls: WatchControls): WatchGate {
     const gate = new WatchGate(++this.#lastWatchId, subject, controls, this.#gateHost);
     this.#gates.add(gate);
     return gate;
   }
-  /** Records that a watch was opened, and applies the faults that are already set to it. */
+  /**
+   * Completes `openWatch`: records that the watch has started, and applies the existing faults to it. The second argument has details
+   * for the journal, such as whether the client accepts etcd's fragmented watch responses.
+   */
   begin(
     gate: WatchGate,
     { acceptsFragments, ...start }: Omit<WatchStart, "acceptsFragments"> & { readonly acceptsFragments?: boolean },
@@ -224,13 +238,13 @@ export class Injector {
       ...start,
       ...omitUndefined({ after, acceptsFragments: acceptsFragments || undefined }),
     });
-    // An etcd watch may start at a future revision, so the current revision (`start.present`) limits the
-    // simulated compaction only for API watches.
-    const expired = this.expiredFor(subject, subject.side === "api" ? start.present : undefined);
-    // A fault at the injection point "call" hits every kind of call, including watches.
+    const { present: currentRevision } = start;
+    // An etcd watch may start at a future revision, so the current revision limits the simulated compaction only for API watches.
+    const compactionFault = this.expiredFor(subject, subject.side === "api" ? currentRevision : undefined);
+    // The injection point "call" stands for any request to the store, which includes watches.
     for (const activeFault of [...this.#dueFaults("watch", subject), ...this.#dueFaults("call", subject)]) {
       // A fault with a `revision` simulates a compaction, and applies only if it is the one that expires this watch.
-      const isUnrelatedCompaction = activeFault.fault.revision !== undefined && activeFault !== expired;
+      const isUnrelatedCompaction = activeFault.fault.revision !== undefined && activeFault !== compactionFault;
       if (gate.isOver || isUnrelatedCompaction) continue;
       if (!activeFault.claimHit()) continue;
       gate.apply(activeFault);
@@ -250,7 +264,8 @@ export class Injector {
   }
   #reportHit(activeFault: ActiveFault, subject: RequestAttributes): void {
     this.record(subject, { kind: "fault", fault: activeFault.id });
-    // A fault is useless once it has no hits left, unless its kind holds back events or responses.
+    // Remove a fault that can have no further effect: it has no hits left, and is not of a kind that keeps withholding events or
+    // responses.
     if (activeFault.isUseless) this.end(activeFault.id);
     this.#onChange();
   }
@@ -266,6 +281,7 @@ export class Injector {
     let timer = this.#clock.after(SHARED_COUNTERS_POLL_MS, poll);
     activeFault.whenEnded(() => timer.cancel());
   }
+  /** Returns the faults of this injection point that match the request, have hits left, and are no longer skipping writes. */
   #dueFaults(at: InjectionPoint, subject: RequestAttributes): readonly ActiveFault[] {
     return [...this.#activeFaults.values()].filter(
       (activeFault) => getFaultDefinition(activeFault.fault.kind).at === at && activeFault.isDue(subject),

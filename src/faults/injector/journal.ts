@@ -9,14 +9,14 @@ function countObjects(event: ClientEvent): number {
 }
 
 /**
- * Keeps the latest requests and watch events of clients in memory, for the fault injector's reports. Recording is off by
- * default: `observe` starts it, and it stops `OBSERVE_MS` after the last such call. The cluster's own components are
- * recorded only if they are passed to `observe`.
+ * Keeps the latest requests and watch events of clients in memory, for the fault injector's reports. Recording is off by default:
+ * `observe` starts it, and it stops `OBSERVE_MS` after the last such call. The cluster's own components (masters, nodes and built-in
+ * controllers) are recorded only if their user names are passed to `observe`.
  */
 export class Journal {
   readonly #clock: Clock;
   readonly #onChange: () => void;
-  /** The users of the cluster's own components that are recorded too. */
+  /** The user names of the cluster's own components that were passed to `observe`. */
   readonly #observedComponents = new Set<string>();
   #events: ClientEvent[] = [];
   #objectCount = 0;
@@ -32,9 +32,11 @@ export class Journal {
   get isOn(): boolean {
     return this.#sinceMs !== undefined;
   }
+  /** Returns whether this user's activity is currently being recorded. */
   observes(user: string): boolean {
     return this.isOn && (!isOwnComponent(user) || this.#observedComponents.has(user));
   }
+  /** Starts or extends the recording. If `user` is one of the cluster's own components, it is recorded too from now on. */
   observe(user?: string): void {
     if (user !== undefined && isOwnComponent(user)) this.#observedComponents.add(user);
     this.#sinceMs ??= this.#clock.wallMs();

@@ -3,11 +3,14 @@
 
 /** At most this many faults can be set at the same time. */
 export const FAULTS_MAX = 100;
-/** A journal keeps this many events. When it is full, the older half is dropped. */
+/**
+ * A journal keeps this many events, each of which records one request or one delivery on a watch. When it is full, the older half is
+ * dropped.
+ */
 export const JOURNAL_EVENTS_MAX = 10_000;
 /**
- * One journal entry lists at most this many objects. A longer list response is truncated, and only its revision shows
- * what else the client has seen.
+ * One journal event lists at most this many objects. If a list response has more, the journal omits the rest. It still records the
+ * response's revision, which shows how recent the client's copy of the omitted objects is.
  */
 export const OBJECTS_PER_EVENT_MAX = 500;
 /** Limits the total number of object names in a journal's events. */

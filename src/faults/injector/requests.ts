@@ -3,11 +3,11 @@ import type { FaultCounters, SharedCountersLocation } from "./counters.js";
 import type { Injector } from "./injector.js";
 
 // Defines the messages that control a fault injector from another process or thread: setting a fault for a client,
-// ending one or all faults ("heal"), and fetching a report of client activity. In a "set" request, `tally` locates the
-// file in which masters share the count of requests that the fault has affected.
+// ending one or all faults ("heal"), and fetching a report of client activity.
 
 /** A request from a test or command to an injector in another process or thread. */
 export type InjectorRequest =
+  /** `tally` locates a file in which the injectors of several processes share the count of requests that the fault has affected. */
   | { readonly kind: "set"; readonly id: string; readonly fault: ClientFault; readonly tally?: SharedCountersLocation }
   | { readonly kind: "end"; readonly id: string }
   | { readonly kind: "heal" }
@@ -17,6 +17,7 @@ export type InjectorRequest =
 export interface InjectorResponse {
   /** For a "set" request, this is the fault's state just after it was applied to the open watches. It may have ended since. */
   readonly set?: FaultView;
+  /** For a "report" request, this has one report from each injector that handled it. It is empty for other requests. */
   readonly reports: readonly ClientsReport[];
 }
 

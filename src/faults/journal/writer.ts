@@ -4,6 +4,10 @@ import type { Injector } from "../injector/index.js";
 import type { Side } from "../table/index.js";
 import type { JournalLine } from "./lines.js";
 
+// `trimast run --chaos` tests a program while it injects faults, which includes killing masters (control-plane processes). The API server
+// and the store of each master have an `Injector`, which sees all client requests and applies faults to them. This file saves what an
+// injector sees, so that the test can analyze the requests of all masters.
+
 /**
  * This environment variable holds the directory for journals, the files in which a master logs client requests. Only
  * `trimast run --chaos` sets it, for its masters.
@@ -44,8 +48,8 @@ export function startJournalFile(injector: Injector, side: Side, folder = proces
     }
   };
   const subscription = injector.listen((event) => {
-    // Skip requests of the cluster's own masters and nodes (`isOwn`), except for their writes, which are checked for
-    // loss too.
+    // Skip the requests of the cluster's own masters and nodes (`isOwn`), except for writes that changed something. The test needs those to
+    // verify that no acknowledged write was lost.
     if (!event.isOwn || (event.kind === "write" && event.changed.length > 0)) write(event);
   });
   injector.onResponse = (response) => write({ ...response, atMs: Date.now() });

@@ -1,9 +1,11 @@
 import { COMMIT_TIMES_MAX } from "./limits.js";
 
 /**
- * Estimates when each revision of the store was committed, from the masters' journals of client requests. A revision
- * was committed no later than when it, or a later one, first appeared there. The checker of watch resumptions uses
- * these times to decide whether a client missed changes.
+ * Estimates when each revision of the store was committed. The fault tests use these times to decide whether a client missed
+ * changes when it resumed a watch.
+ *
+ * The input comes from the masters' journals of client requests. If a journal mentions revision R at time T, then R and all
+ * earlier revisions were committed by T, so the estimate is an upper bound.
  */
 export class CommitTimes {
   #samples: { revision: number; readonly atMs: number }[] = [];

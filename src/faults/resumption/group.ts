@@ -2,9 +2,10 @@ import type { ReadCoverage } from "../table/index.js";
 import { READ_AFTER_OPEN_MS, RECENT_READS_MAX, REOPEN_WITHOUT_FAULT_MS, SUCCESSOR_AMBIGUITY_MS } from "./limits.js";
 import { type EndedWatch, isEndedByFault, type Watch, type WatchOpening } from "./watch.js";
 
-// Works out which new watch resumes which ended one, so that a chaos run can check that clients resume their watches
-// correctly. The protocols do not link the two, so they are matched by user, watched keys (the scope), revision and
-// time.
+// Works out which new watch resumes which ended one, so that a chaos run (a test that injects faults into the servers) can
+// check that clients resume their watches correctly. Neither the etcd nor the Kubernetes protocol links the two watches,
+// so they are matched by user, watched keys (the scope), revision and time. The ended watch is called the predecessor,
+// and the new one its successor. A watch's `opening` and `end` describe when and how it was opened and ended.
 
 /** A get, list or range request for the watched keys. It is partial if it may have returned only some of them. */
 export interface Read extends Pick<ReadCoverage, "revision" | "isPartial"> {
@@ -15,31 +16,37 @@ export interface Read extends Pick<ReadCoverage, "revision" | "isPartial"> {
 export interface ResumptionPair {
   readonly ended: EndedWatch;
   readonly next: Watch;
-  /** This is set if `next` may belong to another client of the same user. */
+  /** This is set if the match is uncertain: `next` may belong to another client that authenticates as the same user. */
   isAmbiguous: boolean;
 }
 
-/** The rank of a watch that was opened by different client software. It is worse than any other rank. */
-const OTHER_CLIENT_RANK = 6;
+// A rank says how well a new watch matches an ended one, and a lower rank is a better match:
+//
+//   0, 1  The new watch continues exactly where the old one stopped.
+//   2, 3  It starts at another, earlier revision.
+//   4, 5  It starts at a later revision, or requested none.
+//   6     It was opened by different client software, according to the request headers.
+//
+// The lower rank of each pair applies if the old watch had already ended when the new one was opened.
+const EXACT_REVISION_RANK = 0;
+const EARLIER_REVISION_RANK = 2;
+const LATER_REVISION_RANK = 4;
+const OTHER_SOFTWARE_RANK = 6;
 
 /**
  * Ranks a new watch that starts after revision `after`. `sent` is the revision of the old watch's last event, and
- * `position` that of its last event or bookmark. Returns 0 if the new watch continues at either, 1 if it starts at
- * another revision before `position`, and otherwise 2.
+ * `position` that of its last event or bookmark. A client may correctly continue from either.
  */
 function rankRevision(after: number | undefined, sent: number | undefined, position: number): number {
-  if (after === undefined || after > position) return 2;
-  return after === sent || after === position ? 0 : 1;
+  if (after === undefined || after > position) return LATER_REVISION_RANK;
+  return after === sent || after === position ? EXACT_REVISION_RANK : EARLIER_REVISION_RANK;
 }
 
-/**
- * A lower rank is a better match. The start revision matters most, and then whether the old watch ended before the new
- * one opened.
- */
 function rankMatch(ended: EndedWatch, { opening: { after, atMs, client } }: Watch): number {
-  if (ended.opening.client !== client) return OTHER_CLIENT_RANK;
+  if (ended.opening.client !== client) return OTHER_SOFTWARE_RANK;
   const { sent, position } = ended.progressAt(atMs);
-  return 2 * rankRevision(after, sent, position) + Number(ended.end.atMs > atMs);
+  const wasStillOpen = ended.end.atMs > atMs;
+  return rankRevision(after, sent, position) + (wasStillOpen ? 1 : 0);
 }
 
 /** Returns the best match. On a tie, the watch that ended last wins. */
@@ -53,28 +60,36 @@ function findBestPredecessor(candidates: readonly EndedWatch[], next: Watch): En
 }
 
 /** Returns whether the same client software continued at exactly the revision that the old watch had reached. */
-const isExactMatch = (ended: EndedWatch, next: Watch): boolean => rankMatch(ended, next) < 2;
+const isExactMatch = (ended: EndedWatch, next: Watch): boolean => rankMatch(ended, next) < EARLIER_REVISION_RANK;
 
-/** Holds the watches of one user with one scope. They have no identity, so each opening is paired with the likeliest end. */
+/** Holds the watches of one user with one scope, and pairs each new watch with the ended watch that it most likely resumes. */
 export class WatchGroup {
-  /** The group's first opening, which identifies the user and the scope. */
+  /** Describes how the group's first watch was opened, which identifies the user and the scope. */
   readonly firstOpening: WatchOpening;
   /** Ended watches that have no successor yet. */
   awaitingSuccessor: EndedWatch[] = [];
-  /** Holds the latest reads of the group's keys. */
+  /** Holds the latest reads of the group's keys. A client may catch up with a read instead of resuming at its last revision. */
   readonly reads: Read[] = [];
-  /** Reads up to this time were removed from `reads` to limit its size. */
+  /** Reads up to this time were removed from `reads` to limit its size, so the check cannot tell whether the client read before then. */
   readsDroppedUntilMs = Number.NEGATIVE_INFINITY;
-  /** The last time at which a watch was opened whose predecessor is absent or uncertain. */
+  /**
+   * The last time at which a watch was opened whose predecessor is absent or uncertain. Such a watch may replace an ended
+   * watch with overlapping keys, so the check does not report that one as abandoned.
+   */
   unrelatedOpeningMs = Number.NEGATIVE_INFINITY;
-  /** The time of the latest read that looks like polling: it came long after the last opening, while a watch was open. */
+  /**
+   * The time of the latest read that looks like polling, because a watch was open and none was opened around that time.
+   * If a client polls, a read after a fault does not prove that it was catching up.
+   */
   polledMs = Number.NEGATIVE_INFINITY;
-  /** The user has reopened a watch without any fault, so an end during a fault was not necessarily caused by it. */
+  /** True if the user has closed and reopened a watch without any fault. It may then also do so during a fault, by coincidence. */
   reopensWatchesRoutinely = false;
+  /** New watches for which no predecessor has been searched yet. */
   #unmatched: Watch[] = [];
+  /** Recent pairs, which a later watch may still make ambiguous. */
   #pairs: ResumptionPair[] = [];
   #openCount = 0;
-  #openedMs = 0;
+  #lastOpenedMs = 0;
   /** The time of a read that may be polling. That is confirmed if no watch is opened right after it. */
   #possiblePollMs: number | undefined;
 
@@ -91,7 +106,7 @@ export class WatchGroup {
     this.#confirmPoll(atMs);
     this.#possiblePollMs = undefined;
     this.#openCount++;
-    this.#openedMs = atMs;
+    this.#lastOpenedMs = atMs;
     this.#unmatched.push(watch);
   }
   close(watch: EndedWatch): void {
@@ -100,13 +115,16 @@ export class WatchGroup {
   }
   recordRead(read: Read): void {
     this.#confirmPoll(read.atMs);
-    if (this.#openCount > 0 && read.atMs - this.#openedMs > READ_AFTER_OPEN_MS) this.#possiblePollMs ??= read.atMs;
+    if (this.#openCount > 0 && read.atMs - this.#lastOpenedMs > READ_AFTER_OPEN_MS) this.#possiblePollMs ??= read.atMs;
     this.reads.push(read);
     if (this.reads.length > RECENT_READS_MAX)
       this.readsDroppedUntilMs = this.reads.splice(0, RECENT_READS_MAX / 2).at(-1)?.atMs ?? read.atMs;
   }
 
-  /** Matches the new openings. Call it between two faults, when all ends are known. Returns the pairs that no later event can change. */
+  /**
+   * Finds the predecessors of the new watches, and returns the pairs that no later event can change. Call this only while
+   * no fault is active, because during a fault a server may report late that a watch has ended.
+   */
   matchPending(nowMs: number): readonly ResumptionPair[] {
     for (const watch of this.#unmatched.splice(0)) this.#match(watch);
     this.#dropAbandoned(nowMs);
@@ -120,6 +138,7 @@ export class WatchGroup {
     this.polledMs = this.#possiblePollMs;
     this.#possiblePollMs = undefined;
   }
+  /** Stops waiting for the successors of watches that ended without a fault and were not reopened in time. */
   #dropAbandoned(nowMs: number): void {
     this.awaitingSuccessor = this.awaitingSuccessor.filter(
       (watch) => isEndedByFault(watch) || watch.end.atMs + REOPEN_WITHOUT_FAULT_MS >= nowMs,
@@ -134,6 +153,7 @@ export class WatchGroup {
     const ended = findBestPredecessor(candidates, next);
     if (ended === undefined) {
       this.unrelatedOpeningMs = atMs;
+      // This watch may be the real successor in a recent pair, unless that pair is an exact match.
       for (const pair of this.#pairs) {
         const isRecent = pair.next.opening.atMs + SUCCESSOR_AMBIGUITY_MS >= atMs;
         if (isRecent && !isExactMatch(pair.ended, pair.next)) pair.isAmbiguous = true;
@@ -147,8 +167,9 @@ export class WatchGroup {
     ended.successor = next;
     next.followsFault = isEndedByFault(ended);
     this.awaitingSuccessor.splice(this.awaitingSuccessor.indexOf(ended), 1);
-    const isDoubtful =
-      hasConflictingCandidate || atMs - ended.end.atMs > ended.reopenTimeoutMs || ended.opening.client !== next.opening.client;
-    this.#pairs.push({ ended, next, isAmbiguous: isDoubtful && !isExactMatch(ended, next) });
+    const isReopenedLate = atMs - ended.end.atMs > ended.reopenTimeoutMs;
+    const isOtherSoftware = ended.opening.client !== next.opening.client;
+    const isAmbiguous = (hasConflictingCandidate || isReopenedLate || isOtherSoftware) && !isExactMatch(ended, next);
+    this.#pairs.push({ ended, next, isAmbiguous });
   }
 }

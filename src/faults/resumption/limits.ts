@@ -1,6 +1,6 @@
 // These are the time windows and size limits of the checker that verifies, during `trimast run --chaos`, that clients
 // resume their watches correctly after a fault. A watch's successor is the watch that resumes it, and its scope is the
-// set of watched keys.
+// set of watched keys. A user is the identity with which a client authenticates.
 
 /**
  * A read within this time after a watch was opened counts as part of the resumption, because some clients open the
@@ -15,12 +15,12 @@ export const REOPEN_WITHOUT_FAULT_MS = 5_000;
  */
 export const CLOSE_DELAY_MS = 200;
 /**
- * Other masters and clients notice a fault's end up to this long after the masters accept writes again. It must be shorter than
- * the pause between two faults.
+ * A fault is considered to last this much longer after the masters accept writes again, because some masters and clients notice the
+ * recovery late. The value must be shorter than the pause between two faults.
  */
 export const FAULT_AFTERMATH_MS = 500;
 /**
- * If the user opens yet another watch of the same keys within this time after a resumption, it is unclear which of the
+ * If the same user opens yet another watch of the same keys within this time after a resumption, it is unclear which of the
  * two is the successor.
  */
 export const SUCCESSOR_AMBIGUITY_MS = 10_000;

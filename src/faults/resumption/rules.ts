@@ -3,20 +3,33 @@ import { READ_AFTER_OPEN_MS } from "./limits.js";
 import type { EventCount, MatchingEvents } from "./matching.js";
 import type { EndedWatch } from "./watch.js";
 
-// Decides whether a client resumed a watch correctly after a fault ended it during a chaos run. A `WatchGroup` holds all
-// watches of one user on the same keys. Whenever the evidence is ambiguous, the verdict is "not judged", so that a
-// correct client is never reported.
+// `trimast run --chaos` runs the user's command against a cluster while it injects faults, such as killing or pausing a master
+// (control-plane process). This module decides whether the command's clients resumed their watches correctly after a fault had
+// terminated them. Whenever the evidence is ambiguous, the verdict is "not judged", so that a correct client is never reported.
+//
+// The evidence comes from the masters' records of client activity:
+// - A `WatchGroup` holds all watches and recent reads (gets and lists) of one user on the same keys.
+// - A `ResumptionPair` holds a watch that has ended (`ended`) and the new watch that appears to resume it (`next`).
+// - A watch's `opening` and `end` describe when and how it was opened and ended.
 
 /**
- * `skipped` (the client missed events) and `deaf` (it never reopened the watch) are violations. `repeated` (it received
- * events twice) and `would skip` (it resumed unsafely, but no event fell into the gap) are only notes.
+ * The result of checking one watch. Only "skipped" and "deaf" are violations.
+ * - "fine": the client resumed correctly.
+ * - "skipped": it missed events.
+ * - "deaf": it never reopened the watch, although there were new events.
+ * - "repeated": it received events twice.
+ * - "would skip": it resumed in a way that can miss events, but none occurred between the two watches.
+ * - "not judged": the evidence is inconclusive. `why` gives the reason, in which "it" is the client.
  */
 export type Verdict =
   | { readonly kind: "fine" | "would skip" }
   | ({ readonly kind: "repeated" | "skipped" | "deaf" } & EventCount)
   | { readonly kind: "not judged"; readonly why: string };
 
-/** A verdict that depends on the matching events after one revision, up to and including another. */
+/**
+ * A verdict that can only be reached after the store's history has been read. The caller counts the events on the watched keys with
+ * `after < revision <= through`, and passes the counts to `decide`.
+ */
 export interface PendingVerdict {
   readonly after: number;
   readonly through: number;
@@ -31,53 +44,64 @@ export const AMBIGUOUS_CLIENT = notJudged("it cannot be distinguished from anoth
  * Returns a verdict of this kind if any event was found, even if the count is incomplete. Otherwise returns `fallback`,
  * or "not judged" if events may have been overlooked.
  */
-function decideVerdict(kind: "repeated" | "skipped" | "deaf", events: EventCount, { unknown }: MatchingEvents, fallback: Verdict): Verdict {
+function decideVerdict(kind: "repeated" | "skipped" | "deaf", events: EventCount, counts: MatchingEvents, fallback: Verdict): Verdict {
   if (events.count > 0) return { kind, ...events };
-  return unknown === undefined ? fallback : notJudged(unknown);
+  const whyIncomplete = counts.unknown;
+  return whyIncomplete === undefined ? fallback : notJudged(whyIncomplete);
 }
 
-/** Returns the reads that may belong to a resumption: from the end of one watch until shortly after the opening of the next. */
+/**
+ * Returns the reads with which the client may have caught up: those between the end of the old watch and shortly after the opening of
+ * the new one, and earlier reads whose revision the new watch requested as its starting point.
+ */
 export function findRelatedReads({ reads }: WatchGroup, { ended, next }: ResumptionPair): readonly Read[] {
-  // Opening a watch needs no Raft leader, but a read waits for one. So the window for the read starts only when the
-  // fault is healed. `end.span` is the fault's period, and `end.fromMs` the earliest time at which the client may have
-  // given up the old watch.
+  // A client can open a watch while there is no Raft leader, but its read has to wait for one. So allow for a read until shortly after
+  // the fault (`end.span`) was healed.
   const untilMs = Math.max(next.opening.atMs, ended.end.span?.healedMs ?? 0) + READ_AFTER_OPEN_MS;
+  // `end.fromMs` is the earliest time at which the client may have disconnected. A paused master notices that only later.
   return reads.filter(({ atMs, revision }) => atMs <= untilMs && (atMs >= ended.end.fromMs || revision === next.opening.after));
 }
 
-/** Evaluates a watch that the client reopened. `ended` is the old watch and `next` the new one. The first rule that applies decides. */
+/** Evaluates a watch that the client reopened. The first case that applies decides the verdict. */
 export function evaluateResumption(group: WatchGroup, pair: ResumptionPair): PendingVerdict {
   const { ended, next } = pair;
+  // The client asked for the events after revision `after`. If it gave no revision, `after` is undefined, and the watch's
+  // `startRevision` is the store's revision at that time. `initial` is set if the watch first sends all existing objects: it is
+  // "marked" if a bookmark marks the end of those objects, and "unmarked" if not.
   const { after, initial, atMs } = next.opening;
-  // The new watch starts after revision `after`, which is undefined if the client gave none. The old watch's last event
-  // had revision `sent`, and the client had missed nothing up to revision `position`.
+  // `sent` is the revision of the old watch's last event. `position` is the revision up to which the client had missed nothing, which
+  // may be higher because of a bookmark.
   const { sent, position } = ended.progressAt(atMs);
   const fixedVerdict = (verdict: Verdict): PendingVerdict => ({ after: position, through: next.startRevision, decide: () => verdict });
   const reads = findRelatedReads(group, pair);
   const completeReads = reads.filter(({ isPartial }) => !isPartial);
   if (pair.isAmbiguous) return fixedVerdict(AMBIGUOUS_CLIENT);
-  // A watch that first sends the whole state and marks its end with a bookmark cannot miss anything.
+  // The client gets all existing objects and knows when it has them all, so it cannot miss anything.
   if (initial === "marked") return fixedVerdict(FINE);
   const isFromRead = completeReads.some(({ revision }) => revision === after);
+  // There is no gap between the watches. Events in an overlap are duplicates, unless the client started over from a read.
   if (after !== undefined && after <= position)
     return isFromRead
       ? fixedVerdict(FINE)
       : { after, through: sent, decide: (events) => decideVerdict("repeated", events.all, events, FINE) };
+  // From here on there may be a gap, which the client must cover with a read. That cannot be checked if the relevant reads were
+  // dropped from the group's limited history, or if the user also polls these keys, so that a read may be unrelated.
   const mayHaveLostReads = group.readsDroppedUntilMs >= ended.end.fromMs;
   const mayBePolling = reads.length > 0 && group.polledMs > ended.opening.atMs;
   if (mayHaveLostReads || mayBePolling) return fixedVerdict(AMBIGUOUS_CLIENT);
   // If the new watch requested no revision, only a read after its opening is certain to cover the gap between the watches.
   const closesGap = (read: Read): boolean => read.revision >= next.startRevision && (after !== undefined || read.atMs >= atMs);
   if (completeReads.some(closesGap)) return fixedVerdict(FINE);
-  if (reads.length > completeReads.length) return fixedVerdict(notJudged("it read only a part of its keys again"));
+  if (reads.length > completeReads.length) return fixedVerdict(notJudged("it reread only some of the watched keys"));
   if (ended.end.how === "by the client" && group.reopensWatchesRoutinely)
-    return fixedVerdict(notJudged("it also ends its watches without any fault"));
+    return fixedVerdict(notJudged("it also closes and reopens its watches when there is no fault"));
+  // The client has not covered the gap, so it has missed any events between the latest revision that it knows and the new watch.
   const knownRevision = Math.max(position, ...completeReads.map(({ revision }) => revision));
   const fallback: Verdict = after === undefined ? { kind: "would skip" } : FINE;
   return {
     after: knownRevision,
     through: next.startRevision,
-    // An "unmarked" watch first sends the whole state without a closing bookmark, so it can only miss deletions.
+    // If the new watch first sends all existing objects, the client can only miss deletions.
     decide: (events) => decideVerdict("skipped", initial === "unmarked" ? events.deletions : events.all, events, fallback),
   };
 }
@@ -93,13 +117,16 @@ export function evaluateUnresumed(group: WatchGroup, ended: EndedWatch, runEnd: 
   const { atMs, fromMs } = ended.end;
   const { position } = ended.progressAt(atMs);
   const fixedVerdict = (verdict: Verdict): PendingVerdict => ({ after: position, through: position, decide: () => verdict });
+  // The client has read the keys, or may have, within the time in which it was expected to reopen the watch.
   const hasRead =
     group.readsDroppedUntilMs >= fromMs || group.reads.some((read) => read.atMs >= fromMs && read.atMs < atMs + ended.reopenTimeoutMs);
   // The user has since opened another watch with overlapping keys, which may have replaced this one.
   if (ended.mayBeContinued) return fixedVerdict(AMBIGUOUS_CLIENT);
-  if (runEnd.endMs - atMs < ended.reopenTimeoutMs) return fixedVerdict(notJudged("the command ended before it came back"));
-  if (hasRead) return fixedVerdict(notJudged("it read again, and opened no new watch"));
-  if (ended.end.span?.isPause) return fixedVerdict(notJudged("it did not come back, but may have left while its master was paused"));
-  const fallback = notJudged("it did not come back, but no event has happened since");
+  if (runEnd.endMs - atMs < ended.reopenTimeoutMs)
+    return fixedVerdict(notJudged("the command ended before the client had time to reopen the watch"));
+  if (hasRead) return fixedVerdict(notJudged("it reread the keys, but opened no new watch"));
+  if (ended.end.span?.isPause)
+    return fixedVerdict(notJudged("it did not reopen the watch, but may have closed it while its master was paused"));
+  const fallback = notJudged("it did not reopen the watch, but no event has happened since");
   return { after: position, through: runEnd.revision, decide: (events) => decideVerdict("deaf", events.all, events, fallback) };
 }

@@ -6,10 +6,12 @@ import type { Scope } from "../table/index.js";
 export const isSingleKey = ({ start, end }: Scope): boolean => end === `${start}\0`;
 export const hasKey = ({ start, end }: Scope, key: string): boolean => key >= start && (end === undefined || key < end);
 const endsNoEarlier = (one: Scope, other: Scope): boolean => one.end === undefined || (other.end !== undefined && one.end >= other.end);
+/** An absent selector matches everything. Other selectors are compared as strings, without parsing them. */
+const selectorCovers = (outer: string | undefined, inner: string | undefined): boolean => outer === undefined || outer === inner;
 
-/** Returns whether everything in `inner` is in `outer`. Selectors are compared as they are written. */
+/** Returns whether everything in `inner` is in `outer`. */
 export function covers(outer: Scope, inner: Scope): boolean {
-  const selectorsCover = (outer.labels ?? inner.labels) === inner.labels && (outer.fields ?? inner.fields) === inner.fields;
+  const selectorsCover = selectorCovers(outer.labels, inner.labels) && selectorCovers(outer.fields, inner.fields);
   return selectorsCover && outer.start <= inner.start && endsNoEarlier(outer, inner);
 }
 

@@ -8,10 +8,16 @@ import { type Difference, idOf, type Phase, type Plan, type WatchTarget } from "
 // Builds the baseline for `trimast try`, which tests a controller by injecting faults. The user's test steps first run
 // several times without faults; the part of a run that belongs to one step is a phase. The state on which these runs
 // agree is expected after a fault too, and fields that vary between them are masked (excluded from comparisons).
+//
+// The `side` of a request or watch is "api" for the Kubernetes API and "store" for the etcd API. A snapshot holds both API
+// objects and etcd keys. An object's ID is "RESOURCE/NAMESPACE/NAME". A key has the `resource` "", and its ID is the key itself.
 
 export type Write = Extract<ClientEvent, { readonly kind: "write" }>;
 
-/** The state that a run with a fault must reach at the end of one phase. */
+/**
+ * The state that a run with a fault must reach at the end of one phase. `longestPauseMs` is the longest time for which the
+ * controller was idle before it became active again.
+ */
 export interface Checkpoint extends Pick<Phase, "snapshot" | "watches" | "longestPauseMs" | "hasExited"> {
   /** This is true if the controller wrote during this phase in every run. */
   readonly hasWritten: boolean;
@@ -24,14 +30,15 @@ export interface Baseline {
   readonly rules: ComparisonRules;
   /** Returns whether a difference should not raise a failure. */
   readonly isIgnored: (difference: Difference) => boolean;
-  /** The fields that differ between the runs, as "OBJECT PATH". */
+  /** The masked fields, each as an object ID and a field path, such as "configmaps/default/app data.updatedAt". */
   readonly masked: readonly string[];
-  /** Lists the masked fields whose values are neither timestamps nor random. */
+  /** The masked fields whose values are neither timestamps nor random, which suggests a race condition in the controller. */
   readonly races: readonly Race[];
+  /** What can still be checked about random values, such as generated passwords: which are equal, and which never change. */
   readonly relations: Relations;
   /**
-   * Holds the IDs of bookkeeping objects, notably ConfigMaps and Endpoints that serve as leader locks. Writes to them
-   * do not count as the controller's work.
+   * The IDs of the objects that serve as leader locks (Leases, ConfigMaps or Endpoints), and of other bookkeeping objects
+   * such as Events. Writes to them do not count as the controller's work.
    */
   readonly locks: ReadonlySet<string>;
   /** Whether the controller exits when its work is done. It is then restarted after a failure, like a Job. */
@@ -61,31 +68,41 @@ export function buildBaseline(runs: readonly (readonly Phase[])[], isIgnored: Ba
   const idsOf = (run: readonly Phase[]) =>
     new Set(run.flatMap(({ snapshot, changes }) => [...snapshot.keys(), ...changes.map(({ item }) => idOf(item))]));
   const ids = runs.map(idsOf);
-  const masks = new Map<string, Set<string>>();
+  // A field that varies between the runs is handled in one of two ways. If all its values are single words, like the values of
+  // an enum, only those values are tolerated, and they are looked up in `races`. Any other field is masked for all values, and
+  // is recorded here under its object's ID.
+  const maskedPathsByObject = new Map<string, Set<string>>();
   const races = new Map<string, Race>();
   const rules: ComparisonRules = {
+    // An ID is stable if it occurs in every run, which is not the case for a generated name.
     isStableId: (id) => ids.every((runIds) => runIds.has(id)),
     isMasked: (object, path, value) =>
-      // A field with a race is masked for the values that the baseline runs produced, or if no value is given.
+      // A field with a race is masked for the values that the baseline runs produced. A caller that passes no value asks
+      // whether the field varies at all.
       races.get(`${object} ${path}`)?.values.some((seen) => value === undefined || seen === value) ||
-      [...(masks.get(object) ?? [])].some((mask) => path === mask || path.startsWith(`${mask}.`) || path.startsWith(`${mask}[`)),
+      [...(maskedPathsByObject.get(object) ?? [])].some(
+        (mask) => path === mask || path.startsWith(`${mask}.`) || path.startsWith(`${mask}[`),
+      ),
   };
   for (const [phase, { snapshot }] of first.entries()) {
-    const byRun = runs
+    const differencesByRun = runs
       .slice(1)
-      .map((run) => findDifferences(snapshot, run[phase]?.snapshot ?? new Map(), rules).filter((one) => !isIgnored(one)));
-    const runDifferences = byRun.flat();
+      .map((run) => findDifferences(snapshot, run[phase]?.snapshot ?? new Map(), rules).filter((difference) => !isIgnored(difference)));
+    const allDifferences = differencesByRun.flat();
     // An empty path means that a whole object is missing or surplus.
-    const wholeObjectDifferences = runDifferences.filter(({ path }) => path === "");
+    const wholeObjectDifferences = allDifferences.filter(({ path }) => path === "");
     if (wholeObjectDifferences.length > 0) return { kind: "differ", phase, differences: wholeObjectDifferences };
-    const racing = findRaces(byRun);
-    for (const { object, path, values } of racing) {
+    const phaseRaces = findRaces(differencesByRun);
+    for (const { object, path, values } of phaseRaces) {
       const earlier = races.get(`${object} ${path}`)?.values ?? [];
       races.set(`${object} ${path}`, { object, path, values: [...new Set([...earlier, ...values])].sort() });
     }
-    const enumFields = new Set(racing.filter(hasEnumValues).map(({ object, path }) => `${object} ${path}`));
-    for (const difference of runDifferences.filter(({ object, path }) => !enumFields.has(`${object} ${path}`)))
-      masks.set(difference.object, (masks.get(difference.object) ?? new Set<string>()).add(choosePathToMask(difference)));
+    const enumFields = new Set(phaseRaces.filter(hasEnumValues).map(({ object, path }) => `${object} ${path}`));
+    for (const difference of allDifferences.filter(({ object, path }) => !enumFields.has(`${object} ${path}`)))
+      maskedPathsByObject.set(
+        difference.object,
+        (maskedPathsByObject.get(difference.object) ?? new Set<string>()).add(choosePathToMask(difference)),
+      );
   }
   const locks = new Set(
     runs.flat().flatMap(({ changes }) => changes.filter(({ item }) => isBookkeeping(item)).map(({ item }) => idOf(item))),
@@ -97,10 +114,6 @@ export function buildBaseline(runs: readonly (readonly Phase[])[], isIgnored: Ba
       locks,
     ),
   );
-  const enumRaceFields = [...races].filter(([, race]) => hasEnumValues(race)).map(([field]) => field);
-  const masked = [
-    ...new Set([...[...masks].flatMap(([object, paths]) => [...paths].map((path) => `${object} ${path}`)), ...enumRaceFields]),
-  ];
   const isJob = runs.some((run) => run.at(-1)?.hasExited);
   return {
     kind: "agreed",
@@ -109,13 +122,19 @@ export function buildBaseline(runs: readonly (readonly Phase[])[], isIgnored: Ba
       checkpoints,
       rules,
       isIgnored,
-      masked,
+      masked: listMaskedFields(maskedPathsByObject, races),
       races: [...races.values()],
       relations: learnRelations(runs, isIgnored),
       locks,
       isJob,
     },
   };
+}
+
+function listMaskedFields(maskedPathsByObject: ReadonlyMap<string, ReadonlySet<string>>, races: ReadonlyMap<string, Race>): string[] {
+  const fullyMaskedFields = [...maskedPathsByObject].flatMap(([object, paths]) => [...paths].map((path) => `${object} ${path}`));
+  const enumRaceFields = [...races].filter(([, race]) => hasEnumValues(race)).map(([field]) => field);
+  return [...new Set([...fullyMaskedFields, ...enumRaceFields])];
 }
 
 /**
@@ -135,6 +154,7 @@ function choosePathToMask({ path, expected, actual }: Difference): string {
   return (expected === ABSENT || actual === ABSENT) && parentEnd > 0 ? path.slice(0, parentEnd) : path;
 }
 
+/** Combines the same phase of all runs (`all`) into a checkpoint. The snapshot is taken from the first run. */
 const buildCheckpoint = ({ snapshot, watches }: Phase, all: readonly Phase[], locks: ReadonlySet<string>): Checkpoint => ({
   snapshot,
   watches: watches.filter((watch) => all.every((phase) => phase.watches.some((other) => isSameWatch(watch, other)))),
@@ -144,9 +164,10 @@ const buildCheckpoint = ({ snapshot, watches }: Phase, all: readonly Phase[], lo
 });
 
 /**
- * Returns a function that checks whether a difference is only an object that the controller had no reason to create. If
- * the plan hides a step from the controller, such as a scale-up that a later step reverts, that step's objects (a
- * replica's PVC) may be missing.
+ * Returns a function that checks whether a difference is a missing object that the controller had no reason to create.
+ *
+ * A plan can hide test steps from the controller. For example, if the controller is down while one step scales a workload
+ * up and the next scales it down, it never creates the extra replica's PVC, although it did so in the baseline.
  */
 export function createOmissionCheck({ runs: [run = []] }: Baseline, { actions }: Plan): (difference: Difference) => boolean {
   // Steps are hidden while a watch's events are withheld (`hold` to `release`) or the controller is down (`stop` to
@@ -157,16 +178,20 @@ export function createOmissionCheck({ runs: [run = []] }: Baseline, { actions }:
   const [to = 0] = actions.flatMap((action) =>
     (action.do === "release" || action.do === "start") && "after" in action ? [action.after] : [],
   );
-  const before = run[from - 1]?.snapshot;
-  const created = run.slice(from, to).flatMap(({ snapshot }) => [...snapshot].filter(([id]) => !before?.has(id)));
+  const snapshotBeforeHiddenSteps = run[from - 1]?.snapshot;
+  const created = run.slice(from, to).flatMap(({ snapshot }) => [...snapshot].filter(([id]) => !snapshotBeforeHiddenSteps?.has(id)));
+  // Names may be generated, so tolerate any missing object of the same resource, or any missing key with the same prefix.
   const prefixes = [...new Set(created.map(([, { resource, name }]) => (resource === "" ? keyPrefixOf(name) : `${resource}/`)))];
   return ({ object, isMissing }) => isMissing === true && prefixes.some((prefix) => object.startsWith(prefix));
 }
 
 /**
- * Returns the watches that must be open after the last step: those that the baseline has at that point, if they date
- * from startup or the server ended them in the current process (`processEvents`). Others may be opened only on demand.
- * Watches of leased keys are excluded too, because after a fault another candidate may be waiting for the lock.
+ * Returns the watches that the controller must have open after the last step. `processEvents` is the recorded activity of
+ * the controller's current process.
+ *
+ * A watch is required only if it was open at the end of the baseline runs. In addition, either the controller must have opened
+ * it at startup, or the server must have terminated it in the current process. Any other watch may be opened only on demand.
+ * Watches of keys with an etcd lease are never required, because after a fault a different client may be waiting for that lock.
  */
 export function requiredWatches({ checkpoints }: Baseline, processEvents: readonly ClientEvent[]): readonly WatchTarget[] {
   const last = checkpoints.at(-1);

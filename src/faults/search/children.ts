@@ -3,9 +3,16 @@ import { type Baseline, selectReconcileWrites, toSnapshotId } from "./baseline.j
 import { flattenFields, parseItem } from "./fields.js";
 import { type Action, type Difference, type Finding, type Item, idOf, type Phase, type Plan, type Snapshot } from "./types.js";
 
-// Generates the fault plans with which `trimast try` checks that a controller repairs its children (the objects and pods
-// that it creates). A plan deletes or edits a child, or keeps pods pending. Plans are derived from the baseline, which
-// records the user's test steps without faults. In a plan's description, "it" is the controller.
+// Generates the fault plans with which `trimast try` checks that a controller repairs its children (the objects and pods that it
+// creates). A plan either damages a child, by deleting, editing or failing it, or keeps new pods pending. In the texts of plans and
+// findings, "it" is the controller.
+//
+// Plans are derived from the `Baseline`, which records several runs of the user's test steps without faults. Only the first run is
+// used here. A run is an array with one `Phase` for each step, where step 0 is the controller's startup. A phase holds the controller's
+// requests during that step (`events`), and the cluster's state after it (`snapshot`). A snapshot maps IDs such as
+// "deployments.apps/default/web" to items, which are API objects or plain etcd keys.
+//
+// Each action of a plan runs `before` or `after` the step with the given number.
 
 interface ObjectBody {
   readonly apiVersion?: string;
@@ -25,8 +32,11 @@ const READY_VALUES: Readonly<Record<string, readonly string[]>> = {
   "status.phase": ["Ready", "Running"],
   "status.state": ["Ready", "ready", "Running"],
 };
+/** Keeps UIDs as they are when `flattenFields` converts an item to pairs of field path and value. */
+const keepUid = (uid: string): string => uid;
+/** Returns the path and value of the first field that reports the item as ready, if there is one. */
 const findReadyField = (item: Item): readonly [string, string] | undefined =>
-  [...flattenFields(item, (uid) => uid)].find(([path, value]) => path.startsWith("status.") && READY_VALUES[path]?.includes(value));
+  [...flattenFields(item, keepUid)].find(([path, value]) => path.startsWith("status.") && READY_VALUES[path]?.includes(value));
 
 /** A controller need not recreate these: a volume's data is lost, and a Job has already run. Pods have their own plans. */
 const RESOURCES_NOT_RECREATED = ["persistentvolumeclaims", "jobs.batch", "pods"];
@@ -45,7 +55,9 @@ function findOwnerChain(item: Item, snapshot: Snapshot, depth = 0): readonly Ite
  */
 function idsCreatedBy(events: readonly ClientEvent[], snapshot: Snapshot): ReadonlySet<string> {
   const hasOwner = (item: Item | undefined): boolean => item !== undefined && parseBody(item).metadata?.ownerReferences !== undefined;
-  const writes = selectReconcileWrites(events, new Set()).filter(({ side, subresource }) => side === "api" && subresource === "");
+  // `selectReconcileWrites` returns the successful writes, except those to Leases, Events and the given IDs.
+  const noExcludedIds = new Set<string>();
+  const writes = selectReconcileWrites(events, noExcludedIds).filter(({ side, subresource }) => side === "api" && subresource === "");
   return new Set(
     writes.flatMap((write) =>
       write.changed
@@ -60,7 +72,9 @@ export function findRunningPods(events: readonly ClientEvent[], snapshot: Snapsh
   const createdIds = idsCreatedBy(events, snapshot);
   return [...snapshot.values()].filter((item) => {
     const ownerChain = item.resource === "pods" && findReadyField(item) !== undefined ? findOwnerChain(item, snapshot) : [];
-    return ownerChain.some((one) => createdIds.has(idOf(one))) && !ownerChain.some(({ resource }) => resource === "jobs.batch");
+    return (
+      ownerChain.some((podOrOwner) => createdIds.has(idOf(podOrOwner))) && !ownerChain.some(({ resource }) => resource === "jobs.batch")
+    );
   });
 }
 
@@ -72,13 +86,14 @@ function chooseEdit(item: Item, { rules }: Baseline): Pick<Extract<Action, { rea
   const { spec, data = {}, immutable } = parseBody(item);
   if (typeof spec?.replicas === "number") return { path: ["spec", "replicas"], value: spec.replicas + 1 };
   const keys = Object.keys(data);
-  // Data with a random part is typically written only once. The value "edit" is also valid base64.
+  // A masked field is one that varies between the baseline runs, such as a generated password. Controllers typically write such data
+  // only once and do not restore it, so it is not edited. The new value "edit" is valid base64, so that it also works for a Secret.
   if (immutable || keys[0] === undefined || keys.some((key) => rules.isMasked(idOf(item), `data.${key}`))) return undefined;
   return { path: ["data", keys[0]], value: "edit" };
 }
 
 /**
- * Returns plans that delete or edit one child of each kind. Only kinds that the controller watches are tested, because
+ * Returns plans that delete or edit one child of each resource type. Only types that the controller watches are tested, because
  * it cannot notice damage to others.
  */
 function driftPlans(baseline: Baseline): readonly Plan[] {
@@ -87,6 +102,8 @@ function driftPlans(baseline: Baseline): readonly Plan[] {
     checkpoints,
     rules,
   } = baseline;
+  // Collect the owned objects that each step creates. A plan can only refer to an object with a stable ID, which is the same in every
+  // run. `checkpoints[step].watches` lists the watches that the controller had open after that step in all baseline runs.
   const children = run.flatMap(({ events, snapshot }, step) =>
     [...idsCreatedBy(events, snapshot)]
       .flatMap((id) => (rules.isStableId(id) && !run[step - 1]?.snapshot.has(id) ? (snapshot.get(id) ?? []) : []))
@@ -97,11 +114,17 @@ function driftPlans(baseline: Baseline): readonly Plan[] {
   return children
     .filter(({ item }, i) => children.findIndex((other) => other.item.resource === item.resource) === i)
     .flatMap(({ item, step }): readonly Plan[] => {
-      const [id, edit, before] = [idOf(item), chooseEdit(item, baseline), step + 1];
-      const deleted: Plan = { kind: "child-deleted", text: `its ${id} is deleted`, actions: [{ before, do: "delete child", id }] };
+      const id = idOf(item);
+      const edit = chooseEdit(item, baseline);
+      const nextStep = step + 1;
+      const deleted: Plan = {
+        kind: "child-deleted",
+        text: `its ${id} is deleted`,
+        actions: [{ before: nextStep, do: "delete child", id }],
+      };
       if (edit === undefined) return [deleted];
       const text = `${edit.path.join(".")} of its ${id} is edited`;
-      return [deleted, { kind: "child-edited", text, actions: [{ before, do: "edit child", id, ...edit }] }];
+      return [deleted, { kind: "child-edited", text, actions: [{ before: nextStep, do: "edit child", id, ...edit }] }];
     });
 }
 
@@ -111,54 +134,60 @@ function driftPlans(baseline: Baseline): readonly Plan[] {
  */
 const reportsAllPodsReady = (item: Item | undefined): boolean =>
   item !== undefined &&
-  [...flattenFields(item, (uid) => uid)].some(
+  [...flattenFields(item, keepUid)].some(
     ([path, value]) => READY_VALUES[path]?.includes(value) && value !== "Running" && !path.includes("Available"),
   );
 
 /**
- * Returns a plan that keeps the pods which this step adds pending, to check that their owners do not report readiness
- * early.
+ * Returns a plan that cordons the nodes during this step, so that the step's new pods stay pending. The plan checks that the owners
+ * of those pods do not report readiness early. Returns undefined for step 0, and for a step that adds no pods.
  */
-function pendingPodsPlan({ runs: [run = []], rules, locks }: Baseline, step: number): Plan | undefined {
+function pendingPodsPlan({ runs: [run = []], rules, locks: leaderLockIds }: Baseline, step: number): Plan | undefined {
   const podsAt = (stepIndex: number) => findRunningPods(eventsUntil(run, stepIndex), run[stepIndex]?.snapshot ?? new Map());
-  const [{ snapshot = new Map<string, Item>() } = {}, before] = [run[step], run[step - 1]?.snapshot];
-  const [pods, events] = [podsAt(step), eventsUntil(run, step)];
-  const added = pods.filter((pod) => !before?.has(idOf(pod)));
-  if (before === undefined || added.length === 0) return undefined;
+  const snapshot: Snapshot = run[step]?.snapshot ?? new Map();
+  const previousSnapshot = run[step - 1]?.snapshot;
+  const events = eventsUntil(run, step);
+  const runningPods = podsAt(step);
+  const addedPods = runningPods.filter((pod) => !previousSnapshot?.has(idOf(pod)));
+  if (previousSnapshot === undefined || addedPods.length === 0) return undefined;
   const areFirstPods = podsAt(step - 1).length === 0;
   const isReady = (item: Item | undefined): boolean => item !== undefined && findReadyField(item) !== undefined;
   const createdIds = idsCreatedBy(events, snapshot);
-  const written = new Set(selectReconcileWrites(events, locks).map((write) => toSnapshotId(write, write.name)));
-  const ownerIds = added.flatMap((pod) => findOwnerChain(pod, snapshot).map(idOf));
-  const becameReady = (id: string): boolean => isReady(snapshot.get(id)) && !isReady(before.get(id));
-  const candidates = [...written].filter(
+  const writtenIds = new Set(selectReconcileWrites(events, leaderLockIds).map((write) => toSnapshotId(write, write.name)));
+  const ownerIds = addedPods.flatMap((pod) => findOwnerChain(pod, snapshot).map(idOf));
+  const becameReady = (id: string): boolean => isReady(snapshot.get(id)) && !isReady(previousSnapshot.get(id));
+  // Find the objects on which the controller reports readiness, typically the user's custom resources. The controller writes to them
+  // but did not create them. They must become ready with the first pods or, if pods already ran, claim that all pods are ready.
+  const readinessReporterIds = [...writtenIds].filter(
     (id) => rules.isStableId(id) && !createdIds.has(id) && (areFirstPods ? becameReady(id) : reportsAllPodsReady(snapshot.get(id))),
   );
-  // Check the objects that own the new pods. A single candidate is assumed to own them even without an owner reference.
-  const owners = candidates.filter((id) => candidates.length === 1 || ownerIds.includes(id));
+  // Keep those that own the new pods. If there is only one such object, it is assumed to own them even without an owner reference.
+  const owners = readinessReporterIds.filter((id) => readinessReporterIds.length === 1 || ownerIds.includes(id));
   return {
     kind: "pod-unready",
     text: `its ${areFirstPods ? "" : "new "}pods stay pending during step ${step}`,
     actions: [
       { before: step, do: "cordon" },
-      { after: step, do: "uncordon", owners, ...(!areFirstPods && { pods: pods.length }) },
+      // This action calls `checkEarlyReadiness` first. `pods` is the number of running pods that readiness requires, by default 1.
+      { after: step, do: "uncordon", owners, ...(!areFirstPods && { pods: runningPods.length }) },
     ],
   };
 }
 const eventsUntil = (run: readonly Phase[], step: number): readonly ClientEvent[] => run.slice(0, step + 1).flatMap(({ events }) => events);
 
+/** Returns the plans that keep pods pending, and plans that fail or evict a pod after the first step that creates running pods. */
 function podPlans(baseline: Baseline): readonly Plan[] {
   const [run = []] = baseline.runs;
   const step = run.findIndex(({ events, snapshot }) => findRunningPods(events, snapshot).length > 0);
   const phase = run[step];
   if (phase === undefined) return [];
-  const unready = [...run.keys()].flatMap((stepIndex) => pendingPodsPlan(baseline, stepIndex) ?? []);
+  const pendingPlans = [...run.keys()].flatMap((stepIndex) => pendingPodsPlan(baseline, stepIndex) ?? []);
   const createdIds = idsCreatedBy(phase.events, phase.snapshot);
   const watchesPods = baseline.checkpoints[step]?.watches.some(({ resource }) => resource === "pods");
   // A controller that creates pods directly but does not watch them cannot notice that one has failed.
-  if (findRunningPods(phase.events, phase.snapshot).some((pod) => createdIds.has(idOf(pod))) && !watchesPods) return unready;
+  if (findRunningPods(phase.events, phase.snapshot).some((pod) => createdIds.has(idOf(pod))) && !watchesPods) return pendingPlans;
   return [
-    ...unready,
+    ...pendingPlans,
     { kind: "pod-fails", text: "one of its pods fails", actions: [{ before: step + 1, do: "fail pod" }] },
     { kind: "pod-evicted", text: "one of its pods is evicted", actions: [{ before: step + 1, do: "evict pod" }] },
   ];
@@ -167,35 +196,33 @@ function podPlans(baseline: Baseline): readonly Plan[] {
 /** Returns no plans for a controller that exits when its work is done (`isJob`), because it is not there to repair anything. */
 export const childPlans = (baseline: Baseline): readonly Plan[] => (baseline.isJob ? [] : [...podPlans(baseline), ...driftPlans(baseline)]);
 
-/** Checks that none of these owners reports readiness while fewer than `pods` of the controller's pods are running. */
+/** Checks that none of these owners reports readiness while fewer than `requiredPodCount` of the controller's pods are running. */
 export function checkEarlyReadiness(
-  { owners, pods = 1 }: { readonly owners: readonly string[]; readonly pods?: number },
+  { owners, pods: requiredPodCount = 1 }: { readonly owners: readonly string[]; readonly pods?: number },
   events: readonly ClientEvent[],
   snapshot: Snapshot,
 ): Finding | undefined {
-  const running = findRunningPods(events, snapshot).length;
-  const runningText = running === 0 ? "no pod runs" : `only ${running} of ${pods} run`;
+  const runningCount = findRunningPods(events, snapshot).length;
+  const runningText = runningCount === 0 ? "no pod runs" : `only ${runningCount} of ${requiredPodCount} run`;
   const differences = owners.flatMap((object) => {
     const item = snapshot.get(object);
-    const field = item && (running === 0 || reportsAllPodsReady(item)) ? findReadyField(item) : undefined;
-    return field === undefined
-      ? []
-      : [
-          {
-            object,
-            path: field[0],
-            expected: `${field[1]}, and its pods run`,
-            actual: `${field[1]}, and ${runningText}`,
-            breaksRule: true as const,
-          },
-        ];
+    const field = item && (runningCount === 0 || reportsAllPodsReady(item)) ? findReadyField(item) : undefined;
+    if (field === undefined) return [];
+    const [path, value] = field;
+    // `breaksRule` marks a difference that comes from a dedicated check, so that it is never dismissed as a race in the baseline.
+    return [{ object, path, expected: `${value}, and its pods run`, actual: `${value}, and ${runningText}`, breaksRule: true as const }];
   });
-  if (differences.length === 0 || running >= pods) return undefined;
-  return { kind: "state", text: `it reports readiness before ${running === 0 ? "any of its pods runs" : "its new pods run"}`, differences };
+  if (differences.length === 0 || runningCount >= requiredPodCount) return undefined;
+  return {
+    kind: "state",
+    text: `it reports readiness before ${runningCount === 0 ? "any of its pods runs" : "its new pods run"}`,
+    differences,
+  };
 }
 
 /**
- * Returns whether a difference shows that the damage was not repaired: something is still missing, edited or unready.
+ * Returns whether a difference from the baseline shows that the controller did not repair the effect of the `damage` action:
+ * something is still missing, edited or unready.
  * Other differences are side effects of a repair, such as counters, new random values and the PVC of a removed replica.
  */
 export const isUnrepaired = (damage: Action, { object, path, isMissing }: Difference): boolean =>

@@ -14,7 +14,7 @@ export interface ComparisonRules {
    * Returns whether a field is excluded because it varies even without faults. A field that varies between a few enum
    * values is excluded only for those values.
    */
-  readonly isMasked: (object: string, path: string, value?: string) => boolean;
+  readonly isMasked: (objectName: string, path: string, value?: string) => boolean;
 }
 
 export const ABSENT = "(absent)";
@@ -24,7 +24,8 @@ const LEASED_SUFFIX = " with a lease";
 export const formatLeasedKeysLabel = (keyPrefix: string): string => `${keyPrefix}*${LEASED_SUFFIX}`;
 /**
  * Returns whether a key prefix has more leased keys than in the runs without faults, which suggests that a lock has two
- * holders. An empty `path` means that the number of items differs, rather than a field.
+ * holders. In a `Difference`, `object` is the name or label of the items, and an empty `path` means that their number differs
+ * rather than a field. A prefix that has no leased keys at all in the runs without faults does not count.
  */
 export const isExtraLeasedKey = ({ object, path, expected, isMissing }: Difference): boolean =>
   object.endsWith(LEASED_SUFFIX) && path === "" && expected !== ABSENT && !isMissing;
@@ -36,7 +37,8 @@ interface Meta {
 }
 const metadataCache = new WeakMap<Item, Meta>();
 function readMetadata(item: Item): Meta {
-  const meta = metadataCache.get(item) ?? (item.resource === "" ? {} : ((parseItem(item) as { readonly metadata?: Meta }).metadata ?? {}));
+  const isPlainKey = item.resource === "";
+  const meta = metadataCache.get(item) ?? (isPlainKey ? {} : ((parseItem(item) as { readonly metadata?: Meta }).metadata ?? {}));
   metadataCache.set(item, meta);
   return meta;
 }
@@ -55,7 +57,7 @@ class NormalizedSnapshot {
     this.#rules = rules;
   }
 
-  /** Groups by name the items that are missing or different in the other snapshot. */
+  /** Returns the items that are missing or different in the other snapshot, grouped by their normalized names. */
   groupsDifferingFrom(other: Snapshot): ReadonlyMap<string, readonly Item[]> {
     const groups = new Map<string, Item[]>();
     for (const [id, item] of this.#snapshot) {
@@ -79,6 +81,7 @@ class NormalizedSnapshot {
     return new Map([...values].map(([path, all]) => [path, all.sort().join(", ")]));
   }
 
+  /** Returns the item's ID if it is stable, and otherwise a pattern such as "pods/default/web-* of statefulsets.apps/default/web". */
   #stableName(item: Item, depth = 0): string {
     if (!item.isLeased && this.#rules.isStableId(idOf(item))) return idOf(item);
     const { generateName = "", ownerReferences: [ownerReference] = [] } = readMetadata(item);
@@ -123,9 +126,10 @@ export function findAllDifferences(expected: Snapshot, actual: Snapshot, rules: 
   const [expectedView, actualView] = [new NormalizedSnapshot(expected, rules), new NormalizedSnapshot(actual, rules)];
   const [expectedGroups, actualGroups] = [expectedView.groupsDifferingFrom(actual), actualView.groupsDifferingFrom(expected)];
   const unsorted = [...new Set([...expectedGroups.keys(), ...actualGroups.keys()])].sort().flatMap((object): readonly Difference[] => {
-    const [left = [], right = []] = [expectedGroups.get(object), actualGroups.get(object)];
-    if (left.length !== right.length) return [countDifference(object, expectedView.countOf(object), actualView.countOf(object))];
-    const [expectedFields, actualFields] = [expectedView.fieldsOf(left), actualView.fieldsOf(right)];
+    const [expectedItems = [], actualItems = []] = [expectedGroups.get(object), actualGroups.get(object)];
+    if (expectedItems.length !== actualItems.length)
+      return [countDifference(object, expectedView.countOf(object), actualView.countOf(object))];
+    const [expectedFields, actualFields] = [expectedView.fieldsOf(expectedItems), actualView.fieldsOf(actualItems)];
     const paths = [...new Set([...expectedFields.keys(), ...actualFields.keys()])].filter(
       (path) =>
         expectedFields.get(path) !== actualFields.get(path) &&

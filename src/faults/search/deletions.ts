@@ -2,14 +2,18 @@ import type { ClientEvent } from "../table/index.js";
 import { type Baseline, selectReconcileWrites, toSnapshotId } from "./baseline.js";
 import type { Change, Difference, Finding } from "./types.js";
 
-// Detects data loss in `trimast try`, which tests a controller by injecting faults. A controller may delete an object by
-// mistake and recreate it, so that the end state looks correct. This check therefore compares its deletions with those
-// of the baseline runs, which had no faults.
+// Detects data loss in `trimast try`, which tests a controller by injecting faults. A controller may delete an object by mistake and
+// recreate it, so that the end state looks correct. This check therefore compares its deletions with those of the baseline runs, which had
+// no faults.
+//
+// A run consists of phases: the controller's startup, and one for each of the user's test steps. A phase records the controller's requests
+// (`events`), and the store's content at its end (`snapshot`). The `side` of a request is "api" for the Kubernetes API and "store" for the
+// etcd API. An ID names an object, such as "configmaps/default/app", or a plain etcd key.
 
-/** Recreating these resources has no side effects. Any other object or key may trigger work, which would then be done twice. */
-const TEMPORARY_RESOURCES = ["configmaps", "secrets"];
+/** Recreating a ConfigMap or Secret has no side effects. Any other object or key may trigger work, which would then be done twice. */
+const SAFE_TO_RECREATE_RESOURCES = ["configmaps", "secrets"];
 
-/** Counts the controller's deletions of each object or key, except for the leader locks in `locks`. */
+/** Counts the controller's deletions by ID. `locks` holds the IDs of bookkeeping objects such as leader locks, which are not counted. */
 function countDeletions(events: readonly ClientEvent[], locks: ReadonlySet<string>): ReadonlyMap<string, number> {
   const counts = new Map<string, number>();
   for (const write of selectReconcileWrites(events, locks)) {
@@ -26,8 +30,8 @@ function formatDeletionCount(count: number): string {
 }
 
 /**
- * A key is the controller's own lock if, at each deletion, it had a lease and the controller had written it last. It
- * would have expired anyway.
+ * Returns whether an etcd key is the controller's own lock. That is the case if, each time the controller deleted the key, the key had a
+ * lease and was last written by the controller. Deleting such a key is harmless, because it would have expired anyway.
  */
 function isOwnLock(id: string, events: readonly ClientEvent[], changes: readonly Change[]): boolean {
   const ownRevisions = new Set(
@@ -43,35 +47,40 @@ function isOwnLock(id: string, events: readonly ClientEvent[], changes: readonly
   return putsBeforeDeletions.length > 0 && putsBeforeDeletions.every((put) => put?.item.isLeased && ownRevisions.has(put.revision));
 }
 
-/** An object is temporary if, without faults, it is always deleted within the test step that created it. */
+/** A ConfigMap or Secret is temporary if it does not exist at the end of any phase of the baseline runs. */
 const isTemporaryObject = (id: string, { runs }: Baseline): boolean =>
-  TEMPORARY_RESOURCES.some((resource) => id.startsWith(`${resource}/`)) && runs.flat().every(({ snapshot }) => !snapshot.has(id));
+  SAFE_TO_RECREATE_RESOURCES.some((resource) => id.startsWith(`${resource}/`)) && runs.flat().every(({ snapshot }) => !snapshot.has(id));
+
+interface ExtraDeletions {
+  /** The finding that fails the test, or undefined if no extra deletion was harmful. */
+  readonly alarm: Finding | undefined;
+  /** The deletions in which a retry only released the controller's lock, or removed a temporary object, once more. */
+  readonly trace: readonly Difference[];
+}
 
 /**
- * Finds deletions that the controller made more often than in the baseline runs. Harmful ones are returned in `alarm`
- * and fail the test. Harmless ones, where a retry released its lock or removed a temporary object again, are returned in
- * `trace`. Fewer deletions are fine, because a controller that missed an intermediate state has less to clean up.
+ * Finds the objects and keys that the controller deleted more often than in any baseline run. Fewer deletions are fine, because a
+ * controller that missed an intermediate state has less to clean up. `events` are the controller's requests in the run under test, and
+ * `changes` are all changes to the store in that run.
  */
-export function findExtraDeletions(
-  baseline: Baseline,
-  events: readonly ClientEvent[],
-  changes: readonly Change[],
-): { readonly alarm: Finding | undefined; readonly trace: readonly Difference[] } {
+export function findExtraDeletions(baseline: Baseline, events: readonly ClientEvent[], changes: readonly Change[]): ExtraDeletions {
   const { runs, rules, locks, isIgnored } = baseline;
-  const allowed = runs.map((run) =>
+  const countsPerBaselineRun = runs.map((run) =>
     countDeletions(
       run.flatMap((phase) => phase.events),
       locks,
     ),
   );
   const extraDeletions = [...countDeletions(events, locks)].flatMap(([object, count]): readonly Difference[] => {
-    const allowedCount = Math.max(...allowed.map((counts) => counts.get(object) ?? 0));
+    const allowedCount = Math.max(...countsPerBaselineRun.map((counts) => counts.get(object) ?? 0));
+    // The field `path` is empty because the difference concerns the whole object.
     const difference = { object, path: "", expected: formatDeletionCount(allowedCount), actual: formatDeletionCount(count) };
     // Only an object whose name is the same in every run can be compared with the baseline.
     return rules.isStableId(object) && count > allowedCount && !isIgnored(difference) ? [difference] : [];
   });
-  const trace = extraDeletions.filter(({ object }) => isOwnLock(object, events, changes) || isTemporaryObject(object, baseline));
-  const differences = extraDeletions.filter((one) => !trace.includes(one));
+  const harmless = extraDeletions.filter(({ object }) => isOwnLock(object, events, changes) || isTemporaryObject(object, baseline));
+  const differences = extraDeletions.filter((deletion) => !harmless.includes(deletion));
+  // This text is shown in the report, where "it" is the controller under test.
   const text = "it deleted what it does not delete without faults";
-  return { alarm: differences.length === 0 ? undefined : { kind: "deleted", text, differences }, trace };
+  return { alarm: differences.length === 0 ? undefined : { kind: "deleted", text, differences }, trace: harmless };
 }

@@ -19,7 +19,9 @@ export class UnresolvedFailures {
   readonly #unresolved = new Map<string, { readonly write: Write; readonly atMs: number }>();
 
   add(event: ClientEvent, atMs: number): void {
+    // Writes of Kubernetes Leases and Events are ignored, because they are not part of the controller's work.
     if (event.kind !== "write" || isLeaseOrEvent(event)) return;
+    // "failed" means a 429 or 5xx response, and "refused" an error in the request itself, such as a conflict.
     if (event.outcome === "refused" || event.outcome === "failed")
       this.#unresolved.set(`${event.user} ${toRequestKey(event)}`, { write: event, atMs });
     else for (const [key, { write }] of this.#unresolved) if (supersedes(event, write)) this.#unresolved.delete(key);
@@ -32,7 +34,7 @@ export class UnresolvedFailures {
 
 /**
  * Returns the requests that remained failed in this phase of every baseline run, such as creating an existing object.
- * They are not retried.
+ * Such failures are normal for this controller, so the test does not wait for it to retry them.
  */
 export function findExpectedFailures({ runs }: Pick<Baseline, "runs">, phase: number): readonly string[] {
   const [first = [], ...others] = runs.map((run) => {

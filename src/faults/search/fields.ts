@@ -60,10 +60,14 @@ function withSortedKeys(text: string): string {
 }
 
 const OBSERVED_GENERATION = "observedGeneration";
-const CURRENT = "equal to metadata.generation";
-/** Returns whether the field is an observedGeneration that lags even without faults, and so need not be compared. */
+/** The flattened value of an observedGeneration that is up to date. The number itself may differ between runs. */
+const GENERATION_UP_TO_DATE = "equal to metadata.generation";
+/**
+ * Returns whether the field is an observedGeneration that is not up to date even without faults, and so need not be compared.
+ * `expected` is the flattened value of the field in the run without faults.
+ */
 export const isGenerationUnchecked = (path: string, expected: string | undefined): boolean =>
-  path.endsWith(`.${OBSERVED_GENERATION}`) && expected !== CURRENT;
+  path.endsWith(`.${OBSERVED_GENERATION}`) && expected !== GENERATION_UP_TO_DATE;
 
 /** Maps each path of an item to its value. `nameOfUid` replaces a UID with its object's name, which exposes references to deleted objects. */
 export function flattenFields(item: Item, nameOfUid: (uid: string) => string): ReadonlyMap<string, string> {
@@ -71,13 +75,16 @@ export function flattenFields(item: Item, nameOfUid: (uid: string) => string): R
   const body = parseItem({ text: item.text.replace(TOKEN_VOLUME, "kube-api-access") });
   const generation = isRecord(body) && isRecord(body["metadata"]) ? body["metadata"]["generation"] : undefined;
   const visit = (value: unknown, path: string): void => {
-    if (Array.isArray(value)) for (const [key, inner] of keyElements(value, path)) visit(inner, `${path}[${key}]`);
+    if (Array.isArray(value)) for (const [key, inner] of withElementKeys(value, path)) visit(inner, `${path}[${key}]`);
     else if (isRecord(value)) {
-      // An observedGeneration refers to this object only at the top of its status or in a condition. The string
-      // "onditions" matches both `conditions` and names such as `nodeConditions`.
+      // An observedGeneration refers to this object only at the top of its status or in a condition. The first letter
+      // of "conditions" is omitted here and below, so that names such as `nodeConditions` match too.
       const isOwnStatus = path === "status" || (path.startsWith("status.") && path.includes("onditions["));
       if (isOwnStatus && generation !== undefined && OBSERVED_GENERATION in value)
-        fields.set(`${path}.${OBSERVED_GENERATION}`, value[OBSERVED_GENERATION] === generation ? CURRENT : "behind metadata.generation");
+        fields.set(
+          `${path}.${OBSERVED_GENERATION}`,
+          value[OBSERVED_GENERATION] === generation ? GENERATION_UP_TO_DATE : "behind metadata.generation",
+        );
       for (const [key, inner] of Object.entries(value))
         if (!CLUSTER_ASSIGNED_FIELDS.has(key)) visit(inner, path === "" ? key : `${path}.${key}`);
     } else fields.set(path || "value", withSortedKeys(String(value)).replace(TIME, "<time>").replace(UUID, nameOfUid));
@@ -89,8 +96,11 @@ export function flattenFields(item: Item, nameOfUid: (uid: string) => string): R
   return fields;
 }
 
-/** Keys finalizers, conditions and named elements by name, because their order depends on arrival or on a map in the controller. */
-function keyElements(list: readonly unknown[], path: string): readonly (readonly [string, unknown])[] {
+/**
+ * Pairs each list element with the key that identifies it in a field path. The key is the element's name, or a condition's type,
+ * because the order of elements may vary between runs. It is the index if the elements have no unique names.
+ */
+function withElementKeys(list: readonly unknown[], path: string): readonly (readonly [string, unknown])[] {
   if (path.endsWith("finalizers")) return list.map((name) => [String(name), "present"]);
   const keys = list.map((element) => (isRecord(element) ? element[path.endsWith("onditions") ? "type" : "name"] : undefined));
   const isKeyed = keys.every((key) => typeof key === "string") && new Set(keys).size === list.length;

@@ -6,8 +6,10 @@ import { type Change, type Finding, type Item, idOf, type Snapshot } from "./typ
 // Checks the user's invariants in `trimast try`, which tests a controller by injecting faults. An invariant is a CEL
 // expression over the cluster's objects and keys that must be true at every revision.
 
-/** This CEL variable maps the etcd keys that are not API objects to their values. Their resource is the empty string. */
+/** This CEL variable maps the plain etcd keys, which are not API objects, to their values. */
 const KEYS_VARIABLE = "keys";
+/** An `Item` is either an API object or a plain etcd key. A plain key has this value as its `resource`. */
+const PLAIN_KEY_RESOURCE = "";
 
 export interface Invariants {
   readonly programs: readonly Program[];
@@ -24,7 +26,7 @@ export function compileInvariants(expressions: readonly string[], resources: rea
     [resource.split(".")[0] ?? "", resource].map((name) => [name.replace(/[.-]/g, "_"), resource] as const),
   );
   // If two resources have the same plural, the first one gets it.
-  const variables = new Map([...names.toReversed(), [KEYS_VARIABLE, ""]]);
+  const variables = new Map([...names.toReversed(), [KEYS_VARIABLE, PLAIN_KEY_RESOURCE]]);
   const celEnvironment = environment({ variables: Object.fromEntries([...variables.keys()].map((name) => [name, DYN_DECL])) });
   const compiled = expressions.map((expression) => compile(expression, celEnvironment));
   const failed = compiled.find((one) => one.kind === "errors");
@@ -46,8 +48,8 @@ export class InvariantChecker {
   check(changes: readonly Change[]): Finding | undefined {
     const { programs, variables } = this.#invariants;
     let changed = new Set<string>();
-    for (const [i, { revision, item, isGone }] of changes.entries()) {
-      if (isGone) this.#items.delete(idOf(item));
+    for (const [i, { revision, item, isGone: isDeleted }] of changes.entries()) {
+      if (isDeleted) this.#items.delete(idOf(item));
       else this.#items.set(idOf(item), item);
       changed.add(item.resource);
       if (changes[i + 1]?.revision === revision) continue;

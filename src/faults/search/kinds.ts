@@ -3,14 +3,15 @@ import type { FaultKind } from "../table/index.js";
 // Lists the kinds of plans that `trimast try` runs against the controller under test. A plan is one fault scenario, such
 // as killing the controller after its third write. Kinds are grouped into families, and users can select plans by either
 // name. The "life" family kills or restarts the controller, "rival" adds a competing writer, and "children" damages
-// objects that the controller created.
+// objects that the controller created. "recovery" injects a second fault while the controller is recovering from the first.
 
 export const FAMILIES = ["life", "watches", "writes", "rival", "leases", "reads", "recovery", "children", "outages"] as const;
 export type Family = (typeof FAMILIES)[number];
 
 /**
- * `spacing` sets a kind's priority: its n-th plan gets the rank n * spacing, and low ranks run first. A short search
- * therefore favors the kinds that found the most bugs in published studies.
+ * `spacing` sets how often a kind gets a turn: its n-th plan gets the rank n * spacing, and low ranks run first. For example, a kind
+ * with spacing 1 gets four turns for each turn of a kind with spacing 4. The kinds that found the most bugs in published studies have
+ * the lowest values, so that a short search favors them.
  */
 const defineKind = (family: Family, spacing: number) => ({ family, spacing });
 
@@ -32,6 +33,7 @@ const SERVER_FAULT_KINDS = {
   "watch-reset": defineKind("watches", 4),
   "no-leader": defineKind("outages", 4),
   "watch-fragments": defineKind("watches", 4),
+  // This fault kills the Raft leader during one of the controller's writes.
   "kill-leader": defineKind("writes", 6),
   "write-cut": defineKind("writes", 8),
   "write-throttle": defineKind("writes", 8),
@@ -50,8 +52,11 @@ const SERVER_FAULT_KINDS = {
 
 /** The test runner causes these faults itself, by controlling the controller's process or by sending ordinary requests. */
 const RUNNER_FAULT_KINDS = {
+  // The controller is not running during a step of the test.
   down: defineKind("life", 1),
+  // The controller is restarted between two steps.
   restart: defineKind("life", 2),
+  // The controller is suspended with SIGSTOP until a second replica has taken over its Lease.
   pause: defineKind("life", 6),
   "second-fault": defineKind("recovery", 2),
   "pod-unready": defineKind("children", 2),

@@ -1,8 +1,8 @@
 import type { ClientEvent } from "../table/index.js";
 import { DOWNTIME_SECONDS } from "./types.js";
 
-// Finds the etcd leases of the controller that `trimast try` tests in its recorded requests, to decide which of them an
-// injected fault may expire.
+// `trimast try` tests a controller by injecting faults, and records the controller's requests. This module finds the controller's etcd
+// leases in those records, to decide which of them a fault may expire.
 
 /** A lease of the store that the controller was granted. */
 export interface GrantedLease {
@@ -10,8 +10,8 @@ export interface GrantedLease {
   readonly id: string;
   readonly ttlSeconds: number;
   /**
-   * This is true if the controller renewed any lease with this TTL, because a lease's own first renewal may come after
-   * the run has ended.
+   * True if the controller is assumed to renew this lease, because it has renewed some lease with the same TTL. The lease's own
+   * renewals are not enough to tell, because a run may end before the first one.
    */
   readonly isRenewed: boolean;
 }

@@ -6,10 +6,16 @@ import { DOWNTIME_SECONDS, type Item, type Phase, type Plan } from "./types.js";
 import { createWatchFault, findCreateDeletePairs, listWatches, stepsWithEvents } from "./watch-plans.js";
 import { findWriteTargets, type WriteTarget } from "./write-plans.js";
 
-// Generates the fault plans with which `trimast try` stops, restarts or pauses the controller under test. Plans are
-// derived from the baseline, which records the user's test steps without faults. Step 0 is the controller's startup, and
-// "it" in a plan's description is the controller.
+// Generates the fault plans with which `trimast try` stops, restarts or pauses the controller under test.
+//
+// Plans are derived from the baseline, which records several runs of the user's test steps without faults. Step 0 is the
+// controller's startup. A run has one `Phase` per step, with the controller's requests (`events`) and the resulting state
+// (`snapshot`). `checkpoints[step]` summarizes that step over all runs.
+//
+// A plan's `actions` say what the test runner does, and when: `{ before: 2, do: "stop" }` stops the controller before step 2.
+// A plan's `text` is its description in reports, where "it" is the controller.
 
+/** Returns a plan in which the controller is down from step `from` through step `to`. */
 const downtimePlan = (from: number, to: number): Plan => ({
   kind: "down",
   text: `it is down during ${from === to ? `step ${from}` : `steps ${from} to ${to}`}`,
@@ -19,7 +25,14 @@ const downtimePlan = (from: number, to: number): Plan => ({
   ],
 });
 
-/** Returns the first write with which the controller reacts to each step. */
+/** Returns whether the controller acquired or renewed a Kubernetes Lease in this phase. `holder` is the Lease's new holder. */
+const writesLeaseHolder = ({ events }: Phase): boolean =>
+  events.some((event) => event.kind === "write" && event.resource === LEASES && event.holder);
+
+/**
+ * Returns the first write with which the controller reacts to each step. In the result, `trigger` holds the filters with which
+ * a fault selects the write, and `text` describes it, as in `write 3, "update configmaps/app"`.
+ */
 function firstWritesPerStep(baseline: Baseline): readonly (WriteTarget & { readonly step: number })[] {
   const writeTargets = findWriteTargets(baseline);
   return (baseline.runs[0] ?? []).flatMap(({ events }, step) => {
@@ -29,14 +42,13 @@ function firstWritesPerStep(baseline: Baseline): readonly (WriteTarget & { reado
 }
 
 /**
- * Pauses the leader in the middle of a step and resumes it after the next one, so that its remaining work is outdated.
+ * Pauses a controller that uses leader election in the middle of a step and resumes it after the next step. By then a second
+ * replica has taken over, so the paused replica's remaining work is outdated.
  * Each plan has to wait for the Lease to expire, so there is at most one plan per step.
  */
 function pausePlans(baseline: Baseline): readonly Plan[] {
   const [run = []] = baseline.runs;
-  const leaderStep = run.findIndex(({ events }) =>
-    events.some((event) => event.kind === "write" && event.resource === LEASES && event.holder),
-  );
+  const leaderStep = run.findIndex(writesLeaseHolder);
   // A write is intermediate if more writes follow in the same step.
   return firstWritesPerStep(baseline)
     .filter(({ step, isIntermediate }) => leaderStep >= 0 && step > leaderStep && isIntermediate)
@@ -52,6 +64,7 @@ function pausePlans(baseline: Baseline): readonly Plan[] {
     }));
 }
 
+/** An `Item` is one stored object in a snapshot. */
 const readLeaseDurationSeconds = (lease: Item): number =>
   (parseItem(lease) as { readonly spec?: { readonly leaseDurationSeconds?: number } }).spec?.leaseDurationSeconds ?? 0;
 
@@ -60,17 +73,21 @@ const readLeaseDurationSeconds = (lease: Item): number =>
  * so there is only one such plan, and in the other plans the test runner releases the locks.
  */
 function quickRestartPlans({ runs: [run = []], checkpoints }: Baseline): readonly Plan[] {
-  const holdsLock = ({ events, snapshot }: Phase): boolean =>
-    events.some((event) => event.kind === "write" && event.resource === LEASES && event.holder) ||
-    (findGrantedLeases(events).length > 0 && [...snapshot.values()].some(({ isLeased }) => isLeased));
-  const step = run.findIndex(holdsLock);
+  // A lock is either a Kubernetes Lease or an etcd key that is attached to an etcd lease.
+  const holdsLock = (phase: Phase): boolean =>
+    writesLeaseHolder(phase) ||
+    (findGrantedLeases(phase.events).length > 0 && [...phase.snapshot.values()].some(({ isLeased }) => isLeased));
+  const firstStepWithLock = run.findIndex(holdsLock);
   const events = run.flatMap((phase) => phase.events);
-  const written = events.flatMap((event) => (event.kind === "write" && event.resource === LEASES ? event.changed : []));
-  const items = [...new Set(written.map(({ name }) => name))].flatMap((name) => run.at(-1)?.snapshot.get(`${LEASES}/${name}`) ?? []);
-  const ttlsSeconds = [...findGrantedLeases(events).map(({ ttlSeconds }) => ttlSeconds), ...items.map(readLeaseDurationSeconds)];
-  if (step < 0 || ttlsSeconds.some((seconds) => seconds > DOWNTIME_SECONDS)) return [];
-  const next = checkpoints.findIndex(({ hasWritten }, i) => hasWritten && i > step);
-  const actions = [{ before: next < 0 ? step + 1 : next, do: "restart", keepsLocks: true }] as const;
+  const writtenLeases = events.flatMap((event) => (event.kind === "write" && event.resource === LEASES ? event.changed : []));
+  const leaseNames = new Set(writtenLeases.map(({ name }) => name));
+  const finalLeases = [...leaseNames].flatMap((name) => run.at(-1)?.snapshot.get(`${LEASES}/${name}`) ?? []);
+  const ttlsSeconds = [...findGrantedLeases(events).map(({ ttlSeconds }) => ttlSeconds), ...finalLeases.map(readLeaseDurationSeconds)];
+  // The plan gives the old locks this much extra time to expire (`graceMs`), so it cannot be used if a lock lasts longer.
+  if (firstStepWithLock < 0 || ttlsSeconds.some((seconds) => seconds > DOWNTIME_SECONDS)) return [];
+  const nextStepWithWrites = checkpoints.findIndex(({ hasWritten }, step) => hasWritten && step > firstStepWithLock);
+  const restartStep = nextStepWithWrites < 0 ? firstStepWithLock + 1 : nextStepWithWrites;
+  const actions = [{ before: restartStep, do: "restart", keepsLocks: true }] as const;
   return [{ kind: "restart", text: "it is restarted while its old locks still exist", actions, graceMs: DOWNTIME_SECONDS * 1_000 }];
 }
 
@@ -84,7 +101,9 @@ export function lifecyclePlans(baseline: Baseline): readonly Plan[] {
   if (isJob) return [];
   const watches = listWatches(baseline);
   const eventSteps = watches.flatMap((watch) => stepsWithEvents(watch, baseline));
+  // A step is active if the controller writes or receives watch events during it.
   const activeSteps = [...run.keys()].filter((step) => checkpoints[step]?.hasWritten || eventSteps.includes(step));
+  // "At rest" means that the controller has finished its work for the step and is idle.
   const restart = (step: number): Plan => ({
     kind: "restart",
     text: `it is restarted at rest ${step === 0 ? "after its start" : `after step ${step}`}`,
@@ -96,6 +115,7 @@ export function lifecyclePlans(baseline: Baseline): readonly Plan[] {
       .filter((step) => step > 0)
       .toReversed()
       .map((step) => downtimePlan(step, step)),
+    // The controller misses both the creation and the deletion of an object.
     ...watches.flatMap((watch) => findCreateDeletePairs(run, watch)).map(([from, to]) => downtimePlan(from, to)),
     ...activeSteps.map(restart),
     ...quickRestartPlans(baseline),
@@ -110,14 +130,14 @@ export function recoveryPlans(baseline: Baseline): readonly Plan[] {
       .slice(-1)
       .flatMap((step) =>
         (["watch-end", "watch-expire"] as const).map(
-          (first): Plan => ({
+          (firstFault): Plan => ({
             kind: "second-fault",
-            text: `its watch of ${watch.resource} misses step ${step} and ${first === "watch-end" ? "ends" : "expires"}; the next one ends before its first event`,
+            text: `its watch of ${watch.resource} misses step ${step} and ${firstFault === "watch-end" ? "ends" : "expires"}; the next one ends before its first event`,
             actions: [
               { before: step, do: "hold", watch },
-              // `hold` withholds the watch's events. `release` ends the watch with `fault`, and the next one with
-              // `again`.
-              { after: step, do: "release", fault: createWatchFault(first, watch), again: createWatchFault("watch-end", watch) },
+              // `hold` has withheld the watch's events. `release` drops them and terminates the watch with `fault`. The watch
+              // that the controller opens next is terminated with `again`.
+              { after: step, do: "release", fault: createWatchFault(firstFault, watch), again: createWatchFault("watch-end", watch) },
             ],
           }),
         ),
@@ -129,6 +149,7 @@ export function recoveryPlans(baseline: Baseline): readonly Plan[] {
       (kind): Plan => ({
         kind: "second-fault",
         text: `${down.text}; then ${kind === "kill" ? `it is killed after its ${text}` : `its ${text}, fails`}`,
+        // `set` activates the fault, which affects only the first matching write.
         actions: [...down.actions, { before: step, do: "set", fault: { kind, ...trigger, skip: 0, times: 1 } }],
       }),
     );

@@ -4,8 +4,8 @@ import type { Plan } from "./types.js";
 
 // Generates the fault plans with which `trimast try` makes a server unreachable or breaks its connections. `side`
 // selects the server: the Kubernetes API or the etcd store. Plans are derived from the baseline, which records the
-// user's test steps without faults. Step 0 is the controller's startup, and "it" in a plan's description is the
-// controller under test.
+// user's test steps without faults. Step 0 is the controller's startup. In a plan's description, "its" refers to the controller
+// under test, and a server that is "away" refuses connections.
 
 /** Models a server restart. `graceMs` is extra recovery time, because a client's backoff has grown to a few seconds by then. */
 const SHORT_OUTAGE = { forMs: 3_000, graceMs: 10_000 };
@@ -17,6 +17,7 @@ const DEAD_CONNECTION_GRACE_MS = 75_000;
 /**
  * Returns the first step after startup in which the controller uses this server, preferring one in which it writes. If
  * there is none, returns the index after the last step, provided that the controller still has a watch open then.
+ * `checkpoints` summarizes the baseline at the end of each step.
  */
 function firstActiveStep(side: Side, { runs: [run = []], checkpoints }: Baseline): number | undefined {
   const steps = [...run.keys()].filter((step) => step > 0 && run[step]?.events.some((event) => event.side === side));
@@ -30,27 +31,30 @@ function plansForServer(side: Side, baseline: Baseline, endpointCount: number): 
   if (events.length === 0) return [];
   const server = side === "api" ? "the API" : "the store";
   const step = firstActiveStep(side, baseline);
-  const createPlan = (kind: FaultKind, before: number, description: string, forMs?: number): Plan => {
-    let when = `at step ${before}`;
-    if (before === 0) when = "at its start";
-    else if (before === run.length) when = "at the end";
-    // During startup, count the duration from the controller's first connection (`lastsMs`) instead of from the
-    // injection (`forMs`). Otherwise a controller that starts slowly would miss the fault.
-    const duration = forMs !== undefined && (before === 0 ? { lastsMs: forMs } : { fault: { kind, side, forMs } });
+  const createPlan = (kind: FaultKind, beforeStep: number, description: string, forMs?: number): Plan => {
+    let when = `at step ${beforeStep}`;
+    if (beforeStep === 0) when = "at its start";
+    else if (beforeStep === run.length) when = "at the end";
+    // A duration can be given in two ways. The fault's `forMs` counts from the injection, and the action's `lastsMs` counts from the
+    // first connection that the fault affects. Startup needs the latter, or a controller that starts slowly would miss the fault.
+    const duration = forMs !== undefined && (beforeStep === 0 ? { lastsMs: forMs } : { fault: { kind, side, forMs } });
     return {
       kind,
       text: `${description} ${when}`,
-      actions: [{ before, do: "set", fault: { kind, side }, ...duration }],
+      actions: [{ before: beforeStep, do: "set", fault: { kind, side }, ...duration }],
       graceMs: SHORT_OUTAGE.graceMs,
     };
   };
-  const serverDownPlan = (before: number, { forMs, graceMs }: typeof SHORT_OUTAGE): Plan => ({
-    ...createPlan("server-away", before, `${server} is away for ${formatShortDuration(forMs)}`, forMs),
+  const serverDownPlan = (beforeStep: number, { forMs, graceMs }: typeof SHORT_OUTAGE): Plan => ({
+    ...createPlan("server-away", beforeStep, `${server} is away for ${formatShortDuration(forMs)}`, forMs),
     graceMs,
+    // The controller is allowed to exit, as a leader should if it cannot renew its Lease.
     excusesExit: true,
   });
-  const endpointDownPlans = (before: number): readonly Plan[] =>
-    side === "store" && endpointCount > 1 ? [createPlan("endpoint-down", before, `one of its ${endpointCount} endpoints goes down`)] : [];
+  const endpointDownPlans = (beforeStep: number): readonly Plan[] =>
+    side === "store" && endpointCount > 1
+      ? [createPlan("endpoint-down", beforeStep, `one of its ${endpointCount} endpoints goes down`)]
+      : [];
   if (step === undefined) return [serverDownPlan(0, SHORT_OUTAGE), ...endpointDownPlans(0)];
   return [
     serverDownPlan(step, SHORT_OUTAGE),
@@ -59,7 +63,6 @@ function plansForServer(side: Side, baseline: Baseline, endpointCount: number): 
     ...endpointDownPlans(step),
     ...endpointDownPlans(0),
     createPlan("goaway", step, `${server} sends GOAWAY`),
-    // `excusesExit` allows the controller to exit, as a leader should if it cannot renew its Lease.
     {
       ...createPlan("connection-dead", step, `its connections to ${server} go dead`),
       graceMs: DEAD_CONNECTION_GRACE_MS,

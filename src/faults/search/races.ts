@@ -11,10 +11,11 @@ export interface Race {
 }
 
 /**
- * A value with a digit looks random from this length on. A shorter one is taken for a small number or a size, unless it
- * starts with four digits, like a port or a process ID.
+ * A value that contains a digit is considered random if it has at least this many characters. A shorter one is assumed to be a
+ * small number or a size, unless it starts with four digits, like a port or a process ID.
  */
 const RANDOM_CHARS_MIN = 6;
+/** Matches the random suffix that Kubernetes appends for `generateName`, as in "web-x7k2p". */
 const GENERATED_SUFFIX = /-[bcdfghj-np-tv-z2-9]{5}\b/;
 const looksRandom = (text: string): boolean =>
   GENERATED_SUFFIX.test(text) || /^\d{4}/.test(text) || (text.length >= RANDOM_CHARS_MIN && /\d/.test(text));

@@ -3,25 +3,32 @@ import { type ClientEvent, formatShortDuration, isLeaseOrEvent } from "../table/
 import { type Baseline, keyPrefixOf } from "./baseline.js";
 import { idOf, type Plan, type PlannedFault } from "./types.js";
 
-// Generates the fault plans with which `trimast try` makes reads, list continuations and API discovery fail. Plans are
-// derived from the baseline, which records the user's test steps without faults. Step 0 is the controller's startup, and
-// "it" in a plan's description is the controller under test.
+// `trimast try` tests a controller by injecting faults. It first runs the user's test steps several times without faults, and
+// records the controller's requests and the state after each step. That record is the baseline. It then repeats the steps once
+// for each plan, which says which fault to inject and when. This file derives from the baseline the plans that make reads, list
+// continuations and API discovery fail.
+//
+// Step 0 is the controller's startup. The `side` of a request or a fault is "api" for the Kubernetes API, or "store" for the etcd
+// API. A plan's `text` describes it in the report, and calls the controller "it", as in: its "list pods" fails in step 2.
 
-/** Reads fail for long enough to outlast a few quick retries. */
+/** The duration of a temporary fault. It is long enough to outlast a few quick retries. */
 const FAILING_MS = 2_000;
-/** controller-runtime repeats a failed discovery after 10 s. */
+/** The extra time that the controller gets to recover, because controller-runtime retries a failed discovery only after 10 s. */
 const RETRY_GRACE_MS = 10_000;
 /** If a controller reads many objects in a step, or discovers every group, only a few of those requests are tested. */
 const READS_MAX = 6;
 const DISCOVERY_DOCUMENTS_MAX = 4;
+/** A list can have a second page only if it has at least this many objects. */
+const PAGED_OBJECTS_MIN = 2;
 
 type ReadEvent = Extract<ClientEvent, { readonly kind: "read" }>;
-/** One recorded read, with the fault that makes it fail and its description for the report. */
+/** One recorded read, with the fault that makes it fail. */
 interface Read {
   readonly step: number;
   readonly event: ReadEvent;
   readonly fault: PlannedFault;
-  readonly text: string;
+  /** Names the request in the report, such as `"list pods"`, including the quotes. */
+  readonly label: string;
 }
 
 function uniqueBy<T>(all: readonly T[], keyOf: (one: T) => string): readonly T[] {
@@ -35,15 +42,18 @@ const hasResults = ({ event }: Read): boolean => event.shown.some(({ isGone }) =
 
 function describeRead(event: ReadEvent, step: number, { rules }: Baseline): Read {
   const { side, verb, resource } = event;
-  // For the etcd store, `resource` is a key or a prefix pattern. A key or name that differs between runs cannot be
-  // targeted, so the fault then selects the key's prefix or the whole resource.
+  // For the etcd API, `resource` is a key, or a prefix that ends in "*". An ID is stable if it occurs in every baseline run. A
+  // key or name that is not stable cannot be targeted, so the fault then selects the key's prefix or the whole resource.
   const target = side === "api" || resource.endsWith("*") || rules.isStableId(resource) ? resource : keyPrefixOf(resource);
   const name = side === "api" && rules.isStableId(idOf(event)) ? event.name : undefined;
   const selector = omitUndefined({ target: target || undefined, verb: side === "api" ? verb : undefined, name });
-  return { step, event, fault: { kind: "read-error", side, ...selector }, text: `"${verb} ${[target, name].filter(Boolean).join("/")}"` };
+  return { step, event, fault: { kind: "read-error", side, ...selector }, label: `"${verb} ${[target, name].filter(Boolean).join("/")}"` };
 }
 
-/** Returns the reads that belong to the controller's work and that every run made in the same step. */
+/**
+ * Returns the reads that every baseline run made in the same step. It omits etcd transactions, and reads of Events, Leases and
+ * other leader election locks (`baseline.locks`).
+ */
 function findCommonReads(baseline: Baseline): readonly Read[] {
   const [first = [], ...others] = baseline.runs.map((run) =>
     run.map(({ events }, step) =>
@@ -54,20 +64,24 @@ function findCommonReads(baseline: Baseline): readonly Read[] {
     ),
   );
   return first.flatMap((reads, step) =>
-    uniqueBy(reads, ({ text, event }) => `${text} ${event.isPaged}`)
-      .filter((read) => others.every((run) => run[step]?.some(({ text }) => text === read.text)))
+    uniqueBy(reads, ({ label, event }) => `${label} ${event.isPaged}`)
+      .filter((read) => others.every((run) => run[step]?.some(({ label }) => label === read.label)))
       .toSorted((a, b) => Number(hasResults(b)) - Number(hasResults(a)))
       .slice(0, READS_MAX),
   );
 }
 
-/** During startup the controller may exit on the error (`excusesExit`), and gets extra time to recover (`graceMs`). */
+/**
+ * Returns a plan that fails one request in `step`. If that is the startup, the controller is allowed to exit on the error
+ * (`excusesExit`), and gets extra time to recover (`graceMs`).
+ */
 const failOnce = (fault: PlannedFault, step: number, description: string): Plan => ({
   kind: fault.kind,
   text: `${description} ${formatStep(step)}`,
   actions: [{ before: step, do: "set", fault: { ...fault, times: 1 } }],
   ...(step === 0 && { excusesExit: true, graceMs: RETRY_GRACE_MS }),
 });
+/** Returns a plan that fails all matching requests for FAILING_MS, starting in `step`. */
 const failTemporarily = (fault: PlannedFault, step: number, description: string): Plan => ({
   ...failOnce(fault, step, `${description} for ${formatShortDuration(FAILING_MS)}`),
   actions: [{ before: step, do: "set", fault, lastsMs: FAILING_MS }],
@@ -75,12 +89,14 @@ const failTemporarily = (fault: PlannedFault, step: number, description: string)
 });
 
 /**
- * Fails a read after a restart, because reads at the first start find little. Returns no plan if there are never `minObjects` objects to
- * read.
+ * Returns a plan that restarts the controller and then fails one of its startup reads. At the first startup there is little to
+ * read, so the restart comes after the step that leaves the most matching objects. The result is empty if no step leaves at least
+ * `minObjects` of them.
  */
 function failAfterRestart(fault: PlannedFault, description: string, minObjects: number, { checkpoints, isJob }: Baseline): readonly Plan[] {
   const { side, target = "" } = fault;
   const prefix = side === "api" ? `${target}/${fault.name ?? ""}` : target.replace("*", "");
+  // Each checkpoint holds the cluster's state at the end of one step.
   const counts = checkpoints.map(({ snapshot }) => [...snapshot.keys()].filter((id) => id.startsWith(prefix)).length);
   const maxCount = Math.max(...counts);
   const step = counts.lastIndexOf(maxCount);
@@ -91,25 +107,36 @@ function failAfterRestart(fault: PlannedFault, description: string, minObjects: 
     { before: step + 1, do: "set", fault: { ...fault, times: 1 } },
     { before: step + 1, do: "start" },
   ];
+  // The read fails during a startup, so the plan gets the same allowances as a plan for step 0.
   return [{ ...failOnce(fault, 0, description), text: `it restarts after step ${step}, and ${description}`, actions }];
 }
 
+/**
+ * Returns the plans in which the request for a later page of a list fails ("page-error"), or is rejected because the list's
+ * revision has been compacted ("page-expire").
+ */
 function pagePlans(reads: readonly Read[], baseline: Baseline): readonly Plan[] {
   const plans = reads
     .filter(({ event }) => event.isPaged)
-    .flatMap(({ step, event, fault: { side, target }, text }) =>
+    .flatMap(({ step, event, fault: { side, target }, label }) =>
       (["page-error", "page-expire"] as const).flatMap((kind) => {
         const fault = { kind, side, ...omitUndefined({ target }) };
-        const description = `a later page of its ${text} ${kind === "page-error" ? "fails" : "has expired"}`;
-        const afterRestart = step === 0 ? failAfterRestart(fault, description, 2, baseline) : [];
-        const withoutRestart = side === "store" || event.shown.length > 1 ? [failOnce(fault, step, description)] : [];
-        return [...afterRestart, ...withoutRestart].map((plan) => ({ plan, what: description }));
+        const description = `a later page of its ${label} ${kind === "page-error" ? "fails" : "has expired"}`;
+        const afterRestart = step === 0 ? failAfterRestart(fault, description, PAGED_OBJECTS_MIN, baseline) : [];
+        // A paged etcd read is itself a request for a later page. For an API list, the fault forces a second page by shortening
+        // the first one, which works only if the response has enough objects.
+        const canHaveLaterPage = side === "store" || event.shown.length >= PAGED_OBJECTS_MIN;
+        const withoutRestart = canHaveLaterPage ? [failOnce(fault, step, description)] : [];
+        return [...afterRestart, ...withoutRestart].map((plan) => ({ plan, description }));
       }),
     );
-  return uniqueBy(plans, ({ what: description }) => description).map(({ plan }) => plan);
+  return uniqueBy(plans, ({ description }) => description).map(({ plan }) => plan);
 }
 
-/** The last discovery documents are preferred, because they describe the controller's own kinds. */
+/**
+ * Returns the plans in which API discovery fails. The documents that the controller requested last are preferred, because
+ * they describe its own kinds.
+ */
 function discoveryPlans({ runs: [run = []] }: Baseline): readonly Plan[] {
   const all = run.flatMap(({ events }, step) =>
     events.filter(({ kind }) => kind === "discovered").map(({ resource: path }) => ({ step, path })),
@@ -130,19 +157,28 @@ function discoveryPlans({ runs: [run = []] }: Baseline): readonly Plan[] {
 export function readPlans(baseline: Baseline): readonly Plan[] {
   const reads = findCommonReads(baseline);
   const readsWithResults = reads.filter(hasResults);
-  const failReadOnce = ({ fault, step, text }: Read): Plan => failOnce(fault, step, `its ${text} fails`);
-  const toReadKind = ({ fault }: Read): string => `${fault.verb} ${fault.side === "api" ? fault.target : keyPrefixOf(fault.target ?? "")}`;
   const startupReads = reads.filter(({ step }) => step === 0);
-  const sides = [
-    ...new Set([...startupReads.map(({ event }) => event), ...(baseline.checkpoints[0]?.watches ?? [])].map(({ side }) => side)),
-  ];
+  const failReadOnce = ({ fault, step, label }: Read): Plan => failOnce(fault, step, `its ${label} fails`);
+  // Reads are similar if they have the same verb and resource, or for etcd the same key prefix.
+  const similarityKey = ({ fault }: Read): string =>
+    `${fault.verb} ${fault.side === "api" ? fault.target : keyPrefixOf(fault.target ?? "")}`;
+  // `uniqueBy` keeps the first of several similar reads, so listing the reads with results first gives them priority.
   const laterReads = [...readsWithResults, ...reads].filter(({ step }) => step > 0);
+  const startupRequests = [...startupReads.map(({ event }) => event), ...(baseline.checkpoints[0]?.watches ?? [])];
+  const sidesUsedAtStartup = [...new Set(startupRequests.map(({ side }) => side))];
   return [
+    // Fail each read that returned objects, once.
     ...readsWithResults.map(failReadOnce),
-    ...startupReads.flatMap(({ fault, text }) => failAfterRestart(fault, `its ${text} fails`, 1, baseline)),
-    ...uniqueBy(reads, toReadKind).map(failReadOnce),
-    ...uniqueBy(laterReads, toReadKind).map(({ fault, step, text }) => failTemporarily(fault, step, `its ${text} fails`)),
-    ...sides.map((side) => failTemporarily({ kind: "read-error", side }, 0, `its reads of the ${side === "api" ? "API" : "store"} fail`)),
+    // Fail each startup read after a restart, when it has at least one object to return.
+    ...startupReads.flatMap(({ fault, label }) => failAfterRestart(fault, `its ${label} fails`, 1, baseline)),
+    // Fail one read from each group of similar reads, even if it returned nothing.
+    ...uniqueBy(reads, similarityKey).map(failReadOnce),
+    // After startup, also make one read from each group fail repeatedly.
+    ...uniqueBy(laterReads, similarityKey).map(({ fault, step, label }) => failTemporarily(fault, step, `its ${label} fails`)),
+    // During startup, make all reads from the Kubernetes API, or all reads from etcd, fail temporarily.
+    ...sidesUsedAtStartup.map((side) =>
+      failTemporarily({ kind: "read-error", side }, 0, `its reads of the ${side === "api" ? "API" : "store"} fail`),
+    ),
     ...pagePlans(reads, baseline),
     ...discoveryPlans(baseline),
   ];

@@ -1,6 +1,6 @@
 // `trimast try` compares the cluster's state after an injected fault with its state in a run without faults. This file
 // identifies data that only records how a state was reached, such as rollout counters. A fault may change that data
-// harmlessly, so the comparison ignores it.
+// harmlessly, so the comparison ignores it. A `Snapshot` is a map that holds such a state, with one `Item` for each object.
 import { parseItem } from "./fields.js";
 import type { Item, Snapshot } from "./types.js";
 
@@ -19,7 +19,7 @@ const ROLLOUT_COUNTERS = new Set([
 ]);
 export const isRolloutCounter = (path: string): boolean => ROLLOUT_COUNTERS.has(path);
 
-/** Returns whether the item is a workload's former template, which is kept for a rollback. */
+/** Returns whether the item only keeps a pod template for rollbacks: a ControllerRevision, or a Deployment's empty ReplicaSet. */
 function isFormerTemplate(item: Item): boolean {
   if (item.resource === "controllerrevisions.apps") return true;
   if (item.resource !== "replicasets.apps") return false;

@@ -3,7 +3,7 @@ import type { PlanKind } from "./kinds.js";
 
 // Defines the data types of `trimast try`, which tests a controller by injecting faults. The user's test steps first run
 // without faults, to record a baseline. They then run once for each `Plan` of faults, and each deviation from the
-// baseline is a `Finding`.
+// baseline is a `Finding`. A test step is a shell command. The controller may use the Kubernetes API, the etcd API ("the store"), or both.
 
 /** One object of the API, or one key of the store. */
 export interface Item {
@@ -13,12 +13,14 @@ export interface Item {
   readonly name: string;
   /** The value exactly as it is stored. */
   readonly text: string;
+  /** True if the key is attached to an etcd lease. */
   readonly isLeased: boolean;
 }
 /** Holds all items at one moment, keyed by `idOf`. */
 export type Snapshot = ReadonlyMap<string, Item>;
 export const idOf = ({ resource, name }: Pick<Item, "resource" | "name">): string => (resource === "" ? name : `${resource}/${name}`);
 
+/** One write to an item. `isGone` is true if the write deleted it. */
 export interface Change {
   readonly revision: number;
   readonly item: Item;
@@ -33,8 +35,9 @@ export interface WatchTarget {
 
 /** Records the period from the start of a step until the controller was idle. Phase 0 is the controller's start. */
 export interface Phase {
+  /** The state at the end of the phase. */
   readonly snapshot: Snapshot;
-  /** Holds only the controller's own events. */
+  /** The controller's requests and the watch events that it received. Other clients are left out. */
   readonly events: readonly ClientEvent[];
   readonly changes: readonly Change[];
   /** Lists the watches that were open at the end of the phase. */
@@ -43,82 +46,125 @@ export interface Phase {
   readonly longestPauseMs: number;
   /** The duration of the whole phase. */
   readonly tookMs?: number;
-  /** The controller had exited with 0. */
+  /** True if the controller had exited with code 0 by the end of the phase. */
   readonly hasExited: boolean;
 }
 
-/** A fault in a plan. The runner adds the user, and the current revision if the fault needs one. */
+/** A fault in a plan. When it is injected, the controller's user name is added, and the current revision if the fault needs one. */
 export type PlannedFault = Omit<ClientFault, "user" | "revision">;
 
-export type Action =
-  /** Injects the fault. With `lastsMs`, it ends that long after it first affects a request. */
+/**
+ * One operation of a plan. The names are stored in plan files. The state is not compared with the baseline between "hold" and
+ * "release", between "stop" and "start", or between "cordon" and "uncordon".
+ */
+export type Action = FaultAction | ProcessAction | SchedulingAction | ChildAction;
+
+/** Interferes with the controller's requests, watches or etcd leases. */
+type FaultAction =
+  /** Injects the fault. With `lastsMs`, the fault ends that long after it first affects a request. */
   | { readonly do: "set"; readonly fault: PlannedFault; readonly lastsMs?: number }
-  /** Withholds the watch's events until a `release` action. No state is compared meanwhile. */
+  /** Keeps the watch open, but holds back its events until a "release" action. */
   | { readonly do: "hold"; readonly watch: WatchTarget }
-  /** Ends the held watch with `fault`, and drops its held events. `again` also ends the next watch, before that has caught up. */
+  /**
+   * Breaks the held watch with `fault`, and drops its held events. `again` is a second fault, which breaks the watch once more after
+   * the controller has reopened it, before it has received the missed events.
+   */
   | { readonly do: "release"; readonly fault: PlannedFault; readonly again?: PlannedFault }
-  /**
-   * From `stop` to `start` the controller is down, and from `cordon` to `uncordon` new pods stay pending. No state is
-   * compared meanwhile.
-   */
-  | { readonly do: "stop" | "start" | "cordon" | "resume" }
-  /** With `keepsLocks`, the controller is back before its Leases and its store leases have expired. */
-  | { readonly do: "restart"; readonly keepsLocks?: true }
-  /** `owners` holds the IDs of the objects that must not report readiness while fewer than `pods` (by default one) are running. */
-  | { readonly do: "uncordon"; readonly owners: readonly string[]; readonly pods?: number }
-  /** Sends SIGSTOP at the request that `fault` selects, and keeps the controller stopped until `resume`. A second replica takes over. */
-  | { readonly do: "pause"; readonly fault: PlannedFault }
-  /**
-   * These four actions damage an object that the controller created. They end the run when the controller has repaired
-   * the damage. `path` is the field to edit, such as ["spec", "replicas"].
-   */
-  | { readonly do: "delete child"; readonly id: string }
-  | { readonly do: "edit child"; readonly id: string; readonly path: readonly [string, string]; readonly value: string | number }
-  | { readonly do: "fail pod" | "evict pod" }
-  /** Restarts the controller, whose lists then show the moment before its deletion number `nth` (from 0) of that resource. */
-  | { readonly do: "time travel"; readonly resource: string; readonly nth: number }
-  /** Blocks the controller's Lease renewals and starts a second replica, which should take over. */
-  | { readonly do: "second copy" }
-  /** Ends the `nth` store lease (from 0) that the controller was granted. */
+  /** Revokes the `nth` etcd lease (counted from 0) that the controller was granted. */
   | { readonly do: "end lease"; readonly nth: number };
 
+/** Acts on the controller's process. */
+type ProcessAction =
+  /** "stop" kills the controller, which stays down until "start". */
+  | { readonly do: "stop" | "start" }
+  /** Kills and restarts the controller. With `keepsLocks`, it is back before its Kubernetes Leases and etcd leases have expired. */
+  | { readonly do: "restart"; readonly keepsLocks?: true }
+  /** Suspends the controller with SIGSTOP at the request that `fault` selects, and starts a second replica, which should take over. */
+  | { readonly do: "pause"; readonly fault: PlannedFault }
+  /** Lets the suspended controller continue. */
+  | { readonly do: "resume" }
+  /**
+   * Simulates a restart against an API server whose cache is stale. The restarted controller's lists with resourceVersion=0 return the
+   * state from just before its own `nth` deletion (counted from 0) of that resource.
+   */
+  | { readonly do: "time travel"; readonly resource: string; readonly nth: number }
+  /** Blocks the controller's Lease renewals and starts a second replica (a copy of the controller), which should take over. */
+  | { readonly do: "second copy" };
+
+/** Keeps new pods pending, to check that the controller does not report readiness too early. */
+type SchedulingAction =
+  /** Cordons all nodes. */
+  | { readonly do: "cordon" }
+  /**
+   * Performs the check, and then uncordons the nodes. `owners` holds the IDs of the objects that own the pods. It is a failure if one
+   * of them reports that it is ready while fewer than `pods` pods (by default 1) are running.
+   */
+  | { readonly do: "uncordon"; readonly owners: readonly string[]; readonly pods?: number };
+
+/** Damages a child, which is an object that the controller created. The run ends when the controller has repaired the damage. */
+type ChildAction =
+  | { readonly do: "delete child"; readonly id: string }
+  /** Sets the field at `path`, such as ["spec", "replicas"], to `value`. */
+  | { readonly do: "edit child"; readonly id: string; readonly path: readonly [string, string]; readonly value: string | number }
+  /** Marks one of the controller's running pods as failed, or deletes it. */
+  | { readonly do: "fail pod" | "evict pod" };
+
 /**
- * Says when an action runs. `before: 0` is before the controller starts, and one past the last step is the end. `after`
- * is when the step's command has exited.
+ * Says whether an action runs before a step, or after the step's command has exited. Steps are numbered from 1, and step 0 is the
+ * controller's start. In a test with two steps, `before: 3` means at the end of the run.
  */
 export type ActionTiming = { readonly before: number } | { readonly after: number };
 
 export interface Plan {
   readonly kind: PlanKind;
+  /** The description that reports show for this plan. */
   readonly text: string;
   readonly actions: readonly (ActionTiming & Action)[];
-  /** This is added to the time that the controller gets to converge, because a correct client's own timers may take this long. */
+  /** Extra time that the controller gets to converge, because even a correct client has to wait for its timeouts and backoff. */
   readonly graceMs?: number;
-  /** If true, the controller may exit, and is then restarted as a pod would be. */
+  /** If true, an exit of the controller is not a failure. The controller is then restarted, as a pod would be. */
   readonly excusesExit?: boolean;
 }
 
 /** A killed controller is assumed to stay down this long, so leases with a longer TTL survive. */
 export const DOWNTIME_SECONDS = 60;
 
+/** A field or an object that is not as expected. */
 export interface Difference {
+  /** The ID of the object or key. */
   readonly object: string;
-  /** The path is "" if the object itself is missing or surplus. */
+  /** The path of the field, or "" if the whole object is missing or should not exist. */
   readonly path: string;
   readonly expected: string;
   readonly actual: string;
-  /** There are fewer such objects than expected. */
+  /** Set if the object is missing, or if there are fewer objects like it than expected. */
   readonly isMissing?: true;
-  /** The difference violates a rule, such as one about readiness or random values, rather than differing from the baseline. */
+  /**
+   * Set if the difference comes from a dedicated check instead of the comparison with the baseline's values. Examples are an object
+   * that reports readiness too early, and two copies of a generated password that no longer match.
+   */
   readonly breaksRule?: true;
 }
 
-/**
- * `state` is a wrong cluster state, `deleted` an unexpected deletion, and `died` an exit of the controller. `restless`
- * means that it never became idle, `deaf` that it stopped reacting or did not reopen a watch, and `conduct` that it
- * misused the API. `step` and `check` mean that one of the user's commands failed.
- */
-export type FindingKind = "state" | "deleted" | "died" | "restless" | "deaf" | "conduct" | "invariant" | "step" | "check";
+export type FindingKind =
+  /** The cluster's state is wrong. */
+  | "state"
+  /** The controller deleted something unexpectedly. */
+  | "deleted"
+  /** The controller exited unexpectedly. */
+  | "died"
+  /** The controller never became idle. */
+  | "restless"
+  /** The controller stopped reacting to changes, or did not reopen a watch. */
+  | "deaf"
+  /** The controller misused the API. */
+  | "conduct"
+  /** One of the user's invariants (a CEL expression) was violated. */
+  | "invariant"
+  /** One of the user's test steps failed. */
+  | "step"
+  /** The user's --check command failed. */
+  | "check";
 export interface Finding {
   readonly kind: FindingKind;
   readonly text: string;
@@ -128,8 +174,8 @@ export interface Finding {
 export const hasOnlyFieldDifferences = ({ differences }: Finding): boolean =>
   differences.length > 0 && differences.every(({ path }) => path !== "");
 /**
- * Returns whether the finding could also come from a race that occurs without faults: only values differ, and no rule
- * is violated.
+ * Returns whether the finding could also come from a race that occurs without faults: only values differ, and none of the
+ * differences comes from a dedicated check.
  */
 export const mayBeRace = (finding: Finding): boolean =>
   hasOnlyFieldDifferences(finding) && !finding.differences.some(({ breaksRule }) => breaksRule);

@@ -2,32 +2,44 @@ import { type FaultKind, formatShortDuration, getFaultDefinition, type ObjectVer
 import { type Baseline, isSameWatch } from "./baseline.js";
 import type { Phase, Plan, PlannedFault, WatchTarget } from "./types.js";
 
-// Generates the fault plans with which `trimast try` breaks, silences or delays watches. Plans are derived from the
-// baseline, which records the user's test steps without faults. Step 0 is the controller's startup, and "it" in a plan's
-// description is the controller under test.
+// Generates the fault plans with which `trimast try` breaks, silences or delays the watches of a controller under test. In a
+// plan's description, "its watch" is that controller's.
+//
+// The plans are derived from the baseline, which records several runs of the user's test steps without faults. Step 0 is the
+// controller's startup. `run[n]` (a `Phase`) records what happened during step n of one run, and `checkpoints[n]` is the state at
+// the end of step n on which all runs agree. A watch's `side` is the server that it uses: the Kubernetes API ("api") or etcd.
 
 /** This delay gives the controller time to act on events of other resources first. */
 const WATCH_DELAY_MS = 1_500;
 
+/** The faults that terminate a watch, each with the words that describe it in a plan. */
 const ENDING_DESCRIPTIONS = {
+  // The server closes the stream, and the client can resume the watch.
   "watch-end": "ends",
+  // The stream is aborted with an error, and the client can resume the watch.
   "watch-reset": "is reset",
+  // The watch, and any attempt to resume it, gets a 410 error event, or a compaction error from etcd.
   "watch-expire": "expires",
+  // The server closes the stream, and answers an attempt to resume the watch with the HTTP status 410.
   "watch-gone": "ends, and cannot be resumed",
 } as const satisfies Partial<Record<FaultKind, string>>;
 type Ending = keyof typeof ENDING_DESCRIPTIONS;
 
+/** Creates a fault for this watch. The resource "*" stands for all resources, and gives a fault without a target. */
 export const createWatchFault = (kind: FaultKind, { side, resource }: WatchTarget): PlannedFault => ({
   kind,
   side,
   ...(resource !== "*" && { target: resource }),
 });
-/** Returns the object versions that this watch delivered during a phase, which is one step of a run. */
-const findSentEvents = (phase: Phase | undefined, watch: WatchTarget): readonly ObjectVersion[] =>
+/** Returns the object versions that this watch delivered during one step. Each "sent" event lists them in `shown`. */
+const findDeliveredObjects = (phase: Phase | undefined, watch: WatchTarget): readonly ObjectVersion[] =>
   (phase?.events ?? []).flatMap((event) => (event.kind === "sent" && isSameWatch(event, watch) ? event.shown : []));
 
-/** Breaks the watch once, and twice in a row: the second break hits a client that has just reconnected. */
-function breakPlans(watch: WatchTarget, step: number): readonly Plan[] {
+/**
+ * Returns plans that disconnect the watch before the step, either once or twice in a row (`times`). The second disconnection
+ * tests a client that has just reconnected.
+ */
+function createDisconnectPlans(watch: WatchTarget, step: number): readonly Plan[] {
   const when = step === 0 ? "at its start" : `before step ${step}`;
   return (["watch-end", "watch-reset"] as const).flatMap((kind) =>
     [1, 2].map((times) => ({
@@ -38,11 +50,16 @@ function breakPlans(watch: WatchTarget, step: number): readonly Plan[] {
   );
 }
 
-/** Withholds the watch's events during these steps, and then ends the watch without delivering them. */
-function withholdEventsPlan(watch: WatchTarget, [from, to]: readonly [number, number], ending: Ending): Plan {
+/**
+ * Returns a plan that withholds the watch's events during these steps ("hold"), and then terminates the watch with `ending`,
+ * without delivering them ("release").
+ */
+function createSilencePlan(watch: WatchTarget, [from, to]: readonly [number, number], ending: Ending): Plan {
   const steps = from === to ? `step ${from}` : `steps ${from} to ${to}`;
+  // If the watch can be resumed, the plan mainly tests the silence, so it is classified under that kind.
+  const isResumable = ending === "watch-end" || ending === "watch-reset";
   return {
-    kind: ending === "watch-end" || ending === "watch-reset" ? "watch-silent" : ending,
+    kind: isResumable ? "watch-silent" : ending,
     text: `its watch of ${watch.resource} is silent during ${steps}, then ${ENDING_DESCRIPTIONS[ending]}`,
     actions: [
       { before: from, do: "hold", watch },
@@ -51,67 +68,78 @@ function withholdEventsPlan(watch: WatchTarget, [from, to]: readonly [number, nu
   };
 }
 
-/** Returns the pairs of steps that create and delete an object, or delete and recreate it. A client that misses both sees the same names. */
+/**
+ * Returns the pairs of steps in which the first creates an object and the second deletes it, or the first deletes it and the
+ * second recreates it. A client that misses the events of both steps cannot detect them by comparing the names in a new list with
+ * those in its cache.
+ */
 export function findCreateDeletePairs(run: readonly Phase[], watch: WatchTarget): readonly (readonly [number, number])[] {
-  const last = new Map<string, { readonly step: number; readonly isGone: boolean }>();
+  // The step that last created or deleted each object, by name.
+  const lastTransitions = new Map<string, { readonly step: number; readonly isDeleted: boolean }>();
   const pairs = new Map<string, readonly [number, number]>();
   for (const [step, phase] of run.entries()) {
-    for (const { name, isGone = false } of findSentEvents(phase, watch)) {
-      const before = last.get(name);
-      if (before?.isGone === isGone) continue;
-      if (before !== undefined && before.step > 0 && before.step < step) pairs.set(`${before.step} ${step}`, [before.step, step]);
-      last.set(name, { step, isGone });
+    for (const { name, isGone: isDeleted = false } of findDeliveredObjects(phase, watch)) {
+      const previous = lastTransitions.get(name);
+      if (previous?.isDeleted === isDeleted) continue;
+      if (previous !== undefined && previous.step > 0 && previous.step < step) pairs.set(`${previous.step} ${step}`, [previous.step, step]);
+      lastTransitions.set(name, { step, isDeleted });
     }
   }
   return [...pairs.values()];
 }
 
-/** Returns the steps during which this watch was already open and delivered events. */
+/** Returns the steps during which this watch delivered events, if it was already open at the end of the previous step. */
 export const stepsWithEvents = (watch: WatchTarget, { runs: [run = []], checkpoints }: Baseline): readonly number[] =>
   [...run.keys()].filter(
-    (step) => checkpoints[step - 1]?.watches.some((open) => isSameWatch(open, watch)) && findSentEvents(run[step], watch).length > 0,
+    (step) => checkpoints[step - 1]?.watches.some((open) => isSameWatch(open, watch)) && findDeliveredObjects(run[step], watch).length > 0,
   );
 
-function plansForWatch(watch: WatchTarget, baseline: Baseline): readonly Plan[] {
+function createPlansForWatch(watch: WatchTarget, baseline: Baseline): readonly Plan[] {
   const {
     runs: [run = []],
     checkpoints,
   } = baseline;
   const steps = stepsWithEvents(watch, baseline);
   const pairs = findCreateDeletePairs(run, watch).filter(([from]) => steps.includes(from));
-  const delayPlan = (step: number): Plan => ({
+  const createDelayPlan = (step: number): Plan => ({
     kind: "watch-late",
     text: `its watch of ${watch.resource} is ${formatShortDuration(WATCH_DELAY_MS)} late during step ${step}`,
     actions: [
       { before: step, do: "set", fault: { ...createWatchFault("watch-late", watch), delayMs: WATCH_DELAY_MS, forMs: WATCH_DELAY_MS } },
     ],
   });
+  // Only an API watch can be reset, so an etcd watch is closed instead.
   const endings: readonly Ending[] = ["watch-expire", "watch-gone", watch.side === "api" ? "watch-reset" : "watch-end"];
+  // A delay reorders events only if the controller has another watch open.
+  const stepsWithOtherWatches = steps.filter((step) => (checkpoints[step - 1]?.watches.length ?? 0) > 1);
   return [
-    ...pairs.flatMap((pair) => [withholdEventsPlan(watch, pair, "watch-expire"), withholdEventsPlan(watch, pair, "watch-gone")]),
-    // Test later steps first: resuming from a wrong revision replays more events there.
+    ...pairs.flatMap((pair) => [createSilencePlan(watch, pair, "watch-expire"), createSilencePlan(watch, pair, "watch-gone")]),
+    // Test later steps first, because a client that resumes from too old a revision then receives more events a second time.
     ...steps
       .toReversed()
-      .flatMap((step) => [...breakPlans(watch, step), ...endings.map((ending) => withholdEventsPlan(watch, [step, step], ending))]),
-    ...breakPlans(watch, 0),
-    ...steps.filter((step) => (checkpoints[step - 1]?.watches.length ?? 0) > 1).map(delayPlan),
+      .flatMap((step) => [
+        ...createDisconnectPlans(watch, step),
+        ...endings.map((ending) => createSilencePlan(watch, [step, step], ending)),
+      ]),
+    ...createDisconnectPlans(watch, 0),
+    ...stepsWithOtherWatches.map(createDelayPlan),
   ].filter(({ actions }) =>
-    // Keep only the faults that exist for this watch's server (`side`), which is the Kubernetes API or the etcd store.
+    // Keep only the plans whose faults are all defined for this watch's server.
     actions.every((action) => !("fault" in action) || getFaultDefinition(action.fault.kind)[watch.side] !== undefined),
   );
 }
 
-/** Returns the distinct watches that every baseline run had open at the end of some step (a checkpoint). */
+/** Returns the distinct watches that every baseline run had open at the end of some step. */
 export function listWatches({ checkpoints }: Baseline): readonly WatchTarget[] {
   const all = checkpoints.flatMap(({ watches }) => watches);
   return all.filter((watch, i) => all.findIndex((other) => isSameWatch(watch, other)) === i);
 }
 
-/** Watches that carry more events come first. */
+/** Returns the plans for all watches. Those for the watches that delivered the most events after startup come first. */
 export function watchPlans(baseline: Baseline): readonly Plan[] {
   const countEvents = (watch: WatchTarget): number =>
-    (baseline.runs[0] ?? []).slice(1).flatMap((phase) => findSentEvents(phase, watch)).length;
+    (baseline.runs[0] ?? []).slice(1).flatMap((phase) => findDeliveredObjects(phase, watch)).length;
   return listWatches(baseline)
     .toSorted((a, b) => countEvents(b) - countEvents(a))
-    .flatMap((watch) => plansForWatch(watch, baseline));
+    .flatMap((watch) => createPlansForWatch(watch, baseline));
 }

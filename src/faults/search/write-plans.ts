@@ -4,8 +4,8 @@ import { type Baseline, isSameWatch, keyPrefixOf, selectReconcileWrites, toSnaps
 import type { Plan, PlannedFault } from "./types.js";
 
 // Generates the fault plans with which `trimast try` injects a fault at one write of the controller under test. The
-// writes are taken from the baseline, which records the user's test steps without faults. In a plan's description, "it"
-// is the controller, and "a rival" is a simulated competing writer.
+// writes are taken from the baseline, which records several runs of the user's test steps without faults. A run has one phase for
+// the controller's startup and one for each step.
 
 /**
  * How long the watch event for the controller's own write is delayed. It is long enough that frameworks assume their
@@ -20,11 +20,16 @@ export interface WriteTarget {
   readonly write: Write;
   /** Identifies the write as "the n-th update of this object". An index among all requests would not hit the same write in every run. */
   readonly trigger: Trigger;
+  /** Names the write in a plan's description, for example: write 2, "update configmaps/default/app" */
   readonly text: string;
   /** More writes follow in the same step, so this write leaves an intermediate state. */
   readonly isIntermediate: boolean;
 }
 
+/**
+ * Builds the description of a plan for each kind of fault. "Its" refers to the controller, and "a rival" is a simulated competing
+ * writer. `write` is a WriteTarget's `text`, so a result reads: its write 2, "create pods/default/a", fails
+ */
 const PLAN_TEXTS: Partial<Record<FaultKind, (write: string) => string>> = {
   kill: (write) => `killed after its ${write}`,
   "kill-before": (write) => `killed before its ${write}, is stored`,
@@ -32,8 +37,10 @@ const PLAN_TEXTS: Partial<Record<FaultKind, (write: string) => string>> = {
   "write-cut": (write) => `its ${write}, is stored and its stream is reset`,
   "write-error": (write) => `its ${write}, fails`,
   "write-throttle": (write) => `its ${write}, is refused: too many requests`,
+  // The write fails with a conflict, as if the rival had changed the object first.
   "write-conflict": (write) => `a rival is faster than its ${write}`,
   "write-rival": (write) => `a rival annotates the object just before its ${write}`,
+  // The watch event for the write reaches the controller late.
   "echo-late": (write) => `its ${write}, comes back ${formatShortDuration(OWN_EVENT_DELAY_MS)} late while a rival writes`,
   "kill-leader": (write) => `the leader is killed at its ${write}`,
 };
@@ -62,6 +69,7 @@ export function findWriteTargets(baseline: Baseline): readonly WriteTarget[] {
   const stored = runs.map((run) =>
     run.flatMap(({ events }) => events).filter((event) => event.kind === "write" && event.outcome === "stored"),
   );
+  // Writes for leader election and other bookkeeping (to the objects in `locks`) are not targeted.
   const phases = (runs[0] ?? []).map(({ events }) => selectReconcileWrites(events, locks));
   return phases.flat().flatMap((write, i) => {
     const trigger = createTrigger(write, baseline);
@@ -87,6 +95,7 @@ function appliesToWrite(kind: FaultKind, { write }: WriteTarget, { checkpoints }
   if (kind === "write-rival") return write.verb === "update" && write.subresource === "";
   if (kind === "write-conflict") return write.verb === "update" || write.verb === "patch" || write.comparesVersion === true;
   // `echo-late` delays the watch event for the controller's own write, so the controller must watch what it wrote.
+  // Each checkpoint lists the watches that were open at the end of one phase.
   return kind !== "echo-late" || checkpoints.some(({ watches }) => watches.some((watch) => isSameWatch(watch, write)));
 }
 
@@ -100,6 +109,10 @@ function priorityOfWrite({ write, isIntermediate }: WriteTarget): number {
   return priority;
 }
 
+/**
+ * Returns a plan for each write and each kind of fault that applies to it, followed by plans in which a write keeps failing for
+ * OUTAGE_MS. Every fault is injected before the controller starts (`before: 0`), and then waits for its write.
+ */
 export function writePlans(baseline: Baseline): readonly Plan[] {
   const writeTargets = findWriteTargets(baseline).toSorted((a, b) => priorityOfWrite(b) - priorityOfWrite(a));
   const singleFaultPlans = Object.entries(PLAN_TEXTS).flatMap(([name, describePlan]) => {

@@ -13,7 +13,10 @@ export function withClientFaults(deps: StoreFaultDependencies): EtcdApi {
   const { api, injector } = deps;
   const tokens = new ExpiredTokens(injector);
   const calls = new FaultInjectingCalls(deps, tokens);
+  // The outcome of each observed call is reported to the injector, to measure errors and outages as clients see them.
   const responses = new ResponseReporter(injector);
+  const trackRead = <T>(context: CallContext, call: Promise<T>): Promise<T> => responses.track(context, false, call);
+  const trackWrite = <T>(context: CallContext, call: Promise<T>): Promise<T> => responses.track(context, true, call);
   /**
    * Returns the caller's name if its calls are recorded or targeted by a fault. Otherwise the call goes straight to the
    * store.
@@ -29,7 +32,7 @@ export function withClientFaults(deps: StoreFaultDependencies): EtcdApi {
     ...passThroughMethods(api),
     range: (context, request) => {
       const user = findObservedUser(context);
-      return user === undefined ? api.range(context, request) : responses.track(context, false, calls.range(user, context, request));
+      return user === undefined ? api.range(context, request) : trackRead(context, calls.range(user, context, request));
     },
     put: (context, request) => {
       const user = findObservedUser(context);
@@ -47,18 +50,18 @@ export function withClientFaults(deps: StoreFaultDependencies): EtcdApi {
     },
     leaseGrant: (context, request) => {
       const user = findObservedUser(context);
-      return user === undefined ? api.leaseGrant(context, request) : responses.track(context, true, calls.grant(user, context, request));
+      return user === undefined ? api.leaseGrant(context, request) : trackWrite(context, calls.grant(user, context, request));
     },
     leaseKeepAlive: (context, id) => {
       const user = findObservedUser(context);
-      return user === undefined ? api.leaseKeepAlive(context, id) : responses.track(context, false, calls.renew(user, context, id));
+      return user === undefined ? api.leaseKeepAlive(context, id) : trackRead(context, calls.renew(user, context, id));
     },
     leaseRevoke: (context, id) => {
       const user = findObservedUser(context);
       if (user === undefined) return api.leaseRevoke(context, id);
       // `admit` applies the faults that precede any call: an expired token and a missing leader.
       const revocation = calls.admit(describeStoreCall(user, "revoke"), context).then(() => api.leaseRevoke(context, id));
-      return responses.track(context, true, revocation);
+      return trackWrite(context, revocation);
     },
     watch: (context, sink) => {
       const user = findObservedUser(context);
@@ -79,12 +82,12 @@ function openKeepAlive(deps: StoreFaultDependencies, context: CallContext, end: 
   const user = identifyUser(deps, context);
   // `take` returns the `no-leader` fault that applies to this call, if any, and counts it as used.
   if (injector.isActive && injector.take("call", describeStoreCall(user, "renew"))) throw new EtcdError("noLeader");
-  const monitor = api.openKeepAlive?.(context, end);
+  const storeStream = api.openKeepAlive?.(context, end);
   const stopListening = onNoLeader(deps, user, () => end(new EtcdError("noLeader")));
   return {
     stop: () => {
       stopListening();
-      monitor?.stop();
+      storeStream?.stop();
     },
   };
 }

@@ -28,17 +28,30 @@ import {
 } from "./subjects.js";
 import type { ExpiredTokens } from "./tokens.js";
 
-// Injects faults into the store's unary etcd calls, and records these calls in the injector's request log.
-// `injector.take(point, call)` returns the fault that applies to a call at that point, if any, and counts it as used. A
-// call's `subject` is its user, verb and keys, by which faults are matched.
+// Injects faults into the store's unary etcd calls, to test how clients cope with them. It also records each call in
+// the injector's request log, from which tests check the client's behavior.
+//
+// Each kind of fault applies at one injection point in the handling of a call. `injector.take(point, attributes)` returns
+// a fault that is set for that point and matches the call's user, verb and keys, if any, and counts one use of it.
+//
+//   Point           Reached                         Kinds of fault
+//   "call"          at the start of a call          no-leader
+//   "read"          before a range request          read-error
+//   "page"          before a later page of a list   page-error, page-expire
+//   "write"         before a write                  write-error, write-throttle, write-conflict, kill-before
+//   "stored write"  after a write changed a key     write-timeout, kill, kill-leader
+//   "renewal"       before a lease keep-alive       lease-end, renewals-withheld
 
 export interface StoreFaultDependencies {
   readonly api: EtcdApi;
   readonly injector: Injector;
   readonly clock: Clock;
-  /** The member's authentication, which resolves tokens to users. `on` says whether it is enabled. */
+  /** The etcd member's authenticator. `on` is true if authentication is enabled. `identify` returns the caller, or a promise for it. */
   readonly gate: { readonly on: boolean; identify(context: CallContext): Soon<{ readonly user: string } | undefined> };
-  /** The user of calls without credentials. It defaults to system:anonymous. */
+  /**
+   * The user to which calls without credentials are attributed. Tests open a separate port for each client and set this,
+   * to tell the clients apart. It defaults to system:anonymous.
+   */
   readonly portUser?: string;
 }
 
@@ -57,6 +70,7 @@ export function identifyUser({ gate, portUser = ANONYMOUS_USER }: StoreFaultDepe
 
 /** How long etcd lets a request wait for a leader, with its default election timeout. */
 const LEADER_WAIT_MS = 7_000;
+/** The errors with which faults at the point "write" reject a write. */
 const ERROR_CODES: Partial<Record<FaultKind, EtcdCode>> = {
   "kill-before": "timeout",
   "write-error": "timeoutLeaderFail",
@@ -68,7 +82,7 @@ export const isServerError = (error: unknown): boolean =>
 
 type Write = PutRequest | DeleteRangeRequest | TxnRequest;
 
-/** Handles the calls of a user that is observed, or targeted by a fault. */
+/** Forwards calls to the store, and injects faults into them. It is used only for users whose calls are recorded or targeted by a fault. */
 export class FaultInjectingCalls {
   readonly #deps: StoreFaultDependencies;
   readonly #tokens: ExpiredTokens;
@@ -78,18 +92,19 @@ export class FaultInjectingCalls {
   }
 
   async range(user: string, context: CallContext, request: RangeRequest): ReturnType<EtcdApi["range"]> {
-    const subject = describeStoreCall(user, "range", formatRange(request));
+    const attributes = describeStoreCall(user, "range", formatRange(request));
     const { injector } = this.#deps;
-    this.#checkToken(subject, context);
-    if (!request.serializable) await this.#injectNoLeader(subject, context);
+    this.#checkToken(attributes, context);
+    if (!request.serializable) await this.#injectNoLeader(attributes, context);
     // Clients request the later pages of a list with a limit and the first page's revision.
     const isPaged = request.limit > 0 && request.revision > 0;
-    const activeFault = injector.take("read", subject) ?? (isPaged ? injector.take("page", subject) : undefined);
+    const activeFault = injector.take("read", attributes) ?? (isPaged ? injector.take("page", attributes) : undefined);
     if (activeFault !== undefined) throw new EtcdError(activeFault.fault.kind === "page-expire" ? "compacted" : "timeout");
     const result = await this.#deps.api.range(context, request);
     const returnedVersions = result.kvs.slice(0, OBJECTS_PER_EVENT_MAX).map(toObjectVersion);
     const { revision } = result.header;
-    injector.record(subject, {
+    // The log entry lists the key versions that the client received (`shown`), and the range and revision that were read.
+    injector.record(attributes, {
       kind: "read",
       shown: returnedVersions,
       revision,
@@ -99,6 +114,7 @@ export class FaultInjectingCalls {
     return result;
   }
 
+  /** Handles a put, a delete or a transaction, even a read-only one. `execute` passes the request to the store. */
   async write<T extends OpResult>(
     user: string,
     context: CallContext,
@@ -107,34 +123,40 @@ export class FaultInjectingCalls {
   ): Promise<WithHeader<T>> {
     const { injector, clock } = this.#deps;
     const startMs = clock.monotonicMs();
+    // The request log has a duration only for writes that stored nothing.
     const elapsed = () => ({ tookMs: clock.monotonicMs() - startMs });
     const writtenRange = findFirstWrittenRange(request);
-    const subject = describeStoreCall(
+    const attributes = describeStoreCall(
       user,
       request.kind === "deleteRange" ? "delete" : request.kind,
       writtenRange && formatRange(writtenRange),
     );
-    const result = await this.#injectBeforeWrite(subject, context, writtenRange && request)
+    const isReadOnly = writtenRange === undefined;
+    const result = await this.#injectBeforeWrite(attributes, context, isReadOnly ? undefined : request)
       .then(execute)
       .catch((error: unknown) => {
-        injector.record(subject, { kind: "write", outcome: isServerError(error) ? "failed" : "refused", changed: [], ...elapsed() });
+        // "failed" means a server error that may be transient, and "refused" an error in the request itself.
+        injector.record(attributes, { kind: "write", outcome: isServerError(error) ? "failed" : "refused", changed: [], ...elapsed() });
         throw error;
       });
     const { revision } = result.header;
-    for (const [range, read] of listReadRanges(request, result)) {
-      const coverage = read && describeCoverage(range, read, revision);
+    // Record each range request in a transaction as a read, without the returned key versions. Only those in the executed
+    // branch have a result.
+    for (const [range, rangeResult] of listReadRanges(request, result)) {
+      const coverage = rangeResult && describeCoverage(range, rangeResult, revision);
       injector.record(describeStoreCall(user, "txn", formatRange(range)), { kind: "read", shown: [], revision, ...coverage });
     }
-    if (writtenRange === undefined) return result;
+    if (isReadOnly) return result;
     const changed = listChanges(request, result, revision);
-    injector.record(subject, {
+    injector.record(attributes, {
       kind: "write",
       outcome: changed.length > 0 ? "stored" : "unchanged",
       changed,
       ...(changed.length === 0 && elapsed()),
       ...(findVersionComparison(request) && { comparesVersion: true }),
     });
-    const activeFault = changed.length > 0 ? injector.takeStored(subject) : undefined;
+    // `takeStored` is `take` for the point "stored write".
+    const activeFault = changed.length > 0 ? injector.takeStored(attributes) : undefined;
     if (activeFault?.fault.kind === "write-timeout") throw new EtcdError("timeout");
     // The other faults at this point kill the client or the leader, so the response is withheld until the fault ends.
     if (activeFault !== undefined) await this.#waitForFaultEnd(activeFault, context);
@@ -142,47 +164,50 @@ export class FaultInjectingCalls {
   }
 
   async grant(user: string, context: CallContext, request: Parameters<EtcdApi["leaseGrant"]>[1]): ReturnType<EtcdApi["leaseGrant"]> {
-    const subject = describeStoreCall(user, "grant");
-    await this.admit(subject, context);
+    const attributes = describeStoreCall(user, "grant");
+    await this.admit(attributes, context);
     const result = await this.#deps.api.leaseGrant(context, request);
-    this.#deps.injector.record(subject, { kind: "lease granted", lease: hexId(result.id), ttlSeconds: result.ttl });
+    this.#deps.injector.record(attributes, { kind: "lease granted", lease: hexId(result.id), ttlSeconds: result.ttl });
     return result;
   }
 
   async renew(user: string, context: CallContext, id: LeaseId): ReturnType<EtcdApi["leaseKeepAlive"]> {
     const { api, injector } = this.#deps;
-    const subject = describeStoreCall(user, "renew");
-    injector.record(subject, { kind: "lease renewal", lease: hexId(id) });
-    await this.#injectNoLeader(subject, context);
-    const activeFault = injector.take("renewal", subject);
-    // Ignore errors: the renewal itself reports a lease that is already gone or belongs to another user.
+    const attributes = describeStoreCall(user, "renew");
+    injector.record(attributes, { kind: "lease renewal", lease: hexId(id) });
+    await this.#injectNoLeader(attributes, context);
+    const activeFault = injector.take("renewal", attributes);
+    // "lease-end" revokes the lease, and "renewals-withheld" delays the renewal until the fault ends. Errors from the
+    // revocation are ignored, because the renewal itself reports a lease that is already gone or belongs to another user.
     if (activeFault?.fault.kind === "lease-end") await api.leaseRevoke(context, id).catch(() => undefined);
     else if (activeFault !== undefined) await activeFault.ended(context.signal);
     return api.leaseKeepAlive(context, id);
   }
 
   /** Applies the faults that precede any call: an expired token and a missing leader. */
-  async admit(subject: RequestAttributes, context: CallContext): Promise<void> {
-    this.#checkToken(subject, context);
-    await this.#injectNoLeader(subject, context);
+  async admit(attributes: RequestAttributes, context: CallContext): Promise<void> {
+    this.#checkToken(attributes, context);
+    await this.#injectNoLeader(attributes, context);
   }
   #checkToken({ user }: RequestAttributes, context: CallContext): void {
     if (this.#tokens.shouldReject(user, context)) throw new EtcdError("invalidAuthToken");
   }
   /** Acts like a member without a leader: rejects a call that requires a leader, and makes any other call wait. */
-  async #injectNoLeader(subject: RequestAttributes, context: CallContext): Promise<void> {
-    const activeFault = this.#deps.injector.take("call", subject);
+  async #injectNoLeader(attributes: RequestAttributes, context: CallContext): Promise<void> {
+    const activeFault = this.#deps.injector.take("call", attributes);
     if (activeFault === undefined) return;
     if (context.requireLeader) throw new EtcdError("noLeader");
     await this.#waitForFaultEnd(activeFault, context, LEADER_WAIT_MS);
   }
 
   /** `write` is undefined for a read-only transaction. */
-  async #injectBeforeWrite(subject: RequestAttributes, context: CallContext, write: Write | undefined): Promise<void> {
-    await this.admit(subject, context);
+  async #injectBeforeWrite(attributes: RequestAttributes, context: CallContext, write: Write | undefined): Promise<void> {
+    await this.admit(attributes, context);
     if (write === undefined) return;
     const comparison = findVersionComparison(write);
-    const activeFault = this.#deps.injector.take("write", subject, (kind) => kind !== "write-conflict" || comparison !== undefined);
+    // A conflict can only be injected into a transaction that compares a key's version.
+    const isApplicable = (kind: FaultKind): boolean => kind !== "write-conflict" || comparison !== undefined;
+    const activeFault = this.#deps.injector.take("write", attributes, isApplicable);
     // `kill-before` holds the write back while the client is being killed, and then rejects it.
     if (activeFault?.fault.kind === "kill-before") await this.#waitForFaultEnd(activeFault, context);
     const errorCode = activeFault && ERROR_CODES[activeFault.fault.kind];
@@ -214,6 +239,7 @@ export class FaultInjectingCalls {
   }
 }
 
+/** Returns the comparison with which a transaction checks an existing key's version or modification revision, if it has one. */
 const findVersionComparison = (write: Write): TxnRequest["compare"][number] | undefined =>
   write.kind === "txn"
     ? write.compare.find(({ target }) => (target.kind === "mod" || target.kind === "version") && target.number > 0)

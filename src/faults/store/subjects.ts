@@ -21,12 +21,13 @@ export function formatRange({ key, rangeEnd }: KeyRange): string {
   if (rangeEnd.length === 1 && rangeEnd[0] === 0) return "*";
   let prefixLength = 0;
   while (prefixLength < key.length && key[prefixLength] === rangeEnd[prefixLength]) prefixLength++;
+  // As in etcd, the range of all keys with a prefix ends at that prefix with its last byte incremented.
   const isPrefix =
     prefixLength === key.length - 1 && rangeEnd.length === key.length && rangeEnd[prefixLength] === (key[prefixLength] ?? 0) + 1;
   return `${formatKey(isPrefix ? key : key.subarray(0, prefixLength))}*`;
 }
 
-/** Returns undefined if a key is too long to be recorded. */
+/** Converts an etcd key range to its recorded form, a `Scope`. Returns undefined if a key is too long to be recorded. */
 export function toScope({ key, rangeEnd }: KeyRange): Scope | undefined {
   if (Math.max(key.length, rangeEnd.length) > KEY_BYTES_MAX) return undefined;
   if (rangeEnd.length === 0) return singleKeyScope(latin1(key));
@@ -46,6 +47,7 @@ export function describeCoverage(
   return scope === undefined ? {} : { covers: { scope, revision, ...(isPartial && { isPartial }) } };
 }
 
+/** Describes an etcd call. `side` distinguishes it from a request to the Kubernetes API. `resource` is the formatted key or range. */
 export const describeStoreCall = (user: string, verb: string, resource = ""): RequestAttributes => ({
   side: "store",
   user,

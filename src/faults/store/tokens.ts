@@ -23,11 +23,11 @@ export class ExpiredTokens {
   shouldReject(user: string, { token }: CallContext): boolean {
     if (token === undefined) return false;
     if (this.#expired.has(token)) return true;
-    const subject = describeStoreCall(user, "authenticate");
-    if (token !== this.#lastToken) this.#injector.record(subject, { kind: "new token" });
+    const requestAttributes = describeStoreCall(user, "authenticate");
+    if (token !== this.#lastToken) this.#injector.record(requestAttributes, { kind: "new token" });
     this.#lastToken = token;
     // `take` returns the matching fault, if any, and counts it as used.
-    const activeFault = this.#injector.take("token", subject);
+    const activeFault = this.#injector.take("token", requestAttributes);
     if (activeFault === undefined) return false;
     this.#expired.add(token);
     activeFault.whenEnded(() => this.#expired.delete(token));

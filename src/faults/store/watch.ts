@@ -13,9 +13,15 @@ import type { ObjectVersion, WatchEnd, WatchStart, WatchSubject } from "../table
 import { identifyUser, type StoreFaultDependencies } from "./calls.js";
 import { describeStoreCall, formatRange, toObjectVersion, toScope } from "./subjects.js";
 
-// Injects faults into the store's etcd watch streams. Each watcher's events pass through a `WatchGate`, with which the
-// fault injector records or delays them, or ends the watch.
+// Injects faults into the store's etcd watch streams, to test how clients cope with them. The fault injector holds the faults that
+// are currently set, and keeps a journal of what each client did and received. It creates a `WatchGate` for each watcher. All of the
+// watcher's events pass through that gate, which records them in the journal, and which a fault can use to delay them or to end
+// the watch.
+//
+// A "subject" describes a request (its user, verb and key range). The injector matches faults against it, and a fault "hits" a
+// request when it affects it. While `injector.isActive` is false, no fault is set and nothing is recorded, so the gates are bypassed.
 
+/** A create request to which the store has not responded yet. */
 interface PendingCreate {
   readonly subject: WatchSubject;
   readonly request: WatchCreateRequest;
@@ -33,12 +39,16 @@ const toEventVersion = (event: WatchEvent): ObjectVersion => ({
 });
 const estimateBytes = ({ kv, prevKv }: WatchEvent): number => EVENT_BYTES + kv.key.length + kv.value.length + (prevKv?.value.length ?? 0);
 
+/**
+ * Describes a new watch for the journal. `present` is the store's revision when the watch was opened. `scope` is the watched key
+ * range, and its field `omits` lists the event types that the client has filtered out.
+ */
 function describeWatchStart(request: WatchCreateRequest, currentRevision: number): WatchStart {
-  const keys = toScope(request);
+  const keyRange = toScope(request);
   const omits = request.filters.map((filter) => (filter === "noPut" ? "put" : "delete"));
   return {
     present: currentRevision,
-    ...(keys && { scope: omits.length > 0 ? { ...keys, omits } : keys }),
+    ...(keyRange && { scope: omits.length > 0 ? { ...keyRange, omits } : keyRange }),
     ...(request.fragment && { acceptsFragments: true }),
   };
 }
@@ -47,14 +57,16 @@ function describeWatchStart(request: WatchCreateRequest, currentRevision: number
 export class FaultInjectingWatchStream implements WatchStream {
   readonly #deps: StoreFaultDependencies;
   readonly #user: string;
+  /** Sends responses to the client. */
   readonly #sink: WatchSink;
+  /** The store's real watch stream, which this class wraps. */
   readonly #source: WatchStream;
   /** The store responds to create requests in order. */
   readonly #pendingCreates: PendingCreate[] = [];
   readonly #watchers = new Map<bigint, Watcher>();
-  /** A fault canceled these watchers, so the store's own confirmation must not reach the client. */
+  /** A fault has canceled these watchers as compacted. The store's own cancel response for them must not reach the client. */
   readonly #expired = new Set<bigint>();
-  readonly #stopListening: (() => void) | undefined;
+  readonly #unsubscribeFromNoLeader: (() => void) | undefined;
   #isClosed = false;
 
   constructor(deps: StoreFaultDependencies, context: CallContext, sink: WatchSink) {
@@ -63,24 +75,28 @@ export class FaultInjectingWatchStream implements WatchStream {
     this.#user = identifyUser(deps, context);
     this.#sink = sink;
     const subject = describeStoreCall(this.#user, "watch");
-    // Reject the stream if a `no-leader` fault applies. `take` returns such a fault and counts it as used.
+    // A `no-leader` fault simulates a member without a leader, which rejects streams that require one. `take` looks for a fault that
+    // applies to every kind of call, as `no-leader` does, and counts a hit if it finds one.
     if (context.requireLeader && injector.isActive && injector.take("call", subject)) throw new EtcdError("noLeader");
     this.#source = api.watch(context, {
       deliver: (response) => this.#deliver(response),
       // `deliverAlike` is an optional fast path that sends one response to many watchers.
       ...(sink.deliverAlike && { deliverAlike: (response, ids) => this.#deliverToMany(response, ids) }),
       closed: (error) => {
-        const wasOpen = this.#finish("reset");
+        const wasOpen = this.#markClosed("reset");
         if (wasOpen) sink.closed(error);
       },
     });
-    if (context.requireLeader && !this.#isClosed) this.#stopListening = onNoLeader(deps, this.#user, () => this.#fail("noLeader", "reset"));
+    if (context.requireLeader && !this.#isClosed)
+      this.#unsubscribeFromNoLeader = onNoLeader(deps, this.#user, () => this.#closeWithError("noLeader", "reset"));
   }
 
   create(request: WatchCreateRequest): void {
     const subject = {
       ...describeStoreCall(this.#user, "watch", formatRange(request)),
+      // `selection` distinguishes watches of the same keys that have different event filters.
       selection: request.filters.join(),
+      // `after` is the revision after which the watch starts. Without it, the watch starts at the current revision.
       ...(request.startRevision > 0 && { after: request.startRevision - 1 }),
     };
     this.#pendingCreates.push({ subject, request });
@@ -99,7 +115,7 @@ export class FaultInjectingWatchStream implements WatchStream {
     this.#source.resume();
   }
   close(): void {
-    this.#finish("by the client");
+    this.#markClosed("by the client");
     this.#source.close();
   }
 
@@ -127,17 +143,20 @@ export class FaultInjectingWatchStream implements WatchStream {
     const pending = this.#pendingCreates.shift();
     this.#sink.deliver(response);
     const { injector } = this.#deps;
+    // A test may set this hook to count the responses that clients receive.
     injector.onResponse?.({ kind: "response", isWrite: false, isError: false });
     if (pending === undefined || response.canceled || this.#isClosed) return;
     const gate = injector.openWatch(pending.subject, {
-      // The client gets etcd's "server stopped" error either way. The second argument only says how the end is
-      // recorded.
-      end: () => this.#fail("stopped", "cleanly"),
-      reset: () => this.#fail("stopped", "reset"),
+      // A fault calls `end`, `reset` or `expire` to terminate the watch. The first two both close the whole stream with etcd's
+      // "server stopped" error, and differ only in the reason that the journal records.
+      end: () => this.#closeWithError("stopped", "cleanly"),
+      reset: () => this.#closeWithError("stopped", "reset"),
       expire: (revision) => this.#expire(response, revision),
+      // The number of bytes that the client has yet to read is not known at this layer.
       unreadBytes: () => 0,
     });
     this.#watchers.set(response.watchId, { gate, acceptsFragments: pending.request.fragment });
+    // `begin` records the watch in the journal, and applies the faults that are already set to it.
     if (injector.isActive) injector.begin(gate, describeWatchStart(pending.request, response.header.revision));
   }
   #onCanceled(response: WatchResponse): void {
@@ -150,6 +169,7 @@ export class FaultInjectingWatchStream implements WatchStream {
   #sendThroughGate({ gate, acceptsFragments }: Watcher, response: WatchResponse): void {
     const { events } = response;
     const send = (): void => {
+      // The `watch-fragments` fault splits a response into one fragment for each event.
       const isSplit = acceptsFragments && events.length > 1 && gate.isHitBy("watch-fragments");
       if (!isSplit) return this.#sink.deliver(response);
       for (const [i, event] of events.entries())
@@ -157,40 +177,50 @@ export class FaultInjectingWatchStream implements WatchStream {
     };
     const bytes = events.reduce((sum, event) => sum + estimateBytes(event), EVENT_BYTES);
     const progress = events.length === 0 ? response.header.revision : undefined;
+    // The gate calls `send` now, or later if a fault delays the watch. It then records the keys and revisions that the client
+    // received (`shown`). `isInitial` marks the initial state of a Kubernetes watch, which an etcd watch does not have.
     gate.pass({ shown: events.map(toEventVersion), isInitial: false, progress, bytes, send });
   }
 
+  /** Cancels one watcher with the response that etcd sends if the history before `revision` has been compacted. */
   #expire(created: WatchResponse, revision: number): void {
     const { watchId, header } = created;
     this.#watchers.delete(watchId);
     this.#expired.add(watchId);
     this.#sink.deliver({ ...created, header: { ...header, revision: 0 }, created: false, canceled: true, compactRevision: revision });
-    // Cancel later, because the store's current call is still creating the watcher.
+    // Defer the cancellation, because this method may run inside the store's call that creates the watcher.
     this.#deps.clock.soon(() => {
       if (!this.#isClosed) this.#source.cancel(watchId);
     });
   }
-  #fail(code: EtcdCode, how: WatchEnd): void {
-    if (!this.#finish(how)) return;
+  /** Closes the stream with the etcd error `code`. */
+  #closeWithError(code: EtcdCode, reason: WatchEnd): void {
+    if (!this.#markClosed(reason)) return;
     this.#sink.closed(new EtcdError(code));
     this.#deps.clock.soon(() => this.#source.close());
   }
-  /** Closes the gates of all watchers. Returns false if the stream was already closed. */
-  #finish(how: WatchEnd): boolean {
+  /**
+   * Marks the stream as closed, and closes the gates of all watchers. The journal records `reason` as the way in which each watch
+   * ended, such as "cleanly" or "by the client". Returns false if the stream was already closed.
+   */
+  #markClosed(reason: WatchEnd): boolean {
     if (this.#isClosed) return false;
     this.#isClosed = true;
-    this.#stopListening?.();
-    for (const { gate } of this.#watchers.values()) gate.close(how);
+    this.#unsubscribeFromNoLeader?.();
+    for (const { gate } of this.#watchers.values()) gate.close(reason);
     this.#watchers.clear();
     return true;
   }
 }
 
-/** Calls `end` when a `no-leader` fault is set for this user. Returns a function that unsubscribes. */
-export const onNoLeader = ({ injector }: StoreFaultDependencies, user: string, end: () => void): (() => void) =>
+/**
+ * Subscribes to newly set faults. If one is a `no-leader` fault that should hit this user's streams now (`isDue`), it counts the hit
+ * and calls `closeStream`. Returns a function that unsubscribes.
+ */
+export const onNoLeader = ({ injector }: StoreFaultDependencies, user: string, closeStream: () => void): (() => void) =>
   injector.onSet((activeFault) => {
     const subject = describeStoreCall(user, "stream");
     if (activeFault.fault.kind !== "no-leader" || !activeFault.isDue(subject)) return;
     injector.hit(activeFault, subject);
-    end();
+    closeStream();
   });

@@ -4,8 +4,11 @@ import type { Side } from "./kinds.js";
 // Defines the events and reports in which the fault injector records client activity. An event consists of a request's
 // attributes (user, verb and resource) and the details of what occurred. Each master keeps the events in a request log
 // (its journal), from which tests and `trimast try` check the client's behavior.
+//
+// A fault "hits" a request when it affects that request. The `side` of a request or watch says which server it went to: the
+// Kubernetes API ("api") or the etcd store ("store").
 
-/** Keys are truncated to this length, so that a journal does not keep a megabyte for each. */
+/** Keys are truncated to this length, because an etcd key can be a megabyte long, and a journal holds many of them. */
 export const KEY_BYTES_MAX = 256;
 
 /** One version of an object or key that was sent to a client. */
@@ -16,18 +19,21 @@ export interface ObjectVersion {
   readonly isGone?: true;
 }
 
-/** `failed` is a 429 or 5xx, which may be transient. `refused` is an error in the request itself. `unchanged` is a success that wrote nothing. */
+/**
+ * The result of a write. "stored" and "unchanged" are successes, with and without a change to the data. "refused" is an error in
+ * the request itself. "failed" is a 429 or 5xx, which may be transient.
+ */
 export type Outcome = "stored" | "unchanged" | "refused" | "failed";
 
-/** How the server ended a watch, or that the client did. */
+/** How a watch ended. The server closed it "cleanly", "reset" it, or reported its revision as "expired"; or the client closed it. */
 export type WatchEnd = "cleanly" | "reset" | "expired" | "by the client";
 
-/** The keys that a watch or a read covers. API objects are keys too. Each character of a key is one byte. */
+/** The keys that a watch or a read covers. For API objects, these are their storage keys. Each character is one byte. */
 export interface Scope {
   readonly start: string;
   /** The first key after the range. It is absent if the range has no end. */
   readonly end?: string;
-  /** Selectors of the API, as the client wrote them. */
+  /** The label selector and the field selector of an API request, as the client wrote them. */
   readonly labels?: string;
   readonly fields?: string;
   /** The types of event that a watch of the store has filtered out. */
@@ -48,20 +54,25 @@ export interface WatchStart {
   readonly scope?: Scope;
   /** Identifies the client software by the request's headers. Different values mean different clients, even for the same user. */
   readonly client?: string;
-  /** The master's current revision when the watch was opened. */
+  /** The revision at which the master's store was when the watch was opened. */
   readonly present?: number;
-  /** If set, the watch first sends the current state. "marked" means that a bookmark marks the end of that state. */
+  /** If set, the watch first sends the existing objects. A bookmark event follows them if it is "marked", but not if "unmarked". */
   readonly initial?: "marked" | "unmarked";
+  /** The client allows a large watch response to be split into several messages (etcd's `fragment` option). */
   readonly acceptsFragments?: true;
 }
 
-/** A response that was delivered before the client disconnected or timed out. `isError` means 429, 5xx or a gRPC equivalent. */
+/**
+ * A response that was delivered before the client disconnected or timed out. The injector reports responses separately from events,
+ * through its `onResponse` callback. `isError` means 429, 5xx or a gRPC equivalent.
+ */
 export interface Response {
   readonly kind: "response";
   readonly isWrite: boolean;
   readonly isError: boolean;
 }
 
+/** Describes a watch request: who sent it, and what it asks for. */
 export interface WatchSubject extends RequestAttributes {
   /** Holds the namespace and selectors of an API watch, or the event filters of a store watch. */
   readonly selection: string;
@@ -69,55 +80,65 @@ export interface WatchSubject extends RequestAttributes {
   readonly after?: number;
 }
 
-/**
- * Describes what occurred in an event. `shown` lists the object versions that the client received, and `changed` those
- * that it wrote.
- */
+/** Describes what occurred in an event. */
 export type EventDetails =
-  /** `revision` is set for a list, which shows all objects at that revision. `isPaged` is set if a fault on later pages could hit the read. */
   | {
       readonly kind: "read";
+      /** The object versions that the client received. */
       readonly shown: readonly ObjectVersion[];
+      /** For a list, this is the revision at which the objects were read. */
       readonly revision?: number;
+      /** The client listed with resourceVersion=0, which allows the server to return stale data. */
       readonly acceptsStale?: true;
+      /** The read is part of a paginated list. On the store side, this is set only from the second page on. */
       readonly isPaged?: true;
-      /** A fault that fails continuation requests truncated this page, to make the client request another. Only that request is a hit. */
+      /**
+       * The injector lowered the limit of this page, so that the client has to request another page, which a fault will then make
+       * fail. The shortened page itself does not count as a hit.
+       */
       readonly isShortened?: true;
       readonly covers?: ReadCoverage;
     }
-  /** The client read a discovery document, whose path is in `resource`, or used a different auth token than the previous call. */
+  /**
+   * "discovered" means that the client read a discovery document, whose path is in the event's `resource`. "new token" means that
+   * the client used a different auth token than in its previous call.
+   */
   | { readonly kind: "discovered" | "new token" }
   | {
       readonly kind: "write";
       readonly outcome: Outcome;
+      /** The object versions that the client wrote. */
       readonly changed: readonly ObjectVersion[];
-      /**
-       * For a deletion or an update without a resourceVersion, this describes the overwritten object: `revision` is
-       * when it got the content that it last had, and `createdAt` is the revision at which it was created.
-       */
-      readonly replaced?: { readonly revision: number; readonly createdAt: number };
-      /** This is set for a transaction that a competing write would make fail. */
+      /** Describes the previous version of the object. It is set for deletions, and for updates without a resourceVersion. */
+      readonly replaced?: {
+        /** The revision of the object's last change. For an update, changes to only its status or metadata do not count. */
+        readonly revision: number;
+        /** The revision (not the time) at which the object was created. */
+        readonly createdAt: number;
+      };
+      /** The write is an etcd transaction that compares a key's version or mod revision, so a concurrent write would make it fail. */
       readonly comparesVersion?: true;
       /**
-       * For an update whose body has managed fields, this shows whether it was based on a version that included the
-       * competing write that the `write-rival` fault injected.
+       * The `write-rival` fault simulates another client (the rival) that modifies the same object. This field is true if the body
+       * of an update includes the rival's change, judging by its managedFields. It is absent if the body has no managedFields.
        */
       readonly knowsRival?: boolean;
-      /** For a stored Lease, this is the new holder. */
+      /** For a successful write of a Kubernetes Lease, this is the Lease's holder after the write. */
       readonly holder?: string;
-      /** For a write that stored nothing, this is the time from its arrival to this event. */
+      /** For a write that stored nothing, this is the time from the arrival of the request to this event. */
       readonly tookMs?: number;
       readonly isDryRun?: true;
     }
   | { readonly kind: "lease granted"; readonly lease: string; readonly ttlSeconds?: number }
-  /** The client requested a renewal, whatever the result. */
+  /** The client asked to renew an etcd lease. This is recorded even if the renewal fails. */
   | { readonly kind: "lease renewal"; readonly lease: string }
-  /** `watch` numbers the watches of one injector. */
+  /** In this and the following events, `watch` is the ID of the watch, which is unique within one injector. */
   | ({ readonly kind: "watch opened"; readonly watch?: number } & WatchStart & Pick<WatchSubject, "selection" | "after">)
+  /** A watch sent the object versions in `shown`. `isInitial` means that they are existing objects, and not new changes. */
   | { readonly kind: "sent"; readonly watch?: number; readonly shown: readonly ObjectVersion[]; readonly isInitial?: true }
-  /** A bookmark or a progress notification: the watch has had all its events up to this revision. */
+  /** A bookmark or a progress notification: the watch has sent all its events up to this revision. */
   | { readonly kind: "progress"; readonly watch: number; readonly revision: number }
-  /** `sent` is the revision of the last change that was sent, and `unsent` that of the first change that was not. */
+  /** `sent` is the revision of the last change that the watch sent. `unsent` is the revision of the first change that it did not send. */
   | {
       readonly kind: "watch ended";
       readonly watch?: number;
@@ -128,7 +149,7 @@ export type EventDetails =
       /** The watch reached the timeout that the client had requested. */
       readonly isTimeout?: true;
     }
-  /** The fault with this ID affected the request. */
+  /** The fault with this ID hit the request. */
   | { readonly kind: "fault"; readonly fault: string }
   /** The client's process restarted, and has lost everything that it was sent. */
   | { readonly kind: "restarted" };
@@ -141,9 +162,9 @@ export interface FaultView extends ClientFault {
   /** The ID is the same on all masters. */
   readonly id: string;
   readonly hits: number;
-  /** In one master's report, this means that `hits` includes the hits on the other masters. */
+  /** If set, `hits` is the total for all masters, and not only for the master that made the report. */
   readonly isTotal?: true;
-  /** This is absent if the fault lasts until it is healed. */
+  /** The time until the fault ends. It is absent if the fault lasts until it is explicitly removed. */
   readonly leftMs?: number;
 }
 
@@ -153,6 +174,7 @@ export interface WatchView {
   readonly user: string;
   readonly resource: string;
   readonly selection: string;
+  /** How long the watch has been open. */
   readonly openMs: number;
   /** Age of the oldest event that a fault holds back. */
   readonly lagMs: number;
@@ -165,7 +187,7 @@ export interface WatchView {
 export interface ClientsReport {
   readonly faults: readonly FaultView[];
   readonly watches: readonly WatchView[];
-  /** Counts the open watches that exceeded the report's limit. */
+  /** The number of open watches that are omitted from `watches`, whose length is limited. */
   readonly watchesLeftOut: number;
   readonly events: readonly ClientEvent[];
   /** `events` is complete from this time on. It is absent if nothing is being recorded. */
@@ -187,6 +209,6 @@ export const isResourceRequest = ({ kind }: EventDetails): boolean =>
   !["sent", "progress", "lease renewal", "watch ended", "discovered", "new token"].includes(kind);
 
 export const LEASES = "leases.coordination.k8s.io";
-/** Writes of Leases and events only keep a client alive or report on it, and are not part of its work. */
+/** A controller writes Leases for leader election and Kubernetes Events for reporting. Neither is part of its reconciliation work. */
 export const isLeaseOrEvent = ({ side, resource }: Pick<RequestAttributes, "side" | "resource">): boolean =>
   side === "api" && (resource === LEASES || resource === "events" || resource === "events.events.k8s.io");

@@ -1,12 +1,12 @@
 import { FAULT_KINDS, type FaultKind, getFaultDefinition, isDiscoveryPath, isFaultKind, killsClient, type Side } from "./kinds.js";
 
 // Describes, matches and validates client faults: failures that are injected into the requests of one user, to test how
-// a controller copes with them. A fault applies to either the Kubernetes API or the store's etcd API (its `side`), and
-// "hits" a request when it affects it.
+// a controller copes with them. A fault's `side` is the interface that it applies to: the Kubernetes API ("api") or the
+// etcd API ("store"). A fault "hits" a request when it affects it. `kinds.ts` has a definition for each kind of fault.
 
 /** The user of requests without credentials, on both sides. */
 export const ANONYMOUS_USER = "system:anonymous";
-/** Node.js timers cannot be set much further ahead. */
+/** The longest delay or duration of a fault is 24 days, because Node.js timers cannot be set much further ahead. */
 export const FAULT_MS_MAX = 24 * 86_400_000;
 
 /** Identifies the caller and the target of a call. */
@@ -20,7 +20,7 @@ export interface RequestAttributes {
   readonly subresource: string;
   /** "namespace/name" or "name"; "" for collections, creations and the store. */
   readonly name: string;
-  /** A master or a node of the cluster made the call, whatever its user is. */
+  /** True if the caller is one of the cluster's own components (a control-plane process or a node), whichever user it acts as. */
   readonly isOwn?: true;
 }
 
@@ -34,15 +34,15 @@ export interface ClientFault {
   readonly verb?: string;
   readonly subresource?: string;
   readonly name?: string;
-  /** This many matching writes are stored before the fault hits. */
+  /** The fault lets this many matching writes succeed before it first hits. Writes that change nothing are not counted. */
   readonly skip?: number;
-  /** How often the fault hits. All watches that are open when it is set count as one hit. */
+  /** How many times the fault hits. All watches that are open when it is injected count as one hit together. */
   readonly times?: number;
   /** How long watch events are delayed, for the kinds that delay them. */
   readonly delayMs?: number;
   /** The revision of a simulated compaction or a stale list. */
   readonly revision?: number;
-  /** The fault ends after this time. Otherwise it lasts until its hits are used up or it is healed (ended by the user). */
+  /** The fault expires after this time. Without it, the fault lasts until its hits are used up or the user removes it. */
   readonly forMs?: number;
 }
 
@@ -55,19 +55,19 @@ export function isSameResource(side: Side, one: string, other: string): boolean 
 }
 
 /** Returns whether the call matches all filters of the fault. */
-export function matchesRequest(fault: ClientFault, subject: RequestAttributes): boolean {
+export function matchesRequest(fault: ClientFault, request: RequestAttributes): boolean {
   const { side, user, target, verb, subresource, name } = fault;
-  if (side !== subject.side || user !== subject.user) return false;
-  if (target !== undefined && !isSameResource(side, side === "api" ? target : `${withoutStar(target)}*`, subject.resource)) return false;
+  if (side !== request.side || user !== request.user) return false;
+  if (target !== undefined && !isSameResource(side, side === "api" ? target : `${withoutStar(target)}*`, request.resource)) return false;
   return (
-    (verb ?? subject.verb) === subject.verb &&
-    (subresource ?? subject.subresource) === subject.subresource &&
-    (name ?? subject.name) === subject.name
+    (verb ?? request.verb) === request.verb &&
+    (subresource ?? request.subresource) === request.subresource &&
+    (name ?? request.name) === request.name
   );
 }
 
 /**
- * Returns how often the fault may hit. Some kinds hit once by default, but without limit if a duration is given.
+ * Returns how many times the fault may hit. Kinds with `isOnce` hit once by default, but without limit if a duration is given.
  * `token-expire` still hits once, because no real server would keep rejecting newly issued tokens.
  */
 export function maxHits({ kind, times, forMs }: ClientFault): number {
@@ -87,14 +87,16 @@ const isOptionalString = (value: unknown): boolean => value === undefined || typ
 /** A competing write can make these verbs fail with a conflict. */
 const CONFLICTABLE_VERBS: Readonly<Record<Side, readonly string[]>> = { api: ["update", "patch", "delete"], store: ["txn"] };
 
-/** Returns why the fault cannot be set, or undefined if it can. Types are checked too, because it may come from a file or from JavaScript. */
+/** Returns why the fault is invalid, or undefined if it is valid. Types are checked too, because it may come from a file or JavaScript. */
 export function validateFault(fault: ClientFault): string | undefined {
   const { kind, side, user, delayMs, revision, skip, times, forMs } = fault;
   if (!isFaultKind(kind)) return `unknown fault ${kind}; must be one of ${FAULT_KINDS.join(", ")}`;
   if (side !== "api" && side !== "store") return `${side} is neither "api" nor "store"`;
   const definition = getFaultDefinition(kind);
+  // A definition has a description for each side that the kind supports.
   if (definition[side] === undefined) return `${kind} applies only to ${SIDE_NAMES[side === "api" ? "store" : "api"]}`;
   if (typeof user !== "string" || user === "") return "a fault requires a user";
+  // `needs` names the extra parameter that this kind requires, if any. All other kinds must not have that parameter.
   if ((definition.needs === "delay") !== (delayMs !== undefined)) return `${kind} ${delayMs === undefined ? "needs a" : "takes no"} delay`;
   if ((definition.needs === "revision") !== (revision !== undefined))
     return `${kind} ${revision === undefined ? "needs a" : "takes no"} revision`;
@@ -106,13 +108,18 @@ export function validateFault(fault: ClientFault): string | undefined {
   return validateFilters(fault) ?? validateTarget(fault) ?? validateEffect(fault);
 }
 
+/** Returns the stage in the handling of a request at which this kind of fault hits. */
+const getInjectionPoint = (kind: FaultKind) => getFaultDefinition(kind).at;
+
 function validateFilters({ kind, side, target, verb, subresource, name, skip }: ClientFault): string | undefined {
-  const { at } = getFaultDefinition(kind);
-  // `at` is the point in the handling of a request at which this kind of fault hits.
-  const isWrite = at === "write" || at === "stored write";
-  const isNamedRead = at === "read" && side === "api" && skip === undefined;
-  if (!isWrite && !isNamedRead && (verb ?? subresource ?? name ?? skip) !== undefined)
-    return `${kind} does not affect writes, so it takes no ${at === "read" && side === "api" ? "" : "verb, name or "}writes to skip`;
+  const injectionPoint = getInjectionPoint(kind);
+  // A fault at "write" hits before the write is executed, and a fault at "stored write" after the write has been stored.
+  const isWrite = injectionPoint === "write" || injectionPoint === "stored write";
+  const isApiRead = injectionPoint === "read" && side === "api";
+  // Faults for writes accept all filters, faults for API reads accept all but `skip`, and other faults accept none of these.
+  if (isApiRead && skip !== undefined) return `${kind} does not affect writes, so it cannot skip any`;
+  if (!isWrite && !isApiRead && (verb ?? subresource ?? name ?? skip) !== undefined)
+    return `${kind} does not affect writes, so it does not accept a verb, a name or a number of writes to skip`;
   if (side === "store" && (subresource ?? name) !== undefined) return "a store fault takes a key, not an object name";
   const [operation, verbs] = isWrite ? ["write", WRITE_VERBS[side]] : ["read", ["get", "list"]];
   if (verb !== undefined && !verbs.includes(verb)) return `${verb} is not a ${operation} verb; must be one of ${verbs.join(", ")}`;
@@ -122,22 +129,26 @@ function validateFilters({ kind, side, target, verb, subresource, name, skip }: 
 }
 
 function validateTarget({ kind, side, target }: ClientFault): string | undefined {
-  const { at } = getFaultDefinition(kind);
+  const injectionPoint = getInjectionPoint(kind);
   if (target === undefined) return undefined;
-  if (at === "discovery" && !isDiscoveryPath(target)) return `${kind} takes a path such as /apis or /apis/apps/v1, not ${target}`;
-  return ["renewal", "call", "token", "connection"].includes(at) ? `${kind} takes no ${side === "api" ? "resource" : "key"}` : undefined;
+  if (injectionPoint === "discovery" && !isDiscoveryPath(target))
+    return `${kind} takes a path such as /apis or /apis/apps/v1, not ${target}`;
+  // Faults for lease renewals, for all calls to the store, for token checks and for connections apply to the client as a whole.
+  const appliesToWholeClient = ["renewal", "call", "token", "connection"].includes(injectionPoint);
+  return appliesToWholeClient ? `${kind} takes no ${side === "api" ? "resource" : "key"}` : undefined;
 }
 
 /** Rejects settings that would never have an effect. */
 function validateEffect({ kind, side, verb, name, times, forMs }: ClientFault): string | undefined {
+  // Both of these kinds simulate a competing client that writes the object first.
   if ((kind === "write-conflict" || kind === "write-rival") && verb !== undefined && !CONFLICTABLE_VERBS[side].includes(verb))
     return `a ${verb} cannot fail with a conflict; ${kind} applies to ${CONFLICTABLE_VERBS[side].join(", ")}`;
   if (name !== undefined && (verb === "deletecollection" || verb === "list")) return `a ${verb} has no name`;
   if (kind === "goaway" && (times ?? forMs) !== undefined) return `${kind} hits once, and has neither a count nor a duration`;
   if ((killsClient(kind) || kind === "kill-leader") && (times ?? 1) > 1) return `${kind} hits once`;
-  const lastsUntilHealed =
-    kind === "no-leader" || kind === "watch-expire" || kind === "watch-gone" || getFaultDefinition(kind).at === "connection";
-  return lastsUntilHealed && times !== undefined ? `${kind} lasts until it is healed, and has no count` : undefined;
+  const lastsUntilRemoved =
+    kind === "no-leader" || kind === "watch-expire" || kind === "watch-gone" || getInjectionPoint(kind) === "connection";
+  return lastsUntilRemoved && times !== undefined ? `${kind} lasts until it expires or is removed, so it has no count` : undefined;
 }
 
 export const formatShortDuration = (ms: number): string => (ms < 1_000 ? `${Math.round(ms)} ms` : `${Number((ms / 1_000).toFixed(1))} s`);

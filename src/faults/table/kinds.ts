@@ -1,14 +1,17 @@
 // Lists the faults that can be injected into the requests of one client, to test how a controller copes with them. A
-// fault "hits" a request when it affects it, and `trimast fault` prints the descriptions below. In them, "it" is the
-// client, and "a rival" is a simulated competing writer.
+// fault "hits" a request when it affects it. `trimast fault` and the dashboard show the descriptions below.
 
-/** A fault is injected either into the Kubernetes API or into the store's gRPC API. */
+/** A fault is injected either into the Kubernetes API or into the gRPC API of the etcd-compatible store. */
 export type Side = "api" | "store";
 
 /**
- * The point at which a fault hits. A `write` is hit before it is executed, and a `stored write` after it has changed
- * something. `call` is any call to the store, `page` a later page of a list, `renewal` the renewal of a lease, and
- * `token` the check of an auth token.
+ * The point at which a fault hits. These are the values that need an explanation:
+ * - "write": before a write is executed.
+ * - "stored write": after a write has been committed, if it changed something, and before the response is sent.
+ * - "renewal": an update of a Kubernetes Lease, or a keep-alive of an etcd lease.
+ * - "call": any call to the store.
+ * - "page": a request for a later page of a paginated list.
+ * - "token": the check of an etcd auth token.
  */
 export type InjectionPoint =
   | "write"
@@ -24,9 +27,11 @@ export type InjectionPoint =
   | "connection";
 
 export interface FaultDefinition {
+  /** The point at which the fault is injected. */
   readonly at: InjectionPoint;
-  /** These describe what a client of each side experiences. A side without a description has no such fault. */
+  /** Describes what a client of the Kubernetes API experiences. It is absent if the fault does not exist for that API. */
   readonly api?: string;
+  /** Describes what a client of the store experiences. It is absent if the fault does not exist for the store. */
   readonly store?: string;
   /** Describes the bugs that the fault is designed to find. */
   readonly finds: string;
@@ -34,7 +39,10 @@ export interface FaultDefinition {
   readonly needs?: "delay" | "revision";
   /** The fault hits once, unless a count or a duration is given. */
   readonly isOnce?: true;
-  /** Until the fault ends, it withholds the response or the watch events that it hit. */
+  /**
+   * The fault's effect on what it has hit lasts until the fault is ended, for example because it withholds a response or watch
+   * events. Such a fault is therefore kept after it has reached its limit of hits.
+   */
   readonly holds?: true;
 }
 
@@ -45,192 +53,192 @@ export interface FaultDefinition {
 export const FAULTS = {
   kill: {
     at: "stored write",
-    api: "its process is killed after a write is stored, before the answer",
-    store: "its process is killed after a write is stored, before the answer",
+    api: "the client is killed after a write is stored, before it gets the response",
+    store: "the client is killed after a write is stored, before it gets the response",
     finds: "bugs in intermediate states",
     isOnce: true,
     holds: true,
   },
   "kill-before": {
     at: "write",
-    api: "its process is killed at a write, which is lost",
-    store: "its process is killed at a write, which is lost",
+    api: "the client is killed during a write, and the write is not stored",
+    store: "the client is killed during a write, and the write is not stored",
     finds: "duplicated external side effects",
     isOnce: true,
     holds: true,
   },
   "kill-leader": {
     at: "stored write",
-    api: "the Raft leader is killed after a write is stored, before the answer",
-    store: "the Raft leader is killed after a write is stored, before the answer",
+    api: "the Raft leader is killed after a write is stored, before the response is sent",
+    store: "the Raft leader is killed after a write is stored, before the response is sent",
     finds: "bugs during a real failover",
     isOnce: true,
     holds: true,
   },
   "write-timeout": {
     at: "stored write",
-    api: "a write is stored, and answered with 504",
-    store: "a write is stored, and answered with a timeout",
+    api: "a write is stored, but the client gets 504",
+    store: "a write is stored, but the client gets a timeout error",
     finds: "duplicates, retries that are not idempotent",
   },
   "write-cut": {
     at: "stored write",
-    api: "a write is stored, and its stream is reset",
+    api: "a write is stored, but the request's stream is reset",
     finds: "duplicates, retries that are not idempotent",
   },
   "write-error": {
     at: "write",
-    api: "a write is refused with 500",
-    store: "a write is lost, and answered with a timeout",
+    api: "a write is rejected with 500",
+    store: "a write is not stored, and the client gets a timeout error",
     finds: "swallowed errors, retries without backoff",
   },
   "write-throttle": {
     at: "write",
-    api: "a write is refused with 429 and Retry-After",
-    store: "a write is refused: too many requests",
+    api: "a write is rejected with 429 and Retry-After",
+    store: "a write is rejected because of too many requests",
     finds: "swallowed errors, retries without backoff",
   },
   "write-conflict": {
     at: "write",
-    api: "a rival writes the object first, so that an update gets 409",
-    store: "a rival writes the compared key first, so that a transaction fails",
+    api: "a competing writer rewrites the object first, so that an update gets 409",
+    store: "a competing writer rewrites the compared key first, so that a transaction fails",
     finds: "swallowed conflicts",
   },
   "write-rival": {
     at: "write",
-    api: "a rival annotates the object first, so that an update gets 409",
+    api: "a competing writer annotates the object first, so that an update gets 409",
     finds: "lost updates",
   },
   "echo-late": {
     at: "write",
-    api: "its own write comes back late, while a rival touches the object or its owner",
-    finds: "not reading its own writes",
+    api: "the event for the client's write is delayed, while a competing writer rewrites the object or its owner",
+    finds: "assuming that the cache already reflects the client's own writes",
     needs: "delay",
     isOnce: true,
   },
   "watch-late": {
     at: "watch",
-    api: "events come late, in order",
-    store: "events come late, in order",
-    finds: "skew between kinds, decisions from a stale cache",
+    api: "watch events are delayed, but stay in order",
+    store: "watch events are delayed, but stay in order",
+    finds: "assuming that the caches of different kinds are in sync, decisions based on a stale cache",
     needs: "delay",
     holds: true,
   },
   "watch-silent": {
     at: "watch",
-    api: "a watch stays open and silent",
-    store: "a watch stays open and silent",
-    finds: "dead watchers",
+    api: "a watch stays open but delivers no events",
+    store: "a watch stays open but delivers no events",
+    finds: "stalled watches that are never restarted",
     holds: true,
   },
   "watch-end": {
     at: "watch",
     api: "a watch ends cleanly",
-    store: "a watch stream ends: the server has stopped",
-    finds: "resuming from a wrong revision, dead watchers",
+    store: "a watch stream ends as if the server had stopped",
+    finds: "resuming from a wrong revision, watches that are never restarted",
     isOnce: true,
   },
   "watch-reset": {
     at: "watch",
     api: "a watch is reset",
-    finds: "resuming from a wrong revision, dead watchers",
+    finds: "resuming from a wrong revision, watches that are never restarted",
     isOnce: true,
   },
   "watch-expire": {
     at: "watch",
-    api: "a watch gets 410 as an event, and so does its resumption",
-    store: "a watch is cancelled by a compaction, and so is its resumption",
-    finds: "unseen states, tombstones, names without UID",
+    api: "a watch gets 410 as an event, and so does an attempt to resume it",
+    store: "a watch is cancelled by a compaction, and so is an attempt to resume it",
+    finds: "relying on seeing every change, mishandled informer tombstones, identifying objects by name instead of UID",
     needs: "revision",
   },
   "watch-gone": {
     at: "watch",
-    api: "a watch ends, and its resumption gets 410 as the HTTP status",
-    finds: "unseen states, dead watchers",
+    api: "a watch ends, and an attempt to resume it gets 410 as the HTTP status",
+    finds: "relying on seeing every change, watches that are never restarted",
     needs: "revision",
   },
   "watch-fragments": {
     at: "watch",
-    store: "a watch that accepts fragments gets one for each event",
+    store: "a watch that accepts fragmented responses gets each event in a separate fragment",
     finds: "acting on half a transaction",
   },
   "stale-list": {
     at: "list",
     api: "a list with resourceVersion=0 shows an older revision",
-    finds: "time travel after a restart",
+    finds: "acting on outdated objects after a restart",
     needs: "revision",
   },
   "renewals-withheld": {
     at: "renewal",
-    api: "updates of Leases are neither stored nor answered",
-    store: "keep-alives are neither counted nor answered",
-    finds: "two leaders",
+    api: "updates of Leases are not stored and get no response",
+    store: "keep-alives do not renew the lease and get no response",
+    finds: "two leaders at the same time",
     holds: true,
   },
   "lease-end": {
     at: "renewal",
     store: "a lease is revoked at its next keep-alive",
-    finds: "two leaders, locks that are believed to be held",
+    finds: "two leaders at the same time, relying on a lock that was lost",
     isOnce: true,
   },
   "no-leader": {
     at: "call",
-    store: "its member has no leader: calls fail or wait, and watches end or stay silent",
-    finds: "swallowed errors, dead watchers",
+    store: "the member appears to have no leader: calls fail or wait, and watches end or deliver no events",
+    finds: "swallowed errors, watches that are never restarted",
     holds: true,
   },
   "read-error": {
     at: "read",
-    api: "a get or a list is refused with 500",
-    store: "a read is answered with a timeout",
+    api: "a get or a list fails with 500",
+    store: "a read fails with a timeout error",
     finds: "errors mistaken for NotFound",
   },
   "page-error": {
     at: "page",
-    api: "a list with a limit gets a short page, and the next is refused with 500",
-    store: "a read with a limit and a revision is answered with a timeout",
+    api: "a paginated list gets fewer items than its limit, and the next page fails with 500",
+    store: "a read of a later page (with a limit and a revision) fails with a timeout error",
     finds: "a partial list treated as complete",
   },
   "page-expire": {
     at: "page",
-    api: "a list with a limit gets a short page, and the next gets 410",
-    store: "a read with a limit and a revision finds it compacted",
+    api: "a paginated list gets fewer items than its limit, and the next page fails with 410",
+    store: "a read of a later page (with a limit and a revision) fails because the revision is compacted",
     finds: "a partial list treated as complete, endless retries",
     isOnce: true,
   },
   "discovery-error": {
     at: "discovery",
-    api: "discovery is refused with 503",
+    api: "discovery requests fail with 503",
     finds: "discovery errors mistaken for missing CRDs",
   },
   "token-expire": {
     at: "token",
-    store: "its token is no longer valid, and a new one is",
+    store: "the client's auth token is rejected, so the client must log in again",
     finds: "clients that log in only once",
     isOnce: true,
     holds: true,
   },
   "server-away": {
     at: "connection",
-    api: "its connections are reset, and new ones are refused",
-    store: "its connections are reset, and new ones are refused",
-    finds: "clients that give up",
+    api: "the client's connections are reset, and new ones are refused",
+    store: "the client's connections are reset, and new ones are refused",
+    finds: "clients that stop retrying",
   },
   "endpoint-down": {
     at: "connection",
-    store: "its connections are reset, and the endpoint that it used last refuses new ones",
-    finds: "no failover",
+    store: "the client's connections are reset, and the endpoint that it used last refuses new ones",
+    finds: "clients that do not fail over to another endpoint",
   },
   "connection-dead": {
     at: "connection",
-    api: "its open connections go silent, pings too, while new ones work",
-    store: "its open connections go silent, pings too, while new ones work",
-    finds: "no pings or timeouts",
+    api: "the client's open connections stop responding, even to pings, while new connections work",
+    store: "the client's open connections stop responding, even to pings, while new connections work",
+    finds: "clients that use neither keep-alive pings nor timeouts",
   },
   goaway: {
     at: "connection",
-    api: "its open connections take no new requests (GOAWAY)",
-    store: "its open connections take no new requests (GOAWAY)",
+    api: "the client's open connections accept no new requests (GOAWAY)",
+    store: "the client's open connections accept no new requests (GOAWAY)",
     finds: "clients that never reconnect",
     isOnce: true,
   },
@@ -244,10 +252,14 @@ export const killsClient = (kind: string): boolean => kind === "kill" || kind ==
 /** This fault's target is the path of a discovery document, not a resource. */
 export const targetsPath = (kind: string): boolean => kind === "discovery-error";
 
+/** Returns true for /api, /api/VERSION, /apis, /apis/GROUP and /apis/GROUP/VERSION. */
 export function isDiscoveryPath(path: string): boolean {
   const [root, first, ...rest] = path.split("/");
   return root === "" && !rest.includes("") && (first === "api" ? rest.length <= 1 : first === "apis" && rest.length <= 2);
 }
 
-/** The annotation that `write-rival` adds, and its field manager. The value is the object's UID, which distinguishes the original from copies. */
+/**
+ * The annotation that the competing writer of `write-rival` adds to an object, and that writer's field manager. The annotation's
+ * value is the object's UID, so that the object can be told apart from others to which a controller copies its annotations.
+ */
 export const COMPETING_WRITER = { annotation: "trimast.dev/rival", manager: "trimast-rival" } as const;

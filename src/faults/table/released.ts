@@ -1,7 +1,7 @@
 import type { FaultKind } from "./kinds.js";
 
-// Keeps the public type `MasterFaults` compatible with version 0.4.0. Fault kinds that were added later are left out,
-// because a wider union would break programs that handle every kind.
+// Keeps the public type `MasterFaults`, the library's fault injection API, compatible with the released version 0.4.0. Fault
+// kinds that were added after that release are left out, because a wider union would break programs that handle every kind.
 
 /** Checks at compile time that each listed kind still exists. */
 type ExistingKinds<Kinds extends FaultKind> = Kinds;
@@ -29,5 +29,5 @@ type ReleasedFaultKind = ExistingKinds<
   | "no-leader"
 >;
 
-/** Narrows the `kind` of a fault, or of a fault's status, to the kinds of version 0.4.0. */
+/** The type `Fault` (a fault or a fault's status) as it was released in version 0.4.0: its `kind` excludes the newer kinds. */
 export type Released<Fault extends { readonly kind: FaultKind }> = Omit<Fault, "kind"> & { readonly kind: ReleasedFaultKind };

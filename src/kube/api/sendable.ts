@@ -28,8 +28,8 @@ type FieldType<T, Field extends keyof T> = [Field, T] extends ["metadata", { rea
   : T[Field];
 
 /**
- * The extra types that a field accepts: numbers if it is a quantity, and a Date if it is a time. The generated
- * `QuantityOwners` and `TimeOwners` map each such field name to the types that have it.
+ * The extra types that a field accepts: numbers if it is a quantity, and a Date if it is a time. The generated `QuantityOwners` and
+ * `TimeOwners` map each such field name to its "owners", the API types that declare the field. They are unrelated to ownerReferences.
  */
 type ExtraTypesOf<T, Field> =
   | (Field extends keyof QuantityOwners ? IfSameFields<T, QuantityOwners[Field], number | bigint> : never)

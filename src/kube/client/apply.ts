@@ -22,10 +22,13 @@ const OPTION_NAMES = ["namespace", "force", "fieldManager", "fieldValidation", "
 /** Splits multi-document YAML, and parses each document as YAML 1.1, as the API server does. */
 function parseDocuments(text: string): readonly unknown[] {
   const parsed = readYamlDocuments(text);
-  if (parsed.kind === "fault") throw new SyntaxError(`apply: invalid YAML in line ${parsed.line}: ${parsed.message}`);
+  const hasSyntaxError = parsed.kind === "fault";
+  if (hasSyntaxError) throw new SyntaxError(`apply: invalid YAML in line ${parsed.line}: ${parsed.message}`);
   return parsed.documents.flatMap(({ range }, index) => {
+    // The `yaml` package gives a document's range as the offsets [start, end of the value, end including comments].
+    const [start, , end] = range ?? [];
     try {
-      return parseStrictYaml(text.slice(range?.[0], range?.[2])) ?? [];
+      return parseStrictYaml(text.slice(start, end)) ?? [];
     } catch (cause) {
       throw new SyntaxError(`apply: invalid YAML in document ${index + 1}: ${(cause as Error).message}`, { cause });
     }
@@ -36,7 +39,8 @@ function readManifests(input: unknown): readonly Manifest[] {
   const values: readonly unknown[] = typeof input === "string" ? parseDocuments(input) : [input].flat();
   const objects = values.flatMap((value) => (isRecord(value) && value["kind"] === "List" ? (value["items"] ?? []) : [value]));
   return objects.map((object: unknown, index) => {
-    if (!isRecord(object)) throw new TypeError(`apply expects objects or a YAML string, not ${JSON.stringify(object)}; read a file first`);
+    if (!isRecord(object))
+      throw new TypeError(`apply expects objects or a YAML string, not ${JSON.stringify(object)}. To apply a file, pass its contents`);
     const { apiVersion, kind, metadata } = object;
     const requiredFields = { apiVersion, kind, "metadata.name": isRecord(metadata) ? metadata["name"] : undefined };
     for (const [field, value] of Object.entries(requiredFields))
@@ -50,7 +54,7 @@ interface Discovery {
 }
 /** Returns the resource of this kind, from the built-in table or from discovery, or undefined if the server has none. */
 async function findResource(client: RestClient, { apiVersion, kind }: Pick<Manifest, "apiVersion" | "kind">, signal?: AbortSignal) {
-  const builtIn = Object.values<Resource>(RESOURCES).find((row) => row.kind === kind && apiVersionOf(row) === apiVersion);
+  const builtIn = Object.values<Resource>(RESOURCES).find((candidate) => candidate.kind === kind && apiVersionOf(candidate) === apiVersion);
   if (builtIn !== undefined) return builtIn;
   const [version = "", group = ""] = apiVersion.split("/").reverse();
   const path = `${group === "" ? "/api" : `/apis/${encodeURIComponent(group)}`}/${encodeURIComponent(version)}`;
@@ -58,8 +62,8 @@ async function findResource(client: RestClient, { apiVersion, kind }: Pick<Manif
     if (isNotFound(error)) return {};
     throw error;
   });
-  const row = resources.find((candidate) => candidate.kind === kind && !candidate.name.includes("/"));
-  return row && { group, version, kind, resource: row.name, namespaced: row.namespaced };
+  const discovered = resources.find((candidate) => candidate.kind === kind && !candidate.name.includes("/"));
+  return discovered && { group, version, kind, resource: discovered.name, namespaced: discovered.namespaced };
 }
 
 /** Waits until a CRD is served, so that the caller can use the new kind immediately. */
@@ -95,7 +99,10 @@ export async function applyAll(client: RestClient, input: unknown, options: Appl
     const { apiVersion, kind, metadata } = manifest;
     const resource = await findResource(client, manifest, options.signal);
     if (resource === undefined)
-      throw failure("NotFound", `the server has no kind "${kind}" in ${apiVersion}: check both, or apply its CRD first`);
+      throw failure(
+        "NotFound",
+        `the server has no kind "${kind}" in ${apiVersion}: check the kind and the apiVersion, or apply its CRD first`,
+      );
     const objects = client.resource(resource, metadata.namespace || namespace || client.defaultNamespace);
     try {
       applied.push(await objects.patch(metadata.name, "apply", manifest, { ...patchOptions, fieldValidation }));

@@ -4,6 +4,9 @@ import { CONNECTION_CHECK_MS, PING_AFTER_CHECKS, SILENT_AFTER_CHECKS, UPLOAD_BYT
 import type { ApiServers, SuspicionReason } from "./servers.js";
 import { TransportError } from "./transport.js";
 
+// The client knows the addresses of several API servers, one on each control plane machine ("master"). If the current server seems
+// to be unavailable, the client searches for a ready server and fails over to it. This file detects when that search is needed.
+
 const PING_PAYLOAD = Buffer.from("trimast!");
 
 export interface ConnectionMonitorOptions {
@@ -116,9 +119,9 @@ export class ConnectionMonitor {
     for (const [socket, state] of this.#connections) {
       if (chosen === this.#options.server && !isStillUnresponsive(socket, state)) continue;
       this.closedCount++;
-      // `lost` fails the open streams. A "master" is a control plane machine, which runs an API server.
+      // `lost` marks the connection as broken, which fails its open streams with this reason.
       state.session?.connection.lost("another master is ready");
-      socket.destroy(new TransportError("ETIMEDOUT", "no connection, while another master is ready"));
+      socket.destroy(new TransportError("ETIMEDOUT", "the connection was abandoned because another master is ready"));
     }
   }
 }

@@ -8,13 +8,17 @@ import { findReady } from "./readiness.js";
 import { ApiServers, type SuspicionReason } from "./servers.js";
 import { type Transport, TransportError, type TransportRequest, type TransportResponse } from "./transport.js";
 
-/** An unhealthy API server "steps aside" if it knows that another one is ready: it adds this header to its error responses. */
+/**
+ * An unhealthy API server that knows of a ready one "steps aside": it rejects requests, and adds this header to tell clients to retry on
+ * another server.
+ */
 const RETRY_ELSEWHERE_HEADER = "trimast-aside";
 
 interface ServerConnections {
   readonly http1: Transport;
   /** Undefined without TLS. */
   readonly http2: Http2Connections | undefined;
+  /** Detects HTTP/2 connections that have stopped responding. It closes them, or all connections after a switch to another server. */
   readonly monitor: ConnectionMonitor;
 }
 
@@ -44,31 +48,41 @@ export class FailoverTransport implements Transport {
     for (let failovers = 0; ; failovers++) {
       const server = this.#servers.current;
       const { http1, http2, monitor } = this.#connectionsFor(server);
-      const { closedCount: closedCountBefore } = monitor;
+      const closedCountBefore = monitor.closedCount;
       try {
+        // The HTTP/2 request resolves with undefined if the server only supports HTTP/1.1.
         const response = (await http2?.request(request)) ?? (await http1.request(request));
         // The header is followed only on the first attempt. After that, the caller gets the error and waits for Retry-After.
         if (failovers > 0 || response.header(RETRY_ELSEWHERE_HEADER) === undefined) return response;
+        // Drain the body, so that the connection can be reused.
         await response.bytes().catch(() => {});
         await this.#suspectServer(server, "aside");
       } catch (error) {
         if (!(error instanceof TransportError) || request.signal?.aborted || failovers >= FAILOVERS_MAX) throw error;
+        // For a transport error, the outcome "notStored" means that the request never reached the server.
         const isUnsent = outcomeOf(error) === "notStored";
-        const wasDisconnected = monitor.closedCount !== closedCountBefore;
-        if (isUnsent && !wasDisconnected) await this.#suspectServer(server, "unreachable");
-        const canReconnect = wasDisconnected || this.#servers.current !== server;
-        if (!canReconnect || !(isUnsent || request.method === "GET")) throw error;
+        // The monitor closes connections only after a search has found a server to use, so no further search is needed in that case.
+        const wasClosedByMonitor = monitor.closedCount !== closedCountBefore;
+        if (isUnsent && !wasClosedByMonitor) await this.#suspectServer(server, "unreachable");
+        // A retry is useful only if such a search has succeeded. Otherwise it would fail in the same way.
+        const isRetryUseful = wasClosedByMonitor || this.#servers.current !== server;
+        if (!isRetryUseful || !(isUnsent || request.method === "GET")) throw error;
       }
     }
   }
 
-  /** Searches for a ready server and switches to it, if `server` is the one in use. The reason "silent" means that it stopped responding. */
+  /**
+   * Reports that `server` seems to be unavailable. If it is the server in use, `ApiServers.doubt` calls the callback to find a ready
+   * server, and switches to that. The reason is "aside" if the server sent RETRY_ELSEWHERE_HEADER, and "unreachable" if a request could not
+   * be sent. The monitor reports "silent" if an open connection stopped responding, and "leaving" if it accepts no new streams.
+   */
   #suspectServer(server: string, reason: SuspicionReason): Promise<void> {
     return this.#servers.doubt(server, reason, async (servers) => {
       const readiness = await findReady(servers, this.#options);
-      // A server that has responded since was only slow. If all are slow, a client that failed over each time would never finish a request.
-      const hasResponded = reason === "silent" && this.#connectionsByServer.get(server)?.monitor.hasUnresponsiveConnection !== true;
-      return hasResponded ? { ...readiness, ready: undefined } : readiness;
+      // If a silent server has responded again during the search, report no ready server, so that the client stays with it. When all
+      // servers are slow, a client that switched every time would never finish a request.
+      const wasOnlySlow = reason === "silent" && this.#connectionsByServer.get(server)?.monitor.hasUnresponsiveConnection !== true;
+      return wasOnlySlow ? { ...readiness, ready: undefined } : readiness;
     });
   }
   #connectionsFor(server: string): ServerConnections {

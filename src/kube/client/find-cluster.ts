@@ -8,6 +8,7 @@ import type { HttpsOptions } from "./https-options.js";
 import { currentContextOf, inClusterConfig, type KubeconfigFile, readContext, SERVICE_ACCOUNT } from "./kubeconfig.js";
 import { KubeconfigError } from "./kubeconfig-error.js";
 
+/** The options of `findCluster`. */
 export interface ClusterSearch {
   /** If set, only this file is read, and it must exist. */
   readonly kubeconfig?: string | undefined;
@@ -36,13 +37,18 @@ function readKubeconfig(path: string): KubeconfigFile {
  * Finds the cluster to connect to, from kubeconfig files or a pod's service account. Follows client-go's rules
  * (tools/clientcmd: loader.go, merged_client_builder.go). Throws KubeconfigError.
  */
-export function findCluster({ kubeconfig, context, env, serviceAccount = SERVICE_ACCOUNT }: ClusterSearch): FoundCluster {
+export function findCluster({
+  kubeconfig,
+  context,
+  env,
+  serviceAccount: serviceAccountDir = SERVICE_ACCOUNT,
+}: ClusterSearch): FoundCluster {
   const searchPaths = env["KUBECONFIG"] ? env["KUBECONFIG"].split(delimiter) : [join(env["HOME"] || homedir(), ".kube", "config")];
   const paths = kubeconfig === undefined ? [...new Set(searchPaths)].filter((path) => existsSync(path)) : [kubeconfig];
   const files = paths.map(readKubeconfig);
   const contextName = context || currentContextOf(files);
-  const isInPod = env["KUBERNETES_SERVICE_HOST"] && env["KUBERNETES_SERVICE_PORT"] && existsSync(join(serviceAccount, "token"));
-  const namespaceFile = join(serviceAccount, "namespace");
+  const isInPod = env["KUBERNETES_SERVICE_HOST"] && env["KUBERNETES_SERVICE_PORT"] && existsSync(join(serviceAccountDir, "token"));
+  const namespaceFile = join(serviceAccountDir, "namespace");
   const defaultNamespace = (): string => {
     if (!isInPod) return "default";
     if (env["POD_NAMESPACE"]) return env["POD_NAMESPACE"];
@@ -50,7 +56,7 @@ export function findCluster({ kubeconfig, context, env, serviceAccount = SERVICE
     return mountedNamespace || "default";
   };
   if (contextName === undefined) {
-    if (isInPod) return { https: inClusterConfig(env, serviceAccount), namespace: defaultNamespace() };
+    if (isInPod) return { https: inClusterConfig(env, serviceAccountDir), namespace: defaultNamespace() };
     throw new KubeconfigError(
       paths.length === 0
         ? `no cluster is configured: ${searchPaths.join(" and ")} not found, and this is not a pod. Set KUBECONFIG, or start one with \`trimast up\``

@@ -19,6 +19,7 @@ export function outcomeOf(error: unknown): FailedOutcome {
   if (error instanceof TransportError) return error instanceof NotSentError || error.code === "ECONNREFUSED" ? "notStored" : "unknown";
   if (!(error instanceof StatusError)) return "unknown";
   const { code = SERVER_ERROR, details } = error.status;
+  // A 503 with Retry-After asks the client to send the request again, so it is treated as a rejection.
   return code < SERVER_ERROR || (code === UNAVAILABLE && details?.retryAfterSeconds !== undefined) ? "notStored" : "unknown";
 }
 
@@ -88,6 +89,7 @@ export function createOnce<T>(create: () => Promise<T>, getExisting: () => T | P
 /** Deletes the object that has this name now, and never a later one with the same name. Resolves with false if there is none. */
 export async function deleteByName(objects: Pick<ResourceClient<ApiObject>, "get" | "delete">, name: string): Promise<boolean> {
   const ignoreIfAlreadyDeleted = (error: unknown): undefined => {
+    // A Conflict means that the UID precondition failed: the object was deleted, and a new one has its name.
     if (!isNotFound(error) && !isConflict(error)) throw error;
   };
   const existing = await objects.get(name).catch(ignoreIfAlreadyDeleted);

@@ -17,23 +17,28 @@ export interface Readiness {
 
 /**
  * Requests /readyz from all servers concurrently. It uses new connections, so that a load balancer can pick a healthy backend.
- * While any server is silent, the unready ones are polled again: the silent one may be the store's leader and have lost power,
- * in which case the others become ready once they have elected a new one.
+ * While any server is silent, the unready ones are polled again: the silent server's machine may have failed while it ran the store's
+ * leader, in which case the others become ready once they have elected a new leader.
  */
-export async function findReady(servers: readonly string[], access: Omit<HttpsOptions, "server">, path = "/readyz"): Promise<Readiness> {
+export async function findReady(
+  servers: readonly string[],
+  httpsOptions: Omit<HttpsOptions, "server">,
+  path = "/readyz",
+): Promise<Readiness> {
   const done = new AbortController();
   const timer = setTimeout(() => done.abort(), READINESS_TIMEOUT_MS);
   const silent = new Set(servers);
   const unready = new Set<string>();
   let ready: string | undefined;
+  // These servers have neither responded nor failed yet. The search stops when none is left.
   const pending = new Set(servers);
-  const markSettled = (server: string, hasResponded: boolean): void => {
-    if (hasResponded) silent.delete(server);
+  const markSettled = (server: string, hasRespondedOrRefused: boolean): void => {
+    if (hasRespondedOrRefused) silent.delete(server);
     pending.delete(server);
     if (pending.size === 0) done.abort();
   };
   const pollServer = async (server: string): Promise<void> => {
-    const transport = http1Transport({ ...access, server });
+    const transport = http1Transport({ ...httpsOptions, server });
     // Each server gets its own signal, because Node warns about more than ten listeners on one.
     const signal = AbortSignal.any([done.signal]);
     try {

@@ -5,10 +5,14 @@ import type { Readiness } from "./readiness.js";
 const HTTPS_PORT = 443;
 
 /**
- * Why an API server is suspect. `silent` means that it stopped responding, and `aside` that it reported itself as
- * unhealthy. `leaving` means that it sent GOAWAY or 503, which a healthy server may do too.
+ * Why an API server is suspect:
+ * - "silent": it has stopped responding on an open connection.
+ * - "unreachable": a request could not be sent to it.
+ * - "aside": it is unhealthy and has stepped aside, by telling the client in a response header to use another server.
+ * - "leaving": it sent GOAWAY or 503, so it may be shutting down. A healthy server may send these too.
  */
 export type SuspicionReason = "silent" | "unreachable" | "aside" | "leaving";
+/** Probes the servers, and returns one that is ready, if any, and those that responded but are not ready. */
 export type FindReady = (servers: readonly string[]) => Promise<Readiness>;
 
 /** Returns the URLs of the API servers in the EndpointSlice default/kubernetes. */
@@ -22,17 +26,18 @@ export const serversOf = ({ endpoints, ports }: EndpointSlice): readonly string[
  * one is ready, so no connection is dropped when all servers are slow. All clients of a process may share one instance.
  */
 export class ApiServers {
-  readonly #first: string;
+  /** The address with which the clients started. It is never dropped from the list. */
+  readonly #initial: string;
   readonly #listeners = new Set<(chosen: string) => void>();
-  #others: readonly string[] = [];
+  #learned: readonly string[] = [];
   #current: string;
   #search: Promise<void> | undefined;
   #retryTimer: NodeJS.Timeout | undefined;
 
-  constructor(first: string, others: readonly string[] = []) {
-    this.#first = first;
-    this.#current = first;
-    this.learn(others);
+  constructor(initial: string, alternatives: readonly string[] = []) {
+    this.#initial = initial;
+    this.#current = initial;
+    this.learn(alternatives);
   }
 
   get current(): string {
@@ -40,18 +45,18 @@ export class ApiServers {
   }
   /** All addresses, with the one in use first. */
   get all(): readonly string[] {
-    return [...new Set([this.#current, this.#first, ...this.#others])];
+    return [...new Set([this.#current, this.#initial, ...this.#learned])];
   }
-  /** The addresses that were learned, most recent first. */
+  /** The alternatives to the initial address that were passed to the constructor or to `learn`, most recent first. */
   get others(): readonly string[] {
-    return this.#others;
+    return this.#learned;
   }
   /**
    * Adds addresses. Older ones are kept at the end of the list, because after an outage a server that was dropped may
    * be the first to return.
    */
   learn(servers: readonly string[]): void {
-    this.#others = [...new Set([...servers, ...this.#others])].slice(0, SERVERS_MAX);
+    this.#learned = [...new Set([...servers, ...this.#learned])].slice(0, SERVERS_MAX);
   }
 
   /** Calls `listener` whenever a server is chosen, even the same one again, until `stop` is called. */

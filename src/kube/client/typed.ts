@@ -53,9 +53,12 @@ type CheckedFields<Actual, Expected> = [Expected] extends [never]
 /** An object with parts that the program has not typed, such as a `spec` that it has read from a file. */
 type PartlyTyped<O, T> = O & NoInfer<CheckedAgainst<O, Sendable<T>>>;
 /**
- * The argument of `update`. At a call site, where `O` is inferred, it accepts everything that the server does. Where
- * `O` is not inferred, it is no wider than `Input`, so code that implements the method or reads its parameter type need
- * not handle `null` or numeric quantities.
+ * The parameter type of `update`. It has two cases:
+ *
+ * In a call, the compiler infers `O` from the argument, and the argument may be anything that the server accepts.
+ *
+ * In code that implements the method or reads its parameter type, `O` is not inferred. The type is then no wider than `Input`, so that such
+ * code need not handle `null` or numeric quantities.
  */
 type UpdateArgument<O extends Named, T> = O &
   NoInfer<O extends unknown ? (IsOnlyNamed<O> extends true ? NamedObject<T> : CheckedAgainst<O, Sendable<T>>) : never>;
@@ -76,8 +79,9 @@ export interface TypedResourceClient<T extends ApiObject> extends ResourceClient
 }
 
 /**
- * The result type: the resource's object type if that is at least as specific as the caller's `T`, and otherwise `T`.
- * `~type` is a property that exists only for the compiler, and carries that object type.
+ * The type of the objects that a client or informer for the resource `R` returns. It is the type that `R` declares if that is at least as
+ * specific as the caller's type argument `T`, and otherwise `T`. `R` declares its type in `~type`, a property that exists only for the
+ * compiler.
  */
 export type Declared<R extends TypedResource<ApiObject>, T extends ApiObject> = R["~type"] extends T ? R["~type"] : T;
 

@@ -19,7 +19,10 @@ export interface PortReport {
   readonly addresses: readonly string[];
   /** True if the kernel's packet filter (nftables) handles load balancer traffic, which preserves the clients' source addresses. */
   readonly hasFilter: boolean;
-  /** The port that is open on the machine, by Service UID and then by `portKey`. On a rootless node it can differ from the Service's port. */
+  /**
+   * The ports that are open for LoadBalancer Services, by Service UID and then by `portKey`, such as "TCP/80". On a rootless
+   * node, the open port can differ from the Service's port.
+   */
   readonly balancers: Readonly<Record<string, Readonly<Record<string, number>>>>;
   /** The ports on which Ingresses are served over HTTP and HTTPS; empty while they are closed. */
   readonly ingress: readonly number[];
@@ -40,6 +43,7 @@ interface NodeView {
 /** True if an administrator has disabled the add-on with a label, which takes effect while the node runs. */
 export const isAddonDisabled = (node: NodeView | undefined, addon: Addon): boolean =>
   node?.metadata.labels?.[`trimast.dev/${addon}`] === "false";
+/** True if the node has published its list of add-ons, even an empty one. */
 export const reportsAddons = ({ metadata }: NodeView): boolean => metadata.annotations?.[ADDONS_KEY] !== undefined;
 export const hasAddon = (node: NodeView, addon: Addon): boolean =>
   (node.metadata.annotations?.[ADDONS_KEY] ?? "").split(",").includes(addon) && !isAddonDisabled(node, addon);

@@ -10,7 +10,10 @@ export type CronSchedule =
       readonly days: ReadonlySet<number>;
       readonly months: ReadonlySet<number>;
       readonly weekdays: ReadonlySet<number>;
-      /** If day of month and day of week are both restricted, one match is enough; otherwise both must match. */
+      /**
+       * True if a day needs to match either `days` or `weekdays`, and false if it must match both. It is true if both fields are
+       * restricted.
+       */
       readonly either: boolean;
     };
 

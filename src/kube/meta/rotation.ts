@@ -1,12 +1,12 @@
 // The annotations through which `trimast rotate` coordinates the rotation of the cluster's CA or token signing key with the nodes.
-// The command publishes a request for each step, and waits until the nodes have confirmed it on their Node objects.
+// The command publishes a request for each phase that involves the nodes, and waits until they confirm it on their Node objects.
 
 /** The ConfigMap whose CA bundle nodes watch. Every node may read it, and only administrators write in its namespace. */
 export const CA_BUNDLE_CONFIG_MAP = { namespace: "kube-system", name: "kube-root-ca.crt" } as const;
 
-/** On the CA bundle's ConfigMap, this holds a `RotationRequest` as JSON. On a Node, it holds the last `step` that the node has confirmed. */
+/** On the CA bundle's ConfigMap, this holds a `RotationRequest` as JSON. On a Node, it holds the `step` of the last confirmed request. */
 export const ROTATION_ANNOTATION = "trimast.dev/rotation";
-/** On a Node, this holds the reason why the node cannot confirm the step. */
+/** On a Node, this holds the reason why the node cannot confirm the request. */
 export const ROTATION_PROBLEM_ANNOTATION = "trimast.dev/rotation-problem";
 /**
  * On a token Secret, this holds the `tokenFingerprint` of a token that is due for replacement. That token stays valid
@@ -19,10 +19,10 @@ export const tokenFingerprint = (token: string): string => token.slice(-FINGERPR
 
 /** The request that `trimast rotate` publishes for nodes. */
 export interface RotationRequest {
-  /** Identifies the step. A node confirms it by copying this value into its own ROTATION_ANNOTATION. */
+  /** Identifies the request as "ROTATION-ID/PHASE". A node confirms the request by copying this into its own ROTATION_ANNOTATION. */
   readonly step: string;
   /** In "trust" the new key is accepted too, in "sign" it is used for signing, and in "drop" the old key is removed. */
   readonly phase: "trust" | "sign" | "drop";
-  /** The hash of the new CA's public key. It is absent if the token signing key is being rotated. */
+  /** Identifies the new certificate authority by the hash of its public key. It is absent if the token signing key is being rotated. */
   readonly authority?: string;
 }

@@ -15,7 +15,7 @@ export function runIfShort<T>(steps: Steps<T>): T | undefined {
   return next.done ? next.value : undefined;
 }
 
-/** Tells such a generator when to yield. It counts units of work instead of time, so that the code stays deterministic. */
+/** Tells a `Steps` generator when to yield. It counts units of work instead of time, so that the code stays deterministic. */
 export class WorkMeter {
   readonly #perStep: number;
   #left: number;

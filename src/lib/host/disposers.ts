@@ -32,7 +32,10 @@ export class Disposers {
   }
 }
 
-/** If `start` fails, everything that it has registered is closed before the error is thrown. If it succeeds, `dispose` stops it later. */
+/**
+ * Calls `start` with a new `Disposers`. If `start` fails, the clean-up functions that it has registered run before the error is
+ * rethrown. If it succeeds, none of them run: `start` should return `disposers.dispose` as part of its result, for a later shutdown.
+ */
 export async function startOrUnwind<T>(start: (disposers: Disposers) => Promise<T>): Promise<T> {
   const disposers = new Disposers();
   try {

@@ -1,18 +1,18 @@
 import type { Clock } from "./clock.js";
 
+// A server process that was suspended finds old requests in its sockets when it resumes, and reads each one before it sees that the
+// client has disconnected. Executing such a create could resurrect an object that the client has since created and deleted through
+// another server. This module therefore delays the first writes to the store after an idle period by a few turns (iterations) of the
+// event loop, so that writes from disconnected clients can be dropped.
+
 /** After this long without a write, the process may have been suspended. Clients take longer than this to give up on a server. */
 const IDLE_MS = 250;
-/** Node.js accepts one connection per turn (iteration) of the event loop, so requests sent during a pause keep arriving for a while after it. */
+/** Node.js accepts one connection per turn of the event loop, so requests sent during a pause keep arriving for a while after it. */
 const BACKLOG_MS = 250;
 /** Node.js needs three turns of the event loop to read the EOF that follows a request and close the socket. This allows twice as many. */
 const DISCONNECT_TURNS = 6;
 
-/**
- * Delays the first writes to the store after an idle period by a few event loop turns, so that writes from disconnected clients
- * can be dropped. A process that was suspended finds old requests in its sockets, and reads each one before it sees
- * that the client has disconnected. Executing such a create could resurrect an object that the client has since created
- * and deleted through another server. A steady stream of writes is never delayed.
- */
+/** Delays the first writes after an idle period. A steady stream of writes is never delayed. */
 export class IdleWriteDelay {
   readonly #clock: Pick<Clock, "monotonicMs" | "soon">;
   #lastWriteMs = Number.NEGATIVE_INFINITY;
@@ -36,7 +36,7 @@ export class IdleWriteDelay {
   /** Calls `write` after enough turns to have noticed a disconnect of its client. Writes keep their order. */
   defer(write: () => void): void {
     const last = this.#waiting.at(-1);
-    // `soon` works like `setImmediate`.
+    // `clock.soon` schedules a callback for the next turn, like `setImmediate`.
     if (last === undefined) this.#clock.soon(this.#nextTurn);
     const waitsOnlyForOrder = last !== undefined && this.#lastWriteMs >= this.#backlogEndMs;
     this.#waiting.push({ untilTurn: waitsOnlyForOrder ? last.untilTurn : this.#turn + DISCONNECT_TURNS, write });

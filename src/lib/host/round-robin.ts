@@ -3,7 +3,7 @@ import type { Clock } from "./clock.js";
 
 /**
  * All jobs together get this much time per event loop iteration, although a single step may take longer. It is small
- * because a write to the store needs several iterations.
+ * because an etcd write spans several iterations, and each of them can be delayed by this much.
  */
 const BUDGET_MS = 2;
 /** The same budget as a number of steps, for clocks that do not advance within an iteration, such as the simulated clock of tests. */
@@ -52,7 +52,7 @@ export class RoundRobin {
   #schedule(): void {
     if (this.#isScheduled || this.#jobs.size === 0) return;
     this.#isScheduled = true;
-    // `soon` works like `setImmediate`.
+    // Like `setImmediate`, `soon` runs the callback after pending I/O has been handled.
     this.#clock.soon(this.#run);
   }
   readonly #run = (): void => {

@@ -12,8 +12,12 @@ type Pems = string | readonly string[];
 /** Size of the cache of verified certificates. Verifying a chain takes longer than the handshake, and most clients reconnect. */
 const CERTIFICATE_CACHE_MAX = 1_000;
 
-/** `fromMs` and `untilMs` bound the time in which a certificate and its chains are valid. `authorities` identifies the CAs that it chains to. */
+/**
+ * The client certificate of each connection. In a `ClientCertificateInfo`, `fromMs` and `untilMs` bound the period in which the
+ * certificate and its chains are valid, and `authorities` has the IDs of the trusted CAs that it chains to.
+ */
 const CERTIFICATES = new WeakMap<Socket, ClientCertificateInfo>();
+/** For each connection with a trusted certificate, a function that verifies it again and updates `CERTIFICATES`. */
 const REVERIFIERS = new WeakMap<Socket, () => void>();
 /** Returns the client's certificate, if it presented one. The caller must check its validity period on each request. */
 export function getClientCertificate(socket: Socket): ClientCertificateInfo | undefined {
@@ -48,7 +52,7 @@ export class ClientCaVerifier {
     // `authorized` does not show that there is a certificate: Node sets it for each resumed TLS 1.3 session.
     if (peer?.raw === undefined) return;
     const verified = socket.authorized ? (this.#cached(peer) ?? this.#verify(socket, peer)) : undefined;
-    CERTIFICATES.set(socket, verified ?? describeUntrusted(peer));
+    CERTIFICATES.set(socket, verified ?? describeUnverified(peer));
     if (verified === undefined) return;
     REVERIFIERS.set(socket, () => this.#verifyAgain(socket));
     this.#sockets.add(socket);
@@ -57,8 +61,8 @@ export class ClientCaVerifier {
 
   #verifyAgain(socket: TLSSocket): void {
     const peer: PeerCertificate | null = socket.getPeerCertificate();
-    const isCurrent = peer?.raw !== undefined && Date.now() <= Date.parse(peer.valid_to);
-    const verified = isCurrent ? (this.#cached(peer) ?? this.#verify(socket, peer)) : undefined;
+    const isLeafUnexpired = peer?.raw !== undefined && Date.now() <= Date.parse(peer.valid_to);
+    const verified = isLeafUnexpired ? (this.#cached(peer) ?? this.#verify(socket, peer)) : undefined;
     if (verified === undefined) REVERIFIERS.delete(socket);
     else CERTIFICATES.set(socket, verified);
   }
@@ -75,7 +79,7 @@ export class ClientCaVerifier {
     const [leaf, ...issuers] = chains.at(-1) ?? [];
     if (leaf === undefined) return undefined;
     const certificate = {
-      ...describeUntrusted(peer),
+      ...describeUnverified(peer),
       rootFingerprint: sha256Fingerprint(issuers.at(-1) ?? leaf),
       isTrusted: true,
       keyHash: publicKeyHash(leaf),
@@ -110,7 +114,8 @@ function setWithLruEviction<T>(map: Map<string, T>, [key, value]: readonly [stri
 
 const sha256Fingerprint = ({ raw }: { readonly raw: Uint8Array }): string => createHash("sha256").update(raw).digest("hex");
 
-function describeUntrusted(peer: PeerCertificate): ClientCertificateInfo {
+/** Describes a certificate from its own fields, and marks it as untrusted. `#verify` overrides some fields if verification succeeds. */
+function describeUnverified(peer: PeerCertificate): ClientCertificateInfo {
   const subject = peer.subject as unknown as Readonly<Record<string, string | readonly string[] | undefined>> | undefined;
   return {
     commonName: [subject?.["CN"] ?? []].flat().at(-1) ?? "",

@@ -7,6 +7,7 @@ import type { StreamHandlers } from "./types.js";
 
 /** The response is aborted if the client reads nothing for this long. The value is kube-apiserver's --request-timeout. */
 const STALL_MS_MAX = 60_000;
+/** Runs the steps of all responses in turn, and yields to the event loop when their shared time budget is used up. */
 const ROUND_ROBIN = new RoundRobin({ monotonicMs: () => performance.now(), soon: (run) => void setImmediate(run) });
 
 export interface ChunkSink {
@@ -40,6 +41,7 @@ export class ChunkedResponseWriter implements StreamHandlers {
     clearTimeout(this.#stallTimer);
   }
 
+  /** Writes one chunk. Returns true if it should be called again, and false if the sink is full or the response has ended. */
   readonly #step = (): boolean => {
     if (this.#chunks === undefined) return false;
     this.#stallTimer.refresh();
@@ -72,7 +74,7 @@ export function* gzipChunks(chunks: Iterable<Bytes>): Generator<Bytes> {
     length += chunk.length;
     yield chunk.length === 0 ? chunk : deflateRawSync(chunk, { level: 1, finishFlush: constants.Z_SYNC_FLUSH });
   }
-  // An empty last block, then the checksum and the length.
+  // The stream ends with an empty final deflate block (the bytes 03 00), the checksum, and the uncompressed length.
   const tail = Buffer.alloc(10);
   tail[0] = 0x03;
   tail.writeUInt32LE(checksum, 2);

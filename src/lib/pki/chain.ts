@@ -11,7 +11,10 @@ export const authorityId = (authority: X509Certificate): string =>
     .digest("hex");
 export const authorityIds = (bundle: string): ReadonlySet<string> => new Set(readBundle(bundle).map(authorityId));
 
-/** A chain begins with the leaf and ends with a trusted certificate. The trusted certificates in it are the caller's own objects. */
+/**
+ * A chain begins with the leaf and ends with a trusted certificate. Trusted certificates in it are the same instances that the caller
+ * passed in `trusted`, so they can be compared with `===`.
+ */
 export type Chain = readonly X509Certificate[];
 export interface ChainRequirements {
   /** If absent, validity periods are not checked. */
@@ -26,8 +29,9 @@ const ANY_PURPOSE = "2.5.29.37.0";
 
 /**
  * Returns all chains from the first certificate in `presented` to one in `trusted`. The other presented certificates
- * may be in any order. Unlike in Go, a chain may continue past a trusted certificate, because one bundle holds the CAs
- * of both users and authenticating proxies (--requestheader-client-ca-file).
+ * may be in any order. Unlike in Go, a chain may continue past a trusted certificate, so that the result has every trusted CA above
+ * the leaf. The caller needs them all, because `trusted` mixes the CAs of users with those of authenticating proxies
+ * (--requestheader-client-ca-file), and one of these CAs may have signed another.
  * Name constraints, policies and key strength are checked by the TLS handshake.
  */
 export function verifyChains(
@@ -44,6 +48,7 @@ export function verifyChains(
   const extend = (chainSoFar: Chain, last: X509Certificate): void => {
     const chain = [...chainSoFar, last];
     if (trusted.includes(last)) chains.push(chain);
+    // An issuer's role is "CA" or "old root". An old root has no basic constraints, and may end a chain but not be an intermediate.
     if (chain.length >= CHAIN_LENGTH_MAX || (chainSoFar.length > 0 && readConstraints(last).role !== "CA")) return;
     for (const issuer of candidates) {
       if (!last.checkIssued(issuer)) continue;

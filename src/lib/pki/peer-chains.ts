@@ -23,12 +23,13 @@ export function presentedChain(socket: TLSSocket): readonly X509Certificate[] {
 export class PeerChains {
   /** Intermediates from verified chains. They are cached because a resumed session has only the peer's own certificate. */
   readonly #intermediates = new Map<string, X509Certificate>();
-  #outOfOrderReads = 0;
+  /** The number of issuer certificates that `#readAllSentCertificates` has read, and thereby leaked, for all peers together. */
+  #leakedTotal = 0;
   /**
-   * The number of certificates read with `#readAllSentCertificates`, by the peer's fingerprint. The total limit also
-   * bounds the size of this map.
+   * The same count for each peer, keyed by the fingerprint of its certificate. The map cannot grow without bound, because nothing is
+   * added once `#leakedTotal` has reached OUT_OF_ORDER_READS_MAX.
    */
-  readonly #readsByPeer = new Map<string, number>();
+  readonly #leakedByPeer = new Map<string, number>();
 
   /** Returns the peer's valid chains. This may remove the peer's certificate from a client socket, so read that first if it is needed. */
   verify(socket: TLSSocket, trusted: readonly X509Certificate[], requirements: ChainRequirements): readonly Chain[] {
@@ -44,16 +45,16 @@ export class PeerChains {
 
   /**
    * Returns all certificates that the peer sent, even if they are out of order. In Node.js 20 and 24 this removes them
-   * from the socket and leaks their memory, so it is a last resort and the number of reads is limited.
+   * from the socket and leaks their memory, so it is a last resort and the number of certificates read this way is limited.
    */
   #readAllSentCertificates(socket: TLSSocket, { fingerprint256 }: X509Certificate): readonly X509Certificate[] {
-    const peerReads = this.#readsByPeer.get(fingerprint256) ?? 0;
-    if (this.#outOfOrderReads >= OUT_OF_ORDER_READS_MAX || peerReads >= OUT_OF_ORDER_READS_PER_PEER_MAX) return [];
+    const leakedForPeer = this.#leakedByPeer.get(fingerprint256) ?? 0;
+    if (this.#leakedTotal >= OUT_OF_ORDER_READS_MAX || leakedForPeer >= OUT_OF_ORDER_READS_PER_PEER_MAX) return [];
     const sent: X509Certificate[] = [];
     for (let current = socket.getPeerX509Certificate(); current !== undefined; current = current.issuerCertificate) sent.push(current);
     const issuerCount = sent.slice(1).length;
-    this.#outOfOrderReads += issuerCount;
-    if (issuerCount > 0) this.#readsByPeer.set(fingerprint256, peerReads + issuerCount);
+    this.#leakedTotal += issuerCount;
+    if (issuerCount > 0) this.#leakedByPeer.set(fingerprint256, leakedForPeer + issuerCount);
     return sent;
   }
   #remember(intermediate: X509Certificate): void {

@@ -1,16 +1,18 @@
 import type { Member } from "../../store/etcd/api/index.js";
 import { type ResolvedOpenOptions, SINGLE_MEMBER_NAME } from "./kv-options.js";
 
-// When a program embeds a store member with `open()` of `trimast/kv`, these checks compare its `name` and `peers`
-// options with the member list in the existing data directory. On a mismatch, `why` completes the sentence
-// "DIRECTORY belongs to ...". `cluster.masters` lists the members that `peers` configures.
+// A program can embed a store member by calling `open()` of `trimast/kv`. The checks in this module compare the `name` and `peers`
+// options of that call with the member list in the existing data directory. In the resolved options, the members from `peers` are in
+// `cluster.masters`.
 
 type ListedMember = Pick<Member, "name" | "peerUrls">;
 
 export type PeersCheck =
-  /** `fits` means that the options match. `moved` means that the store's only member has a new address, which it can record by itself. */
+  /** The options match the stored member list. */
   | { readonly kind: "fits" }
+  /** The store's only member has a new address. It can update the member list itself, because it needs no other member for a quorum. */
   | { readonly kind: "moved"; readonly peerUrls: readonly string[] }
+  /** The options do not match. The caller builds the error message "DIRECTORY belongs to " followed by `why`. */
   | { readonly kind: "refused"; readonly why: string };
 
 export const configuredPeerUrls = ({ cluster }: Pick<ResolvedOpenOptions, "cluster">): readonly string[] =>
@@ -41,11 +43,12 @@ export function checkPeers(
   // The other peers would bootstrap a second store next to this one.
   if (isSingleMember && options.cluster.masters.length > 1)
     return mismatch(
-      "a store with one member: open it with only that one in peers, then add each other with api.memberAdd. Only their new, empty directories take join: true",
+      "a store with one member: open it with only that member in peers, then add the other members with api.memberAdd. Use join: true only for the new members, whose directories are empty",
     );
   if (localMember.peerUrls.some((url) => peerUrls.includes(url))) return { kind: "fits" };
+  // A member that was created without the `name` option has the default name, SINGLE_MEMBER_NAME.
   if (isSingleMember && [options.name, SINGLE_MEMBER_NAME, ""].includes(localMember.name)) return { kind: "moved", peerUrls };
-  // The others may have recorded its new address while it was down.
+  // The other members may have recorded a new address for this member while it was down, so its stored address may be stale.
   if (localMember.name === options.name && memberPeerUrls(members).some((url) => configuredPeerUrls(options).includes(url)))
     return { kind: "fits" };
   return mismatch(`the member ${localMember.name} at ${localMember.peerUrls.join()}: use another data directory, or that name and address`);

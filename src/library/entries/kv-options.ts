@@ -42,6 +42,7 @@ export interface ResolvedOpenOptions {
 
 export const SINGLE_MEMBER_NAME = "embedded";
 const OPTIONS_PATH = "open: options";
+// `flag` validates a boolean, `text` a string, and `record` and `optionsObject` an object with the given fields.
 const { requireObject, flag, optionsObject, withDefault, record, throwTypeError, text } = readers;
 
 const readPath: readers.Validator<string> = (value, path) =>
@@ -77,14 +78,14 @@ const NEWER_FIELDS = {
   history: optional((value, path) => parseDuration(text(value, path)) || throwTypeError(path, 'a duration such as "1h"', value)),
   signal: readSignal,
 };
-const readAll = optionsObject({ ...ORIGINAL_FIELDS, ...NEWER_FIELDS });
-type Options = ReturnType<typeof readAll>;
+const readAllFields = optionsObject({ ...ORIGINAL_FIELDS, ...NEWER_FIELDS });
+type Options = ReturnType<typeof readAllFields>;
 
 /** If only `dataDir` and `listen` are used, an unknown field causes just a warning, as in earlier versions. */
 function readOptions(options: unknown): Options {
   const usesOnlyOriginalFields = Object.keys(requireObject(options, OPTIONS_PATH)).every((field) => !Object.hasOwn(NEWER_FIELDS, field));
   // `record` tolerates unknown fields, whereas `optionsObject` rejects them.
-  return readAll(usesOnlyOriginalFields ? record(ORIGINAL_FIELDS)(options, OPTIONS_PATH) : options, OPTIONS_PATH);
+  return readAllFields(usesOnlyOriginalFields ? record(ORIGINAL_FIELDS)(options, OPTIONS_PATH) : options, OPTIONS_PATH);
 }
 
 const insecureUrlMessage = (url: string): string =>
@@ -101,6 +102,7 @@ function buildMasterSpecs({ name, peers, listen, tls, join }: Options): readonly
   if (peers === undefined) {
     if (name !== undefined || join) throw new TypeError(`${OPTIONS_PATH}.${join ? "join" : "name"} is for a replicated store: add peers`);
     if (tls !== undefined && listen === undefined) throw new TypeError(`${OPTIONS_PATH}.tls has nothing to protect: add peers or listen`);
+    // A single member does not listen for peers, so it only advertises a placeholder, which is etcd's default peer URL.
     const peerUrlFields = { peerUrls: [], advertisePeerUrls: ["http://localhost:2380"] };
     const singleMaster = [{ name: SINGLE_MEMBER_NAME, clientUrls, advertiseClientUrls: clientUrls, ...peerUrlFields, ...tlsSettings }];
     // Only warn, because earlier versions accepted this.

@@ -22,10 +22,14 @@ import { checkPeers, checkWithoutPeers, configuredPeerUrls, memberPeerUrls, type
 import { type OpenOptions, parseOpenOptions, type ResolvedOpenOptions } from "./kv-options.js";
 
 // This is the entry point `trimast/kv`. `open` embeds an etcd-compatible store member in this process, and `connect`
-// connects to a remote store or to etcd. Both offer etcd's API and a higher-level handle with keys, watches, leases,
-// locks and elections. A "master" is a store member together with its listeners.
+// connects to a remote store or to etcd. Both offer etcd's API (`KvApi`) and a higher-level handle (`Kv`) with keys, watches,
+// leases, locks and elections.
+//
+// An embedded store with a data directory runs on the same code as Trimast's control plane, where a store member together with its
+// listeners is called a "master". `config.cluster.masters` therefore lists the members that the `peers` option names.
 
 export { DirectoryLocked, StartRefused } from "../../cluster/directory/index.js";
+// These are exported only as types, because the declarations of the API refer to them. That includes constants and functions.
 export type {
   AuthApi,
   AuthStatusResult,
@@ -72,26 +76,32 @@ export type { OpenOptions } from "./kv-options.js";
 /** A store member that runs in this process. It has the same interface as a remote store. */
 export interface EmbeddedStore {
   readonly api: KvApi;
-  /** The ports on which the store listens for clients, if `listen` is set. */
+  /** The ports on which the store listens for clients, if `open` was called with the `listen` option. */
   readonly clientPorts: readonly number[];
   close(): Promise<void>;
 }
 
+// These helpers validate arguments that may come from untyped JavaScript.
 const { bytes, callback, flag, listOf, record, throwTypeError, text } = readers;
-/** A member that has no majority after this time logs a warning. */
+/** A starting member logs a warning if it has not reached a majority of its peers after this time. */
 const WAIT_WARNING_MS = 10_000;
+/** The longest time that `checkPeersAfterReplay` waits for the member to apply its Raft log. */
 const REPLAY_MS_MAX = 60_000;
 const REPLAY_POLL_MS = 10;
 
+/** A `Session` runs the calls of the higher-level handle, with their retries and timeouts. */
 const createSession = (api: etcd.EtcdApi, nowMs?: () => number): Session =>
   new Session({ api, clock: createNodeClock(), random: createNodeRandom(), nowMs });
 
 /**
- * Opens (or creates) a store: in memory without options, durable in `dataDir`, replicated with `name` and `peers`. A member of a
- * replicated store waits for a majority. Rejects with DirectoryLocked when another process has the directory open. If the store fails later,
- * on a full disk for example, waiting and later calls reject with the EtcdError "stopped", whose `cause` is the failure.
+ * Opens a store, and creates it if necessary. Without options, the store is in memory. With `dataDir` it is durable, and with `name` and
+ * `peers` it is also replicated. For a replicated store, the promise resolves once a majority of the members is running.
+ *
+ * Rejects with DirectoryLocked if another process has the directory open. If the store fails later, for example because the disk is full,
+ * pending and later calls reject with the EtcdError "stopped", whose `cause` is the failure.
  */
 export async function open(options?: OpenOptions): Promise<EmbeddedStore & Kv> {
+  // The lifetime ends when the store fails or is closed. Calls that go through `lifetime.run` then reject.
   const lifetime = new Lifetime();
   if (options === undefined) {
     const member = await openInMemory();
@@ -115,15 +125,16 @@ export async function open(options?: OpenOptions): Promise<EmbeddedStore & Kv> {
     stopping ??= starting.then((master) => master.stop());
     return stopping;
   };
-  // Clients of `listen` must not keep waiting for a member that has failed. A caller of `close` gets its error.
+  // Stop a member that has failed, so that its network clients are disconnected instead of waiting for it. An error from stopping is
+  // ignored here, because `close` returns the same promise and reports it.
   lifetime.onEnd(() => queueMicrotask(() => void stop().catch(() => {})));
   const master = await lifetime
     .run(() => starting)
     .catch(async (error: unknown) => {
-      // Wait for the stop, so that the directory is free for the caller's next attempt. The time limit covers a hanging disk.
-      const limit = new AbortScope().abortAfter(createNodeClock(), CLUSTER_LIMITS.STOP_MS_MAX, () => error);
-      await unlessAborted(stop(), limit.signal).catch(() => {});
-      limit.detach();
+      // Wait until the member has stopped, so that the caller can open the directory again. The timeout is for a disk that hangs.
+      const timeout = new AbortScope().abortAfter(createNodeClock(), CLUSTER_LIMITS.STOP_MS_MAX, () => error);
+      await unlessAborted(stop(), timeout.signal).catch(() => {});
+      timeout.detach();
       throw error;
     });
   // The `...Soon` methods were fast paths in version 0.1.0. They remain for compatibility, and always return undefined.
@@ -149,9 +160,10 @@ async function start(
   disposers: Disposers,
 ): Promise<RunningMaster> {
   signal?.throwIfAborted();
-  // Selects the wording of suggested fixes in error messages.
+  // This makes error messages suggest fixes that suit a user of `trimast/kv`, rather than a user of the command line.
   const advice = { kind: "kv" } as const;
   const peers = config.cluster.masters.flatMap((master) => master.peerUrls).join();
+  // `startMaster` calls `inspect` once it has loaded the member's data, and fails if that callback rejects.
   if (peers === "")
     return startMaster({
       ...config,
@@ -160,84 +172,106 @@ async function start(
       fatal: onFatalError,
       inspect: async ({ state }) => throwIfMismatch(config, checkWithoutPeers(state.members.list())),
     });
-  let opened: { readonly member: StoreMember; readonly verdict: PeersCheck } | undefined;
+  let inspected: { readonly member: StoreMember; readonly peersCheck: PeersCheck } | undefined;
   const inspect = async (member: StoreMember): Promise<void> => {
-    opened = { member, verdict: await checkMemberIdentity(config, member) };
+    inspected = { member, peersCheck: await checkMemberIdentity(config, member) };
   };
-  const warning = setTimeout(() => {
+  const warningTimer = setTimeout(() => {
     log.warn("waiting for a majority of the peers to start", { peers });
-    if (opened !== undefined) warnIfPeersDiffer(config, opened.member, log);
+    if (inspected !== undefined) warnIfPeersDiffer(config, inspected.member, log);
   }, WAIT_WARNING_MS);
-  const removed = (): void => onFatalError(new Error(`${config.name} was removed from the store's members`));
-  // A joining member waits inside startMaster, until it has received the store's state from its peers or is stopped.
-  let abort = (): void => {};
-  const waiting: MasterOptions["waiting"] = async (member) => {
+  const onRemoved = (): void => onFatalError(new Error(`${config.name} was removed from the store's members`));
+  // For a joining member, `startMaster` does not return until the member has received the store's state from its peers. To abort that
+  // wait, the member must be stopped.
+  let stopMember = (): void => {};
+  const onWaitingForState: MasterOptions["waiting"] = async (member) => {
     // `transfer: false` stops the member without first handing over Raft leadership.
-    abort = () => void member.stop({ transfer: false }).catch(onFatalError);
-    if (signal?.aborted) abort();
-    else signal?.addEventListener("abort", abort);
+    stopMember = () => void member.stop({ transfer: false }).catch(onFatalError);
+    if (signal?.aborted) stopMember();
+    else signal?.addEventListener("abort", stopMember);
   };
   try {
-    // With `dataDecides`, the stored member list takes precedence over `peers`.
-    const master = await startMaster({ ...config, advice, log, fatal: onFatalError, waiting, removed, inspect, dataDecides: true });
+    // `dataDecides: true` makes the member list in the data directory take precedence over the `peers` option.
+    const master = await startMaster({
+      ...config,
+      advice,
+      log,
+      fatal: onFatalError,
+      waiting: onWaitingForState,
+      removed: onRemoved,
+      inspect,
+      dataDecides: true,
+    });
     disposers.defer(() => master.stop({ transfer: false }));
     await awaitMajority(master, signal);
-    if (opened?.verdict.kind === "moved")
-      await master.api.memberUpdate({ user: "root" }, { id: master.member.id, peerUrls: opened.verdict.peerUrls });
+    // "moved" means that the store's only member was opened with new peer URLs, so the stored member list must be updated.
+    if (inspected?.peersCheck.kind === "moved")
+      await master.api.memberUpdate({ user: "root" }, { id: master.member.id, peerUrls: inspected.peersCheck.peerUrls });
     warnIfPeersDiffer(config, master.member, log);
     return master;
   } finally {
-    clearTimeout(warning);
-    signal?.removeEventListener("abort", abort);
+    clearTimeout(warningTimer);
+    signal?.removeEventListener("abort", stopMember);
   }
 }
 
 type MemberConfig = Omit<ResolvedOpenOptions, "signal">;
 
 /**
- * Reports a mismatch only once the Raft log has been replayed, because after a crash the last membership change may be only there.
- * The replay ends at the commit index, or at the last entry for a single member, which commits its whole log by itself.
+ * Compares the `name` and `peers` options with the stored member list. The result is "fits" if they match, "moved" if only the address
+ * of a single-member store has changed, and "refused" if they do not match.
+ *
+ * Any result other than "fits" is returned only after the member has applied its Raft log, because after a crash the latest membership
+ * change may exist only in the log. The member applies the log up to the commit index. The only member of a store applies all of it,
+ * because it commits entries by itself.
  */
 async function checkPeersAfterReplay(config: MemberConfig, member: StoreMember): Promise<PeersCheck> {
   const { commit, lastIndex } = member.raft.status();
   for (const endMs = member.nowMs() + REPLAY_MS_MAX; ; await sleep(REPLAY_POLL_MS)) {
     const [localMember, members] = [member.state.members.get(member.id), member.state.members.list()];
-    const verdict: PeersCheck = localMember === undefined ? { kind: "fits" } : checkPeers(config, localMember, members);
+    const peersCheck: PeersCheck = localMember === undefined ? { kind: "fits" } : checkPeers(config, localMember, members);
     const isReplayed = member.state.appliedIndex >= (members.length === 1 ? lastIndex : commit);
-    if (verdict.kind === "fits" || isReplayed || member.stopped || member.nowMs() > endMs) return verdict;
+    if (peersCheck.kind === "fits" || isReplayed || member.stopped || member.nowMs() > endMs) return peersCheck;
   }
 }
 
+/** Throws WrongDirectory if the options do not describe the member in the data directory, unless that mismatch is tolerated. */
 async function checkMemberIdentity(config: MemberConfig, member: StoreMember): Promise<PeersCheck> {
-  // For compatibility with earlier versions, accept a mismatch if the caller passed `join` or the peers that
-  // bootstrapped the store, because the membership may have changed since.
-  const toleratesMismatch = config.initialState === "existing" || member.parts.config.initialMembers.length > 0;
-  const verdict = await checkPeersAfterReplay(config, member);
-  // Never accept a mismatch for a store that has always had one member: the other peers may have bootstrapped a separate
-  // store.
+  // Earlier versions accepted a mismatch in the following two cases, so it is still tolerated. In both, the options may simply be
+  // outdated, because members can have been added or removed since.
+  const hasJoinOption = config.initialState === "existing";
+  const hasBootstrapPeers = member.parts.config.initialMembers.length > 0; // `peers` is the list with which the store was created.
+  const toleratesMismatch = hasJoinOption || hasBootstrapPeers;
+  const peersCheck = await checkPeersAfterReplay(config, member);
+  // A mismatch is never tolerated if `peers` lists several members but this store has always had only one, because the other peers
+  // may have bootstrapped a separate store.
   const { members } = member.state;
-  const wasAlwaysAlone = members.list().length === 1 && members.removed().length === 0 && config.cluster.masters.length > 1;
-  if (!toleratesMismatch || wasAlwaysAlone) throwIfMismatch(config, verdict);
-  return verdict;
+  const risksSeparateStore = members.list().length === 1 && members.removed().length === 0 && config.cluster.masters.length > 1;
+  if (!toleratesMismatch || risksSeparateStore) throwIfMismatch(config, peersCheck);
+  return peersCheck;
 }
 
-function throwIfMismatch(config: MemberConfig, verdict: PeersCheck): void {
-  if (verdict.kind === "refused") throw new WrongDirectory(`${config.dataDir} belongs to ${verdict.why}`);
+function throwIfMismatch(config: MemberConfig, peersCheck: PeersCheck): void {
+  if (peersCheck.kind === "refused") throw new WrongDirectory(`${config.dataDir} belongs to ${peersCheck.why}`);
 }
 
 function warnIfPeersDiffer(config: MemberConfig, member: StoreMember, log: Log): void {
   const [peers, members] = [configuredPeerUrls(config).join(), memberPeerUrls(member.state.members.list()).join()];
-  const fix = "correct peers, or change the members with api.memberAdd, api.memberRemove or api.memberUpdate";
-  if (members !== "" && members !== peers) log.warn("peers differs from the store's members, which are used", { peers, members, fix });
+  const fix = "correct the peers option, or change the members with api.memberAdd, api.memberRemove or api.memberUpdate";
+  if (members !== "" && members !== peers)
+    log.warn("the peers option differs from the stored member list; using the stored list", { peers, members, fix });
 }
 
-/** Any response to a linearizable read proves that there is a majority, even an error such as permission denied. */
+/**
+ * Waits until a majority of the members is running, by retrying a linearizable read while the store is unavailable. Any other response
+ * proves that there is a majority, even an error such as permission denied.
+ */
 async function awaitMajority(master: RunningMaster, signal: AbortSignal | undefined): Promise<void> {
-  const call = { what: "open", signal, limitMs: Number.POSITIVE_INFINITY };
+  const retryOptions = { what: "open", signal, limitMs: Number.POSITIVE_INFINITY };
   const probe = etcd.rangeRequest({ key: utf8("health"), countOnly: true });
   const read = async (context: etcd.CallContext) => master.member.stopped || master.api.range(context, probe);
   await createSession(master.api)
-    .retry(call, read)
+    .retry(retryOptions, read)
     .catch(() => {});
   signal?.throwIfAborted();
 }
@@ -264,7 +298,7 @@ export interface RemoteStore extends KvApi {
 export function connect(options: RemoteOptions): RemoteStore {
   const checked = readRemoteOptions(options, "connect: options");
   const remote = new RemoteEtcd(checked);
-  // `moveTo` replaces the list of endpoints.
+  // `moveTo` replaces the list of endpoints, and returns false if it is unchanged.
   const moveTo = (endpoints: unknown): boolean => remote.moveTo(listOf(text)(endpoints, "moveTo: endpoints"));
   const session = createSession(remote, checked.nowMs);
   const close = (): void => {
@@ -275,7 +309,10 @@ export function connect(options: RemoteOptions): RemoteStore {
   return Object.assign(checkedApi(remote, new Lifetime()), { kv, close, moveTo, [Symbol.asyncDispose]: kv.close });
 }
 
-/** Converts those of the fields that are strings to bytes. Other invalid values are left for the call to reject. */
+/**
+ * Returns a copy of `input` in which the given fields are encoded as UTF-8 if they are well-formed strings. Any other value is left
+ * unchanged, and is validated when the request is sent.
+ */
 function withBytes<T extends object>(input: T, ...fields: readonly (keyof T)[]): unknown {
   const converted: Record<keyof T, unknown> = { ...input };
   for (const field of fields) {

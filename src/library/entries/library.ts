@@ -9,14 +9,22 @@ import * as internal from "../../master/process/index.js";
 import * as memberData from "../../operations/member-data/index.js";
 import type { ReleasedMasterFaults } from "./released.js";
 
+// Errors for a data directory that another process has open, or that already contains files.
 export { DirectoryLocked, DirectoryNotEmpty } from "../../cluster/directory/index.js";
 export type { MasterArguments } from "../../cluster/settings/index.js";
 export type { ProxyOptions } from "../../compat/grpc-proxy/index.js";
+// Starts a stateless proxy for the etcd API, like `etcd grpc-proxy`.
 export { startProxy } from "../../compat/grpc-proxy/index.js";
 export { BackupUnreadable } from "../../master/backups/index.js";
 export type { RunningMaster, ServeRemote } from "../../master/process/index.js";
-// `StoreAway` is the error for a store that did not accept a call in time.
+// - `clusterIdOf` and `memberIdOf` compute the IDs of a new cluster and its members, as etcd does.
+// - `runMaster` is the main function of a master process. Unlike `startMaster`, it also handles the process's signals.
+// - `serveRemote` starts a standalone API server whose store runs in another process.
+// - `startFailureOf` converts a startup error to a code and a message. `failureOf` does too, but returns only the codes that the first
+//   releases had.
+// - `StoreAway` is the error for a store that did not accept a call in time.
 export { clusterIdOf, failureOf, memberIdOf, runMaster, StoreAway, serveRemote, startFailureOf } from "../../master/process/index.js";
+// The options and results of the functions that work on backups and on a stopped master's data.
 export type {
   BackupFacts,
   Imported,
@@ -30,34 +38,69 @@ export type {
   RestoreOptions,
   StoppedMaster,
 } from "../../operations/member-data/index.js";
+// `describeBackup` verifies and summarizes a backup. The other three create a store member's data directory: from the data of an etcd
+// server, from a recording, or from a backup.
 export { describeBackup, importEtcd, replayRecording, restoreBackup } from "../../operations/member-data/index.js";
 export type { RecordedFacts, RecordOptions } from "../../testing/recorder/index.js";
+// Writes a cluster's history of changes to a file (a recording), which `replayRecording` can read.
 export { recordCluster } from "../../testing/recorder/index.js";
 
+// `ReleasedMasterFaults` is the type of the class `MasterFaults` as it was published in version 0.4.0. The internal class has changed
+// since. The options and casts below expose only the published type, so that such changes do not alter the public API.
 export interface MasterOptions extends Omit<internal.MasterOptions, "faults" | "opened"> {
-  /** Lets the caller slow this master's disk, shift its clock and cut its links. It must come from `new MasterFaults()`. */
+  /**
+   * Lets a test slow this master's disk, shift its clock, and cut its connections to other masters. The value must be an instance of
+   * `MasterFaults`, which is deprecated but still works.
+   */
   readonly faults?: ReleasedMasterFaults;
-  /** Called when the store member is open, with the objects that report its status. Startup continues afterwards, and may still fail. */
+  /**
+   * Called when the store member has been opened, with the member and the objects that report its status, such as its metrics. Startup
+   * continues afterwards, and may still fail.
+   */
   readonly opened?: (watched: Omit<WatchedMember, "faults"> & { readonly faults: ReleasedMasterFaults }) => void;
 }
 /** Starts a master in this process. If startup fails, nothing is left open, so the caller may try again. */
 export const startMaster = internal.startMaster as unknown as (options: MasterOptions) => Promise<internal.RunningMaster>;
 
-/** @deprecated Part of `trimast join`: run that command. */
+/**
+ * Prepares a data directory for a member that the cluster has just added.
+ * @deprecated Run `trimast join` instead.
+ */
 export const becomeMember = memberData.becomeMember;
-/** @deprecated Part of `trimast join` and `trimast recover`: run these commands. */
+/**
+ * Reads the member ID and the cluster ID from a member's directory.
+ * @deprecated This is an internal step of `trimast join` and `trimast recover`. Run those commands instead.
+ */
 export const storedIds = memberData.storedIds;
-/** @deprecated Part of `trimast recover`: run that command. */
+/**
+ * Takes a snapshot of a stopped master's data, without contacting the other members.
+ * @deprecated Run `trimast recover` instead.
+ */
 export const snapshotAlone = memberData.snapshotAlone;
-/** @deprecated Part of `trimast recover`: run that command. */
+/**
+ * Restores a backup, and makes a stopped master the only member of a new cluster.
+ * @deprecated Run `trimast recover` instead.
+ */
 export const recoverMember = memberData.recoverMember;
-/** @deprecated Part of `trimast rejoin`: run that command. */
+/**
+ * Adds a master that has lost its data to its cluster again, with a new member ID.
+ * @deprecated Run `trimast rejoin` instead.
+ */
 export const rejoinMember = memberData.rejoinMember;
-/** @deprecated Part of `trimast snapshot restore`: run that command. */
+/**
+ * Returns whether a backup contains Kubernetes objects.
+ * @deprecated This is an internal step of `trimast snapshot restore`. Run that command instead.
+ */
 export const holdsKubernetes = memberData.holdsKubernetes;
-/** @deprecated Part of `trimast kube-apiserver`: run that command. */
+/**
+ * Starts an API server that is configured with kube-apiserver's flags.
+ * @deprecated Run `trimast kube-apiserver` instead.
+ */
 export const serveKubeApiserver = kubeApiserver.serveKubeApiserver;
-/** @deprecated Part of a master's process. `trimast/testing` and `trimast fault` inject faults. */
+/**
+ * Injects faults into one master. See `MasterOptions.faults`.
+ * @deprecated Use the module `trimast/testing` or the command `trimast fault` instead.
+ */
 export const MasterFaults = faults.MasterFaults as { new (): ReleasedMasterFaults; readonly prototype: ReleasedMasterFaults };
-/** @deprecated Part of a master's process. `trimast/testing` and `trimast fault` inject faults. */
+/** @deprecated Use the module `trimast/testing` or the command `trimast fault` instead. */
 export type MasterFaults = ReleasedMasterFaults;

@@ -5,20 +5,33 @@ import type { ActiveFault, Injector, WatchControls, WatchGate } from "../../faul
 import type * as table from "../../faults/table/index.js";
 import type { MasterFaults } from "../../master/faults/index.js";
 
+// `table.Released` narrows the `kind` property to the kinds of fault that existed in version 0.4.0.
 type Fault = table.Released<table.ClientFault>;
 type FaultView = table.Released<table.FaultView>;
+/** An entry in the log of client activity. The excluded kinds were added after version 0.4.0. */
 type Event = Exclude<table.ClientEvent, { readonly kind: "discovered" | "new token" | "progress" | "lease renewal" }>;
+/** A point in the handling of a request at which a fault can be injected. */
 type ReleasedInjectionPoint = Extract<table.InjectionPoint, "write" | "stored write" | "watch" | "list" | "renewal" | "call">;
 
+/** Describes the faults that are set, the open watches and the recorded client activity. */
 interface Report extends Omit<table.ClientsReport, "faults" | "events"> {
   readonly faults: readonly FaultView[];
   readonly events: readonly Event[];
 }
 
-/** A fault that is currently set. A "hit" is a request that it affects. It is "spent" with no hits left, and "useless" once it can be removed. */
+/**
+ * A fault that is currently set. A fault "hits" a request when it affects it.
+ *
+ * - `hits` counts the requests that it has hit, and `skipped` the writes that it let pass before its first hit.
+ * - `isSpent` is true once it has reached its limit of hits. `isUseless` is true if, in addition, its kind does not
+ *   withhold responses or events, so that it can be removed.
+ * - `isDue` returns whether it should hit a given request now.
+ * - `end` ends the fault, `whenEnded` registers a callback for that, and `ended` returns a promise for it.
+ */
 interface ReleasedActiveFault
   extends Pick<ActiveFault, "id" | "hits" | "skipped" | "isSpent" | "isUseless" | "isDue" | "whenEnded" | "ended" | "end"> {
   readonly fault: Fault;
+  /** Returns the fault's current state as plain data. */
   view(nowMs: number): FaultView;
 }
 
@@ -27,28 +40,44 @@ interface Gate extends Omit<WatchGate, "apply" | "id" | "noteProgress"> {
   apply(activeFault: ReleasedActiveFault): void;
 }
 
+/**
+ * These members of the injector have the same types as in version 0.4.0.
+ *
+ * - `isActive` is false while no fault is set and no client activity is recorded.
+ * - `end` ends one fault, `heal` ends all faults, and `stop` also shuts the injector down.
+ * - `observe` turns on the recording of client activity for a few minutes, and `record` adds an event to the log.
+ * - `observes` returns whether a given user's requests are recorded or targeted by a fault.
+ * - `openWatches` lists the watches that are open.
+ */
 type UnchangedMethods = "isActive" | "end" | "heal" | "stop" | "observe" | "openWatches" | "observes" | "record";
-/** Injects faults into the requests of the store's clients. `take` returns the fault that hits a request, if any, and `heal` ends all faults. */
+/** Injects faults into the requests of the store's clients. A `subject` describes a request by its user, verb and keys. */
 interface StoreInjector extends Pick<Injector, UnchangedMethods> {
   set(fault: Fault, id?: string): ReleasedActiveFault;
   listen(listener: (event: Event) => void): { stop(): void };
   faults(): readonly FaultView[];
   viewOf(activeFault: ReleasedActiveFault): FaultView;
   report(): Report;
+  /** Returns the fault that hits this request, if any, and counts the hit. `can` selects the kinds of fault to consider. */
   take(
     at: ReleasedInjectionPoint,
     subject: table.RequestAttributes,
     can?: (kind: Fault["kind"]) => boolean,
   ): ReleasedActiveFault | undefined;
+  /** Like `take`, for a write that has just changed a key. */
   takeStored(subject: table.RequestAttributes): ReleasedActiveFault | undefined;
+  /** Counts a hit of the fault on this request. */
   hit(activeFault: ReleasedActiveFault, subject: table.RequestAttributes): void;
+  /** Returns the fault that simulates a compaction of the watch's start revision, if any. `present` is the current revision. */
   expiredFor(subject: table.WatchSubject, present?: number): ReleasedActiveFault | undefined;
+  /** Calls the listener whenever a fault is set. Returns a function that removes the listener. */
   onSet(listener: (activeFault: ReleasedActiveFault) => void): () => void;
+  /** Creates the filter for a new watch. `controls` lets a fault end the watch. */
   openWatch(subject: table.WatchSubject, controls: WatchControls): Gate;
+  /** Records that the watch has started, and applies the existing faults to it. `present` is the current revision. */
   begin(gate: Gate, start: { readonly acceptsFragments?: boolean; readonly present?: number }): void;
 }
 
-/** A request to the injector of the API server, which may run in another thread. */
+/** A request to an injector, which may run in another thread: set a fault, end one, end all ("heal"), or return a report. */
 type Request =
   | { readonly kind: "set"; readonly id: string; readonly fault: Fault }
   | { readonly kind: "end"; readonly id: string }
@@ -56,20 +85,27 @@ type Request =
   | { readonly kind: "report" };
 
 interface InjectorResult {
+  /** The state of the new fault, in the response to a "set" request. */
   readonly set?: FaultView;
   readonly reports: readonly Report[];
 }
 
+/** The faults that are injected into the requests of one master's clients. */
 interface ClientFaults {
+  /** The injector for etcd clients. */
   readonly store: StoreInjector;
+  /** The injector for Kubernetes clients, if there is an API server. `ask` sends it a request. */
   api: { ask(request: Request): Promise<InjectorResult>; faults(): readonly FaultView[] } | undefined;
+  /** The faults that are set in either injector. */
   readonly all: readonly FaultView[];
+  /** Passes a "set" request to the injector that the fault is meant for, and any other request to both. */
   answer(request: Request): Promise<InjectorResult>;
 }
 
 /**
- * The faults of one master (an instance of the control plane). `brake` slows or hangs its disk, and `own` describes the faults
- * of the master itself, as opposed to those of its links and clients.
+ * The faults of one master (an instance of the control plane). `setDisk` slows down or hangs its disk, through the disk
+ * wrapper `brake`. `setClock` shifts its clock by `clockOffsetMs`, and `setLink` disrupts its connection to another master.
+ * `heal` ends all three kinds of fault. `own` describes the current disk and clock faults.
  */
 export interface ReleasedMasterFaults
   extends Pick<MasterFaults, "brake" | "clockOffsetMs" | "own" | "setDisk" | "setClock" | "setLink" | "heal"> {

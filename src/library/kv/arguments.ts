@@ -3,19 +3,19 @@ import type { Bytes } from "../../lib/base/index.js";
 import { readers } from "../../store/etcd/checked/index.js";
 import { LOCK_TTL_SECONDS, TTL_SECONDS_MAX } from "./limits.js";
 
-// Validates the arguments of the `trimast/kv` handle's methods, which may come from untyped JavaScript. A
-// `Validator<T>` takes a value and its path for error messages, and returns the parsed value or throws a TypeError
-// (through `throwTypeError`).
+// Validates the arguments of the `trimast/kv` handle's methods, which may come from untyped JavaScript. A `Validator<T>` takes a value
+// and its path for error messages, such as "options.ttl", and returns the parsed value or throws a TypeError. The namespace `readers`
+// provides the basic validators, and the validators in this file are named `read...`.
 
 const { bytes, requireObject, flag, optionsObject, withDefault, throwTypeError, text } = readers;
-type Read<T> = readers.Validator<T>;
-export const optional = <T>(read: Read<T>): Read<T | undefined> => withDefault(read, undefined);
+type Validator<T> = readers.Validator<T>;
+export const optional = <T>(read: Validator<T>): Validator<T | undefined> => withDefault(read, undefined);
 
-export const readKey: Read<Bytes> = (value, path) => {
+export const readKey: Validator<Bytes> = (value, path) => {
   const key = bytes(value, path);
   return key.length > 0 ? key : throwTypeError(path, "at least one byte long", "");
 };
-export const readName: Read<string> = (value, path) => text(value, path) || throwTypeError(path, "a name", value);
+export const readName: Validator<string> = (value, path) => text(value, path) || throwTypeError(path, "a name", value);
 
 export const readSignal = optional<AbortSignal>((value, path) =>
   typeof requireObject(value, path)["addEventListener"] === "function"
@@ -23,13 +23,13 @@ export const readSignal = optional<AbortSignal>((value, path) =>
     : throwTypeError(path, "an AbortSignal", value),
 );
 const atLeast =
-  (least: number): Read<number> =>
+  (minimum: number): Validator<number> =>
   (value, path) =>
-    typeof value === "number" && Number.isSafeInteger(value) && value >= least
+    typeof value === "number" && Number.isSafeInteger(value) && value >= minimum
       ? value
-      : throwTypeError(path, `a whole number from ${least}`, value);
+      : throwTypeError(path, `a whole number of at least ${minimum}`, value);
 
-export const readTtl: Read<number> = (value, path) => {
+export const readTtl: Validator<number> = (value, path) => {
   const seconds = (typeof value === "string" ? (parseDuration(value) ?? 0) : 0) / 1000;
   const isValid = Number.isInteger(seconds) && seconds >= 1 && seconds <= TTL_SECONDS_MAX;
   return isValid ? seconds : throwTypeError(path, `whole seconds from "1s" to "${TTL_SECONDS_MAX / 3600}h"`, value);
@@ -50,7 +50,7 @@ const lease = optional((value, path) => readers.lease(requireObject(value, path)
  * unconditional write if the entry is missing.
  */
 const rejectingUndefinedConditions =
-  <T>(read: Read<T>): Read<T> =>
+  <T>(read: Validator<T>): Validator<T> =>
   (value, path) => {
     const options = read(value, path);
     const input = requireObject(value ?? {}, path);

@@ -9,15 +9,17 @@ import type { Election, Entry, Leadership } from "./types.js";
 import { type Batches, openWatch } from "./watch.js";
 
 // Implements leader election for `trimast/kv`, compatible with etcd's concurrency package. An election is a lock whose
-// key has a value: the oldest key under the election's name is the leader.
+// key has a value: the oldest key under the election's name is the leader. A key there without a lease is an error,
+// because it would never expire.
 
-const { bytes, callback } = readers;
+// These validate a caller's argument. Their second parameter names the argument in the error message.
+const { bytes: requireBytes, callback: requireFunction } = readers;
 
 function toLeadership(session: Session, lockEntry: LockEntry): Leadership {
   return {
     ...toLock(lockEntry),
     proclaim: async (value) => {
-      const put = putRequest({ key: utf8(lockEntry.key), value: bytes(value, "proclaim: value"), lease: lockEntry.lease.id });
+      const put = putRequest({ key: utf8(lockEntry.key), value: requireBytes(value, "proclaim: value"), lease: lockEntry.lease.id });
       await write(session, put, { ifHeld: lockEntry });
     },
   };
@@ -52,13 +54,13 @@ async function* leaderChanges(name: string, batches: Batches): AsyncGenerator<En
 export function createElection(session: Session, name: string): Election {
   const readLockRequest = (verb: string, value: unknown, options: unknown) => ({
     name,
-    value: bytes(value, `${verb}: value`),
+    value: requireBytes(value, `${verb}: value`),
     ...readLockOptions(options, `${verb}: options`),
   });
   return {
     lead: async (value, work, options) => {
       const lockRequest = readLockRequest("lead", value, options);
-      callback(work, "lead: work");
+      requireFunction(work, "lead: work");
       for (;;) {
         const lockEntry = await acquire(session, lockRequest);
         const leadership = toLeadership(session, lockEntry);
@@ -73,6 +75,7 @@ export function createElection(session: Session, name: string): Election {
       return toLeadership(session, lockEntry);
     },
     leader: async (options) => {
+      // `what` describes the operation in error messages.
       const call = { what: `reading the leader of "${name}"`, ...readCallOptions(options, "leader: options") };
       const [oldest] = (await session.retry(call, (context) => session.api.range(context, oldestKeyRequest(name)))).kvs;
       return oldest && assertHasLease(name, toEntry(oldest));

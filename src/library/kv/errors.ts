@@ -1,7 +1,8 @@
 import { EtcdError, GRPC, RemoteError } from "../../store/etcd/api/index.js";
 import type { Entry } from "./types.js";
 
-// Defines the errors that the `trimast/kv` handle throws, and classifies the store's errors for its retries.
+// Defines the errors that the client of the `trimast/kv` library (the handle) throws, and decides which errors of the
+// store it retries.
 
 /** A write's `ifRevision` did not match. Nothing was written. */
 export class RevisionConflict extends Error {
@@ -23,11 +24,13 @@ export class OutcomeUnknown extends Error {
   }
 }
 
-/** No majority of the store responded in time. No key was written. */
+/** A majority of the store's members did not respond in time. No key was written. */
 export class StoreUnavailable extends Error {
   override readonly name = "StoreUnavailable";
   constructor(operation: string, cause: unknown) {
-    super(`${operation} failed (${messageOf(cause)}): check that a majority of the store's members runs and can be reached`, { cause });
+    super(`${operation} failed (${messageOf(cause)}): check that a majority of the store's members are running and can be reached`, {
+      cause,
+    });
   }
 }
 

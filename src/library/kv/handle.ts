@@ -1,7 +1,7 @@
 import { NO_BYTES, NO_LEASE } from "../../lib/base/index.js";
 import { type KeyRange, putRequest } from "../../store/etcd/api/index.js";
 import { readers } from "../../store/etcd/checked/index.js";
-import * as read from "./arguments.js";
+import * as validate from "./arguments.js";
 import { createElection } from "./election.js";
 import { oneKey, readRange, toText, update, withPrefix, write } from "./keys.js";
 import { grantLease, toLease } from "./lease.js";
@@ -15,66 +15,70 @@ import { eachChange, openWatch } from "./watch.js";
 // and delegates to the module for keys, watches, leases, locks or elections. The `Session` sends the etcd calls and
 // retries them.
 
-const { bytes, callback } = readers;
-const readKeys = (key: unknown, prefix: boolean, path: string): KeyRange =>
-  prefix ? withPrefix(bytes(key, path)) : oneKey(read.readKey(key, path));
+// Each validator returns its argument in checked form, or throws. `label` names the argument in the error, as in "get: key".
+const { bytes: requireBytes, callback: requireFunction } = readers;
+const parseKeyRange = (key: unknown, prefix: boolean, label: string): KeyRange =>
+  prefix ? withPrefix(requireBytes(key, label)) : oneKey(validate.readKey(key, label));
 
 function keyMethods(session: Session): Pick<Kv, "get" | "list" | "put" | "delete" | "update" | "watch"> {
   const updateQueues = new UpdateQueues(session);
   return {
     get: async (key, options) => {
-      const range = oneKey(read.readKey(key, "get: key"));
-      const readOptions = { what: `get "${toText(range.key)}"`, ...read.readCallOptions(options, "get: options") };
+      const range = oneKey(validate.readKey(key, "get: key"));
+      const readOptions = { what: `get "${toText(range.key)}"`, ...validate.readCallOptions(options, "get: options") };
       return (await readRange(session, range, readOptions)).entries[0];
     },
     list: async (prefix, options) => {
-      const start = bytes(prefix, "list: prefix");
-      const readOptions = { what: `list "${toText(start)}"`, ...read.readListOptions(options, "list: options") };
+      const start = requireBytes(prefix, "list: prefix");
+      const readOptions = { what: `list "${toText(start)}"`, ...validate.readListOptions(options, "list: options") };
       return (await readRange(session, withPrefix(start), readOptions)).entries;
     },
     put: async (key, value, options) => {
-      const { lease = NO_LEASE, ...conditions } = read.readPutOptions(options, "put: options");
-      const put = putRequest({ key: read.readKey(key, "put: key"), value: bytes(value, "put: value"), lease });
+      const { lease = NO_LEASE, ...conditions } = validate.readPutOptions(options, "put: options");
+      const put = putRequest({ key: validate.readKey(key, "put: key"), value: requireBytes(value, "put: value"), lease });
       return (await write(session, put, conditions)).header.revision;
     },
     delete: async (key, options) => {
-      const { prefix, ...conditions } = read.readDeleteOptions(options, "delete: options");
+      const { prefix, ...conditions } = validate.readDeleteOptions(options, "delete: options");
       if (prefix && conditions.ifRevision !== undefined)
-        throw new TypeError("delete: ifRevision applies to a single key: omit it, or prefix");
-      const range = readKeys(key, prefix, "delete: key");
+        throw new TypeError("delete: ifRevision applies to a single key: omit either ifRevision or prefix");
+      const range = parseKeyRange(key, prefix, "delete: key");
       const [result] = (await write(session, { kind: "deleteRange", ...range, prevKv: false }, conditions)).responses;
       return result?.kind === "deleteRange" ? result.deleted : 0;
     },
     update: async (key, change, options) => {
-      callback(change, "update: change");
-      const checked = async (current: Entry | undefined) => bytes(await change(current), "update: the result of change");
-      const keyBytes = read.readKey(key, "update: key");
-      const conditions = read.readUpdateOptions(options, "update: options");
+      requireFunction(change, "update: change");
+      const checked = async (current: Entry | undefined) => requireBytes(await change(current), "update: the result of change");
+      const keyBytes = validate.readKey(key, "update: key");
+      const conditions = validate.readUpdateOptions(options, "update: options");
       return updateQueues.run(keyBytes, conditions.signal, () => update(session, keyBytes, checked, conditions));
     },
     watch: (key, options) => {
-      const { prefix, ...start } = read.readWatchOptions(options, "watch: options");
-      if (start.initial && start.after !== undefined) throw new TypeError("watch: initial and after both say where to begin: omit one");
-      return openWatch(session, readKeys(key, prefix, "watch: key"), start, eachChange);
+      const { prefix, ...start } = validate.readWatchOptions(options, "watch: options");
+      if (start.initial && start.after !== undefined)
+        throw new TypeError("watch: initial and after both set the start of the watch: omit one");
+      return openWatch(session, parseKeyRange(key, prefix, "watch: key"), start, eachChange);
     },
   };
 }
 
 function lockMethods(session: Session): Pick<Kv, "lock" | "tryLock"> {
-  const readLockRequest = (verb: string, name: unknown, options: unknown) => ({
-    name: read.readName(name, `${verb}: name`),
+  const parseLockRequest = (verb: string, name: unknown, options: unknown) => ({
+    name: validate.readName(name, `${verb}: name`),
     value: NO_BYTES,
-    ...read.readLockOptions(options, `${verb}: options`),
+    ...validate.readLockOptions(options, `${verb}: options`),
   });
+  // The caller must release such a lock. If it does not, the lock is released when the handle is closed.
   const toCallerOwnedLock = (lockEntry: LockEntry): Lock => {
     lockEntry.lease.releaseOnClose();
     return toLock(lockEntry);
   };
+  // This implements both overloads: `lock(name, options)` returns the lock, and `lock(name, work, options)` holds it while `work` runs.
   const lock = async (name: unknown, workOrOptions?: unknown, lockOptions?: unknown): Promise<unknown> => {
     if (typeof workOrOptions !== "function" && lockOptions === undefined)
-      return toCallerOwnedLock(await acquire(session, readLockRequest("lock", name, workOrOptions)));
-    const work = callback<(hold: Hold) => unknown>(workOrOptions, "lock: work");
-    const lockRequest = readLockRequest("lock", name, lockOptions);
+      return toCallerOwnedLock(await acquire(session, parseLockRequest("lock", name, workOrOptions)));
+    const work = requireFunction<(hold: Hold) => unknown>(workOrOptions, "lock: work");
+    const lockRequest = parseLockRequest("lock", name, lockOptions);
     const lockEntry = await acquire(session, lockRequest);
     // `fence` is the lock's fencing token: the create revision of its key.
     const outcome = await runWhileHeld(session, lockEntry, lockRequest.signal, (signal) =>
@@ -86,7 +90,7 @@ function lockMethods(session: Session): Pick<Kv, "lock" | "tryLock"> {
   return {
     lock: lock as Kv["lock"],
     tryLock: async (name, options) => {
-      const lockEntry = await tryAcquire(session, readLockRequest("tryLock", name, options));
+      const lockEntry = await tryAcquire(session, parseLockRequest("tryLock", name, options));
       return lockEntry && toCallerOwnedLock(lockEntry);
     },
   };
@@ -103,8 +107,10 @@ export function createKv(session: Session, closeStore: () => Promise<void> | voi
     ...keyMethods(session),
     ...lockMethods(session),
     lease: async (ttl, options) =>
-      toLease(await grantLease(session, { ttl: read.readTtl(ttl, "lease: ttl"), ...read.readCallOptions(options, "lease: options") })),
-    election: (name) => createElection(session, read.readName(name, "election: name")),
+      toLease(
+        await grantLease(session, { ttl: validate.readTtl(ttl, "lease: ttl"), ...validate.readCallOptions(options, "lease: options") }),
+      ),
+    election: (name) => createElection(session, validate.readName(name, "election: name")),
     close,
     [Symbol.asyncDispose]: close,
   };

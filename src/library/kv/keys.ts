@@ -50,12 +50,12 @@ export const compareRevision = (key: Bytes, kind: "create" | "mod", number: numb
 export const getFirstKey = (result: OpResult | undefined): KeyValue | undefined => (result?.kind === "range" ? result.kvs[0] : undefined);
 
 interface ReadOptions {
-  /** Describes the call in error messages. */
+  /** Describes the call in error messages, for example `update "my-key"`. */
   readonly what: string;
   readonly signal: AbortSignal | undefined;
   /** The maximum number of keys to return. */
   readonly limit?: number | undefined;
-  /** The total timeout for reading one page, including retries. */
+  /** The time limit for reading one page, including retries. It is unrelated to `limit`. */
   readonly limitMs?: number;
 }
 export interface Snapshot {
@@ -88,7 +88,7 @@ export async function readRange(session: Session, range: KeyRange, readOptions: 
 
 interface Conditions {
   readonly ifRevision?: number | undefined;
-  /** The write requires that this lock is still held. `fence` is the create revision of the lock's key. */
+  /** The write succeeds only if this acquired lock (a `Hold`) is still held. `fence` is the create revision of the lock's key. */
   readonly ifHeld?: Pick<Hold, "key" | "fence"> | undefined;
   readonly signal?: AbortSignal | undefined;
 }

@@ -6,8 +6,9 @@ import { AbortScope, sleep } from "./scope.js";
 import type { Session } from "./session.js";
 import type { Lease } from "./types.js";
 
-// Grants etcd leases for the `trimast/kv` handle, and renews them in the background. The `Session` sends the calls and
-// retries them.
+// Grants etcd leases for the `trimast/kv` library, and renews them in the background. The `Session` belongs to one open client of that
+// library, and sends and retries its calls. In the options of a call, `what` names it in error messages, `tryMs` is the timeout for one
+// attempt, and `limitMs` is the timeout for all attempts together.
 
 /** A successful grant or renewal. The request was sent at `sentMs`, so the lease lasts at least `ttl` seconds from then. */
 interface Renewal {
@@ -55,6 +56,7 @@ export class RenewingLease {
     this.#session = session;
     this.id = id;
     this.ttlSeconds = initialRenewal.ttl;
+    // Closing the session also aborts `signal`, which stops the renewals.
     this.#scope.follow(session.closing);
     this.#keepAlive(initialRenewal)
       .catch((cause: unknown) => this.#markLost(`could not be renewed: ${messageOf(cause)}`, { cause }))
@@ -67,6 +69,7 @@ export class RenewingLease {
       const ttlMs = lastRenewal.ttl * 1000;
       const msUntil = (fraction: number): number => Math.max(0, lastRenewal.sentMs + ttlMs * fraction - clock.monotonicMs());
       this.#expiry?.cancel();
+      // Consider the lease lost shortly before its TTL ends. The margin allows for clock drift, and gives the holder time to stop.
       this.#expiry = clock.after(msUntil(TTL_TRUSTED_FRACTION), () => this.#markLost("could not be renewed in time"));
       await sleep(clock, msUntil(1 / RENEWALS_PER_TTL), this.signal);
       const attemptTimeoutMs = Math.min(ttlMs / RENEWALS_PER_TTL, ATTEMPT_MS_MAX);
@@ -100,7 +103,7 @@ export class RenewingLease {
     return revoking.then(ignore, ignore);
   }
 
-  /** Releases the lease when the handle closes. Otherwise that is left to the lease's owner. */
+  /** Releases the lease when the session closes. Otherwise that is left to the lease's owner. */
   releaseOnClose(): void {
     const release = (): void => {
       if (this.#session.closing.aborted) void this.release();

@@ -13,7 +13,10 @@ import { followChanges } from "./watch.js";
 // creates the key NAME/LEASE_ID under its own lease, and the oldest key holds the lock. A key's create revision is its
 // fencing token (`fence`).
 
-/** A contender's key in the queue of a lock or an election, with the lease that keeps it alive. */
+/**
+ * A contender's key in the queue of a lock or an election, with the lease that keeps it alive. `Hold` contributes the key,
+ * its fencing token, and a signal that aborts when the key is lost.
+ */
 export interface LockEntry extends Hold {
   readonly lease: RenewingLease;
 }
@@ -32,7 +35,8 @@ export const oldestKeyRequest = (name: string): RangeRequest =>
 export function assertHasLease(name: string, entry: Entry): Entry {
   if (entry.lease !== undefined) return entry;
   throw new Error(
-    `"${name}" cannot name a lock or an election: the key "${entry.key}" has its prefix and no lease. Choose another name, or delete that key`,
+    `"${name}" cannot name a lock or an election: the key "${entry.key}" starts with that name but has no lease. ` +
+      "Choose another name, or delete that key",
   );
 }
 
@@ -101,6 +105,7 @@ async function awaitTurn(session: Session, name: string, { key, fence }: LockEnt
 
 /** Resolves with undefined if the contender's key was lost while it waited, or if there is a holder and `shouldWait` is false. */
 async function acquireOnce(session: Session, lockRequest: LockRequest, shouldWait: boolean): Promise<LockEntry | undefined> {
+  // A caller that waits for the lock retries its requests indefinitely. Otherwise the usual timeout for a store call applies.
   const totalTimeoutMs = shouldWait ? Number.POSITIVE_INFINITY : CALL_MS_MAX;
   const lease = await grantLease(session, { ttl: lockRequest.ttl, signal: lockRequest.signal, limitMs: totalTimeoutMs });
   const waiting = new AbortScope(lockRequest.signal, lease.signal);
@@ -118,7 +123,8 @@ async function acquireOnce(session: Session, lockRequest: LockRequest, shouldWai
     const isEntryLost = error instanceof LeaseLost || error instanceof LockLost || hasCode(error, "leaseNotFound");
     // If the store refused a request, such as a watch that is not permitted, queueing again would not help.
     const isRejectedByStore = error instanceof LockLost && error.cause !== undefined && !(error.cause instanceof LeaseLost);
-    if (!shouldWait || !isEntryLost || isRejectedByStore || lockRequest.signal?.aborted) throw error;
+    const shouldQueueAgain = shouldWait && isEntryLost && !isRejectedByStore && !lockRequest.signal?.aborted;
+    if (!shouldQueueAgain) throw error;
     return undefined;
   } finally {
     waiting.detach();
@@ -144,7 +150,7 @@ export function toLock({ key, fence, signal, lease }: LockEntry): Lock {
 export type Outcome<T> = { readonly kind: "done"; readonly value: T } | { readonly kind: "lost"; readonly error: LockLost };
 
 /**
- * Runs `work` and then releases the lock. It is not released earlier, even if the caller aborts or the handle closes,
+ * Runs `work` and then releases the lock. It is not released earlier, even if the caller aborts or closes the client,
  * because `work` may still act as the holder.
  */
 export function runWhileHeld<T>(
@@ -162,7 +168,8 @@ export function runWhileHeld<T>(
       return { kind: "done", value };
     } catch (error) {
       if (lockEntry.signal.reason instanceof LockLost) return { kind: "lost", error: lockEntry.signal.reason };
-      // The store may refuse a write with `ifHeld` before the watch reports the loss.
+      // `work` can make a write conditional on holding the lock (the `ifHeld` option). Such a write may fail with LockLost
+      // before the watch reports the loss.
       if (error instanceof LockLost && !(await isHeld(session, lockEntry))) return { kind: "lost", error };
       throw error instanceof Error && error.name === "AbortError" && scope.signal.aborted ? scope.signal.reason : error;
     } finally {

@@ -27,16 +27,19 @@ interface Call {
 }
 
 /**
- * Sends the etcd calls of one `trimast/kv` handle, with timeouts and retries, and tracks the handle's lifetime. A write
- * is retried only if that is safe; otherwise the caller learns that its outcome is unknown.
+ * Sends the etcd calls of one `trimast/kv` handle, with timeouts and retries, and tracks the handle's lifetime. A write is
+ * retried only if that is safe; otherwise the caller learns that its outcome is unknown. Unlike a session in etcd's concurrency
+ * package, this is not tied to a lease.
  */
 export class Session {
   readonly api: EtcdApi;
   readonly clock: Clock;
   readonly random: Random;
   readonly #nowMs: () => number;
-  readonly #aborted = new AbortScope();
-  readonly #closing = new AbortScope(this.#aborted.signal);
+  /** Aborting this scope cancels every call, including cleanup calls. */
+  readonly #allCalls = new AbortScope();
+  /** Aborting this scope cancels every call except cleanup calls. */
+  readonly #ordinaryCalls = new AbortScope(this.#allCalls.signal);
   readonly #cleanups = new Set<Promise<unknown>>();
   readonly #startingWatches = new Set<Promise<unknown>>();
 
@@ -49,7 +52,7 @@ export class Session {
 
   /** Aborts when the handle begins to close, or its store fails. */
   get closing(): AbortSignal {
-    return this.#closing.signal;
+    return this.#ordinaryCalls.signal;
   }
 
   /** Retries a read or a lease call. These write no key, and are harmless if they are applied twice. */
@@ -95,7 +98,7 @@ export class Session {
     { what, signal, limitMs: totalTimeoutMs = CALL_MS_MAX, isCleanup }: Call,
     attempt: (signal: AbortSignal) => Promise<T>,
   ): Promise<T> {
-    const scope = new AbortScope(signal, isCleanup ? this.#aborted.signal : this.closing);
+    const scope = new AbortScope(signal, isCleanup ? this.#allCalls.signal : this.closing);
     let lastError: unknown;
     if (Number.isFinite(totalTimeoutMs))
       scope.abortAfter(this.clock, totalTimeoutMs, () => new StoreUnavailable(what, lastError ?? new EtcdError("timeout")));
@@ -142,8 +145,8 @@ export class Session {
    * finish, and then aborts those too.
    */
   async close(): Promise<void> {
-    this.#closing.abort(new StoreClosed());
-    const closeTimeout = new AbortScope(this.#aborted.signal).abortAfter(this.clock, CLOSE_MS_MAX, () => new StoreClosed());
+    this.#ordinaryCalls.abort(new StoreClosed());
+    const closeTimeout = new AbortScope(this.#allCalls.signal).abortAfter(this.clock, CLOSE_MS_MAX, () => new StoreClosed());
     while (this.#cleanups.size > 0 && !closeTimeout.signal.aborted)
       await unlessAborted(Promise.allSettled(this.#cleanups), closeTimeout.signal).catch(() => {});
     this.abortAll(new StoreClosed());
@@ -151,7 +154,7 @@ export class Session {
 
   /** Aborts all calls immediately, including cleanup calls. Leases are left to expire. */
   abortAll(reason: Error): void {
-    this.#aborted.abort(reason);
+    this.#allCalls.abort(reason);
   }
 }
 

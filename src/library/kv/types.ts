@@ -57,7 +57,7 @@ export interface HoldOptions extends CallOptions {
   readonly ttl?: string | undefined;
 }
 
-/** A watch ends when its signal aborts, its loop is left, it is disposed of, or the handle is closed. */
+/** A watch ends when its signal aborts, a `for await` loop over it exits, it is disposed of, or the `Kv` handle is closed. */
 export interface Watch<T> extends AsyncIterableIterator<T> {
   /** The watch sees every write that begins after this has resolved. Writes through the same handle wait for it automatically. */
   readonly ready: Promise<void>;
@@ -76,7 +76,7 @@ export interface Lease {
   [Symbol.asyncDispose](): Promise<void>;
 }
 
-/** A lock or a leadership, while it is held. */
+/** Represents the ownership of a lock, or of the leadership in an election. */
 export interface Hold {
   readonly key: string;
   /** A fencing token, which is greater for each later holder. Other systems can refuse requests with a lower one than they have seen. */

@@ -16,7 +16,7 @@ import { AbortScope, sleep } from "./scope.js";
 import type { Session } from "./session.js";
 import type { Change, Watch } from "./types.js";
 
-// Implements the watches of the `trimast/kv` handle as async iterators. A watch resumes after a lost connection without
+// Implements the watches of the `trimast/kv` client library as async iterators. A watch resumes after a lost connection without
 // losing or repeating a change. If its history was compacted meanwhile, it yields a "reset" with the current state
 // instead.
 
@@ -28,22 +28,25 @@ const CALL_WITHOUT_TIMEOUT = { what: "watch", limitMs: Number.POSITIVE_INFINITY 
 const toChange = ({ type, kv }: WatchEvent): Change =>
   type === "put" ? { type, ...toEntry(kv) } : { type, key: toText(kv.key), keyBytes: Buffer.from(kv.key), revision: kv.modRevision };
 
-async function readReset(session: Session, range: KeyRange, signal: AbortSignal): Promise<Change> {
+async function readStateAsReset(session: Session, range: KeyRange, signal: AbortSignal): Promise<Change> {
   return { type: "reset", ...(await readRange(session, range, { ...CALL_WITHOUT_TIMEOUT, signal })) };
 }
 
 /** Yields the responses of one etcd watch stream until it ends, and pauses the stream while the reader is behind. */
 async function* streamFrom(session: Session, range: KeyRange, startRevision: number, signal: AbortSignal): AsyncGenerator<WatchResponse> {
   const responses: WatchResponse[] = [];
-  const state: { events: number; isPaused: boolean; end?: { readonly error: unknown } } = { events: 0, isPaused: false };
+  const state: { bufferedEventCount: number; isPaused: boolean; end?: { readonly error: unknown } } = {
+    bufferedEventCount: 0,
+    isPaused: false,
+  };
   let wake = (): void => {};
   const stream = session.api.watch(
     {},
     {
       deliver: (response) => {
         responses.push(response);
-        state.events += Math.max(1, response.events.length);
-        if (state.events >= WATCH_BUFFER_EVENTS_MAX && !state.isPaused) {
+        state.bufferedEventCount += Math.max(1, response.events.length);
+        if (state.bufferedEventCount >= WATCH_BUFFER_EVENTS_MAX && !state.isPaused) {
           state.isPaused = true;
           stream.pause();
         }
@@ -68,10 +71,10 @@ async function* streamFrom(session: Session, range: KeyRange, startRevision: num
         if (state.end.error === undefined || isTransient(state.end.error)) return;
         throw state.end.error;
       } else if (state.isPaused) {
-        Object.assign(state, { events: 0, isPaused: false });
+        Object.assign(state, { bufferedEventCount: 0, isPaused: false });
         stream.resume();
       } else {
-        state.events = 0;
+        state.bufferedEventCount = 0;
         const woken = new Promise<void>((resolve) => {
           wake = resolve;
         });
@@ -114,7 +117,7 @@ export async function* followChanges(session: Session, range: KeyRange, after: n
       if (events.length > 0) yield events.map(toChange);
     }
     if (isCompacted) {
-      const reset = await readReset(session, range, signal);
+      const reset = await readStateAsReset(session, range, signal);
       lastRevision = reset.revision;
       yield [reset];
     } else await sleep(session.clock, RETRY_PAUSE_MS, signal);
@@ -131,13 +134,13 @@ interface WatchStartOptions {
  * Returns the initial "reset" if one was requested, and otherwise the revision after which the watch starts. The read is
  * linearizable, because a lagging member would start a watch "from now" in the past.
  */
-async function readStart(
+async function resolveStartPoint(
   session: Session,
   range: KeyRange,
   { initial, after }: WatchStartOptions,
   signal: AbortSignal,
 ): Promise<Change | number> {
-  if (initial) return readReset(session, range, signal);
+  if (initial) return readStateAsReset(session, range, signal);
   if (after !== undefined) return after;
   const request = rangeRequest({ key: range.key, countOnly: true });
   return (await session.retry({ ...CALL_WITHOUT_TIMEOUT, signal }, (context) => session.api.range(context, request))).header.revision;
@@ -151,14 +154,15 @@ export function openWatch<T>(
   select: (batches: Batches) => AsyncIterable<T>,
 ): Watch<T> {
   const scope = new AbortScope(start.signal, session.closing);
-  const starting = readStart(session, range, start, scope.signal);
+  const starting = resolveStartPoint(session, range, start, scope.signal);
+  // Hold back this client's writes until the start revision is known, so that `watch(key)` followed by `put(key)` sees the put.
   session.delayWritesUntil(starting);
   async function* batches(): Batches {
     const first = await starting;
     if (typeof first !== "number") yield [first];
     yield* followChanges(session, range, typeof first === "number" ? first : first.revision, scope.signal);
   }
-  // An abort by the caller, or closing the handle, ends the watch normally. If `session.closing` was aborted because the store
+  // An abort by the caller, or closing the client, ends the watch normally. If `session.closing` was aborted because the store
   // failed, the reader gets that error.
   const isFailure = (error: unknown): boolean =>
     error !== scope.signal.reason || (error === session.closing.reason && !(error instanceof StoreClosed));

@@ -1,7 +1,11 @@
 import type { Caller } from "./callers.js";
 
-// This table defines the authorization of the paths that Trimast adds to the Kubernetes API: its diagnostic endpoints
-// and its image registry.
+// This table defines the authorization of the paths that Trimast adds to the Kubernetes API: its diagnostic endpoints and its image
+// registry. A master is a control-plane machine.
+//
+// As in Kubernetes, a request must first be authorized for its non-resource URL. That is not enough for paths that expose objects,
+// because a rule for `nonResourceURLs: ["*"]` is not meant to grant access to objects. For those paths the caller must also satisfy one
+// of `requiredPermissions`, `orRuleFor` and `orGroup`.
 
 /** A permission that applies in all namespaces. */
 interface Permission {
@@ -10,19 +14,26 @@ interface Permission {
   readonly resource: string;
 }
 
-/** A group of paths with the same access rules. A request must first be authorized for its non-resource URL. */
+/** A group of paths with the same access rules. */
 export interface Route {
   readonly methods: readonly string[];
   /** A path that ends with `*` is a prefix. */
   readonly paths: readonly string[];
+  /** The description of these paths in docs/security.md. */
   readonly purpose: string;
-  /** The RBAC permissions that the caller needs in addition, because they give equivalent access in Kubernetes. */
+  /** The RBAC permissions that a user would need to get the same access through the Kubernetes API. The caller needs all of them. */
   readonly requiredPermissions: readonly Permission[];
-  /** Alternatively, an RBAC rule that explicitly lists a URL with this prefix (not just "*") grants access. */
+  /**
+   * A URL prefix. The caller does not need `requiredPermissions` if the RBAC rule that allows the request has a URL that begins with
+   * this prefix. For example, "/trimast/*" qualifies for the prefix "/trimast/", but "*" does not.
+   */
   readonly orRuleFor?: string;
-  /** Alternatively, membership in this group grants access. */
+  /** Members of this group do not need `requiredPermissions`. */
   readonly orGroup?: string;
-  /** The kinds of caller that get access as a result. This is for documentation and tests. */
+  /**
+   * The example callers that the rules above admit. This is used only for documentation and tests, and is not enforced. Cluster admins
+   * are not listed, because they have access to everything.
+   */
   readonly allowedCallers: readonly Caller[];
 }
 
@@ -30,8 +41,13 @@ const onAllResources = (verb: string): Permission => ({ verb, group: "*", resour
 const onCoreResource = (verb: string, resource: string): Permission => ({ verb, group: "", resource });
 const TRIMAST_PREFIX = "/trimast/";
 const REGISTRY_PREFIX = "/v2";
-// "wildcard URLs" is a user with an RBAC rule for all non-resource URLs, and "named URLs" is one whose rule lists these
-// paths. A "former master" was removed from the cluster, but still has the cluster's keys.
+// The example callers in this table are:
+// - "wildcard URLs": a user with an RBAC rule for `nonResourceURLs: ["*"]`.
+// - "named URLs": a user with an RBAC rule for /trimast/*, /v2 and /v2/*.
+// - "former master": a master that was removed from the cluster. It still has the cluster's CA keys, so it can act as an admin until
+//   they are rotated.
+// - "node": a worker node, with its client certificate.
+// - "worker's token": a client with a bootstrap token for joining as a worker.
 const CALLERS_WITH_ANY_URL_RULE: readonly Caller[] = ["wildcard URLs", "named URLs", "former master"];
 const CALLERS_WITH_EXPLICIT_URL_RULE: readonly Caller[] = ["named URLs", "former master"];
 
@@ -46,7 +62,7 @@ export const ROUTES: readonly Route[] = [
   {
     methods: ["POST"],
     paths: ["/trimast/pulse"],
-    purpose: "Times a write that changes nothing",
+    purpose: "Measures the latency of a no-op write",
     requiredPermissions: [],
     allowedCallers: CALLERS_WITH_ANY_URL_RULE,
   },
@@ -61,7 +77,7 @@ export const ROUTES: readonly Route[] = [
   {
     methods: ["GET"],
     paths: ["/trimast/why"],
-    purpose: "Why a pod fits a node or not",
+    purpose: "Explains why a pod does or does not fit a node",
     requiredPermissions: [onCoreResource("list", "pods"), onCoreResource("list", "nodes")],
     orRuleFor: TRIMAST_PREFIX,
     allowedCallers: CALLERS_WITH_EXPLICIT_URL_RULE,
@@ -82,18 +98,17 @@ export const ROUTES: readonly Route[] = [
   },
   {
     methods: ["POST"],
-    // These paths inject faults for testing.
     paths: ["/trimast/masters/*", "/trimast/nodes/*"],
-    purpose: "Faults of masters, nodes and clients",
+    purpose: "Injects faults into masters, nodes and clients",
     requiredPermissions: [onAllResources("*")],
     orRuleFor: TRIMAST_PREFIX,
     allowedCallers: CALLERS_WITH_EXPLICIT_URL_RULE,
   },
   {
     methods: ["POST"],
-    // The last part of a master's join token is an HMAC that only an existing master can compute.
+    // A token for joining as a master is a bootstrap token followed by an HMAC, which only an existing master can compute.
     paths: ["/trimast/v1/join"],
-    purpose: "Joins a machine, with a join token only; a master also needs the token's last part",
+    purpose: "Adds a machine to the cluster. Accepts only join tokens; a new master also needs the HMAC at the end of its token",
     requiredPermissions: [],
     allowedCallers: ["worker's token"],
   },
@@ -109,7 +124,7 @@ export const ROUTES: readonly Route[] = [
   {
     methods: ["POST", "PUT", "PATCH", "DELETE"],
     paths: ["/v2/*"],
-    purpose: "Pushes and deletes images, which any pod may run",
+    purpose: "Pushes and deletes images, which can change the code that any pod runs",
     requiredPermissions: [onCoreResource("patch", "pods")],
     orRuleFor: REGISTRY_PREFIX,
     allowedCallers: CALLERS_WITH_EXPLICIT_URL_RULE,

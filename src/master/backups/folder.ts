@@ -51,13 +51,17 @@ export async function createFolder(folder: string): Promise<void> {
   await mkdir(folder, FOLDER_OPTIONS);
 }
 
-/** Colons are removed from the time, because Windows does not allow them in file names. */
+/**
+ * Returns a name such as "m1_2025-01-31T120000.000Z_scheduled_0.5.0.db". `release` is the Trimast version that saved the backup.
+ * Colons are removed from the time, because Windows does not allow them in file names.
+ */
 export const backupFileName = ({ name, time, reason, release }: Omit<Backup, "path">): string =>
   `${name}_${time.toISOString().replaceAll(":", "")}_${reason}_${release}.db`;
 
 function parseBackup(folder: string, file: string): Backup | undefined {
   const [, name, day, hours, minutes, seconds, reason, release = "", suffix] = BACKUP_FILE.exec(file) ?? [];
   const time = new Date(`${day}T${hours}:${minutes}:${seconds}Z`);
+  // `suffix` is whatever follows ".db", such as ".cluster" or ".part". Only the finished snapshot has none.
   if (name === undefined || suffix !== "" || Number.isNaN(time.getTime())) return undefined;
   return { path: join(folder, file), name, time, reason: reason as BackupReason, release };
 }
@@ -78,7 +82,7 @@ async function listFiles(folder: string): Promise<readonly string[]> {
   return readdir(folder).catch((error: NodeJS.ErrnoException) => (error.code === "ENOENT" ? [] : Promise.reject(error)));
 }
 
-/** Reads one master's backups, newest first. */
+/** Lists one master's backups in a single folder, with their sizes, newest first. */
 export async function readBackups(folder: string, name: string): Promise<readonly SizedBackup[]> {
   const masterBackups = parseBackups(folder, await listFiles(folder)).filter((backup) => backup.name === name);
   return Promise.all(masterBackups.sort(newestFirst).map(async (backup) => ({ ...backup, bytes: (await stat(backup.path)).size })));

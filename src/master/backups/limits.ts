@@ -1,9 +1,12 @@
 // These constants set the timing and the disk usage of the masters' scheduled store backups.
 
 export const MEGABYTE = 1024 * 1024;
-/** Minimum delay of a scheduled backup after a start, so that the member can catch up and a new cluster can get its first objects. */
+/**
+ * Minimum delay of a scheduled backup after the master starts, so that its store member can catch up and a new cluster can
+ * get its first objects.
+ */
 export const FIRST_BACKUP_DELAY_MS = 30_000;
-/** Interval between scans of the folder. They are needed because the wall clock may jump and backups may be moved away. */
+/** Interval between scans of the backup folder. They are needed because the wall clock may jump and backups may be moved away. */
 export const SCAN_INTERVAL_MS = 60_000;
 /** Delay after a failed backup. It is long because each attempt reads the whole store. */
 export const RETRY_MS = 5 * 60_000;

@@ -28,6 +28,7 @@ export interface Disk {
 export interface Schedule {
   /** Newest first. */
   readonly backups: readonly Backup[];
+  /** The Trimast version that is running now. */
   readonly release: string;
   readonly intervalMs: number;
   /** When the master started, in wall-clock time like `nowMs`. */

@@ -33,22 +33,23 @@ async function saveAndPrune({
   name,
   reason,
   chunks,
-  file,
+  file: clusterFile,
   committedRevision,
   time = new Date(),
 }: SaveBackupOptions): Promise<{ readonly path: string }> {
-  const { keep, diskPercent } = file.spec.backups ?? DEFAULT_BACKUPS;
-  const folder = resolveBackupFolder({ dataDir, name, spec: file.spec });
+  const { keep, diskPercent } = clusterFile.spec.backups ?? DEFAULT_BACKUPS;
+  const folder = resolveBackupFolder({ dataDir, name, spec: clusterFile.spec });
   await createFolder(folder);
   await removeUnfinished(folder, name);
   const metadata = { name, time, reason, release: VERSION };
   const path = join(folder, backupFileName(metadata));
-  const checkRoom: NonNullable<WriteBackupOptions["checkRoom"]> = async (size) => {
+  // `writeBackup` calls this before the first byte and then at intervals, and aborts the backup if it rejects.
+  const ensureDiskSpace: NonNullable<WriteBackupOptions["checkRoom"]> = async (size) => {
     const spaceError = checkDiskSpace({ ...size, folder, reason, diskPercent, disk: await readDiskSpace(folder) });
     if (spaceError !== undefined) throw spaceError;
   };
-  const cluster = { ...buildClusterBackup(dataDir, file), ...omitUndefined({ committedRevision }) };
-  await writeBackup({ path, chunks, checkRoom, cluster });
+  const cluster = { ...buildClusterBackup(dataDir, clusterFile), ...omitUndefined({ committedRevision }) };
+  await writeBackup({ path, chunks, checkRoom: ensureDiskSpace, cluster });
   const [backups, disk] = [await readBackups(folder, name), await readDiskSpace(folder)];
   for (const expired of selectExpired({ backups, disk, keep, diskPercent, saved: { ...metadata, path } })) await removeBackup(expired.path);
   return { path };

@@ -57,6 +57,7 @@ export class BackupScheduler {
     this.#startedAtMonotonicMs = clock.monotonicMs();
     // The failure has already been logged and recorded in the status.
     const ignoreFailure = (): void => {};
+    // If a run fails, the task repeats it after `againMs`.
     this.#task = new DelayedTask({
       clock,
       failed: ignoreFailure,
@@ -66,7 +67,8 @@ export class BackupScheduler {
   }
 
   start(): void {
-    this.#task.after(0);
+    const delayMs = 0;
+    this.#task.after(delayMs);
   }
   async stop(): Promise<void> {
     this.#isStopped = true;
@@ -103,6 +105,7 @@ export class BackupScheduler {
           bytes: last.bytes,
         },
         failure: this.#failure && { why: this.#failure.message, fix: this.#failure.fix },
+        // If `doubt` is set, it says why no backups are being saved at the moment.
         doubt: this.#options.source.suspectDataReason(),
       }),
     };
@@ -151,12 +154,13 @@ export class BackupScheduler {
   }
 
   async #save(reason: BackupReason): Promise<{ readonly path: string }> {
-    const { dataDir, name, cluster, settings, host } = this.#options;
+    const { dataDir, name, cluster: specAtStartup, settings, host } = this.#options;
     this.#throwIfCannotSave();
     // Read the cluster file again, because it includes the masters and nodes that were added since the start.
-    const { spec, addedNodes = [] } = readClusterFile(dataDir) ?? { spec: cluster };
+    const { spec, addedNodes = [] } = readClusterFile(dataDir) ?? { spec: specAtStartup };
     // If backups are configured, use the settings that this master runs with, even if the file has changed since.
-    const file = { spec: { ...spec, ...((cluster.backups ?? spec.backups) && { backups: settings }) }, addedNodes };
+    const configuredBackups = specAtStartup.backups ?? spec.backups;
+    const file = { spec: { ...spec, ...(configuredBackups && { backups: settings }) }, addedNodes };
     const saved = await saveBackup({ dataDir, name, reason, file, chunks: this.#readChunks(), time: new Date(host.clock.wallMs()) });
     await this.#readFolder();
     this.#failure = undefined;

@@ -23,7 +23,10 @@ export interface WriteBackupOptions {
   readonly chunks: SnapshotChunks;
   /** The contents of the `.cluster` file. If this is absent, no such file is written. */
   readonly cluster?: ClusterBackup | undefined;
-  /** Checks the free disk space, before the first byte and then at intervals. A rejection aborts the backup. */
+  /**
+   * Checks the free disk space, before the first byte and then at intervals. `bytes` is the snapshot's total size, of which
+   * `writtenBytes` are on disk already. A rejection aborts the backup.
+   */
   readonly checkRoom?: (size: { readonly bytes: number; readonly writtenBytes: number }) => Promise<void>;
 }
 
@@ -82,6 +85,7 @@ async function writeChunks(handle: FileHandle, { chunks, checkRoom }: WriteBacku
       await handle.datasync();
       await checkRoom?.({ bytes: bytes + blob.length + remainingBytes, writtenBytes: bytes });
     }
+    // Hash each chunk only when the next one arrives, because the final chunk is the checksum itself.
     hash.update(lastChunk);
     lastChunk = blob;
     // Unlike `write`, `writeFile` continues after a short write.

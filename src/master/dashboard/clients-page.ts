@@ -18,10 +18,12 @@ import { observeCluster } from "./quorum.js";
 // user inject faults into them. `ActRefused` is the error that the page shows for a rejected action.
 
 /**
- * Returns the page's current data (one "frame" of its live updates). Each call makes the masters record their clients' requests for a few more minutes.
+ * Returns the page's current data (one "frame" of its live updates). Each call makes the masters (control-plane processes) record their
+ * clients' requests for a few more minutes.
  */
 export async function buildClientsFrame(dataDir: string, nowMs: () => number): Promise<ClientsFrame> {
   const view = await observeCluster(dataDir);
+  // `file.recording` is set if the cluster replays a history that was saved with `trimast record`.
   return { ...(await observeClients(view)), atMs: nowMs(), isReplay: view.file.recording !== undefined };
 }
 
@@ -38,6 +40,10 @@ const FAULT_FIELD_TYPES: Readonly<Record<string, string>> = {
 const FAULT_FIELDS = Object.entries(FAULT_FIELD_TYPES).map(([name, type]) => `${name} (${type})`);
 export const FAULT_COMMAND_USAGE = `POST {"act": "end", "id": ID}, or {"act": "set", "fault": {...}} with ${FAULT_FIELDS.join(", ")}`;
 
+/**
+ * Parses the body of a POST request, and returns undefined if it is invalid. `act` is the action: "set" starts a fault, and "end"
+ * stops it.
+ */
 export function parseFaultCommand(text: string): FaultCommand | undefined {
   try {
     const { act, id, fault } = JSON.parse(text) as Readonly<Partial<Record<"act" | "id" | "fault", unknown>>>;
@@ -57,7 +63,9 @@ export async function applyFaultCommand(dataDir: string, command: FaultCommand):
   if (command.act === "end") return endClientFault(view, command.id).then(() => ({}));
   const { fault } = command;
   if (killsClient(fault.kind))
-    throw new ActRefused(`only the command line signals a client's process: trimast fault --user NAME ${fault.kind} --pid PID`);
+    throw new ActRefused(
+      `faults that kill a process can only be set from the command line: trimast fault --user NAME ${fault.kind} --pid PID`,
+    );
   if (fault.kind === "kill-leader") return killLeaderAtWrite(dataDir, view, fault).then(() => ({}));
   const { hits } = await setClientFault(view, fault).catch((error: unknown) => {
     throw error instanceof ClientFaultError ? new ActRefused(error.message) : error;
@@ -80,12 +88,14 @@ async function killLeaderAtWrite(dataDir: string, view: ClusterView, fault: Clie
   if (isKillLeaderStarting || hasPendingKillLeader(view)) throw new ActRefused("another kill-leader fault is pending: end that one first");
   isKillLeaderStarting = true;
   try {
-    let hasSucceeded: boolean | undefined;
+    // This stays undefined while the process is running.
+    let hasProcessSucceeded: boolean | undefined;
     void runDetachedCli(["fault", ...toFaultCliArguments(fault, [`--data-dir=${dataDir}`])]).then((result) => {
-      hasSucceeded = result;
+      hasProcessSucceeded = result;
     });
+    // Poll until the fault is listed or the process has exited. `pollUntil` continues while the callback returns undefined.
     const isSet = await pollUntil(COMMAND_START_MS_MAX, async () =>
-      hasPendingKillLeader(await observeCluster(dataDir)) ? true : hasSucceeded,
+      hasPendingKillLeader(await observeCluster(dataDir)) ? true : hasProcessSucceeded,
     );
     if (isSet !== true) throw new ActRefused("kill-leader was not set; trimast fault --user NAME kill-leader shows the cause");
   } finally {

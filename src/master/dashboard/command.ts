@@ -7,7 +7,8 @@ import { startChild } from "../../lib/host/programs/index.js";
  */
 export function runDetachedCli(args: readonly string[]): Promise<boolean> {
   return new Promise((resolve) => {
-    const child = startChild(process.execPath, [bundled("trimast.js"), ...args], { detached: true, stdio: "ignore", windowsHide: true });
+    const cliPath = bundled("trimast.js");
+    const child = startChild(process.execPath, [cliPath, ...args], { detached: true, stdio: "ignore", windowsHide: true });
     child.on("error", () => resolve(false));
     child.on("exit", (code) => resolve(code === 0));
     child.unref();

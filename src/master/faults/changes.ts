@@ -9,7 +9,7 @@ import type { StoreMember } from "../../store/etcd/member/index.js";
 const READ_MS_MAX = 20_000;
 /** Keys are truncated to this length, which is longer than any key recorded in a journal. */
 const KEY_BYTES_MAX = 4_096;
-/** If the history is longer than this, only its end is read. */
+/** `countMatchingEvents` reads at most this many revisions. If the queries span more, it reads only the newest ones. */
 const COUNTED_REVISIONS_MAX = 200_000;
 
 /**
@@ -31,7 +31,10 @@ export async function readChangedKeys(member: StoreMember, { from, to }: Revisio
   });
 }
 
-/** Returns, for each query, a summary of the events that a watch with the query's scope would have received. */
+/**
+ * Returns, for each query, a summary of the events that a watch on the query's keys would have received. A query covers the
+ * revisions with `after < revision <= through`.
+ */
 export async function countMatchingEvents(member: StoreMember, queries: readonly EventsQuery[]): Promise<readonly MatchingEvents[]> {
   await member.readable({ deadlineMonotonicMs: member.nowMs() + READ_MS_MAX });
   const to = Math.min(Math.max(0, ...queries.map(({ through }) => through)), member.mvcc.revision());
@@ -43,8 +46,9 @@ export async function countMatchingEvents(member: StoreMember, queries: readonly
     range,
     (event) => counters.add(event),
   );
-  // `unknown` gives the reason why a count may be too low.
-  return counters.all.map(({ query, counter: { result } }) =>
-    from > query.after + 1 || compacted !== undefined ? { ...result, unknown: "the history was compacted, or is too long" } : result,
-  );
+  return counters.all.map(({ query, counter: { result } }) => {
+    const mayBeIncomplete = from > query.after + 1 || compacted !== undefined;
+    // `unknown` holds the reason why the true counts are unknown.
+    return mayBeIncomplete ? { ...result, unknown: "the history was compacted, or is too long" } : result;
+  });
 }

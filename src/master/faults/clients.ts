@@ -18,11 +18,11 @@ export interface ApiInjector {
  */
 export class ClientFaults {
   /**
-   * The store's injector uses the real clock, so that a jump injected by `trimast clock` does not reorder the entries
-   * of the journals in which the masters record their clients' requests.
+   * The injector for etcd clients. It uses the real clock, so that a jump injected by `trimast clock` does not reorder the
+   * entries of the journals in which the masters record their clients' requests.
    */
   readonly store = new Injector(createNodeClock());
-  /** Undefined for a master without an API. */
+  /** The injector for Kubernetes clients. Undefined if this master runs no API server. */
   api: ApiInjector | undefined;
 
   constructor() {
@@ -33,7 +33,10 @@ export class ClientFaults {
     return [...this.store.faults(), ...(this.api?.faults() ?? [])];
   }
 
-  /** Routes a new fault to the store's or the API's injector, depending on `fault.side`. Other requests go to both. */
+  /**
+   * Handles a request for the injectors. A "set" request adds a fault, and goes to the injector for the API that the fault targets
+   * (`fault.side`). Other requests go to both. `openSharedCounters` lets several masters count the hits of one fault together.
+   */
   async answer(request: InjectorRequest): Promise<InjectorResponse> {
     if (request.kind === "set" && request.fault.side === "store") return handleInjectorRequest(this.store, request, openSharedCounters);
     if (request.kind === "set") {

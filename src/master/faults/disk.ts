@@ -3,8 +3,8 @@ import type { Disk, DiskFile } from "../../lib/host/index.js";
 import type { Backend } from "../../store/backend/index.js";
 
 /**
- * Simulates a slow or hung disk for fault injection, by delaying the store's writes and syncs. Each writer awaits its
- * call before making the next, so the number of writers bounds the pending calls.
+ * Simulates a slow or hung disk for fault injection, by delaying the store's writes and syncs. The delayed calls cannot pile up,
+ * because each writer awaits its call before it makes the next.
  */
 export class DiskFaultInjector {
   #fault: DiskFault | undefined;

@@ -11,7 +11,7 @@ type PeerLinks = Pick<Peers, "setFault" | "views">;
  * The expiry timers are here too, so that a partition heals even if the command that created it has been killed.
  */
 export class MasterFaults {
-  /** The disk fault injector, which slows down ("brakes") or hangs the disk. */
+  /** Wraps the master's disk, and slows down or hangs its operations while a disk fault is set. */
   readonly brake = new DiskFaultInjector();
   readonly clients = new ClientFaults();
   /** The injected offset of the wall clock. It is a one-element array in shared memory, so that the API server's thread sees it. */
@@ -43,6 +43,7 @@ export class MasterFaults {
   heal(links: PeerLinks): void {
     this.setDisk(undefined);
     this.setClock(0);
+    // `views` has one entry for each peer.
     for (const { id } of links.views()) this.setLink(links, id, undefined);
   }
 

@@ -4,11 +4,11 @@ import type { FaultCounters, SharedCountersLocation } from "../../faults/injecto
 // An injected client fault may be limited to a number of hits (affected requests) across all masters on a machine. The masters count
 // them in a shared file, in which each byte is one of the following markers.
 
-/** A write that matches the fault was committed ("stored"). This count is used by faults that trigger only after a number of writes. */
+/** A write that matches the fault was committed. This count is used by faults that trigger only after a number of writes. */
 const COMMITTED_WRITE_MARKER = 0;
 /** The fault hit watches that were already open. All such markers together count as one hit. */
 const OPEN_WATCHES_MARKER = 1;
-/** A master claims a hit by writing this value plus its index (`seat`). */
+/** A master claims a hit by writing this value plus its index among the masters. */
 const FIRST_MASTER_MARKER = 2;
 
 const OWNER_ONLY = 0o600;
@@ -17,8 +17,8 @@ const READ_BYTES = 4_096;
 const COUNTED_HITS_MAX = 10_000_000;
 
 /**
- * A file to which each master appends one byte per event. The kernel orders the appends, so all masters agree on which one got the last
- * hit. That needs neither a quorum nor a lock that a paused master could hold.
+ * A file to which each master appends one byte per event. The kernel orders the appends, so all masters agree on which hits are within
+ * the fault's limit. That needs neither a quorum nor a lock that a paused master could hold.
  */
 class FileCounters implements FaultCounters {
   readonly isShared = true;
@@ -27,23 +27,24 @@ class FileCounters implements FaultCounters {
   #fd: number | undefined;
   #offset = 0;
   #hits = 0;
-  #stored = 0;
+  #committedWrites = 0;
   #hasOpenWatches = false;
   /** The position of this master's latest claim among the claims of all masters. */
   #lastClaimPosition = 0;
 
-  constructor({ file, seat }: SharedCountersLocation) {
+  constructor({ file, seat: masterIndex }: SharedCountersLocation) {
     this.#fd = openSync(file, "a+", OWNER_ONLY);
-    this.#ownMarker = FIRST_MASTER_MARKER + seat;
+    this.#ownMarker = FIRST_MASTER_MARKER + masterIndex;
   }
 
   get hits(): number {
     this.#readNewMarkers();
     return this.#hits;
   }
+  /** The number of committed writes that matched the fault. */
   get stored(): number {
     this.#readNewMarkers();
-    return this.#stored;
+    return this.#committedWrites;
   }
   /** Counts a hit for this master, and returns true if it is among the first `max` hits on all masters. */
   claimHit(max: number): boolean {
@@ -54,6 +55,7 @@ class FileCounters implements FaultCounters {
   countOpenWatches(): void {
     this.#append(OPEN_WATCHES_MARKER);
   }
+  /** Counts a committed write that matches the fault. */
   countStored(): void {
     this.#append(COMMITTED_WRITE_MARKER);
   }
@@ -79,7 +81,7 @@ class FileCounters implements FaultCounters {
     }
   }
   #count(marker: number): void {
-    if (marker === COMMITTED_WRITE_MARKER) this.#stored++;
+    if (marker === COMMITTED_WRITE_MARKER) this.#committedWrites++;
     else if (marker !== OPEN_WATCHES_MARKER || !this.#hasOpenWatches) this.#hits++;
     if (marker === OPEN_WATCHES_MARKER) this.#hasOpenWatches = true;
     if (marker === this.#ownMarker) this.#lastClaimPosition = this.#hits;

@@ -6,9 +6,10 @@ import { parseHostAndPort } from "../../lib/base/index.js";
 import { type Cidr, contains, formatCidr, formatIp, type Ip, masked, parseCidr, parseIp, unmappedBytes } from "../../lib/base/ip/index.js";
 import { findProgram } from "../../lib/host/programs/index.js";
 
-// The "front" (`spec.front`) is the shared address of the Kubernetes API. With `spec.holdFront`, it is a virtual IP (VIP)
-// that moves between the masters, as with kube-vip or keepalived. This module checks that the VIP is usable, and that this
-// machine can assign it. A check that fails throws FrontRefused, with the problem and a suggested fix.
+// The "front" (`spec.front`) is the address at which clients reach the Kubernetes API of any master. With `spec.holdFront`, it is
+// a virtual IP (VIP) that moves between the masters, as with kube-vip or keepalived. To "hold the front" means to assign that VIP
+// to a local network interface. This module checks that the VIP is usable, and that this machine can assign it. A check that
+// fails throws FrontRefused, with the problem and a suggested fix.
 
 /** A network interface with one of its addresses. */
 export interface NetworkInterface {
@@ -18,10 +19,12 @@ export interface NetworkInterface {
 }
 export interface VipAssignment {
   readonly ip: Ip;
+  /** The network interface to which the VIP is to be assigned. */
   readonly link: NetworkInterface;
 }
 export interface MachineInfo {
   readonly platform: string;
+  /** The machine's network interfaces (links, as in `ip link`), with one entry for each address. */
   readonly links: readonly NetworkInterface[];
   /** The capabilities that a child process gets, as a bit mask. */
   readonly capabilities: bigint;
@@ -72,7 +75,9 @@ function checkAddress({ front, masters }: FrontSpec): Ip {
   // `sloppy` marks an ambiguous notation, such as leading zeros.
   if (parsed === undefined || parsed.sloppy)
     throw new FrontRefused(
-      host === undefined ? "spec.holdFront needs spec.front and masters with an API" : `the front ${host} is not an IP address`,
+      host === undefined
+        ? "spec.holdFront needs spec.front and masters with an API"
+        : `the host ${host} in spec.front is not an IP address`,
       `specify an unused IP address of the masters' subnet, ${LOAD_BALANCER_ADVICE}`,
     );
   const ip = { ...parsed, bytes: unmappedBytes(parsed) };
@@ -80,7 +85,7 @@ function checkAddress({ front, masters }: FrontSpec): Ip {
     listMasterHosts(master).some((masterHost) => bytesEqual(parseIp(masterHost)?.bytes ?? [], ip.bytes)),
   );
   if (owner !== undefined)
-    throw new FrontRefused(`the front ${host} is the address of ${owner.name}`, "specify an unused address in its subnet");
+    throw new FrontRefused(`the virtual IP ${host} is the address of ${owner.name}`, "specify an unused address in its subnet");
   if (masters.filter((master) => master.advertisePeerUrls.some(isLoopbackUrl)).length > 1)
     throw new FrontRefused(
       "spec.holdFront moves an address between machines, but these masters run on the same machine",
@@ -94,12 +99,12 @@ export function checkVipOnMachine(machine: MachineInfo, spec: FrontSpec): VipAss
   const ip = checkAddress(spec);
   const address = formatIp(ip.bytes);
   if (machine.platform !== "linux")
-    throw new FrontRefused("masters can hold the front only on Linux", `run them on Linux, ${LOAD_BALANCER_ADVICE}`);
+    throw new FrontRefused("masters can assign a virtual IP only on Linux", `run them on Linux, ${LOAD_BALANCER_ADVICE}`);
   // Trimast assigns the VIP as a /32 or /128, so such an address is left over from an earlier process and is no conflict.
   const conflictingInterface = machine.links.find(({ cidr }) => hostBitCount(cidr) > 0 && bytesEqual(cidr.ip.bytes, ip.bytes));
   if (conflictingInterface !== undefined)
     throw new FrontRefused(
-      `the front ${address} is an address of this machine, on ${conflictingInterface.name}`,
+      `the virtual IP ${address} is an address of this machine, on ${conflictingInterface.name}`,
       "specify an unused address, or stop the program that assigns it",
     );
   const link = findInterface(machine.links, ip);
@@ -107,20 +112,20 @@ export function checkVipOnMachine(machine: MachineInfo, spec: FrontSpec): VipAss
     const subnets = machine.links.filter(({ cidr }) => cidr.ip.bytes.length === ip.bytes.length && hostBitCount(cidr) > 0);
     const list = subnets.map(({ name, cidr }) => `${formatCidr(cidr)} on ${name}`).join(", ") || "none";
     throw new FrontRefused(
-      `the front ${address} is not in any subnet of this machine (${list})`,
+      `the virtual IP ${address} is not in any subnet of this machine (${list})`,
       `specify an address in a subnet that all masters share, ${LOAD_BALANCER_ADVICE}`,
     );
   }
   if (isReserved(link.cidr, ip))
-    throw new FrontRefused(`the front ${address} is reserved in ${formatCidr(link.cidr)}`, "specify another address");
+    throw new FrontRefused(`the virtual IP ${address} is reserved in ${formatCidr(link.cidr)}`, "specify another address");
   const missing = Object.entries(CAPABILITIES).flatMap(([name, bit]) => ((machine.capabilities >> bit) & 1n ? [] : [name]));
   if (missing.length > 0)
     throw new FrontRefused(
-      `holding the front needs ${missing.join(" and ")}`,
+      `assigning the virtual IP needs ${missing.join(" and ")}`,
       "run as root, or give the service AmbientCapabilities=CAP_NET_ADMIN CAP_NET_RAW",
     );
   // A Perl helper adds and announces the address, because Node.js has no netlink or raw sockets.
-  if (!machine.hasPerl) throw new FrontRefused("holding the front needs perl", "install the package perl-base or perl");
+  if (!machine.hasPerl) throw new FrontRefused("assigning the virtual IP needs perl", "install the package perl-base or perl");
   return { ip, link };
 }
 

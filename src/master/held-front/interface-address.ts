@@ -35,8 +35,9 @@ sub index_of {
 }
 sub attribute { pack('S S', 4 + length $_[1], $_[0]) . $_[1] }
 sub change {
-  my ($type, $flags, $index, $more) = @_;
-  my $body = pack('C4 L', $is_v6 ? AF_INET6 : AF_INET, 8 * length $ip, $is_v6 ? $IFA_F_NODAD : 0, 0, $index) . attribute($IFA_LOCAL, $ip) . $more;
+  my ($type, $flags, $index, $extra_attributes) = @_;
+  my $body = pack('C4 L', $is_v6 ? AF_INET6 : AF_INET, 8 * length $ip, $is_v6 ? $IFA_F_NODAD : 0, 0, $index) . attribute($IFA_LOCAL, $ip)
+    . $extra_attributes;
   syswrite($netlink, pack('L S S x8', 16 + length $body, $type, $REQUEST_WITH_ACK | $flags) . $body) or die "$!\n";
   sysread($netlink, my $answer, 4096) or die "$!\n";
   return $! = -unpack('x16 l', $answer);
@@ -98,7 +99,7 @@ export class InterfaceAddress {
     this.#ip = ip;
   }
 
-  /** Adds the address, or gives it a new lifetime. */
+  /** Adds the address, or renews its lifetime if it is already present. The helper calls this request "hold". */
   assign(link: NetworkInterface, lifetimeSeconds: number): Promise<void> {
     return this.#sendCommand("hold", link, lifetimeSeconds);
   }

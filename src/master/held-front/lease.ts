@@ -2,19 +2,20 @@ import { NO_BYTES, utf8 } from "../../lib/base/index.js";
 import { type CallContext, type EtcdApi, putRequest, type RequestOp, rangeRequest } from "../../store/etcd/api/index.js";
 import type { Lease } from "./plan.js";
 
-// Masters compete for the cluster's virtual API address through a lease. It is an ordinary key in the store, not an
+// Masters compete for the cluster's virtual API address (the "front") through a lease. It is an ordinary key in the store, not an
 // etcd lease, with the value "HOLDER DURATION_MS". It is changed only by compare-and-swap on its mod revision.
 
 export type LeaseStore = Pick<EtcdApi, "range" | "txn">;
 
 const LEASE_KEY = utf8("/trimast.dev/front");
 
-/** A value in an unknown format counts as another holder's lease, with `leaseMs` as its duration. */
-function parseLease(value: Uint8Array, leaseMs: number): Omit<Lease, "modRevision"> {
+/** A value in an unknown format counts as another holder's lease, with `defaultLeaseMs` as its duration. */
+function parseLease(value: Uint8Array, defaultLeaseMs: number): Omit<Lease, "modRevision"> {
   const [holder = "", durationText] = Buffer.from(value).toString().split(" ");
-  return { holder, leaseMs: Number.isSafeInteger(Number(durationText)) ? Number(durationText) : leaseMs };
+  return { holder, leaseMs: Number.isSafeInteger(Number(durationText)) ? Number(durationText) : defaultLeaseMs };
 }
 
+/** Returns undefined if nobody holds the lease. `leaseMs` is the duration to assume if the stored value has no valid one. */
 export async function readLease(
   store: LeaseStore,
   context: CallContext,

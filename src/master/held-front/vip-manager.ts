@@ -21,16 +21,20 @@ import {
   updateLeaseState,
 } from "./plan.js";
 
+// The cluster's Kubernetes API can have a virtual IP address (VIP) that moves between the masters, as with kube-vip. A master is a
+// control-plane process with a store member. The VIP belongs to the master that holds a lease, which is an ordinary key in the store.
+// Settings, status and log messages call the VIP the "front address".
+
 /** Interval at which the member's local copy of the lease is polled. */
 const POLL_MS = 50;
-/** After failing to add the address, a master does not compete for the lease for this long. */
+/** After a failure, such as a failed attempt to add the VIP, a master does not compete for the lease for this long. */
 const FAILURE_BACKOFF_MS = 5_000;
 /** How long a stopping master waits for another one to take over. The wait is bounded because all masters may be stopping. */
 const TAKEOVER_TIMEOUT_MS = 500;
 const AS_ROOT = { user: "root" } as const;
 
 export interface VipManagerOptions {
-  /** The VIP, and the network interface on which to assign it. */
+  /** The VIP (`ip`), and the network interface to which it is to be added (`link`). */
   readonly place: VipAssignment;
   readonly member: Pick<StoreMember, "id" | "isLeader" | "isLearner" | "health" | "status" | "mvcc" | "hasState" | "observe" | "peers">;
   readonly store: LeaseStore;
@@ -43,18 +47,24 @@ export interface VipManagerOptions {
 }
 
 /**
- * Assigns the cluster's virtual API address (the VIP, called the "front" in settings and logs) to one master at a
- * time, like kube-vip. Every master runs a VipManager, which polls a lease in the store and performs the step that plan.ts
- * chooses: acquire or renew the lease, add or remove the IP address, and announce it by ARP.
+ * Every master runs a VipManager, which polls the lease and performs the step that `planStep` chooses: acquire or renew the lease, or
+ * add or remove the VIP. It also announces the VIP by ARP. The VIP is added with a limited lifetime, which each renewal extends, so the
+ * kernel removes it if this process hangs or dies.
  */
 export class VipManager {
   readonly #options: VipManagerOptions;
+  /**
+   * A master may keep the VIP for `holdMs` after it sent a successful request. The other masters wait for the longer `leaseMs` before
+   * they take over.
+   */
   readonly #timings: LeaseTimings;
-  readonly #address: InterfaceAddress;
-  readonly #addressText: string;
-  #link: NetworkInterface;
+  /** Adds the VIP to a network interface, removes it, and announces it. */
+  readonly #interfaceAddress: InterfaceAddress;
+  readonly #vipText: string;
+  #networkInterface: NetworkInterface;
   #leaseState: LeaseState = INITIAL_LEASE_STATE;
-  #assignment: HeldAddress | undefined;
+  /** The period for which the VIP is on this master's interface. Undefined if it has not been added, or has been removed. */
+  #heldAddress: HeldAddress | undefined;
   #failure: { readonly why: string; readonly atMs: number } | undefined;
   #phase: "starting" | "serving" | "stopped" = "starting";
   #currentStep: Promise<void> = Promise.resolve();
@@ -63,9 +73,9 @@ export class VipManager {
   constructor(options: VipManagerOptions) {
     this.#options = options;
     this.#timings = leaseTimings(options.electionMs);
-    this.#address = new InterfaceAddress(options.place.ip);
-    this.#addressText = formatIp(options.place.ip.bytes);
-    this.#link = options.place.link;
+    this.#interfaceAddress = new InterfaceAddress(options.place.ip);
+    this.#vipText = formatIp(options.place.ip.bytes);
+    this.#networkInterface = options.place.link;
   }
 
   /** Removes the VIP if a previous process left it assigned. The master competes for the lease once `ready` resolves. */
@@ -73,7 +83,7 @@ export class VipManager {
     void ready.then(() => {
       if (this.#phase === "starting") this.#phase = "serving";
     });
-    this.#runAndReschedule(() => this.#address.remove(this.#link));
+    this.#runAndReschedule(() => this.#interfaceAddress.remove(this.#networkInterface));
   }
 
   /** Releases the VIP and its lease. Call this before stopping the store member. */
@@ -81,12 +91,13 @@ export class VipManager {
     this.#phase = "stopped";
     this.#timer?.cancel();
     await this.#currentStep;
-    const wasHeld = this.#assignment !== undefined;
-    // Reset the rate limit, so that the final step releases the lease immediately.
+    const wasHeld = this.#heldAddress !== undefined;
+    // `planStep` waits for a while after each store request. Forget the last request, so that the final step releases the lease now.
     this.#leaseState = { ...this.#leaseState, lastRequestMs: INITIAL_LEASE_STATE.lastRequestMs };
     await this.#step().catch((error: Error) => this.#recordFailure(error));
-    this.#address.close();
-    if (wasHeld && this.#options.member.peers.views().some(({ up }) => up)) await this.#waitForTakeover();
+    this.#interfaceAddress.close();
+    const hasConnectedPeer = (): boolean => this.#options.member.peers.views().some(({ up }) => up);
+    if (wasHeld && hasConnectedPeer()) await this.#waitForTakeover();
   }
   /**
    * Keeps the member running until another master takes the lease. If it is the Raft leader, stopping it first would delay the
@@ -99,8 +110,8 @@ export class VipManager {
   }
 
   get status(): FrontStatus {
-    const isHeld = this.#assignment !== undefined && this.#nowMs() < this.#assignment.untilMs;
-    return { address: this.#addressText, isHeld, ...omitUndefined({ failure: this.#failure?.why }) };
+    const isHeld = this.#heldAddress !== undefined && this.#nowMs() < this.#heldAddress.untilMs;
+    return { address: this.#vipText, isHeld, ...omitUndefined({ failure: this.#failure?.why }) };
   }
 
   #nowMs(): number {
@@ -115,7 +126,7 @@ export class VipManager {
       });
   }
   #recordFailure({ message: why }: Error): void {
-    if (why !== this.#failure?.why) this.#options.host.log.warn("cannot hold the front address", { address: this.#addressText, why });
+    if (why !== this.#failure?.why) this.#options.host.log.warn("cannot hold the front address", { address: this.#vipText, why });
     this.#failure = { why, atMs: this.#nowMs() };
   }
 
@@ -150,24 +161,30 @@ export class VipManager {
     this.#leaseState = updateLeaseState(this.#leaseState, view, timing);
     const { modRevision } = this.#leaseState;
     const step = planStep(this.#leaseState, view, timing);
-    // "drop" removes the address, and "release" also deletes the lease. "claim" acquires or renews the lease. "confirm" replaces it
-    // during the NOSPACE alarm, and checks that this member is still the Raft leader.
-    if (step === "drop" || step === "release" || timing.nowMs >= (this.#assignment?.untilMs ?? 0)) await this.#removeAddress();
+    // The possible steps are:
+    // - "wait": change nothing.
+    // - "drop": remove the VIP.
+    // - "release": remove the VIP, and then delete the lease.
+    // - "claim": acquire or renew the lease, and then add the VIP or extend its lifetime.
+    // - "confirm": used instead of "claim" during the NOSPACE alarm. It checks that this member is still the Raft leader, without a write.
+    if (step === "drop" || step === "release" || timing.nowMs >= (this.#heldAddress?.untilMs ?? 0)) await this.#removeVip();
+    // `replaceLease` is a compare-and-swap on `modRevision`. Without a `next` value, it deletes the lease.
     if (step === "release") await this.#requestStore((context) => replaceLease(store, context, { modRevision }));
     if (step === "claim" || step === "confirm") {
       const next = { holder: view.id, leaseMs: timing.leaseMs };
       const isGranted = await this.#requestStore((context) =>
         step === "claim" ? replaceLease(store, context, { modRevision, next }) : this.#confirmLeadership(context, view),
       );
-      if (isGranted) await this.#addAddress(timing.nowMs);
+      if (isGranted) await this.#addVip(timing.nowMs);
     }
     const nowMs = this.#nowMs();
-    if (this.#assignment === undefined || nowMs >= this.#assignment.untilMs) return;
-    if (!isAnnouncementDue(this.#assignment, { nowMs, isListening: isListening() })) return;
-    this.#assignment = { ...this.#assignment, announcedMs: nowMs };
-    await this.#address.announce(this.#link);
+    if (this.#heldAddress === undefined || nowMs >= this.#heldAddress.untilMs) return;
+    if (!isAnnouncementDue(this.#heldAddress, { nowMs, isListening: isListening() })) return;
+    this.#heldAddress = { ...this.#heldAddress, announcedMs: nowMs };
+    await this.#interfaceAddress.announce(this.#networkInterface);
   }
 
+  /** Uses a linearizable read to verify that this member still leads, in the term in which the step began. */
   async #confirmLeadership(context: CallContext, { noSpaceTerm }: MemberLeaseView): Promise<boolean> {
     await readLease(this.#options.store, context, { ...this.#timings, serializable: false });
     return this.#options.member.isLeader && this.#noSpaceTerm() === noSpaceTerm;
@@ -186,7 +203,7 @@ export class VipManager {
       const hasNewLeader = status.leader !== leader && status.leader !== 0n;
       if (hasNewLeader) abort.abort();
     });
-    // A later response would be useless, because the address's lifetime must be at least one second.
+    // The VIP's lifetime is what remains of `holdMs`, rounded down to whole seconds. After this deadline, that would be zero.
     const deadlineMonotonicMs = lastRequestMs + this.#timings.holdMs - SECOND_MS;
     const hasSucceeded = await request({ ...AS_ROOT, deadlineMonotonicMs, signal: abort.signal }).catch(() => false);
     watch.stop();
@@ -194,27 +211,28 @@ export class VipManager {
     return hasSucceeded;
   }
 
-  async #addAddress(requestedAtMs: number): Promise<void> {
+  async #addVip(requestedAtMs: number): Promise<void> {
     const { place, host } = this.#options;
-    if (this.#assignment === undefined) {
+    if (this.#heldAddress === undefined) {
       // Look the interface up again, because it may have been renamed, replaced or readdressed since startup.
       const link = findInterface(listInterfaces(), place.ip);
-      if (link === undefined) throw new Error("no network interface of this machine is up in its subnet");
-      this.#link = link;
+      if (link === undefined) throw new Error("no network interface of this machine is up in the subnet of the front address");
+      this.#networkInterface = link;
     }
     const nowMs = this.#nowMs();
     const seconds = addressLifetimeSeconds(this.#timings, nowMs - requestedAtMs);
     if (seconds === 0) return;
-    await this.#address.assign(this.#link, seconds);
-    if (this.#assignment === undefined) host.log.info("front address added", { address: this.#addressText, link: this.#link.name });
-    this.#assignment = { sinceMs: nowMs, announcedMs: undefined, ...this.#assignment, untilMs: nowMs + seconds * SECOND_MS };
+    await this.#interfaceAddress.assign(this.#networkInterface, seconds);
+    if (this.#heldAddress === undefined)
+      host.log.info("front address added", { address: this.#vipText, link: this.#networkInterface.name });
+    this.#heldAddress = { sinceMs: nowMs, announcedMs: undefined, ...this.#heldAddress, untilMs: nowMs + seconds * SECOND_MS };
   }
 
-  async #removeAddress(): Promise<void> {
-    if (this.#assignment === undefined) return;
-    // If the removal throws, the step ends here, so the lease is never released while the address may still be assigned.
-    if (this.#nowMs() < this.#assignment.untilMs) await this.#address.remove(this.#link);
-    this.#assignment = undefined;
-    this.#options.host.log.info("front address removed", { address: this.#addressText, link: this.#link.name });
+  async #removeVip(): Promise<void> {
+    if (this.#heldAddress === undefined) return;
+    // If the removal throws, the step ends here, so the lease is never released while the VIP may still be assigned.
+    if (this.#nowMs() < this.#heldAddress.untilMs) await this.#interfaceAddress.remove(this.#networkInterface);
+    this.#heldAddress = undefined;
+    this.#options.host.log.info("front address removed", { address: this.#vipText, link: this.#networkInterface.name });
   }
 }

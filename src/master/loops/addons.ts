@@ -15,17 +15,20 @@ export interface AddonsOptions extends Omit<ControllersOptions, "client"> {
 const RETRY_MS = 10_000;
 
 /**
- * Runs the add-ons that nodes running Trimast's kubelet need: the controllers for volumes and load balancer addresses, and the
- * metrics API. Many clusters have no such nodes, so the code is loaded and the leader election Lease is acquired only
- * when the first one appears.
+ * Runs the cluster's add-ons: the controllers for volumes and load balancer addresses, and the metrics API. Only nodes that run
+ * Trimast's own kubelet need them, and those nodes have the label `ADDONS_KEY`. Many clusters have no such nodes, so the code is
+ * loaded and the leader election Lease is acquired only when the first one appears.
  */
 export function startAddons({ api, client, nodesClient, ...options }: AddonsOptions): Pick<RunningControllers, "nudge" | "stop"> {
   const { clock, log } = options;
   const informers = new InformerFactory({ ...options, client: nodesClient });
   const nodes = informers.of<Node>(RESOURCES.nodes, { labelSelector: `${ADDONS_KEY}=true` });
   let controllers: RunningControllers | undefined;
+  // The handler of metrics.k8s.io. A `LocalGroup` is an API group that the API server serves itself, without aggregation.
   let metrics: LocalGroup | undefined;
   let isStopped = false;
+  // Resolves with true, which tells the `DelayedTask` below that the work is done. If it rejects, the task calls `logFailure` and
+  // retries after RETRY_MS.
   const syncAddons = async (): Promise<boolean> => {
     const { metricsGroup, startAddonControllers } = await import("../addons/index.js");
     if (isStopped) return true;
@@ -35,7 +38,7 @@ export function startAddons({ api, client, nodesClient, ...options }: AddonsOpti
     api.serveGroup(nodes.lister.list().some((node) => hasAddon(node, "metrics")) ? metrics : undefined);
     return true;
   };
-  const logFailure = ({ message }: Error): void => log.warn("cannot start the controllers for nodes' add-ons", { why: message });
+  const logFailure = ({ message }: Error): void => log.warn("cannot start the add-on controllers", { why: message });
   const syncTask = new DelayedTask({ clock, failed: logFailure, againMs: RETRY_MS, run: syncAddons });
   const scheduleSync = (): void => syncTask.after(0);
   nodes.addHandlers({
@@ -45,7 +48,7 @@ export function startAddons({ api, client, nodesClient, ...options }: AddonsOpti
       if (hasAddon(old, "metrics") !== hasAddon(updated, "metrics")) scheduleSync();
     },
   });
-  // API discovery waits for this task, so that its response includes the metrics API if that is served.
+  // API discovery waits for this callback, so that its response includes the metrics API if a node needs it.
   api.beforeDiscovery(async () => {
     if (isStopped) return;
     informers.start();

@@ -14,7 +14,8 @@ export function readSchedulerConfig(file: string): Profiles {
   try {
     return parseSchedulerConfig(text, file);
   } catch (error) {
-    const legacy = isSchedulerCopy(file) ? parseLegacyConfig(text, file) : undefined;
+    const isStoredCopy = isSchedulerCopy(file);
+    const legacy = isStoredCopy ? parseLegacyConfig(text, file) : undefined;
     if (legacy === undefined) throw error;
     return { ...legacy, notes: [`${(error as Error).message}. The stored text is read as by release 0.2.0`, ...(legacy.notes ?? [])] };
   }
@@ -23,6 +24,7 @@ export function readSchedulerConfig(file: string): Profiles {
 /** Parses by the rules of version 0.2.0. Returns undefined if the file is invalid by those rules too. */
 function parseLegacyConfig(text: string, file: string): Profiles | undefined {
   try {
+    // `parseEarlierYaml` is as lenient as the YAML parser of earlier versions. For example, it allows duplicate keys.
     const profiles = mapListField(parseEarlierYaml(text), "profiles", (list) => list.map(convertLegacyProfile));
     return parseSchedulerConfig(encodeJson(mapListField(profiles, "extenders", (list) => list.map(convertLegacyExtender))), file);
   } catch {

@@ -10,7 +10,7 @@ export interface LinkAddress {
   readonly address: string;
 }
 
-/** Name prefixes of the interfaces that belong to pods, tunnels and container engines. */
+/** Name prefixes of the interfaces that belong to pods, tunnels and container engines. Trimast's own begin with "tri". */
 const VIRTUAL_LINK_PREFIXES = ["tri", "docker", "cni", "veth", "virbr", "br-", "flannel"];
 const isLinkLocal = (address: string): boolean => address.startsWith("169.254.") || address.startsWith("fe80:");
 

@@ -56,10 +56,11 @@ export const SERVICE_STOP_MS_MAX = 30_000;
 export const REVOKED_KEYS_MAX = 64;
 
 /**
- * How many replaced cluster IDs and old master addresses are remembered after `trimast recover`. The oldest entries are
- * dropped.
+ * `trimast recover` replaces a cluster with a new one, and stores a recovery record under one key of the store. The record lists the IDs
+ * of the replaced clusters (the new cluster's ancestors), and the addresses of their masters. These two constants limit the lengths of
+ * those lists. The oldest entries are dropped.
  */
 export const ANCESTORS_MAX = 16;
 export const OLD_MASTERS_MAX = 32;
-/** The number of compare-and-swap attempts on the key that stores those lists, enough for all masters to update it concurrently. */
+/** The number of compare-and-swap attempts to update the recovery record. It is enough for all masters to update it concurrently. */
 export const RECORD_TRIES_MAX = MASTERS_MAX + 1;

@@ -7,8 +7,10 @@ import { MEMBERSHIP_CHANGE_MS_MAX, MEMBERSHIP_CHANGE_RETRY_MS } from "./limits.j
 // These functions change the store's Raft membership when a master joins or rejoins the cluster.
 
 /**
- * Errors after which a change is retried. `peerUrlExists` is among them because a new member's ID is derived from its
- * address and the current second, so it may collide with the ID of a member that was just removed.
+ * Errors after which a change is retried. Two of them need an explanation:
+ * - `memberNotFound` is also returned when a new member gets the ID of a removed one. That can happen because the ID is derived from
+ *   the peer URLs and the current second.
+ * - `peerUrlExists` is returned if a member with that URL was added after the member list was read, for example by an earlier attempt.
  */
 const TRANSIENT_CODES: ReadonlySet<EtcdCode> = new Set([
   "unhealthy",
@@ -68,16 +70,18 @@ export async function addJoiningMember(
   { etcd, isDisconnected, approve, attemptMs }: AddMemberOptions,
 ): Promise<AddedMember> {
   const { name, peerUrls } = candidate;
-  let replaced: Member | undefined;
+  // This is kept across attempts, because a retry no longer sees a member that an earlier attempt has removed.
+  let replacedSameName: Member | undefined;
   return retryMembershipChange(async (context) => {
     const { header, members } = await etcd.memberList(context, { linearizable: true });
     const decision = decideJoin(candidate, members, isDisconnected);
     if (decision.kind === "refuse") throw new JoinRejectedError(decision.why);
-    if (decision.kind === "add") replaced ??= decision.replaced.find((m) => m.name === name);
-    await approve?.(decision.kind === "add" && replaced === undefined);
-    const cluster = { clusterId: header.clusterId, members, replaced };
-    // The kind "member" means that the candidate is already in the cluster.
-    if (decision.kind === "member") return { ...cluster, id: decision.member.id };
+    // `decision.replaced` lists all members that must be removed first, because they have the candidate's name or peer URL.
+    if (decision.kind === "add") replacedSameName ??= decision.replaced.find((m) => m.name === name);
+    await approve?.(decision.kind === "add" && replacedSameName === undefined);
+    const cluster = { clusterId: header.clusterId, members, replaced: replacedSameName };
+    const isAlreadyMember = decision.kind === "member";
+    if (isAlreadyMember) return { ...cluster, id: decision.member.id };
     for (const { id } of decision.replaced) await etcd.memberRemove(context, id);
     const { member } = await etcd.memberAdd(context, { peerUrls, isLearner: true }).catch((error: unknown) => {
       // If the learner limit is reached, add a voter instead. The limit must not prevent the replacement of a lost

@@ -31,10 +31,14 @@ export class MembershipReconciler {
   readonly #addressSearchTask: DelayedTask;
   #lastMembersJson = "";
   #lastErrorMessage = "";
-  /** This master's pending promotion or demotion, and when `nextVoteChange` first returned it. */
+  /**
+   * A vote change is a promotion to voter or a demotion to learner. This is the one that this master is waiting to make, with the
+   * time at which `nextVoteChange` first returned it.
+   */
   #pendingVoteChange: { readonly kind: string; readonly sinceMs: number } | undefined;
 
   constructor(options: MembershipReconcilerOptions) {
+    // `parts` holds the dependencies with which the member was created, such as its configuration, clock and log.
     const { host } = options.member.parts;
     this.#options = options;
     this.#api = new MemberApi(options.member, { learnersMax: MASTERS_MAX });
@@ -82,7 +86,8 @@ export class MembershipReconciler {
    */
   async #findMovedPeers(): Promise<void> {
     const { member, fetchStatus } = this.#options;
-    // Each view describes the connection to one peer, and `up` is true while it is connected.
+    // `views` returns the state of the connection to each peer. While the peer is connected, `up` is true and `url` is its
+    // address. Otherwise `url` is undefined.
     const views = member.peers.views();
     if (views.every(({ up }) => up)) return;
     for (const { id, url } of views) {
@@ -114,8 +119,9 @@ export class MembershipReconciler {
       return;
     }
     if (this.#pendingVoteChange?.kind !== change.kind) this.#pendingVoteChange = { kind: change.kind, sinceMs: member.nowMs() };
+    // Make the change only after `nextVoteChange` has kept returning it for `afterMs`.
     if (member.nowMs() - this.#pendingVoteChange.sinceMs < change.afterMs) return;
-    // The decision may be based on a stale member list, so check it after a linearizable read.
+    // The decision may be based on a stale member list, so check it again. `readable` waits until local reads are linearizable.
     await member.readable({});
     if (votersFingerprint(member.state.members.list()) !== votersFingerprint(members)) return;
     if (change.kind === "promote") await this.#api.memberPromote(AS_ROOT, member.id);

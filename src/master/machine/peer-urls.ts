@@ -8,10 +8,12 @@ type MemberEntry = Pick<Member, "id" | "peerUrls">;
 const PLACEHOLDER_PORT = 1;
 
 /**
- * Returns the peer URLs that a master should write into its member entry after its IP address has changed, or undefined
- * if the entry already has `currentUrls`, the URLs at its new address. Duplicate peer URLs are rejected, so two masters
- * that have swapped addresses would deadlock. To avoid that, a master whose old URL is now used by a peer (`connectedUrls`)
- * first frees it by switching to a placeholder port.
+ * Returns the peer URLs that a master (a control-plane machine) should write into its entry in the store's member list after its IP
+ * address has changed. Returns undefined if the entry already has `currentUrls`, the URLs at its new address. `connectedUrls` are the
+ * URLs at which it is connected to other masters.
+ *
+ * The store rejects duplicate peer URLs, so two masters that have swapped addresses would each wait for the other to update its entry.
+ * In that case this master first frees its old URL by switching to a placeholder port.
  */
 export function nextPeerUrls(
   self: { readonly id: MemberId; readonly currentUrls: readonly string[] },
@@ -20,7 +22,11 @@ export function nextPeerUrls(
 ): readonly string[] | undefined {
   const listedUrls = members.find(({ id }) => id === self.id)?.peerUrls ?? [];
   if (listedUrls.join() === self.currentUrls.join()) return undefined;
-  const isTaken = members.some(({ id, peerUrls }) => id !== self.id && peerUrls.some((url) => self.currentUrls.includes(url)));
-  const isOldUrlInUse = listedUrls.some((url) => connectedUrls.includes(url));
-  return isTaken && isOldUrlInUse ? self.currentUrls.map((url) => httpsUrl(hostOf(url), PLACEHOLDER_PORT)) : self.currentUrls;
+  const isNewUrlListedForPeer = members.some(
+    ({ id, peerUrls }) => id !== self.id && peerUrls.some((url) => self.currentUrls.includes(url)),
+  );
+  const isPeerAtOldUrl = listedUrls.some((url) => connectedUrls.includes(url));
+  return isNewUrlListedForPeer && isPeerAtOldUrl
+    ? self.currentUrls.map((url) => httpsUrl(hostOf(url), PLACEHOLDER_PORT))
+    : self.currentUrls;
 }

@@ -23,8 +23,9 @@ type Store = Pick<EtcdApi, "range" | "txn">;
 export function parseRecovery(value: Uint8Array): RecoveryRecord | undefined {
   try {
     const record = JSON.parse(utf8Text(value)) as RecoveryRecord;
-    const hasMasters = record.oldMasters.every(({ name, peerUrl }) => typeof name === "string" && URL.canParse(peerUrl));
-    return hasMasters && Array.isArray(record.ancestors) && Number.isFinite(record.beganWallMs) ? record : undefined;
+    const areOldMastersValid = record.oldMasters.every(({ name, peerUrl }) => typeof name === "string" && URL.canParse(peerUrl));
+    // `beganWallMs` is the Unix time, in milliseconds, at which the recovery began.
+    return areOldMastersValid && Array.isArray(record.ancestors) && Number.isFinite(record.beganWallMs) ? record : undefined;
   } catch {
     // Ignore a malformed value, because any store client can write this key.
     return undefined;
@@ -78,8 +79,12 @@ export const excludeCurrentMembers = (masters: readonly OldMaster[], memberUrls:
     .slice(0, OLD_MASTERS_MAX);
 
 /** Merges in the records of earlier recoveries: their clusters are replaced too, and their old masters may still return. */
-export function inheritRecoveries(recovery: RecoveryInfo, earlier: readonly RecoveryRecord[], ownUrls: readonly string[]): RecoveryInfo {
+export function inheritRecoveries(
+  recovery: RecoveryInfo,
+  earlier: readonly RecoveryRecord[],
+  currentPeerUrls: readonly string[],
+): RecoveryInfo {
   const ancestors = new Set([...recovery.ancestors, ...earlier.flatMap((record) => [record.clusterId, ...record.ancestors])]);
   const masters = [recovery, ...earlier].flatMap(({ oldMasters }) => oldMasters.map(({ name, peerUrl }) => ({ name, peerUrl })));
-  return { ...recovery, ancestors: [...ancestors].slice(0, ANCESTORS_MAX), oldMasters: excludeCurrentMembers(masters, ownUrls) };
+  return { ...recovery, ancestors: [...ancestors].slice(0, ANCESTORS_MAX), oldMasters: excludeCurrentMembers(masters, currentPeerUrls) };
 }

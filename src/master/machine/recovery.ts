@@ -52,7 +52,7 @@ function newestFirst(statuses: readonly SurvivorStatus[]): readonly SurvivorStat
   return statuses.toSorted((a, b) => (hasTerms ? (b.lastTerm ?? 0) - (a.lastTerm ?? 0) : 0) || b.raftIndex - a.raftIndex);
 }
 
-/** Returns the reason why the recovery should not proceed, with a suggested fix, or undefined if it may proceed. */
+/** Returns the reason why the recovery should not proceed, or undefined if it may proceed. `fix` is advice or a command to run. */
 export function checkRecoveryIsSafe({
   name,
   usesOwnData,
@@ -85,7 +85,7 @@ export function checkRecoveryIsSafe({
   const [mostUpToDate] = newestFirst([...(localStatus === undefined ? [] : [localStatus]), ...statuses].filter(hasUsableLog));
   if (mostUpToDate === undefined || mostUpToDate.name === name) return undefined;
   if (localStatus !== undefined)
-    return { why: `${mostUpToDate.name} has a more recent log than ${name}`, fix: `trimast recover, on ${mostUpToDate.name}` };
+    return { why: `${mostUpToDate.name} has a more recent log than ${name}`, fix: `run trimast recover on ${mostUpToDate.name}` };
   return {
     why: `${mostUpToDate.name} is running, and may have a more recent log than ${name}`,
     fix: `start this master's service to compare them, or recover on ${mostUpToDate.name}`,

@@ -24,29 +24,33 @@ export const settingsPath = (dataDir: string): string => join(dataDir, "settings
 export const readSettingsText = (dataDir: string): string | undefined =>
   existsSync(settingsPath(dataDir)) ? readFileSync(settingsPath(dataDir), "utf8") : undefined;
 
+/** The optional inputs of `resolveMachineSpec`. */
 interface MachineSources {
+  /** The cluster's current masters. */
   readonly masters?: readonly MasterSpec[];
   /**
-   * The settings from the previous startup. If present, any weakening of their security settings causes an error or a
-   * warning.
+   * The settings of the previous startup. If they are given, the file must list any security setting that it weakens under
+   * `unset`. Otherwise that is an error if the exposure would be irreversible, and a warning in all other cases.
    */
   readonly last?: ClusterSpec | undefined;
 }
 
-/** Applies a settings file on top of the settings that the cluster was created with. */
+/** Computes the `ClusterSpec` for the master on this machine, by applying a settings file on top of the cluster's initial settings. */
 export async function resolveMachineSpec(initialSettings: MasterSettings, file: string, sources: MachineSources = {}): Promise<Resolution> {
   // By default, use a placeholder master, so that the settings can be validated without a member list.
-  const { masters = [buildMasterSpec(initialSettings, "", "127.0.0.1")], last } = sources;
+  const { masters = [buildMasterSpec(initialSettings, "", "127.0.0.1")], last: previousSpec } = sources;
   // `serving` holds each master's options for serving clients, such as the allowed hosts and origins.
   const { cluster, serving = initialSettings.serving ?? {} } = existsSync(file) ? await readSettingsFile(file) : { cluster: {} };
   const { name, store } = initialSettings.cluster;
-  // `requested` overrides `inherited`, and the result is checked against `stored`, the settings of the previous startup.
+  // Settings are merged in layers, and `storedLayer` converts a spec to a layer.
+  const initialLayer = storedLayer({ ...initialSettings.cluster, masters: [buildMasterSpec(initialSettings, "", "127.0.0.1")] });
+  // `requested` overrides `inherited`, and the result is checked against `stored`.
   return resolveSpec({
     command: "master",
     isFromFile: true,
     requested: { name, store, ...cluster, masters: masters.map((master) => ({ ...master, serving })) },
-    inherited: storedLayer({ ...initialSettings.cluster, masters: [buildMasterSpec(initialSettings, "", "127.0.0.1")] }),
-    stored: last && { spec: last },
+    inherited: initialLayer,
+    stored: previousSpec && { spec: previousSpec },
   });
 }
 
@@ -99,7 +103,7 @@ export const toListedMasters = ({ masters }: Pick<ClusterSpec, "masters">): read
 
 /**
  * Derives the settings for joining masters from a cluster's spec. If the cluster does not support joining, returns the
- * reason as a string.
+ * reason as a string, which the caller appends to a message such as "this cluster does not accept more masters: ".
  */
 export function deriveMasterSettings({ masters, ...cluster }: ClusterSpec): MasterSettings | string {
   const { tls, serving, apiUrl, advertiseClientUrls: [client] = [], advertisePeerUrls: [peer] = [] } = masters[0] ?? {};

@@ -1,7 +1,8 @@
 import { EVEN_VOTERS_MS_MAX, EVEN_VOTERS_WITH_LEARNER_MS_MAX, VOTERS_MAX } from "./limits.js";
 
-// Masters keep the number of Raft voters odd, and as large as possible up to VOTERS_MAX, by promoting and demoting
-// themselves. Every master evaluates the same pure rule, and acts only if the rule selects it.
+// Each master (control-plane machine) runs one member of the store. The masters keep the number of Raft voters odd, and as large as
+// possible up to VOTERS_MAX, by promoting and demoting themselves. Every master evaluates the same pure rule, and acts only if the rule
+// selects it.
 
 /** A member's state, as observed by the local master. */
 export interface VoterState {

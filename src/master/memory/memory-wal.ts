@@ -5,8 +5,8 @@ const RESOLVED = Promise.resolve();
 type WalHeader = Pick<WalContents, "identity" | "start" | "hardState">;
 
 /**
- * An in-memory write-ahead log for the members of in-process test clusters. Appends are durable immediately, and
- * survive a simulated kill of the member but not the end of the process.
+ * Stands in for the write-ahead log files of a member in an in-process test cluster. `open` and `create` return a `Wal` that writes to
+ * it. Appends are durable immediately, and survive a simulated kill of the member but not the end of the process.
  */
 export class MemoryLog {
   #header: WalHeader | undefined;
@@ -44,7 +44,7 @@ export class MemoryLog {
     };
     return {
       append: ({ entries, hardState }) => write((header) => this.#append(header, entries, hardState)),
-      // `cut` discards the entries up to `start`, after a checkpoint.
+      // A member calls `cut` after a checkpoint, to discard the entries up to and including `start`.
       cut: (start) => write((header) => this.#dropPrefix(header, start)),
       reset: (start, hardState) =>
         write((header) => {

@@ -8,7 +8,7 @@ import type { BackupFailed, BackupScheduler } from "../backups/index.js";
 
 export interface AdminDependencies {
   readonly status: () => MasterStatus;
-  /** Exits the process so that its service restarts it. It is undefined if no service manages the master. */
+  /** Exits this master (the control-plane process), so that systemd restarts it. It is undefined if no service manager runs the master. */
   readonly restart: (() => void) | undefined;
   /** Validates the current settings, and rejects if the master would fail to start with them. */
   readonly checkNextStart?: (() => Promise<void>) | undefined;
@@ -39,33 +39,33 @@ function restartRefusedError(name: string, { message, fix }: Error & { readonly 
 }
 
 /**
- * Returns the admin RPCs that Trimast adds to a member's etcd client port: status, restart, and the steps of a rolling
- * upgrade. Each calls `member.gate.admin`, which rejects callers without the etcd root role. gRPC reflection does not
- * list these RPCs, so that it shows only etcd's services.
+ * Returns the admin RPCs that Trimast adds to a member's etcd client port: status, restart, and the steps of a rolling upgrade. Each
+ * rejects callers without the etcd root role. gRPC reflection does not list these RPCs, so that it shows only etcd's services.
  */
 export function adminMethods(member: StoreMember, api: MemberApi, deps: AdminDependencies): readonly RpcMethod[] {
-  const { status, restart, checkNextStart: validateSettings, backups } = deps;
+  const { status, restart, checkNextStart, backups } = deps;
+  const requireRootRole = (context: CallContext) => member.gate.admin(context);
   const raiseClusterVersion = (context: CallContext): Promise<boolean> =>
     api.finishUpgrade(context).catch((error: unknown) => {
       throw error instanceof UpgradeRefused ? new RpcError(GRPC.failedPrecondition, error.message) : error;
     });
   return [
     unary(AdminService.status, async (context) => {
-      await member.gate.admin(context);
+      await requireRootRole(context);
       return { json: JSON.stringify(status()) };
     }),
     unary(AdminService.restart, async (context) => {
-      await member.gate.admin(context);
+      await requireRootRole(context);
       if (restart === undefined)
         throw new RpcError(GRPC.failedPrecondition, "this master is not managed by a service that would restart it");
-      await validateSettings?.().catch((error: Error) => {
+      await checkNextStart?.().catch((error: Error) => {
         if (!isMissingOwnModule(error)) throw restartRefusedError(status().name, error);
       });
       setTimeout(restart, RESTART_AFTER_MS);
       return {};
     }),
     unary(AdminService.backUpForUpgrade, async (context) => {
-      await member.gate.admin(context);
+      await requireRootRole(context);
       // The response has `path` on success, `why` and `fix` on failure, and neither if backups are disabled.
       const saved = await backups?.save("upgrade").catch(({ message, fix }: BackupFailed) => ({ why: message, fix }));
       return { name: status().name, path: "", why: "", fix: "", ...saved };
@@ -74,14 +74,13 @@ export function adminMethods(member: StoreMember, api: MemberApi, deps: AdminDep
       if (member.isLearner) throw new EtcdError("notForLearner");
       // `outOfService` is the error code of a member that has stopped serving, for example because its data is corrupt.
       if (member.outOfService !== undefined) throw new EtcdError(member.outOfService);
-      await member.gate.admin(context);
+      await requireRootRole(context);
       // Wait for a linearizable read barrier, so that the members' versions are up to date.
       await member.readable(context);
       const raised = !dryRun && (await raiseClusterVersion(context));
-      // `newest` is the highest cluster version that this release supports, and `blockers` lists the members that prevent raising
-      // it.
-      const { cluster, newest, blockers } = member.versions;
-      return { clusterVersion: cluster, newestVersion: newest, raised, blockers: [...blockers] };
+      // `blockers` lists the members that prevent raising the cluster version to the newest one that this release supports.
+      const { cluster: clusterVersion, newest: newestVersion, blockers } = member.versions;
+      return { clusterVersion, newestVersion, raised, blockers: [...blockers] };
     }),
   ];
 }

@@ -15,16 +15,15 @@ interface BackupDependencies {
 /**
  * Creates the scheduler of a master's automatic store backups, which does nothing until it is started. Returns
  * undefined if backups are disabled. They are enabled by default only for masters that run as a service.
- * `start` in the first argument says how the master was launched.
  */
 export function createBackupScheduler(
-  { cluster, name, start }: Pick<MasterArguments, "cluster" | "name"> & { readonly start: LaunchMode },
+  { cluster, name, start: launchMode }: Pick<MasterArguments, "cluster" | "name"> & { readonly start: LaunchMode },
   { member, api, metrics, host }: BackupDependencies,
 ): BackupScheduler | undefined {
-  const settings = cluster.backups ?? (start.kind === "service" ? DEFAULT_BACKUPS : undefined);
-  if (start.clusterDir === undefined || settings?.enabled !== true) return undefined;
+  const settings = cluster.backups ?? (launchMode.kind === "service" ? DEFAULT_BACKUPS : undefined);
+  if (launchMode.clusterDir === undefined || settings?.enabled !== true) return undefined;
   const source = { snapshot: () => api.snapshot({ user: "root" }), suspectDataReason: () => findDataProblem(member) };
-  const scheduler = new BackupScheduler({ dataDir: start.clusterDir, name, cluster, settings, source, host });
+  const scheduler = new BackupScheduler({ dataDir: launchMode.clusterDir, name, cluster, settings, source, host });
   metrics.backups = () => scheduler.status;
   return scheduler;
 }
@@ -32,7 +31,7 @@ export function createBackupScheduler(
 /** Returns why the member's data should not be backed up now, or undefined if it is safe to back up. */
 function findDataProblem(member: StoreMember): string | undefined {
   const isDataIncomplete = member.repairing !== undefined || !member.hasState || member.state.appliedIndex === 0;
-  if (isDataIncomplete) return "it is getting its data from the others";
+  if (isDataIncomplete) return "it is still receiving its data from the other members";
   // As in etcd, a CORRUPT alarm for member ID 0 applies to all members: no majority agrees on the data's hash.
   const hasCorruptAlarm = member.mvcc
     .alarms()

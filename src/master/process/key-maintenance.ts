@@ -13,6 +13,7 @@ export interface KeyMaintenanceOptions {
   readonly dataDir: string;
   readonly cluster: ClusterSpec;
   readonly member: StoreMember;
+  /** The store's etcd API. */
   readonly api: EtcdApi;
   /** The worker thread of the Kubernetes API server, if this master has one. */
   readonly thread: ApiThread | undefined;

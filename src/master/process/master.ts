@@ -56,8 +56,10 @@ import { capRequestSize, checkPublishLimits, publishWhenPossible } from "./start
 
 // A master is one control-plane process: a Raft store member with its etcd client ports and, optionally, a Kubernetes API
 // server on a worker thread. This module starts a master and wires its components together. A `StartGuard` first verifies
-// that the data directory belongs to this cluster and is safe to start from. The "front" is the API address that all masters
-// share. With `holdFront` it is a virtual IP (VIP), which one master at a time assigns to its machine.
+// that the data directory belongs to this cluster and is safe to start from.
+//
+// The "front" is the Kubernetes API address that all masters share. With the setting `holdFront`, it is a virtual IP (VIP),
+// which one master at a time assigns to its machine.
 
 /**
  * Builds the error for a locked data directory. `heldBy` is the owner's pid (0 if unknown), and `doubtful` is set if
@@ -77,9 +79,9 @@ export interface MasterOptions extends Omit<MasterArguments, "controlSocket" | "
   readonly mayServe?: Promise<void>;
   /** Called when all threads have loaded their code. The argument is true if there is no API thread. */
   readonly loaded?: (isStoreOnly: boolean) => void;
-  /** Called when the member is open but has not published its attributes yet. A rejection aborts startup. */
+  /** Called when the member is open but has not published its name and client URLs yet. A rejection aborts startup. */
   readonly inspect?: (member: StoreMember) => Promise<void>;
-  /** Called when the member is open. Startup continues afterwards, and may still fail. */
+  /** Called when the member is open, with the components that `trimast status` reports on. Startup continues, and may still fail. */
   readonly opened?: (statusSources: WatchedMember) => void;
   /** Called if the member has no applied state yet, and must receive it from its peers before serving clients. */
   readonly waiting?: (member: StoreMember) => Promise<void>;
@@ -95,9 +97,10 @@ export interface MasterOptions extends Omit<MasterArguments, "controlSocket" | "
 
 export interface RunningMaster {
   readonly member: StoreMember;
+  /** The member's etcd API, for callers in this process. */
   readonly api: MasterApi;
   readonly clientPorts: readonly ClientPort[];
-  /** Resolves when the API server is ready. It is undefined for a master without an API. */
+  /** Resolves when the Kubernetes API server is ready. It is undefined for a master without one. */
   readonly serving: Promise<void> | undefined;
   /** Undefined if this master saves no automatic backups. */
   readonly backups?: Pick<BackupScheduler, "save"> | undefined;
@@ -107,6 +110,12 @@ export interface RunningMaster {
   stop(options?: { readonly transfer: boolean }): Promise<void>;
 }
 
+/**
+ * `start` is the launch mode, which says how the master was started: on its own (`trimast etcd` or the library), by a command
+ * such as `trimast up`, or as a service that a service manager restarts. A service runs either `trimast master`, or
+ * `trimast serve`, which `trimast init` and `trimast join` install. `getServiceCommand` returns "master" or "serve"
+ * accordingly, and undefined for a master that is not a service.
+ */
 type StartOptions = Omit<MasterOptions, keyof LaunchFields> & { readonly start: LaunchMode; readonly faults: MasterFaults };
 
 /** Starts a master. On failure all resources are released, so the caller may retry. */
@@ -123,7 +132,7 @@ export async function startMaster(masterOptions: MasterOptions): Promise<Running
     throw new Error(`no master named ${options.name}: the configuration has ${options.cluster.masters.map((m) => m.name).join(", ")}`);
   throwIfRestoreUnfinished(options.dataDir);
   checkPublishLimits(spec, options.cluster.store);
-  const frontAddress = options.cluster.holdFront ? checkVip(options.cluster) : undefined;
+  const vip = options.cluster.holdFront ? checkVip(options.cluster) : undefined;
   // `faults.brake` wraps the disk, so that fault injection can slow it down or hang it.
   const disk = options.faults.brake.disk(await createNodeDisk(options.dataDir));
   const lock = await disk.lock(".");
@@ -132,9 +141,10 @@ export async function startMaster(masterOptions: MasterOptions): Promise<Running
     disposers.defer(() => lock.release());
     const thread = disposers.use(startApiThreadIfNeeded(options, spec));
     faults.clients.api = thread?.injector;
-    const master = await runMaster(options, spec, { disk, disposers, thread, frontAddress });
-    // Close the duplicate of the API socket, which would otherwise keep the port open after the API server closes it.
-    // Do so only on success: on a retry, the descriptor number might already have been reused.
+    const master = await runMaster(options, spec, { disk, disposers, thread, vip });
+    // The parent may have passed a second descriptor of the API server's socket (`spareFd`). Close it, because it would
+    // keep the port open after the API server closes the socket. Do so only on success: on a retry, the descriptor number
+    // might already have been reused.
     if (masterOptions.spareFd !== undefined && masterOptions.spareFd !== masterOptions.apiFd) closeSync(masterOptions.spareFd);
     return master;
   });
@@ -167,39 +177,40 @@ interface StartResources {
   readonly disk: Host["disk"];
   readonly disposers: Disposers;
   readonly thread: ApiThread | undefined;
-  readonly frontAddress: VipAssignment | undefined;
+  readonly vip: VipAssignment | undefined;
 }
 
-/** Returns undefined if this master has no API server or the cluster uses no virtual IP. `place` is the IP and its network interface. */
+/** Returns undefined if this master has no API server or the cluster uses no virtual IP. */
 function createVipManager(
-  { thread, frontAddress: vip }: StartResources,
+  { thread, vip }: StartResources,
   managerOptions: Omit<VipManagerOptions, "place" | "isListening">,
 ): VipManager | undefined {
+  // `place` takes the virtual IP and the network interface to assign it to.
   return vip && thread && new VipManager({ ...managerOptions, place: vip, isListening: () => thread.frontFd() !== undefined });
 }
 
-/**
- * Sets up TLS and the peer network, and runs the startup safety checks, before the member is opened. In the result,
- * `admit` filters local connections by their Unix user, and `place` has the master's configuration and directories.
- */
+/** Sets up TLS and the peer network, and runs the startup safety checks, before the member is opened. */
 async function prepareMember(options: StartOptions, spec: MasterSpec, disk: Host["disk"]) {
-  const { dataDir, start } = options;
+  const { dataDir, start: launchMode } = options;
   const clock = offsetClock(createNodeClock(), options.faults.clockOffsetMs);
   let guard: StartGuard | undefined;
   const log = options.log.with({ member: spec.name });
-  const security = await loadTlsConfig(options.cluster, spec, { dataDir, clusterDir: start.clusterDir ?? dataDir, log });
+  const security = await loadTlsConfig(options.cluster, spec, { dataDir, clusterDir: launchMode.clusterDir ?? dataDir, log });
   const handleGuardRequest = (path: string, request: Bytes): Promise<Bytes> | undefined => guard?.handlePeerRequest(path, request);
-  const admit = createLocalUserFilter(spec.serving?.allowedUsers ?? []);
+  // `spec.serving` holds the master's server settings. The filter accepts or rejects local connections by their Unix user.
+  const localUserFilter = createLocalUserFilter(spec.serving?.allowedUsers ?? []);
   const limits = { ...PEER_LIMITS, silenceMs: deriveTimeouts(options.cluster.store).linkSilenceMs };
   const net = await createPeerNetwork({
     limits,
+    // Peers send one-off requests, such as for the member list, during their own startup checks.
     calls: handleGuardRequest,
     security: security.peer,
-    admit,
+    admit: localUserFilter,
+    // This is called when a real etcd member tries to connect. It is rejected, because the peer protocols differ.
     etcdRefused: createEtcdPeerWarning(log, spec.name),
   });
   const host: Host = { clock, net, log, disk, random: createNodeRandom() };
-  const startContext = { ...options, clusterDir: start.clusterDir, spec, log };
+  const startContext = { ...options, clusterDir: launchMode.clusterDir, spec, log };
   const guardDependencies = buildGuardDependencies(startContext, options, { ...host, security: security.peer });
   guard = await StartGuard.check(guardDependencies);
   // Error messages include this advice on how to rejoin the cluster, or how to force a new one.
@@ -207,8 +218,8 @@ async function prepareMember(options: StartOptions, spec: MasterSpec, disk: Host
   return {
     host,
     security,
-    admit,
-    place: startContext,
+    localUserFilter,
+    startContext,
     guard,
     config: { ...memberConfig(options, spec, guard.identity), rejoinFix, forceFix },
   };
@@ -216,12 +227,12 @@ async function prepareMember(options: StartOptions, spec: MasterSpec, disk: Host
 
 /**
  * Opens the store member, and starts the client ports, the API server and the background tasks. Once startup has
- * succeeded, stopping transfers leadership by default. `statusSources` holds the components that `trimast status` reports on.
+ * succeeded, stopping transfers leadership by default.
  */
 async function runMaster(options: StartOptions, spec: MasterSpec, resources: StartResources): Promise<RunningMaster> {
-  const { cluster, start, faults } = options;
+  const { cluster, start: launchMode, faults } = options;
   const { disposers, thread } = resources;
-  const { host, security, admit, place: location, guard, config } = await prepareMember(options, spec, resources.disk);
+  const { host, security, localUserFilter, startContext, guard, config } = await prepareMember(options, spec, resources.disk);
   const metrics = new Metrics();
   let clientPorts: readonly ClientPort[] = [];
   // Disposers run in reverse order. The ports close after the member stops, so that clients are served during the
@@ -233,58 +244,55 @@ async function runMaster(options: StartOptions, spec: MasterSpec, resources: Sta
   disposers.use(guard);
   await guard.onMemberOpened(member);
   // After a disaster recovery, this notifies the replaced cluster's masters, to prevent a split brain.
-  const oldMasterNotifier = new OldMasterNotifier(location, member, guard);
+  const oldMasterNotifier = new OldMasterNotifier(startContext, member, guard);
   await options.inspect?.(member);
   if (options.cluster.store.initialCorruptCheck && member.state.appliedIndex > 0) await member.compareData();
-  const api = new MasterApi(member);
-  const internalApi = new MasterApi(member, { learnersMax: MACHINE_LIMITS.MASTERS_MAX });
-  const backups = createBackupScheduler(options, { member, api, metrics, host });
+  const storeApi = new MasterApi(member);
+  // The master's own components use this instance. It also works on a learner, and ignores the configured limit on learners.
+  const internalStoreApi = new MasterApi(member, { learnersMax: MACHINE_LIMITS.MASTERS_MAX });
+  const backups = createBackupScheduler(options, { member, api: storeApi, metrics, host });
+  // This master must not take the virtual IP while a cluster that this one has replaced may still be using it.
   const isContested = (): boolean => oldMasterNotifier.isContested;
-  const vipManager = createVipManager(resources, { member, store: api, host, electionMs: config.electionMs, isContested });
+  const vipManager = createVipManager(resources, { member, store: storeApi, host, electionMs: config.electionMs, isContested });
   // Stop the API thread before the member, because it needs the store to release its Leases.
   disposers.defer(() => Promise.all([thread?.stop().then(() => vipManager?.stop()), backups?.stop()]));
   disposers.use(faults.clients.store);
   disposers.defer(() => faults.setDisk(undefined));
-  const service = getServiceCommand(start);
+  const serviceCommand = getServiceCommand(launchMode);
   const peerProber = disposers.use(new PeerProber(member));
-  const statusSources = {
-    name: spec.name,
-    member,
-    guard: oldMasterNotifier,
-    metrics,
-    backups,
-    front: vipManager,
-    faults,
-    links: peerProber,
-    service,
-  };
+  const components = { name: spec.name, member, metrics, backups, faults, service: serviceCommand };
+  // `trimast status` reads conflicting clusters from `guard`, the virtual IP from `front`, and peer connectivity from `links`.
+  const statusSources = { ...components, guard: oldMasterNotifier, front: vipManager, links: peerProber };
   options.opened?.(statusSources);
-  const admin = adminMethods(member, api, {
+  const admin = adminMethods(member, storeApi, {
     status: () => statusOf(statusSources),
-    restart: service && options.restart,
+    // Only a service can be restarted remotely, because its service manager starts it again after it exits.
+    restart: serviceCommand === undefined ? undefined : options.restart,
     checkNextStart: options.checkNextStart,
     backups,
   });
-  const clientServing = buildClientServing(spec, { member, api, metrics, faults, admin });
+  const rpcOptions = buildRpcOptions(spec, { member, storeApi, metrics, faults, admin });
   void oldMasterNotifier.runUntilStopped();
   await guard.waitUntilSafeToServe();
   const published = publishWhenPossible(member, spec);
-  // A joining member has an empty store, and must not serve yet. Once its own published attributes are applied, it has
-  // caught up.
+  // A joining member has an empty store, and must not serve yet. It publishes its name and client URLs through Raft, so
+  // it has caught up once it has applied that entry.
   if (member.state.appliedIndex === 0) await Promise.all([options.waiting?.(member), published]);
-  clientPorts = await openClientPorts(spec, security, { admit, serving: clientServing, handle: handleHttp({ member, api, metrics }) });
+  const httpHandler = handleHttp({ member, api: storeApi, metrics });
+  clientPorts = await openClientPorts(spec, security, { admit: localUserFilter, serving: rpcOptions, handle: httpHandler });
   metrics.traffic = () => sumTraffic(clientPorts.map((p) => p.traffic()));
   const kubeApi = await thread?.begin(
-    { member, methods: etcdMethods(internalApi), nowMs: () => host.clock.monotonicMs() },
+    { member, methods: etcdMethods(internalStoreApi), nowMs: () => host.clock.monotonicMs() },
     options.mayServe,
   );
-  if (start.clusterDir !== undefined)
-    startKeyMaintenance({ thread, dataDir: start.clusterDir, cluster, member, api: internalApi, security, backups, host }, disposers);
+  const { clusterDir } = launchMode;
+  if (clusterDir !== undefined)
+    startKeyMaintenance({ thread, dataDir: clusterDir, cluster, member, api: internalStoreApi, security, backups, host }, disposers);
   backups?.start();
   if (kubeApi !== undefined) vipManager?.start(kubeApi.ready);
   return {
     member,
-    api,
+    api: storeApi,
     backups,
     clientPorts,
     serving: kubeApi?.ready,
@@ -296,18 +304,19 @@ async function runMaster(options: StartOptions, spec: MasterSpec, resources: Sta
   };
 }
 
-interface ClientServingDependencies {
+interface RpcDependencies {
   readonly member: StoreMember;
-  readonly api: MasterApi;
+  readonly storeApi: MasterApi;
   readonly metrics: Metrics;
   readonly faults: MasterFaults;
   readonly admin: readonly RpcMethod[];
 }
 
 /** Returns the RPC methods and the limits of the client ports. */
-function buildClientServing(spec: MasterSpec, { member, api, metrics, faults, admin }: ClientServingDependencies) {
+function buildRpcOptions(spec: MasterSpec, { member, storeApi, metrics, faults, admin }: RpcDependencies) {
   const { clock, log } = member.parts.host;
-  const withFaults = withClientFaults({ api, gate: member.gate, clock, injector: faults.clients.store });
+  // Faults target clients by user name, which the member's authenticator (`gate`) determines.
+  const withFaults = withClientFaults({ api: storeApi, gate: member.gate, clock, injector: faults.clients.store });
   const methods = [...metrics.counted(etcdMethods(withFaults, new ResponseQueue(getMemoryBudget()), () => member.isLearner)), ...admin];
   return {
     ...withRequestMetrics(methods, { metrics, log, slowMs: spec.serving?.slowRequestMs }),
@@ -333,6 +342,7 @@ export async function openMember(
   const { log, disk } = host;
   const backendPaths = { directory: "backend", nativeDirectory: join(options.dataDir, "backend") };
   let member: StoreMember | undefined;
+  // The member reports several times a second by how much the event loop has delayed its timer.
   const onLateTick = (ms: number): void => {
     metrics.loopLag.observe(ms);
     if (ms <= config.heartbeatMs || member?.isLeader !== true || member.peers.views().length === 0) return;
@@ -344,6 +354,7 @@ export async function openMember(
     config,
     walDirectory: WAL_DIRECTORY,
     openBackend: async () => metrics.timedBackend(options.faults.brake.backend(await openLevelBackend({ log, disk, ...backendPaths }))),
+    // A damaged backend is renamed, not deleted.
     discardBackend: async () => {
       await setAside(disk, backendPaths.directory);
     },
@@ -353,6 +364,7 @@ export async function openMember(
     },
     createWal: async (from) => metrics.timedWal(await createWal(from)),
     createRaft,
+    // `beginLoad` builds the in-memory MVCC state from the backend keys in `mvccRange`.
     beginLoad,
     auth: createAuth(options.cluster.store, () => host.clock.wallMs()),
     mvccRange: { from: MVCC_FROM, to: MVCC_TO },
@@ -381,7 +393,7 @@ function apiAddresses({ masters }: ClusterSpec, name: string): Pick<ApiArguments
 /** Returns the API thread's arguments as plain data, or undefined for a master without an API. */
 function apiArguments(options: StartOptions, { apiUrl, serving }: MasterSpec): ApiArguments | undefined {
   if (apiUrl === undefined) return undefined;
-  const { cluster, name, start, dataDir, frontFd, joinsFront, apiFd, dashboard = defaultDashboardUrl(cluster) } = options;
+  const { cluster, name, start: launchMode, dataDir, frontFd, joinsFront, apiFd, dashboard = defaultDashboardUrl(cluster) } = options;
   return {
     name,
     settings: { ...cluster, ...omitUndefined({ serving }) },
@@ -390,9 +402,9 @@ function apiArguments(options: StartOptions, { apiUrl, serving }: MasterSpec): A
       ...omitUndefined({ front: cluster.front }),
       ...apiAddresses(cluster, name),
       // Under `trimast serve`, further masters may join while this one runs.
-      mayGrow: getServiceCommand(start) === "serve",
+      mayGrow: getServiceCommand(launchMode) === "serve",
     },
-    clusterDir: start.clusterDir ?? dataDir,
+    clusterDir: launchMode.clusterDir ?? dataDir,
     auditLog: join(dataDir, "audit.log"),
     dashboard: dashboard === undefined ? undefined : { url: dashboard, fd: options.dashboardFd },
     // The descriptors are inherited listening sockets. `joinsFront` means that other masters already serve the front.
@@ -419,7 +431,7 @@ export function memberConfig(
     forceNewCluster: options.forceNewCluster ?? false,
     // Under `trimast serve` the seeds' IDs are unknown, so a member without data waits for its peers to dial it.
     waitsForPeers: getServiceCommand(options.start) === "serve",
-    // A peer that connects from a new address is dialed there, even before the Raft log records that address.
+    // In a service, a peer that connects from a new address is dialed there, even before the Raft log records that address.
     followsMoves: options.start.kind === "service",
   };
 }

@@ -13,7 +13,8 @@ const BROKEN_ROUNDS = 4;
 const SLOW_PING_COUNT = 3;
 
 interface LinkStats {
-  receivedFrames: number;
+  /** The total number of frames that had been received from the peer at the previous round. */
+  previousHeardFrames: number;
   silentRounds: number;
   downRounds: number;
   roundTripsMs: readonly number[];
@@ -54,6 +55,7 @@ export class PeerProber {
 
   constructor(member: StoreMember) {
     this.#member = member;
+    // `member.parts` holds the member's configuration and dependencies, such as its clock and logger.
     this.#roundMs = member.parts.config.electionMs / 2;
     this.#timer = member.parts.host.clock.after(this.#roundMs, () => this.#runRound());
   }
@@ -68,7 +70,7 @@ export class PeerProber {
     const link = this.#links.get(id);
     const fastestTripMs = link?.roundTripsMs.length === SLOW_PING_COUNT ? Math.round(Math.min(...link.roundTripsMs)) : undefined;
     return {
-      isSilent: link !== undefined && link.silentRounds >= BROKEN_ROUNDS && link.receivedFrames === heardFrames,
+      isSilent: link !== undefined && link.silentRounds >= BROKEN_ROUNDS && link.previousHeardFrames === heardFrames,
       cannotConnect: link !== undefined && link.downRounds >= BROKEN_ROUNDS && !up,
       ...(fastestTripMs === undefined ? {} : { roundTripMs: fastestTripMs, isSlow: fastestTripMs > this.#roundMs }),
       ...omitUndefined({ clockAheadMs: link?.clockAheadMs }),
@@ -87,22 +89,23 @@ export class PeerProber {
     const member = this.#member;
     if (member.stopped) return;
     this.#rounds++;
-    const views = member.peers.views();
-    for (const id of this.#links.keys()) if (!views.some((view) => view.id === id)) this.#links.delete(id);
-    for (const view of views) {
-      const link = this.#links.get(view.id) ?? {
-        receivedFrames: 0,
+    // `views` returns the current connection state and frame counters of each peer.
+    const peers = member.peers.views();
+    for (const id of this.#links.keys()) if (!peers.some((peer) => peer.id === id)) this.#links.delete(id);
+    for (const peer of peers) {
+      const link = this.#links.get(peer.id) ?? {
+        previousHeardFrames: 0,
         silentRounds: 0,
         downRounds: 0,
         roundTripsMs: [],
         loggedProblem: undefined,
       };
-      this.#links.set(view.id, link);
-      link.silentRounds = view.heardFrames === link.receivedFrames ? link.silentRounds + 1 : 0;
-      link.downRounds = view.up ? 0 : link.downRounds + 1;
-      link.receivedFrames = view.heardFrames;
-      this.#logChange(view.id, link, this.stateOf(view));
-      void pingPeer(member, view.id).then((ping) => this.#recordPing(view.id, link, ping));
+      this.#links.set(peer.id, link);
+      link.silentRounds = peer.heardFrames === link.previousHeardFrames ? link.silentRounds + 1 : 0;
+      link.downRounds = peer.up ? 0 : link.downRounds + 1;
+      link.previousHeardFrames = peer.heardFrames;
+      this.#logChange(peer.id, link, this.stateOf(peer));
+      void pingPeer(member, peer.id).then((ping) => this.#recordPing(peer.id, link, ping));
     }
     this.#timer = member.parts.host.clock.after(this.#roundMs, () => this.#runRound());
   }

@@ -8,9 +8,11 @@ import { loadTlsCredentials } from "./security.js";
  */
 export async function checkSettingFiles(spec: ClusterSpec): Promise<void> {
   for (const { tls } of spec.masters)
-    for (const side of [tls?.client, tls?.peer]) if (side?.kind === "files") await loadTlsCredentials(side, tls, createNodeLog({}));
-  // Load the API's code lazily, because the store's thread does not otherwise need it.
-  // `loops` (the controllers and scheduler to run) is set whenever the cluster has an API server.
+    for (const listenerTls of [tls?.client, tls?.peer])
+      if (listenerTls?.kind === "files") await loadTlsCredentials(listenerTls, tls, createNodeLog({}));
+  // `loops` lists the control loops (controllers and scheduler) to run. It is set whenever the cluster has an API server.
   const hasApiServer = spec.loops !== undefined;
+  // Import lazily, because a master runs the API server in a worker thread, and its main thread does not otherwise need that
+  // code.
   if (hasApiServer) (await import("./api/api-settings.js")).readSettingFiles(spec);
 }

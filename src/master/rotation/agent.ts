@@ -15,7 +15,10 @@ export interface KeyRotationAgentOptions {
   /** This master's member ID in hexadecimal. */
   readonly memberId: string;
   readonly etcd: EtcdApi;
-  /** Returns a value that changes whenever the rotation's entries in the local store change, or "" if there are no such entries. */
+  /**
+   * Returns the version of the rotation record (the rotation's entries in the store) as the local member sees it. The value changes
+   * whenever an entry changes, and is "" if there are no entries.
+   */
   readonly recordStamp: () => string;
   readonly clock: Clock;
   readonly log: Log;
@@ -101,19 +104,19 @@ export class KeyRotationAgent {
     if ((await sendIfChanged(report)) && report.kind === "confirmed") log.info("key rotation: phase confirmed", { keys: kind, phase });
   }
 
-  async #apply(state: RotationState, { id, kind, phase, next }: Rotation): Promise<Report> {
+  async #apply(state: RotationState, { id, kind, phase, next: newKeyIds }: Rotation): Promise<Report> {
     // The errors below are printed by `trimast rotate` after this master's name, so "it" means this master.
     const { dataDir, reissue, reload, onOldCasDropped } = this.#options;
     const rings = KEYS_BY_ROTATION_KIND[kind].map((name) => new KeyRing(dataDir, name)).filter((ring) => ring.exists);
-    const nextKeys = rings.map((ring) => {
-      const keyId = next[ring.name];
+    const newKeys = rings.map((ring) => {
+      const keyId = newKeyIds[ring.name];
       if (keyId === undefined) throw new Error(`it uses ${ring.keyFile}, which the master that began the rotation does not have`);
       if (!ring.canSign) throw new Error(`${ring.keyFile} is missing: copy it from another master`);
-      return { ring, key: keyId };
+      return { ring, keyId };
     });
-    for (const { ring, key: keyId } of nextKeys) {
+    for (const { ring, keyId } of newKeys) {
       if (ring.find(keyId) !== undefined) continue;
-      // The new key is missing. Decrypt it if the command has delivered it, and otherwise request it.
+      // This master does not have the new key yet. If `trimast rotate` has delivered it, `open` decrypts it. Otherwise, request it.
       this.#recipient ??= new Recipient();
       const encryptedKeys = state.deliveries.get(this.#options.memberId);
       const decrypted = encryptedKeys && this.#recipient.open(encryptedKeys);
@@ -122,12 +125,12 @@ export class KeyRotationAgent {
       if (delivered === undefined || publicKeyHash(delivered.keyPem) !== keyId) throw new Error(`it was sent a wrong ${ring.name}.key`);
       ring.trust(delivered);
     }
-    if (phase !== "trust") for (const { ring, key: keyId } of nextKeys) ring.signWith(keyId);
-    if (phase === "drop") for (const { ring, key: keyId } of nextKeys) ring.dropOthers(keyId);
-    // The kind "authority" is a CA rotation.
-    if (kind === "authority") reissue();
+    if (phase !== "trust") for (const { ring, keyId } of newKeys) ring.signWith(keyId);
+    if (phase === "drop") for (const { ring, keyId } of newKeys) ring.dropOthers(keyId);
+    const isCaRotation = kind === "authority";
+    if (isCaRotation) reissue();
     await reload();
-    if (kind === "authority" && phase === "drop") onOldCasDropped();
+    if (isCaRotation && phase === "drop") onOldCasDropped();
     this.#appliedPhase = `${id}/${phase}`;
     return { phase, kind: "confirmed" };
   }

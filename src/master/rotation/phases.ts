@@ -1,9 +1,10 @@
 import type { RingName } from "../../cluster/pki/index.js";
 
-// `trimast rotate` replaces the service account signing key ("tokens") or the CAs ("authority") without downtime, in
-// three phases. This module defines the phases, and the pure function that decides the command's next action.
+// `trimast rotate` replaces the service account signing key ("tokens") or the certificate authorities ("authority")
+// without downtime, in three phases. This module defines the phases, and the pure function that decides the command's next
+// action. A master is a control-plane process.
 
-/** The key files that each kind of rotation replaces. */
+/** The keys that each kind of rotation replaces. A `RingName` names a key ring, which holds the old and the new version of a key. */
 export const KEYS_BY_ROTATION_KIND = { tokens: ["sa"], authority: ["ca", "front-proxy-ca", "etcd-ca"] } as const satisfies Record<
   string,
   readonly RingName[]
@@ -48,7 +49,7 @@ export interface PendingTarget {
 export interface RotationProgress {
   readonly kind: RotationKind;
   readonly phase: Phase;
-  /** The last phase to run. */
+  /** The last phase that this invocation of the command should run. */
   readonly until: Phase;
   /** The masters that have not confirmed the phase yet. */
   readonly masters: readonly PendingTarget[];
@@ -57,14 +58,12 @@ export interface RotationProgress {
   readonly nodes?: readonly PendingTarget[];
   readonly isGraceOver?: boolean;
 }
-/**
- * `ask` requests confirmation from the nodes, `grace` waits out the grace period, and `pause` stops because the phase
- * `until` is complete.
- */
 export type NextAction =
   | { readonly kind: "wait"; readonly on: "masters" | "objects" | "nodes"; readonly pending: readonly PendingTarget[] }
   | { readonly kind: "rewrite"; readonly objects: Exclude<PhaseTasks["objects"], "none"> }
+  /** Asks the nodes to confirm the phase. */
   | { readonly kind: "ask"; readonly nodes: Exclude<PhaseTasks["nodes"], "none"> }
+  /** "grace" waits out the grace period, "pause" stops because the phase `until` is complete, and "finish" completes the rotation. */
   | { readonly kind: "grace" | "pause" | "finish" }
   | { readonly kind: "begin"; readonly phase: Phase };
 

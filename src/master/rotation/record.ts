@@ -4,9 +4,10 @@ import { type CallContext, type EtcdApi, prefixEnd, putRequest, type RequestOp, 
 import type { Phase, RotationKind } from "./phases.js";
 import type { Sealed } from "./sealed.js";
 
-// `trimast rotate` and the masters coordinate a key rotation through entries in the store. The command writes the current
-// phase, and each master writes a status report. A master that does not have the new private keys publishes a temporary
-// public key, and the command responds with a delivery: the new keys, encrypted for that master.
+// `trimast rotate` and the masters (control-plane processes) coordinate a key rotation through entries in the store. The command writes
+// the current phase: "trust" the new key, "sign" with it, or "drop" the old one. Each master responds with a status report. A master
+// that does not have the new private keys publishes a temporary public key, and the command responds with a delivery: the new keys,
+// encrypted (`Sealed`) for that master.
 
 export interface Rotation {
   readonly id: string;
@@ -14,7 +15,7 @@ export interface Rotation {
   readonly cluster: string;
   readonly kind: RotationKind;
   readonly phase: Phase;
-  /** Hashes of the new public keys, by the name of their key files (a `RingName`, such as "ca" or "sa"). */
+  /** Identifies the keys to rotate to. It maps the name of each key file (such as "ca" or "sa") to the hash of its new public key. */
   readonly next: Readonly<Partial<Record<RingName, string>>>;
 }
 /** The new keys by file name. They are encrypted separately for each master. */
@@ -29,6 +30,7 @@ export type Report = { readonly phase: Phase } & (
 
 /** The rotation's entries in the store, as read at one revision. */
 export interface RotationState {
+  /** The ID of the current cluster, in hexadecimal. */
   readonly cluster: string;
   readonly rotation: Rotation | undefined;
   /** The revision of the rotation's last change, or 0 if there is no rotation. */

@@ -9,12 +9,13 @@ import type { RotationState, RotationStore } from "./record.js";
 
 /** Compares by expiry and then by fingerprint, so that masters that renew at the same time agree on one certificate. */
 function isNewer(candidate: X509Certificate, other: X509Certificate): boolean {
-  const laterMs = Date.parse(candidate.validTo) - Date.parse(other.validTo);
-  return laterMs === 0 ? candidate.fingerprint256 > other.fingerprint256 : laterMs > 0;
+  const expiryDifferenceMs = Date.parse(candidate.validTo) - Date.parse(other.validTo);
+  return expiryDifferenceMs === 0 ? candidate.fingerprint256 > other.fingerprint256 : expiryDifferenceMs > 0;
 }
 
 /** Returns this master's CA certificates, each with the `KeyRing` that manages the files of its CA. */
 const listCaCertificates = (dataDir: string) =>
+  // `authority` lists the names of the cluster's certificate authorities, such as "ca" and "etcd-ca".
   KEYS_BY_ROTATION_KIND.authority.flatMap((name) => {
     const ring = new KeyRing(dataDir, name);
     return ring.certificates().map((certificate) => ({ ring, certificate }));

@@ -34,6 +34,7 @@ function deriveKey(privateKey: KeyObject, peerPublicKey: string, { to, from }: P
   return Buffer.from(hkdfSync("sha256", diffieHellman({ privateKey, publicKey }), to + from, "trimast rotation", KEY_BYTES));
 }
 
+/** Encrypts `plaintext` for the recipient whose public key is `to`. */
 export function seal(plaintext: string, to: string): Sealed {
   const { publicKey, privateKey } = generateKeyPairSync("x25519");
   const from = encodePublicKey(publicKey);

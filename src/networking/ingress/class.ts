@@ -3,7 +3,7 @@ import { isAlreadyExists, isNotFound, type RestClient } from "../../kube/client/
 import { INGRESS_CLASS } from "../../kube/meta/index.js";
 
 const CONTROLLER = "trimast.dev/ingress";
-const DEFAULT_CLASS = "ingressclass.kubernetes.io/is-default-class";
+const DEFAULT_CLASS_ANNOTATION = "ingressclass.kubernetes.io/is-default-class";
 
 /** Creates the IngressClass `trimast` if it is missing. It is marked as the default if there is no other class. */
 export async function ensureIngressClass(client: RestClient): Promise<void> {
@@ -13,7 +13,7 @@ export async function ensureIngressClass(client: RestClient): Promise<void> {
   } catch (error) {
     if (!isNotFound(error)) throw error;
     const { items } = await classes.listAll();
-    const annotations = items.length === 0 ? { [DEFAULT_CLASS]: "true" } : {};
+    const annotations = items.length === 0 ? { [DEFAULT_CLASS_ANNOTATION]: "true" } : {};
     await classes.create({ metadata: { name: INGRESS_CLASS, annotations }, spec: { controller: CONTROLLER } }).catch((failure: unknown) => {
       // The previous controller leader may have just created it.
       if (!isAlreadyExists(failure)) throw failure;

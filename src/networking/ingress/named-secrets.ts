@@ -8,8 +8,8 @@ export const WATCHED_SECRETS_MAX = 500;
 const SYNC_TIMEOUT_MS = 2_000;
 
 /**
- * Watches the TLS Secrets that Ingresses refer to, for a node's ingress proxy. Each has its own watch, because a node
- * may not list Secrets.
+ * Watches the TLS Secrets that Ingresses refer to, for a node's ingress proxy. Each Secret is watched individually by name,
+ * because a node is not authorized to list Secrets.
  */
 export class TlsSecretWatcher {
   readonly #options: InformerFactoryOptions;

@@ -19,10 +19,13 @@ export interface BackendSelectorOptions {
 }
 
 /**
- * The result of choosing an endpoint. "place" holds the chosen one. "missing" means that the Service or its port does
- * not exist, and "empty" that it has no usable endpoint.
+ * The result of choosing an endpoint. Its `kind` is one of:
+ * - "place": an endpoint was found, and `backend` says how to reach it.
+ * - "missing": the Service or its port does not exist.
+ * - "empty": the Service has no usable endpoint.
  */
 export type BackendLookup = { readonly kind: "place"; readonly backend: Backend } | { readonly kind: "missing" | "empty" };
+/** The parts of an incoming HTTP request that affect the choice. `address` is the client's IP address. */
 type Request = Pick<Received, "method" | "headers" | "address">;
 
 interface CachedRule {
@@ -85,7 +88,8 @@ export class BackendSelector {
   }
 
   #chooseEndpoint(rule: ServiceRule, client: string, failed: readonly AddressAndPort[]): AddressAndPort | undefined {
-    // `inside` is the rule for traffic from within the cluster. Only the kind "to" forwards to endpoints.
+    // `inside` says what the Service proxy does with a connection to the cluster IP: it forwards it "to" one of the `backends`, or it
+    // rejects or drops it.
     if (rule.inside.kind !== "to") return undefined;
     const candidates = withoutFailed(rule.inside.backends, failed);
     const randomEndpoint = candidates[this.#options.random.below(candidates.length)];
@@ -93,6 +97,7 @@ export class BackendSelector {
       ? randomEndpoint
       : this.#affinity.choose(rule, client, candidates, randomEndpoint);
   }
+  /** Returns the Service proxy's routing rule for one port of a Service, as it applies on this node. */
   #ruleFor(service: Service, port: ServicePort): ServiceRule {
     const { metadata, spec } = service;
     const slices = this.#slices.by(BY_SERVICE, `${metadata.namespace}/${metadata.name}`);

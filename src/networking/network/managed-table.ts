@@ -23,7 +23,7 @@ export class ManagedNftTable {
   #desired: DesiredTable | undefined;
   #isMissing = false;
   /** The count of other programs' nftables transactions when the table was last replaced or verified. */
-  #verifiedForeignCount: number | undefined;
+  #verifiedExternalCount: number | undefined;
 
   constructor(network: NodeNetwork, id: string) {
     this.#network = network;
@@ -31,13 +31,13 @@ export class ManagedNftTable {
     this.id = id;
   }
 
-  /** Returns whether the desired rules are known to be missing from the kernel. */
+  /** Returns whether the desired rules are known to be missing from the kernel, because they were changed, removed or not loaded. */
   get isMissing(): boolean {
     return this.#isMissing;
   }
   /**
-   * Sets the desired table, which `commands` creates as a whole. `changes` has the nft commands that lead there from the
-   * previous call's table. Without them, or if the kernel rejects them, the whole table is replaced.
+   * Sets the desired table. `commands` returns the nft commands that create the whole table. `changes` optionally has the nft commands
+   * that turn the previous call's table into the new one. If it is absent, or the kernel rejects it, the whole table is replaced.
    */
   write(commands: () => string, changes?: string): Promise<void> {
     return this.#serial.run(async () => {
@@ -61,8 +61,8 @@ export class ManagedNftTable {
   async repair(): Promise<boolean> {
     if (this.#desired === undefined) return false;
     // Compare only after another program has changed the ruleset: with thousands of Services it takes seconds, and blocks their updates.
-    const foreignCount = await this.#ruleset.foreignTransactions();
-    if (foreignCount !== undefined && foreignCount === this.#verifiedForeignCount && !this.#isMissing) return false;
+    const externalCount = await this.#ruleset.foreignTransactions();
+    if (externalCount !== undefined && externalCount === this.#verifiedExternalCount && !this.#isMissing) return false;
     const snapshot = await this.#serial.run(async () => this.#desired && { desired: this.#desired, listing: await this.#list() });
     if (snapshot === undefined) return false;
     const { desired, listing } = snapshot;
@@ -70,7 +70,7 @@ export class ManagedNftTable {
       // This runs outside the queue, so that changes of Services need not wait for it.
       desired.listing ??= await this.#listInScratchNamespace(desired);
       if (listing === desired.listing) {
-        this.#verifiedForeignCount = foreignCount;
+        this.#verifiedExternalCount = externalCount;
         return false;
       }
     }
@@ -82,6 +82,7 @@ export class ManagedNftTable {
   }
 
   async #list(): Promise<string | undefined> {
+    // Unlike `run`, `try` does not throw if the command fails, which it does if the table does not exist.
     const { exitCode, stdout } = await this.#network.try(["nft", `list table ${this.id}`], LIST_OPTIONS);
     return exitCode === 0 ? normalizeListing(stdout) : undefined;
   }
@@ -94,10 +95,10 @@ export class ManagedNftTable {
     return normalizeListing((await this.#network.run(command, { ...LIST_OPTIONS, input: commands() })).stdout);
   }
   async #replace({ commands }: DesiredTable): Promise<void> {
-    const foreignCount = await this.#ruleset.foreignTransactions();
+    const externalCount = await this.#ruleset.foreignTransactions();
     try {
       await this.#ruleset.load(commands());
-      this.#verifiedForeignCount = foreignCount;
+      this.#verifiedExternalCount = externalCount;
       this.#isMissing = false;
     } catch (error) {
       this.#isMissing = true;

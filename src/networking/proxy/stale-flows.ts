@@ -21,8 +21,9 @@ function listFlows({ clusterIp, externalIps, balancerIps, port, nodePort, servin
   return servingBackends.flatMap((backend) => frontends.map((frontend) => ({ ...frontend, backend })));
 }
 /**
- * Returns the flows that may have begun before the Service had the address. They were never NATed, so their backend is
- * that address itself. There are none for a cluster IP, because packets to unassigned cluster IPs are dropped.
+ * Returns the flows that clients may have started to an external IP, load balancer IP or node port before it was assigned
+ * to the Service. Such flows were never NATed, so conntrack records the original destination as their backend. Cluster IPs
+ * have no such flows, because packets to unassigned cluster IPs are dropped.
  */
 function listUntranslatedFlows({ externalIps, balancerIps, port, nodePort }: ServiceRule, nodeAddress: string): readonly Flow[] {
   const frontends = [
@@ -60,6 +61,8 @@ export async function deleteConntrackEntries(network: NodeNetwork, flows: readon
     const frontend = [...(address === undefined ? [] : ["--orig-dst", address]), "--orig-port-dst", `${port}`];
     const reply = ["--reply-src", backend.address, "--reply-port-src", `${backend.port}`];
     const command = ["conntrack", "--delete", "--family", family, "--proto", "udp", ...frontend, ...reply];
+    // `network.try` runs the command in the node's network namespace, and accepts any exit code. It rejects if the command
+    // could not be run, for example because it is not installed, and then the remaining flows are skipped.
     const result = await network.try(command).catch(() => undefined);
     if (result === undefined) return;
   }

@@ -12,29 +12,35 @@ import {
   startProcess,
 } from "../../cluster/processes/index.js";
 
-// Starts, stops, kills and restarts the container nodes (those that run real containers rather than simulate them) of a
-// cluster that `trimast up` runs on this machine. Each node is one process, and its containers keep running if only that
-// process dies. `file` is the content of cluster.json, whose `nodes` lists all of the cluster's processes except the masters.
+// Starts, stops, kills and restarts the container nodes of a cluster that `trimast up` runs on this machine. A container node runs
+// real containers, unlike a simulated node. Each node is one process, and its containers keep running if only that process dies.
 // The supervisor is the `trimast up` process, which may restart processes that exit.
+//
+// `file` is the content of cluster.json. Despite its name, `file.nodes` lists not only the nodes' processes, but all of the cluster's
+// processes except the control plane members (the masters).
 
 /** Returns the launch settings of the node's process. */
 function findProcessPlan(file: ClusterFile, node: ContainerNode): ProcessPlan {
   const plan = processPlans(file).find(({ name }) => name === node.processName);
-  if (plan === undefined) throw new Error(`${node.name} is no node of this cluster`);
+  if (plan === undefined) throw new Error(`${node.name} is not a node of this cluster`);
   return plan;
 }
 
 /** Starts the node's process in the background, and resolves when it is ready. The process outlives this command. */
 export async function startNode(dataDir: string, file: ClusterFile, node: ContainerNode): Promise<void> {
   const nodeProcess = startProcess({ dataDir, plan: findProcessPlan(file, node), attached: false });
+  // `release` detaches from the child process, so that this command can exit.
   await nodeProcess.ready.finally(() => nodeProcess.release());
 }
 
-/**
- * "down" means that the node was already stopped and had no leftover pods. "restarts" means that the supervisor will
- * restart its process, so its containers were left running.
- */
-export type KillResult = "killed" | "restarts" | "down";
+export type KillResult =
+  /** The node's process and its containers are gone. */
+  | "killed"
+  /** The supervisor will restart the node's process, so its containers were left running. */
+  | "restarts"
+  /** The node was already stopped, and had no leftover pods. */
+  | "down";
+
 /** Simulates a power loss: kills the node's process, and then its containers unless the supervisor will restart the node. */
 export async function killNode(dataDir: string, file: ClusterFile, node: ContainerNode): Promise<KillResult> {
   const running = listLiveProcesses(file).filter(({ name }) => name === node.processName);

@@ -26,7 +26,7 @@ export class NodeAddons {
   readonly #stopped = new AbortController();
   /** `balancers` has the open ports of LoadBalancer Services, and `hasFilter` is true if nftables handles their traffic. */
   #ports: PortReport = { addresses: [], hasFilter: false, balancers: {}, ingress: [] };
-  #isComplete = false;
+  #haveAllAddonsReported = false;
   #lastWrittenJson = "";
 
   /** The node must already be registered. */
@@ -49,7 +49,7 @@ export class NodeAddons {
    * a restart does not take a Service's address away.
    */
   markReportComplete(): void {
-    this.#isComplete = true;
+    this.#haveAllAddonsReported = true;
     this.#task.after(0);
   }
   stop(): void {
@@ -68,7 +68,7 @@ export class NodeAddons {
       if (this.has("ingress")) await client.resource(RESOURCES.ingressClasses).get(INGRESS_CLASS, { signal });
       if (!this.has("volumes")) return true;
       const { items } = await client.resource(RESOURCES.storageClasses).list({ signal });
-      // The StorageClass for simulated nodes must have been replaced by the real one.
+      // A cluster with only simulated ("hollow") nodes has a StorageClass that stores nothing. Wait until the real one replaces it.
       return items.length > 0 && !items.some(isHollowClass);
     };
     const deadlineMs = clock.monotonicMs() + CLASSES_TIMEOUT_MS;
@@ -81,10 +81,13 @@ export class NodeAddons {
   /** Resolves to true, which tells the `DelayedTask` that no retry is needed. */
   async #syncAnnotations(): Promise<boolean> {
     const { client, nodeName, addons } = this.#options;
-    const annotations = { [ADDONS_KEY]: addons.join(), ...(this.#isComplete && { [OPEN_PORTS_KEY]: JSON.stringify(this.#ports) }) };
+    const annotations = {
+      [ADDONS_KEY]: addons.join(),
+      ...(this.#haveAllAddonsReported && { [OPEN_PORTS_KEY]: JSON.stringify(this.#ports) }),
+    };
     const text = JSON.stringify(annotations);
     if (text === this.#lastWrittenJson) return true;
-    // `unread` skips decoding the response.
+    // The updated Node is not needed, so use the `unread` variant of the client, which does not decode the response.
     await client
       .resource<Node>(RESOURCES.nodes)
       .unread.patch(nodeName, "merge", { metadata: { labels: { [ADDONS_KEY]: "true" }, annotations } });

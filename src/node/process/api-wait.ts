@@ -32,17 +32,17 @@ export async function waitForApiReady({ client, ...wait }: ApiWaitOptions): Prom
   const ignoreForbidden = (error: unknown): void => {
     if (!isForbidden(error)) throw error;
   };
-  await retry(wait, (signal) => client.text({ method: "GET", path: "/readyz", signal }).catch(ignoreForbidden), isPermanent);
+  await retry(wait, (signal) => client.text({ method: "GET", path: "/readyz", signal }).catch(ignoreForbidden), isAuthenticationError);
 }
 /** Retries `work` as long as it fails because no master is reachable or serving yet. */
 export const retryUntilReachable = <T>(wait: WaitOptions, work: () => Promise<T>): Promise<T> =>
-  retry(wait, work, (error) => !isOutage(error));
+  retry(wait, work, (error) => !isApiUnavailable(error));
 
 const errorCode = (error: unknown): string => String((error as NodeJS.ErrnoException).code ?? "");
-/** Wrong credentials or a different CA are permanent errors, which waiting would only hide. */
-const isPermanent = (error: unknown): boolean =>
+/** Returns whether the server rejected the client's credentials, or a certificate failed verification. Waiting cannot fix either. */
+const isAuthenticationError = (error: unknown): boolean =>
   error instanceof StatusError ? error.status.code === 401 : ["CERT", "SIGNATURE"].some((word) => errorCode(error).includes(word));
-const OUTAGE_CODES = [
+const UNREACHABLE_CODES = [
   "ECONNREFUSED",
   "ECONNRESET",
   "EPIPE",
@@ -53,12 +53,17 @@ const OUTAGE_CODES = [
   "EAI_AGAIN",
   "ENOTFOUND",
 ];
-function isOutage(error: unknown): boolean {
+/** Returns whether the API server is unreachable, overloaded or not serving yet. Waiting may fix that. */
+function isApiUnavailable(error: unknown): boolean {
   if (error instanceof StatusError) return error.status.code >= 500 || error.status.code === 429;
-  return OUTAGE_CODES.includes(errorCode(error)) || (error instanceof TransportError && !isPermanent(error));
+  return UNREACHABLE_CODES.includes(errorCode(error)) || (error instanceof TransportError && !isAuthenticationError(error));
 }
 
-async function retry<T>(wait: WaitOptions, work: (signal: AbortSignal) => Promise<T>, isFinal: (error: unknown) => boolean): Promise<T> {
+async function retry<T>(
+  wait: WaitOptions,
+  work: (signal: AbortSignal) => Promise<T>,
+  shouldGiveUp: (error: unknown) => boolean,
+): Promise<T> {
   const { clock, server, timeoutMs, signal, log } = wait;
   const timeout = new AbortController();
   let why = "no answer";
@@ -77,7 +82,7 @@ async function retry<T>(wait: WaitOptions, work: (signal: AbortSignal) => Promis
         return await work(abortSignal);
       } catch (error) {
         if (abortSignal.aborted) break;
-        if (isFinal(error)) throw error;
+        if (shouldGiveUp(error)) throw error;
         why = (error as Error).message;
         await pause(clock, retryMs, abortSignal);
       }

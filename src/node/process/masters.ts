@@ -11,7 +11,8 @@ const CACHE_FILE = "masters.json";
 
 /**
  * Tracks the API server addresses that a node can fail over to: the one in its kubeconfig, those of the live masters,
- * and the address that all masters share (`FRONT_ANNOTATION`: a virtual IP or a load balancer), which outlives them.
+ * and the address that all masters share (`FRONT_ANNOTATION`: a virtual IP or a load balancer). The shared address stays valid even if
+ * all masters are replaced.
  */
 export class ApiServerTracker {
   readonly servers: ApiServers;
@@ -46,6 +47,7 @@ export class ApiServerTracker {
   }
 
   #updateServers(urls: readonly (string | undefined)[]): void {
+    // `learn` adds addresses to `others`, which lists the alternatives to the server in the kubeconfig.
     const before = this.servers.others.join();
     this.servers.learn(urls.filter(isUrl));
     const { others } = this.servers;

@@ -14,16 +14,20 @@ interface AnnotatorOptions extends InformerFactoryOptions {
 }
 
 /**
- * Keeps two annotations on this process's Node up to date: `release` holds its Trimast version, which `trimast status`
- * shows, and `run` holds a random instance ID. To restart a remote worker, `trimast restart` copies the instance ID
- * into the `restart` annotation. When this process sees its own ID there, it sends a restart request to its parent,
- * the `trimast serve` process that supervises the node on a worker machine.
+ * Keeps two annotations on this process's Node up to date:
+ *
+ * - `release` holds the process's Trimast version, which `trimast status` shows.
+ * - `run` holds a random ID that identifies this run of the process (the instance ID).
+ *
+ * To restart a remote worker, `trimast restart` copies the instance ID into a third annotation, `restart`. When this process
+ * sees its own ID there, it sends a restart request to its parent, the `trimast serve` process that supervises it.
  */
 export function startProcessAnnotations(
   { client, clock, log, informers, nodeName }: AnnotatorOptions,
   hasBuiltInRuntime: boolean,
 ): { stop(): Promise<void> } {
-  // Only a node that runs under a worker's service can be restarted this way. A null value removes the annotation.
+  // The variable is set if `trimast serve` supervises this node on a worker machine. Other nodes cannot be restarted this
+  // way, so their instance ID is null, which removes the annotation.
   const instanceId = process.env[WORKER_VARIABLE] === undefined ? null : randomUUID();
   // The built-in container runtime already reports the Trimast version as its own, so no annotation is needed then.
   const desiredAnnotations = { [NODE_ANNOTATIONS.run]: instanceId, [NODE_ANNOTATIONS.release]: hasBuiltInRuntime ? null : VERSION };
@@ -33,8 +37,9 @@ export function startProcessAnnotations(
     const annotations = nodes.lister.get(nodeName)?.metadata.annotations ?? {};
     if (Object.entries(desiredAnnotations).some(([key, value]) => (annotations[key] ?? null) !== value))
       await client.json({ ...patchRequest, body: { metadata: { annotations: desiredAnnotations } } });
-    // Returning false makes the task run again. It must, because restoring a backup brings back stale annotations.
-    return false;
+    // The task must keep repeating, because restoring a backup brings back stale annotations.
+    const isFinished = false;
+    return isFinished;
   };
   const logFailure = ({ message }: Error): void => log.debug("cannot annotate the Node", { why: message });
   const task = new DelayedTask({ clock, failed: logFailure, againMs: RESYNC_INTERVAL_MS, run: syncAnnotations });

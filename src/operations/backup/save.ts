@@ -42,13 +42,13 @@ export async function saveBackup({ store, file, dataDir, withVolumes }: SaveOpti
         fix: "--data-dir DIR, on the machine that has the volumes",
       },
     );
-  const beganMs = performance.now();
+  const startMs = performance.now();
   const storedCluster = dataDir === undefined ? undefined : readClusterFile(dataDir);
-  const cluster = dataDir === undefined || storedCluster === undefined ? undefined : buildClusterBackup(dataDir, storedCluster);
-  const bytes = await writeBackup({ path: file, chunks: store.snapshot({}), cluster }).catch((error: unknown) => {
+  const clusterBackup = dataDir === undefined || storedCluster === undefined ? undefined : buildClusterBackup(dataDir, storedCluster);
+  const bytes = await writeBackup({ path: file, chunks: store.snapshot({}), cluster: clusterBackup }).catch((error: unknown) => {
     throw error instanceof SnapshotDamaged ? new OperationError("snapshotUnreadable", error.message) : error;
   });
-  const saved = { bytes, tookMs: performance.now() - beganMs, clusterFile: cluster && clusterBackupPath(file) };
+  const saved = { bytes, tookMs: performance.now() - startMs, clusterFile: clusterBackup && clusterBackupPath(file) };
   if (dataDir === undefined) return { ...saved, volumes: { kind: "none" }, hasPushedImages: false };
   return { ...saved, volumes: await saveVolumes(file, dataDir, withVolumes), hasPushedImages: hasPushedImages(dataDir) };
 }

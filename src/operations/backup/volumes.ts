@@ -28,11 +28,12 @@ export async function saveVolumes(snapshot: string, dataDir: string, shouldArchi
   if (!shouldArchive) return { kind: "leftOut", volumes };
   const file = volumesBackupPath(snapshot);
   const { archiveVolumes } = await import("../../node/containers/index.js");
+  // The archive records the snapshot's checksum, which identifies the snapshot that it belongs to.
   const { bytes, isChanged } = await archiveVolumes(file, pathsToArchive(dataDir, volumes), checksumOf(snapshot)).catch(throwVolumesError);
   return { kind: "saved", volumes, file, bytes, isChanged };
 }
 
-/** Returns a volume's path relative to the data directory. */
+/** Returns a volume's path relative to the data directory: "node/NODE/claims/NAME". */
 export const volumePath = ({ node, name }: LocalVolume): string => join(claimsFolder(node), name);
 /** Lists the paths to archive: each volume, and the JSON file next to it that records its PVC. */
 const pathsToArchive = (dataDir: string, volumes: readonly LocalVolume[]) => ({

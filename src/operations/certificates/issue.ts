@@ -7,7 +7,7 @@ import type { ClusterSpec } from "../../cluster/settings/index.js";
 
 export interface IssueOptions {
   readonly spec: ClusterSpec;
-  /** The output folder. It gets a subfolder for each master, and the files for clients. */
+  /** The output folder. It gets a subfolder for each master (control-plane process), and the files for clients. */
   readonly folder: string;
   /** The data directory from which to copy the CAs if `folder` has none yet. */
   readonly dataDir: string;
@@ -16,7 +16,10 @@ export interface IssueOptions {
 export interface IssuedCertificates {
   /** The directory that the CAs come from. Undefined if they are new. */
   readonly source: string | undefined;
-  /** The masters that got their first certificates from existing CAs. They may not have joined the cluster yet. */
+  /**
+   * The names of the masters for which this run added a subfolder, using CAs that already existed. These masters may not have
+   * joined the cluster yet. The list is empty if the CAs are new.
+   */
   readonly added: readonly string[];
   readonly kubeconfig: string | undefined;
   /** The paths of the TLS files for an etcd client such as etcdctl. */
@@ -37,17 +40,18 @@ export function issueCertificates({ spec, folder, dataDir }: IssueOptions): Issu
     replaceFile(join(folder, name), text);
     return join(folder, name);
   };
-  const client = storeClient(firstMasterDir);
+  // Issue a client certificate for the etcd-compatible store. There is none if the store does not use the cluster's etcd CA.
+  const etcdCredentials = storeClient(firstMasterDir);
   return {
     source,
     added: source === undefined ? [] : names.filter((name) => !existingNames.includes(name)),
     kubeconfig: existsSync(kubeconfigPath(firstMasterDir))
       ? writeOutputFile("kubeconfig", readFileSync(kubeconfigPath(firstMasterDir), "utf8"))
       : undefined,
-    storeClient: client && {
-      ca: writeOutputFile("etcd-ca.crt", client.caPem),
-      cert: writeOutputFile("etcd-client.crt", client.certPem),
-      key: writeOutputFile("etcd-client.key", client.keyPem),
+    storeClient: etcdCredentials && {
+      ca: writeOutputFile("etcd-ca.crt", etcdCredentials.caPem),
+      cert: writeOutputFile("etcd-client.crt", etcdCredentials.certPem),
+      key: writeOutputFile("etcd-client.key", etcdCredentials.keyPem),
     },
   };
 }

@@ -1,4 +1,4 @@
-import { processState, signal } from "../../cluster/directory/index.js";
+import { processState, signal as sendSignal } from "../../cluster/directory/index.js";
 import { type ClusterView, endClientFault, listClientFaults, pause } from "../../cluster/members/index.js";
 import type { FaultView } from "../../faults/table/index.js";
 import { type ProcessRef, refOf } from "../../lib/host/process/index.js";
@@ -15,13 +15,14 @@ const HIT_POLL_MS = 50;
 /** A client's process. It includes the start time, so that a later process with the same pid is never killed. */
 export type TargetProcess = ProcessRef;
 
+/** Looks up the start time of process `pid`. Returns undefined if no such process exists, or if `pid` is below 2. */
 export function findTargetProcess(pid: number): TargetProcess | undefined {
   const target = pid > 1 ? refOf(pid) : undefined;
   return target === undefined || processState(target) === "gone" ? undefined : target;
 }
 
 export function killTargetProcess(target: TargetProcess): void {
-  if (!signal(target, "SIGKILL"))
+  if (!sendSignal(target, "SIGKILL"))
     throw new OperationError("wrongValue", `process ${target.pid} has already exited, or belongs to another user`);
 }
 

@@ -56,7 +56,7 @@ export async function buildImages<T>(
 function throwSaveError(error: Error): never {
   throw new OperationError("buildFailed", error.message, {
     cause: error,
-    fix: "trimast image import FILE, with an archive that the program writes",
+    fix: "export the image to an archive yourself, then run: trimast image import FILE",
   });
 }
 
@@ -69,8 +69,10 @@ function moveBuildContextToEnd(args: readonly string[]): readonly string[] {
 export async function chooseEngine(requested: Engine | undefined): Promise<Engine> {
   const installed = (requested === undefined ? ENGINES : [requested]).filter((engine) => findProgram(engine) !== undefined);
   const [first, ...others] = installed;
-  if (first === undefined)
-    throw new OperationError("buildFailed", `neither ${(requested === undefined ? ENGINES : [requested]).join(" nor ")} is installed`);
+  if (first === undefined) {
+    const message = requested === undefined ? `neither ${ENGINES.join(" nor ")} is installed` : `${requested} is not installed`;
+    throw new OperationError("buildFailed", message);
+  }
   if (others.length === 0) return first;
   // The clients of docker and nerdctl are often installed without a running daemon.
   for (const engine of installed) if (!hasDaemon(engine) || (await isDaemonRunning(engine))) return engine;

@@ -10,6 +10,7 @@ import type { NodeImage, NodeImages } from "../../node/images/service/index.js";
 export interface ImportOptions {
   /** A stream with an archive, or the path of an archive or of an OCI image layout. */
   readonly source: string | Readable;
+  /** If set, the image is imported under this name instead of the names in the archive. */
   readonly name: string | undefined;
   /** The error output of tar, which packs an image layout, goes here. */
   readonly stderr: Writable;

@@ -19,8 +19,9 @@ export interface LocalNode {
 }
 
 /**
- * Returns the nodes on this machine, with a running one first. A node's directory is named after the host, so this
- * scans for the directories in case the host name has changed.
+ * Returns the nodes in one root directory, with a running node first. Of the possible roots, it uses the first that has a running
+ * node, or else the first that has any node. A node's directory is named after the host, so this scans each root in case the host
+ * name has changed.
  */
 export async function findNodes(location: NodeLocation): Promise<readonly LocalNode[]> {
   const roots =
@@ -57,9 +58,9 @@ export async function withImages<T>(nodes: readonly LocalNode[], work: (images: 
     for (const { directory, isRunning } of nodes) {
       if (isRunning) images.push(remoteImages(imageSocket(directory)));
       else {
-        const stopped = await openStoppedImages(directory);
-        closers.push(stopped.close);
-        images.push(stopped.images);
+        const onDiskStore = await openStoppedImages(directory);
+        closers.push(onDiskStore.close);
+        images.push(onDiskStore.images);
       }
     }
     return await work(images);

@@ -33,15 +33,19 @@ import {
 import { checkNewSettings } from "../start/index.js";
 import type { JoinCommand } from "../tokens/index.js";
 
+// A master is a control-plane machine. Its settings have two layers: the initial settings, which `init` stores in machine.json, and the
+// operator's settings.yaml, which overrides them. Both files are in the data directory.
+//
+// Two settings describe the API address that all masters share. `front` is its URL. If `holdFront` is true, its host is a virtual IP
+// that the masters assign to one of their own machines, as kube-vip does.
+
 export interface InitOptions extends MachineSetupOptions {
   /** The path of a configuration file, which becomes the machine's settings.yaml. */
   readonly config?: string | undefined;
-  /** A virtual IP for the API, which moves between the masters. */
+  /** The value of --front: a virtual IP for the API. It sets both `front` and `holdFront`. */
   readonly front?: string | undefined;
   /** Extra SANs for the API server's certificate. They must not conflict with the configuration file or an earlier `init`. */
   readonly tlsSan?: ClusterSpec["tlsSan"] | undefined;
-  /** The SANs that apply if neither `tlsSan` nor the configuration file has any. */
-  readonly defaultTlsSan?: ClusterSpec["tlsSan"] | undefined;
 }
 
 /** `founded` means that this run created the cluster, and `foundedEarlier` that it already existed. */
@@ -61,47 +65,54 @@ const NEW_CLUSTER_SETTINGS: MasterSettings = {
  * interrupted run, and returns undefined if the cluster was already set up.
  */
 export async function initMachine(options: InitOptions, report: Report<InitEvent>): Promise<readonly JoinCommand[] | undefined> {
-  const { dataDir, unit } = options;
+  const { dataDir, unit: systemdUnit } = options;
   const existing = readMachineFile(dataDir);
-  // The phase "founding" means that the bootstrap has not completed. If it has written no data yet, start over.
-  const canResume =
+  // A machine stays in the phase "founding" until the cluster's bootstrap has completed. If an interrupted bootstrap has written no
+  // store data yet, start over.
+  const keepsExistingSetup =
     existing !== undefined && (existing.phase.kind !== "founding" || hasMemberData(masterDirectory(dataDir, existing.name)));
-  const machine = canResume ? await checkRepeatedInit(existing, options, report) : await createMachineFile(options);
+  const machine = keepsExistingSetup ? await checkRepeatedInit(existing, options, report) : await createMachineFile(options);
   const joinTokens = machine.phase.kind === "founding" ? await bootstrapCluster(dataDir, machine) : undefined;
   report({ kind: joinTokens ? "founded" : "foundedEarlier", machine });
-  await launchService({ dataDir, machine, unit }, report);
+  await launchService({ dataDir, machine, unit: systemdUnit }, report);
   return joinTokens;
 }
 
+/** Validates the options, runs the preflight checks, and writes machine.json and settings.yaml for a new cluster. */
 async function createMachineFile(options: InitOptions): Promise<MachineFile> {
-  const { dataDir, front, tlsSan = options.defaultTlsSan } = options;
+  const { dataDir, front, tlsSan } = options;
   const setup = chooseMachineSetup(options);
   const cluster = {
     ...NEW_CLUSTER_SETTINGS.cluster,
     ...(front !== undefined && virtualIpSettings(front, NEW_CLUSTER_SETTINGS.ports)),
     ...omitUndefined({ tlsSan }),
   };
-  const settings = { ...NEW_CLUSTER_SETTINGS, cluster };
-  const text = options.config === undefined ? undefined : await readPortableSettings(options.config, dataDir);
-  const effective = await withSettingsFile(settings, options.config ?? settingsPath(dataDir));
-  // `front` is the API address that all masters share. `holdFront` makes it a virtual IP that they assign themselves.
-  if (options.front !== undefined && (effective.cluster.front !== settings.cluster.front || !effective.cluster.holdFront))
+  const initialSettings = { ...NEW_CLUSTER_SETTINGS, cluster };
+  const configText = options.config === undefined ? undefined : await readPortableSettings(options.config, dataDir);
+  const effectiveSettings = await withSettingsFile(initialSettings, options.config ?? settingsPath(dataDir));
+  // Reject a configuration file that overrides the value of an explicit flag.
+  if (
+    options.front !== undefined &&
+    (effectiveSettings.cluster.front !== initialSettings.cluster.front || !effectiveSettings.cluster.holdFront)
+  )
     throw new OperationError("wrongValue", `--front and ${options.config} both set the shared address`, { fix: "leave one of them out" });
-  if (options.tlsSan !== undefined && !isDeepStrictEqual(effective.cluster.tlsSan, settings.cluster.tlsSan))
+  if (options.tlsSan !== undefined && !isDeepStrictEqual(effectiveSettings.cluster.tlsSan, initialSettings.cluster.tlsSan))
     throw new OperationError("wrongValue", `--tls-san and ${options.config} both set tlsSan`, { fix: "leave one of them out" });
-  const master = buildMasterSpec(effective, setup.name, setup.address);
-  throwIfSettingsUnusable({ ...effective.cluster, masters: [master] });
+  const master = buildMasterSpec(effectiveSettings, setup.name, setup.address);
+  // Check that this machine can assign the virtual IP, and has the files that the settings refer to.
+  throwIfSettingsUnusable({ ...effectiveSettings.cluster, masters: [master] });
   await runPreflightChecks(dataDir, setup, options.unit);
   await throwIfPortsInUse(master);
-  await checkNewSettings({ ...effective.cluster, masters: [master] }, undefined);
+  // A new cluster has no previous settings, so the contents of all those files are validated.
+  await checkNewSettings({ ...effectiveSettings.cluster, masters: [master] }, undefined);
   const machine = writeMachineFile(dataDir, {
     formatVersion: MACHINE_FORMAT,
     phase: { kind: "founding" },
     role: "master",
     ...setup,
-    settings,
+    settings: initialSettings,
   });
-  if (text !== undefined) replaceFile(settingsPath(dataDir), text);
+  if (configText !== undefined) replaceFile(settingsPath(dataDir), configText);
   return machine;
 }
 
@@ -110,9 +121,11 @@ async function createMachineFile(options: InitOptions): Promise<MachineFile> {
  * directory.
  */
 async function readPortableSettings(file: string, dataDir: string): Promise<string> {
+  // Parse the file twice: once with paths resolved relative to its own location, and once relative to the location of its copy. The
+  // results differ if it contains a relative path.
   const [atOriginalPath, atTargetPath] = [await readSettingsFile(file), await readSettingsFile(file, settingsPath(dataDir))];
   if (isDeepStrictEqual(atOriginalPath, atTargetPath)) return readText(file);
-  throw new OperationError("wrongSettings", `${file} has relative paths, and is copied to each master`, { fix: "write absolute paths" });
+  throw new OperationError("wrongSettings", `${file} has relative paths, and is copied to each master`, { fix: "use absolute paths" });
 }
 
 /** Checks that a repeated `trimast init` is consistent with the machine's existing setup, and throws otherwise. */
@@ -122,7 +135,8 @@ async function checkRepeatedInit(machine: MachineFile, options: InitOptions, rep
   if (phase.kind === "recovering")
     throw new OperationError("wrongMachineState", `the recovery of ${name} has not finished`, { fix: "trimast recover" });
   throwIfUninstalling(machine);
-  // The token ID is empty if this machine created the cluster, and a later `trimast join` on it was never accepted.
+  // `trimast join` records its token in machine.json. If it is run on the machine that created the cluster, it records an empty token
+  // ID until the join is accepted, so an empty ID means that the machine has never joined.
   const hasUsedJoinToken = token !== undefined && token.id !== "";
   if (hasUsedJoinToken && phase.kind !== "founding")
     throw new OperationError(
@@ -139,7 +153,8 @@ async function checkRepeatedInit(machine: MachineFile, options: InitOptions, rep
       fix: `edit ${settingsPath(dataDir)} on each master, then: trimast restart --rolling`,
     });
   await runPreflightChecks(dataDir, machine, options.unit);
-  // The interrupted run may have stored objects already, so check that settings.yaml has not been weakened since.
+  // The interrupted run may have stored objects already, so check that no security setting, such as encryption at rest, has been
+  // removed from settings.yaml since.
   if (phase.kind === "founding") for (const text of await checkSettings(dataDir, machine)) report({ kind: "warning", text });
   return machine;
 }

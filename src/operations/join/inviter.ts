@@ -8,8 +8,8 @@ import { kubeconfigFor, withClient } from "../../node/process/index.js";
 import { OperationError } from "../base/index.js";
 import { inTemporaryDirectory } from "../machine/index.js";
 
-// This is the client side of the `trimast join` protocol: it connects to an existing master, verifies its CA against
-// the hash in the token, and sends the join request.
+// This is the client side of the `trimast join` protocol: it connects to an existing master (the inviter), verifies
+// its CA against the hash in the token, and sends the join request.
 
 /** A connection to an existing master whose CA matches the token. */
 export interface JoinEndpoint {
@@ -42,6 +42,7 @@ export async function connectToJoinEndpoint(server: string, token: JoinToken): P
   // Use a temporary directory, so that the data directory is untouched until the cluster has accepted the machine.
   return inTemporaryDirectory("trimast-join-", async (root) => {
     try {
+      // This fetches the master's CA, throws unless it matches the hash in the token, and writes a kubeconfig that trusts it.
       const kubeconfig = readFileSync(await kubeconfigFor({ server, token: token.nodeToken, root }), "utf8");
       return { access: fromKubeconfig(kubeconfig, { directory: root }), kubeconfig, localAddress };
     } catch (error) {
@@ -78,5 +79,6 @@ function toJoinError(server: string, error: unknown): OperationError {
   if (code === 404)
     return joinError(`the master at ${server} runs a version that does not support trimast join`, "upgrade the masters first");
   if (code === 403) return joinError(message);
-  return joinError(message, code === 409 ? "trimast status, on a master" : "repeat the command; trimast status, on a master");
+  const statusAdvice = "run trimast status on a master";
+  return joinError(message, code === 409 ? statusAdvice : `repeat the command; if it fails again, ${statusAdvice}`);
 }

@@ -36,6 +36,7 @@ export type JoinEvent =
   | JoinStepEvent
   | LaunchEvent
   | { readonly kind: "joinedEarlier"; readonly name: string }
+  /** The masters have adjusted the number of Raft voters to keep it odd, or the wait for that has timed out. */
   | { readonly kind: "votersSettled"; readonly view: ClusterView };
 
 /**
@@ -44,7 +45,7 @@ export type JoinEvent =
  * member.
  */
 export async function joinMachine(options: JoinOptions, report: Report<JoinEvent>): Promise<void> {
-  const { dataDir, token, unit } = options;
+  const { dataDir, token, unit: systemdUnit } = options;
   const existing = readEstablishedMachine(options);
   const hasAlreadyJoined = existing?.phase.kind === "ready" && existing.token?.id === token.id && !(await isRemoved(dataDir, existing));
   const joinInRole = options.role === "master" ? joinAsMaster : joinAsWorker;
@@ -52,8 +53,8 @@ export async function joinMachine(options: JoinOptions, report: Report<JoinEvent
   if (hasAlreadyJoined) report({ kind: "joinedEarlier", name: machine.name });
   if (machine.role === "master") await deleteUsedToken(options, report);
   // `enrollWorker` returns the credentials of the worker's node, and first requests a certificate if necessary.
-  const clientOptions = machine.role === "worker" ? await enrollWorker(dataDir, machine) : undefined;
-  const isServiceUp = await launchService({ dataDir, machine, unit, ...omitUndefined({ access: clientOptions }) }, report);
+  const access = machine.role === "worker" ? await enrollWorker(dataDir, machine) : undefined;
+  const isServiceUp = await launchService({ dataDir, machine, unit: systemdUnit, ...omitUndefined({ access }) }, report);
   if (isServiceUp && machine.role === "master") report({ kind: "votersSettled", view: await waitForVoters(dataDir) });
 }
 
@@ -69,8 +70,10 @@ const isRemoved = async (dataDir: string, { role, name }: MachineFile): Promise<
  */
 function readEstablishedMachine(options: JoinOptions): MachineFile | undefined {
   const machine = readMachineFile(options.dataDir);
+  // A master has `settings` once a cluster has admitted it, and keeps them if it later joins again.
   if (machine === undefined || (machine.phase.kind === "joining" && machine.settings === undefined)) return undefined;
   throwIfUninstalling(machine);
+  // The error names the flag that differs, and the role is selected by --worker.
   if (machine.role !== options.role) throw alreadySetUpError(machine, "--worker");
   const { address: _mayHaveChanged, ...fixedOptions } = options;
   throwIfSetupDiffers(fixedOptions, machine);
@@ -103,20 +106,20 @@ async function prepareJoin(options: JoinOptions, existing: MachineFile | undefin
  * The new CA is accepted if the machine may simply have missed a CA rotation: for a master, if the server is one of its
  * known peers, and for a worker, if its service has been stopped.
  */
-function throwIfOtherCluster(dataDir: string, { role, name, phase }: MachineFile, { access: clientOptions }: JoinEndpoint): void {
+function throwIfOtherCluster(dataDir: string, { role, name, phase }: MachineFile, { access }: JoinEndpoint): void {
   const kubeconfig = role === "master" ? kubeconfigPath(dataDir) : joinKubeconfigPath(dataDir);
   if (!existsSync(kubeconfig) || phase.kind === "joining" || isRemovedMaster(dataDir, name)) return;
-  if (computeCaPin(readKubeconfig(kubeconfig).ca ?? "") === computeCaPin(clientOptions.ca ?? "")) return;
-  const isKnownMaster = readClusterFile(dataDir)?.spec.masters.some((m) => m.name !== name && m.apiUrl === clientOptions.server) === true;
+  if (computeCaPin(readKubeconfig(kubeconfig).ca ?? "") === computeCaPin(access.ca ?? "")) return;
+  const isKnownMaster = readClusterFile(dataDir)?.spec.masters.some((m) => m.name !== name && m.apiUrl === access.server) === true;
   const mayAcceptNewCa = role === "master" ? isKnownMaster : readServiceProcesses(dataDir).service === undefined;
   if (mayAcceptNewCa) return;
   throw new OperationError(
     "wrongMachineState",
-    `this machine is the ${role} ${name}, and its cluster CA differs from that of ${clientOptions.server}`,
+    `this machine is the ${role} ${name}, and its cluster CA differs from that of ${access.server}`,
     {
       fix:
         role === "master"
-          ? "after a rotation, join at a master that this one knows; for another cluster: trimast uninstall, then repeat the command"
+          ? "after a CA rotation, join through a master that this machine knows; to change clusters, run trimast uninstall and retry"
           : "if that is intended: systemctl stop trimast, then repeat the command",
     },
   );

@@ -7,9 +7,13 @@ import { inTemporaryDirectory } from "../machine/index.js";
 // A single master without a security setting (such as encryption at rest or the audit log) would weaken the whole
 // cluster, so `trimast join` checks the joining master's settings.
 
+/**
+ * The settings that an existing master sends to the joining one: the cluster's initial `settings`, the text of its settings.yaml
+ * (`settingsFile`), which overrides them, and the spec that it is running with (`specInForce`).
+ */
 type ClusterSettingsResponse = Pick<MasterJoinResponse, "settings" | "settingsFile" | "specInForce">;
 
-const ABORT_HINT = "The cluster already lists this machine: to give up, run trimast remove NAME on a master";
+const ABORT_HINT = "The cluster already lists this machine. To cancel the join, run trimast remove NAME on a master";
 
 /** Each machine may grant access to its own users, host names and origins. */
 const PER_MACHINE_KEYS = ["allowedUsers", "allowedHosts", "allowedOrigins"];
@@ -33,7 +37,7 @@ export function checkSecuritySettingsForJoin(
     const { unset = [] } = await readUnset(file);
     const findWeakerThan = (baseline: ClusterSpec): readonly string[] => findWeakened({ previous: baseline, next, file: { unset } });
 
-    // `specInForce` is the effective spec of the responding master. Older versions do not send it.
+    // Older versions do not send `specInForce`, so it is then computed from the other two fields.
     const weakerThanCluster = findWeakerThan(
       clusterSettings.specInForce ?? (await resolveMachineSpec(clusterSettings.settings, clusterFile)).spec,
     );
@@ -41,14 +45,14 @@ export function checkSecuritySettingsForJoin(
     if (disallowed.length > 0)
       throw new OperationError("wrongSettings", `this master would weaken the cluster's ${disallowed.join(", ")}`, {
         fix: hasOwnFile
-          ? `update ${ownFile} from that of a master, or delete it to get a copy; then repeat the command. ${ABORT_HINT}`
-          : `the master's settings.yaml was edited since its start: undo that, or run trimast restart --rolling there; then repeat the command. ${ABORT_HINT}`,
+          ? `update ${ownFile} to match an existing master's file, or delete it so that the cluster's file is copied; then repeat the command. ${ABORT_HINT}`
+          : `the master's settings.yaml was edited after the master started: undo the edit, or run trimast restart --rolling there; then repeat the command. ${ABORT_HINT}`,
       });
     const weakerThanCurrent = current === undefined ? [] : findWeakerThan(current);
     if (weakerThanCurrent.length > 0)
       throw new OperationError("wrongSettings", `the cluster's settings would weaken this machine's ${weakerThanCurrent.join(", ")}`, {
-        fix: `set that in ${ownFile} on each master; if the loss is intended, add \`unset: [${weakerThanCurrent.join(", ")}]\` to its spec here. ${ABORT_HINT}`,
+        fix: `add these settings to ${ownFile} on each master; if the loss is intended, add \`unset: [${weakerThanCurrent.join(", ")}]\` to its spec here. ${ABORT_HINT}`,
       });
-    return weakerThanCluster.map((key) => `${ownFile} has a wider ${key} than the master at which this machine joins`);
+    return weakerThanCluster.map((key) => `${ownFile} allows more in ${key} than the master through which this machine joins`);
   });
 }

@@ -12,11 +12,11 @@ import { createStatusFetcher } from "../observe/remote/index.js";
 import { joinKubeconfigPath, nodeRoot, readServiceProcesses, UNIT } from "../service/index.js";
 import type { JoinOptions } from "./join.js";
 
-/** The timeout for each step. It is generous because both services may be restarting with their new addresses. */
+/** The timeout for each step. It is generous because Trimast may be restarting with a new address on both this machine and the other. */
 const STEP_TIMEOUT_MS = 20_000;
 const POLL_MS = 300;
 const JOIN_WITH_TOKEN_HINT =
-  "after trimast recover, trimast remove or a missed CA rotation, join with a token: trimast token create, on a master";
+  "after trimast recover, trimast remove or a missed CA rotation, run trimast token create on a master and join with that token";
 
 export type ReconnectResult =
   /** The address is this machine's own, so there was nothing to do. */
@@ -58,7 +58,7 @@ async function reconnectMaster({ dataDir, name, server }: ReconnectTarget, { por
     await controlPost(socket, "/peer-address", request).catch((error: unknown) => {
       if (error instanceof ControlRefused)
         throw new OperationError("cannotJoin", `${name} rejected the address of ${peerStatus.name}: ${error.message}`, {
-          fix: `after an upgrade: systemctl restart ${UNIT}; ${JOIN_WITH_TOKEN_HINT}`,
+          fix: `if Trimast was upgraded, run systemctl restart ${UNIT}; ${JOIN_WITH_TOKEN_HINT}`,
         });
     });
     const isConnected = (await statusOf({ socket }))?.peers.some((peer) => peer.name === peerStatus.name && peer.up);
@@ -70,17 +70,17 @@ async function reconnectMaster({ dataDir, name, server }: ReconnectTarget, { por
       fix: `systemctl start ${UNIT}, then repeat the command; ${JOIN_WITH_TOKEN_HINT}`,
     });
   throw new OperationError("cannotJoin", `${name} cannot connect to ${peerStatus.name} at ${request.url}`, {
-    fix: `open that port; journalctl -u ${UNIT} shows a refusal; ${JOIN_WITH_TOKEN_HINT}`,
+    fix: `open that port, or check journalctl -u ${UNIT} for a rejected connection; ${JOIN_WITH_TOKEN_HINT}`,
   });
 }
 
 async function reconnectWorker({ dataDir, name, server }: ReconnectTarget): Promise<ReconnectResult> {
   const credentials = { kubeconfig: joinKubeconfigPath(dataDir), name, directory: resolve(nodeRoot(dataDir), name) };
   await switchApiServer(credentials, server, AbortSignal.timeout(STEP_TIMEOUT_MS)).catch((error: Error) => {
-    const isRefused = error instanceof StatusError && error.status.code === 401;
-    const fix = isRefused
+    const isUnauthorized = error instanceof StatusError && error.status.code === 401;
+    const fix = isUnauthorized
       ? JOIN_WITH_TOKEN_HINT
-      : `specify a master's current address, and connect the masters first; ${JOIN_WITH_TOKEN_HINT}`;
+      : `specify a master's current address, and reconnect the masters to each other first; ${JOIN_WITH_TOKEN_HINT}`;
     throw new OperationError("cannotJoin", `${name} cannot use ${server}: ${error.message}`, { fix, cause: error });
   });
   const { service, node } = readServiceProcesses(dataDir);

@@ -3,15 +3,17 @@ import { MasterEnded, MasterStuck } from "../../cluster/members/index.js";
 import { OperationError } from "../base/index.js";
 import { exitedAfterStartError } from "../observe/index.js";
 
-/** A `failure.refusal` is a failed startup safety check, which already has its own message and is passed through. */
+/** Converts an error about a master (a control-plane process) into an OperationError. Other errors are returned unchanged. */
 function toOperationError(dataDir: string, error: unknown): unknown {
+  // `failure.refusal` is set if a safety check rejected the startup. Such an error has its own message, so it is not converted.
   if (error instanceof MasterFailed && error.failure.refusal === undefined)
     return new OperationError(error.failure.code === "locked" ? "locked" : "startFailed", error.message, {
       fix: `see ${dataDir}/logs/${error.master}.log`,
     });
+  // `MasterEnded` means that the process was started, but has already exited.
   if (error instanceof MasterEnded) return exitedAfterStartError(dataDir, [error.master]);
   if (!(error instanceof MasterStuck)) return error;
-  // The master did not exit ("end"), or did not become ready, in time.
+  // The master has timed out, either while exiting (`during` is "end") or while starting.
   return error.during === "end"
     ? new OperationError("noResponse", error.message)
     : new OperationError("notReady", error.message, { fix: `see ${dataDir}/logs` });

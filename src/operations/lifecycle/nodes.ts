@@ -26,11 +26,16 @@ export function splitNodeAndMasterNames(
 
 export type NodeEvent = { readonly kind: "alreadyRunning" | "nodeStarted" | "nodeRestarted"; readonly name: string };
 
-/** Starts the nodes that are down. Resolves with the process names of all requested nodes. */
+/**
+ * Starts the nodes that are down. Resolves with the process names of all requested nodes, so that the caller can check later that
+ * none of them has exited.
+ */
 export async function startNodes(dataDir: string, nodes: readonly ContainerNode[], report: Report<NodeEvent>): Promise<readonly string[]> {
   const file = requireClusterFile(dataDir);
   if (nodes.length > 0 && listLiveMasters(file).length === 0)
-    throw new OperationError("wrongMasterState", "a node needs the API, and no master runs", { fix: fixFor("mastersDown") });
+    throw new OperationError("wrongMasterState", "cannot start a node: it needs the API server, but no master is running", {
+      fix: fixFor("mastersDown"),
+    });
   const start = async (node: ContainerNode): Promise<void> => {
     if (getNodeView(file, node).state === "running") return report({ kind: "alreadyRunning", name: node.name });
     await wrapNodeError(node, startNode(dataDir, file, node));
@@ -59,5 +64,5 @@ export async function restartNodes(
 /** Awaits the start of a node, and converts its failure into an OperationError. */
 export const wrapNodeError = (node: ContainerNode, work: Promise<void>): Promise<void> =>
   work.catch(({ message }: Error) => {
-    throw new OperationError("startFailed", `${node.name}: ${message}`, { fix: `see the log ${node.processName}.log in logs` });
+    throw new OperationError("startFailed", `${node.name}: ${message}`, { fix: `see logs/${node.processName}.log in the data directory` });
   });

@@ -67,8 +67,9 @@ export async function deleteClusterFiles({ dataDir, names, lastFile, removeConte
   for (const name of [...names, "run"]) rmSync(controlSocketPath(dataDir, name), { force: true });
   const expectedLayout = clusterFolder(names);
   const remaining = removeTrimastFiles(dataDir, expectedLayout, lastFile);
-  const foreign = listUnrelatedFiles(dataDir, expectedLayout);
-  return remaining.length > 0 && foreign.length > 0 ? foreign : remaining;
+  const unrelated = listUnrelatedFiles(dataDir, expectedLayout);
+  // Prefer the paths of the unrelated files, because `remaining` lists only the top-level entries that contain them.
+  return remaining.length > 0 && unrelated.length > 0 ? unrelated : remaining;
 }
 
 /**
@@ -98,10 +99,12 @@ function readMasterNames(dataDir: string): readonly string[] | undefined {
   } catch (error) {
     if (!(error instanceof ClusterFileBroken)) throw error;
   }
+  // cluster.json is unreadable, so look for the masters in the directory itself. Without that file, this command cannot stop a
+  // running master, and the user has to do it.
   const masters = findMasters(dataDir);
   const runningMaster = masters.find((m) => m.process !== undefined);
   if (runningMaster)
-    throw new OperationError("clusterRunning", `${runningMaster.name} runs in ${dataDir}`, {
+    throw new OperationError("clusterRunning", `${runningMaster.name} is still running in ${dataDir}`, {
       fix: `kill ${runningMaster.process?.pid}, then repeat the command`,
     });
   return masters.length === 0 ? undefined : masters.map((m) => m.name);

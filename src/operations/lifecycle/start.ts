@@ -23,7 +23,10 @@ export type StartEvent =
   | { readonly kind: "masterStarted"; readonly name: string; readonly tookMs: number }
   | { readonly kind: "connecting" }
   | { readonly kind: "componentReady"; readonly text: string }
-  /** The final cluster state is reported as an event rather than returned, so that it is shown even if the command then fails. */
+  /**
+   * Everything has been started, and `view` is the resulting cluster state. It is reported as an event rather than returned, so that
+   * it is shown even if the command then fails.
+   */
   | { readonly kind: "startsDone"; readonly view: ClusterView };
 
 export interface StartOptions {
@@ -41,7 +44,7 @@ export interface StartOptions {
  */
 export async function startCluster({ dataDir, names, all, report }: StartOptions): Promise<void> {
   throwIfRestoreUnfinished(dataDir);
-  // If this directory is a copy of another cluster's, that cluster must not be running.
+  // If this data directory was copied from another cluster and has the same peer addresses, that cluster must not be running.
   throwIfOriginalIsRunning(dataDir);
   const file = requireClusterFile(dataDir);
   const runningNames = new Set(listLiveMasters(file).map((m) => m.name));
@@ -120,7 +123,7 @@ export async function startStoppedComponents(dataDir: string, started: StartedPr
       () => report({ kind: "componentReady", text: plan.ready }),
       (error: Error) => {
         report({ kind: "warning", text: `${plan.component}: ${error.message}` });
-        // A process that is only slow to become ready has not failed.
+        // ProcessLate means that the process was not ready in time. It is still running, so it does not count as failed.
         if (!(error instanceof ProcessLate)) started.addFailed(plan.name);
       },
     );

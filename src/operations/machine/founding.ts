@@ -15,39 +15,46 @@ const API_READY_TIMEOUT_MS = 120_000;
 const INITIAL_TOKEN_COUNT = 2;
 
 /**
- * Bootstraps a new cluster for `trimast init` and `trimast recover`, and moves the machine from the setup phase
- * `founding` to `ready`. It runs the only master in this process, just long enough to create join tokens for the next
- * machines. Only this startup may create a new Raft log; the service never does.
+ * Bootstraps a new cluster for `trimast init` and `trimast recover`, and then marks the machine as ready in machine.json.
+ *
+ * The cluster's first master (control-plane process) runs inside this process, just long enough to create join tokens for the next
+ * machines. Afterwards the systemd service runs it. Only this function may create a new Raft log. The service must not, or it would
+ * start an empty cluster if the data were lost.
  */
 export async function bootstrapCluster(dataDir: string, { recovery, ...machine }: MachineFile): Promise<readonly JoinCommand[]> {
+  // The member list is empty, because the cluster has no other masters yet.
   const { spec, master } = await readLocalMaster(dataDir, machine, []);
   const { name, apiUrl: server = "" } = master;
   prepareCertificates(dataDir, spec, [master]);
   recordSpec(dataDir, spec);
   const { startMaster } = await import("../../master/process/index.js");
-  let fail: (error: unknown) => void = () => {};
-  // This short run needs no shared API address (`front`, `holdFront`), no scheduled backups, and no controllers or
-  // scheduler (`loops`).
-  const { front: _front, holdFront: _held, backups: _backups, ...bootstrapSpec } = spec;
+  let onFatalError: (error: unknown) => void = () => {};
+  // This short run needs neither the API address that the masters share (`front`, and `holdFront` for a virtual IP) nor scheduled
+  // backups.
+  const { front: _front, holdFront: _holdFront, backups: _backups, ...bootstrapSpec } = spec;
   const runningMaster = await startMaster({
+    // Run no control loops (controllers and scheduler).
     cluster: { ...bootstrapSpec, loops: [], dashboard: "off" },
     name,
     dataDir: masterDirectory(dataDir, name),
     clusterDir: dataDir,
     initialState: "new",
-    // If data exists from an interrupted run, take the member's identity from it.
+    // If the data directory already holds a member, for example from an interrupted run, keep its member ID and cluster ID.
     dataDecides: true,
     log: SILENT,
-    fatal: (error) => fail(error),
+    fatal: (error) => onFatalError(error),
   }).catch((error: unknown) => Promise.reject(new MasterStartError(name, error)));
   const joinTokens: JoinCommand[] = [];
   try {
+    // Wait until the API server is ready.
     await new Promise((resolve, reject) => {
-      fail = reject;
+      onFatalError = reject;
       setTimeout(reject, API_READY_TIMEOUT_MS, new OperationError("notReady", `the API of ${name} did not become ready`)).unref();
       runningMaster.serving?.then(resolve, reject);
     });
-    // After `trimast recover`, save the information about the replaced clusters in the new store.
+    // `recovery` is set by `trimast recover`, and lists the IDs and masters of the clusters that the new cluster replaces. Save it in
+    // the store, so that an old master that comes back can be told that its cluster was replaced. The write is not a membership change,
+    // but it needs the same retries while the store is unavailable.
     const record = recovery && { ...recovery, clusterId: hexId(runningMaster.member.parts.config.clusterId) };
     if (record !== undefined)
       await retryMembershipChange((context) => updateRecoveryRecord(runningMaster.api, { ...context, user: "root" }, () => record));

@@ -40,12 +40,13 @@ export async function launchService({ dataDir, machine, unit, access }: LaunchOp
     report({ kind: "serviceNeeded" });
     return false;
   }
-  const { name, role, node } = machine;
+  const { name, role } = machine;
+  const runsNode = machine.node !== undefined;
   if (role === "master") {
     await waitUntilReady(dataDir, `master ${name}`, () => statusOf({ socket: controlSocketPath(dataDir, name) }).then(isHealthy));
     report({ kind: "ready", part: "master", name });
   }
-  if (node !== undefined) {
+  if (runsNode) {
     await waitUntilReady(dataDir, `node ${name}`, () => isNodeReady(access ?? readKubeconfig(kubeconfigPath(dataDir)), name));
     report({ kind: "ready", part: "node", name });
   }
@@ -54,6 +55,8 @@ export async function launchService({ dataDir, machine, unit, access }: LaunchOp
 
 /** If the service has not run stably for this long, it is considered stopped or crash-looping. */
 const UNSTABLE_MS_MAX = 60_000;
+/** The service counts as running stably once its process has been up for this long. */
+const STABLE_AFTER_MS = UNSTABLE_MS_MAX / 2;
 
 async function waitUntilReady(dataDir: string, subject: string, isReady: () => Promise<boolean>): Promise<void> {
   let lastProcess = { pid: 0, sinceMs: performance.now() };
@@ -64,20 +67,20 @@ async function waitUntilReady(dataDir: string, subject: string, isReady: () => P
       const pid = readServiceProcesses(dataDir).service?.pid ?? 0;
       const nowMs = performance.now();
       if (pid !== lastProcess.pid) lastProcess = { pid, sinceMs: nowMs };
-      const isStable = pid !== 0 && nowMs - lastProcess.sinceMs > UNSTABLE_MS_MAX / 2;
+      const isStable = pid !== 0 && nowMs - lastProcess.sinceMs > STABLE_AFTER_MS;
       if (isStable) lastStableMs = nowMs;
       if (await isReady()) return "ready";
-      return nowMs - lastStableMs > UNSTABLE_MS_MAX ? "absent" : undefined;
+      return nowMs - lastStableMs > UNSTABLE_MS_MAX ? "unstable" : undefined;
     },
     POLL_MS,
   );
-  const why = outcome === "absent" ? "its service does not stay up" : "it may still be catching up";
+  const why = outcome === "unstable" ? "its service does not stay up" : "it may still be catching up";
   if (outcome !== "ready") throw new OperationError("notReady", `${subject} is not ready: ${why}`, { fix: `journalctl -u ${UNIT}` });
 }
 const POLL_MS = 200;
 
-export function isNodeReady(access: HttpsOptions, name: string): Promise<boolean> {
-  return withClient(access, "trimast", (client) => client.resource<Node>(RESOURCES.nodes).get(name)).then(
+export function isNodeReady(credentials: HttpsOptions, name: string): Promise<boolean> {
+  return withClient(credentials, "trimast", (client) => client.resource<Node>(RESOURCES.nodes).get(name)).then(
     ({ status }) => status?.conditions?.some((c) => c.type === "Ready" && c.status === "True") === true,
     () => false,
   );

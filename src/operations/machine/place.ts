@@ -37,9 +37,11 @@ export type MachineSetup = Pick<MachineFile, "name" | "address" | "link" | "node
 /** Chooses the name, address and node of a new machine. An address in the options takes precedence over `detectedAddress`. */
 export function chooseMachineSetup(options: MachineSetupOptions, detectedAddress?: string): MachineSetup {
   const { name = hostname().toLowerCase(), images = [], hasNode } = options;
-  const why = validateMachineName(name);
-  if (why !== undefined) throw new OperationError("wrongValue", `${name} cannot be the machine's name: ${why}`, { fix: "add --name NAME" });
-  if (!hasNode && images.length > 0) throw new OperationError("wrongValue", "--images is for the node, and --no-node leaves that out");
+  const nameProblem = validateMachineName(name);
+  if (nameProblem !== undefined)
+    throw new OperationError("wrongValue", `${name} cannot be the machine's name: ${nameProblem}`, { fix: "add --name NAME" });
+  if (!hasNode && images.length > 0)
+    throw new OperationError("wrongValue", "--images cannot be used with --no-node, because only a node uses images");
   return { name, ...resolveLocalAddress(options.address ?? detectedAddress), ...(hasNode && { node: { images } }) };
 }
 
@@ -48,11 +50,11 @@ function resolveLocalAddress(address: string | undefined): LinkAddress {
   const match = address === undefined ? chooseDefaultAddress(localAddresses) : localAddresses.find((local) => local.address === address);
   if (match !== undefined) return match;
   if (address === undefined)
-    throw new OperationError("machineUnfit", "this machine has no address that others could reach", {
-      fix: "for one machine alone: trimast up",
+    throw new OperationError("machineUnfit", "this machine has no address that other machines can reach", {
+      fix: "to run a cluster on a single machine, use trimast up",
     });
-  const why = isIP(address) === 0 ? "is not an IP address" : "is not an address at which other machines reach this one";
-  throw new OperationError("wrongValue", `${address} ${why}`, {
+  const problem = isIP(address) === 0 ? "is not an IP address" : "is not a local address that other machines can reach";
+  throw new OperationError("wrongValue", `${address} ${problem}`, {
     fix: `--address ${chooseDefaultAddress(localAddresses)?.address ?? "IP"}`,
   });
 }
@@ -72,20 +74,16 @@ export function throwIfSetupDiffers({ name, address, images, hasNode }: MachineS
   if (flag !== undefined) throw alreadySetUpError(machine, flag);
 }
 export const alreadySetUpError = ({ role, name, address }: MachineFile, flag: string): OperationError =>
-  new OperationError(
-    "wrongMachineState",
-    `this machine is the ${role} ${name} at ${address} already, and was set up with a different ${flag}`,
-    {
-      fix: `leave ${flag} out; to begin again: trimast uninstall`,
-    },
-  );
+  new OperationError("wrongMachineState", `this machine is already set up as ${role} ${name} at ${address}, with a different ${flag}`, {
+    fix: `omit ${flag}, or run trimast uninstall to start over`,
+  });
 
 /**
- * Returns the machine with its interface's new address, if that has changed. `front` is the URL of the cluster's
- * virtual IP, which is ignored.
+ * Returns the machine with the new address of its network interface, if that address has changed. `sharedApiUrl` is the API URL
+ * that all masters share. Its host may be a virtual IP on the same interface, which must not be taken for the machine's own address.
  */
-export function withCurrentAddress(machine: MachineFile, front = machine.settings?.cluster.front): MachineFile {
-  const address = findReplacementAddress(machine, front && hostOf(front));
+export function withCurrentAddress(machine: MachineFile, sharedApiUrl = machine.settings?.cluster.front): MachineFile {
+  const address = findReplacementAddress(machine, sharedApiUrl && hostOf(sharedApiUrl));
   return address === undefined ? machine : { ...machine, address };
 }
 

@@ -17,13 +17,14 @@ import {
 import { OperationError } from "../base/index.js";
 import { checkNewSettings, readSchedulerWarnings, readStoredCluster } from "../start/index.js";
 
-// These functions read and validate the settings of a master that was set up with `trimast init` or `join`: those that
-// the cluster was created with, overridden by the operator's settings.yaml.
+// These functions read and validate the settings of a master (control-plane process) that was set up with `trimast init` or `join`:
+// those that the cluster was created with, overridden by the operator's settings.yaml. A `ClusterSpec` is the complete configuration
+// that results from them. The spec of the last startup is kept in cluster.json.
 
 /** Throws if this machine cannot assign the cluster's virtual IP, or if a file that the settings refer to is missing. */
 export function throwIfSettingsUnusable(spec: ClusterSpec): void {
-  // `holdFront` means that the API's shared address (`front`) is a virtual IP that the masters assign themselves.
-  if (spec.holdFront) checkVip(spec);
+  const usesVirtualIp = spec.holdFront;
+  if (usesVirtualIp) checkVip(spec);
   const missing = listReferencedFiles(spec).find((file) => !existsSync(file));
   if (missing !== undefined)
     throw new OperationError("wrongSettings", `the cluster's settings refer to ${missing}, which is missing on this machine`, {
@@ -39,14 +40,14 @@ export interface LocalMaster {
   readonly spec: ClusterSpec;
 }
 
-/** Reads the settings of this machine's master. `listed` is the member list, and defaults to the masters in cluster.json. */
-export async function readLocalMaster(dataDir: string, machine: MachineFile, listed?: readonly ListedMaster[]): Promise<LocalMaster> {
+/** Reads the settings of this machine's master. `members` defaults to the masters in cluster.json. */
+export async function readLocalMaster(dataDir: string, machine: MachineFile, members?: readonly ListedMaster[]): Promise<LocalMaster> {
   const settings = await withSettingsFile(assertDefined(machine.settings, "a master's settings"), settingsPath(dataDir));
   const master = buildMasterSpec(settings, machine.name, machine.address);
   return {
     settings,
     master,
-    spec: buildClusterSpec(settings, master, listed ?? toListedMasters(readLastSpec(dataDir) ?? { masters: [] })),
+    spec: buildClusterSpec(settings, master, members ?? toListedMasters(readLastSpec(dataDir) ?? { masters: [] })),
   };
 }
 
@@ -81,8 +82,11 @@ export async function checkCanRestart(dataDir: string, machine: MachineFile): Pr
   if (spec.loops?.includes("scheduler")) await readSchedulerWarnings(spec.schedulerConfig);
 }
 
-/** Returns the settings of the last startup. A corrupt cluster.json is moved aside, and is rewritten on the next startup. */
-export const readLastSpec = (dataDir: string): ClusterSpec | undefined => readStoredCluster(dataDir, true)?.spec;
+/** Returns the spec of the last startup. A corrupt cluster.json is moved aside, and is rewritten on the next startup. */
+export function readLastSpec(dataDir: string): ClusterSpec | undefined {
+  const mayMoveCorruptFile = true;
+  return readStoredCluster(dataDir, mayMoveCorruptFile)?.spec;
+}
 
 /**
  * Saves the settings as the baseline for the next startup's checks. The caller must have verified that they drop no
@@ -92,7 +96,10 @@ export function recordSpec(dataDir: string, spec: ClusterSpec): void {
   updateClusterFile(dataDir, (file) => ({ formatVersion: 1, masters: [], ...file, spec, origin: machineFilePath(dataDir) }));
 }
 
-/** Returns the settings that make `ip` the API's virtual IP, managed by the masters. */
+/**
+ * Returns the settings that make `ip` the API's virtual IP. `front` is the URL at which clients reach the API, and `holdFront` makes
+ * the masters assign its IP address themselves.
+ */
 export function virtualIpSettings(ip: string, ports: MasterSettings["ports"]): Pick<MasterSettings["cluster"], "front" | "holdFront"> {
   if (isIP(ip) === 0)
     throw new OperationError("wrongValue", `--front ${ip}: must be an IP address`, {

@@ -43,6 +43,7 @@ export async function rejoinMember(options: RejoinOptions): Promise<Rejoined> {
   });
 }
 
+/** The master's new entry in the cluster's member list. `replaced` is its previous entry, if that was removed. */
 type MemberEntry = MemberAndClusterId & { readonly replaced?: Member | undefined };
 
 /**
@@ -75,8 +76,9 @@ async function replaceEntry({ api, master, timeoutMs }: RejoinOptions): Promise<
   const sameNameMember = members.find((m) => m.name === master.name && m !== stoppedMember);
   if (sameNameMember !== undefined)
     throw new JoinRejectedError(
-      `the cluster has a ${master.name} at ${sameNameMember.peerUrls.join()}, member ${hexId(sameNameMember.id)}`,
+      `the cluster already has a member named ${master.name} at ${sameNameMember.peerUrls.join()} (ID ${hexId(sameNameMember.id)})`,
     );
+  // `addJoiningMember` only replaces a member that is reported as disconnected. This master is stopped, so its old member qualifies.
   const isDisconnected = (name: string): boolean => name === stoppedMember?.name;
   return addJoiningMember({ name: stoppedMember?.name || master.name, peerUrls }, { etcd: api, isDisconnected, attemptMs: timeoutMs });
 }

@@ -43,16 +43,16 @@ const FILES_NOT_SET_ASIDE = /^(LOCK|control\.sock|images|fixtures|audit\.log.*|b
  * Moves a member's data into a new subfolder, and returns its path. The directory itself may be a mount point, so it
  * cannot be renamed.
  */
-export function moveDataAside(dataDir: string): string | undefined {
-  const names = readdirSync(dataDir).filter((name) => !FILES_NOT_SET_ASIDE.test(name) && !isIgnoredFile(name));
+export function moveDataAside(memberDirectory: string): string | undefined {
+  const names = readdirSync(memberDirectory).filter((name) => !FILES_NOT_SET_ASIDE.test(name) && !isIgnoredFile(name));
   if (names.length === 0) return undefined;
   let suffix = 1;
-  while (existsSync(join(dataDir, `before-rejoin-${suffix}`))) suffix++;
-  const folder = join(dataDir, `before-rejoin-${suffix}`);
+  while (existsSync(join(memberDirectory, `before-rejoin-${suffix}`))) suffix++;
+  const folder = join(memberDirectory, `before-rejoin-${suffix}`);
   mkdirSync(folder, { mode: CLUSTER_LIMITS.DIRECTORY_MODE });
-  for (const name of names) renameSync(join(dataDir, name), join(folder, name));
+  for (const name of names) renameSync(join(memberDirectory, name), join(folder, name));
   syncDirectory(folder);
-  syncDirectory(dataDir);
+  syncDirectory(memberDirectory);
   return folder;
 }
 
@@ -89,6 +89,8 @@ export function becomeMember(
 async function inScratchDirectory<T>(dataDir: string, name: "old" | "new", work: (directory: string) => Promise<T>): Promise<T> {
   const parent = join(dataDir, "recovering");
   const clear = (): void => {
+    // This deletes only the known member files in the subfolders "old" and "new". `files: /^$/` matches no file in `parent` itself.
+    // The last argument names a file that is deleted after all others.
     removeTrimastFiles(parent, { files: /^$/, folders: [[/^(old|new)$/, MEMBER_FOLDER]] }, "LOCK");
   };
   clear();
@@ -100,10 +102,10 @@ async function inScratchDirectory<T>(dataDir: string, name: "old" | "new", work:
 const MEMBER_FILES = [WAL_DIRECTORY, "backend", "promise.1", "promise.2"];
 
 /**
- * Passes `save` a snapshot that includes every entry in the member's WAL, committed or not, because any of them may
- * have been acknowledged to a client. It applies them by forcing a single-member cluster on a copy of the data, so the
- * original stays usable. `save` also gets the last revision that the member knew to be committed. The rest of the cluster
- * may have given later revisions to other writes.
+ * Takes a snapshot of one stopped member without a quorum, and passes it to `save`. The snapshot includes every entry in the member's
+ * WAL, committed or not, because any of them may have been acknowledged to a client. The entries are applied by forcing a
+ * single-member cluster on a copy of the data, so the original stays usable. `save` also gets the last revision that the member
+ * knew to be committed. The rest of the cluster may have given later revisions to other writes.
  */
 export function snapshotAlone<T>(
   stoppedMaster: StoppedMaster,

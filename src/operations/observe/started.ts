@@ -29,8 +29,8 @@ export class StartedProcesses {
     const file = requireClusterFile(this.#dataDir);
     const runningNames = new Set([...listLiveMasters(file), ...listLiveProcesses(file)].map(({ name }) => name));
     // Ignore removed masters, which exit deliberately when they discover the removal at startup.
-    const members = [...this.#names].filter((name) => !isRemovedMaster(this.#dataDir, name));
-    const exitedNames = members.filter((name) => this.#failed.has(name) || !runningNames.has(name));
+    const expectedNames = [...this.#names].filter((name) => !isRemovedMaster(this.#dataDir, name));
+    const exitedNames = expectedNames.filter((name) => this.#failed.has(name) || !runningNames.has(name));
     if (exitedNames.length === 0) return;
     throw exitedAfterStartError(this.#dataDir, exitedNames);
   }

@@ -17,8 +17,9 @@ import type { ProcessRef } from "../../lib/host/process/index.js";
 import type { Reason } from "../base/index.js";
 import { OperationError } from "../base/index.js";
 
-// Most commands begin by reading the cluster's state. These functions read cluster.json from the data directory, query
-// the members, and explain why a directory has no usable cluster.
+// Most commands begin by reading the cluster's state. These functions read cluster.json from the data directory, query the members, and
+// explain why a directory has no usable cluster. Each member of the store runs in a master (a control-plane process). An error's `fix`
+// is the advice that the CLI prints with it, and `fixFor` looks up the standard advice for a problem.
 
 /** Reads the directory's cluster.json. Throws if no cluster was started there. */
 export function requireClusterFile(dataDir: string): ClusterFile {
@@ -43,8 +44,8 @@ const SUGGESTION_NAME_LENGTH_MIN = 4;
  */
 export function runningKubeconfig(dataDir: string): string {
   const file = readClusterFile(dataDir);
-  // A store-only cluster (without `front`, the API address) is not checked, because a separate `trimast apiserver` may
-  // serve its API.
+  // `spec.front` is the address of the cluster's Kubernetes API. A cluster without it runs only the store. Such a cluster is not
+  // checked, because a separate `trimast apiserver` may serve its API.
   if (file?.spec.front !== undefined && isStopped(dataDir, file)) throw new OperationError("notRunning", `no master runs in ${dataDir}`);
   return kubeconfigPath(dataDir);
 }
@@ -69,6 +70,7 @@ export function throwIfOriginalIsRunning(dataDir: string): void {
     throw copiedDirectoryError("wrongMasterState", "the original's masters are running", file.copiedFrom);
 }
 
+/** Builds the error for a directory that `trimast init` or `trimast join` has set up, but that has no cluster.json. */
 const noMasterError = (dataDir: string): OperationError =>
   readMachineFile(dataDir)?.role === "worker"
     ? new OperationError("wrongMachineState", "this machine is a worker", { fix: fixFor("noApi") })
@@ -82,14 +84,14 @@ export const observeLocalCluster = async (dataDir: string): Promise<ClusterView>
 /** Adds the reports of members on other machines. gRPC is loaded only if there is such a member. */
 export async function withRemoteMembers(dataDir: string, localView: ClusterView): Promise<ClusterView> {
   // These are the URLs whose certificate is expired or not yet valid by the local clock.
-  const untimelyUrls: string[] = [];
+  const urlsWithInvalidCertificate: string[] = [];
   const onCertTimeError = (url: string): void => {
-    untimelyUrls.push(url);
+    urlsWithInvalidCertificate.push(url);
   };
   const view = await addRemoteStatuses(localView, async (url) =>
     (await import("./remote/index.js")).createStatusFetcher(dataDir, localView.file, onCertTimeError)(url),
   );
-  return { ...view, untimelyUrls };
+  return { ...view, untimelyUrls: urlsWithInvalidCertificate };
 }
 
 export const observeWholeCluster = async (dataDir: string): Promise<ClusterView> =>

@@ -5,22 +5,28 @@ import type { Report, Warning } from "../base/index.js";
 import type { LocalMaster } from "../machine/index.js";
 import { type BackupInfo, readBackupInfo } from "../member-data/index.js";
 
+// `trimast recover` replaces a cluster that has lost its quorum with a new cluster, which it restores from a backup. The new cluster
+// inherits two things from the old one:
+// - The highest known revision. The new cluster starts at a higher one, so that clients never see the revision go backwards.
+// - A `RecoveryInfo`, with the IDs of the replaced clusters and the addresses of their masters (control-plane machines). If an old
+//   master comes back, the new cluster tells it that it was replaced, which prevents a split brain.
+
 interface BackupScanInput {
   readonly dataDir: string;
+  /** The settings of the master on this machine. */
   readonly localMaster: LocalMaster;
-  /** What is known so far about the clusters being replaced: their IDs and their masters. */
+  /** The recovery information that was collected before looking at the backups. */
   readonly facts: RecoveryInfo;
   /** The backup that is being restored. */
   readonly source: BackupInfo;
 }
 
 /**
- * A step of `trimast recover`, which replaces a cluster that has lost its quorum. The new cluster must start above
- * every revision that the old one issued, and needs the addresses of all old masters, in case they come back. This
- * function collects both from the backup being restored and from this machine's other backups.
+ * Reads the backup being restored and this machine's other backups. Returns the highest revision in any of them, and `facts` extended
+ * with the masters and cluster IDs that they record.
  */
 export async function collectRecoveryInfoFromBackups(
-  { dataDir, localMaster, facts, source }: BackupScanInput,
+  { dataDir, localMaster, facts: knownInfo, source: restoredBackup }: BackupScanInput,
   report: Report<Warning>,
 ): Promise<{ readonly revision: number; readonly facts: RecoveryInfo }> {
   const backupInfos: BackupInfo[] = [];
@@ -29,13 +35,16 @@ export async function collectRecoveryInfoFromBackups(
       (backupInfo) => backupInfos.push(backupInfo),
       ({ message }: Error) => report({ kind: "warning", text: `the revision of a backup is unknown: ${message}` }),
     );
-  const [latest = source] = [...backupInfos, source].sort((a, b) => b.revision - a.revision);
-  // Use only the latest backup and the source. Other backups may list masters that have since been removed.
-  const oldMasters = [...facts.oldMasters, ...toOldMasters([...latest.members, ...source.members])];
-  // If the old cluster itself came from a recovery, its backups also record the clusters that it replaced.
-  const earlierRecoveries = [latest, source].flatMap(({ recovery }) => recovery ?? []);
+  const [latestBackup = restoredBackup] = [...backupInfos, restoredBackup].sort((a, b) => b.revision - a.revision);
+  // Take the masters only from these two backups. Other backups may list masters that have since been removed.
+  const oldMasters = [...knownInfo.oldMasters, ...toOldMasters([...latestBackup.members, ...restoredBackup.members])];
+  // The old cluster may itself have been created by `trimast recover`. Its backups then contain the record of that earlier recovery,
+  // whose old masters may still come back too.
+  const earlierRecoveries = [latestBackup, restoredBackup].flatMap(({ recovery }) => recovery ?? []);
+  // This machine belongs to the new cluster, so its own peer URLs are excluded from the old masters.
+  const ownPeerUrls = localMaster.master.advertisePeerUrls;
   return {
-    revision: latest.revision,
-    facts: inheritRecoveries({ ...facts, oldMasters }, earlierRecoveries, localMaster.master.advertisePeerUrls),
+    revision: latestBackup.revision,
+    facts: inheritRecoveries({ ...knownInfo, oldMasters }, earlierRecoveries, ownPeerUrls),
   };
 }

@@ -21,21 +21,29 @@ import {
 import { readBackupInfo } from "../member-data/index.js";
 import { unitOwnership } from "../service/index.js";
 
-// `trimast recover` makes this machine the only master of a new cluster after quorum was permanently lost, using its
-// own data or a backup. This module is the read-only first step, which gathers and validates the inputs.
+// After a cluster has permanently lost its quorum, `trimast recover` makes this machine the only master of a new cluster, using the
+// machine's own data or a backup. This module is the read-only first step, which gathers and validates the inputs.
+//
+// A master's settings come from two files. machine.json (`MachineFile`) has the settings that the cluster was created with, and the
+// operator can override them in settings.yaml.
 
 export interface RecoverOptions extends MachineSetupOptions {
   /** The absolute path of a backup. Without it, the cluster continues with this master's own data. */
   readonly from?: string | undefined;
-  /** A new virtual IP for the API, or false for none. */
+  /**
+   * The "front" is the API address that all masters share. This is the value of --front, which sets it to a new virtual IP, or false
+   * for --no-front, which removes it. If it is undefined, the existing setting is kept.
+   */
   readonly front?: string | false | undefined;
   /** How far the revision is raised above the highest known one, like etcdutl's --bump-revision. */
   readonly bump?: number | undefined;
 }
 
-/** The backup from which the cluster is recovered. `cluster` is its companion file with settings and keys. */
+/** The backup from which the cluster is recovered. It consists of two files. */
 export interface SourceBackup {
+  /** The path of the store's snapshot. */
   readonly path: string;
+  /** The cluster's settings and keys, from the file `<path>.cluster`. It is undefined if that file is missing. */
   readonly cluster: ClusterBackup | undefined;
   readonly revision: number;
 }
@@ -44,11 +52,13 @@ export interface RecoveryContext {
   readonly dataDir: string;
   /** machine.json before this run. It is undefined on a new machine. */
   readonly existing: MachineFile | undefined;
+  /** machine.json as the recovered master will use it. */
   readonly machine: MachineFile;
   readonly localMaster: LocalMaster;
   /** The backup to restore, or undefined if the master's own data is used. */
   readonly source: SourceBackup | undefined;
   readonly bump: number;
+  /** The command for the systemd unit that is to be installed, or undefined to install none. */
   readonly unit: UnitCommand | undefined;
 }
 
@@ -59,20 +69,20 @@ export interface RecoveryContext {
 export async function prepareRecovery(options: RecoverOptions, report: Report<Warning>): Promise<RecoveryContext> {
   const { dataDir, bump = CLUSTER_LIMITS.RESTORE_REVISION_BUMP } = options;
   const existing = readMachineFile(dataDir);
+  // If an earlier recovery was interrupted, continue with the backup that it used.
   const from = options.from ?? (existing?.phase.kind === "recovering" ? existing.phase.backup : undefined);
   const source = from === undefined ? undefined : await readSourceBackup(from);
   const machine = withVirtualIp(
     existing === undefined ? prepareNewMachine(options, source) : prepareExistingMachine(existing, options),
     options,
   );
-  // Install the systemd unit only on a new machine, or if Trimast wrote the existing one.
-  const unit = existing === undefined || unitOwnership(dataDir) === "own" ? options.unit : undefined;
+  // Install the systemd unit only on a new machine, or if Trimast itself wrote the existing unit for this data directory.
+  const mayInstallUnit = existing === undefined || unitOwnership(dataDir) === "own";
+  const unit = mayInstallUnit ? options.unit : undefined;
   await runPreflightChecks(dataDir, machine, unit);
-  const localMaster = await readLocalMaster(
-    dataDir,
-    machine,
-    existing === undefined ? toListedMasters(source?.cluster?.spec ?? { masters: [] }) : undefined,
-  );
+  // A new machine takes the list of old masters from the backup. Otherwise `readLocalMaster` reads it from the data directory.
+  const mastersFromBackup = existing === undefined ? toListedMasters(source?.cluster?.spec ?? { masters: [] }) : undefined;
+  const localMaster = await readLocalMaster(dataDir, machine, mastersFromBackup);
   validateRecoverySettings(options, machine, localMaster);
   const warnings = [
     ...(await checkSettings(dataDir, machine)),
@@ -83,23 +93,23 @@ export async function prepareRecovery(options: RecoverOptions, report: Report<Wa
 }
 
 /**
- * Compares the machine's security settings with the backup's. The machine's settings are kept, so weaker ones produce
- * warnings. Dropping encryption or TLS is an error; without encryption, for example, the backup's Secrets would be
- * unreadable.
+ * Compares the machine's security settings with the backup's, and returns a warning for each setting that is weaker on the machine.
+ * The machine's values are used in any case. Throws if the machine would drop encryption or TLS without saying so explicitly. Without
+ * encryption, for example, the backup's Secrets would be unreadable.
  */
 export async function compareSecurityWithBackup(
   dataDir: string,
-  next: ClusterSpec,
+  machineSpec: ClusterSpec,
   backupSpec: ClusterSpec | undefined,
 ): Promise<readonly string[]> {
   if (backupSpec === undefined) return [];
   const path = settingsPath(dataDir);
-  // The file's `unset` list names the security settings that are dropped on purpose.
-  const file = await readUnset(path);
+  // In settings.yaml, the operator lists under `unset` the security settings that are dropped on purpose.
+  const intendedRemovals = await readUnset(path);
   try {
-    return assertNotWeakened({ previous: backupSpec, next, file }).map(
-      (key) => `${key} was stricter in the backup than on this machine, whose value is kept   fix: set it in ${path}`,
-    );
+    // This throws if a setting must not be weakened, and returns the other settings that are weaker.
+    const weakenedKeys = assertNotWeakened({ previous: backupSpec, next: machineSpec, file: intendedRemovals });
+    return weakenedKeys.map((key) => `${key} is stricter in the backup, but this machine's value is used   fix: set it in ${path}`);
   } catch (error) {
     if (!(error instanceof SettingsRefused)) throw error;
     throw new OperationError("wrongSettings", `this machine's settings are weaker than the backup's: ${error.message}`, {
@@ -139,7 +149,7 @@ function prepareNewMachine(options: RecoverOptions, source: SourceBackup | undef
       fix: "trimast recover --from BACKUP",
     });
   if (source.cluster === undefined)
-    throw new OperationError("clusterBackupUnreadable", `${source.path}.cluster is missing: it has the cluster's keys`, {
+    throw new OperationError("clusterBackupUnreadable", `${source.path}.cluster is missing, and it contains the cluster's keys`, {
       fix: "copy both files of the backup",
     });
   const settings = deriveMasterSettings(source.cluster.spec);
@@ -151,25 +161,29 @@ function prepareNewMachine(options: RecoverOptions, source: SourceBackup | undef
   return { formatVersion: MACHINE_FORMAT, phase: { kind: "recovering" }, role: "master", ...chooseMachineSetup(options), settings };
 }
 
+/** Applies --front or --no-front to the machine's settings. */
 function withVirtualIp(machine: MachineFile, { front }: RecoverOptions): MachineFile {
   const { settings } = machine;
   if (front === undefined || settings === undefined) return machine;
+  // Remove the old shared address, and `holdFront`, which tells the masters to assign that address to themselves as a virtual IP.
   const { front: _front, holdFront: _holdFront, ...others } = settings.cluster;
   const cluster = front === false ? others : { ...others, ...virtualIpSettings(front, settings.ports) };
   return { ...machine, settings: { ...settings, cluster } };
 }
 
 function validateRecoverySettings(options: RecoverOptions, machine: MachineFile, { spec }: LocalMaster): void {
-  // `front` is the API address that all masters share, and `holdFront` makes it a virtual IP that they assign
-  // themselves. `spec` has settings.yaml applied, which must not override --front or --no-front.
-  const isOverridden = spec.front !== machine.settings?.cluster.front || (options.front !== false && !spec.holdFront);
-  if (options.front !== undefined && isOverridden)
+  // `machine` has the result of --front or --no-front, and `spec` additionally has settings.yaml applied. The file must not override
+  // the flag.
+  const fileChangesAddress = spec.front !== machine.settings?.cluster.front;
+  const fileDisablesVirtualIp = options.front !== false && !spec.holdFront;
+  if (options.front !== undefined && (fileChangesAddress || fileDisablesVirtualIp))
     throw new OperationError("wrongValue", `--front or --no-front conflicts with spec.front in ${settingsPath(options.dataDir)}`, {
       fix: "leave one of them out",
     });
   try {
     throwIfSettingsUnusable(spec);
   } catch (error) {
+    // FrontRefused means that this machine cannot assign the virtual IP to itself.
     if (!(error instanceof FrontRefused)) throw error;
     throw new OperationError("cannotHoldFront", error.message, {
       fix: "add --front IP, with an unused address of this machine's subnet, or --no-front",

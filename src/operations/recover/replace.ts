@@ -20,6 +20,18 @@ import { stopService } from "../service/index.js";
 import { collectRecoveryInfoFromBackups } from "./inheritance.js";
 import type { RecoveryContext } from "./prepare.js";
 
+// `trimast recover` is run on one master (control-plane machine) after the cluster has permanently lost its quorum. This file has the
+// step that replaces the data of that master's store member with the data of a new single-member cluster. The new data is restored from
+// a backup: either the one that the user passed with --from, or one that is first taken of the member's own data.
+//
+// The functions use these fields of `RecoveryContext`:
+// - `source` is the backup to restore, if one was passed with --from or was recorded by an interrupted run. `source.cluster` holds
+//   the settings and keys that were saved with it.
+// - `machine` is the content of the state file machine.json with this command's options applied, and `existing` is its earlier content.
+// - `localMaster` holds the cluster's settings (`spec`) and this master's entry in them (`master`).
+// - `bump` is added to the highest known revision, like etcdutl's --bump-revision, so that clients never see the revision go backwards.
+
+/** The progress events that the CLI prints. `name` is the name of this master. */
 export type ReplaceEvent =
   | Warning
   | { readonly kind: "ownDataSaved"; readonly name: string; readonly path: string }
@@ -31,26 +43,29 @@ export type ReplaceEvent =
       readonly committedRevision: number;
       /** The last revision of the kept data. Revisions after `committedRevision` come from uncommitted entries. */
       readonly keptRevision: number;
+      /** The highest revision that the old cluster is known to have reached. */
       readonly highestKnownRevision: number;
+      /** The revision at which the new cluster starts. */
       readonly newRevision: number;
       /** The directory to which the member's earlier data was moved. */
       readonly setAside: string | undefined;
     };
 
 /**
- * The step of `trimast recover` that replaces the master's data with that of a new single-member cluster. It records
- * its progress in machine.json at three points, so that the command can be rerun after a crash.
+ * Replaces the member's data, and returns the new content of machine.json. `statuses` are the responses of the old cluster's masters that
+ * could be reached. The progress is recorded in machine.json at three points, so that the command can be rerun after a crash.
  */
 export async function replaceCluster(
-  recovery: RecoveryContext,
+  context: RecoveryContext,
   statuses: readonly MasterStatus[],
   report: Report<ReplaceEvent>,
 ): Promise<MachineFile> {
-  const { dataDir, machine, localMaster, source, bump } = recovery;
-  const oldClusterId = await findOldClusterId(recovery);
-  const knownState = collectKnownState(recovery, statuses, oldClusterId);
+  const { dataDir, machine, localMaster, source, bump } = context;
+  const oldClusterId = await findOldClusterId(context);
+  const knownState = collectKnownState(context, statuses, oldClusterId);
 
-  // 1. Enter the phase "recovering". The service cannot start in it, so the data does not change while it is backed up.
+  // 1. Enter the phase "recovering". The system service cannot start in this phase, so the data does not change while it is backed
+  // up. `replaces` saves the old cluster's ID for a rerun.
   writeMachineFile(dataDir, {
     ...machine,
     ...knownState,
@@ -58,23 +73,29 @@ export async function replaceCluster(
   });
   await stopService(dataDir);
   if (source?.cluster !== undefined) installBackupKeys(dataDir, source.cluster);
-  const backup = await backUpLocalData(recovery, report);
-  const backupInfo = await readBackupInfo(backup);
-  const committedRevision = readClusterBackup(backup)?.committedRevision ?? backupInfo.revision;
-  const fromBackups = await collectRecoveryInfoFromBackups(
+  const backupPath = await backUpLocalData(context, report);
+  const backupInfo = await readBackupInfo(backupPath);
+  const committedRevision = readClusterBackup(backupPath)?.committedRevision ?? backupInfo.revision;
+  // The backups on this machine may reveal a higher revision and further old masters. `facts` is the `RecoveryInfo` to extend.
+  const { revision: highestBackupRevision, facts: recoveryInfo } = await collectRecoveryInfoFromBackups(
     { dataDir, localMaster, facts: knownState.recovery, source: backupInfo },
     report,
   );
-  const highestRevision = Math.max(knownState.knownRevision, fromBackups.revision);
-  const nextMachineFile = { ...machine, recovery: fromBackups.facts, knownRevision: highestRevision + bump };
+  const highestRevision = Math.max(knownState.knownRevision, highestBackupRevision);
+  const nextMachineFile = { ...machine, recovery: recoveryInfo, knownRevision: highestRevision + bump };
 
   // 2. Record the backup's path. The member's directory is about to be overwritten, so a rerun must read the backup
   // instead.
-  writeMachineFile(dataDir, { ...nextMachineFile, phase: { kind: "recovering", backup, ...omitUndefined({ replaces: oldClusterId }) } });
-  const member = await recoverMember(toStoppedMaster(recovery), backup, oldClusterId, nextMachineFile.knownRevision - backupInfo.revision);
+  writeMachineFile(dataDir, {
+    ...nextMachineFile,
+    phase: { kind: "recovering", backup: backupPath, ...omitUndefined({ replaces: oldClusterId }) },
+  });
+  const revisionIncrease = nextMachineFile.knownRevision - backupInfo.revision;
+  const member = await recoverMember(toStoppedMaster(context), backupPath, oldClusterId, revisionIncrease);
+  // Save the settings with this master as the only one, because the next startup compares its settings with the saved ones.
   recordSpec(dataDir, { ...localMaster.spec, masters: [localMaster.master] });
 
-  // 3. The data is complete. In the phase "founding", a rerun only bootstraps the new cluster.
+  // 3. The data is complete. Enter the phase "founding", which means that only the bootstrap of the new cluster remains to be done.
   const recoveredMachine = writeMachineFile(dataDir, { ...nextMachineFile, phase: { kind: "founding" } });
   const revisions = { keptRevision: backupInfo.revision, highestKnownRevision: highestRevision, newRevision: member.revision };
   report({ kind: "replaced", name: machine.name, clusterId: member.clusterId, setAside: member.setAside, committedRevision, ...revisions });
@@ -90,7 +111,7 @@ const toStoppedMaster = ({ dataDir, localMaster }: RecoveryContext): StoppedMast
 
 /**
  * Returns the old cluster's ID. The ID in machine.json takes precedence, because after an interrupted run the member's
- * directory may already have the new one.
+ * directory may already have the new ID. The record that the master wrote at its last startup is the last resort.
  */
 async function findOldClusterId({ dataDir, machine: { name, phase } }: RecoveryContext): Promise<string | undefined> {
   const directory = masterDirectory(dataDir, name);
@@ -100,7 +121,11 @@ async function findOldClusterId({ dataDir, machine: { name, phase } }: RecoveryC
   return recordedId ?? storedId ?? readStartRecord(directory)?.clusterId;
 }
 
-/** Collects the old masters and the highest revision from the settings, from masters that responded, and from an interrupted run. */
+/**
+ * Returns two fields for machine.json. `knownRevision` is the highest known revision. `recovery` lists the replaced clusters and their
+ * masters, so that an old master that comes back can be told that its cluster was replaced. The information comes from the settings, from
+ * the masters that responded, and from an earlier run of `trimast recover`.
+ */
 function collectKnownState(
   { machine, localMaster, source }: RecoveryContext,
   statuses: readonly MasterStatus[],
@@ -123,17 +148,18 @@ function collectKnownState(
 }
 
 /**
- * Backs up the master's own data, and returns the path of the backup to restore: the user's, if given, and otherwise
- * this one.
+ * Backs up the master's own data, and returns the path of the backup to restore. That is `source` if it is set, and otherwise
+ * the backup that was just taken. No backup is taken if `source` is set and the member's data is missing or may be partly overwritten.
  */
-async function backUpLocalData(recovery: RecoveryContext, report: Report<ReplaceEvent>): Promise<string> {
-  const { dataDir, existing, machine, localMaster, source } = recovery;
+async function backUpLocalData(context: RecoveryContext, report: Report<ReplaceEvent>): Promise<string> {
+  const { dataDir, existing, machine, localMaster, source } = context;
   const { name, phase } = machine;
   const isPartlyReplaced = phase.kind === "recovering" && phase.backup !== undefined;
   if (source !== undefined && (isPartlyReplaced || !hasMemberData(masterDirectory(dataDir, name)))) return source.path;
   try {
-    // The snapshot is taken from a copy of the data, and includes uncommitted entries.
-    const { path } = await snapshotAlone(toStoppedMaster(recovery), (chunks, committedRevision) =>
+    // `snapshotAlone` needs no quorum: it starts a single-member cluster on a copy of the data. The snapshot therefore includes Raft
+    // entries that the member did not know to be committed.
+    const { path } = await snapshotAlone(toStoppedMaster(context), (chunks, committedRevision) =>
       saveBackup({ dataDir, name, reason: "recovery", chunks, committedRevision, file: { spec: localMaster.spec } }),
     );
     report({ kind: "ownDataSaved", name, path });
@@ -141,8 +167,9 @@ async function backUpLocalData(recovery: RecoveryContext, report: Report<Replace
   } catch (error) {
     const text = `the data of ${name} cannot be saved: ${(error as Error).message}`;
     if (source === undefined) {
+      // There is nothing to restore, so undo the change to machine.json.
       writeMachineFile(dataDir, existing ?? machine);
-      throw noDataError(recovery, `${text}. Nothing was changed, but the service is stopped`);
+      throw noDataError(context, `${text}. Nothing was changed, but the service is stopped`);
     }
     // The user's backup is restored instead, so this is not fatal. The unreadable files are moved aside unchanged.
     report({ kind: "warning", text });
@@ -150,6 +177,7 @@ async function backUpLocalData(recovery: RecoveryContext, report: Report<Replace
   }
 }
 
+/** Creates the error for a master whose own data is missing or unreadable. It suggests restoring the newest backup instead. */
 export function noDataError({ dataDir, localMaster: { spec } }: RecoveryContext, problem: string): OperationError {
   const newest = listBackups(dataDir, spec).find(({ path }) => existsSync(path));
   return new OperationError("cannotRepair", problem, {

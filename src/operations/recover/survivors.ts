@@ -7,11 +7,15 @@ import { OperationError } from "../base/index.js";
 import { inTemporaryDirectory, type LocalMaster } from "../machine/index.js";
 import { createStatusFetcher } from "../observe/remote/index.js";
 
+// Before `trimast recover` rebuilds a cluster that has lost its quorum, it checks which masters (control-plane processes) have
+// survived.
+
 interface RecoveryCheckOptions {
   readonly dataDir: string;
   readonly localMaster: LocalMaster;
   /** The backup from which to take the TLS keys if the machine has none yet. */
   readonly keys: ClusterBackup | undefined;
+  /** True if the cluster is recovered from this master's data, and false if it is recovered from a backup. */
   readonly usesOwnData: boolean;
 }
 
@@ -22,7 +26,7 @@ interface RecoveryCheckOptions {
 export async function checkRecoveryIsNeeded({
   dataDir,
   localMaster: { spec, master },
-  keys,
+  keys: backupWithKeys,
   usesOwnData,
 }: RecoveryCheckOptions): Promise<readonly MasterStatus[]> {
   const file: ClusterFile = { formatVersion: 1, spec, origin: "", masters: [] };
@@ -32,15 +36,15 @@ export async function checkRecoveryIsNeeded({
     prepareCertificates(directory, spec, [master]);
     return fetchMemberStatuses(urls, createStatusFetcher(directory, file));
   };
-  const statuses = keys === undefined ? await fetchStatuses(dataDir) : await withTemporaryKeys(keys, fetchStatuses);
+  const statuses = backupWithKeys === undefined ? await fetchStatuses(dataDir) : await withTemporaryKeys(backupWithKeys, fetchStatuses);
   const reasonToRefuse = checkRecoveryIsSafe({ name: master.name, usesOwnData, statuses });
   if (reasonToRefuse !== undefined) throw new OperationError("recoveryNotNeeded", reasonToRefuse.why, { fix: reasonToRefuse.fix });
   return statuses;
 }
 
-function withTemporaryKeys<T>(keys: ClusterBackup, work: (directory: string) => Promise<T>): Promise<T> {
+function withTemporaryKeys<T>(backup: ClusterBackup, work: (directory: string) => Promise<T>): Promise<T> {
   return inTemporaryDirectory("trimast-recover-", (directory) => {
-    installBackupKeys(directory, keys);
+    installBackupKeys(directory, backup);
     return work(directory);
   });
 }

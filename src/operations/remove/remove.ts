@@ -29,21 +29,24 @@ export interface RemoveOptions {
 export type RemoveEvent =
   | Warning
   | { readonly kind: "oldMasterForgotten" | "drained" | "memberRemoved" | "nodeDeleted"; readonly name: string }
+  /** After a master has left, the others promote or demote themselves to keep the number of voters odd. `view` is the state afterwards. */
   | { readonly kind: "votersSettled"; readonly view: ClusterView };
 
 /**
- * The kind of machine that was removed. An `oldMaster` belonged to a cluster that `trimast recover` replaced, so
- * removing it only stops the recovery notices to its address.
+ * The kind of machine that was removed. An `oldMaster` belonged to a cluster that `trimast recover` has replaced. The new cluster keeps
+ * trying to tell such a master that it was replaced, and removing the master only stops these attempts.
  */
 export type RemovedMachineKind = "thisMachine" | "otherMachine" | "oldMaster";
 
 interface RemovalContext extends RemoveOptions {
   readonly view: ClusterView;
+  /** The store member of the machine's master (control-plane process), or undefined if the machine is a worker. */
   readonly master: MemberView | undefined;
+  /** The options for connecting to the Kubernetes API as an administrator. */
   readonly admin: HttpsOptions;
   readonly hasNode: boolean;
-  /** True if the name is bound to a worker's key, which must then be revoked. */
-  readonly isBound: boolean;
+  /** True if a machine has joined under this name with a token. That binds the name to the machine's key, which must be revoked. */
+  readonly hasKeyBinding: boolean;
 }
 
 /**
@@ -65,16 +68,16 @@ export async function removeMachine(options: RemoveOptions, report: Report<Remov
   );
   const { items: nodeObjects } = await withClient(admin, "trimast", (client) => client.resource<Node>(RESOURCES.nodes).listAll());
   const nodeNames = nodeObjects.map(({ metadata }) => metadata.name);
-  const isBound = await withClient(admin, "trimast", (client) => isNameBound(client, name));
+  const hasKeyBinding = await withClient(admin, "trimast", (client) => isNameBound(client, name));
   const wasOldMaster = master === undefined && (await forgetIfOldMaster(dataDir, view, name));
   if (wasOldMaster) report({ kind: "oldMasterForgotten", name });
-  if (master === undefined && !nodeNames.includes(name) && !isBound) {
+  if (master === undefined && !nodeNames.includes(name) && !hasKeyBinding) {
     if (wasOldMaster) return "oldMaster";
     throw unknownMachineError(name, [...view.members.map((m) => m.name), ...nodeNames]);
   }
   const volumes = await withClient(admin, "trimast", (client) => client.resource<PersistentVolume>(RESOURCES.persistentVolumes).listAll());
   checkStrandedClaims(options, findStrandedClaims(name, nodeObjects, volumes.items), report);
-  await runRemoval({ ...options, view, master, admin, hasNode: nodeNames.includes(name), isBound }, report);
+  await runRemoval({ ...options, view, master, admin, hasNode: nodeNames.includes(name), hasKeyBinding }, report);
   if (readMachineFile(dataDir)?.name === name) return "thisMachine";
   if (master !== undefined) report({ kind: "votersSettled", view: await waitForVoters(dataDir) });
   return "otherMachine";
@@ -85,7 +88,7 @@ export async function removeMachine(options: RemoveOptions, report: Report<Remov
  * finds the machine.
  */
 async function runRemoval(removal: RemovalContext, report: Report<RemoveEvent>): Promise<void> {
-  const { dataDir, name, view, master, admin, hasNode, isBound } = removal;
+  const { dataDir, name, view, master, admin, hasNode, hasKeyBinding } = removal;
   const isRunning = master === undefined ? await isNodeReady(admin, name) : master.status !== undefined;
   if (isRunning && hasNode) await drain(removal, report);
   await withStoreClients(dataDir, view, async (connectTo) => {
@@ -101,7 +104,7 @@ async function runRemoval(removal: RemovalContext, report: Report<RemoveEvent>):
   if (master !== undefined) await withClient(admin, "trimast", (client) => releaseLeases(client, name));
   // Revoke the certificate before deleting the Node, or a running kubelet would register it again.
   await withClient(admin, "trimast", (client) => releaseNodeName(client, name));
-  if (!hasNode && !isBound) return;
+  if (!hasNode && !hasKeyBinding) return;
   await withClient(admin, "trimast", (client) => deleteByName(client.resource<Node>(RESOURCES.nodes), name));
   report({ kind: "nodeDeleted", name });
 }
@@ -136,13 +139,17 @@ function throwIfQuorumWouldBeLost({ members, quorum }: ClusterView, leaving: Mem
   const healthy = members.filter((m) => m !== leaving && isHealthy(m.status));
   if (quorum.members === 1 && healthy.length === 0)
     throw new OperationError("machineNeeded", `${leaving.name} is the only master that could keep the cluster running`, {
-      fix: "to end the cluster: trimast uninstall",
+      fix: "to delete the whole cluster, run: trimast uninstall",
     });
   if (quorum.members === 1 || healthy.filter(isVoter).length >= majority(quorum.members - 1)) return;
   const down = members.filter((m) => m.state !== "removed" && !isHealthy(m.status)).map((m) => m.name);
-  throw new OperationError("machineNeeded", `without ${leaving.name} there would be no quorum: ${down.join(", ")} not healthy`, {
-    fix: `start that first, or remove it first: trimast remove ${down[0] ?? "NAME"}`,
-  });
+  throw new OperationError(
+    "machineNeeded",
+    `without ${leaving.name} there would be no quorum, because these masters are unhealthy: ${down.join(", ")}`,
+    {
+      fix: `first start the unhealthy masters, or remove them: trimast remove ${down[0] ?? "NAME"}`,
+    },
+  );
 }
 
 /** Throws, or warns with --force, if PVCs have their only copy on the machine. */
@@ -165,11 +172,13 @@ function unknownMachineError(name: string, knownNames: readonly string[]): Opera
 }
 
 async function drain({ admin, name, force }: RemovalContext, report: Report<RemoveEvent>): Promise<void> {
-  const why = await drainNode(admin, name);
-  if (why === undefined) return report({ kind: "drained", name });
+  const drainFailure = await drainNode(admin, name);
+  if (drainFailure === undefined) return report({ kind: "drained", name });
   if (!force)
-    throw new OperationError("machineNeeded", `${name} cannot be drained: ${why}`, { fix: "delete or move that pod, or add --force" });
-  report({ kind: "warning", text: `${name} is not drained: ${why}` });
+    throw new OperationError("machineNeeded", `${name} cannot be drained: ${drainFailure}`, {
+      fix: "delete or move that pod, or add --force",
+    });
+  report({ kind: "warning", text: `${name} is not drained: ${drainFailure}` });
 }
 
 type ConnectToMembers = (members: readonly MemberView[]) => RemoteEtcd;

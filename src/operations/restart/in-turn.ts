@@ -40,6 +40,7 @@ interface RestartContext {
   readonly dataDir: string;
   /** If true, a member is stopped only while the others have a quorum. */
   readonly preservesQuorum: boolean;
+  /** The processes that this command has started. The restart fails if one of them exits. */
   readonly started: StartedProcesses;
   readonly report: Report<RestartedEvent | Warning>;
 }
@@ -67,7 +68,7 @@ async function waitUntilSafeToStop(name: string, { dataDir, started, report }: R
   if (safety === "onlyVoter") report({ kind: "warning", text: `${name} is the only voter: writes wait while it restarts` });
   else if (safety !== "safe")
     throw new OperationError("machineNeeded", `${name} was not restarted: the quorum would be lost`, {
-      fix: "trimast status shows what to fix first. If writes may wait, restart one master by its name, without --rolling",
+      fix: "trimast status shows what to fix first. If a pause in writes is acceptable, restart one master by its name, without --rolling",
     });
 }
 
@@ -84,6 +85,6 @@ async function waitUntilReady({ name, progress }: Restartable, beganMs: number, 
   const state = await pollUntil(READY_TIMEOUT_MS, poll, POLL_MS);
   if (typeof state === "object" || state === "deleted") return state;
   throw new OperationError("notReady", `${name} has not come back: the remaining processes were not restarted`, {
-    fix: "see its log: journalctl -u trimast on its machine, or the folder logs of the data directory",
+    fix: "see its log: journalctl -u trimast on its machine, or the logs folder in the data directory",
   });
 }

@@ -40,6 +40,12 @@ import { tlsFor } from "../store-tls/index.js";
 import { type Restartable, type RestartedEvent, restartSequentially } from "./in-turn.js";
 import { findWorkers } from "./workers.js";
 
+// Implements `trimast restart`. A master is a control-plane process with a store member. It is run either by a service manager such as
+// systemd, or by the CLI itself, as after `trimast up`. Nodes either run next to the masters, or on separate worker machines.
+//
+// A `ClusterView` is the observed state of the cluster. Its `members` are the masters, and its `file` is the content of cluster.json in the
+// data directory, which records the configuration (`spec`) and the masters that run on this machine (`masters`).
+
 export type RestartEvent = StartEvent | RestartedEvent | { readonly kind: "restartsDone"; readonly view: ClusterView };
 
 export interface RestartOptions {
@@ -54,10 +60,7 @@ export interface RestartOptions {
   readonly report: Report<RestartEvent>;
 }
 
-/**
- * Implements `trimast restart` for masters (control-plane processes) and nodes. They come back with the installed
- * version, so a rolling restart of all of them upgrades the cluster.
- */
+/** Restarts masters and nodes. They come back with the installed version, so a rolling restart of all of them upgrades the cluster. */
 export async function restartCluster({ dataDir, names, rolling, report }: RestartOptions): Promise<void> {
   throwIfRestoreUnfinished(dataDir);
   const view = await observeWholeCluster(dataDir);
@@ -66,15 +69,18 @@ export async function restartCluster({ dataDir, names, rolling, report }: Restar
   const hasExplicitNames = names.length > 0;
   const candidates = hasExplicitNames ? masters.map((name) => findMaster(view, name)) : view.members.filter((m) => m.state !== "removed");
   if (rolling || isRunByServices(dataDir, view)) candidates.sort((a, b) => restartPriority(a) - restartPriority(b));
+  // Tracks the processes that this command starts, so that it can fail if one of them exits.
   const started = new StartedProcesses(dataDir);
   const context = { dataDir, started, report };
   if (isRunByServices(dataDir, view)) {
+    // Each master is asked to exit, and its service starts it again. By default, only the masters of this machine are restarted.
     const targets = candidates.filter((m) => rolling || hasExplicitNames || file.masters.some((local) => local.name === m.name));
     await restartSequentially(
       targets.map((m) => asRestartable(dataDir, m, prepareServiceRestart(dataDir, m))),
       { ...context, preservesQuorum: rolling || targets.length > 1 },
     );
   } else {
+    // The CLI stops and starts the processes itself, which it can only do on this machine.
     const configuredNames = candidates
       .map((m) => m.name)
       .filter((name) => hasExplicitNames || file.spec.masters.some((m) => m.name === name));
@@ -88,9 +94,11 @@ export async function restartCluster({ dataDir, names, rolling, report }: Restar
     );
     const allAtOnce = { name: targets.join(","), restart: () => restartLocalMasters(dataDir, targets, started) };
     if (targets.length > 0) await restartSequentially(rolling ? oneByOne : [allAtOnce], { ...context, preservesQuorum: rolling });
+    // Restart the nodes that the user has named or, if there are no names, all node processes of this machine.
     started.add(...(await restartNodes(dataDir, nodes, report)));
-    if (!hasExplicitNames) await restartNodeProcesses(dataDir, started, report);
+    if (!hasExplicitNames) await restartAllLocalNodes(dataDir, started, report);
   }
+  // A rolling restart of the whole cluster ends with the nodes on the worker machines.
   if (rolling && !hasExplicitNames)
     await restartSequentially(await findWorkers(dataDir, view, report), { ...context, preservesQuorum: false });
   report({ kind: "restartsDone", view: await observeWholeCluster(dataDir) });
@@ -120,16 +128,20 @@ function restartPriority({ status }: MemberView): number {
  * processes for one master.
  */
 function isRunByServices(dataDir: string, { file, members }: ClusterView): boolean {
-  // Versions before 0.4.0 do not report how they were launched. Only masters launched by the CLI have an arguments
-  // file.
+  // Versions before 0.4.0 do not report their service. They are recognized by the absence of the file in which the CLI saves the arguments
+  // of each master that it launches.
   const isRunByService = ({ name, state, status }: MemberView): boolean =>
     state === "running" && (status?.service !== undefined || !existsSync(argumentsPath(dataDir, name)));
+  // A machine directory is a data directory that `trimast init` or `trimast join` has set up. A networked cluster has peer addresses other
+  // than loopback, so it can span several machines.
   return isMachineDirectory(dataDir) || (isNetworkedCluster(file.spec) && members.some(isRunByService));
 }
 
 /**
- * A master counts as restarted when it is healthy and serves the API. Without a quorum it cannot become healthy, so a
- * response is enough.
+ * Combines `restart` with a `progress` function, which is polled afterwards. That returns "silent" until the new process responds,
+ * "starting" until it is ready, and then its Trimast version (`release`).
+ *
+ * A master is ready when it is healthy and serves the API. Without a quorum it cannot become healthy, so a response is then enough.
  */
 function asRestartable(dataDir: string, memberBefore: MemberView, restart: () => Promise<void>): Restartable {
   const { name } = memberBefore;
@@ -148,21 +160,25 @@ function asRestartable(dataDir: string, memberBefore: MemberView, restart: () =>
   return { name, restart, progress };
 }
 
-const LEGACY_UNIT_HINT = "; with the unit from the manual of 0.3.0: systemctl restart trimast";
+/** The manual of Trimast 0.3.0 had users write their own systemd unit. */
+const LEGACY_UNIT_HINT = ". If you use the systemd unit from the 0.3.0 manual, run: systemctl restart trimast";
 
 /**
  * Returns a function that makes the master exit, so that its service starts the installed version. If the master cannot
  * be restarted that way, this throws immediately, before any other master has been stopped.
  */
 function prepareServiceRestart(dataDir: string, { name, status, clientUrl }: MemberView): () => Promise<void> {
+  // `advise` returns the fix for a problem, worded for the kind of cluster. A kind is named after the command that set the cluster up.
   if (status === undefined)
     throw new OperationError("wrongMasterState", `${name} does not answer: nothing was restarted`, {
-      fix: `${advise("mastersDown", detectClusterKind(dataDir))}; for one that is gone for good, trimast status shows what to do`,
+      fix: `${advise("mastersDown", detectClusterKind(dataDir))}. If a master is permanently lost, trimast status shows what to do`,
     });
-  if (status.service === undefined)
-    throw new OperationError("wrongMasterState", `${name} runs an earlier release, or not under a service: nothing was restarted`, {
-      fix: `${advise("needsRestart", isMachineDirectory(dataDir) ? "init" : "master")}, on one machine after the other${isMachineDirectory(dataDir) ? "" : LEGACY_UNIT_HINT}`,
+  if (status.service === undefined) {
+    const clusterKind = isMachineDirectory(dataDir) ? "init" : "master";
+    throw new OperationError("wrongMasterState", `${name} runs an earlier release, or is not run by a service: nothing was restarted`, {
+      fix: `${advise("needsRestart", clusterKind)}, on one machine at a time${clusterKind === "init" ? "" : LEGACY_UNIT_HINT}`,
     });
+  }
   return async () => {
     const tls = tlsFor({}, [clientUrl], { dataDir, file: requireClusterFile(dataDir) });
     const admin = new RemoteAdmin({ endpoints: [clientUrl], ignoreProxy: true, ...omitUndefined({ tls }) });
@@ -188,6 +204,7 @@ async function restartLocalMasters(dataDir: string, names: readonly string[], st
   throwIfOriginalIsRunning(dataDir);
   await wrapMasterError(dataDir, restartMasters(dataDir, await readStartSettings(dataDir, requireClusterFile(dataDir)), names));
   started.add(...names);
+  // The supervisor is a `trimast up` that runs in the foreground.
   const supervisor = findLiveSupervisor(requireClusterFile(dataDir));
   if (supervisor !== undefined) await throwIfVersionDiffers(dataDir, names, supervisor.pid);
 }
@@ -208,10 +225,8 @@ async function throwIfVersionDiffers(dataDir: string, names: readonly string[], 
   );
 }
 
-/**
- * Restarts the node processes, whose containers keep running. A foreground `trimast up` manages its processes itself.
- */
-async function restartNodeProcesses(dataDir: string, started: StartedProcesses, report: Report<RestartEvent>): Promise<void> {
+/** Restarts this machine's node processes, whose containers keep running. Does nothing if a foreground `trimast up` supervises them. */
+async function restartAllLocalNodes(dataDir: string, started: StartedProcesses, report: Report<RestartEvent>): Promise<void> {
   const file = requireClusterFile(dataDir);
   if (findLiveSupervisor(file) !== undefined) return;
   // Kill them, because a graceful stop would shut their pods down. The new processes adopt the running containers.

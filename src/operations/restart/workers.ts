@@ -7,68 +7,75 @@ import type { Report, Warning } from "../base/index.js";
 import { findAdminClientOptions, getNodeVersion, isReady, REAL_NODES_SELECTOR } from "../observe/api/index.js";
 import type { Restartable } from "./in-turn.js";
 
-// `trimast restart --rolling` also restarts the node processes of workers on other machines, through the API. Each
-// process publishes a random instance ID in an annotation on its Node, and exits when that ID is copied into the
-// restart annotation. Its service then starts the installed version.
+// `trimast restart --rolling` restarts the masters (control-plane processes), and also the node processes on worker machines. It
+// reaches the workers through the Kubernetes API. Each node process publishes a random instance ID in an annotation on its Node, and
+// exits when that ID is copied into the restart annotation. The worker's systemd service then starts a new process, which runs the
+// Trimast version that is now installed.
 
-/** Masters that were down before the restart may still be starting their API. */
+/** How long to wait for an API server. Masters that were down before the restart may still be starting theirs. */
 const API_TIMEOUT_MS = 30_000;
 const POLL_MS = 500;
 
+/** The `run` annotation holds the instance ID. A node process sets it only if a systemd service will restart the process. */
 const readInstanceId = ({ metadata }: Node): string | undefined => metadata.annotations?.[NODE_ANNOTATIONS.run];
 
 /** Returns why a node cannot be restarted from here, with advice, or undefined if it can. */
 export function whyNotRestartable(node: Node): string | undefined {
-  if (!isReady(node)) return "it is off, or not ready   fix: start its machine, or run on it: systemctl restart trimast";
+  if (!isReady(node)) return "it is offline or not ready   fix: start its machine, or run this command there: systemctl restart trimast";
   if (getNodeVersion(node) === null)
-    return "it runs an earlier release, or another kubelet   fix: on its machine, systemctl restart trimast";
+    return "it runs an older Trimast version or another kubelet implementation   fix: on its machine, run: systemctl restart trimast";
   return readInstanceId(node) === undefined
-    ? "no worker's service runs it   fix: on its machine, stop its process and start it again"
+    ? "it is not managed by a worker's systemd service   fix: on its machine, stop the node process and start it again"
     : undefined;
 }
 
 /** Returns the nodes that are not restarted together with a master, and warns about each that cannot be restarted remotely. */
 export async function findWorkers(
   dataDir: string,
-  { file, members, nodes = [] }: ClusterView,
+  { file: clusterFile, members, nodes: localNodes = [] }: ClusterView,
   report: Report<Warning>,
 ): Promise<readonly Restartable[]> {
-  if (file.spec.masters.every((m) => m.apiUrl === undefined)) return [];
-  const admin =
+  const hasNoApiServer = clusterFile.spec.masters.every((m) => m.apiUrl === undefined);
+  if (hasNoApiServer) return [];
+  const adminOptions =
     (await pollUntil(API_TIMEOUT_MS, () => findAdminClientOptions(dataDir).catch(() => undefined), POLL_MS)) ??
     (await findAdminClientOptions(dataDir));
-  const { items } = await withClient(admin, "trimast", (client) =>
+  // "trimast" is the client's user agent. The selector excludes simulated nodes, which have no process of their own.
+  const { items } = await withClient(adminOptions, "trimast", (client) =>
     client.resource<Node>(RESOURCES.nodes).listAll({ labelSelector: REAL_NODES_SELECTOR }),
   );
-  // `nodes` are this machine's own. A master under `trimast serve` is restarted together with its machine's node.
-  const restartedWithMasters = [...nodes, ...members.filter(({ status }) => status?.service === "serve")].map(({ name }) => name);
+  // The nodes on this machine are restarted with its masters. So is the node on any machine whose systemd service runs `trimast serve`,
+  // because that command runs both a master and a node, under the same name.
+  const restartedWithMasters = [...localNodes, ...members.filter(({ status }) => status?.service === "serve")].map(({ name }) => name);
   const workers: Restartable[] = [];
   for (const node of items.filter(({ metadata }) => !restartedWithMasters.includes(metadata.name))) {
     const why = whyNotRestartable(node);
-    if (why === undefined) workers.push(restartableByAnnotation(admin, node));
+    if (why === undefined) workers.push(restartableByAnnotation(adminOptions, node));
     else report({ kind: "warning", text: `node ${node.metadata.name} is not restarted: ${why}` });
   }
   return workers;
 }
 
 /**
- * Restarts a worker by annotating its Node. This is no security risk: permission to patch a Node can already evict its
- * pods.
+ * Returns a handle that restarts a worker by annotating its Node. This grants no new privilege, because anyone who may patch a Node can
+ * already evict its pods.
  */
-function restartableByAnnotation(admin: HttpsOptions, originalNode: Node): Restartable {
+function restartableByAnnotation(adminOptions: HttpsOptions, originalNode: Node): Restartable {
   const { name } = originalNode.metadata;
   const patch = { metadata: { annotations: { [NODE_ANNOTATIONS.restart]: readInstanceId(originalNode) } } };
   return {
     name,
     restart: () =>
-      withClient(admin, "trimast", (client) =>
+      withClient(adminOptions, "trimast", (client) =>
         retryOnUnknownOutcome(() => client.resource(RESOURCES.nodes).patch(name, "merge", patch)),
       ).catch((error: unknown) => {
         if (!isNotFound(error)) throw error;
       }),
+    // The caller polls this after `restart`. "silent" means that no new process has reported yet, and "starting" that the new process
+    // is not ready. Once it is ready, the result holds its Trimast version.
     progress: async () => {
       // If the request fails for another reason than a deleted Node, treat the Node as unchanged and poll again.
-      const node = await withClient(admin, "trimast", (client) => client.resource<Node>(RESOURCES.nodes).get(name)).catch(
+      const node = await withClient(adminOptions, "trimast", (client) => client.resource<Node>(RESOURCES.nodes).get(name)).catch(
         (error: unknown) => (isNotFound(error) ? undefined : originalNode),
       );
       if (node === undefined) return "deleted";

@@ -23,25 +23,32 @@ import { omitUndefined } from "../../lib/base/index.js";
 /** The settings stored in a data directory or a backup. */
 export interface RecordedSettings {
   readonly spec: ClusterSpec;
-  /** Records where the settings came from. */
+  /** Records how each setting was originally given, for example by a flag or in a file. */
   readonly provenance?: Provenance | undefined;
-  /** The path of the file that they come from, for use in messages. */
+  /** The path of the file that this record was read from, for use in messages. */
   readonly origin: string;
 }
 
-/** The cluster that the user requested: their own configuration file, or a built-in default with a given number of masters. */
+/**
+ * The settings that the user requested: their own configuration file, or a built-in default with a given number of masters
+ * (control-plane processes).
+ */
 export interface RequestedCluster {
   readonly requested: ClusterSpec;
+  /** True if `requested` is from the user's own file (`--config`). Only such a file may weaken a security setting. */
   readonly isFromFile: boolean;
+  /** The path of the user's file or of the built-in default, for use in messages. */
   readonly origin: string;
 }
 
 export interface PlanInput {
-  /** The existing cluster in the target directory. If it is set, the restore is in place. */
+  /** The settings of the cluster that already exists in the target directory. If they are set, the restore is in place. */
   readonly directory?: RecordedSettings | undefined;
   /** True if the directory does not have the backup's CA, so that it may hold an unrelated cluster. */
   readonly mayBeOtherCluster?: boolean;
+  /** The settings that were saved with the backup, if any. */
   readonly backup?: RecordedSettings | undefined;
+  /** The settings that the user requested, if any. */
   readonly cluster?: RequestedCluster | undefined;
   /**
    * True if only one member is restored. It will be started by `trimast master`, which takes its settings only from its
@@ -52,26 +59,36 @@ export interface PlanInput {
   readonly wantsAuto?: boolean;
 }
 
+/** The restored cluster's `spec`, with `warnings` to print. `origin` is the path of the file that the spec is based on. */
 export interface RestorePlan extends Resolution {
   readonly origin: string;
 }
 
 const DEFAULT_MASTER_COUNT = 3;
+/** The `reason` of a SettingsRefused error that a different configuration file would resolve. */
+const CONFLICTING_SETTINGS = "file";
+
+/** Returns the spec in the user's own configuration file, or undefined if the user gave no file. */
+const specFromUserFile = (request: RequestedCluster | undefined): ClusterSpec | undefined =>
+  request?.isFromFile ? request.requested : undefined;
 
 /**
  * Determines the settings of the restored cluster. Has no side effects. Throws SettingsRefused if a security setting
  * would be lost.
  */
 export function planRestore(input: PlanInput): RestorePlan {
-  const { directory, backup, cluster } = input;
+  const { directory, backup, cluster: request } = input;
+  // The result is compared with these settings: those of the existing cluster, or else those of the backup.
   const previous = directory === undefined ? backup : withSettingsRequiredByData(directory, input);
   const plan = resolveSettings(input, previous);
   if (previous === undefined) return { ...plan, warnings: [] };
+  // This throws unless the user's file permits the weakening. It returns the weakened keys that still deserve a warning.
   const weakened = assertNotWeakened({
     previous: previous.spec,
     next: plan.spec,
-    file: cluster?.isFromFile ? cluster.requested : undefined,
+    file: specFromUserFile(request),
   });
+  // A setting that has changed back to its default was not carried over.
   const droppedKeys = changedKeys(previous.spec, plan.spec).flatMap(({ key, isDefault }) => (isDefault ? [key] : []));
   const settingsSource = directory === undefined ? "backup" : "directory";
   const gainsEncryption =
@@ -91,37 +108,37 @@ export function planRestore(input: PlanInput): RestorePlan {
 }
 
 /**
- * For an in-place restore, compares the new settings with the backup's. Weaker settings are only a warning, because the
- * operator may have relaxed them since the backup. If the directory may hold an unrelated cluster, they must be chosen
- * explicitly.
+ * For an in-place restore, compares the new settings with the backup's, and returns warnings. Weaker settings are normally
+ * allowed, because the operator may have relaxed them since the backup. If the directory may hold an unrelated cluster, this
+ * throws unless the user's file chooses the weaker settings.
  */
-function compareWithBackup({ directory, backup, cluster, mayBeOtherCluster }: PlanInput, next: ClusterSpec): readonly string[] {
+function compareWithBackup({ directory, backup, cluster: request, mayBeOtherCluster }: PlanInput, next: ClusterSpec): readonly string[] {
   if (directory === undefined || backup === undefined) return [];
-  const file = cluster?.isFromFile ? cluster.requested : undefined;
-  const weakened = findWeakened({ previous: backup.spec, next, file }).join(", ");
+  const userSpec = specFromUserFile(request);
+  const weakened = findWeakened({ previous: backup.spec, next, file: userSpec }).join(", ");
   if (weakened === "") return [];
-  if (mayBeOtherCluster && file === undefined)
+  if (mayBeOtherCluster && userSpec === undefined)
     throw new SettingsRefused(
-      "file",
+      CONFLICTING_SETTINGS,
       `the directory's cluster may be unrelated to the backup's, and its settings would weaken the backup's ${weakened}`,
       "restore into a new --data-dir, which gets the backup's settings; or choose the settings with --config FILE",
     );
-  if (mayBeOtherCluster) assertNotWeakened({ previous: backup.spec, next, file });
+  if (mayBeOtherCluster) assertNotWeakened({ previous: backup.spec, next, file: userSpec });
   return [`the backup's cluster was more restricted than this one, in ${weakened}`];
 }
 
 /**
- * Adds the settings that the backup's data depends on: its Secrets may be encrypted, and its Services may have IPv6
- * addresses.
+ * Returns the directory's settings plus those that the backup's data depends on: its Secrets may be encrypted, and its Services
+ * may have IPv6 addresses.
  */
-function withSettingsRequiredByData(directory: RecordedSettings, { backup, cluster }: PlanInput): RecordedSettings {
+function withSettingsRequiredByData(directory: RecordedSettings, { backup, cluster: request }: PlanInput): RecordedSettings {
   const directoryEncryption = directory.spec.encryptionConfig;
   const backupEncryption = backup?.spec.encryptionConfig;
   const isChosenByUser =
-    cluster?.requested.encryptionConfig !== undefined || cluster?.requested.unset?.includes("encryptionConfig") === true;
+    request?.requested.encryptionConfig !== undefined || request?.requested.unset?.includes("encryptionConfig") === true;
   if (directoryEncryption !== undefined && backupEncryption !== undefined && directoryEncryption !== backupEncryption && !isChosenByUser)
     throw new SettingsRefused(
-      "file",
+      CONFLICTING_SETTINGS,
       `the backup was encrypted with ${backupEncryption}, and the directory's cluster uses ${directoryEncryption}, which may lack its keys`,
       "add --config FILE, with an encryptionConfig that has the backup's keys",
     );
@@ -132,8 +149,14 @@ function withSettingsRequiredByData(directory: RecordedSettings, { backup, clust
   return { ...directory, spec: { ...directory.spec, ...required } };
 }
 
+/**
+ * Computes the settings as the command that will start the cluster would: `trimast master` for a single member, and otherwise
+ * `trimast up`. `resolveSpec` accepts earlier settings in two ways:
+ * - `stored` treats the restore as a restart of that cluster, which keeps its masters, addresses and TLS settings.
+ * - `inherited` only supplies values for the settings that the request does not specify.
+ */
 function resolveSettings(
-  { directory, cluster, isOneMember, wantsAuto: autoPorts = false }: PlanInput,
+  { directory, cluster: request, isOneMember, wantsAuto: autoPorts = false }: PlanInput,
   previous: RecordedSettings | undefined,
 ): RestorePlan {
   const builtInDefault: RequestedCluster = {
@@ -141,21 +164,25 @@ function resolveSettings(
     isFromFile: false,
     origin: defaultConfigPath(DEFAULT_MASTER_COUNT),
   };
-  const { requested: requestedSpec, isFromFile, origin } = cluster ?? builtInDefault;
+  const { requested: requestedSpec, isFromFile, origin } = request ?? builtInDefault;
   if (isOneMember) {
-    const stored = cluster === undefined ? directory : undefined;
+    // Without a request, a single member keeps the settings in its directory. It never uses the backup's.
+    const stored = request === undefined ? directory : undefined;
     if (stored !== undefined)
       return { ...resolveSpec({ command: "master", requested: stored.spec, isFromFile: false, stored }), origin: stored.origin };
     return { ...resolveSpec({ command: "master", requested: requestedSpec, isFromFile: true }), origin };
   }
+  // There are no earlier settings, so only the request or the built-in default applies.
   if (previous === undefined)
     return { ...resolveSpec({ command: "up", requested: requestedSpec, isFromFile, wantsAuto: autoPorts, inherited: {} }), origin };
-  if (cluster === undefined)
+  // The user requested nothing, so the earlier settings are kept.
+  if (request === undefined)
     return {
       ...resolveSpec({ command: "up", requested: previous.spec, isFromFile: false, wantsAuto: autoPorts, stored: previous }),
       origin: previous.origin,
     };
-  // Passing `stored` would hold the cluster to its previous masters, addresses and TLS, which a restore may change.
+  // There are both earlier settings and a request. The request may change the masters, their addresses and TLS, so the earlier
+  // settings are passed as `inherited`.
   const targetSpec = isFromFile ? requestedSpec : withInheritedTls(previous.spec, requestedSpec);
   return {
     ...resolveSpec({ command: "up", requested: targetSpec, isFromFile, wantsAuto: autoPorts, inherited: inheritedSettings(previous.spec) }),
@@ -165,10 +192,11 @@ function resolveSettings(
 
 /**
  * Returns the settings that carry over to a new set of masters, unless the user's file overrides them or lists them in
- * `unset`.
+ * `spec.unset`. A `Layer` is a flat, partial set of settings.
  */
 const inheritedSettings = (spec: ClusterSpec): Layer => ({
   roles: deriveRoles(spec),
+  // Start no simulated nodes, unless the earlier settings below specify a number.
   nodes: 0,
   ...componentSettings(spec),
   ...pickSecuritySettings(spec),

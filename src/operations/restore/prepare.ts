@@ -25,8 +25,10 @@ import { requireMasterName } from "../observe/index.js";
 import { checkNewSettings, throwIfUnrelatedFiles } from "../start/index.js";
 import { planRestore, type RequestedCluster } from "./plan.js";
 
-// This is the read-only first step of `trimast snapshot restore` and of an import from etcd. It finds the cluster's
-// keys and settings, and checks the target directory.
+// This is the read-only first step of `trimast snapshot restore` and of an import from etcd. A snapshot contains only the
+// store's data, so this step finds the cluster's settings and its keys (CA certificates and private keys), and checks the
+// target directory. Trimast saves the settings and keys in a `.cluster` file next to each snapshot. A master is a
+// control-plane process. Each master runs one store member, which has the master's name.
 
 /** The target directory and the requested shape of the restored cluster. */
 export interface RestoreDestination {
@@ -36,10 +38,11 @@ export interface RestoreDestination {
    * to the snapshot.
    */
   readonly from?: string | undefined;
+  /** The configuration that the user has requested for the restored cluster, if any. */
   readonly cluster?: RequestedCluster | undefined;
   /** Restores only this member. The others are on other machines. */
   readonly member?: string | undefined;
-  /** True if free ports are to be chosen automatically. */
+  /** True for `--ports auto`, which gives the restored cluster free ports. */
   readonly wantsAuto: boolean;
   /** The command line of this restore. If the restore is interrupted, the next startup suggests rerunning it. */
   readonly command: string;
@@ -53,64 +56,73 @@ export interface KeysSource {
 
 export interface PreparedRestore {
   readonly spec: ClusterSpec;
-  /** Where the settings came from, as text for messages. */
+  /** The path of the file that the settings were read from, for use in messages. */
   readonly origin: string;
-  /** Records which settings came from a configuration file, and which from flags or defaults. */
+  /** Records for each setting whether it came from a configuration file, or from a flag or default. */
   readonly provenance: Provenance;
   readonly warnings: readonly string[];
   /** The names of the members to restore into this directory. */
   readonly memberNames: readonly string[];
+  /** Undefined if no keys and settings were found for the snapshot. */
   readonly source: KeysSource | undefined;
   /** The existing cluster in the directory, if the restore is in place. */
   readonly existingCluster: ClusterFile | undefined;
 }
 
 /** Reads the backup's and the directory's settings, and runs all checks without writing anything. */
-export async function prepareRestore(file: string, destination: RestoreDestination): Promise<PreparedRestore> {
+export async function prepareRestore(snapshotPath: string, destination: RestoreDestination): Promise<PreparedRestore> {
   const { dataDir, cluster, member, wantsAuto: autoPorts } = destination;
-  // A directory that `trimast init` or `join` has set up has its own recovery procedure, which `advise` describes.
+  // `trimast init` and `trimast join` install a system service with its own data directory. Such a directory has a different
+  // recovery procedure, and `advise` returns the instructions for it.
   if (isMachineDirectory(dataDir))
-    throw new OperationError("wrongMachineState", `${dataDir} belongs to the service of trimast init or join`, {
-      fix: `${advise("allDataLost", detectClusterKind(dataDir))}; for a second cluster, name another --data-dir`,
+    throw new OperationError("wrongMachineState", `${dataDir} belongs to the service that trimast init or trimast join installed`, {
+      fix: `${advise("allDataLost", detectClusterKind(dataDir))}; to restore into a second cluster, specify another --data-dir`,
     });
-  const source = readKeysSource(file, destination);
+  const source = readKeysSource(snapshotPath, destination);
   const existingCluster = readClusterFile(dataDir);
   if (existingCluster && listLiveMasters(existingCluster).length > 0)
-    throw new OperationError("clusterRunning", `masters run in ${dataDir}`);
+    throw new OperationError("clusterRunning", `the cluster in ${dataDir} is still running`);
   const backup = source && { ...source.backup, origin: source.path };
   const isOneMember = member !== undefined;
   const caFile = ["ca.crt", "etcd-ca.crt"].find((name) => backup?.keys[name] !== undefined);
+  // If the backup has a CA and the directory has none, nothing shows that a cluster in the directory is the one that was
+  // backed up. (A directory with a different CA is rejected by `validateTargetDirectory`.)
   const mayBeOtherCluster = caFile !== undefined && !existsSync(join(dataDir, "pki", caFile));
+  // Merge the settings of the directory's existing cluster, of the backup and of the user's request.
   const plan = planRestore({ directory: existingCluster, mayBeOtherCluster, backup, cluster, isOneMember, wantsAuto: autoPorts });
   const spec = autoPorts && !isOneMember ? await withFreePorts(plan.spec) : plan.spec;
   const memberNames = isOneMember ? [requireMasterName(spec, member)] : spec.masters.map(({ name }) => name);
   const provenance = buildProvenance(spec, { ...plan, ...(autoPorts && { ports: "auto" }) });
   const prepared = { spec, origin: plan.origin, provenance, warnings: plan.warnings, memberNames, source, existingCluster };
   validateTargetDirectory(dataDir, prepared);
-  // A single member's settings are not recorded, and its certificates are copied after the restore.
+  // Skip the file checks for a single member: the restore does not save its settings, and the user copies its certificates later.
   if (isOneMember) return prepared;
   const localSpec = { ...spec, masters: spec.masters.filter((m) => !isRemoteMaster(dataDir, m)) };
+  // Settings may refer to files, such as an encryption configuration. `checkNewSettings` validates these files, unless its
+  // second argument already refers to all of them. So the restore can fail here only if a file is new to the existing
+  // cluster or, without one, to the backup. If all files are inherited from the backup, a problem is only a warning (below).
   await checkNewSettings(localSpec, (existingCluster ?? backup)?.spec);
   return { ...prepared, warnings: [...plan.warnings, ...(await checkInheritedFiles(localSpec, existingCluster?.spec))] };
 }
 
 /**
- * Checks the files that the backup's settings refer to. A missing one is only a warning, because it can be copied here
- * after the restore.
+ * Checks the files that the backup's settings refer to. Returns a warning if one is missing or invalid, because the user
+ * can copy it to this machine after the restore.
  */
 function checkInheritedFiles(spec: ClusterSpec, previous: ClusterSpec | undefined): Promise<readonly string[]> {
-  const fix = "copy the file here before the start, or start with a --config that lists its key in spec.unset";
+  const fix =
+    "copy the file to this machine before starting the cluster, or start it with a --config file that lists the setting in spec.unset";
   return checkNewSettings(spec, previous).then(
     () => [],
     (error: Error) => [`the cluster keeps the backup's settings, and cannot start yet: ${error.message}   fix: ${fix}`],
   );
 }
 
-function readKeysSource(file: string, { from, dataDir }: RestoreDestination): KeysSource | undefined {
+function readKeysSource(snapshotPath: string, { from, dataDir }: RestoreDestination): KeysSource | undefined {
   try {
     if (from !== undefined) return { path: from, backup: clusterBackupFrom(from) };
-    const companion = readClusterBackup(file);
-    if (companion !== undefined) return { path: clusterBackupPath(file), backup: companion };
+    const clusterFileBackup = readClusterBackup(snapshotPath);
+    if (clusterFileBackup !== undefined) return { path: clusterBackupPath(snapshotPath), backup: clusterFileBackup };
     // The target directory may still have the cluster's keys, if only the members' data was removed.
     if (readClusterFile(dataDir) !== undefined) return { path: dataDir, backup: clusterBackupFrom(dataDir) };
     return undefined;
@@ -121,12 +133,13 @@ function readKeysSource(file: string, { from, dataDir }: RestoreDestination): Ke
 }
 
 function validateTargetDirectory(dataDir: string, { spec, memberNames, source }: PreparedRestore): void {
+  // A restore keeps a marker file in the directory until it has finished. The marker lists the members being restored.
   const marker = readMarker(dataDir);
-  const hasReadableMarker = typeof marker === "object";
+  const hasReadableMarker = marker !== "absent" && marker !== "unreadable";
   if (!hasReadableMarker) throwIfUnrelatedFiles(dataDir, spec);
   else {
-    // An interrupted restore left a marker file. If it covered a master that this restore does not, finishing would
-    // remove the marker and let that master start without data.
+    // An earlier restore was interrupted. If it included a member that this restore does not, finishing this one would
+    // remove the marker and let that member start without data.
     const unfinished = spec.masters.find(({ name }) => marker.members.includes(name) && !memberNames.includes(name));
     if (unfinished !== undefined)
       throw new OperationError(
@@ -137,6 +150,8 @@ function validateTargetDirectory(dataDir: string, { spec, memberNames, source }:
   }
   if (source && hasOtherKeys(dataDir, source.backup))
     throw new OperationError("directoryNotEmpty", `${join(dataDir, "pki")} holds other keys than ${source.path}`, {
-      fix: `choose another --data-dir, or move ${shellQuote(join(dataDir, "pki"))} away; --from ${shellQuote(dataDir)} keeps what is there`,
+      fix:
+        `choose another --data-dir, or move ${shellQuote(join(dataDir, "pki"))} away; ` +
+        `to keep the existing keys, add --from ${shellQuote(dataDir)}`,
     });
 }

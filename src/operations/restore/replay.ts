@@ -18,7 +18,10 @@ export interface ReplayOptions {
   readonly command: string;
 }
 
-/** The API server's compaction interval, so history is kept for up to twice this long. Node.js timers allow at most 24 days. */
+/**
+ * The API server's compaction interval. It is long, so that the replayed history stays available (for up to two
+ * intervals), but it must stay below the 24 days that Node.js timers allow.
+ */
 const HISTORY_MS = 7 * 86_400_000;
 
 /**
@@ -27,9 +30,9 @@ const HISTORY_MS = 7 * 86_400_000;
  */
 export async function restoreRecording({ file, dataDir, toRevision, command }: ReplayOptions): Promise<Replayed> {
   if (!existsSync(file))
-    throw new OperationError("recordingUnreadable", `there is no file ${file}`, { fix: "trimast record FILE makes one" });
+    throw new OperationError("recordingUnreadable", `there is no file ${file}`, { fix: "create a recording with trimast record FILE" });
   if (!isUnused(dataDir))
-    throw new OperationError("directoryNotEmpty", `${dataDir} exists, and a recording is replayed into a new directory`);
+    throw new OperationError("directoryNotEmpty", `${dataDir} exists, and a recording can only be replayed into a new directory`);
   const spec = await buildReplaySpec();
   const [master] = spec.masters;
   const name = master?.name ?? "";
@@ -39,7 +42,7 @@ export async function restoreRecording({ file, dataDir, toRevision, command }: R
     const member = { cluster: spec, name, dataDir: join(dataDir, name), log: SILENT, stageOnly: true };
     const replayed = await replayRecording({ ...member, file, toRevision }).catch(throwReplayError);
     transaction.publish();
-    // The start record notes that the member has data, so that a later loss of that data is detected.
+    // Record that the member has data, as its first startup would, so that a later loss of that data is detected.
     writeStartRecord(member.dataDir, { id: replayed.memberId, clusterId: replayed.clusterId });
     updateClusterFile(dataDir, () => ({ formatVersion: 1, spec, origin: file, recording: resolve(file), masters: [], addedNodes: [] }));
     return replayed;
@@ -50,7 +53,9 @@ export async function restoreRecording({ file, dataDir, toRevision, command }: R
 function isUnused(dataDir: string): boolean {
   if (!existsSync(dataDir)) return true;
   if (!statSync(dataDir).isDirectory()) return false;
-  const hasRestoreMarker = typeof readMarker(dataDir) === "object";
+  // The marker is a file that exists while a restore or a replay is unfinished.
+  const marker = readMarker(dataDir);
+  const hasRestoreMarker = marker !== "absent" && marker !== "unreadable";
   if (!hasRestoreMarker) return readdirSync(dataDir).every(isIgnoredFile);
   // The marker may belong to an interrupted restore of a real cluster, which must not be overwritten.
   const file = readClusterFile(dataDir);

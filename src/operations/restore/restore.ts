@@ -16,25 +16,28 @@ import { omitUndefined } from "../../lib/base/index.js";
 import { SILENT } from "../../lib/host/index.js";
 import { BackupUnreadable, installBackupKeys } from "../../master/backups/index.js";
 import { OperationError } from "../base/index.js";
-import type { Imported, NewMember, Restored } from "../member-data/index.js";
+import type { Imported as ImportedMember, NewMember, Restored as RestoredMember } from "../member-data/index.js";
 import { writeSchedulerConfigCopy } from "../start/index.js";
 import { type PreparedRestore, prepareRestore, type RestoreDestination } from "./prepare.js";
 import { NO_VOLUMES, type RestoredVolumes, type StagedVolumes, stageVolumes } from "./staged-volumes.js";
 import { restoreInto } from "./target.js";
 
 // This module creates a cluster's data directory from a snapshot (`trimast snapshot restore`) or from an etcd data
-// directory.
+// directory. Both contain only the store's data. Trimast saves the cluster's settings, its PKI (CA certificates and private
+// keys) and the list of its saved volumes separately, in a `.cluster` file next to each snapshot. `prepareRestore` reads
+// that file, or a data directory with the same information, and returns its contents as `source.backup`.
 
-export interface RestoredCluster<Member extends Restored = Restored> {
+export interface RestoredCluster<Member extends RestoredMember = RestoredMember> {
+  /** The revision and IDs of each restored store member, by name. */
   readonly members: ReadonlyMap<string, Member>;
   readonly spec: ClusterSpec;
-  /** The number of simulated nodes. */
+  /** The number of simulated nodes, which Kubemark calls hollow nodes. */
   readonly hollowNodes: number;
-  /** The file or directory that the keys come from. Undefined if there was only a snapshot. */
+  /** The `.cluster` file or data directory that supplied the PKI and the settings. Undefined if none was found. */
   readonly sourcePath: string | undefined;
   /**
-   * False if the original keys were not restored. New ones are then generated at startup, and existing credentials stop
-   * working.
+   * False if the original CA or service account key was not restored. New keys are then generated at startup, and existing
+   * credentials stop working.
    */
   readonly hasKeys: boolean;
   readonly volumes: RestoredVolumes;
@@ -74,15 +77,15 @@ export interface EtcdOptions extends RestoreDestination {
 }
 
 /**
- * Imports the data directory of a stopped etcd. Unless there are saved settings, the new cluster runs only the store,
- * without a Kubernetes API.
+ * Imports the data directory of a stopped etcd. If no Trimast settings were found for it (`source` is undefined), the new
+ * cluster runs only the store, without a Kubernetes API server or simulated nodes.
  */
-export async function importEtcdDirectory(options: EtcdOptions): Promise<RestoredCluster<Imported>> {
+export async function importEtcdDirectory(options: EtcdOptions): Promise<RestoredCluster<ImportedMember>> {
   const { etcdDirectory, etcdWalDirectory } = options;
   const prepared = await prepareRestore(etcdDirectory, options);
   const spec = prepared.source === undefined ? { ...withoutApi(prepared.spec), nodes: 0 } : prepared.spec;
   const { importEtcd } = await import("../member-data/index.js");
-  const steps: StagingSteps<Imported> = {
+  const steps: StagingSteps<ImportedMember> = {
     stageVolumes: async () => NO_VOLUMES,
     stageMember: (member) => importEtcd({ ...member, bumpRevision: 0, etcdDirectory, etcdWalDirectory }).catch(throwImportError),
   };
@@ -91,10 +94,11 @@ export async function importEtcdDirectory(options: EtcdOptions): Promise<Restore
 
 function throwImportError(error: unknown): never {
   if (!(error instanceof BackupUnreadable)) throw error;
-  const fix = "stop that etcd and try again; or, while it runs, etcdctl snapshot save FILE and trimast snapshot restore FILE";
+  const fix = "stop etcd and try again; or leave it running, and use etcdctl snapshot save FILE and then trimast snapshot restore FILE";
   throw new OperationError("snapshotUnreadable", error.message, { fix, cause: error });
 }
 
+/** These steps stage data: they write it to a temporary location, from which a later `publish()` moves it into place. */
 interface StagingSteps<Member> {
   stageVolumes(): Promise<StagedVolumes>;
   stageMember(member: Omit<NewMember, "bumpRevision">): Promise<Member>;
@@ -104,7 +108,7 @@ interface StagingSteps<Member> {
  * Writes the cluster crash-safely. A marker file blocks startup until it is complete, and nothing is moved into place
  * before everything is staged.
  */
-function writeCluster<Member extends Restored>(
+function writeCluster<Member extends RestoredMember>(
   destination: RestoreDestination,
   prepared: PreparedRestore,
   steps: StagingSteps<Member>,
@@ -113,25 +117,27 @@ function writeCluster<Member extends Restored>(
   const { spec, memberNames, source, warnings } = prepared;
   return restoreInto(dataDir, { command, members: memberNames }, async (transaction) => {
     const stagedVolumes = await steps.stageVolumes();
-    const common = { cluster: spec, log: SILENT, stageOnly: true, ...omitUndefined({ replaces: replacedClusterId(spec, destination) }) };
+    const replaces = replacedClusterId(spec, destination);
+    const memberOptions = { cluster: spec, log: SILENT, stageOnly: true, ...omitUndefined({ replaces }) };
     const members = new Map<string, Member>();
-    for (const name of memberNames) members.set(name, await steps.stageMember({ ...common, name, dataDir: join(dataDir, name) }));
+    for (const name of memberNames) members.set(name, await steps.stageMember({ ...memberOptions, name, dataDir: join(dataDir, name) }));
     transaction.publish();
     const volumes = await stagedVolumes.publish(transaction);
     if (source) installBackupKeys(dataDir, source.backup);
-    // Do not write cluster.json for a single member, or `trimast up` would create empty local copies of the members on
-    // other machines.
-    if (destination.member === undefined) recordSettings(dataDir, prepared);
-    // A start record notes that the member has data, so that a later loss of that data is detected.
+    // Do not save the settings if only one member is restored. `trimast up` starts every member that they list on this
+    // machine, so it would create empty duplicates of the members that belong on other machines.
+    if (destination.member === undefined) saveSettings(dataDir, prepared);
+    // The start record is a file which says that the member has had data, so that a later loss of that data is detected.
     for (const [name, { memberId, clusterId }] of members) writeStartRecord(join(dataDir, name), { id: memberId, clusterId });
-    const hollowNodes = addedNodeGroups(prepared).reduce((sum, { count }) => sum + count, spec.nodes ?? 0);
-    return { members, spec, hollowNodes, sourcePath: source?.path, hasKeys: hasKeys(dataDir), volumes, warnings };
+    const simulatedNodeCount = addedNodeGroups(prepared).reduce((sum, { count }) => sum + count, spec.nodes ?? 0);
+    return { members, spec, hollowNodes: simulatedNodeCount, sourcePath: source?.path, hasKeys: hasKeys(dataDir), volumes, warnings };
   });
 }
 
 /**
- * Returns the ID of the cluster being replaced, from which the new ID is derived. It is used only if all members are
- * restored here, because other machines may not know it and must derive the same ID.
+ * Returns the ID of the cluster that previously ran in this directory. It is an input to the new cluster ID, so that the two
+ * differ. Returns undefined unless all members are restored here: every member must compute the same new ID, and another
+ * machine may not know the old one. (`spec.masters` lists the control-plane processes, each of which runs one member.)
  */
 function replacedClusterId(spec: ClusterSpec, { dataDir, member }: RestoreDestination): string | undefined {
   if (member !== undefined || spec.masters.some((m) => hasRemoteMasters(spec, m))) return undefined;
@@ -144,7 +150,10 @@ const addedNodeGroups = ({ existingCluster, source }: PreparedRestore): readonly
 
 const hasKeys = (dataDir: string): boolean => ["ca.crt", "ca.key", "sa.key"].every((name) => existsSync(join(pkiDirectory(dataDir), name)));
 
-function recordSettings(dataDir: string, prepared: PreparedRestore): void {
+/** Writes the settings to cluster.json in the data directory. */
+function saveSettings(dataDir: string, prepared: PreparedRestore): void {
+  // `origin` names the file that the settings were read from. `provenance` records for each setting whether it came from a
+  // configuration file, or from a flag or default.
   const { origin, provenance, existingCluster } = prepared;
   const spec = withSchedulerConfig(dataDir, prepared);
   const metadata = {
@@ -153,13 +162,18 @@ function recordSettings(dataDir: string, prepared: PreparedRestore): void {
     addedNodes: addedNodeGroups(prepared),
     ...omitUndefined({ startedBy: existingCluster?.startedBy }),
   };
+  // The top-level `masters` field lists running processes, and none has been started yet.
   updateClusterFile(dataDir, () => ({ formatVersion: 1, spec, ...metadata, masters: [] }));
 }
 
-/** If the scheduler's configuration file is missing, uses the copy in the backup, unless the directory already has a copy. */
+/**
+ * Returns the spec to save. If it refers to a scheduler configuration file that does not exist on this machine, this function
+ * writes the backed-up contents into the data directory and points the spec at that copy. A copy that belongs to an existing
+ * cluster is not overwritten.
+ */
 function withSchedulerConfig(dataDir: string, { spec, source, existingCluster }: PreparedRestore): ClusterSpec {
-  const text = source?.backup.schedulerConfig;
-  if (spec.schedulerConfig === undefined || text === undefined || existsSync(spec.schedulerConfig)) return spec;
+  const savedConfig = source?.backup.schedulerConfig;
+  if (spec.schedulerConfig === undefined || savedConfig === undefined || existsSync(spec.schedulerConfig)) return spec;
   if (existingCluster !== undefined && existsSync(schedulerCopyPath(dataDir))) return spec;
-  return { ...spec, schedulerConfig: writeSchedulerConfigCopy(dataDir, text) };
+  return { ...spec, schedulerConfig: writeSchedulerConfigCopy(dataDir, savedConfig) };
 }

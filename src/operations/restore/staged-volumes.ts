@@ -7,9 +7,9 @@ import { checksumOf, volumesBackupPath } from "../../master/backups/index.js";
 import { throwVolumesError, volumePath } from "../backup/index.js";
 import { OperationError } from "../base/index.js";
 
-// A backup may include an archive of local PersistentVolumes. A restore unpacks it into a staging folder, and later
-// moves the volumes into place. Their fingerprints are recorded in the restore's marker file, so that a retry removes
-// only what the restore itself created.
+// A backup may include an archive of local PersistentVolumes. A restore unpacks it into a staging folder, and later "publishes" the
+// volumes by moving them into place. Their fingerprints are recorded in the restore's marker file, so that a retry removes only what
+// the restore itself created.
 
 const importContainersModule = () => import("../../node/containers/index.js");
 
@@ -31,8 +31,8 @@ export const NO_VOLUMES: StagedVolumes = { publish: async () => ({ kind: "none" 
  * Unpacks the backup's volumes into the staging folder. It throws rather than overwrite an existing volume, which may
  * be newer.
  */
-export async function stageVolumes(snapshot: string, dataDir: string, recordedVolumes: readonly LocalVolume[]): Promise<StagedVolumes> {
-  const archive = volumesBackupPath(snapshot);
+export async function stageVolumes(snapshotPath: string, dataDir: string, recordedVolumes: readonly LocalVolume[]): Promise<StagedVolumes> {
+  const archive = volumesBackupPath(snapshotPath);
   if (!existsSync(archive)) {
     const volumes = recordedVolumes.filter((volume) => !existsSync(join(dataDir, volumePath(volume))));
     return volumes.length === 0 ? NO_VOLUMES : { publish: async () => ({ kind: "missing", volumes }) };
@@ -45,11 +45,11 @@ export async function stageVolumes(snapshot: string, dataDir: string, recordedVo
     throw new OperationError("volumesFailed", `${join(dataDir, conflictingPath)} already exists`, {
       fix: `move ${shellQuote(join(dataDir, "node"))} away to take the backup's volumes, or ${shellQuote(archive)} to keep those that are there`,
     });
-  if (index.snapshot !== checksumOf(snapshot))
-    throw new OperationError("volumesFailed", `${archive} was written with another snapshot than ${snapshot}`);
+  if (index.snapshot !== checksumOf(snapshotPath))
+    throw new OperationError("volumesFailed", `${archive} was written with another snapshot than ${snapshotPath}`);
   const staging = join(dataDir, STAGING_FOLDER);
-  const staged = index.paths.find((path) => existsSync(join(staging, path)));
-  if (staged !== undefined) throw new OperationError("volumesFailed", `${join(staging, staged)} already exists`);
+  const alreadyStagedPath = index.paths.find((path) => existsSync(join(staging, path)));
+  if (alreadyStagedPath !== undefined) throw new OperationError("volumesFailed", `${join(staging, alreadyStagedPath)} already exists`);
   mkdirSync(staging, { recursive: true, mode: CLUSTER_LIMITS.DIRECTORY_MODE });
   await unpackVolumes(archive, { base: staging, paths: index.paths }).catch(throwVolumesError);
   return { publish: (transaction) => publish(dataDir, paths, transaction) };

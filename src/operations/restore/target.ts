@@ -12,6 +12,7 @@ export async function restoreInto<T>(
 ): Promise<T> {
   const transaction = RestoreTransaction.begin(dataDir, marker);
   try {
+    // An interrupted earlier restore may have left volumes behind. The marker file lists them.
     await discardRestoredVolumes(dataDir, transaction);
     const result = await write(transaction);
     transaction.finish();

@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { masterDirectory, REMOVED_FILE } from "../../cluster/directory/index.js";
 import { KeyRing, kubeconfigPath, type RingName } from "../../cluster/pki/index.js";
-import { httpsTransport, pause, RestClient, readKubeconfig, retryOnUnknownOutcome } from "../../kube/client/index.js";
+import { httpsTransport, RestClient, readKubeconfig, retryOnUnknownOutcome, pause as sleep } from "../../kube/client/index.js";
 import { hexId } from "../../lib/base/index.js";
 import type { Clock } from "../../lib/host/index.js";
 import { publicKeyHash, writeBundle } from "../../lib/pki/index.js";
@@ -29,9 +29,14 @@ import { toStoreOperationError } from "../observe/remote/index.js";
 import { clearNodeRotationRequest, type NodeRotationStatus, requestNodeRotation } from "./nodes.js";
 import { deleteJoinTokens, publishBundles, renewTokenSecrets } from "./objects.js";
 
-// This is the coordinator of `trimast rotate`, which replaces the cluster's CAs or its token signing key in three
-// phases: trust the new key, sign with it, and drop the old one. It records the phase in the store, and polls until all
-// masters, API objects and nodes have confirmed it. An interrupted rotation is resumed by running the command again.
+// This is the coordinator of `trimast rotate`, which replaces the cluster's CAs (the rotation kind "authority") or its service account
+// signing key (the kind "tokens"). A rotation has three phases: "trust" the new key, "sign" with it, and "drop" the old one.
+//
+// The coordinator writes the current phase to the store (etcd), and polls until the phase is confirmed. That means that each master
+// (control-plane process) has written a status report to the store, and, where the phase requires it, that the API objects are updated
+// and the nodes have acknowledged it. An interrupted rotation is resumed by running the command again.
+//
+// Each CA or signing key is kept in a key ring: a set of files that holds both the old and the new key during a rotation.
 
 /** A permanent error. All other errors in the polling loop are retried. */
 class RotationRejectedError extends OperationError {
@@ -54,8 +59,9 @@ export interface DriverOptions {
   /** The data directory of a master on this machine. */
   readonly dataDir: string;
   readonly kind: RotationKind;
-  /** The last phase to run. The rotation pauses after it. */
+  /** The last phase to run. If it is not "drop", the command returns "paused" after it, and a later command continues the rotation. */
   readonly until: Phase;
+  /** The names of the nodes whose confirmation is not required. */
   readonly skippedNodes: readonly string[];
   /**
    * The grace period, which gives pods time to reload their credentials before the next phase. By default it depends on
@@ -89,6 +95,7 @@ const memberLabel = ({ name, id }: Member): string => name || hexId(id);
 class RotationDriver {
   readonly #options: DriverOptions;
   #endpoints: readonly string[];
+  /** The result of the latest check of the nodes' confirmations. */
   #nodes: NodeRotationStatus | undefined;
   /** When the current phase was confirmed. */
   #confirmedAtMs: number | undefined;
@@ -100,7 +107,7 @@ class RotationDriver {
   async run(): Promise<RotationOutcome> {
     const { clock, timeoutMs, report } = this.#options;
     let rotation = await this.#withStore((store) => this.#beginOrResume(store));
-    let sinceMs = clock.monotonicMs();
+    let lastProgressMs = clock.monotonicMs();
     let lastReported = "";
     for (;;) {
       const result = await this.#withStore((store) => this.#advance(store, rotation)).catch((error: Error): WaitReason => {
@@ -111,16 +118,16 @@ class RotationDriver {
       const nowMs = clock.monotonicMs();
       if (result.kind === "inProgress") {
         rotation = result.rotation;
-        sinceMs = nowMs;
+        lastProgressMs = nowMs;
       } else {
         const waitState = { phase: rotation.phase, wait: result };
-        if (nowMs - sinceMs >= timeoutMs) return { kind: "timedOut", ...waitState };
-        if (nowMs - sinceMs >= LIMITS.REPORT_WAIT_AFTER_MS && lastReported !== JSON.stringify(waitState)) {
+        if (nowMs - lastProgressMs >= timeoutMs) return { kind: "timedOut", ...waitState };
+        if (nowMs - lastProgressMs >= LIMITS.REPORT_WAIT_AFTER_MS && lastReported !== JSON.stringify(waitState)) {
           lastReported = JSON.stringify(waitState);
           report({ kind: "waiting", ...waitState });
         }
       }
-      await pause(clock, LIMITS.POLL_MS);
+      await sleep(clock, LIMITS.POLL_MS);
     }
   }
 
@@ -135,14 +142,17 @@ class RotationDriver {
       const { members } = await etcd.memberList(this.#context(), { linearizable: true });
       return await work({ rotationStore, state, members });
     } catch (error) {
-      // Rotate the endpoints, so that the next attempt uses another member. This one may be hung, or a learner.
+      // Move the first endpoint to the end, so that the next attempt uses another member. This one may be hung, or a learner.
       this.#endpoints = [...this.#endpoints.slice(1), ...this.#endpoints.slice(0, 1)];
       throw error;
     } finally {
       etcd.close();
     }
   }
-  /** Resolves with undefined in a cluster without an API. `work` may run twice, so it must be idempotent. */
+  /**
+   * Runs `work` with a Kubernetes API client. `work` may run twice, so it must be idempotent. If the cluster runs only the store and
+   * no API server, this resolves with undefined.
+   */
   async #withApi<T>(work: (client: RestClient) => Promise<T>): Promise<T | undefined> {
     const { dataDir, clock } = this.#options;
     if (!new KeyRing(dataDir, "ca").exists) return undefined;
@@ -152,14 +162,13 @@ class RotationDriver {
 
   async #beginOrResume({ rotationStore, state, members }: StoreSession): Promise<Rotation> {
     const { dataDir, kind, report } = this.#options;
-    // A key ring is the set of files of one CA or signing key. During a rotation it holds both the old and the new key.
     const keyRings = KEYS_BY_ROTATION_KIND[kind].map((name) => new KeyRing(dataDir, name)).filter((ring) => ring.exists);
     this.#checkDirectory(keyRings, members);
     await this.#checkMasterVersions(members);
     const existing = state.rotation;
     if (existing !== undefined && existing.kind !== kind)
       throw new RotationRejectedError(
-        `a rotation of the ${existing.kind} is in phase ${existing.phase}`,
+        `another rotation (${existing.kind}) is unfinished, in phase ${existing.phase}`,
         `trimast rotate ${existing.kind}`,
       );
     if (existing !== undefined) {
@@ -173,15 +182,22 @@ class RotationDriver {
           "this master does not have the new keys yet",
           `repeat the command on ${mastersWithKeys.join(" or ")}`,
         );
-      // No current master has confirmed the lost keys, so nothing has been signed with them, and the rotation can start
-      // over.
+      // The new keys are lost: they are not in this data directory, and no current master has confirmed the phase. Nothing can have
+      // been signed with them, so the rotation can start over with other keys.
     }
     const keys = keyRings.map((ring) => ({ ring, key: ring.generate() }));
-    // Save the keys to disk first, because a rotation whose keys were lost could not be resumed.
+    // `trust` adds a key to the ring's files without using it for signing. Do that before the rotation is recorded in the store,
+    // because a rotation whose keys were lost could not be resumed.
     for (const { ring, key } of keys) ring.trust(key);
-    // The store records only the hashes of the new public keys.
-    const next = Object.fromEntries(keys.map(({ ring, key }) => [ring.name, publicKeyHash(key.keyPem)]));
-    const rotation: Rotation = { id: randomBytes(ID_BYTES).toString("hex"), cluster: state.cluster, kind, phase: "trust", next };
+    // The rotation's record identifies the new keys (`next`) only by the hashes of their public keys.
+    const newKeyHashes = Object.fromEntries(keys.map(({ ring, key }) => [ring.name, publicKeyHash(key.keyPem)]));
+    const rotation: Rotation = {
+      id: randomBytes(ID_BYTES).toString("hex"),
+      cluster: state.cluster,
+      kind,
+      phase: "trust",
+      next: newKeyHashes,
+    };
     if (!(await rotationStore.begin(state, rotation)))
       throw new RotationRejectedError("another rotation has just begun", "repeat the command");
     return rotation;
@@ -197,10 +213,11 @@ class RotationDriver {
         `the cluster has no ${kind === "tokens" ? "API, and so no tokens" : "CA of its own"}`,
         "trimast config print",
       );
+    // An operator may deliberately keep a CA's private key on another machine. A rotation would silently undo that.
     const ringWithoutKey = keyRings.find((ring) => !ring.canSign);
     if (ringWithoutKey !== undefined)
       throw new RotationRejectedError(
-        `${ringWithoutKey.keyFile} is missing, and a rotation would leave the new key there`,
+        `${ringWithoutKey.keyFile} is missing, and a rotation would write the new private key to that file`,
         "copy it to every master first",
       );
   }
@@ -226,9 +243,9 @@ class RotationDriver {
       );
   }
   /** Reads the rotation's new keys from this master's data directory. Returns undefined if any of them is missing. */
-  #readKeys({ kind, next }: Rotation): NewKeys | undefined {
-    const names = KEYS_BY_ROTATION_KIND[kind].filter((name) => next[name] !== undefined);
-    const keys = names.map((name) => [name, new KeyRing(this.#options.dataDir, name).find(next[name] ?? "")] as const);
+  #readKeys({ kind, next: newKeyHashes }: Rotation): NewKeys | undefined {
+    const names = KEYS_BY_ROTATION_KIND[kind].filter((name) => newKeyHashes[name] !== undefined);
+    const keys = names.map((name) => [name, new KeyRing(this.#options.dataDir, name).find(newKeyHashes[name] ?? "")] as const);
     return keys.every(([, key]) => key !== undefined) ? Object.fromEntries(keys) : undefined;
   }
 
@@ -258,6 +275,7 @@ class RotationDriver {
     }
     this.#recordConfirmation(rotation.phase, decision);
     if (decision.kind === "pause") return { kind: "paused", phase: rotation.phase };
+    // The phase is confirmed. The decision is to wait for the "grace" period, to "begin" the next phase, or to "finish" the rotation.
     const isCaRotation = rotation.kind === "authority";
     if (decision.kind === "begin" && this.#hasWaited(isCaRotation ? LIMITS.PHASE_PAUSE_MS : 0)) {
       if (isCaRotation && decision.phase === "sign") await this.#withApi(deleteJoinTokens);
@@ -274,19 +292,21 @@ class RotationDriver {
     this.#options.report({ kind: "confirmed", phase });
     if (decision.kind === "grace" && this.#graceMs() > 0) this.#options.report({ kind: "grace", phase, ms: this.#graceMs() });
   }
+  /** Returns whether the current phase has been confirmed for at least this long. */
   #hasWaited(ms: number): boolean {
     return this.#confirmedAtMs !== undefined && this.#options.clock.monotonicMs() - this.#confirmedAtMs >= ms;
   }
   #graceMs(): number {
-    const { count = 0, hasReal = false } = this.#nodes ?? {};
     if (this.#options.graceMs !== undefined) return this.#options.graceMs;
-    if (hasReal) return LIMITS.PODS_GRACE_MS;
-    return count > 0 ? LIMITS.SIMULATED_NODES_GRACE_MS : 0;
+    if (this.#nodes?.hasReal) return LIMITS.PODS_GRACE_MS;
+    return (this.#nodes?.count ?? 0) > 0 ? LIMITS.SIMULATED_NODES_GRACE_MS : 0;
   }
 
   /**
-   * Performs the steps that `decideNextAction` requests and collects their results, until it returns a final decision.
-   * "rewrite" updates the API objects that hold CA bundles or tokens, and "ask" asks the nodes to confirm the phase.
+   * Does the work of the current phase, and returns what to do next. `decideNextAction` is a pure function that requests one action at
+   * a time. Two of them are performed here, and their results are passed back to it:
+   * - "rewrite" updates the API objects that hold CA bundles or tokens.
+   * - "ask" asks the nodes to confirm the phase.
    */
   async #evaluatePhase(store: StoreSession, rotation: Rotation): Promise<Exclude<NextAction, { readonly kind: "rewrite" | "ask" }>> {
     const { dataDir, until, skippedNodes: skipped } = this.#options;
@@ -311,8 +331,9 @@ class RotationDriver {
     }
   }
   /**
-   * Encrypts the new keys for each master that has requested them, and returns the masters that have not confirmed the
-   * phase.
+   * Sends the new keys to the masters that need them, and returns the masters that have not confirmed the phase. A master requests the
+   * keys by putting a temporary public key in its status report. The response (a delivery) is a store entry with the new keys,
+   * encrypted with that public key.
    */
   async #deliverKeys({ rotationStore, state, members }: StoreSession, rotation: Rotation): Promise<readonly PendingTarget[]> {
     const pending: PendingTarget[] = [];
@@ -322,10 +343,13 @@ class RotationDriver {
       const report = lastReport?.phase === rotation.phase ? lastReport : undefined;
       if (report?.kind === "confirmed") continue;
       pending.push({ name: memberLabel(member), problem: report?.kind === "failed" ? report.problem : undefined });
-      if (report?.kind !== "needsKeys" || state.deliveries.get(id)?.to === report.publicKey) continue;
+      if (report?.kind !== "needsKeys") continue;
+      const isAlreadyDelivered = state.deliveries.get(id)?.to === report.publicKey;
+      if (isAlreadyDelivered) continue;
       const keys = this.#readKeys(rotation);
       if (keys === undefined) throw new Error(`the new keys are no longer in ${this.#options.dataDir}`);
-      await rotationStore.deliver(state, id, seal(JSON.stringify(keys), report.publicKey));
+      const encryptedKeys = seal(JSON.stringify(keys), report.publicKey);
+      await rotationStore.deliver(state, id, encryptedKeys);
     }
     return pending;
   }

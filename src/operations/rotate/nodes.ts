@@ -9,8 +9,9 @@ import {
 } from "../../kube/meta/index.js";
 import type { PendingTarget, Rotation } from "../../master/rotation/index.js";
 
-// This is the coordinator's side of a key rotation on nodes. It publishes the current phase in an annotation on a
-// ConfigMap that all nodes watch, and each node confirms it in an annotation on its Node.
+// `trimast rotate` replaces the cluster's CA or token signing key in several phases, and this module takes the nodes through them. It
+// publishes the current phase in an annotation on the ConfigMap with the CA bundle, which all nodes watch. Each node confirms the
+// phase in an annotation on its Node. A simulated node, which runs no containers, is called a hollow node, as in Kubemark.
 
 const trustConfigMaps = (client: RestClient) => client.resource<ConfigMap>(RESOURCES.configMaps, CA_BUNDLE_CONFIG_MAP.namespace);
 
@@ -34,7 +35,8 @@ export async function requestNodeRotation(
   { rotation, nodeScope, skipped, ca }: NodeRotationOptions,
 ): Promise<NodeRotationStatus> {
   const { id, phase, next } = rotation;
-  // `next.ca` is the hash of the new CA's public key. It is undefined if only the token signing key is rotated.
+  // `next.ca`, which nodes receive as `authority`, is the hash of the new CA's public key. It is undefined if only the token signing
+  // key is rotated.
   const request: RotationRequest = { step: `${id}/${phase}`, phase, ...(next.ca === undefined ? {} : { authority: next.ca }) };
   const annotations = { [ROTATION_ANNOTATION]: JSON.stringify(request) };
   const maps = trustConfigMaps(client);

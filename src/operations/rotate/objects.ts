@@ -30,13 +30,14 @@ const immutableSecretProblem = ({ metadata }: Secret): PendingTarget => ({
  * Annotates each token Secret that is not signed by the new key. The token controller then replaces the token, and API
  * servers accept both until the old key is dropped.
  */
-export async function renewTokenSecrets(client: RestClient, { next }: Rotation): Promise<readonly PendingTarget[]> {
-  // `next` holds the hashes of the new public keys, and `sa` is the key that signs service account tokens.
-  const keyId = Buffer.from(next.sa ?? "", "hex").toString("base64url");
+export async function renewTokenSecrets(client: RestClient, { next: newKeyHashes }: Rotation): Promise<readonly PendingTarget[]> {
+  // `sa` is the key that signs service account tokens. The hash of its public key is the key ID in a token's header.
+  const keyId = Buffer.from(newKeyHashes.sa ?? "", "hex").toString("base64url");
   const pending: PendingTarget[] = [];
   for (const secret of await listTokenSecrets(client)) {
     const { name, namespace, annotations } = secret.metadata;
     const token = fromBase64(secret.data?.["token"]);
+    // A token that is not in canonical base64url encoding fails to parse, and is therefore renewed too.
     if (readJwt(token, { spelling: "canonical" })?.header["kid"] === keyId) continue;
     pending.push(secret.immutable ? immutableSecretProblem(secret) : { name: `Secret ${namespace}/${name}` });
     const fingerprint = tokenFingerprint(token);
@@ -57,17 +58,21 @@ export interface Bundles {
  * Writes the CA bundles into every object that publishes them. Controllers and API servers also update most of these,
  * but do not report when they are done.
  */
-export async function publishBundles(client: RestClient, { phase, next }: Rotation, bundles: Bundles): Promise<readonly PendingTarget[]> {
+export async function publishBundles(
+  client: RestClient,
+  { phase, next: newKeyHashes }: Rotation,
+  bundles: Bundles,
+): Promise<readonly PendingTarget[]> {
   // A bundle is current if it contains the new CA. In the last phase, "drop", it must contain no other CA.
-  const isCurrent = (pem: string | undefined, id = next.ca): boolean => {
-    const ids = readBundle(pem ?? "").map(publicKeyHash);
-    return ids.some((entry) => entry === id) && (phase !== "drop" || ids.every((entry) => entry === id));
+  const isCurrent = (pem: string | undefined, newCaHash = newKeyHashes.ca): boolean => {
+    const hashes = readBundle(pem ?? "").map(publicKeyHash);
+    return hashes.some((hash) => hash === newCaHash) && (phase !== "drop" || hashes.every((hash) => hash === newCaHash));
   };
   if (!isCurrent(bundles.ca))
     throw new Error("the keys in the data directory are not up to date with the rotation: its master is not running");
   const rewrite = ({ metadata }: ConfigMap, data: object): Promise<unknown> =>
     mapsIn(client, metadata.namespace).patch(metadata.name, "merge", { data }).catch(ignoreNotFound);
-  // `NODE_TRUST.name` is kube-root-ca.crt, the ConfigMap that exists in every namespace.
+  // Update the ConfigMap kube-root-ca.crt, which exists in every namespace.
   const { items: rootCaMaps } = await mapsIn(client, "").listAll({ fieldSelector: `metadata.name=${CA_BUNDLE_CONFIG_MAP.name}` });
   for (const map of rootCaMaps) if (!isCurrent(map.data?.[CA_KEY])) await rewrite(map, { [CA_KEY]: bundles.ca });
 
@@ -75,7 +80,7 @@ export async function publishBundles(client: RestClient, { phase, next }: Rotati
   const authenticationMap = await mapsIn(client, SYSTEM_NAMESPACE).get("extension-apiserver-authentication").catch(ignoreNotFound);
   if (
     authenticationMap &&
-    !(isCurrent(authenticationMap.data?.[clientCa]) && isCurrent(authenticationMap.data?.[proxyCa], next["front-proxy-ca"]))
+    !(isCurrent(authenticationMap.data?.[clientCa]) && isCurrent(authenticationMap.data?.[proxyCa], newKeyHashes["front-proxy-ca"]))
   )
     await rewrite(authenticationMap, { [clientCa]: bundles.ca, [proxyCa]: bundles.frontProxyCa });
 
@@ -92,7 +97,7 @@ export async function publishBundles(client: RestClient, { phase, next }: Rotati
       .catch(ignoreNotFound);
   // A Secret that was recreated during the rotation contains both CAs, which is sufficient.
   const isMissingNewCa = ({ data }: Secret): boolean =>
-    !readBundle(fromBase64(data?.[CA_KEY])).some((entry) => publicKeyHash(entry) === next.ca);
+    !readBundle(fromBase64(data?.[CA_KEY])).some((entry) => publicKeyHash(entry) === newKeyHashes.ca);
   return outdated.filter((secret) => secret.immutable && isMissingNewCa(secret)).map(immutableSecretProblem);
 }
 

@@ -39,7 +39,7 @@ import { buildNodeArguments, isDiskFull, readServiceProcesses, recordProcess, su
 export async function serveMachine(dataDir: string, log: Log): Promise<never> {
   const { service } = readServiceProcesses(dataDir);
   if (service !== undefined)
-    throw new OperationError("locked", `process ${service.pid} serves ${dataDir}`, { fix: "systemctl status trimast" });
+    throw new OperationError("locked", `process ${service.pid} already serves ${dataDir}`, { fix: "systemctl status trimast" });
   const machine = readReadyMachine(dataDir);
   recordProcess(dataDir, "service", process.pid);
   if (machine.node !== undefined && isDiskFull(dataDir) && !(await isMasterNeeded(dataDir, machine)))
@@ -69,6 +69,7 @@ async function isMasterNeeded(dataDir: string, machine: MachineFile): Promise<bo
   if (machine.role !== "master") return false;
   const { spec } = await readLocalMaster(dataDir, machine);
   const { createStatusFetcher } = await import("../observe/remote/index.js");
+  // The fetcher expects the contents of cluster.json. Only `spec` matters here, so the other fields are placeholders.
   const fetchStatus = createStatusFetcher(dataDir, { formatVersion: 1, spec, origin: "", masters: [] });
   const urls = spec.masters.flatMap(({ name, advertiseClientUrls }) => (name === machine.name ? [] : advertiseClientUrls.slice(0, 1)));
   const statuses = await Promise.all(urls.map((url) => fetchStatus(url)));
@@ -76,14 +77,15 @@ async function isMasterNeeded(dataDir: string, machine: MachineFile): Promise<bo
 }
 
 /**
- * Runs only the node, which can free disk space by evicting pods and deleting volumes through the other masters. Once
- * there is space, the process exits and is restarted normally, because the node could not probe its file system's
- * features on a full disk. Returns immediately if running the node would not help.
+ * Runs the node without the master. The node can free disk space by evicting pods and deleting volumes through the other masters.
+ * Once there is space and at least `minWaitMs` has passed, this process exits, so that the service manager restarts it. The
+ * restart is needed because the node probes its file system's features at startup, which fails on a full disk. Returns
+ * immediately if running the node would not help.
  */
 async function runNodeUntilDiskHasSpace(dataDir: string, storedMachine: MachineFile, log: Log, minWaitMs: number): Promise<void> {
   const spec = storedMachine.role === "master" ? (await readLocalMaster(dataDir, storedMachine)).spec : undefined;
   if (storedMachine.node === undefined || spec?.masters.length === 1 || isRemovedMaster(dataDir, storedMachine.name)) return;
-  log.warn("the disk is full: only the node runs until there is room", {
+  log.warn("the disk is full: only the node runs until space is freed", {
     dataDir,
     fix: "delete the pod and the PVC that filled it, or other files",
   });
@@ -99,7 +101,7 @@ async function runNodeUntilDiskHasSpace(dataDir: string, storedMachine: MachineF
 function readReadyMachine(dataDir: string): MachineFile {
   const machine = readMachineFile(dataDir);
   if (machine?.phase.kind === "ready") return machine;
-  // `advise` returns the fix for a problem in a kind of cluster, here one that was created with `trimast init`.
+  // `advise("memberLost", "init")` returns the instructions for replacing a lost member of a cluster created with `trimast init`.
   const { what, fix } = findUnfinishedSetup(dataDir) ?? {
     what: `${dataDir} is not the data directory of trimast init or join`,
     fix: `trimast init, or ${advise("memberLost", "init")}`,
@@ -115,7 +117,7 @@ function watchMachineAddress(dataDir: string, storedMachine: MachineFile, log: L
   const machine = withCurrentAddress(storedMachine, front);
   if (machine !== storedMachine) {
     writeMachineFile(dataDir, machine);
-    log.warn("the machine has another address", { from: storedMachine.address, to: machine.address });
+    log.warn("the machine's address has changed since the last start", { from: storedMachine.address, to: machine.address });
   }
   const addressTimer = setInterval(() => {
     if (withCurrentAddress(machine, front) === machine) return;
@@ -127,6 +129,7 @@ function watchMachineAddress(dataDir: string, storedMachine: MachineFile, log: L
 }
 
 async function serveMaster(dataDir: string, storedMachine: MachineFile, log: Log): Promise<void> {
+  // `front` is the URL of the cluster's virtual IP, if it has one.
   const { front } = (await readLocalMaster(dataDir, storedMachine)).spec;
   const machine = watchMachineAddress(dataDir, storedMachine, log, front);
   const localMaster = await readLocalMaster(dataDir, machine);
@@ -143,6 +146,7 @@ async function serveMaster(dataDir: string, storedMachine: MachineFile, log: Log
   recordSpec(dataDir, spec);
   const socket = controlSocketPath(dataDir, name);
   const onControlSocketReady = (): void => {
+    // Record this master's process in cluster.json. `refOf` adds the start time to the pid, because pids are reused.
     updateClusterFile(dataDir, (file) => file && withMaster(file, { ...refOf(process.pid), name, socket }));
     if (machine.node !== undefined) void superviseNode(dataDir, () => buildNodeArguments(dataDir, machine, spec), log);
   };
@@ -153,7 +157,7 @@ async function serveMaster(dataDir: string, storedMachine: MachineFile, log: Log
       name,
       ...paths,
       initialState: "existing",
-      // The member's identity comes from its data, not from the configuration.
+      // Take the member ID and the cluster ID from the data directory, instead of deriving them from the configuration.
       dataDecides: true,
       service: "serve",
       checkNextStart: () => checkCanRestart(dataDir, machine),

@@ -55,10 +55,11 @@ async function runNodeWithRestarts(dataDir: string, getArgs: () => readonly stri
   // Wait for the node process of the previous service instance to exit.
   while (readServiceProcesses(dataDir).node !== undefined) await sleep(NODE_RESTART_MS_MIN / 10);
   // `trimast restart` requests a restart through the Node object, and only a worker may act on that. Otherwise anyone
-  // who may patch Nodes could restart the masters and break the quorum.
+  // who may patch Nodes could restart the masters and break the quorum. WORKER_VARIABLE tells the node that it runs on a worker.
   const env = { ...process.env, [WORKER_VARIABLE]: readMachineFile(dataDir)?.role === "worker" ? "1" : undefined };
   for (let backoffMs = NODE_RESTART_MS_MIN; ; ) {
     const startedAtMs = performance.now();
+    // `bundled` returns the path of a program in this package.
     const child = startChild(process.execPath, [bundled("trimast.js"), ...getArgs()], {
       env,
       stdio: ["ignore", "inherit", "inherit", "ipc"],

@@ -28,6 +28,7 @@ export function readServiceProcesses(dataDir: string): ServiceProcesses {
   }
 }
 
+/** Adds a process to the PID file. `refOf` adds its start time, where available, to detect that a PID has been reused. */
 export function recordProcess(dataDir: string, role: keyof ServiceProcesses, pid: number): void {
   mkdirSync(dirname(pidFilePath(dataDir)), { recursive: true, mode: CLUSTER_LIMITS.DIRECTORY_MODE });
   const text = JSON.stringify({ ...readServiceProcesses(dataDir), [role]: refOf(pid) });
@@ -44,8 +45,8 @@ export function recordProcess(dataDir: string, role: keyof ServiceProcesses, pid
 }
 
 /**
- * Stops the master and the node; containers keep running. The caller must first take machine.json out of the phase
- * `ready`, or a service manager other than systemd would restart the service.
+ * Stops the service, including its master (control plane) and its node. Containers keep running. The caller must first set `phase` in
+ * machine.json to a value other than "ready". Otherwise a service manager other than systemd would bring the service back up.
  */
 export async function stopService(dataDir: string): Promise<void> {
   await stopUnit(dataDir);

@@ -42,6 +42,7 @@ const quote = (word: string): string => (/^[\w/.=@-]+$/.test(word) ? word : JSON
 
 export function renderUnit({ dataDir, node, program, stayDownCode }: UnitOptions): string {
   const directory = resolve(dataDir);
+  // ENGINE_FLAGS are options for Node.js and V8. MACHINE_DIRECTORY is the default data directory, so it needs no flag.
   const command = [node, ...ENGINE_FLAGS, program, "serve", ...(directory === MACHINE_DIRECTORY ? [] : ["--data-dir", directory])];
   const environment = Object.entries(MASTER_ENVIRONMENT).map(([name, value]) => `${name}=${value}`);
   return `${unitHeader(dataDir)}

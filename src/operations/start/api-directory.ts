@@ -15,8 +15,9 @@ export function validateApiDirectory(dataDir: string): void {
 
 /** Returns a function that creates or renews the certificates of a standalone API server. `server` is its URL. */
 export function apiCertificateSource(dataDir: string, spec: ClusterSpec | undefined, server: string): () => Pki {
-  // Masters in the same directory share this certificate, so a renewal must keep their SANs.
+  // The data directory may belong to a cluster whose masters (control-plane processes) also run on this machine. They use the same
+  // serving certificate, so a renewal must keep their host names and IP addresses as SANs.
   const masters = spec?.masters.filter(({ name }) => existsSync(masterDirectory(dataDir, name)));
-  const ips = spec === undefined ? [] : apiNames(dataDir, spec, masters);
-  return () => ensurePki(dataDir, { server, ips });
+  const sans = spec === undefined ? [] : apiNames(dataDir, spec, masters);
+  return () => ensurePki(dataDir, { server, ips: sans });
 }

@@ -7,8 +7,9 @@ import { OperationError } from "../base/index.js";
  * stand in for it.
  */
 function referencedFiles(spec: ClusterSpec): readonly unknown[] {
-  // `loops`, the list of controllers and schedulers to run, is undefined if the cluster runs only the store.
-  const apiFiles = spec.loops === undefined ? [] : listReferencedFiles(spec).filter((file) => file !== spec.schedulerConfig);
+  // `loops`, the list of controllers and schedulers to run, is undefined if the cluster has no Kubernetes API.
+  const isStoreOnly = spec.loops === undefined;
+  const apiFiles = isStoreOnly ? [] : listReferencedFiles(spec).filter((file) => file !== spec.schedulerConfig);
   return [
     ...apiFiles,
     ...spec.masters.flatMap(({ tls }) => [tls?.client, tls?.peer]).filter((tlsSettings) => tlsSettings?.kind === "files"),

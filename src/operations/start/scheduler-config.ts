@@ -14,8 +14,8 @@ export async function syncSchedulerConfigCopy(dataDir: string, spec: ClusterSpec
   const copy = schedulerCopyPath(dataDir);
   if (file === undefined || file === copy) return spec;
   if (existsSync(file)) {
-    // Never copy an invalid file, because copies are parsed leniently, which would hide the error. The master reports
-    // it at startup.
+    // Never copy an invalid file. The copy is parsed leniently, for compatibility with version 0.2.0, which could hide the error.
+    // The master reports the error when it reads the original at startup.
     const isValid = await readSchedulerWarnings(file).then(
       () => true,
       () => false,
@@ -37,7 +37,8 @@ export async function readSchedulerWarnings(path: string | undefined): Promise<r
   if (path === undefined) return [];
   const { readSchedulerConfig } = await import("../../master/loops/index.js");
   try {
-    return readSchedulerConfig(path).notes ?? [];
+    const { notes: warnings } = readSchedulerConfig(path);
+    return warnings ?? [];
   } catch (error) {
     throw new OperationError("wrongSettings", (error as Error).message);
   }

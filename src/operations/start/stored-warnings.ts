@@ -18,8 +18,9 @@ export async function storedSettingsWarnings(cluster: Cluster): Promise<readonly
 }
 
 /**
- * Returns warnings about stages, a user's rules for how pods behave on simulated nodes. Stage files from older versions
- * lack `isStrict`, and are parsed leniently.
+ * Returns warnings about stage files, in which a user defines how pods behave on simulated nodes. Each entry of
+ * `addedNodes` is a group of nodes with its own stage files. Files that older versions stored have no `isStrict` flag, and
+ * are parsed leniently. Each warning starts with the group's nodes, such as "node-1 to node-3".
  */
 async function stagesWarnings({ addedNodes = [] }: Cluster): Promise<readonly string[]> {
   const groups = addedNodes.filter(({ stages }) => stages.some((file) => !file.isStrict));

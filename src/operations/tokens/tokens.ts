@@ -61,7 +61,7 @@ export interface TokenOptions {
   readonly ttlMs: number | undefined;
 }
 
-/** Creates a token for `trimast join`, and returns it with the URL of the API that it is for. */
+/** Creates a token for `trimast join`. In the result, `invitation` has the token and the join command, and `server` is the API's URL. */
 export async function createToken(
   { dataDir, ttlMs }: TokenOptions,
   role: JoinCommand["role"],
@@ -69,7 +69,7 @@ export async function createToken(
   const { spec } = requireClusterFile(dataDir);
   if (role === "master") checkMastersCanJoin(dataDir, deriveMasterSettings(spec));
   const clientOptions = await findAdminClientOptions(dataDir);
-  // If the API server listens on loopback, other machines must use the cluster's shared address (`spec.front`).
+  // If the API server listens on loopback, other machines must use the URL of the load balancer in front of it (`spec.front`).
   const server = (isLoopback(hostOf(clientOptions.server)) ? spec.front : undefined) ?? clientOptions.server;
   return { invitation: await createJoinCommand(dataDir, { ...clientOptions, server }, role, ttlMs), server };
 }

@@ -21,7 +21,10 @@ export interface UninstallOptions {
   /** Removes only the service and the pods. */
   readonly keepData: boolean;
   readonly confirm: (plan: UninstallPlan) => Promise<boolean>;
-  /** Deletes the data directory's files, like `trimast reset`. `lastFile` is deleted after all others. */
+  /**
+   * Deletes the data directory's files, like `trimast reset`. `names` lists the masters whose folders are in the directory.
+   * `lastFile` is deleted after all other files.
+   */
   readonly deleteFiles: (deletion: { readonly names: readonly string[]; readonly lastFile: string }) => Promise<void>;
 }
 
@@ -36,10 +39,12 @@ export interface UninstallPlan {
   readonly data: readonly StoredData[];
 }
 
+/** Reports that the systemd unit has been removed. */
 export type UninstallEvent = { readonly kind: "unitRemoved" };
 
 export type UninstallResult =
   | { readonly kind: "declined" }
+  /** Neither `init` nor `join` has set up the directory. `hadUnit` is true if a systemd unit existed anyway and was removed. */
   | { readonly kind: "noMachine"; readonly hadUnit: boolean }
   | { readonly kind: "dataKept"; readonly name: string }
   /** `mayBeListed` is true if the cluster may still list the machine as a member or a node. */

@@ -30,6 +30,7 @@ export interface UpgradeOptions {
 export async function raiseClusterVersion({ members, timeoutMs, confirm, report }: UpgradeOptions): Promise<Versions | "declined"> {
   const { member, versions } = await findRespondingMember(members, timeoutMs ?? REQUEST_TIMEOUT_MS);
   if (versions.clusterVersion >= versions.newestVersion) return versions;
+  // `blockers` names the members that run an older release or are not reachable.
   if (versions.blockers.length > 0)
     throw upgradeBlockedError(`not running this release, or not reachable: ${versions.blockers.join(", ")}`);
   if (!(await confirm())) return "declined";

@@ -2,8 +2,8 @@
 // their types and constructors.
 
 /**
- * "sound" means intact, "unsound" damaged, and "unknown" that it could not be determined. These values appear in the
- * JSON output.
+ * The result of a check, as it appears in the JSON output: "sound" if the data is OK, "unsound" if it is damaged, and "unknown" if the
+ * check was inconclusive.
  */
 export type Verdict = "sound" | "unsound" | "unknown";
 
@@ -12,14 +12,18 @@ export interface Check {
   /** A member's name, an endpoint, or "cluster". */
   readonly subject: string;
   /**
-   * The component that was checked. "record" is the stored Raft term and vote, "log" the WAL, "state" the backend, and
-   * "start" a prediction of the next startup.
+   * The component that was checked. These values need an explanation:
+   * - "record": the stored Raft term and vote.
+   * - "log": the WAL.
+   * - "state": the backend, which holds the applied key-value data.
+   * - "start": a prediction of whether the member's next startup will succeed.
    */
   readonly part: "directory" | "record" | "log" | "state" | "repair" | "start" | "status" | "alarm" | "data" | "configuration" | "keys";
   readonly verdict: Verdict;
   readonly detail: string;
   readonly fix?: string;
 }
+/** A check that has not been assigned to a subject yet. `checksFor` does that. */
 export type Finding = Omit<Check, "subject">;
 
 export const CLUSTER_SUBJECT = "cluster";

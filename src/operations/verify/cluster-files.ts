@@ -30,14 +30,9 @@ export function inspectClusterFile(dataDir: string): { readonly file?: ClusterFi
     if (file === undefined) return {};
     // `readClusterFile` rebuilds a damaged or missing file in memory, so compare its result with the text on disk.
     if (matchesStoredText(file, text, dataDir)) return { file, finding: okFinding("configuration", `${path} is intact`) };
-    return {
-      file,
-      finding: damagedFinding(
-        "configuration",
-        `${path} is missing or damaged`,
-        `${advise("stopped", detectClusterKind(dataDir))}; it is rewritten at startup`,
-      ),
-    };
+    // The advice for a stopped cluster says how to start it, for example "trimast up".
+    const howToStart = advise("stopped", detectClusterKind(dataDir));
+    return { file, finding: damagedFinding("configuration", `${path} is missing or damaged`, `${howToStart}; it is rewritten at startup`) };
   } catch (error) {
     if (error instanceof ClusterFileTooNew)
       return { finding: unknownFinding("configuration", error.message, "use the Trimast version that wrote it") };
@@ -47,7 +42,8 @@ export function inspectClusterFile(dataDir: string): { readonly file?: ClusterFi
 }
 
 function matchesStoredText(file: ClusterFile, text: string | undefined, dataDir: string): boolean {
-  // In a copied data directory, `readClusterFile` drops the processes of the original directory, so do the same here.
+  // cluster.json also records the cluster's processes. If the data directory is a copy, `readClusterFile` drops those records,
+  // because they belong to the original directory. Drop them here too before comparing.
   const stored = tryParse(() => withoutOriginalProcesses(JSON.parse(text ?? "") as ClusterFile, dataDir));
   return JSON.stringify(stored) === JSON.stringify(file);
 }
@@ -62,6 +58,7 @@ function tryParse<T>(parse: () => T): T | undefined {
 
 /** These keys cannot be regenerated, because that would invalidate everything that they have signed. */
 const IRREPLACEABLE_KEY_FILES = /^(ca|etcd-ca|front-proxy-ca|sa)\.key$/;
+/** The advice refers to `trimast snapshot save FILE`, which saves the keys in a second file named FILE.cluster. */
 const adviceForKeyFile = (name: string): string =>
   IRREPLACEABLE_KEY_FILES.test(name)
     ? "put it back from a backup: snapshot save writes the keys to FILE.cluster"

@@ -1,12 +1,16 @@
 import { buildAdvice, type DiskContents, type MemberScan, planStartup, type StartupPlan } from "../../store/etcd/member/index.js";
 import { damagedFinding, type Finding, okFinding, unknownFinding } from "./checks.js";
 
-/**
- * This is the part of `trimast verify` that reports on a stopped member's directory. Its input, a `MemberScan`, is the
- * result of reading the WAL, the backend ("state") and the two stored copies of the Raft term and vote ("promise
- * record"). `planStartup` predicts what the next startup would do with them. The findings state what is damaged, and
- * whether startup would repair it or fail.
- */
+// This is the part of `trimast verify` that reports on a stopped member's directory. Its input, a `MemberScan`, is the result of
+// reading the three components of that directory:
+//
+//   "record"  The promise record, which holds the Raft hard state (term and vote). It is stored in two copies.
+//   "log"     The Raft log, which is stored in the WAL.
+//   "state"   The state machine's key-value data.
+//
+// There is one finding for each component, under the name above. A fourth finding, "start", says whether the next startup would
+// load the data, repair it or fail, as predicted by `planStartup`. Its plan is to "bootstrap" an empty directory, to "resume"
+// from the existing data, or to "refuse" to start, with a reason code in `refusal`.
 
 /** The member that a suggested fix refers to: its name, its ID and its peer URLs. */
 export type AdviceTarget = Parameters<typeof buildAdvice>[1];
@@ -14,66 +18,72 @@ type ResumePlan = Extract<StartupPlan, { kind: "resume" }>;
 
 export interface DescribeOptions {
   readonly member: AdviceTarget;
-  /** True if the configuration of the next startup is known. It is unknown for `trimast etcd`, whose flags are not stored. */
+  /** True if the flags of the next startup are known. They are unknown for `trimast etcd`, which does not store them. */
   readonly isConfigured: boolean;
-  /** True if the WAL is in a separate directory (--wal-dir). */
+  /** True if the log is in a separate directory (--wal-dir), which may be on another disk. */
   readonly hasLogDisk?: boolean;
 }
 
-export function describeMemberScan(scan: MemberScan, { member, isConfigured, hasLogDisk }: DescribeOptions): readonly Finding[] {
+export function describeMemberScan(scan: MemberScan, options: DescribeOptions): readonly Finding[] {
+  const { member, isConfigured: areFlagsKnown, hasLogDisk: hasSeparateLogDir } = options;
   const { onDisk } = scan;
-  const plan = planStartup(isConfigured ? onDisk : withFlags(onDisk, { hasConfiguredPeers: true }));
+  const plan = planStartup(areFlagsKnown ? onDisk : withFlags(onDisk, { hasConfiguredPeers: true }));
   if (plan.kind === "bootstrap") return [noDataFinding(member)];
   const componentFindings = [termAndVoteFinding(scan), walFinding(onDisk, plan), backendFinding(scan, plan)];
-  if (hasLogDisk && onDisk.log.kind === "absent")
+  // The log's disk may simply not be mounted, so the member would not replace the missing log by itself.
+  if (hasSeparateLogDir && onDisk.log.kind === "absent")
     return [
       ...componentFindings,
       nextStartupFinding({ kind: "refuse", refusal: "logAbsent", why: "the log is missing" }, member, componentFindings),
     ];
   const start = nextStartupFinding(plan, member, componentFindings);
-  if (isConfigured) return [...componentFindings, start];
+  if (areFlagsKnown) return [...componentFindings, start];
+  // `start` assumed that --initial-cluster lists other members. Check whether the prediction changes if it does not.
   const startWithoutPeers = nextStartupFinding(planStartup(withFlags(onDisk, { hasConfiguredPeers: false })), member, componentFindings);
   if (startWithoutPeers.detail === start.detail) return [...componentFindings, start];
-  const detail = `depends on the flags. With other members in --initial-cluster, ${start.detail}; without, ${startWithoutPeers.detail}`;
-  return [
-    ...componentFindings,
-    unknownFinding("start", detail, `with other members: ${start.fix ?? "nothing"}. Without: ${startWithoutPeers.fix ?? "nothing"}`),
-  ];
+  const detail = `depends on the flags. If --initial-cluster lists other members, ${start.detail}. Otherwise, ${startWithoutPeers.detail}`;
+  const noFix = "no action is needed";
+  const fix = `if the cluster has other members: ${start.fix ?? noFix}. Otherwise: ${startWithoutPeers.fix ?? noFix}`;
+  return [...componentFindings, unknownFinding("start", detail, fix)];
 }
 
-/** Fills in what the unknown flags would determine. It assumes that they list the members that bootstrapped the cluster. */
+/**
+ * Completes the input of `planStartup` when the member's flags are unknown. The caller chooses whether --initial-cluster lists other
+ * members. If the cluster's initial members are not stored on disk, that flag is also assumed to list them correctly.
+ */
 const withFlags = (onDisk: DiskContents, flags: Pick<DiskContents, "hasConfiguredPeers">): DiskContents => ({
   ...onDisk,
   ...flags,
   initialMembersSource: onDisk.initialMembersSource === "unknown" ? "configured" : onDisk.initialMembersSource,
 });
 
-/** The advice is the same as for an outdated copy of the directory ("oldCopy"). */
+/**
+ * Reports an empty directory. If the member has run before, it has forgotten its votes and entries, just as if its directory had
+ * been replaced with an old copy. It therefore gets the advice for that case.
+ */
 export const noDataFinding = (member: AdviceTarget): Finding =>
   damagedFinding("directory", "holds no data", `if ${member.name} has never run, start it. Otherwise: ${buildAdvice("oldCopy", member)}`);
 
 function termAndVoteFinding({ hardStateCopies }: MemberScan): Finding {
-  if (hardStateCopies.record === "absent")
-    return okFinding("record", "none yet, which is normal after a restore or with a version before 0.4.0");
-  if (hardStateCopies.record === "damaged") return damagedFinding("record", "no copy of the promise record (term and vote) is readable");
-  // `unsound` lists the files that are missing or damaged.
-  if (hardStateCopies.unsound.length > 0)
-    return damagedFinding("record", `${hardStateCopies.unsound.join()} is missing or damaged; the other copy is intact`);
-  return okFinding("record", `both copies are intact, term ${hardStateCopies.record.term}`);
+  const { record, unsound: badFiles } = hardStateCopies;
+  if (record === "absent") return okFinding("record", "none yet, which is normal after a restore or with a version before 0.4.0");
+  if (record === "damaged") return damagedFinding("record", "no copy of the promise record (term and vote) is readable");
+  if (badFiles.length > 0) return damagedFinding("record", `${badFiles.join()} is missing or damaged; the other copy is intact`);
+  return okFinding("record", `both copies are intact, term ${record.term}`);
 }
 
 function walFinding({ log }: DiskContents, plan: StartupPlan): Finding {
   if (log.kind === "absent") return damagedFinding("log", "the log is missing");
   if (log.kind === "damaged") return damagedFinding("log", log.why);
   if (plan.kind === "refuse") {
-    // "onlyLogLost" means that no other member has the missing entries. "votesUnknown" means that the member could vote
-    // twice in a term, because either its WAL or its stored term and vote is damaged.
+    // "onlyLogLost" means that the cluster's only copy of some entries is lost. "votesUnknown" means that the member could vote
+    // twice in a term, because either its log or its promise record is damaged.
     const isMissingEntries = plan.refusal === "onlyLogLost" || plan.refusal === "votesUnknown";
-    // If startup would fail because of the term and vote, that is reported in their own finding.
+    // If startup would fail because of the promise record, the "record" finding reports that instead.
     if (isMissingEntries && !plan.why.includes("promise record")) return damagedFinding("log", plan.why);
   }
-  // `floor` is set if the end of the WAL may have been lost, and `isProven` if the lost entries are known to have been
-  // acknowledged.
+  // `floor` is the log position that the member must reach again. It is set only if the end of the log may have been lost.
+  // `isProven` means that the lost entries are known to have been acknowledged.
   if (plan.kind === "resume" && plan.floor?.isProven)
     return damagedFinding("log", `acknowledged entries are missing: ${describeLogLoss(plan)}`);
   if (plan.kind === "resume" && plan.floor !== undefined)
@@ -87,13 +97,13 @@ function walFinding({ log }: DiskContents, plan: StartupPlan): Finding {
   return okFinding("log", `all checksums match, up to index ${last?.index ?? 0}`);
 }
 const describeLogLoss = ({ logDamage }: ResumePlan): string =>
-  logDamage ?? "an earlier start found that, and the member has not caught up since";
+  logDamage ?? "this was detected during an earlier startup, and the member has not caught up since";
 
 function backendFinding({ onDisk: { state: stateStatus }, state }: MemberScan, plan: StartupPlan): Finding {
   if (stateStatus.kind === "damaged") return damagedFinding("state", stateStatus.why);
   if (stateStatus.kind === "empty" || state === undefined) return damagedFinding("state", "the stored state is missing");
   if (plan.kind === "resume" && plan.stateDamage !== undefined) return damagedFinding("state", plan.stateDamage);
-  // "onlyStateLost" means that neither the WAL nor another member can replace the backend.
+  // "onlyStateLost" means that the cluster's only copy of the state is lost: neither the log nor another member can replace it.
   if (plan.kind === "refuse" && plan.refusal === "onlyStateLost") return damagedFinding("state", plan.why);
   const { mvcc, appliedIndex } = state;
   return okFinding("state", `all checksums match: ${mvcc.keyCount()} keys, revision ${mvcc.revision()}, index ${appliedIndex}`);
@@ -102,15 +112,17 @@ function backendFinding({ onDisk: { state: stateStatus }, state }: MemberScan, p
 function nextStartupFinding(plan: StartupPlan, member: AdviceTarget, componentFindings: readonly Finding[]): Finding {
   if (plan.kind === "bootstrap") return noDataFinding(member);
   if (plan.kind === "refuse") return damagedFinding("start", `the next startup will fail: ${plan.why}`, buildAdvice(plan.refusal, member));
+  // A finding's verdict is "sound" (from `okFinding`), "unsound" (from `damagedFinding`) or "unknown".
   const isRecordRewritten = componentFindings.some(({ part, verdict }) => part === "record" && verdict !== "sound");
   const repairs = [...(isRecordRewritten ? ["rewrites the promise record"] : []), ...describeRepairs(plan)];
-  if (repairs.length === 0) return okFinding("start", "the next start loads this data as it is");
-  const detail = `the next start ${repairs.join(", and ")}`;
+  if (repairs.length === 0) return okFinding("start", "the next startup loads this data without repairs");
+  const detail = `the next startup ${repairs.join(", and ")}`;
   const needsPeers = plan.hasPeers && (plan.state === "snapshot" || plan.floor !== undefined);
   const fix = needsPeers ? `start ${member.name} while the other members run` : `start ${member.name}`;
   return componentFindings.some(({ verdict }) => verdict === "unsound") ? damagedFinding("start", detail, fix) : okFinding("start", detail);
 }
 
+/** Describes the repair for each way in which a startup can obtain its state. */
 const STATE_REPAIRS = {
   load: [],
   replay: ["rebuilds the state from the log"],

@@ -8,6 +8,7 @@ import { type Backend, withBackendCopy } from "../../store/backend/index.js";
 
 /** Wraps a disk so that all writes fail, because the startup code may try to repair what it reads. */
 export function readOnlyDisk(disk: Disk): Disk {
+  // The error message has the form "EROFS: verify does not write to PATH".
   const rejectWrite = (path: string): Promise<never> => Promise.reject(new DiskError("EROFS", path, "verify does not write to"));
   return {
     open: (path, mode) => (mode === "read" ? disk.open(path, mode) : rejectWrite(path)),

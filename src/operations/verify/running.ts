@@ -14,8 +14,11 @@ import type { Replica } from "./compare.js";
 import { alarmFinding } from "./findings.js";
 import { memberNameById } from "./stopped.js";
 
-// This is the part of `trimast verify` that checks running members through the etcd API: their status, their membership
-// and their alarms. It also prepares their hashes for comparison.
+// This is the part of `trimast verify` that checks running members through the etcd API: their status, their membership and their alarms.
+// It also prepares the comparison of their KV hashes.
+//
+// A `Finding` is the result of examining one aspect, such as "status". `checksFor` attaches it to a subject (a member's name, or the whole
+// cluster), which makes it a `Check`: one line of the report.
 
 export interface ConnectOptions {
   /** Connects to one member at the given URLs. The caller closes the client. */
@@ -26,13 +29,13 @@ export interface ConnectOptions {
 
 type Status = WithHeader<StatusResult>;
 interface SuccessfulProbe {
-  readonly kind: "answering";
+  readonly kind: "responding";
   readonly urls: readonly string[];
   readonly api: RemoteEtcd;
   readonly status: Status;
 }
 /** The result of requesting the status from an endpoint. */
-type ProbeResult = SuccessfulProbe | { readonly kind: "silent"; readonly urls: readonly string[]; readonly error: unknown };
+type ProbeResult = SuccessfulProbe | { readonly kind: "unreachable"; readonly urls: readonly string[]; readonly error: unknown };
 export interface RunningMember extends SuccessfulProbe {
   readonly name: string;
 }
@@ -42,7 +45,7 @@ export interface RunningCluster {
   /** The cluster's member list, or undefined if no member returned one. */
   readonly members: readonly Member[] | undefined;
   readonly clusterId: bigint | undefined;
-  /** The members whose data can be compared, which excludes those under repair. */
+  /** The members whose data can be compared. This excludes members that are still fetching lost or damaged data from their peers. */
   readonly comparable: readonly RunningMember[];
 }
 
@@ -51,14 +54,14 @@ const HASH_TIMEOUT_MS_MIN = 120_000;
 const CATCH_UP_POLL_MS = 50;
 const deadlineIn = (ms: number): CallContext => ({ deadlineMonotonicMs: performance.now() + ms });
 const byName = (a: Member, b: Member): number => a.name.localeCompare(b.name);
-const isResponding = (probe: ProbeResult): probe is SuccessfulProbe => probe.kind === "answering";
+const isResponding = (probe: ProbeResult): probe is SuccessfulProbe => probe.kind === "responding";
 
-async function contact(urls: readonly string[], connectOptions: ConnectOptions): Promise<ProbeResult> {
+async function probeStatus(urls: readonly string[], connectOptions: ConnectOptions): Promise<ProbeResult> {
   try {
     const api = connectOptions.connect(urls);
-    return { kind: "answering", urls, api, status: await api.status(deadlineIn(connectOptions.timeoutMs)) };
+    return { kind: "responding", urls, api, status: await api.status(deadlineIn(connectOptions.timeoutMs)) };
   } catch (error) {
-    return { kind: "silent", urls, error };
+    return { kind: "unreachable", urls, error };
   }
 }
 
@@ -68,32 +71,38 @@ export async function inspectRunning(
   connectOptions: ConnectOptions,
   isStopped: (member: Member) => boolean,
 ): Promise<RunningCluster> {
-  const initialProbes = await Promise.all(endpoints.map(async ({ name, url }) => ({ ...(await contact([url], connectOptions)), name })));
-  const responding = initialProbes.flatMap((entry) => (entry.kind === "answering" ? [entry] : []));
-  const unreachableChecks = (isListed: (url: string) => boolean): readonly Check[] =>
+  const initialProbes = await Promise.all(
+    endpoints.map(async ({ name, url }) => ({ ...(await probeStatus([url], connectOptions)), name })),
+  );
+  const responding = initialProbes.flatMap((entry) => (entry.kind === "responding" ? [entry] : []));
+  // Reports the endpoints that did not respond. Those that belong to a known member are skipped, because `inspectMember` reports them.
+  const unreachableChecks = (isMemberUrl: (url: string) => boolean): readonly Check[] =>
     initialProbes.flatMap((entry) =>
-      entry.kind === "silent" && !entry.urls.some(isListed) ? checksFor(entry.name, noResponseFinding(entry.urls, entry.error)) : [],
+      entry.kind === "unreachable" && !entry.urls.some(isMemberUrl)
+        ? checksFor(entry.name, noResponseFinding(entry.urls, entry.error))
+        : [],
     );
-  const withoutMemberList = (...checks: readonly Check[]): RunningCluster => ({
+  // Builds the result for the cases in which the member list is unavailable, so that no individual member can be inspected.
+  const resultWithoutMembers = (...checks: readonly Check[]): RunningCluster => ({
     checks: [...unreachableChecks(() => false), ...checks],
     members: undefined,
     clusterId: undefined,
     comparable: [],
   });
   const clusterId = responding[0]?.status.header.clusterId;
-  if (clusterId === undefined) return withoutMemberList();
+  if (clusterId === undefined) return resultWithoutMembers();
   if (responding.some(({ status }) => status.header.clusterId !== clusterId))
-    return withoutMemberList(...checksFor(CLUSTER_SUBJECT, severalClustersFinding(responding)));
+    return resultWithoutMembers(...checksFor(CLUSTER_SUBJECT, severalClustersFinding(responding)));
   const members = await listMembers(responding, connectOptions);
   if (members instanceof Error)
-    return withoutMemberList(
-      ...checksFor(CLUSTER_SUBJECT, unknownFinding("status", `no list of members: ${members.message}`, adviceForError(members))),
+    return resultWithoutMembers(
+      ...checksFor(CLUSTER_SUBJECT, unknownFinding("status", `cannot list the members: ${members.message}`, adviceForError(members))),
     );
   const inspected = await Promise.all(
     members
       .filter((m) => !isStopped(m))
       .sort(byName)
-      .map((m) => inspectMember(m, { initialContacts: initialProbes, connectOptions })),
+      .map((m) => inspectMember(m, initialProbes, connectOptions)),
   );
   const comparable = inspected.flatMap(({ running }) => running ?? []);
   const checks = [
@@ -110,8 +119,9 @@ export async function inspectRunning(
 const NOT_A_MEMBER_FINDING = damagedFinding(
   "status",
   "responds, but is not in the cluster's member list",
-  "stop it; add it again if it should be one",
+  "stop it. If it should be a member, add it to the cluster again",
 );
+/** The user may have given `endpoint` without a scheme, as in "10.0.0.1:2379". */
 const isSameUrl = (url: string, endpoint: string): boolean => url === endpoint || url.replace(/^\w+:\/\//, "") === endpoint;
 
 function severalClustersFinding(responding: readonly (SuccessfulProbe & { readonly name: string })[]): Finding {
@@ -119,23 +129,23 @@ function severalClustersFinding(responding: readonly (SuccessfulProbe & { readon
   return damagedFinding(
     "status",
     `these are members of different clusters: ${ids.join(", ")}`,
-    "stop those that do not belong, or leave them out",
+    "stop the members that do not belong to this cluster, or omit their endpoints",
   );
 }
 
 const AUTH_ERROR_CODES: ReadonlySet<string> = new Set(["userEmpty", "permissionDenied", "authFailed", "invalidAuthToken"]);
 const adviceForError = (error: unknown): string =>
   error instanceof EtcdError && AUTH_ERROR_CODES.has(error.code)
-    ? "verify as root of the store: --user root --password-file FILE"
-    : "start it, or see its log; then verify again. A member that waits for its state opens no client port";
-/** grpc-js appends this empty note to its messages. */
+    ? "authenticate as the store's root user: --user root --password-file FILE"
+    : "start the member or check its log, then verify again. A member does not open its client port while it waits for data from its peers";
+/** grpc-js appends "Resolution note:" to its error messages even if the note is empty. */
 const withoutEmptyNote = (message: string): string => message.replace(/\. Resolution note: $/, "");
 const noResponseFinding = (urls: readonly string[], error: unknown): Finding =>
   unknownFinding("status", `no status from ${urls.join(", ")}: ${withoutEmptyNote(errorMessage(error))}`, adviceForError(error));
 
-/** Reads the list from the most up-to-date member. The read is not linearizable, so it works without a quorum. */
+/** Reads the member list from the most up-to-date member. The read is not linearizable, so it works without a quorum. */
 async function listMembers(responding: readonly SuccessfulProbe[], { timeoutMs }: ConnectOptions): Promise<readonly Member[] | Error> {
-  let failure = new Error("no member has a state");
+  let failure = new Error("no member has loaded its data yet");
   for (const { api } of responding.toSorted((a, b) => b.status.raftAppliedIndex - a.status.raftAppliedIndex)) {
     try {
       const { members } = await api.memberList(deadlineIn(timeoutMs), { linearizable: false });
@@ -147,12 +157,11 @@ async function listMembers(responding: readonly SuccessfulProbe[], { timeoutMs }
   return failure;
 }
 
+/** Checks one member's status. The result includes `running` only if the member's data can be compared with that of the others. */
 async function inspectMember(
   member: Member,
-  {
-    initialContacts: initialProbes,
-    connectOptions,
-  }: { readonly initialContacts: readonly ProbeResult[]; readonly connectOptions: ConnectOptions },
+  initialProbes: readonly ProbeResult[],
+  connectOptions: ConnectOptions,
 ): Promise<{ readonly checks: readonly Check[]; readonly running?: RunningMember }> {
   const name = member.name || hexId(member.id);
   const withSingleFinding = (finding: Finding) => ({ checks: checksFor(name, finding) });
@@ -163,8 +172,8 @@ async function inspectMember(
   const probeByUrl = initialProbes.find((entry) =>
     member.clientUrls.every((clientUrl) => entry.urls.some((url) => isSameUrl(clientUrl, url))),
   );
-  const memberProbe = probeById ?? probeByUrl ?? (await contact(member.clientUrls, connectOptions));
-  if (memberProbe.kind === "silent") return withSingleFinding(noResponseFinding(memberProbe.urls, memberProbe.error));
+  const memberProbe = probeById ?? probeByUrl ?? (await probeStatus(member.clientUrls, connectOptions));
+  if (memberProbe.kind === "unreachable") return withSingleFinding(noResponseFinding(memberProbe.urls, memberProbe.error));
   if (memberProbe.status.header.memberId !== member.id)
     return withSingleFinding(wrongMemberFinding(memberProbe.urls, memberProbe.status.header.memberId));
   // Alarms are left out here, because `alarmChecks` reports them.
@@ -198,28 +207,34 @@ async function alarmChecks(
     api.alarm(deadlineIn(connectOptions.timeoutMs), request).then(
       ({ alarms }) =>
         alarms.flatMap(({ alarm, memberId }) => checksFor(CLUSTER_SUBJECT, alarmFinding(alarm, memberNameById(members, memberId)))),
-      (error: unknown) => checksFor(name, unknownFinding("alarm", `no list of alarms: ${errorMessage(error)}`, adviceForError(error))),
+      (error: unknown) => checksFor(name, unknownFinding("alarm", `cannot list the alarms: ${errorMessage(error)}`, adviceForError(error))),
     );
   const all = (await Promise.all(running.filter(({ status }) => !status.isLearner).map(fetchAlarms))).flat();
+  // Every voter returns the alarms of the whole cluster, so remove the duplicates.
   return all.filter((check, index) => all.findIndex((other) => other.subject === check.subject && other.detail === check.detail) === index);
 }
 
-/** Returns the running members' data at one common revision. A member that does not catch up in time is compared at the revision that it has. */
+/**
+ * Returns a `Replica` for each running member: a handle with which its data can be hashed at a revision that the members have in common.
+ * Lagging members get time to catch up. A member that does not catch up in time is compared at its own latest revision.
+ */
 export async function prepareReplicas(
   running: readonly RunningMember[],
   connectOptions: ConnectOptions,
 ): Promise<readonly Omit<Replica, "directory">[]> {
   // Waiting for index 0 only refreshes the status.
   const current = await Promise.all(running.map((member) => waitForIndex(member, 0, connectOptions)));
-  const newest = Math.max(0, ...current.map(({ status }) => status.raftAppliedIndex));
-  const hasCaughtUp = ({ status }: RunningMember): boolean => status.raftAppliedIndex >= newest;
-  const all = await Promise.all(current.map((member) => (hasCaughtUp(member) ? member : waitForIndex(member, newest, connectOptions))));
-  const common = Math.min(...all.filter(hasCaughtUp).map(({ status }) => status.header.revision));
+  const newestIndex = Math.max(0, ...current.map(({ status }) => status.raftAppliedIndex));
+  const hasCaughtUp = ({ status }: RunningMember): boolean => status.raftAppliedIndex >= newestIndex;
+  const all = await Promise.all(
+    current.map((member) => (hasCaughtUp(member) ? member : waitForIndex(member, newestIndex, connectOptions))),
+  );
+  const commonRevision = Math.min(...all.filter(hasCaughtUp).map(({ status }) => status.header.revision));
   return all.map(({ name, api, status: { header, raftAppliedIndex } }) => ({
     name,
     appliedIndex: raftAppliedIndex,
     revision: header.revision,
-    compareRevision: Math.min(common, header.revision),
+    compareRevision: Math.min(commonRevision, header.revision),
     hashAt: (revision) => fetchHash(api, revision, Math.max(connectOptions.timeoutMs, HASH_TIMEOUT_MS_MIN)),
   }));
 }

@@ -26,12 +26,16 @@ import { type AdviceTarget, alarmFinding, describeMemberScan, noDataFinding } fr
 import { type BackendCopies, modificationStamp, readOnlyDisk } from "./read-only.js";
 
 // This is the part of `trimast verify` that inspects the directory of a stopped member. It reads the WAL, the backend
-// and the stored Raft term and vote as startup would, but without writing.
+// and the stored Raft term and vote as startup would, but without writing. The backend is the LevelDB database with
+// the member's applied state. The results are findings, each of which names the part that was checked and may suggest a fix.
 
 export interface MemberDirectory {
   readonly name: string;
   readonly directory: string;
-  /** The member's configuration, or undefined if its directory is verified on its own, without cluster.json. */
+  /**
+   * The configuration of the cluster and of the master (control-plane process) that contains this member. It is undefined if
+   * the directory is verified on its own, without cluster.json.
+   */
   readonly configured?: { readonly cluster: ClusterSpec; readonly master: MasterSpec } | undefined;
 }
 
@@ -44,23 +48,30 @@ export interface StoppedMember {
   readonly name: string;
   readonly findings: readonly Finding[];
   readonly ids?: Ids;
-  /** Set only if the backend is intact. */
+  /** Set only if the backend is intact. `replica` is the member's key-value data, for comparing its hash with other members'. */
   readonly loaded?: { readonly replica: Replica; readonly members: readonly Member[] };
 }
 
 const WAL_DIRECTORY = "wal";
 type LoadedState = NonNullable<MemberScan["state"]>;
 
-/** Inspects a member's directory without modifying it. The resulting replica can be hashed until `copies` is closed. */
+/**
+ * Inspects a member's directory without modifying it. LevelDB writes even when it is only read, so the backend is opened as
+ * a temporary copy, which `copies` owns. The caller must keep `copies` open for as long as it uses `loaded.replica`.
+ */
 export async function inspectStopped(memberDir: MemberDirectory, copies: BackendCopies): Promise<StoppedMember> {
   const { name, directory } = memberDir;
   const stampBefore = await modificationStamp(directory);
   const inspected = await inspect(memberDir, copies).catch((error: unknown) => ({ name, findings: [failureFinding(error)] }));
   if ((await modificationStamp(directory)) === stampBefore) return inspected;
-  const fix = "stop the member that uses it, or ask it: trimast verify --endpoints URL";
+  const fix = "stop the member that uses this directory, or verify the running member: trimast verify --endpoints URL";
   return { name, findings: [unknownFinding("directory", `${directory} changed while it was read`, fix)] };
 }
 
+/**
+ * Converts an error of the inspection to a finding. `StartRefused` (starting would be unsafe) and `WrongDirectory` (the data
+ * belongs to another member or cluster) would also be thrown at startup.
+ */
 function failureFinding(error: unknown): Finding {
   if (error instanceof StartRefused) return damagedFinding("start", `the next startup will fail: ${error.refusal.what}`, error.refusal.fix);
   if (error instanceof WrongDirectory) return damagedFinding("start", `the next startup will fail: ${error.message}`);
@@ -83,6 +94,7 @@ async function inspect(memberDir: MemberDirectory, copies: BackendCopies): Promi
   await scan.wal?.close();
   const { state } = scan;
   const member = toAdviceTarget(memberDir, ids.id, state?.members.get(ids.id));
+  // `hasLogDisk` means that the WAL is configured to be outside the member's directory, usually on a separate disk.
   const findings = [
     ...describeMemberScan(scan, { member, isConfigured: configured !== undefined, hasLogDisk: hasSeparateWalDir(directory) }),
     ...(await unfinishedRepairFindings(disk)),
@@ -92,10 +104,14 @@ async function inspect(memberDir: MemberDirectory, copies: BackendCopies): Promi
   return { name: member.name, findings, ids, ...(loaded === undefined ? {} : { loaded }) };
 }
 
-/** The "promise record" is the stored Raft term and vote, which is kept in the files promise.1 and promise.2. */
-const UNKNOWN_MEMBER_DETAIL = "neither a promise record nor a log says which member this is";
-const UNKNOWN_MEMBER_FIX = "with other members: remove this one, move its directory away and add it again. Without: restore a snapshot";
+const UNKNOWN_MEMBER_DETAIL = "the member's ID cannot be read from the WAL or from the term and vote files (promise.1 and promise.2)";
+const UNKNOWN_MEMBER_FIX =
+  "if the cluster has other members, remove this member, move its directory away and add it again. Otherwise, restore a snapshot";
 
+/**
+ * Collects what a finding needs in order to suggest a fix for this member. `rejoinFix` explains how to add the member to its
+ * cluster again, and `forceFix` how to force a new cluster from it after the quorum is lost.
+ */
 function toAdviceTarget({ name, directory, configured }: MemberDirectory, id: MemberId, stored?: Member): AdviceTarget {
   const advertisePeerUrls = configured?.master.advertisePeerUrls ?? stored?.peerUrls ?? ["PEER-URL"];
   if (configured === undefined) return { id, name: stored?.name || name, advertisePeerUrls };
@@ -124,19 +140,20 @@ function configuredIds({ configured }: MemberDirectory): Ids | undefined {
 
 /**
  * Returns the IDs that startup would use. For a bootstrap member of a single-machine cluster they are derived from the
- * configuration, and otherwise they are read from the stored term and vote or from the WAL.
+ * configuration. Otherwise they are read from the term and vote files or from the WAL, with the configuration as a fallback.
  */
 async function resolveIds(memberDir: MemberDirectory, disk: Disk): Promise<Ids | undefined> {
+  const { configured } = memberDir;
+  // Only a member that joined later or was restored has an identity file. Its IDs cannot be derived from the configuration.
   const hasIdentityFile = (await disk.readFile(IDENTITY_FILE)) !== undefined;
-  const identityFromData =
-    memberDir.configured === undefined || hasRemoteMasters(memberDir.configured.cluster, memberDir.configured.master) || hasIdentityFile;
-  const expected = hasIdentityFile ? undefined : configuredIds(memberDir);
-  if (!identityFromData) return expected;
-  const walIdentity = await readMemberIdentity(disk, WAL_DIRECTORY).catch((error: unknown) => {
+  const isSingleMachine = configured !== undefined && !hasRemoteMasters(configured.cluster, configured.master);
+  const derivedIds = hasIdentityFile ? undefined : configuredIds(memberDir);
+  if (isSingleMachine && !hasIdentityFile) return derivedIds;
+  const storedIds = await readMemberIdentity(disk, WAL_DIRECTORY).catch((error: unknown) => {
     if (error instanceof WalCorrupt) return undefined;
     throw error;
   });
-  return walIdentity === undefined ? expected : { id: memberId(walIdentity.memberId), clusterId: clusterId(walIdentity.clusterId) };
+  return storedIds === undefined ? derivedIds : { id: memberId(storedIds.memberId), clusterId: clusterId(storedIds.clusterId) };
 }
 
 function readMemberDirectory(
@@ -165,16 +182,18 @@ function readMemberDirectory(
   );
 }
 
+/** A repair sets damaged files aside (quarantines them) and deletes them when it is done, so any that remain show an unfinished repair. */
 async function unfinishedRepairFindings(disk: Disk): Promise<readonly Finding[]> {
   const paths = [...(await listQuarantined(disk, ".")), ...(await listQuarantined(disk, WAL_DIRECTORY))];
   if (paths.length === 0) return [];
-  const fix = "start the member: it removes these files when it has verified what replaces them";
-  return [damagedFinding("repair", `an earlier repair has not finished, and keeps the damaged files: ${paths.join(", ")}`, fix)];
+  const fix = "start the member: it removes these files once it has verified their replacements";
+  return [damagedFinding("repair", `an earlier repair has not finished, and the damaged files still exist: ${paths.join(", ")}`, fix)];
 }
 
 const alarmFindings = ({ mvcc, members }: LoadedState): readonly Finding[] =>
   mvcc.alarms().map(({ alarm, memberId: id }) => alarmFinding(alarm, memberNameById(members.list(), memberId(id))));
 
+/** In an alarm, the member ID 0 stands for all members. */
 export const memberNameById = (members: readonly Member[], id: MemberId): string =>
   id === 0n ? "all members" : members.find((m) => m.id === id)?.name || hexId(id);
 
@@ -182,6 +201,7 @@ function toReplica({ name, directory }: MemberDirectory, { mvcc, appliedIndex }:
   const hashAt = async (revision: number): Promise<HashKvResult> => {
     const run = mvcc.beginHash(revision);
     for (;;) {
+      // Each step hashes a limited number of records, and only the last step returns a result.
       const result = run.step(MEMBER_LIMITS.HASH_RECORDS);
       if (result !== undefined) return result;
     }
@@ -189,5 +209,6 @@ function toReplica({ name, directory }: MemberDirectory, { mvcc, appliedIndex }:
   return { name, directory, appliedIndex, revision: mvcc.revision(), compareRevision: mvcc.revision(), hashAt };
 }
 
+/** promise.1 and promise.2 are the two copies of the stored Raft term and vote. */
 const MEMBER_FILES = [WAL_DIRECTORY, "backend", "promise.1", "promise.2"] as const;
 export const looksLikeMember = (directory: string): boolean => MEMBER_FILES.some((name) => existsSync(join(directory, name)));

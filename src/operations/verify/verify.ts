@@ -22,6 +22,9 @@ import { BackendCopies } from "./read-only.js";
 import { type ConnectOptions, inspectRunning, prepareReplicas, type RunningCluster } from "./running.js";
 import { inspectStopped, looksLikeMember, type MemberDirectory, type StoppedMember } from "./stopped.js";
 
+// A `Finding` is the result of checking one component, such as the WAL. `checksFor` adds the subject (a member's name, or the
+// cluster), which turns it into a `Check`: one line of the report. A `Replica` is one member's data, prepared for comparison.
+
 export interface VerifyOptions extends ConnectOptions {
   /** A cluster's directory or one member's. */
   readonly dataDir: string | undefined;
@@ -61,6 +64,7 @@ const COMPARISON_ATTEMPTS_MAX = 3;
  */
 export async function verifyStore(options: VerifyOptions): Promise<VerifyReport> {
   const layout = options.dataDir === undefined ? EMPTY_LAYOUT : discoverLayout(options.dataDir);
+  // The backends of stopped members are opened as temporary copies, because LevelDB writes to its files even when it is only read.
   const copies = new BackendCopies();
   try {
     const { stopped, inUse } = await inspectDirectories(layout.directories, copies);
@@ -134,7 +138,7 @@ const inUseChecks = ({ name, directory }: MemberDirectory): readonly Check[] =>
     unknownFinding(
       "directory",
       `${directory} is in use, so it was not read`,
-      "ask the member: trimast verify --endpoints URL; or stop it first",
+      "check the running member with trimast verify --endpoints URL, or stop it first",
     ),
   );
 
@@ -160,6 +164,7 @@ interface Inspected {
 }
 
 async function compareMembers({ layout, stopped, running }: Inspected, connectOptions: ConnectOptions): Promise<readonly Check[]> {
+  // A stopped member's data is `loaded` only if its backend is intact.
   const loaded = stopped.flatMap((member) => member.loaded ?? []).sort((a, b) => b.replica.appliedIndex - a.replica.appliedIndex);
   const clusterIds = new Set(
     [running.clusterId, ...stopped.map((member) => member.loaded && member.ids?.clusterId)].flatMap((id) => id ?? []),
@@ -175,6 +180,7 @@ async function compareMembers({ layout, stopped, running }: Inspected, connectOp
   const voters = members.filter((member) => !member.isLearner).length;
   const directoryOf = (name: string): string | undefined => layout.directories.find((memberDir) => memberDir.name === name)?.directory;
   for (let attempt = 1; ; attempt++) {
+    // `comparable` excludes the running members that are being repaired.
     const live = (await prepareReplicas(running.comparable, connectOptions)).map((replica) => ({
       ...replica,
       directory: directoryOf(replica.name),

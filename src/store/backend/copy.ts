@@ -19,11 +19,12 @@ import { assertNoOrphanedDatabase, chooseInspection, openLevelBackend } from "./
  * temporary copy, which is removed afterwards. Throws the same errors as opening the backend at startup. If there is no
  * backend, `run` gets an empty one.
  */
-export async function withBackendCopy<T>(nativeDirectory: string, run: (backend: LevelBackend) => Promise<T>): Promise<T> {
+export async function withBackendCopy<T>(backendDirectory: string, run: (backend: LevelBackend) => Promise<T>): Promise<T> {
   const disk = await createNodeDisk(tmpdir());
   const scratch = await withDiskErrors(tmpdir(), "mkdir", () => mkdtemp(join(tmpdir(), "trimast-copy-")));
   try {
-    await copyBackend({ from: resolve(nativeDirectory), to: scratch });
+    await copyBackend({ from: resolve(backendDirectory), to: scratch });
+    // `directory` is relative to `disk`. `nativeDirectory` is the same directory as a path for the native LevelDB library.
     const backend = await openLevelBackend({ disk, directory: basename(scratch), nativeDirectory: scratch, log: SILENT });
     try {
       return await run(backend);
@@ -62,6 +63,7 @@ async function copyBackend(backend: CopyPaths): Promise<void> {
   // verifying all blocks again.
   if (lastShutdown !== "clean") await withDiskErrors(marker.to, "write", () => writeFile(marker.to, MARKER_TEXT.killed));
   await withDiskErrors(database.to, "mkdir", () => mkdir(database.to));
+  // The files other than tables are LevelDB's CURRENT, MANIFEST and logs. LevelDB may write to them, so they must be copied.
   for (const name of files.others) await copy(joinBoth(database, name));
   for (const name of files.tables) await linkOrCopy(joinBoth(database, name));
 }

@@ -43,7 +43,10 @@ export class RunningMarker {
     return parseMarker(await this.#disk.readFile(this.#path));
   }
 
-  /** Records the state that the next start will read. Writes happen in call order, because they share a temporary file. */
+  /**
+   * Records what the next startup should conclude if the process exits now. A running backend therefore writes "killed" in advance.
+   * Writes happen in call order, because they share a temporary file.
+   */
   write(shutdown: ShutdownKind): Promise<void> {
     const run = (): Promise<void> =>
       shutdown === "clean" ? removeScratch(this.#disk, this.#path) : this.#disk.replaceFile(this.#path, fromLatin1(MARKER_TEXT[shutdown]));

@@ -14,10 +14,13 @@ import { BackendDamaged, type BackendOptions } from "./types.js";
 // Opens a member's LevelDB backend. Its directory holds numbered LevelDB databases ("generations"), and a CURRENT file
 // that points to the active one. Installing a snapshot creates a new generation. A backend in an older format is
 // migrated to the packed format, which stores several records in each LevelDB value (a "pack").
+//
+// A checkpoint is the member's applied state, as it was last written to the database. `directory` is the backend's path within
+// the `Disk` abstraction, and `nativeDirectory` is the same directory as a path for the native LevelDB library.
 
 /**
- * Opens the backend in `directory`, creating it when there is none. Throws BackendDamaged, BackendTooNew or DiskError; then nothing stays
- * open. The files are inspected before anything is written.
+ * Opens the backend in `directory`, creating it when there is none. The files are inspected before anything is written.
+ * If it throws (BackendDamaged, BackendTooNew or DiskError), it leaves nothing open.
  */
 export async function openLevelBackend(backendOptions: BackendOptions): Promise<LevelBackend> {
   const options = { ...backendOptions, cacheBytes: backendOptions.cacheBytes ?? CACHE_BYTES };
@@ -30,8 +33,9 @@ export async function openLevelBackend(backendOptions: BackendOptions): Promise<
   const location = join(nativeDirectory, generationName(current.generation));
   const inspection = chooseInspection(current, lastShutdown);
   await inspectDatabase(location, inspection);
-  // "suspect" makes the next startup verify every block, in case this process dies while it opens the database. Writing
-  // the marker also syncs the directory, which makes CURRENT durable before the other generations are deleted.
+  // The marker file tells the next startup how this process ended. The value "suspect" makes it verify every block, in case this
+  // process dies while it opens the database. Writing the marker also syncs the directory, which makes CURRENT durable before the
+  // other generations are deleted.
   await marker.write("suspect");
   // `used` is false until the backend has a checkpoint. Before that it is empty, so it needs no migration.
   const needsMigration = current.format < FORMAT.packs && current.used;
@@ -61,9 +65,10 @@ export async function openLevelBackend(backendOptions: BackendOptions): Promise<
   }
 }
 
+/** Decides how thoroughly the files are checked, and what must exist on disk: "nothing" yet, a "database", or also a "checkpoint" in it. */
 export function chooseInspection(current: Current, lastShutdown: ShutdownKind): InspectOptions {
-  // FORMAT.barring is a format number that keeps older versions from opening the backend. It is only written while a
-  // database is open, so from that format on the database must exist.
+  // FORMAT.barring has the same layout as FORMAT.packs, but its higher number keeps older versions from opening the backend. It is
+  // only written while a database is open, so with that format the database must exist even if it has no checkpoint yet.
   const expectedIfUnused = current.format >= FORMAT.barring ? "database" : "nothing";
   return {
     expects: current.used ? "checkpoint" : expectedIfUnused,

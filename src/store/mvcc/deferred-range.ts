@@ -17,8 +17,10 @@ export class DeferredRange implements RangeResult {
 
   constructor(store: Store, request: RangeRequest) {
     const revision = revisionToRead(store, request);
-    // The range sees the transaction's earlier writes, but not its later ones. `pendingSubs` counts the writes so far.
+    // A revision above the current one is the running transaction's own. The read then sees the writes that the transaction has
+    // made so far, but not its later ones.
     const visibleWrites = revision > store.current ? store.pendingSubs : undefined;
+    // `longRange` reads the keys incrementally, and yields whenever the `WorkMeter` has counted enough work for one step.
     this.steps = () => longRange(store, request, revision, new WorkMeter(LONG_STEP_WORK), visibleWrites);
   }
   get #materialized(): RangeResult {

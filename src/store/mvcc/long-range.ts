@@ -26,7 +26,7 @@ export function* longRange(
 ): Steps<RangeResult> {
   const span = keySpan(request);
   if (span.kind === "point") return pointRange(store, request, revision);
-  const steps = new RangeReader(store, request, { at: revision, subs: visibleSubRevisions }, meter).result(span.from, span.to);
+  const steps = new RangeReader(store, request, { revision, visibleSubRevisions }, meter).result(span.from, span.to);
   // A read that sees only some writes of its revision also needs the state before that revision.
   const oldestNeeded = visibleSubRevisions === ALL_SUB_REVISIONS ? revision : revision - 1;
   for (;;) {
@@ -40,6 +40,12 @@ export function* longRange(
 /** Up to this many records are read in key order. More are first sorted into the order in which they were written. */
 const KEY_ORDER_READS_MAX = 32;
 
+/** The point in the store's history that a read sees. */
+interface ReadView {
+  readonly revision: number;
+  readonly visibleSubRevisions: number;
+}
+
 /**
  * One running range read. Between steps it keeps slots and never positions: compaction moves records, but a key that
  * exists at a readable revision keeps its slot.
@@ -51,11 +57,11 @@ class RangeReader {
   readonly #visibleSubRevisions: number;
   readonly #meter: WorkMeter;
 
-  constructor(store: Store, request: RangeRequest, view: { readonly at: number; readonly subs: number }, meter: WorkMeter) {
+  constructor(store: Store, request: RangeRequest, view: ReadView, meter: WorkMeter) {
     this.#store = store;
     this.#request = request;
-    this.#revision = view.at;
-    this.#visibleSubRevisions = view.subs;
+    this.#revision = view.revision;
+    this.#visibleSubRevisions = view.visibleSubRevisions;
     this.#meter = meter;
   }
 
@@ -108,7 +114,8 @@ class RangeReader {
   }
 
   *#count(from: string, to: string | undefined): Steps<number> {
-    // The quick count corrects the current count with the records since the revision. It gives up if they are too many.
+    // `tryQuickCount` avoids a scan: it takes the current number of keys, and adjusts it for the keys that were created or deleted
+    // after the revision. It returns undefined if there have been too many writes since then.
     const quickCount = this.#visibleSubRevisions === ALL_SUB_REVISIONS ? tryQuickCount(this.#store, from, to, this.#revision) : undefined;
     if (quickCount !== undefined) return quickCount;
     let count = 0;
@@ -187,7 +194,8 @@ class RangeReader {
     return results;
   }
   *#sortByWriteOrder(slots: readonly number[]): Steps<Uint32Array> {
-    // Within a block of the log, positions are in the order of revisions.
+    // Sorting by position approximates the write order. The in-memory revision log is allocated in blocks of thousands of records,
+    // and within each block, positions increase with the revision.
     const positions = yield* this.#readEach(slots, false, (pos) => pos);
     const compare = (a: number, b: number): number => (positions[a] as number) - (positions[b] as number);
     return yield* sortedIndexes(slots.length, { work: 1, compare }, this.#meter);

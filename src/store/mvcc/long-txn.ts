@@ -17,8 +17,9 @@ import type { Store } from "./store.js";
 import { compareMissingKey, satisfiesComparison } from "./txn.js";
 
 /**
- * Executes a read-only transaction as a generator that yields whenever its WorkMeter runs out, so that it does not
- * block the member. All its compares and ranges see the revision at which it was created.
+ * Executes a read-only transaction in steps, so that it does not block the event loop: `run` is a generator that yields
+ * whenever the `WorkMeter` has counted enough work for one step. All of the transaction's compares and ranges see the
+ * revision at which this object was created.
  */
 export class ReadOnlyTxn {
   readonly #store: Store;

@@ -7,8 +7,12 @@ import type { DeleteRangeRequest, RequestOp } from "../etcd/api/index.js";
 /** A put of the key `from`, or a delete of [from, to). */
 interface Write {
   readonly from: string;
+  /** The exclusive end of a delete's range. It is undefined for a put. */
   readonly to: string | undefined;
-  /** The position at which etcd checks this write within its branch: direct deletes first, then each nested transaction, then each direct put. */
+  /**
+   * The position at which etcd checks this write within its branch: direct deletes first, then each nested transaction, then each
+   * direct put.
+   */
   checkOrder: number;
 }
 const DIRECT_DELETE_ORDER = -1;
@@ -66,8 +70,8 @@ function byKey(a: Write, b: Write): number {
 }
 
 /**
- * A put conflicts with a put of the same key that has another `checkOrder`, and with a covering delete that has a lower
- * one.
+ * A put conflicts with a put of the same key that has another `checkOrder`, and with a covering delete that has a lower one. A
+ * delete with a higher `checkOrder` is accepted, because etcd compares a put only with the deletes that it has already seen.
  */
 function hasConflict(sorted: readonly Write[]): boolean {
   const deletes = new Heap<Write>((a, b) => a.checkOrder < b.checkOrder);

@@ -25,7 +25,10 @@ export function shortRange(store: Store, request: RangeRequest): RangeResult | u
 const tryInOneStep = (store: Store, request: RangeRequest, revision: number): RangeResult | undefined =>
   runIfShort(longRange(store, request, revision, new WorkMeter(READ_STEP_WORK)));
 
-/** Validates the request and returns the revision to read: the requested one, or else `currentRevision`. Throws EtcdError. */
+/**
+ * Validates the request and returns the revision to read: the requested one, or else `currentRevision`. Its default,
+ * `store.readRevision`, includes the writes of a running transaction, whereas `store.current` does not. Throws EtcdError.
+ */
 export function revisionToRead(store: Store, request: RangeRequest, currentRevision = store.readRevision): number {
   const errorCode = validateRange(request);
   if (errorCode !== undefined) throw new EtcdError(errorCode);
@@ -52,6 +55,7 @@ function keyOrderRange(store: Store, request: RangeRequest, revision: number): R
   let firstKeyAfterLimit: string | undefined;
   store.tree.scan(span.from, span.to, (slot) => {
     const pos = store.posAt(slot, revision);
+    // NONE means that the key did not exist at this revision.
     if (pos === NONE) work++;
     else if (length === limit) firstKeyAfterLimit = store.table.keys[slot];
     else {

@@ -3,9 +3,10 @@ import type { Steps, WorkMeter } from "../../lib/base/index.js";
 // A stable sort for large range results. It is a generator that yields whenever its WorkMeter runs out, so that it does
 // not block the member.
 
-/** Compares two elements by their indexes, and gives an upper bound for the work of a comparison. */
 export interface Ordering {
+  /** Compares the two elements that have these indexes. */
   compare(a: number, b: number): number;
+  /** An upper bound for the cost of one comparison, in the units of the WorkMeter. Comparing two numbers costs 1. */
   readonly work: number;
 }
 
@@ -21,6 +22,7 @@ const BATCH_WORK = 1_024;
 
 /** The state of a bottom-up merge sort. The loop is outside the generator, where V8 optimizes it better. */
 class MergeSortState {
+  /** Each pass merges the runs of `source` into `target`, and then swaps the two. After the last pass, this holds the result. */
   source: Uint32Array;
   #target: Uint32Array;
   readonly #ordering: Ordering;

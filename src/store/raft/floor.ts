@@ -7,7 +7,10 @@ import type { Floor, LogPosition, Message, Objection } from "./types.js";
  * A member that lost the tail of its log may have acknowledged entries that it no longer has. Its vote then no longer
  * proves that a candidate has all committed entries. To stay safe, it records a floor: an upper bound on the log
  * position that it may have acknowledged. Until its own log reaches the floor again, it attaches an objection to its
- * vote for any candidate whose log ends below the floor. The `onRule` hook only counts these cases for tests.
+ * vote for any candidate whose log ends below the floor. Such a vote does not count toward a majority. It helps the
+ * candidate only if all voters grant their votes (see `tallyVotes`).
+ *
+ * The `onRule` hook only counts these cases for tests.
  */
 
 /** The index of a floor for which only the term is known. */
@@ -41,7 +44,10 @@ export function floorObjection(
   return state.floor.isProven ? "loss" : "doubt";
 }
 
-/** True if this process was the leader of its log's last term, and the log still ends where it did then (`ledUpTo`). */
+/**
+ * Whether this member is certain to have every entry of its log's last term. That is the case if this process was the leader of
+ * that term, and the log still ends where it did then (`ledUpTo`).
+ */
 export function hasWholeTerm({ ledUpTo, log, floor, faults }: State): boolean {
   // `faults` are deliberate bugs that only tests switch on.
   if (faults.anyCandidateHasWholeTerm === true) return true;
@@ -81,6 +87,8 @@ export function checkAcknowledged(state: State, acknowledged: Index): void {
  */
 export function requestFloorIndex(state: State): void {
   if (state.floor?.index !== UNKNOWN_INDEX || state.floor.term !== state.term || state.now < state.floorRequest.notBefore) return;
+  // A retry reuses the context of the pending request, which is 0 if there is none. Contexts below FLOOR_CONTEXT_MIN belong to
+  // ordinary reads.
   const context = state.floorRequest.context || FLOOR_CONTEXT_MIN + state.config.random.below(2 ** 32);
   state.floorRequest = { context, notBefore: state.now + state.config.heartbeatTicks };
   state.out.send({ kind: "readIndex", from: state.id, to: state.leader, term: state.term, context });

@@ -7,6 +7,8 @@ import type { State } from "./state.js";
  * Handles a member whose state machine is corrupt or lost. It still has its log, so it can vote as before. It applies
  * nothing and cannot be the leader until it has installed a snapshot. The log is kept, unless the snapshot is ahead of
  * it.
+ *
+ * "Lost state" always refers to the state machine. The `state` parameter is Raft's own state, which is intact.
  */
 
 /** A leader transfers its leadership if it can. Otherwise the member becomes a follower. */
@@ -20,8 +22,8 @@ export function onStateLost(state: State): void {
 
 /**
  * Whether to request a snapshot now. The snapshot must include all entries that had been handed to the state machine
- * (`delivered`). A new leader may need this member's acknowledgements to commit that far, so the member replicates as
- * usual until then.
+ * (`delivered`). A new leader may need this member's acknowledgements to commit that far, so the member keeps accepting
+ * entries as usual until the leader's commit index has reached `delivered`.
  */
 export const wantsSnapshot = (state: State, leaderCommit: Index): boolean => state.isStateLost && leaderCommit >= state.log.delivered;
 

@@ -2,13 +2,14 @@
 const MESSAGES_PER_WINDOW = 8;
 
 /**
- * Up to this multiple of the smallest window, the link counts as having no queue. The margin allows for the last
- * message, which may overshoot.
+ * While the bytes in flight do not exceed this multiple of `bytesMin`, the link is assumed to have no queue. The factor is above 1
+ * because the last message that is sent may exceed the window.
  */
 const UNQUEUED_FACTOR = 1.5;
 
 /** Times may be in Raft ticks or in milliseconds, as long as the caller uses one unit throughout. */
 export interface PaceLimits {
+  /** The smallest and the largest size of the congestion window. */
   readonly bytesMin: number;
   readonly bytesMax: number;
   /** The maximum queueing delay: how much longer than the fastest acknowledgement any other may take. */
@@ -30,6 +31,7 @@ export interface AcknowledgedMessage {
 export class Pace {
   readonly #limits: PaceLimits;
   #bytes: number;
+  /** The estimated round-trip time without queueing. It is usually the time of the fastest acknowledgement so far. */
   #baselineDelay = Number.POSITIVE_INFINITY;
   #shrunkAt = Number.NEGATIVE_INFINITY;
 
@@ -56,8 +58,8 @@ export class Pace {
     // With so little in flight, the delay is pure latency. Let the baseline rise then, or a link that has become slower
     // would count as congested forever.
     const isUnqueued = bytesInFlight <= bytesMin * UNQUEUED_FACTOR;
-    this.#baselineDelay =
-      isUnqueued && delay > this.#baselineDelay + queueingMax ? delay - queueingMax / 2 : Math.min(this.#baselineDelay, delay);
+    const hasLinkSlowed = isUnqueued && delay > this.#baselineDelay + queueingMax;
+    this.#baselineDelay = hasLinkSlowed ? delay - queueingMax / 2 : Math.min(this.#baselineDelay, delay);
     // Ignore data that was sent before the window was last reduced.
     if (sentAt < this.#shrunkAt) return;
     if (delay > this.#baselineDelay + queueingMax) {

@@ -1,9 +1,13 @@
 import type { MemberId } from "../../lib/base/index.js";
 import type { Electorate, Objection } from "./types.js";
 
-// Counts votes and acknowledgements for Raft. In addition to standard Raft, a voter that may have lost log entries
-// attaches an objection to its vote if the candidate could be missing them. The objection is "loss" if the voter
-// certainly lost entries, and "doubt" if its last write merely looks torn.
+// Counts votes and acknowledgements for Raft.
+//
+// Standard Raft assumes that a member never loses log entries. Here a member whose log was damaged may still vote. But if the
+// candidate could be missing the entries that the voter has lost, the vote carries an objection, and counts only if the election is
+// unanimous. There are two kinds of objection:
+// - "loss": the voter has certainly lost entries.
+// - "doubt": the voter's last write is incomplete. That is probably a torn write from a crash, which was never acknowledged.
 
 export const majority = (voters: number): number => Math.floor(voters / 2) + 1;
 
@@ -13,32 +17,40 @@ export function reachedByMajority(values: number[]): number {
   return values[majority(values.length) - 1] ?? 0;
 }
 
-/** A vote is granted (true), refused (false), or granted subject to an objection. */
+/** A vote is granted (true), rejected (false), or granted with an objection. */
 export type Ballot = boolean | Objection;
 export type Outcome = "won" | "lost" | "pending";
 
 /**
- * Decides an election. `next` holds the voters after a membership change that is not applied here, but may have been
- * applied elsewhere. During such a change, the usual rule is only safe if a majority of the current voters has lost no
- * entries, because that majority overlaps every majority of `next`. Otherwise the candidate must also win among the
- * `next` voters.
+ * Decides an election. `voters` are the voting members in the candidate's current configuration.
+ *
+ * `next` is set if the candidate's log has a membership change that it has not applied yet, and holds the voters after that change.
+ * Other members may already have applied the change, and committed entries with a majority of `next`. The candidate then has two ways
+ * to win:
+ * - It wins among `voters`, and a majority of them has not reported a "loss". That majority overlaps every majority of `next`, so at
+ *   least one voter has checked the candidate's log against those entries.
+ * - It wins both among `voters` and among `next`.
  */
 export function decideElection({ voters, next }: Electorate, votes: ReadonlyMap<MemberId, Ballot>): Outcome {
   if (next === undefined) return tallyVotes(voters, votes);
   const lossesThatBreakMajority = voters.length - majority(voters.length) + 1;
   const currentOutcome = tallyVotes(voters, votes, lossesThatBreakMajority);
-  // `next` is "unknown" if several changes are unapplied, so that its votes cannot be counted.
+  // `next` is "unknown" if the log has several unapplied changes. Only the first way to win is then available.
   if (currentOutcome === "won" || next === "unknown") return currentOutcome;
   const outcomes = [tallyVotes(voters, votes), tallyVotes(next, votes)];
   if (outcomes.every((outcome) => outcome === "won")) return "won";
+  // If the second way to win has failed, the result depends on the first, which is either lost or still pending.
   return outcomes.includes("lost") ? currentOutcome : "pending";
 }
 
 /**
- * A candidate wins with a majority of votes without objection. It also wins if all voters grant their votes and fewer
- * than `lossesMax` object with a proven loss. That is safe because a committed entry was stored on a majority, so at
- * least one voter still has it and has checked the candidate's log. This assumes that a write that looks torn was never
- * acknowledged. With no voters, the election is lost.
+ * Counts the votes of one set of voters. The candidate wins in either of two cases:
+ * - A majority has granted its votes without objection, as in standard Raft.
+ * - All voters have granted their votes, and the number of "loss" objections is less than `lossesMax` (an exclusive limit).
+ *
+ * The second case is safe because every committed entry was stored on a majority. If fewer voters than that have lost entries, at
+ * least one still has the entry, and has checked the candidate's log against it. "doubt" objections are not counted as losses, on the
+ * assumption that the incomplete write was never acknowledged.
  */
 export function tallyVotes(
   voters: readonly MemberId[],

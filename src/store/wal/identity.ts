@@ -16,7 +16,8 @@ export async function readIdentity(disk: Disk, directory: string): Promise<WalId
     const outcome = decodeSegmentHeader(await file.read(0, SECTOR_BYTES).finally(() => file.close()));
     if (outcome.kind === "ok") return outcome.header.identity;
     if (outcome.kind === "tooNew") throw new WalTooNew(`${path} has log format ${outcome.version}: use the version that wrote it`);
-    failure ??= new WalCorrupt(path, 0, outcome.what);
+    const damageDescription = outcome.what;
+    failure ??= new WalCorrupt(path, 0, damageDescription);
   }
   if (failure !== undefined) throw failure;
   return undefined;

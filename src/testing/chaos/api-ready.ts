@@ -2,12 +2,12 @@ import { get } from "node:https";
 import type { Access } from "../../cluster/pki/index.js";
 import { tlsTrustOptions } from "../../lib/base/index.js";
 
-const READY_MS_MAX = 10_000;
+const REQUEST_TIMEOUT_MS = 10_000;
 const HTTP_OK = 200;
 
 /**
- * Rejects unless this master's API server passes `/readyz`. A chaos run calls it after each fault, before it injects
- * the next.
+ * Rejects unless the API server at `url` passes `/readyz`. The request uses the cluster's CA and its admin certificate. A chaos run
+ * calls this after each fault, before it injects the next.
  */
 export function requireApiReady(url: string, { ca, admin }: Access): Promise<void> {
   const options = {
@@ -15,7 +15,7 @@ export function requireApiReady(url: string, { ca, admin }: Access): Promise<voi
     cert: admin.certPem,
     key: admin.keyPem,
     agent: false,
-    signal: AbortSignal.timeout(READY_MS_MAX),
+    signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS),
   };
   return new Promise((resolve, reject) => {
     get(`${url}/readyz`, options, (response) => {

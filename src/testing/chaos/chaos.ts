@@ -43,11 +43,11 @@ export interface ChaosReport {
 }
 
 /** Injects faults into the masters until the command has exited, then heals them and checks the last writes. */
-export async function runChaos({ dataDir, journals, seed, commandExited, interrupted }: ChaosOptions): Promise<ChaosReport> {
+export async function runChaos({ dataDir, journals: journalDir, seed, commandExited, interrupted }: ChaosOptions): Promise<ChaosReport> {
   const startMs = Date.now();
   const masters = new ClusterMasters(dataDir);
   const audit = new WriteAudit(masters.names, (name, range) => masters.history(name, range));
-  const [reader, stopping] = [new JournalReader(journals), new AbortController()];
+  const [reader, stopping] = [new JournalReader(journalDir), new AbortController()];
   let readUntilMs = startMs;
   const readJournals = (beforeMs: number): void => {
     readUntilMs = beforeMs;
@@ -78,13 +78,14 @@ export async function runChaos({ dataDir, journals, seed, commandExited, interru
   const masterProblems: string[] = [];
   readJournals(startMs);
   const readTimer = setInterval(() => readJournals(Date.now() - READ_EVERY_MS), READ_EVERY_MS);
-  const nemesisRun = nemesis.run().catch((error: Error) => masterProblems.push(`the faults ended early: ${error.message}`));
+  const nemesisRun = nemesis.run().catch((error: Error) => masterProblems.push(`fault injection stopped early: ${error.message}`));
   await commandExited;
   const endMs = Date.now();
   clearInterval(readTimer);
   nemesis.stop();
   stopping.abort();
   readJournals(Number.POSITIVE_INFINITY);
+  /** Resolves with an empty list, which means that no check was skipped. */
   const runFinalCheck = async (): Promise<readonly string[]> => {
     await nemesisRun;
     if (masterProblems.length === 0) await masters.heal().catch((error: Error) => masterProblems.push(error.message));
@@ -93,10 +94,10 @@ export async function runChaos({ dataDir, journals, seed, commandExited, interru
     return [];
   };
   // The audit lists whatever it could not verify under `unknown`, which includes an interrupted final check.
-  const unchecked = await Promise.race([runFinalCheck(), interrupted.then(() => ["the last check was interrupted"])]);
+  const skippedChecks = await Promise.race([runFinalCheck(), interrupted.then(() => ["the last check was interrupted"])]);
   masters.stopHealing();
   if (masters.exitedUnexpectedly.size > 0)
-    masterProblems.push(`${[...masters.exitedUnexpectedly].join(",")} ended without a fault of --chaos`);
+    masterProblems.push(`${[...masters.exitedUnexpectedly].join(",")} exited, although --chaos did not cause that`);
   return {
     seed,
     startMs,
@@ -105,6 +106,6 @@ export async function runChaos({ dataDir, journals, seed, commandExited, interru
     troubles: masterProblems,
     journalProblem: reader.problem,
     client: clientStats.summary,
-    audit: { ...audit.result, unknown: [...audit.result.unknown, ...unchecked] },
+    audit: { ...audit.result, unknown: [...audit.result.unknown, ...skippedChecks] },
   };
 }

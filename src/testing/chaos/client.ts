@@ -1,17 +1,21 @@
 import { adminAccess, kubeconfigText, readPki } from "../../cluster/pki/index.js";
 import type { ClusterSpec } from "../../cluster/settings/index.js";
 import { type FaultRecord, faultsDuring, type Gap } from "../../faults/chaos/index.js";
-import { latestViolations, type Misconduct, MisuseDetector } from "../../faults/conduct/index.js";
+import { latestViolations, MisuseDetector, type Misconduct as Violation } from "../../faults/conduct/index.js";
 import type { JournalEntry } from "../../faults/journal/index.js";
 import type { ClientEvent, Response } from "../../faults/table/index.js";
 import { issue } from "../../lib/pki/index.js";
 import { type CountEvents, WatchStats, type WatchSummary } from "./watches.js";
 
-// Summarizes what the user's command experienced during `trimast run --chaos`: its errors and its longest waits during
-// each fault. It also collects the command's API misuse (`conduct`), such as retrying without backoff. The input is the
-// masters' request logs (journals).
+// `trimast run --chaos` runs a user's command against a cluster while it kills, pauses and partitions the masters (control-plane
+// processes). This module summarizes what the command experienced: its errors and its longest wait during each fault. It also collects
+// the command's violations of the rules for correct API use, such as retrying without backoff. The input is the request log (journal)
+// that each master writes.
 
-/** The command has its own user, so that faults that it injects into its own requests do not hit those of the cluster's nodes. */
+/**
+ * The command gets its own user name. It may inject faults that target its own user, and those must not affect the cluster's nodes,
+ * which would otherwise share the administrator's name with it.
+ */
 const COMMAND_USER = "trimast-run";
 const VIOLATIONS_MAX = 10_000;
 
@@ -21,24 +25,27 @@ export function commandKubeconfig(dataDir: string, spec: ClusterSpec): string | 
   const keyPem = access && readPki(dataDir).caKey;
   if (access === undefined || keyPem === undefined) return undefined;
   const admin = issue({ certPem: access.ca, keyPem }, { commonName: COMMAND_USER, organizations: ["system:masters"], usages: ["client"] });
+  // `alsoNamed` adds a second context, so that `--context trimast` works regardless of the name of the cluster.
   return kubeconfigText({ ...access, admin }, { alsoNamed: ["trimast"] });
 }
 
 export interface ClientSummary {
   readonly requests: number;
-  /** These count the requests that got 429, 5xx or the gRPC equivalent, and the writes among them. */
+  /** The number of requests that got 429, 5xx or the gRPC equivalent. */
   readonly serverErrors: number;
+  /** The number of those requests that were writes. */
   readonly failedWrites: number;
   /** Counts the acknowledged changes of objects and keys. */
   readonly writes: number;
   /**
-   * Maps each fault to the longest gap between two responses other than server errors. A fault has no entry if no such response came
-   * before or after it.
+   * For each fault, the longest interval between two consecutive responses that overlaps the fault. Server errors do not count as
+   * responses here. A fault has no entry if no such interval overlaps it.
    */
   readonly requestGaps: ReadonlyMap<FaultRecord, Gap>;
   /** The time at which the command last received a response or an event. */
   readonly lastServedMs: number;
   readonly watches: WatchSummary;
+  /** The violations of the rules for API use: the latest violation for each rule and resource, with a count. */
   readonly conduct: ReturnType<typeof latestViolations>;
 }
 
@@ -49,12 +56,16 @@ export class ClientStats {
   readonly #faults: readonly FaultRecord[];
   readonly #misuseDetector = new MisuseDetector();
   readonly #watches: WatchStats;
-  readonly #violations: Misconduct[] = [];
+  readonly #violations: Violation[] = [];
   readonly #counts = { requests: 0, serverErrors: 0, failedWrites: 0, writes: 0, lastServedMs: 0 };
   readonly #requestGaps = new Map<FaultRecord, Gap>();
-  #respondedMs: number | undefined;
+  /** The time of the last response that was not a server error. */
+  #lastResponseMs: number | undefined;
 
-  /** `faults` grows while the command runs. */
+  /**
+   * The caller appends each fault to `faults` as it is injected. `countEvents` queries the store's history, to determine whether a
+   * reopened watch skipped events.
+   */
   constructor(faults: readonly FaultRecord[], countEvents: CountEvents) {
     this.#faults = faults;
     this.#watches = new WatchStats(faults, countEvents);
@@ -63,17 +74,21 @@ export class ClientStats {
   get summary(): ClientSummary {
     return { ...this.#counts, requestGaps: this.#requestGaps, watches: this.#watches.summary, conduct: latestViolations(this.#violations) };
   }
+  /** Processes the next entry of a master's journal. */
   add(entry: JournalEntry): void {
+    // The tracker pairs each watch that was interrupted with the watch that the command opened to resume it.
     const { tracker } = this.#watches;
     if (entry.kind === "response") return this.#addResponse(entry);
     if (entry.kind === "journal ended") {
-      // The journal's master has stopped, and its watches with it. Report their end, or the misuse detector would
-      // attribute their resumptions to other watches.
-      for (const watch of tracker.endSource(entry)) this.#checkMisuse({ ...watch, kind: "watch ended", how: "reset" });
+      // The master that wrote this journal has stopped, which closed all watches that it served. Tell the misuse detector about each of
+      // them. Otherwise it would mistake a reopened watch for the continuation of a different watch.
+      const closedWatches = tracker.endSource(entry);
+      for (const watch of closedWatches) this.#checkMisuse({ ...watch, kind: "watch ended", how: "reset" });
       return;
     }
+    // The tracker needs the commit time of every write, including the cluster's own, to measure how late watch events arrive.
     if (entry.kind === "write") tracker.recordCommit(entry.changed.at(-1)?.revision ?? 0, entry.atMs);
-    // Skip the requests of the cluster's own masters and nodes.
+    // `isOwn` marks the requests of the cluster's own masters and nodes, which are not part of the summary.
     if (entry.isOwn) return;
     if (entry.kind === "write") this.#counts.writes += entry.changed.length;
     // "sent" means that a watch delivered events.
@@ -81,10 +96,14 @@ export class ClientStats {
     this.#checkMisuse(entry);
     tracker.add(entry, entry.source);
   }
-  /** Evaluates the watch resumptions that are complete by `nowMs`, before a compaction can remove their history. */
+  /**
+   * Checks whether the watches that the command has reopened by `nowMs` skipped or repeated events. Call it between faults: the check
+   * needs the store's history, which a later compaction may remove.
+   */
   evaluateWatches(nowMs: number): Promise<void> {
     return this.#watches.evaluate((tracker) => tracker.settle(nowMs));
   }
+  /** Checks all remaining watches, after the command has exited at `endMs`. */
   evaluateRemainingWatches(endMs: number): Promise<void> {
     return this.#watches.finish(endMs);
   }
@@ -99,10 +118,12 @@ export class ClientStats {
     if (isError) this.#counts.serverErrors++;
     if (isError && isWrite) this.#counts.failedWrites++;
     if (isError) return;
-    const gap = this.#respondedMs === undefined ? undefined : { startMs: this.#respondedMs, endMs: atMs };
-    this.#respondedMs = atMs;
+    const gap = this.#lastResponseMs === undefined ? undefined : { startMs: this.#lastResponseMs, endMs: atMs };
+    this.#lastResponseMs = atMs;
     if (gap === undefined) return;
-    for (const fault of faultsDuring(this.#faults, gap))
-      if (gapDurationMs(gap) >= gapDurationMs(this.#requestGaps.get(fault) ?? gap)) this.#requestGaps.set(fault, gap);
+    for (const fault of faultsDuring(this.#faults, gap)) {
+      const longestGap = this.#requestGaps.get(fault);
+      if (longestGap === undefined || gapDurationMs(gap) >= gapDurationMs(longestGap)) this.#requestGaps.set(fault, gap);
+    }
   }
 }

@@ -10,15 +10,16 @@ import { commandKubeconfig } from "./client.js";
 
 export const journalsPath = (tempDir: string): string => join(tempDir, "journals");
 
-/** Creates the directory for the masters' journals, and returns the variables that point the masters to it. */
+/** Creates the directory for the masters' journals, and returns the environment variables that point the masters to it. */
 export function prepareJournals(tempDir: string): NodeJS.ProcessEnv {
   mkdirSync(journalsPath(tempDir));
   return { [JOURNALS_VARIABLE]: journalsPath(tempDir) };
 }
 
-/** Writes the kubeconfig of the command under test, and returns the variables that point the command to it. */
+/** Writes the kubeconfig of the command under test, and returns the environment variables that point the command to it. */
 export function writeCommandKubeconfig(spec: ClusterSpec, dataDir: string, tempDir: string): NodeJS.ProcessEnv {
   const [text, path] = [commandKubeconfig(dataDir, spec), join(tempDir, "kubeconfig")];
+  // A cluster that runs only the store has no Kubernetes API, and therefore no kubeconfig.
   if (text === undefined) return {};
   writeFileSync(path, text, { mode: FILE_MODE });
   return { KUBECONFIG: path };

@@ -50,6 +50,7 @@ export class ClusterMasters implements Masters {
   slow(name: string, delayMs: number): Promise<void> {
     return this.#setLinks(name, { peers: "all", delayMs });
   }
+  /** Reads one page of the store's changes in a range of revisions from this master. */
   history(name: string, range: RevisionRange): Promise<ChangesPage> {
     return this.#post(name, "/changes", range);
   }
@@ -58,9 +59,9 @@ export class ClusterMasters implements Masters {
    * up with the leader.
    */
   async matchingEvents(queries: readonly EventsQuery[]): Promise<readonly MatchingEvents[]> {
-    // Without a live master, the placeholder name produces the error "every master is down".
-    const name = listLiveMasters(this.#readClusterFile())[0]?.name ?? "every master";
-    return this.#post(name, "/matching-events", { queries });
+    const [master] = listLiveMasters(this.#readClusterFile());
+    if (master === undefined) throw new Error("every master is down");
+    return this.#post(master.name, "/matching-events", { queries });
   }
 
   async heal(): Promise<void> {

@@ -9,21 +9,33 @@ import {
   WatchResumptionTracker,
 } from "../../faults/resumption/index.js";
 
-// Summarizes how the user's command resumed its watches during `trimast run --chaos`. The tracker pairs each watch that
-// a fault ended with the watch that resumed it. This file fetches the history that is needed to decide whether events
-// were skipped or repeated, and counts the results (verdicts).
+// `trimast run --chaos` runs the user's command while it injects faults into the masters (control-plane processes). This file
+// summarizes how the command resumed the watches that those faults terminated.
+//
+// `WatchResumptionTracker` produces one `Resumption` for each terminated watch, even if the client never reopened it. Each has one of
+// these verdicts:
+// - "fine": the client resumed the watch correctly.
+// - "repeated": the client received some events twice.
+// - "skipped": the client missed events.
+// - "would skip": the client resumed in a way that can miss events, but no event occurred in the meantime.
+// - "deaf": the client never reopened the watch, although there were new events.
+// - "not judged": the evidence is inconclusive.
+// Some verdicts depend on which events occurred between two revisions. The tracker returns a query for those, which this file runs.
 
+/** Asks a master how many events in the store's history match each query. The results are in the order of the queries. */
 export type CountEvents = (queries: readonly EventsQuery[]) => Promise<readonly MatchingEvents[]>;
 
-/** Groups the resumptions that have the same user, watch and verdict. */
+/** A group of resumptions with the same verdict, whose watches had the same user, resource and selectors. */
 export interface WatchFinding {
+  /** The first resumption in the group, which the report shows as an example. */
   readonly first: Resumption;
+  /** The number of resumptions in the group. */
   readonly times: number;
   /** The total number of events that these resumptions skipped or repeated. */
   readonly events: number;
 }
 
-/** Counts the watches that one fault ended, and how many of them were resumed. */
+/** Counts the watches that one fault terminated, and how many of them were resumed. */
 export interface FaultWatches {
   readonly ended: number;
   readonly resumed: number;
@@ -32,16 +44,17 @@ export interface FaultWatches {
 }
 
 export interface WatchSummary {
+  /** The number of watches that the command opened. */
   readonly opened: number;
-  /** Counts the watches that faults ended, by verdict. */
+  /** Counts the watches that faults terminated, by verdict. */
   readonly verdicts: Readonly<Record<Verdict["kind"], number>>;
   /** Lists the resumptions with any verdict other than "fine". */
   readonly findings: readonly WatchFinding[];
-  /** The watch statistics for each fault, keyed by the fault's index. */
+  /** The watch statistics for each fault, keyed by its index in the run's list of faults. */
   readonly byFault: ReadonlyMap<number, FaultWatches>;
-  /** Maps each fault's index to the longest time from an event's commit to its delivery. */
+  /** Maps each fault's index to the longest time from an event's commit to its delivery to a watcher. */
   readonly gapsMs: ReadonlyMap<number, number>;
-  /** This is false if the final check was interrupted. */
+  /** This is true once `WatchStats.finish` has evaluated the last resumptions. It stays false if the run is interrupted before that. */
   readonly isComplete: boolean;
 }
 
@@ -49,12 +62,13 @@ export interface WatchSummary {
 const FINDINGS_MAX = 1_000;
 /** A master evaluates at most this many queries in one pass over its history. */
 const QUERIES_MAX = 200;
-/** After this time, the remaining resumptions of an `evaluate` call are reported as "not judged". */
-const ROUND_MS_MAX = 30_000;
+/** `evaluate` stops sending queries after this time. Resumptions whose query was not sent are reported as "not judged". */
+const EVALUATION_TIMEOUT_MS = 30_000;
 
 const toFaultSpan = (fault: FaultRecord): FaultSpan => ({
   startMs: fault.startMs,
   isPause: fault.name.startsWith("pause"),
+  // This is a getter because the record is updated later, when the cluster has recovered from the fault.
   get healedMs() {
     return fault.healedMs;
   },
@@ -64,7 +78,6 @@ const toFaultSpan = (fault: FaultRecord): FaultSpan => ({
 export class WatchStats {
   readonly tracker: WatchResumptionTracker;
   readonly #countEvents: CountEvents;
-  // "would skip" is an unsafe resumption that happened to miss no event, and "deaf" is a watch that was never reopened.
   readonly #verdicts = { fine: 0, repeated: 0, "would skip": 0, skipped: 0, deaf: 0, "not judged": 0 };
   readonly #findings = new Map<string, WatchFinding>();
   readonly #byFault = new Map<number, FaultWatches>();
@@ -74,6 +87,7 @@ export class WatchStats {
     const spans: FaultSpan[] = [];
     this.#countEvents = countEvents;
     this.tracker = new WatchResumptionTracker(() => {
+      // `faults` grows during the run, so convert the records that were added since the last call.
       spans.push(...faults.slice(spans.length).map(toFaultSpan));
       return spans;
     });
@@ -85,12 +99,16 @@ export class WatchStats {
     return { opened, verdicts: this.#verdicts, findings, byFault: this.#byFault, gapsMs, isComplete: this.#isComplete };
   }
 
+  /**
+   * Runs the queries of the resumptions that `collectResumptions` takes from the tracker, and adds their verdicts to the summary. It is
+   * called repeatedly during the run, because a compaction may remove the history that the queries need.
+   */
   async evaluate(collectResumptions: (tracker: WatchResumptionTracker) => readonly PendingResumption[]): Promise<void> {
     const resumptions = collectResumptions(this.tracker);
     // Deduplicate the queries: identical watches that ended at the same time have the same query.
     const queries = [...new Map(resumptions.flatMap(({ query }) => (query ? [[JSON.stringify(query), query] as const] : []))).values()];
     const responses = new Map<string, MatchingEvents | undefined>();
-    const deadlineMs = performance.now() + ROUND_MS_MAX;
+    const deadlineMs = performance.now() + EVALUATION_TIMEOUT_MS;
     let unknownReason = "there was no time to read its history";
     try {
       while (queries.length > 0 && performance.now() < deadlineMs) {
@@ -100,9 +118,12 @@ export class WatchStats {
     } catch (error) {
       unknownReason = `the history could not be read: ${(error as Error).message}`;
     }
+    // Queries without a response get this result. Its `unknown` field tells the tracker why the counts cannot be trusted.
     const unknownResult: MatchingEvents = { all: { count: 0 }, deletions: { count: 0 }, unknown: unknownReason };
     for (const { query, conclude } of resumptions) this.#add(conclude(query && (responses.get(JSON.stringify(query)) ?? unknownResult)));
   }
+
+  /** Evaluates all remaining resumptions. `endMs` is the time at which the run ended. */
   async finish(endMs: number): Promise<void> {
     await this.evaluate((tracker) => tracker.finish(endMs));
     this.#isComplete = true;
@@ -119,7 +140,8 @@ export class WatchStats {
         resumedAfterMs: Math.max(resumedAfterMs, (resumedMs ?? endedMs) - endedMs),
       });
     }
-    // `side` says whether the watch used the Kubernetes API or the etcd API.
+    // Resumptions with the same key form one finding. `side` says whether the watch used the Kubernetes API or the etcd API, and
+    // `why` is the reason for a "not judged" verdict.
     const key = JSON.stringify([watch.user, watch.side, watch.resource, watch.selection, verdict.kind, "why" in verdict && verdict.why]);
     if (verdict.kind === "fine") return;
     if (!this.#findings.has(key) && this.#verdicts[verdict.kind] > FINDINGS_MAX) return;

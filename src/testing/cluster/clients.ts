@@ -1,11 +1,12 @@
-import * as conduct from "../../faults/conduct/index.js";
+import { type ClientsView, summarizeClients } from "../../faults/conduct/index.js";
 import type { Injector } from "../../faults/injector/index.js";
 
 /**
- * Implements `TestCluster.clients()`, which reports each client's requests, watches and rule violations. As a side
- * effect, the fault injector starts or continues to record client activity.
+ * Implements `TestCluster.clients()`, which reports each client's requests, watches and API misuse, such as retrying without
+ * backoff. `master` is the name under which the control-plane process appears in the report.
  */
-export function reportClients(injector: Injector, master: string): conduct.ClientsView {
+export function reportClients(injector: Injector, master: string): ClientsView {
+  // Make the fault injector start recording client activity, or continue to do so.
   injector.observe();
-  return conduct.summarizeClients([{ master, reports: [injector.report()] }]);
+  return summarizeClients([{ master, reports: [injector.report()] }]);
 }

@@ -21,12 +21,14 @@ import type { ClusterOptions, TestCluster } from "./types.js";
 import { realWaiting, waitingMethods } from "./waiting.js";
 import { realWorld, toMilliseconds, type World } from "./world.js";
 
-// Assembles the in-process cluster that `startCluster` returns to tests: masters with in-memory stores, optional
-// simulated nodes, and a fault injector. `world` supplies the clock and the randomness, which are either real or
-// simulated. Its `during(promise)` advances simulated time until the promise settles.
+// Assembles the in-process cluster that `startCluster` returns to tests. It consists of masters (control-plane instances)
+// with in-memory stores, optional simulated nodes, and a fault injector.
+//
+// The cluster runs in a `World`, which supplies its clock and randomness. These are either real or simulated. A simulated
+// clock does not advance by itself, so every promise that the test awaits is wrapped in a function that advances it.
 
 const ADMIN = loopbackUser("kubernetes-admin", ["system:masters"]);
-/** The nodes have their own user, so that a fault targeting the test's client, the administrator, does not hit them. */
+/** The simulated ("hollow") nodes have their own user, so that faults aimed at the test's admin client do not affect them. */
 const NODES_USER = loopbackUser("system:hollow-nodes", ["system:masters"]);
 
 /** The state from which a clone starts. The store includes its member list, so the clone needs the same number of masters. */
@@ -34,7 +36,7 @@ export interface ClusterSnapshot {
   readonly store: MemoryStore;
   readonly masters: number;
 }
-/** A started cluster, with the internals that its creator may need. */
+/** A started cluster, with the internals that the caller needs to add the remaining methods of `TestCluster`. */
 export interface StartedCluster {
   readonly cluster: Omit<TestCluster, "clone" | "until" | "eventually" | typeof Symbol.asyncDispose>;
   readonly masters: Masters;
@@ -43,54 +45,59 @@ export interface StartedCluster {
   image(): Promise<ClusterSnapshot>;
 }
 
-/** Starts a cluster that runs on the system clock. */
+/** Starts a cluster that runs on the system clock. A clone passes the `pki` (CA and certificates) and a snapshot of its original. */
 export async function startInRealTime(
   options: ClusterOptions,
-  keys = temporaryPki(),
+  pki = temporaryPki(),
   sourceSnapshot?: ClusterSnapshot,
 ): Promise<TestCluster> {
   checkOptions(options);
-  const world = realWorld(keys);
+  const world = realWorld(pki);
   const { cluster, image } = await startInWorld(world, options, sourceSnapshot);
   return {
     ...cluster,
     ...waitingMethods(realWaiting(world.clock)),
-    clone: async (cloneOptions = {}) => startInRealTime(cloneOptions, keys, await image()),
+    clone: async (cloneOptions = {}) => startInRealTime(cloneOptions, pki, await image()),
     [Symbol.asyncDispose]: cluster.stop,
   };
 }
 
 /**
- * Starts a cluster with the given clock and randomness. If the start fails, everything that was started is stopped
- * again.
+ * Starts a cluster with the given clock and randomness. If a step fails, `startOrUnwind` stops the components that
+ * are already running.
  */
 export const startInWorld = (world: World, options: ClusterOptions, sourceSnapshot: ClusterSnapshot | undefined): Promise<StartedCluster> =>
-  startOrUnwind((disposers) => assemble(world, options, sourceSnapshot, disposers));
+  startOrUnwind((disposers) => startComponents(world, options, sourceSnapshot, disposers));
 
-async function assemble(
+async function startComponents(
   world: World,
   options: ClusterOptions,
   sourceSnapshot: ClusterSnapshot | undefined,
   disposers: Disposers,
 ): Promise<StartedCluster> {
-  const { clock, during } = world;
+  const { clock, during: advanceTimeUntilSettled } = world;
   const manifests = readManifests(options.apply ?? []);
   const injector = new Injector(clock);
   let nodes: RunningNodes | undefined;
-  // "Loops" are the built-in controllers and the scheduler.
+  // The `loops` option selects the control loops to run: the built-in controllers and the scheduler. `true` selects all.
   const loops = options.loops === true ? LOOPS : options.loops || [];
   const masters = await Masters.start(resolveMasterCount(options, sourceSnapshot), sourceSnapshot?.store, {
     world,
     loops,
     injector,
+    // The API server uses this to connect to the nodes, which are started later.
     dial: dialNodes(() => nodes, world.dial),
   });
-  const [handle, etcd] = [createApiProxy(masters), createStoreProxy(masters, world)];
-  const ports = new Ports({ world, masters, injector, handle, etcd });
+  // Both proxies forward each call to the master that currently serves the clients.
+  const apiProxy = createApiProxy(masters);
+  const storeProxy = createStoreProxy(masters, world);
+  // `Ports` opens loopback listeners on demand, for clients outside this process.
+  const ports = new Ports({ world, masters, injector, handle: apiProxy, etcd: storeProxy });
   const createClient = (transport: Transport, clientClock = clock): RestClient =>
     new RestClient({ transport, clock: clientClock, userAgent: "trimast-testing" });
-  const as = (identity: LoopbackUser): RestClient => createClient(withTimeAdvance(loopbackTransport({ handle, identity }), world));
-  const client = as(ADMIN);
+  const createClientAs = (identity: LoopbackUser): RestClient =>
+    createClient(withTimeAdvance(loopbackTransport({ handle: apiProxy, identity }), world));
+  const client = createClientAs(ADMIN);
   // The nodes get a clock of their own, so that stopping the cluster cancels all their timers.
   const nodesClock = new KillableClock(clock);
   let stopping: Promise<void> | undefined;
@@ -102,45 +109,47 @@ async function assemble(
     await Promise.all([nodesStopped, masters.stop()]);
   });
   disposers.use(injector);
-  const nodesClient = createClient(loopbackTransport({ handle, identity: NODES_USER }), nodesClock);
+  const nodesClient = createClient(loopbackTransport({ handle: apiProxy, identity: NODES_USER }), nodesClock);
   nodes = await startOrUnwind((nodeDisposers) => startNodes(options, { ...world, clock: nodesClock }, nodesClient, nodeDisposers));
   for (const { file, text } of manifests) await client.apply(text).catch((error: Error) => Promise.reject(prefixWithFile(error, file)));
   const cluster: StartedCluster["cluster"] = {
     client,
-    as: (user, groups) => as(loopbackUser(user, groups)),
-    // With `ownsStore`, this client keeps its access even if another client enables etcd's authentication.
-    etcd: world.ownsStore ? asRoot(etcd) : etcd,
+    as: (user, groups) => createClientAs(loopbackUser(user, groups)),
+    // `ownsStore` makes this client call the store as etcd's root user, in case the program under test enables authentication.
+    etcd: world.ownsStore ? asRoot(storeProxy) : storeProxy,
     https: (credentials) => ports.https(credentials),
     grpc: (credentials) => ports.grpc(credentials),
     env: (credentials) => ports.env(credentials),
     ...faultMethods(world, masters, injector, ports),
-    record: (file) => during(recordStore(cluster.etcd, clock, file)),
+    record: (file) => advanceTimeUntilSettled(recordStore(cluster.etcd, clock, file)),
     stop: () => {
-      stopping ??= during(disposers.dispose());
+      stopping ??= advanceTimeUntilSettled(disposers.dispose());
       return stopping;
     },
   };
-  return { cluster, masters, injector, image: () => during(captureSnapshot(masters)) };
+  return { cluster, masters, injector, image: () => advanceTimeUntilSettled(captureSnapshot(masters)) };
 }
 
-const faultMethods = ({ during }: World, masters: Masters, injector: Injector, ports: Ports) =>
+const faultMethods = ({ during: advanceTimeUntilSettled }: World, masters: Masters, injector: Injector, ports: Ports) =>
   ({
     leader: () => masters.leader?.name,
-    kill: (nameOrRole) => during(masters.kill(nameOrRole)),
-    start: (name) => during(masters.restart(name)),
+    kill: (nameOrRole) => advanceTimeUntilSettled(masters.kill(nameOrRole)),
+    start: (name) => advanceTimeUntilSettled(masters.restart(name)),
     partition: async (nameOrRole, duration) => masters.partition(nameOrRole, duration === undefined ? undefined : toMilliseconds(duration)),
-    fault: (options) => during(setFault(options, injector, masters, ports)),
+    fault: (options) => advanceTimeUntilSettled(setFault(options, injector, masters, ports)),
     heal: () => {
       injector.heal();
-      return during(masters.heal());
+      return advanceTimeUntilSettled(masters.heal());
     },
+    // The report is labeled with the name of the master that currently serves the clients.
     clients: () => reportClients(injector, masters.serving?.name ?? ""),
   }) satisfies Partial<TestCluster>;
 
 async function captureSnapshot(masters: Masters): Promise<ClusterSnapshot> {
   const source = masters.leader ?? masters.serving;
   if (source === undefined) throw new Error("no master is running");
-  return { store: await source.store.image(), masters: masters.count };
+  const storeCopy = await source.store.image();
+  return { store: storeCopy, masters: masters.count };
 }
 
 function resolveMasterCount({ masters }: ClusterOptions, sourceSnapshot: ClusterSnapshot | undefined): number {
@@ -149,11 +158,11 @@ function resolveMasterCount({ masters }: ClusterOptions, sourceSnapshot: Cluster
   return sourceSnapshot?.masters ?? masters ?? 1;
 }
 
-/** Wraps a transport so that virtual time advances while the test waits for a response. */
-const withTimeAdvance = (transport: Transport, { during }: World): Transport => ({
+/** Wraps a transport so that simulated time advances while the test waits for a response. */
+const withTimeAdvance = (transport: Transport, { during: advanceTimeUntilSettled }: World): Transport => ({
   ...transport,
   close: () => transport.close(),
-  request: (request) => during(transport.request(request)),
+  request: (request) => advanceTimeUntilSettled(transport.request(request)),
 });
 
 const EXTENSIONS = [".yaml", ".yml", ".json"];

@@ -12,7 +12,10 @@ import { type Duration, toMilliseconds } from "./world.js";
 export interface FaultOptions<Kind extends FaultKind = FaultKind>
   extends Pick<ClientFault, "user" | "target" | "verb" | "subresource" | "skip" | "times" | "revision"> {
   readonly kind: Kind;
-  /** Applies the fault to the client's gRPC calls to the store. By default it targets the API, if that kind of fault exists there. */
+  /**
+   * If true, the fault affects the client's gRPC calls to the etcd-compatible store. Otherwise it affects the client's
+   * Kubernetes API requests, unless this kind of fault exists only for the store.
+   */
   readonly store?: boolean;
   /** Limits the fault to one object, given as "namespace/name". */
   readonly object?: string;
@@ -38,24 +41,27 @@ export async function setFault(options: FaultOptions, injector: Injector, master
     throw new TypeError(
       'the fault "kill" or "kill-before" needs a function `kill` that terminates the client; other faults do not accept one',
     );
-  // `api` is undefined for faults that exist only in the store, `needs` is a required argument, and `at` is the
-  // injection point.
-  const { api, needs, at } = isFaultKind(options.kind) ? getFaultDefinition(options.kind) : { api: "", needs: undefined, at: undefined };
-  const side = store || api === undefined ? "store" : "api";
+  // An unknown kind has no definition. `injector.set` rejects it below.
+  const definition = isFaultKind(options.kind) ? getFaultDefinition(options.kind) : undefined;
+  const existsOnlyForStore = definition !== undefined && definition.api === undefined;
+  const side = store || existsOnlyForStore ? "store" : "api";
   // Connection faults are injected at relays: TCP proxies that serve only this client, one for each of its endpoints.
   const [relaysNeeded, option] = fields.kind === "endpoint-down" ? [3, "endpoints: 3"] : [1, "outages: true"];
-  if (at === "connection" && ports.countRelays(side, fields.user) < relaysNeeded)
-    throw new FaultRefused(`${fields.kind} needs ports for this client alone: first call env, https or grpc with { user, ${option} }`);
-  const { serving } = masters;
-  if (serving === undefined) throw new Error("no master is running");
+  const isConnectionFault = definition?.at === "connection";
+  if (isConnectionFault && ports.countRelays(side, fields.user) < relaysNeeded)
+    throw new FaultRefused(
+      `${fields.kind} needs dedicated ports for this client: first call env(), https() or grpc() with { user, ${option} }`,
+    );
+  const { serving: runningMaster } = masters;
+  if (runningMaster === undefined) throw new Error("no master is running");
   // For API faults, `target` is a resource name that must be resolved, unless this kind of fault takes a URL path.
   const target =
     side === "api" && fields.target !== undefined && !targetsPath(fields.kind)
-      ? await (await serving.ready()).resourceNamed(fields.target, name)
+      ? await (await runningMaster.ready()).resourceNamed(fields.target, name)
       : fields.target;
-  const currentRevision = serving.store.member.mvcc.revision();
+  const currentRevision = runningMaster.store.member.mvcc.revision();
   if ((fields.revision ?? 0) > currentRevision) throw new FaultRefused(`the store is only at revision ${currentRevision}`);
-  const revision = fields.revision ?? (needs === "revision" ? currentRevision : undefined);
+  const revision = fields.revision ?? (definition?.needs === "revision" ? currentRevision : undefined);
   const [delayMs, forMs] = [delay, duration].map((time) => (time === undefined ? undefined : toMilliseconds(time)));
   const activeFault = injector.set({ ...fields, side, ...omitUndefined({ target, revision, name, delayMs, forMs }) });
   if (kill !== undefined) onFirstHit(injector, activeFault, kill);
@@ -73,7 +79,8 @@ export function onFirstHit(injector: Injector, activeFault: ActiveFault, action:
   const subscription = injector.listen((event) => {
     if (event.kind !== "fault" || event.fault !== activeFault.id) return;
     subscription.stop();
-    // Defer the work until the request has begun to wait. A rejection is left unhandled, so that the test sees it.
+    // This listener runs inside the request that was hit. Defer the action, so that the request first starts waiting for
+    // the fault to end. A rejection is left unhandled, so that the test sees it.
     void Promise.resolve()
       .then(action)
       .finally(() => injector.end(activeFault.id));

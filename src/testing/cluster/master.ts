@@ -11,48 +11,56 @@ import { asRoot } from "./as-root.js";
 import type { KillableClock } from "./killable-clock.js";
 import { toServerTls, type World } from "./world.js";
 
-// Runs one master of an in-process test cluster: a store member with an API server, controllers and a scheduler (the
-// last two are called "loops"). Only one master at a time serves clients, and `masters.ts` chooses it.
+// Runs one master (control-plane instance) of an in-process test cluster. A master consists of a member of the
+// etcd-compatible store, an API server, and the control loops, which are the controllers and the scheduler. Only one
+// master at a time serves clients, and `masters.ts` chooses it.
 
 /** The masters of one cluster share these dependencies. */
 export interface SharedDependencies {
-  /** The clock, randomness and keys, which are either real or simulated. */
+  /** The cluster's environment: its clock and randomness, which are either real or simulated, and its keys and certificates. */
   readonly world: World;
+  /** The control loops to run. */
   readonly loops: readonly Loop[];
+  /** Injects faults into clients' requests. */
   readonly injector: Injector;
+  /** Opens the API server's outgoing connections, for example to webhooks. */
   readonly dial: Dial;
   /** Returns the name of the master that currently serves clients. */
   readonly serving: () => string | undefined;
   /**
-   * Returns whether an API server that starts now takes over from another master. It must then leave the RBAC roles
-   * alone, because in a real cluster it would have been running all along.
+   * Returns whether an API server that starts now takes over from another master. It must then skip the startup
+   * reconciliation of the built-in RBAC roles, because in a real cluster it would have been running before the failover.
    */
   readonly isFailover: () => boolean;
 }
 
-/** The timeout for an API server to load. Without a quorum, loading never finishes. */
-const LOAD_MS_MAX = 10_000;
+/** The timeout for an API server to load its state from the store and answer requests. Without a quorum, loading never finishes. */
+const LOAD_TIMEOUT_MS = 10_000;
 /**
- * The timeout for a loaded API server to become ready. An unavailable webhook can block the server's startup repair
- * loops until they time out.
+ * The timeout for a loaded API server to become ready. At startup the server repairs stored objects, and an
+ * unavailable webhook can delay its readiness by up to `REPAIR_MS_MAX`.
  */
-const READY_MS_MAX = REPAIR_MS_MAX + LOAD_MS_MAX;
-/** The API advertises an address reserved for documentation (RFC 5737), because endpoints must not be loopback addresses. */
-const ADVERTISED = { ip: "192.0.2.1", port: 6443, scope: "none" } as const;
+const READY_TIMEOUT_MS = REPAIR_MS_MAX + LOAD_TIMEOUT_MS;
+/**
+ * The API advertises an address reserved for documentation (RFC 5737), because endpoints must not be loopback addresses.
+ * The scope "none" means that no server really listens on it.
+ */
+const ADVERTISED_ADDRESS = { ip: "192.0.2.1", port: 6443, scope: "none" } as const;
 
-/** Represents a master from its start to its death. Its API server, controllers and scheduler start when it first has to serve. */
+/** Represents a master from its start until it is killed or stopped. Its API server and control loops start when it first serves. */
 export class MasterInstance {
   readonly name: string;
   readonly store: MemoryMember;
   /** This is undefined until the API server is ready. */
   api: RunningApiServer | undefined;
+  /** Killing this clock cancels all of the master's timers, which simulates the death of its process. */
   readonly #clock: KillableClock;
   readonly #shared: SharedDependencies;
   /** Each function aborts one in-flight request or stream of a client. */
   readonly #abortCallbacks = new Set<() => void>();
-  #starting: Promise<RunningApiServer> | undefined;
+  #startPromise: Promise<RunningApiServer> | undefined;
   /** The API server from the moment it is created, whereas `api` is set only once it is ready. */
-  #assembled: RunningApiServer | undefined;
+  #createdApi: RunningApiServer | undefined;
   #loops: RunningLoops | undefined;
 
   constructor(name: string, store: MemoryMember, clock: KillableClock, shared: SharedDependencies) {
@@ -63,10 +71,10 @@ export class MasterInstance {
   }
 
   get isHealthy(): boolean {
-    // `sickness` is the reason why the store member is unhealthy.
-    return this.store.member.health.sickness === undefined;
+    const unhealthyReason = this.store.member.health.sickness;
+    return unhealthyReason === undefined;
   }
-  /** Registers a call to abort if this master dies or another one takes over. Returns a function that unregisters the call. */
+  /** Registers `abort`, which is called if this master is killed or another one takes over. Returns a function that unregisters it. */
   trackCall(abort: () => void): () => void {
     this.#abortCallbacks.add(abort);
     return () => void this.#abortCallbacks.delete(abort);
@@ -74,10 +82,9 @@ export class MasterInstance {
 
   /** Makes this master serve clients, and starts its API server the first time. */
   serve(): Promise<RunningApiServer> {
-    // Resume the controllers and the scheduler if they were suspended.
-    this.#loops?.setAside(false);
-    this.#starting ??= this.#start();
-    return this.#starting;
+    this.#setLoopsSuspended(false);
+    this.#startPromise ??= this.#start();
+    return this.#startPromise;
   }
   /** Like `serve`, but with a timeout: an API server that starts without a quorum, or is killed meanwhile, never becomes ready. */
   ready(): Promise<RunningApiServer> {
@@ -94,18 +101,16 @@ export class MasterInstance {
   }
   /** Calls `fail` if the API server takes too long to start. Cancel the returned timer when it is ready. */
   onStartTimeout(fail: () => void): Timer {
-    let timer = this.#clock.after(LOAD_MS_MAX, () => {
+    let timer = this.#clock.after(LOAD_TIMEOUT_MS, () => {
       // A server that already answers requests has loaded, and gets more time to become ready.
-      if (this.#assembled?.isAnswering()) timer = this.#clock.after(READY_MS_MAX, fail);
+      if (this.#createdApi?.isAnswering()) timer = this.#clock.after(READY_TIMEOUT_MS, fail);
       else fail();
     });
     return { cancel: () => timer.cancel() };
   }
-  /**
-   * Suspends the controllers and the scheduler, and aborts all calls so that the clients reconnect to another master.
-   */
+  /** Suspends the control loops, and aborts all in-flight calls so that the clients reconnect to another master. */
   stopTakingClients(): void {
-    this.#loops?.setAside(true);
+    this.#setLoopsSuspended(true);
     const callbacks = [...this.#abortCallbacks];
     this.#abortCallbacks.clear();
     for (const abort of callbacks) abort();
@@ -115,21 +120,27 @@ export class MasterInstance {
     this.#loops = undefined;
     this.stopTakingClients();
   }
-  /** Stops gracefully and releases this master's Leases, which needs a quorum. */
+  /** Shuts down the control loops and the API server gracefully. The loops release their Leases, which needs a quorum. */
   async stopServing(): Promise<void> {
     await this.#loops?.stop();
     await this.api?.stop();
+  }
+
+  /** Suspended control loops do no work and take no part in leader election. */
+  #setLoopsSuspended(isSuspended: boolean): void {
+    this.#loops?.setAside(isSuspended);
   }
 
   async #start(): Promise<RunningApiServer> {
     const { world, loops, serving } = this.#shared;
     const { keys, random, election } = world;
     const api = await startOrUnwind((disposers) => assembleApi(this.#apiOptions(), disposers));
-    this.#assembled = api;
+    this.#createdApi = api;
     await api.ready;
     this.api = api;
     if (loops.length === 0) return api;
-    // Only the serving master runs controllers and the scheduler, so the Leases of any other master are free.
+    // Leader election uses `links` to learn which masters are down, so that it can take over their Leases early. Only the
+    // serving master runs control loops here, so all other masters are reported as down.
     const links = { isDown: (master: string) => master !== serving(), onLost: () => ({ stop: () => {} }) };
     const host = { clock: this.#clock, random: random.fork("loops"), log: SILENT };
     this.#loops = startLoops({
@@ -142,14 +153,15 @@ export class MasterInstance {
       signer: signerOf(keys),
       ...(election && { election }),
     });
-    if (serving() !== this.name) this.#loops.setAside(true);
+    if (serving() !== this.name) this.#setLoopsSuspended(true);
     return api;
   }
   #apiOptions(): Omit<ApiServerOptions, "audit"> {
     const { world, loops, injector, dial, isFailover } = this.#shared;
     const { keys, ids } = world;
     return {
-      // With `ownsStore`, the API server keeps its access even if a client enables etcd's authentication.
+      // If `ownsStore` is set, the API server calls the store as etcd's root user. It then keeps its access even if a
+      // client enables etcd's authentication.
       etcd: world.ownsStore ? asRoot(this.store.api) : this.store.api,
       clock: this.#clock,
       dial,
@@ -157,13 +169,14 @@ export class MasterInstance {
       log: SILENT,
       injector,
       ...(ids && { ids }),
-      // Without controllers, nothing creates the default service account.
+      // Without controllers, nothing creates the default service account, so admission must assume that it exists.
       admission: { settings: { enabled: [], disabled: [], assumesDefaultAccount: !loops.includes("controllers") } },
       tokenKey: keys.serviceAccountKey,
       kubeletClient: keys.kubeletClient,
       ...(keys.frontProxy && { frontProxy: keys.frontProxy }),
       caPem: keys.ca,
-      advertise: ADVERTISED,
+      advertise: ADVERTISED_ADDRESS,
+      // If true, the API server leaves the stored RBAC roles unchanged at startup.
       keepsRoles: isFailover(),
       tls: toServerTls(keys),
       listen: [],

@@ -79,7 +79,10 @@ export class Masters {
     return leaders.sort((a, b) => b.store.member.status.term - a.store.member.status.term)[0];
   }
 
-  /** Resolves to the killed master's name once the others serve again, or immediately if they have no quorum. */
+  /**
+   * Kills a master, which is given by its name or as "leader" or "follower". Resolves with its name once the others serve again,
+   * or immediately if they have no quorum.
+   */
   async kill(nameOrRole: string): Promise<string> {
     const slot = this.#resolveSlot(nameOrRole);
     if (slot.instance === undefined) throw new Error(`${slot.name} is down already`);
@@ -93,6 +96,7 @@ export class Masters {
     await this.#open(slot);
     await this.#waitUntilServing();
   }
+  /** Disconnects a master from the others for `forMs`, or until `heal` if that is undefined. Returns the name of the master. */
   partition(nameOrRole: string, forMs: number | undefined): string {
     if (this.count === 1) throw new Error("a partition needs more than one master: startCluster({ masters: 3 })");
     const { name } = this.#resolveSlot(nameOrRole);
@@ -158,6 +162,7 @@ export class Masters {
     const { world } = this.#shared;
     const clock = new KillableClock(world.clock);
     const random = world.random.fork(`store ${slot.name} ${++slot.startCount}`);
+    // The last argument is the position of the member in the cluster, such as number 2 of 3.
     const store = await openMember(
       slot.files,
       { clock, random, net: this.#net.host(slot.name, clock) },
@@ -208,6 +213,7 @@ export class Masters {
     const serving = assertDefined(this.#serving, "a serving master, since there is a quorum");
     // Also stop waiting if this master is killed meanwhile, or another one takes over because it is partitioned.
     await new Promise<unknown>((resolve, reject) => {
+      // `trackCall` registers a callback for both of these events.
       const untrack = serving.trackCall(() => resolve(undefined));
       serving.serve().then(resolve, reject).finally(untrack);
     });
@@ -220,7 +226,8 @@ export class Masters {
   }
   #applyPartitions(): void {
     const isPartitioned = (name: string): boolean => this.#partitions.has(name);
-    // `setHole` drops all traffic from one master to another, or restores it.
+    // `setHole(from, to, true)` makes the link a black hole, which drops all traffic in that direction. With false, it is
+    // restored.
     for (const from of this.#slots)
       for (const to of this.#slots)
         this.#net.setHole(from.name, to.name, from !== to && (isPartitioned(from.name) || isPartitioned(to.name)));

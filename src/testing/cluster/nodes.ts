@@ -69,7 +69,7 @@ export async function startNodes(
   disposers.defer(() => Promise.all([nodes.stop(), provisioner?.stop()]));
   nodes.start();
   await nodes.registered();
-  // The provisioner creates simulated volumes on these nodes for PersistentVolumeClaims.
+  // The provisioner creates simulated volumes for PersistentVolumeClaims. Its `places` option is the backend that holds the volumes.
   const volumeBackend = hollowNodeBackend((name) => nodes.has(name));
   provisioner = await startProvisioner({ client, clock, random: random.fork("claims"), log: SILENT, places: volumeBackend, hollow: true });
   return { port: endpoint.port, stop: disposers.dispose };

@@ -2,8 +2,8 @@ import { isMastersCount, LOOPS } from "../../cluster/settings/index.js";
 import { nearest } from "../../lib/base/index.js";
 import type { ClusterOptions } from "./types.js";
 
-// Validates the options that a test passes to `startCluster`. `loops` selects the built-in controllers and the scheduler,
-// and `stages` are the rules by which the pods of simulated nodes change state.
+// Validates the options that a test passes to `startCluster`. `loops` selects the control loops that run (the built-in
+// controllers and the scheduler), and `stages` are the rules by which the pods of simulated nodes change state.
 
 const OPTIONS = ["masters", "loops", "nodes", "stages", "apply"] as const satisfies readonly (keyof ClusterOptions)[];
 const VIRTUAL_TIME_OPTIONS = ["time", "seed", "startsAt"];
@@ -39,7 +39,7 @@ export const normalizeNodeCount = (nodes = 0): number => (nodes > 0 ? Math.floor
 
 function ignoredOptionWarning(name: string): string {
   if (VIRTUAL_TIME_OPTIONS.includes(name))
-    return `the option ${name} has no effect: it is for startCluster({ time: "virtual" }), and not for clones`;
+    return `the option ${name} has no effect: it applies only to startCluster({ time: "virtual" }), not to real-time clusters or clone()`;
   const suggestion = nearest(name, [...OPTIONS, ...VIRTUAL_TIME_OPTIONS]);
   return `a cluster has no option ${name}${suggestion === undefined ? "" : `. Did you mean ${suggestion}?`}`;
 }

@@ -4,36 +4,48 @@ import { type Disposers, startOrUnwind } from "../../lib/host/index.js";
 import { createLocalUserFilter } from "../../lib/host/node/index.js";
 import { Relay } from "./relay.js";
 
-// Injects connection faults, such as refused, reset or silent connections, for one client of an in-process test cluster.
-// The client connects through its own TCP proxies (relays), each of which acts as one endpoint of the server. `side`
-// says whether the server is the API server or the store.
+// Injects connection faults for one client of an in-process test cluster. The client reaches the API server or the etcd
+// store through TCP proxies (`Relay`) that no other client uses. To the client, each relay is one endpoint of the server.
+// There are four kinds of connection fault:
+//
+// - "goaway": the server sends an HTTP/2 GOAWAY frame on the open connections.
+// - "connection-dead": the open connections stop carrying data, but new connections work.
+// - "server-away": the open connections are reset, and all endpoints refuse new connections.
+// - "endpoint-down": the open connections are reset, and the most recently used endpoint refuses new connections.
 
-/** A server's socket on loopback. */
+/** The API server or the store, listening on a loopback port. */
 export interface Port {
   readonly port: number;
   /** Sends GOAWAY on all open connections. */
   sendAway(): void;
   close(): Promise<void>;
 }
+/** The loopback ports to which a client connects. */
 export interface Endpoints {
   readonly ports: readonly number[];
   close(): Promise<void>;
 }
-interface Client extends Pick<RequestAttributes, "side" | "user"> {
+/** `side` is "api" for a client of the API server, and "store" for a client of the store. `user` is the client's user name. */
+interface EndpointOptions extends Pick<RequestAttributes, "side" | "user"> {
+  /** Holds the faults that the test has activated. */
   readonly injector: Injector;
   readonly endpoints: number;
 }
 
-/** Opens one client's endpoints, where connection faults are injected. They take ownership of `server`, which must have no other client. */
-export const openEndpoints = (server: Port, client: Client): Promise<Endpoints> =>
-  startOrUnwind((disposers) => assemble(server, client, disposers));
+/**
+ * Opens the relays for one client. `server` must have no other client, because GOAWAY is sent on all its connections. It is
+ * closed when the endpoints are closed, or when opening them fails.
+ */
+export const openEndpoints = (server: Port, options: EndpointOptions): Promise<Endpoints> =>
+  startOrUnwind((disposers) => openRelays(server, options, disposers));
 
-async function assemble(server: Port, { injector, side, user, endpoints }: Client, disposers: Disposers): Promise<Endpoints> {
+async function openRelays(server: Port, { injector, side, user, endpoints }: EndpointOptions, disposers: Disposers): Promise<Endpoints> {
+  // The injector matches faults against requests, so the client's connections are represented by a placeholder request.
   const connectRequest: RequestAttributes = { side, user, verb: "connect", resource: "", subresource: "", name: "" };
   const relays: Relay[] = [];
   /**
-   * Holds the faults that were set while the client had no connection. They are injected only when it connects: a relay
-   * that already refused connections would not see the attempt, and could not report that the fault hit the client.
+   * Holds the faults that were activated while the client was not connected. They are injected when it connects. If a relay
+   * stopped listening earlier, it would not see the client's attempt, and could not report that the fault affected the client.
    */
   const pendingFaults = new Set<ActiveFault>();
   let lastUsedRelay: Relay | undefined;
@@ -41,33 +53,49 @@ async function assemble(server: Port, { injector, side, user, endpoints }: Clien
     const { kind } = activeFault.fault;
     pendingFaults.delete(activeFault);
     if (kind === "goaway") server.sendAway();
-    // "server-away" takes down all endpoints, and "endpoint-down" keeps only the last used one from accepting connections.
     for (const relay of relays) {
-      if (kind === "connection-dead") activeFault.whenEnded(relay.silence());
-      if (kind === "server-away" || (kind === "endpoint-down" && relay === lastUsedRelay)) activeFault.whenEnded(relay.refuse());
+      if (kind === "connection-dead") {
+        const resetSilencedConnections = relay.silence();
+        activeFault.whenEnded(resetSilencedConnections);
+      }
+      if (kind === "server-away" || (kind === "endpoint-down" && relay === lastUsedRelay)) {
+        const resumeListening = relay.refuse();
+        activeFault.whenEnded(resumeListening);
+      }
       if (kind === "server-away" || kind === "endpoint-down") relay.reset();
     }
+    // Record that the fault has affected the client.
     injector.hit(activeFault, connectRequest);
   };
+  // A relay calls this when the client connects to it or sends data.
   const onActivity = (relay: Relay): void => {
     lastUsedRelay = relay;
     for (const activeFault of pendingFaults) inject(activeFault);
   };
   disposers.defer(() => server.close());
-  // The store has no authentication, so accept only connections from this process's OS user.
-  const admit = side === "store" ? createLocalUserFilter([]) : undefined;
+  // The store requires no credentials, so accept only connections from this process's OS user.
+  const additionalUsers = [] as const;
+  const connectionFilter = side === "store" ? createLocalUserFilter(additionalUsers) : undefined;
   while (relays.length < endpoints) {
-    const relay = await Relay.open({ serverPort: server.port, admit, onActivity });
+    const relay = await Relay.open({ serverPort: server.port, admit: connectionFilter, onActivity });
     relays.push(relay);
     disposers.defer(() => relay.close());
   }
-  const stopListening = injector.onSet((activeFault) => {
-    if (getFaultDefinition(activeFault.fault.kind).at !== "connection" || !matchesRequest(activeFault.fault, connectRequest)) return;
-    if (lastUsedRelay !== undefined && relays.some(({ hasClients }) => hasClients)) return inject(activeFault);
-    if (activeFault.fault.kind === "goaway") return injector.end(activeFault.id);
-    pendingFaults.add(activeFault);
-    activeFault.whenEnded(() => pendingFaults.delete(activeFault));
-  });
-  disposers.defer(stopListening);
+  const onFaultActivated = (activeFault: ActiveFault): void => {
+    const isConnectionFault = getFaultDefinition(activeFault.fault.kind).at === "connection";
+    if (!isConnectionFault || !matchesRequest(activeFault.fault, connectRequest)) return;
+    const isClientConnected = lastUsedRelay !== undefined && relays.some(({ hasClients }) => hasClients);
+    if (isClientConnected) {
+      inject(activeFault);
+    } else if (activeFault.fault.kind === "goaway") {
+      // GOAWAY applies only to connections that are open now. There are none, so the fault ends without any effect.
+      injector.end(activeFault.id);
+    } else {
+      pendingFaults.add(activeFault);
+      activeFault.whenEnded(() => pendingFaults.delete(activeFault));
+    }
+  };
+  const unsubscribe = injector.onSet(onFaultActivated);
+  disposers.defer(unsubscribe);
   return { ports: relays.map(({ port }) => port), close: () => disposers.dispose() };
 }

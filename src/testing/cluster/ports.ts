@@ -14,35 +14,43 @@ import { type Endpoints, openEndpoints, type Port } from "./outages.js";
 import { HOST } from "./relay.js";
 import { toServerTls, type World } from "./world.js";
 
-// Opens the loopback ports through which programs outside this process reach an in-process test cluster. `side` selects
-// the API server or the etcd-compatible store. A relay is a TCP proxy in front of such a port, at which connection
-// faults can be injected.
+// Opens the loopback ports through which programs outside this process reach an in-process test cluster. The cluster has two servers,
+// which a `Side` selects: "api" is the Kubernetes API server, and "store" is the etcd-compatible store.
+//
+// A client normally connects to the server's port directly. To inject connection faults (outages) for one user, that user connects
+// through relays instead. A relay is a TCP proxy in front of the server's port, and appears to the client as one endpoint.
 
-/** The identity of a client outside this process, and the ports that it gets. */
+/** Describes a client outside this process: the user that it acts as, and how it connects to the cluster. */
 export interface Credentials {
   /** Defaults to the administrator in the API, and to system:anonymous in the store. */
   readonly user?: string;
   /** Defaults to system:masters, which may do everything. With [], RBAC decides. */
   readonly groups?: readonly string[];
-  /** Gives the user its own ports, where connection faults can be injected. This costs a copy of all its traffic. */
+  /** If true, the user connects through its own relays, so that connection faults can be injected. They copy all of its traffic. */
   readonly outages?: boolean;
-  /** How many store URLs `grpc()` returns, separated by commas: 1 or 3. With 3, connection faults can be injected at each. */
+  /** How many store URLs `grpc()` returns: 1 or 3. With 3, each URL is a relay, even without `outages`. */
   readonly endpoints?: number;
 }
 
 interface PortsOptions {
-  /** The cluster's clock, keys and settings. */
+  /** The environment that the test cluster runs in: its clock, TLS keys and settings. */
   readonly world: World;
+  /** `masters.serving` is the master that currently handles the requests of clients. It is undefined while all masters are down. */
   readonly masters: Masters;
   readonly injector: Injector;
+  /** Handles a request to the Kubernetes API. */
   readonly handle: (request: ApiRequest) => Promise<ApiResponse>;
   readonly etcd: EtcdApi;
 }
 
-const OWNER_ONLY = 0o600;
-const toEndpointsKey = (side: Side, user: string, relays: number): string => `${side} ${relays} ${user}`;
+const OWNER_ONLY_FILE_MODE = 0o600;
+/** Takes the place of a user name for the API port that all users share. */
+const ALL_USERS = "";
+/** The relay count of a client that connects to the server directly. */
+const NO_RELAYS = 0;
+const toEndpointsKey = (side: Side, user: string, relayCount: number): string => `${side} ${relayCount} ${user}`;
 
-/** Holds a cluster's sockets and files. Each is created on first use. */
+/** Holds a cluster's listening ports and the kubeconfig files that point to them. Each is created on first use. */
 export class Ports {
   readonly #options: PortsOptions;
   /**
@@ -58,22 +66,25 @@ export class Ports {
     this.#options = options;
   }
 
+  /** Returns the API server's URL, and the text of a kubeconfig with which the user can access it. */
   async https({ user, groups, outages }: Credentials = {}): Promise<{ readonly server: string; readonly kubeconfig: string }> {
     if (outages && user === undefined) throw new TypeError("`outages` requires `user`");
-    const { ports } = await (outages && user !== undefined ? this.#open("api", user, 1) : this.#open("api", "", 0));
+    const { ports } = await (outages && user !== undefined ? this.#open("api", user, 1) : this.#open("api", ALL_USERS, NO_RELAYS));
     const server = `https://${HOST}:${ports[0]}`;
     return { server, kubeconfig: this.#options.world.keys.kubeconfig(server, user, groups) };
   }
 
+  /** Returns the store's URLs for this user, separated by commas. */
   async grpc({ user = ANONYMOUS_USER, outages, endpoints = 1 }: Credentials = {}): Promise<string> {
     if (endpoints !== 1 && endpoints !== 3) throw new RangeError(`endpoints must be 1 or 3, not ${endpoints}`);
-    const { ports } = await this.#open("store", user, outages || endpoints > 1 ? endpoints : 0);
+    const relayCount = outages || endpoints > 1 ? endpoints : NO_RELAYS;
+    const { ports } = await this.#open("store", user, relayCount);
     return ports.map((port) => `http://${HOST}:${port}`).join();
   }
 
-  /** Returns the number of endpoints at which connection faults can hit this user. */
+  /** Returns the number of relays that were opened for this user: 0, 1 or 3. If both sets are open, the larger one counts. */
   countRelays(side: Side, user: string): number {
-    return [3, 1].find((relays) => this.#opened.has(toEndpointsKey(side, user, relays))) ?? 0;
+    return [3, 1].find((relayCount) => this.#opened.has(toEndpointsKey(side, user, relayCount))) ?? 0;
   }
 
   /** Returns this process's environment with variables that point clients to this cluster, and none that point to another. */
@@ -82,7 +93,7 @@ export class Ports {
     this.#throwIfClosed();
     this.#directory ??= mkdtempSync(join(this.#options.world.tempDir ?? tmpdir(), "trimast-testing-"));
     const file = join(this.#directory, `kubeconfig-${++this.#fileCount}`);
-    writeFileSync(file, kubeconfig, { mode: OWNER_ONLY });
+    writeFileSync(file, kubeconfig, { mode: OWNER_ONLY_FILE_MODE });
     return clientEnvironment({ kubeconfig: file, endpoints: [endpoint], tempDir: this.#directory });
   }
 
@@ -96,44 +107,47 @@ export class Ports {
   #throwIfClosed(): void {
     if (this.#isClosed) throw new Error("the cluster is stopped");
   }
-  /** With 0 `relays`, clients connect to the server's port directly. The user "" stands for the API port that all users share. */
-  #open(side: Side, user: string, relays: number): Promise<Endpoints> {
+  /** Returns the ports to which this user connects, and opens them if they are not open yet. */
+  #open(side: Side, user: string, relayCount: number): Promise<Endpoints> {
     this.#throwIfClosed();
     const open = async (): Promise<Endpoints> => {
       const server = await (side === "api" ? this.#openApi() : this.#openStore(user));
-      if (relays === 0) return { ports: [server.port], close: () => server.close() };
-      return openEndpoints(server, { injector: this.#options.injector, side, user, endpoints: relays });
+      if (relayCount === NO_RELAYS) return { ports: [server.port], close: () => server.close() };
+      return openEndpoints(server, { injector: this.#options.injector, side, user, endpoints: relayCount });
     };
-    const opened = this.#opened.get(toEndpointsKey(side, user, relays)) ?? open();
-    this.#opened.set(toEndpointsKey(side, user, relays), opened);
+    const opened = this.#opened.get(toEndpointsKey(side, user, relayCount)) ?? open();
+    this.#opened.set(toEndpointsKey(side, user, relayCount), opened);
     return opened;
   }
   async #openApi(): Promise<Port> {
     const { world } = this.#options;
+    // `withPasswords` accepts a bearer token as a basic authentication password, which is how image registry clients send it.
     const handle = withPasswords((request) => {
       world.onApiRequest?.();
       return this.#options.handle(request);
     });
     const [listener] = await listen({ handle, clock: world.clock, tls: toServerTls(world.keys) }, [{ host: HOST, port: 0 }]);
-    // `leaving.sendAway` sends GOAWAY on all open connections.
-    const { port, leaving, close } = assertDefined(listener, "a listener");
-    return { port, sendAway: () => leaving.sendAway(), close };
+    const { port, leaving: connectionDrainer, close } = assertDefined(listener, "a listener");
+    // `sendAway` sends GOAWAY on all open connections, which the relays need in order to inject that fault.
+    return { port, sendAway: () => connectionDrainer.sendAway(), close };
   }
+  /** Opens a store port for one user. Fault injection attributes calls without credentials on this port to `portUser`. */
   #openStore(portUser: string): Promise<Port> {
     const { world, masters, injector, etcd } = this.#options;
-    const member = () => {
+    const getServingMember = () => {
       if (masters.serving === undefined) throw new EtcdError("stopped");
       return masters.serving.store.member;
     };
-    // While etcd's authentication is on, the gate resolves tokens to user names. Otherwise, and always with `ownsStore`,
-    // faults identify a caller by its port.
+    // Fault injection must know which user makes each call. A member's `gate` is its authentication layer. If `on` is true, the user
+    // is looked up from the call's auth token with `identify`. Otherwise the caller is taken to be `portUser`. `trimast try` sets
+    // `world.ownsStore`, so that its callers are still identified by port if the program under test enables etcd's authentication.
     const gate = {
       get on() {
         return !world.ownsStore && masters.serving?.store.member.gate.on === true;
       },
-      identify: (context: CallContext) => member().gate.identify(context),
+      identify: (context: CallContext) => getServingMember().gate.identify(context),
     };
     const api = withClientFaults({ api: etcd, injector, clock: world.clock, gate, portUser });
-    return openLoopbackPort({ api, member, nowMs: () => world.clock.monotonicMs() });
+    return openLoopbackPort({ api, member: getServingMember, nowMs: () => world.clock.monotonicMs() });
   }
 }

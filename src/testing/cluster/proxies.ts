@@ -30,14 +30,18 @@ export function createApiProxy(masters: Masters): (request: ApiRequest) => Promi
         resolve(ABORTED_RESPONSE);
       };
       const instance = masters.serving;
+      // `instance.api` is undefined until the master's API server is ready. Abort the request if the server takes too long to
+      // start.
       const startTimer = instance !== undefined && instance.api === undefined ? instance.onStartTimeout(abort) : undefined;
       if (instance === undefined) return abort();
+      // `trackCall` registers a callback that runs if this master dies or another one takes over. `untrack` unregisters it.
       const untrack = instance.trackCall(abort);
       const onResponse = (response: ApiResponse): void => {
         if (response.kind === "bytes") untrack();
         resolve(response.kind === "stream" ? whenEnded(response, untrack) : response);
       };
       const handleWhenReady = async (): Promise<ApiResponse> => {
+        // `serve` starts the API server if necessary, and resolves once it is ready.
         const api = await instance.serve();
         startTimer?.cancel();
         // A request that was reset before it started must not be executed long after its client gave up.
@@ -48,7 +52,7 @@ export function createApiProxy(masters: Masters): (request: ApiRequest) => Promi
 }
 
 /** Gives the store a single address. A call whose master dies fails as if its connection were lost. */
-export function createStoreProxy(masters: Masters, { during }: World): EtcdApi {
+export function createStoreProxy(masters: Masters, { during: advanceTimeUntilSettled }: World): EtcdApi {
   const serving = (): MasterInstance => {
     if (masters.serving === undefined) throw new EtcdError("stopped");
     return masters.serving;
@@ -61,7 +65,10 @@ export function createStoreProxy(masters: Masters, { during }: World): EtcdApi {
       Promise.resolve(call(instance)).then(resolve, reject).finally(untrack);
     });
   };
-  /** Forwards every method that is not in `overrides` as a unary call. `during` advances simulated time while the call is pending. */
+  /**
+   * Creates a proxy that forwards every method that is not in `overrides` as a unary call. With a simulated clock, time has to be
+   * advanced while the call is pending, or the call would never finish.
+   */
   const forward = <T extends object>(pick: (instance: MasterInstance) => T, overrides: Partial<T>): T =>
     new Proxy(overrides as T, {
       get: (target, name) => {
@@ -69,7 +76,9 @@ export function createStoreProxy(masters: Masters, { during }: World): EtcdApi {
         // A `then` method would make `await` mistake the proxy for a promise.
         if (typeof name === "symbol" || name === "then") return undefined;
         return (...args: readonly unknown[]) =>
-          during(unary((instance) => Reflect.apply(Reflect.get(pick(instance), name) as () => unknown, pick(instance), args)));
+          advanceTimeUntilSettled(
+            unary((instance) => Reflect.apply(Reflect.get(pick(instance), name) as () => unknown, pick(instance), args)),
+          );
       },
     });
   return forward<EtcdApi>(({ store }) => store.api, {

@@ -7,7 +7,10 @@ const CONNECTIONS_MAX = 4_096;
 
 interface RelayOptions {
   readonly serverPort: number;
-  /** Checks the OS user of a connecting client. The server cannot do that, because it sees only the relay as its client. */
+  /**
+   * Checks the OS user of a connecting client, and returns the reason for rejecting it, or undefined to accept it. The server cannot
+   * do this check, because it sees only the relay as its client.
+   */
   readonly admit: AdmitSocket | undefined;
   /** Called when a client connects or sends data. */
   readonly onActivity: (relay: Relay) => void;
@@ -81,7 +84,10 @@ export class Relay {
     }
     return () => this.reset(clients);
   }
-  /** Throws if the clients suffered an outage that was not an injected fault. */
+  /**
+   * Stops listening and resets all connections. Throws if the listener failed at any time, because the clients then suffered an outage
+   * that the test did not ask for.
+   */
   close(): void {
     this.refuse();
     this.reset();

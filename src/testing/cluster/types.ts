@@ -12,7 +12,10 @@ import type { Duration } from "./world.js";
 export interface ClusterOptions {
   /** The number of masters (each an API server with a store member): 1 (the default), 3 or 5, named m1, m2 and so on. A clone has as many as its original. */
   readonly masters?: number;
-  /** Selects whether the controllers and the scheduler run; `true` starts all. By default none run, so only the test changes objects. */
+  /**
+   * The control loops to run, which are the built-in controllers and the scheduler. `true` starts all of them. By default none run, so
+   * only the test changes objects.
+   */
   readonly loops?: boolean | readonly Loop[];
   /** The number of hollow (simulated) nodes, named node-1 and so on. Pods are only scheduled to them if `loops` includes the scheduler. */
   readonly nodes?: number;
@@ -43,8 +46,8 @@ export interface TestCluster<_Kind extends FaultKind = never> {
   /** Returns the name of the Raft leader, or undefined while there is none. */
   leader(): string | undefined;
   /**
-   * Kills a master, given by name or as "leader" or "follower". Resolves to its name once the others serve, or immediately if they have no
-   * quorum.
+   * Kills a master, given by name or as "leader" or "follower". Resolves to its name once the remaining masters serve requests again,
+   * or immediately if they have no quorum.
    */
   kill(master: string): Promise<string>;
   /** Restarts a killed master with its existing data. */

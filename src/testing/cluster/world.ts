@@ -21,11 +21,15 @@ export interface World extends Pick<Host, "clock" | "random">, Pick<ApiServerOpt
   /** Called for each request on the API server's socket. */
   readonly onApiRequest?: () => void;
   /**
-   * If set and a client enables the store's authentication, the API server and the test's own etcd client call the store
-   * as root. Fault injection still tells the store's clients apart by the port to which they connect.
+   * If true, the API server and the test's own etcd client call the store as etcd's root user, so that they keep their
+   * access if the program under test enables etcd's authentication. Fault injection then identifies the store's clients
+   * by the port to which they connect, and never by their user name.
    */
   readonly ownsStore?: boolean;
-  /** Advances simulated time until `work` settles, and returns its result. Every promise that the test awaits is wrapped in it. */
+  /**
+   * Keeps simulated time advancing while `work` is pending, and returns its result. Every promise that the test awaits is
+   * wrapped in this function. With a real clock, it returns `work` unchanged.
+   */
   readonly during: <T>(work: Promise<T>) => Promise<T>;
 }
 

@@ -47,7 +47,8 @@ export function runCleanupProcess<Flags>({ up, reset }: ClusterCommands<Flags>):
   };
 
   process.on("message", (request: CleanupRequest<Flags>) => {
-    // "guard" updates the registered processes, "done" announces a normal exit, and "up" starts the cluster.
+    // A "guard" request replaces the list of processes to kill, "done" announces the parent's normal exit, and the
+    // remaining kind, "up", starts the cluster.
     if (request.kind === "guard") processesToKill = request.processes;
     else if (request.kind === "done") isParentDone = true;
     else {
@@ -56,14 +57,15 @@ export function runCleanupProcess<Flags>({ up, reset }: ClusterCommands<Flags>):
     }
   });
   process.on("disconnect", exitAfterCleanup);
+  // The heartbeat shows other runs that the directory is in use, so that they do not remove it as abandoned.
   startHeartbeat(directory);
   sendToParent({ kind: "directory", path: directory });
   if (!process.connected) exitAfterCleanup();
 }
 
 /**
- * Finds child processes that the parent had no time to register before it was killed. They are recognized by their
- * KUBECACHEDIR variable, which points into the directory.
+ * Finds child processes that the parent had no time to register before it was killed. They are recognized by the
+ * KUBECACHEDIR variable in the environment that they were started with, which points into the directory.
  */
 const findUnregisteredChildren = (directory: string): readonly ProcessToKill[] =>
   startedWith(`KUBECACHEDIR=${directory}${sep}`).map((ref) => ({ ...ref, isGroup: false }));

@@ -12,9 +12,11 @@ export interface CleanupOptions<Code> {
 }
 
 /**
- * Starts and controls the cleanup process of `trimast run` and `trimast try`. It owns their temporary directory and
- * cluster, and outlives this process just long enough to remove them, even after SIGKILL. Its code is in
- * `cleanup-main.ts`, and is bundled as cleanup-process.js.
+ * Starts and controls the cleanup process of `trimast run` and `trimast try`. That child process owns their temporary directory and
+ * cluster. It outlives this process just long enough to remove them, even if this process gets SIGKILL. It is also called the keeper:
+ * its code is in `cleanup-main.ts`, and is bundled as keeper.js.
+ *
+ * The caller defines the types of the flags for starting a cluster (`Flags`) and of the error codes of a failed startup (`Code`).
  */
 export class CleanupProcess<Flags, Code> {
   readonly #child: Child;
@@ -50,6 +52,7 @@ export class CleanupProcess<Flags, Code> {
   /** Ensures that the child is killed if this process exits first. With `isGroup`, its whole process group is killed. */
   guard(child: Child, isGroup: boolean): void {
     if (child.pid === undefined) return;
+    // `refOf` adds the process's start time to its PID, so that an unrelated process that reuses the PID is not killed.
     const target = { ...refOf(child.pid), isGroup };
     const sendProcessList = (): void => this.#send({ kind: "guard", processes: [...this.#processesToKill] });
     this.#processesToKill.add(target);

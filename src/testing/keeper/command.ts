@@ -22,6 +22,7 @@ export class CommandNotStarted extends Error {
 export interface CommandOptions {
   readonly command: readonly string[];
   readonly env: NodeJS.ProcessEnv;
+  /** `guard` registers a child with the cleanup process. If `isGroup` is true, the child's descendants are killed with it. */
   readonly cleanup: { guard(child: Child, isGroup: boolean): void };
   /** Signals that this emitter receives are passed on to the command. It is `process`, except in tests. */
   readonly signals: Pick<EventEmitter, "on">;

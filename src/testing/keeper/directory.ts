@@ -5,7 +5,7 @@ import { readClusterFile } from "../../cluster/directory/index.js";
 import { formatRef, parseRef, refOf, stateOf } from "../../lib/host/process/index.js";
 import { CLUSTER_FOLDER } from "./messages.js";
 
-// Manages the temporary directory of `trimast run` and `trimast try`. A cleanup process owns the directory and removes
+// Manages the temporary directory of `trimast run` and `trimast try`. A cleanup process (the "keeper") owns the directory and removes
 // it at the end. If that process is killed too, a later run finds the directory and removes it.
 
 const PREFIX = "trimast-run-";
@@ -16,7 +16,8 @@ const REMOVE_RETRIES = 5;
 
 export function makeDirectory(): string {
   const directory = mkdtempSync(join(tmpdir(), PREFIX));
-  writeFileSync(join(directory, OWNER_FILE), formatRef(refOf(process.pid)));
+  const thisProcess = refOf(process.pid);
+  writeFileSync(join(directory, OWNER_FILE), formatRef(thisProcess));
   return directory;
 }
 

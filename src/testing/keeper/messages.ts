@@ -1,7 +1,7 @@
 import type { ProcessRef } from "../../lib/host/process/index.js";
 
-// Defines the IPC messages between `trimast run` or `trimast try` and their cleanup process, which owns the temporary
-// cluster and removes it when its parent exits. Requests go to the cleanup process, and events come from it.
+// Defines the IPC messages between `trimast run` or `trimast try` and their cleanup process (the "keeper"), which owns
+// the temporary cluster and removes it when its parent exits. Requests go to the cleanup process, and events come from it.
 
 /** A process that must not outlive the command. If `isGroup` is set, it leads a process group, which is killed with it. */
 export interface ProcessToKill extends ProcessRef {
@@ -19,7 +19,7 @@ export interface StartFailure<Code> {
 export type CleanupRequest<Flags> =
   /** `env` holds additional variables for the cluster's processes, including restarted ones. */
   | { readonly kind: "up"; readonly flags: Flags; readonly env: NodeJS.ProcessEnv }
-  /** Replaces the previous list of processes to kill when the parent exits. */
+  /** Tells the cleanup process which processes to kill when its parent exits. The list replaces the previous one. */
   | { readonly kind: "guard"; readonly processes: readonly ProcessToKill[] }
   /** The parent is exiting normally, so processes that its command left running on purpose are not killed. */
   | { readonly kind: "done" };

@@ -7,7 +7,7 @@ import { observeLocalCluster } from "../../operations/observe/index.js";
 // These checks run before `trimast record` writes a cluster's history to a file.
 
 export function assertFileDoesNotExist(path: string): void {
-  if (existsSync(path)) throw new OperationError("wrongValue", `${path} exists`, { fix: "name another file" });
+  if (existsSync(path)) throw new OperationError("wrongValue", `${path} exists`, { fix: "choose a different file name" });
 }
 
 /**

@@ -2,11 +2,12 @@ import { type Action, findRunningPods, type Item, idOf, parseBody, type Snapshot
 import { RESOURCES } from "../../kube/api/index.js";
 import type { Testbed } from "./testbed.js";
 
-// Injects the `trimast try` faults that delete or modify a child object, which is an object or pod that the controller
-// under test created and is expected to repair.
+// `trimast try` tests a controller by injecting faults. This file injects the faults that delete or modify a child object, which
+// is an object or pod that the controller created and is expected to repair. An `Item` is one stored API object, and a `Snapshot`
+// holds all items by ID.
 
 export type DamageAction = Extract<Action, { readonly do: "delete child" | "edit child" | "fail pod" | "evict pod" }>;
-/** Records what a plan did to one of the controller's child objects. */
+/** Records which action was applied to which child object. */
 export interface ChildDamage {
   readonly action: DamageAction;
   readonly victim: Item;

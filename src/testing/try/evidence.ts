@@ -16,6 +16,7 @@ export const evidenceFilePaths = (basePath: string) => ({
 export function saveLog(testbed: Testbed, basePath: string, verdict: string): void {
   testbed.log.add("verdict", verdict);
   mkdirSync(dirname(basePath), { recursive: true });
+  // `FILE_MODE` is 0600, so that only the owner can read the log.
   writeFileSync(evidenceFilePaths(basePath).log, testbed.log.text, { mode: CLUSTER_LIMITS.FILE_MODE });
 }
 

@@ -9,7 +9,7 @@ import type { LateOutcome } from "./types.js";
 
 /** Distinguishes a controller that is slow to recover from one that never does, by waiting beyond the recovery timeout. */
 export class ExtendedWait {
-  /** The first failure in this run from which the controller recovered during an extended wait. */
+  /** Describes the run's first late recovery: the failure, the test step, and how long the recovery took (`healedMs`). */
   late: LateOutcome | undefined;
   /** The sum of all extended waits in this run, by which its deadlines are postponed. */
   totalExtensionMs = 0;
@@ -41,12 +41,13 @@ export class ExtendedWait {
     this.#currentWait = { finding, untilMs: this.#testbed.nowMs + EXTENDED_WAIT_MS };
     this.totalExtensionMs += EXTENDED_WAIT_MS;
     this.#testbed.isStoppable = false;
-    this.#testbed.log.add("alarm", `${finding.text}\nwaiting for it to heal`);
+    // "alarm" is the label of failure reports in the run's log.
+    this.#testbed.log.add("alarm", `${finding.text}\nwaiting longer to see whether the controller recovers`);
     return true;
   }
   /**
-   * Call this when the expected state has been reached. `cause` gives the test step and the real time at which the fault
-   * occurred. If it is undefined, the recovery is not reported as late.
+   * Call this when the expected state has been reached. `cause` gives the test step, and the `performance.now()` time from
+   * which the recovery is measured. It is undefined if no fault has been injected yet, and the recovery is then not reported as late.
    */
   recordRecovery(cause: { readonly step: number; readonly sinceMs: number } | undefined): void {
     if (this.#currentWait === undefined) return;
@@ -54,6 +55,6 @@ export class ExtendedWait {
     if (cause !== undefined)
       this.late ??= { kind: "late", finding, step: cause.step, healedMs: Math.round(performance.now() - cause.sinceMs) };
     this.#currentWait = undefined;
-    this.#testbed.log.add("alarm", "it has healed");
+    this.#testbed.log.add("alarm", "the controller has recovered");
   }
 }

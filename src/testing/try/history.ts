@@ -11,8 +11,8 @@ const ALL_KEYS = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
 type ReadResourcePrefixes = () => ReadonlyMap<string, string>;
 
 /**
- * Mirrors the store during one run of `trimast try`: its current content, and every change since the run began. An item
- * is an API object or a plain etcd key.
+ * Mirrors the store during one run of `trimast try`, which tests a controller by injecting faults. It holds the store's current content,
+ * and every change since the run began. An `Item` is an API object or, if its `resource` is empty, a plain etcd key.
  */
 export class History {
   readonly changes: Change[] = [];

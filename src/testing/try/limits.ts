@@ -46,7 +46,10 @@ export const POLLS_PER_BUSY_CHECK = 3;
  * are not checked.
  */
 export const IDLE_MS_MIN = 2;
-/** The minimum time without a change before the controller counts as idle, even if it never paused in the baseline runs. */
+/**
+ * The controller counts as idle after this long without a change, plus twice its longest pause between changes in the baseline
+ * runs. The quiet period is the upper limit.
+ */
 export const SETTLE_MS_MIN = 100;
 /** After a fault or a failed write, the quiet period grows by this factor, because many clients retry after exactly one second. */
 export const AFTER_FAULT_FACTOR = 1.25;
@@ -59,7 +62,7 @@ export const RECOVERY_WAIT_FACTOR = 3;
 export const FIRST_RUN_IDLE_FACTOR = 6;
 /** Later baseline runs wait this multiple of the longest pause seen so far. */
 export const PAUSE_FACTOR = 1.5;
-/** A controller that exits by itself is restarted at most this often in one run. */
+/** A controller that exits by itself is restarted at most this many times in one run. */
 export const RESTARTS_MAX = 5;
 /**
  * With `--as-pod`, which restarts the controller like a container, the crash-loop backoff starts at this delay.

@@ -11,20 +11,22 @@ export class LostUpdateCheck {
   isPending = true;
   readonly #testbed: Testbed;
   readonly #deadlineMs: number;
-  #lastCheckedCount = 0;
+  #recordCountAtLastCheck = 0;
 
   constructor(testbed: Testbed) {
     this.#testbed = testbed;
-    // `patienceMs` is the time that the controller gets to recover from a fault.
-    this.#deadlineMs = testbed.nowMs + testbed.config.scenario.patienceMs;
+    const { patienceMs: recoveryTimeoutMs } = testbed.config.scenario;
+    this.#deadlineMs = testbed.nowMs + recoveryTimeoutMs;
   }
 
   /** Returns a finding if the annotation was overwritten. */
   poll(): Finding | undefined {
     const { history, events, nowMs } = this.#testbed;
     if (nowMs >= this.#deadlineMs) this.isPending = false;
-    if (this.#lastCheckedCount === history.changes.length + events.length) return undefined;
-    this.#lastCheckedCount = history.changes.length + events.length;
+    // Skip the check if no store change and no request event has been recorded since the last one.
+    const recordCount = history.changes.length + events.length;
+    if (this.#recordCountAtLastCheck === recordCount) return undefined;
+    this.#recordCountAtLastCheck = recordCount;
     const verdict = checkLostUpdate(history.changes, events);
     // "open" means that it is too early to tell whether the annotation survives.
     if (verdict.kind !== "open") this.isPending = false;

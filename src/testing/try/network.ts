@@ -47,7 +47,10 @@ export class NetworkNamespace {
     );
   }
 
-  /** Returns the command prefix that runs a command in the namespace, with these ports reachable. Rejects if the namespace cannot be created. */
+  /**
+   * Forwards the given ports from the namespace to this process, and returns the command prefix that runs a command in the namespace.
+   * Rejects if the namespace cannot be created.
+   */
   async enter(ports: readonly number[]): Promise<readonly string[]> {
     for (const port of ports) {
       const server =
@@ -73,7 +76,7 @@ export class NetworkNamespace {
     return new Promise((resolve, reject) => {
       if (this.#failure !== undefined) return reject(this.#failure);
       const id = this.#nextRequestId++;
-      const timer = setTimeout(() => this.#fail("its process does not respond"), START_MS_MAX);
+      const timer = setTimeout(() => this.#fail("the namespace's helper process does not respond"), START_MS_MAX);
       this.#pendingRequests.set(id, (result) => {
         clearTimeout(timer);
         this.#pendingRequests.delete(id);
@@ -84,9 +87,9 @@ export class NetworkNamespace {
     });
   }
   #fail(reason: string): void {
-    const fix =
-      "it needs unshare, nsenter and ip, and root or user namespaces. Otherwise omit --isolate, and let the program choose free ports";
-    this.#failure ??= new SearchAbortedError("input", `--isolate has no network namespace: ${reason}`, fix);
+    const fix = "install unshare, nsenter and ip, and use root or user namespaces; or omit --isolate and let the program choose free ports";
+    // This error aborts the whole `trimast try` command (the search for failures). "input" means that the user has to fix the cause.
+    this.#failure ??= new SearchAbortedError("input", `--isolate cannot use a network namespace: ${reason}`, fix);
     for (const settle of this.#pendingRequests.values()) settle(this.#failure);
   }
   #track(socket: Socket): Socket {

@@ -2,9 +2,9 @@ import { readFileSync } from "node:fs";
 import { type Dial, dialTcp } from "../../lib/http/index.js";
 import { NetworkNamespace } from "./network.js";
 
-// With `--isolate`, `trimast try` runs the controller under test and the user's shell steps in network namespaces, so
-// that parallel runs can use the same fixed ports. Tests of leader election start a second replica of the controller,
-// which needs its own namespace.
+// With `--isolate`, `trimast try` runs the controller under test and the user's test script (the "steps") in network
+// namespaces, so that parallel runs can use the same fixed ports. Tests of leader election start a second replica of the
+// controller, which needs its own namespace.
 
 /** Returns the URL of the API server in the environment's kubeconfig. */
 export const readServerUrl = ({ KUBECONFIG = "" }: NodeJS.ProcessEnv): URL =>
@@ -23,7 +23,10 @@ export class NetworkNamespaces {
     this.#byName.set(name, network);
     return network.enter(listClusterPorts(env));
   }
-  /** Connects to a webhook. A second replica is preferred, because the first may be paused. */
+  /**
+   * Connects to a webhook, which the controller may serve on the loopback address inside its namespace. A second replica is preferred,
+   * because the first may be paused.
+   */
   readonly dial: Dial = (target, signal) => {
     const [first, second] = [this.#byName.get("first"), this.#byName.get("second")];
     if (first === undefined || !["127.0.0.1", "localhost"].includes(target.host)) return dialTcp(target, signal);

@@ -17,11 +17,20 @@ import { LostUpdateCheck } from "./lost-update-check.js";
 import { ControllerReplica } from "./replica.js";
 import { FIRST_REPLICA_USER, SECOND_REPLICA_USER, type Testbed } from "./testbed.js";
 
-// Injects the faults of one plan during a run of `trimast try`, which tests a controller with the user's shell steps. A
-// plan is a list of actions, each scheduled before or after a step. A fault "hits" when it affects a request.
+// `trimast try` tests a controller by running the user's shell commands (the steps). They first run without faults, which gives
+// the baseline, and then once for each fault plan. After each step, the cluster's state is compared with the baseline.
+//
+// This module carries out the plan of one run. A plan is a list of actions, each scheduled before or after a step. Most actions
+// pass a fault to the injector, which intercepts the controller's requests. A fault "hits" each time that it affects a request.
+// The `Testbed` holds the run's cluster, the injector, and the log of the controller's requests (`events`). A "Lease" is the
+// Kubernetes object, and an "etcd lease" is the store's.
 
-/** Returns whether the action injects a fault into the controller's connections, rather than into single requests. */
-const isOutage = (action: Action): boolean => action.do === "set" && getFaultDefinition(action.fault.kind).at === "connection";
+/** Returns whether the action injects a fault that applies to whole connections, rather than to single requests. */
+const isConnectionFault = (action: Action): boolean => action.do === "set" && getFaultDefinition(action.fault.kind).at === "connection";
+
+/** The log prints these after the replica's name, as in "NAME is killed, and starts again". */
+const KILLED_LOG_TEXT = "is killed";
+const WAS_DOWN_LOG_TEXT = "was down";
 
 /** Carries out each action of a plan before or after the test step at which it is scheduled. */
 export class PlanExecutor {
@@ -29,21 +38,19 @@ export class PlanExecutor {
   secondReplica: ControllerReplica | undefined;
   /** If true, an exit of the controller is not a failure, because the plan took away something that it depends on. */
   excusesExit: boolean;
-  /** The run ends when the controller has repaired this damage. */
+  /** Set if the plan has deleted, edited or failed an object that the controller created. The run ends when that is repaired. */
   damage: ChildDamage | undefined;
-  /** Holds a finding from a check that is specific to this plan. */
+  /** A failure of the controller that was found by a check that is specific to this plan, such as `lostUpdateCheck`. */
   finding: Finding | undefined;
   /**
-   * This is set once a simulated competing writer has added an annotation. The controller may copy or hash it, so states
-   * are no longer compared, and the run ends when the controller is next idle.
+   * Set once a simulated competing writer has added an annotation to an object. The controller may copy or hash the annotation,
+   * so the state is no longer compared with the baseline, and the run ends when the controller is next idle.
    */
   lostUpdateCheck: LostUpdateCheck | undefined;
+  /** True while the first replica is suspended with SIGSTOP. */
   isPaused = false;
-  /**
-   * Says what the plan is keeping unavailable past the end of a step: the controller ("program") is stopped, or the
-   * nodes are cordoned.
-   */
-  withheld: "program" | "nodes" | undefined;
+  /** What the plan keeps unavailable past the end of a step: the controller is down, or the nodes are cordoned. */
+  withheld: "controller" | "nodes" | undefined;
   /** If set, this explains why the run is inconclusive. */
   inconclusiveReason: string | undefined;
   readonly #testbed: Testbed;
@@ -53,16 +60,16 @@ export class PlanExecutor {
   /** Lists the faults that end after a duration. */
   readonly #timedFaults: ActiveFault[] = [];
   readonly #pendingTasks = new Set<Promise<unknown>>();
-  /** The fault that withholds a watch's events between a "hold" action and its "release". */
-  #holdFault: ActiveFault | undefined;
+  /** The fault that keeps a watch open but silent, from a "hold" action until the matching "release" action. */
+  #silencingFault: ActiveFault | undefined;
   /** A fault that is already active, but whose duration is counted only from the start of the next test step. */
   #deferredTimer: { readonly activeFault: ActiveFault; readonly forMs: number } | undefined;
   /**
-   * A fault to inject once the controller has reopened its watch. Events are withheld until then, so that the new watch
-   * fails before it receives any.
+   * A fault to inject at `injectAtMs`, shortly after the controller has reopened a broken watch. `silencingFault` stays active
+   * until then, so that the new watch fails before it receives any events.
    */
   #secondFault:
-    | { readonly held: ActiveFault; readonly fault: PlannedFault; readonly atMs: number; readonly hasReopened: boolean }
+    | { readonly silencingFault: ActiveFault; readonly fault: PlannedFault; readonly injectAtMs: number; readonly hasReopened: boolean }
     | undefined;
   /** True once the plan has acted directly, for example by killing the controller, rather than through a request. */
   #hasIntervened = false;
@@ -73,17 +80,17 @@ export class PlanExecutor {
     this.#replica = replica;
     this.#plan = plan;
     this.excusesExit = plan?.excusesExit === true;
-    testbed.hasOutages = plan?.actions.some(isOutage) === true;
+    testbed.hasOutages = plan?.actions.some(isConnectionFault) === true;
   }
 
   get hasInjectedFault(): boolean {
     return this.#hasIntervened || this.damage !== undefined || this.#activeFaults.some(({ hits }) => hits > 0);
   }
-  /** Returns whether events, the controller or its pods are held back past the end of a step. */
+  /** Returns whether a watch is silenced, the controller is down or the nodes are cordoned, until a later action undoes that. */
   get isHolding(): boolean {
-    return this.#holdFault !== undefined || this.withheld !== undefined;
+    return this.#silencingFault !== undefined || this.withheld !== undefined;
   }
-  /** Returns whether a fault is in progress that will end by itself. */
+  /** Returns whether a fault is in progress that will end without a further action of the plan. */
   get isBusy(): boolean {
     return (
       this.#pendingTasks.size > 0 ||
@@ -99,7 +106,7 @@ export class PlanExecutor {
   get #hasRunningTimer(): boolean {
     return this.#testbed.injector.faults().some(({ leftMs }) => leftMs !== undefined);
   }
-  /** Returns the progress of the `kill-leader` fault. While it is under way, a test step may lose its own connection too. */
+  /** Returns the progress of a plan that kills the store's Raft leader. While it is under way, a step may lose its connection too. */
   get leaderKill(): "none" | "under way" | "over" {
     if (this.#plan?.kind !== "kill-leader" || !this.hasInjectedFault) return "none";
     return this.#pendingTasks.size > 0 || this.#testbed.injector.faults().length > 0 ? "under way" : "over";
@@ -107,10 +114,11 @@ export class PlanExecutor {
 
   /** Returns whether the controller loses its connections just before that step. The controller may be slow to notice. */
   isDisconnectedAt(step: number): boolean {
-    return this.#plan?.actions.some((action) => isOutage(action) && "before" in action && action.before === step) === true;
+    return this.#plan?.actions.some((action) => isConnectionFault(action) && "before" in action && action.before === step) === true;
   }
   /** Counts the controller's reads that a fault made fail. Its webhook may then correctly reject a test step's request. */
   get failedReads(): number {
+    // `at` names the kind of request that a fault applies to.
     const readFaults = this.#activeFaults.filter(({ fault }) => ["read", "page", "discovery"].includes(getFaultDefinition(fault.kind).at));
     return readFaults.reduce((sum, { hits }) => sum + hits, 0);
   }
@@ -119,7 +127,8 @@ export class PlanExecutor {
    * nothing new and exhausts the restart limit.
    */
   onControllerExit(): void {
-    // This applies only to plans with a grace period, which is extra recovery time for the client's backoff.
+    // This applies only to plans with a grace period (`graceMs`), which is extra time for the controller to recover, because its
+    // client backs off after errors.
     if (this.#plan?.graceMs === undefined) return;
     for (const { id, hits } of this.#timedFaults) if (hits > 0) this.#testbed.injector.end(id);
   }
@@ -140,8 +149,8 @@ export class PlanExecutor {
     void this.#track(this.#endAfter(activeFault, forMs));
   }
   /**
-   * Stops withholding events, the controller or its nodes ahead of schedule, because a step is waiting for the
-   * controller, which cannot see the step's changes.
+   * Ends the state that `isHolding` reports ahead of schedule. Call it when a step is blocked, because it waits for something
+   * that the controller cannot do in that state.
    */
   async releaseEarly(): Promise<void> {
     const release = this.#plan?.actions.find((action) => ["release", "start", "uncordon"].includes(action.do));
@@ -155,27 +164,30 @@ export class PlanExecutor {
   async #execute(action: ActionTiming & Action): Promise<void> {
     switch (action.do) {
       case "set":
-        if (isOutage(action)) await this.#testbed.openPorts();
+        // The controller may not have started yet, but its ports must exist before a fault can block them.
+        if (isConnectionFault(action)) await this.#testbed.openPorts();
         if (this.#needsDeferredTimer(action)) return this.#setFaultWithDeferredTimer(action.fault);
         return this.#setFaultWithHandlers(action.fault, action.lastsMs);
       case "hold":
-        this.#holdFault = this.#setFault({ kind: "watch-silent", side: action.watch.side, target: action.watch.resource });
+        this.#silencingFault = this.#setFault({ kind: "watch-silent", side: action.watch.side, target: action.watch.resource });
         return;
       case "release":
         return this.#release(action);
       case "stop":
       case "cordon":
         this.#hasIntervened = true;
-        this.withheld = action.do === "stop" ? "program" : "nodes";
-        await this.#track(action.do === "stop" ? this.#replica.stop("is killed") : cordonNodes(this.#testbed, true));
+        this.withheld = action.do === "stop" ? "controller" : "nodes";
+        await this.#track(action.do === "stop" ? this.#replica.stop(KILLED_LOG_TEXT) : cordonNodes(this.#testbed, true));
         return;
       case "start":
+        return this.#endWithholding();
       case "uncordon":
-        return this.#endWithholding(action.do === "uncordon" ? action : { owners: [] });
+        return this.#endWithholding(action);
       case "restart":
         this.#hasIntervened = true;
-        return this.#replica.restart("is killed", { keepsLocks: action.keepsLocks === true });
+        return this.#replica.restart(KILLED_LOG_TEXT, { keepsLocks: action.keepsLocks === true });
       case "pause":
+        // The fault selects the request at which the controller is paused.
         return onFirstHit(this.#testbed.injector, this.#setFault(action.fault), () => this.#track(this.#pause()));
       case "resume":
         return this.#setPaused(false);
@@ -194,46 +206,51 @@ export class PlanExecutor {
       case "second copy":
         return this.#startSecondReplica();
       case "end lease":
-        return this.#endLease(action.nth);
+        return this.#revokeEtcdLease(action.nth);
     }
   }
 
-  /** Breaks the held watch with `fault`. If `again` is set, that fault then breaks the reopened watch too. */
-  #release({ fault, again }: Extract<Action, { readonly do: "release" }>): void {
-    const held = this.#holdFault;
-    if (held === undefined) return;
-    this.#holdFault = undefined;
+  /** Breaks the silenced watch with `fault`. If the action has a second fault (`again`), that breaks the reopened watch too. */
+  #release({ fault, again: secondFault }: Extract<Action, { readonly do: "release" }>): void {
+    const silencingFault = this.#silencingFault;
+    if (silencingFault === undefined) return;
+    this.#silencingFault = undefined;
     this.#setFault(fault);
     const { nowMs, config, injector } = this.#testbed;
-    if (again === undefined) injector.end(held.id);
-    else this.#secondFault = { held, fault: again, atMs: nowMs + config.scenario.patienceMs, hasReopened: false };
+    // If the watch is not reopened, the second fault is injected when the controller's time to recover (`patienceMs`) is over.
+    const injectAtMs = nowMs + config.scenario.patienceMs;
+    if (secondFault === undefined) injector.end(silencingFault.id);
+    else this.#secondFault = { silencingFault, fault: secondFault, injectAtMs, hasReopened: false };
   }
   #pollSecondFault(): void {
     if (this.#secondFault === undefined) return;
-    const { held, fault, atMs, hasReopened } = this.#secondFault;
+    const { silencingFault, fault, injectAtMs, hasReopened } = this.#secondFault;
     const { nowMs, watches, injector } = this.#testbed;
+    // `side` is the API that the watch uses (Kubernetes or etcd). A fault without a `target` applies to all resources.
     if (!hasReopened && watches.some((watch) => isSameWatch(watch, { side: fault.side, resource: fault.target ?? "*" })))
-      this.#secondFault = { held, fault, atMs: nowMs + SECOND_FAULT_MS, hasReopened: true };
-    else if (nowMs >= atMs) {
+      this.#secondFault = { silencingFault, fault, injectAtMs: nowMs + SECOND_FAULT_MS, hasReopened: true };
+    else if (nowMs >= injectAtMs) {
       this.#setFault(fault);
-      injector.end(held.id);
+      injector.end(silencingFault.id);
       this.#secondFault = undefined;
     }
   }
-  /** Starts the stopped controller, or uncordons the nodes after checking that nothing reported readiness without its pods. */
-  async #endWithholding(readiness: Parameters<typeof checkEarlyReadiness>[0]): Promise<void> {
+  /**
+   * Starts the stopped controller, or uncordons the nodes. Before it uncordons them, it checks that the objects in
+   * `readiness.owners` do not report that they are ready while their pods are still pending.
+   */
+  async #endWithholding(readiness: Parameters<typeof checkEarlyReadiness>[0] = { owners: [] }): Promise<void> {
     const { withheld } = this;
     this.withheld = undefined;
-    if (withheld === "program") await this.#replica.restart("was down");
+    if (withheld === "controller") await this.#replica.restart(WAS_DOWN_LOG_TEXT);
     if (withheld !== "nodes") return;
     this.finding = checkEarlyReadiness(readiness, this.#testbed.events, this.#testbed.history.currentState);
     await this.#track(cordonNodes(this.#testbed, false));
   }
-  /**
-   * A process cannot know that it was paused between checking its Lease and writing. The write is therefore not reported
-   * as a violation; only the resulting state is checked.
-   */
+  /** Suspends the first replica, and starts a second replica that should take over its Lease. */
   async #pause(): Promise<void> {
+    // A process cannot know that it was paused between checking its Lease and writing. Such a write is therefore not reported as
+    // a violation, and only the resulting state is checked.
     this.#testbed.waivedRule = "wrote without its Lease";
     this.#setPaused(true);
     await this.#startSecondReplica();
@@ -245,6 +262,7 @@ export class PlanExecutor {
     this.#testbed.recordDisruption(`${FIRST_REPLICA_USER} is ${isPaused ? "paused" : "resumed"}`);
   }
 
+  /** Injects a fault into the first replica's requests. `revision` is used only by faults that simulate a compaction or a stale list. */
   #setFault(fault: PlannedFault, revision = this.#testbed.history.revision): ActiveFault {
     const activeFault = this.#testbed.injector.set({
       ...fault,
@@ -257,7 +275,10 @@ export class PlanExecutor {
       this.inconclusiveReason = "endpoint-down needs --endpoints 3";
     return activeFault;
   }
-  /** The grace period covers a client's backoff, so it counts from the end of the fault. */
+  /**
+   * Registers a fault that has a duration. If the plan has a grace period, the end of the fault is recorded as a disruption,
+   * which restarts the controller's time to recover.
+   */
   #trackTimedFault(activeFault: ActiveFault): void {
     this.#timedFaults.push(activeFault);
     if (this.#plan?.graceMs !== undefined) activeFault.whenEnded(() => this.#testbed.recordDisruption(`${activeFault.fault.kind} is over`));
@@ -267,6 +288,10 @@ export class PlanExecutor {
     await activeFault.ended();
     clearTimeout(timer);
   }
+  /**
+   * Returns whether the action delays watch events ("watch-late") or refuses connections ("server-away") for a fixed time
+   * (`forMs`) that is meant to overlap the next step.
+   */
   #needsDeferredTimer(action: ActionTiming & Extract<Action, { readonly do: "set" }>): boolean {
     const isBeforeStep = "before" in action && this.#testbed.config.scenario.steps[action.before - 1] !== undefined;
     const { kind, forMs } = action.fault;
@@ -283,19 +308,26 @@ export class PlanExecutor {
     this.#deferredTimer = { activeFault: this.#setFault(fault), forMs };
     this.#trackTimedFault(this.#deferredTimer.activeFault);
   }
-  /** Injects the fault, and schedules any kill that goes with it. With `lastsMs`, the fault ends that long after its first hit. */
-  #setFaultWithHandlers(fault: PlannedFault, lastsMs: number | undefined): void {
+  /**
+   * Injects the fault. If it is meant to kill the controller or the Raft leader, the kill follows at its first hit. With
+   * `durationAfterHitMs`, the fault ends that long after its first hit, whereas `fault.forMs` counts from the injection.
+   */
+  #setFaultWithHandlers(fault: PlannedFault, durationAfterHitMs: number | undefined): void {
     const { injector, cluster } = this.#testbed;
     const activeFault = this.#setFault(fault);
     const whenHit = (work: () => Promise<unknown>): void => onFirstHit(injector, activeFault, () => this.#track(work()));
-    // Release the response once the controller is dead, so that the next replica's writes do not queue behind it.
-    if (killsClient(fault.kind)) whenHit(() => this.#replica.restart("is killed", { between: () => injector.end(activeFault.id) }));
+    // The fault blocks the request that it hit. End it as soon as the controller is dead, so that the writes of the restarted
+    // process do not queue behind that request.
+    if (killsClient(fault.kind)) whenHit(() => this.#replica.restart(KILLED_LOG_TEXT, { beforeStart: () => injector.end(activeFault.id) }));
     if (fault.kind === "kill-leader") whenHit(() => cluster.kill("leader"));
-    if (lastsMs === undefined) return;
+    if (durationAfterHitMs === undefined) return;
     this.#trackTimedFault(activeFault);
-    if (activeFault.hits > 0 && getFaultDefinition(fault.kind).at === "connection") void this.#track(this.#endAfter(activeFault, lastsMs));
-    else whenHit(() => this.#endAfter(activeFault, lastsMs));
+    // A connection fault may have hit already, because it resets the open connections when it is injected.
+    if (activeFault.hits > 0 && getFaultDefinition(fault.kind).at === "connection")
+      void this.#track(this.#endAfter(activeFault, durationAfterHitMs));
+    else whenHit(() => this.#endAfter(activeFault, durationAfterHitMs));
   }
+  /** Registers background work that `finish` waits for. If the work fails, the run is inconclusive. */
   #track(work: Promise<unknown>): Promise<unknown> {
     const tracked = work
       .catch((error: Error) => {
@@ -309,7 +341,10 @@ export class PlanExecutor {
     return tracked;
   }
 
-  /** Restarts the controller, and serves it lists from just before its `nth` deletion (counted from 0) of that resource. */
+  /**
+   * Simulates a restart against an API server whose cache is behind, so that the controller goes back in time. Its lists with
+   * resourceVersion=0 show the state just before its `nth` deletion (counted from 0) of that resource.
+   */
   async #restartWithStaleList(resource: string, nth: number): Promise<void> {
     const deletions = this.#testbed.events
       .filter((event) => event.kind === "write")
@@ -319,17 +354,18 @@ export class PlanExecutor {
     // The fault counts as injected even if the controller only makes consistent lists: it was restarted, and saw the
     // current state.
     this.#hasIntervened = true;
-    const between = (): void => {
+    const beforeStart = (): void => {
       const stale = this.#setFault({ kind: "stale-list", side: "api" }, revision - 1);
       const watchDelay = this.#testbed.injector.set({ kind: "watch-late", side: "api", user: FIRST_REPLICA_USER, delayMs: STALE_MS });
-      // The stale master catches up a fixed time after the first list, however long the controller takes to start.
+      // The simulated cache catches up a fixed time after the first list, however long the controller takes to start.
       const catchUp = (): Promise<unknown> =>
         new Promise((resolve) => setTimeout(resolve, STALE_MS)).then(() => this.#testbed.injector.end(watchDelay.id));
       onFirstHit(this.#testbed.injector, stale, () => this.#track(catchUp()));
     };
-    await this.#replica.restart("is killed", { between });
+    await this.#replica.restart(KILLED_LOG_TEXT, { beforeStart });
   }
 
+  /** Blocks the first replica's Lease renewals, and starts a second replica. Plans and messages call it the "second copy". */
   async #startSecondReplica(): Promise<void> {
     this.#setFault({ kind: "renewals-withheld", side: "api" });
     this.excusesExit = true;
@@ -339,6 +375,7 @@ export class PlanExecutor {
   }
   /** Advances the pending faults, and detects that the second replica has taken over or never will. */
   poll(): void {
+    // "write-rival" is the competing writer, which annotates an object just before the controller updates it.
     if (this.#activeFaults.some(({ fault, hits }) => fault.kind === "write-rival" && hits > 0))
       this.lostUpdateCheck ??= new LostUpdateCheck(this.#testbed);
     this.finding ??= this.lostUpdateCheck?.poll();
@@ -348,16 +385,19 @@ export class PlanExecutor {
     const hasTakenOver = this.#testbed.events.some(
       (event) => event.user === SECOND_REPLICA_USER && event.kind === "write" && event.resource === LEASES && event.holder,
     );
-    const ended = this.secondReplica?.process?.hasEnded ? this.secondReplica.process.exitDescription : undefined;
-    if (!hasTakenOver && ended === undefined && performance.now() < this.#takeoverDeadlineMs) return;
+    const exitDescription = this.secondReplica?.process?.hasEnded ? this.secondReplica.process.exitDescription : undefined;
+    if (!hasTakenOver && exitDescription === undefined && performance.now() < this.#takeoverDeadlineMs) return;
     if (hasTakenOver) this.#testbed.recordDisruption("the second copy leads");
     else
       this.inconclusiveReason ??=
-        ended === undefined ? "the second copy did not take the Lease" : `the second copy ${ended}: can two run side by side?`;
+        exitDescription === undefined
+          ? "the second copy did not take the Lease"
+          : `the second copy ${exitDescription}; check that two copies can run at the same time`;
     this.#takeoverDeadlineMs = undefined;
   }
 
-  async #endLease(nth: number): Promise<void> {
+  /** Revokes the `nth` etcd lease (counted from 0) that the controller's current process was granted. */
+  async #revokeEtcdLease(nth: number): Promise<void> {
     const lease = findGrantedLeases(this.#replica.events)[nth];
     if (lease === undefined || !(await this.#replica.expireLease(lease))) return;
     this.#hasIntervened = true;

@@ -5,15 +5,16 @@ import { isRecord } from "../../lib/base/index.js";
 import { isIgnoreRule } from "./ci/ignore.js";
 import type { Scenario } from "./types.js";
 
-// Writes and reads plan files. When `trimast try` finds a failure, it saves the test's settings (the scenario) and the
-// faults that caused it (the plan) as JSON, so that users can replay the failure.
+// Writes and reads the plan files of `trimast try`, which tests a controller by injecting faults while it runs the user's
+// test steps. When it finds a failure, it saves the test's settings (the scenario) and the faults that caused the failure
+// (the plan) as JSON, so that users can replay it. The field names in this file are part of that format.
 
 const FORMAT_VERSION = 1;
 
 export interface PlanFile {
   readonly scenario: Scenario;
   readonly plan: Plan;
-  /** The cached baseline, which is the compressed record of the runs without faults (see `packBaseline`). */
+  /** A compressed record of the runs without faults (see `packBaseline`). A replay is compared with it instead of repeating those runs. */
   readonly reference?: string | undefined;
 }
 
@@ -25,15 +26,15 @@ const isNonNegativeNumber: Validator = (value) => typeof value === "number" && N
 const isString: Validator = (value) => typeof value === "string";
 const isStringArray: Validator = (value) => Array.isArray(value) && value.every(isString);
 const isBoolean: Validator = (value) => typeof value === "boolean";
+/** A watch is identified by its resource and its `side`, which is the Kubernetes API or the etcd store. */
 const isWatch: Validator = (value) =>
   isRecord(value) && (value["side"] === "api" || value["side"] === "store") && isString(value["resource"]);
 const isFault: Validator = (value) => {
   if (!isRecord(value) || !isFaultKind(String(value["kind"]))) return false;
   const fault = value as unknown as ClientFault;
-  return (
-    // The user and the revision are only filled in when the plan runs, so validate with placeholders.
-    validateFault({ ...fault, user: "program", ...(getFaultDefinition(fault.kind).needs === "revision" && { revision: 1 }) }) === undefined
-  );
+  // A saved fault has no user and no revision, because they are filled in when the plan runs. Validate it with placeholders.
+  const needsRevision = getFaultDefinition(fault.kind).needs === "revision";
+  return validateFault({ ...fault, user: "placeholder", ...(needsRevision && { revision: 1 }) }) === undefined;
 };
 const optional =
   (check: Validator): Validator =>
@@ -46,44 +47,66 @@ const SCENARIO_FIELDS: Readonly<Record<keyof Scenario, Validator>> = {
   setup: isStringArray,
   steps: isStringArray,
   invariants: isStringArray,
+  // The number of simulated nodes.
   nodes: isNonNegativeNumber,
+  // The number of etcd endpoints that the controller is given.
   endpoints: optional((value) => value === 1 || value === 3),
+  // Whether the cluster runs its built-in controllers and scheduler.
   controllers: isBoolean,
+  // Whether the controller under test is restarted when it dies.
   restarts: isBoolean,
+  // The controller counts as idle after this long without a change.
   quietMs: isNonNegativeNumber,
+  // How long a wrong cluster state may last before it counts as a failure.
   patienceMs: isNonNegativeNumber,
+  // How long a step may run without any change in the cluster.
   stepLimitMs: (value) => value === undefined || (isNonNegativeNumber(value) && value !== 0),
   stepsShell: optional(isShell),
   setupShell: optional(isShell),
   stepsFile: optional(isRelativePath),
   setupFile: optional(isRelativePath),
   beforeEach: optional(isString),
+  // A shell command that verifies the result of each run.
   check: optional(isString),
+  // RESOURCE:PATH rules for the fields that are not compared between runs.
   ignore: optional((value) => isStringArray(value) && (value as string[]).every(isIgnoreRule)),
+  // The Deployment whose pods the controller replaces, and the service account that it uses.
   deployment: optional(isString),
   account: optional(isString),
+  // Whether each run has its own network namespace.
   isolates: optional(isBoolean),
+  // Whether the controller gets the arguments of the Deployment's container, and is restarted whenever it exits.
   asPod: optional(isBoolean),
 };
 const PLAN_FIELDS: Readonly<Record<keyof Plan, Validator>> = {
   kind: (value) => isPlanKind(String(value)),
+  // The plan's description for the user.
   text: isString,
   actions: Array.isArray,
+  // Extra time for the controller to recover.
   graceMs: (value) => value === undefined || isNonNegativeNumber(value),
+  // If true, an exit of the controller is not a failure, and the controller is restarted.
   excusesExit: (value) => value === undefined || isBoolean(value),
 };
-/** Lists the fields of each kind of action. `Action` documents what they mean. */
+/** Lists the fields of each kind of action. The key is the value of the action's `do` field. */
 const ACTION_FIELDS: Readonly<Record<Action["do"], Readonly<Record<string, Validator>>>> = {
+  // Injects a fault. With `lastsMs`, it is removed that long after it first affects a request.
   set: { fault: isFault, lastsMs: (value) => value === undefined || isNonNegativeNumber(value) },
+  // Withholds a watch's events until "release".
   hold: { watch: isWatch },
+  // Terminates that watch with `fault`. The fault in `again` also terminates the next watch.
   release: { fault: isFault, again: (value) => value === undefined || isFault(value) },
+  // These three act on the controller. With `keepsLocks`, it is back before its leases have expired.
   stop: {},
   start: {},
   restart: { keepsLocks: optional((value) => value === true) },
+  // Suspends the controller (SIGSTOP) at the request that `fault` selects, until "resume".
   pause: { fault: isFault },
   resume: {},
+  // New pods stay pending until "uncordon". The objects in `owners` must not report readiness before `pods` pods run.
   cordon: {},
   uncordon: { owners: isStringArray, pods: optional(isNonNegativeNumber) },
+  // A child is an object that the controller created. `path` is the field to edit, such as ["spec", "replicas"].
   "delete child": { id: isString },
   "edit child": {
     id: isString,
@@ -92,8 +115,11 @@ const ACTION_FIELDS: Readonly<Record<Action["do"], Readonly<Record<string, Valid
   },
   "fail pod": {},
   "evict pod": {},
+  // Restarts the controller and serves it stale lists, from before its `nth` deletion of this resource.
   "time travel": { resource: isString, nth: isNonNegativeNumber },
+  // Blocks the controller's Lease renewals and starts a second replica.
   "second copy": {},
+  // Terminates the `nth` etcd lease that the controller was granted.
   "end lease": { nth: isNonNegativeNumber },
 };
 
@@ -117,6 +143,7 @@ export function parsePlanFile(text: string): PlanFile {
   checkFields(scenario, SCENARIO_FIELDS, "scenario");
   checkFields(plan, PLAN_FIELDS, "plan");
   for (const [i, action] of plan.actions.entries()) {
+    // Each action runs either `before` or `after` the step with the given number.
     const timingField = isRecord(action) && "after" in action ? "after" : "before";
     // Steps count from 1. `before` may also be 0 (the controller's start) or one past the last step (the end).
     const firstStep = timingField === "after" ? 1 : 0;

@@ -15,7 +15,10 @@ export interface PlanRunInputs {
 
 /** Optional controls for one run. The callbacks are called before the run's cluster (the `Testbed`) is closed. */
 export interface PlanRunOptions {
-  /** Signals the search's time limit, which stops a run only before it has detected a failure. */
+  /**
+   * Signals that the time limit for the whole set of plans has expired. It stops a run only before the run has detected a failure.
+   * In contrast, `config.signal` reports an interruption such as Ctrl-C, and stops any run.
+   */
   readonly stop?: AbortSignal;
   /** Decides whether a wrong state gets extra time to be corrected. */
   readonly isWorthWaiting?: (testbed: Testbed, finding: Finding) => boolean;
@@ -42,7 +45,8 @@ export async function runPlanOnce(
     await onEnded?.(testbed, outcome);
     return outcome;
   } catch (error) {
-    if (config.signal.aborted || error === stop?.reason) onStopped?.(testbed);
+    const hasReachedTimeLimit = error === stop?.reason;
+    if (config.signal.aborted || hasReachedTimeLimit) onStopped?.(testbed);
     throw error;
   } finally {
     await testbed.close();

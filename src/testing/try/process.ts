@@ -3,8 +3,8 @@ import { type Child, hasEnded, startChild, waitForEnd, whyNotStarted } from "../
 import { OUTPUT_CHARS_MAX } from "./limits.js";
 import type { RunEnvironment } from "./types.js";
 
-// Starts the child processes of one `trimast try` run, which are the controller under test and the user's shell steps,
-// and collects their output.
+// Starts the child processes of one `trimast try` run, and collects their output. They are the controller under test and the steps,
+// which are the shell commands of the user's test scenario.
 
 /** Collects the output of a run's controller, steps and faults in chronological order. */
 export class RunLog {
@@ -39,7 +39,7 @@ export class OutputTail {
   }
 }
 
-/** A process, or a step in the run's shell. */
+/** The interface that is common to a child process and to a step that runs inside a shared shell process. */
 export type Command = Pick<GroupProcess, "hasEnded" | "hasSucceeded" | "exitDescription" | "lastLines" | "kill">;
 
 interface ProcessOptions extends Pick<RunEnvironment, "guard"> {
@@ -67,7 +67,7 @@ export class GroupProcess {
       windowsVerbatimArguments: options.isVerbatim === true,
     });
     this.#child = child;
-    // Register the child, so that it is killed even if this process dies.
+    // `guard` registers the child for cleanup, so that it is killed even if this process dies.
     options.guard(child);
     const recordOutput = (text: string): void => {
       options.log.add(name, text);

@@ -14,13 +14,17 @@ import { BACKOFF_MS, RECOVERY_WAIT_FACTOR, RESTARTS_MAX, START_MS_MAX } from "./
 import type { GroupProcess } from "./process.js";
 import { createUserAttributes, FIRST_REPLICA_USER, type Testbed } from "./testbed.js";
 
-// Starts, kills and restarts the controller that `trimast try` tests under injected faults. A run has one replica of
-// the controller, or two if it tests leader election. The `Testbed` holds the run's cluster and its log of client
-// events (requests, and watch events that were sent).
+// Starts, kills and restarts the controller that `trimast try` tests. A run executes the user's test steps, either without faults
+// (a baseline run) or with a plan of faults to inject. It has one replica of the controller, or two if it tests leader election.
+// The `Testbed` holds the run's cluster and its log of client events (requests, and watch events that were sent).
+//
+// A controller may hold two kinds of lock: a Kubernetes object for leader election, usually a "Lease", or a key that is attached
+// to an etcd lease. In lower case, "lease" always means an etcd lease.
 
 /** One replica of the controller under test in one run, across all restarts of its process. */
 export class ControllerReplica {
   readonly user: string;
+  /** The current process. It has its own process group, so that its children are killed with it. */
   process: GroupProcess | undefined;
   /** This is true while `restart` is in progress. */
   isRestarting = false;
@@ -33,16 +37,17 @@ export class ControllerReplica {
   /** The index of the first client event that `#releaseLocks` has not yet searched for lock acquisitions. */
   #nextLockScanIndex = 0;
   /**
-   * Maps the ID of each lease that `expireLease` revoked to labels for its keys, such as "locks/* with a lease". A
-   * failed state comparison uses the same label for missing keys.
+   * The keys that were deleted with each lease that `expireLease` revoked, by lease ID. When a run is compared with the baseline,
+   * leased keys are grouped by prefix, so this stores the names of those groups. For example, the key "locks/694d" is in the
+   * group "locks/* with a lease".
    */
-  readonly #revokedLeases = new Map<string, readonly string[]>();
+  readonly #keyGroupsByRevokedLease = new Map<string, readonly string[]>();
   /**
-   * Holds the etcd leases of this replica's dead processes that were not revoked at the kill, because their TTL is
-   * longer than a restart is assumed to take.
+   * The leases of this replica's killed processes that are still valid. They were not revoked at the kill, because they are not
+   * of a kind that the controller renews, and their TTL is longer than a restart is assumed to take.
    */
-  #lingeringLeases: GrantedLease[] = [];
-  /** The controller's events from the runs without faults, which show which leases it normally renews. */
+  #orphanedLeases: GrantedLease[] = [];
+  /** The controller's events from the baseline runs, which show which leases it normally renews. */
   readonly #baselineEvents: readonly ClientEvent[];
   #exitCount = 0;
   #startedMs = 0;
@@ -66,9 +71,10 @@ export class ControllerReplica {
     // process has connected.
     const { requestCount, nowMs, config } = this.#testbed;
     if (requestCount > this.#requestCountAtStart) this.#firstContactMs ??= nowMs;
-    // A controller that reached the API a while ago but has requested no resource may be waiting for a CRD that a step
-    // of the test scenario creates.
-    const waitsForCrd = this.#firstContactMs !== undefined && nowMs - this.#firstContactMs > RECOVERY_WAIT_FACTOR * config.scenario.quietMs;
+    // A controller that reached the API a while ago but has requested no resource may be waiting for a CRD that a test step
+    // creates. `quietMs` is the time without activity after which a controller counts as idle.
+    const discoveryOnlyMsMax = RECOVERY_WAIT_FACTOR * config.scenario.quietMs;
+    const waitsForCrd = this.#firstContactMs !== undefined && nowMs - this.#firstContactMs > discoveryOnlyMsMax;
     this.#hasFinishedStarting = waitsForCrd || this.events.some(isResourceRequest);
     // Startup time must not count as time in which the controller was idle.
     if (this.#hasFinishedStarting) this.#testbed.resetIdleTracking();
@@ -87,7 +93,10 @@ export class ControllerReplica {
     return this.restarts < RESTARTS_MAX;
   }
 
-  /** A kubelet restarts a container immediately after its first exit, and then waits twice as long each time. */
+  /**
+   * Counts an exit, and returns the delay before the restart. As with a kubelet, the first restart is immediate, and later delays
+   * double.
+   */
   nextBackoffMs(): number {
     this.#exitCount++;
     return this.#exitCount === 1 ? 0 : BACKOFF_MS * 2 ** (this.#exitCount - 2);
@@ -102,21 +111,24 @@ export class ControllerReplica {
     // Spawn the controller's process, with this replica's credentials.
     this.process = await this.#testbed.startCopy(this.user);
   }
-  /** Kills the process, which stays down until the next `restart`. In the log, `reason` follows the replica's name. */
-  async stop(reason: string, { keepsLocks = false } = {}): Promise<void> {
+  /**
+   * Kills the process, which stays down until the next `restart`. Its locks are released, unless `keepsLocks` is set. `logText`
+   * completes a log line that starts with the replica's name, for example "is killed".
+   */
+  async stop(logText: string, { keepsLocks = false } = {}): Promise<void> {
     this.isDown = true;
     await this.process?.kill();
-    this.#testbed.recordDisruption(`${this.user} ${reason}`);
+    this.#testbed.recordDisruption(`${this.user} ${logText}`);
     if (!keepsLocks) await this.#releaseLocks();
   }
-  /** The `between` callback runs after the old process has died and before the new one starts. */
-  async restart(reason: string, { between = (): void => {}, keepsLocks = false, delayMs = 0 } = {}): Promise<void> {
+  /** Kills the process as `stop` does, waits for `delayMs`, calls `beforeStart`, and starts a new process. */
+  async restart(logText: string, { beforeStart = (): void => {}, keepsLocks = false, delayMs = 0 } = {}): Promise<void> {
     this.isRestarting = true;
     this.restarts++;
     try {
-      await this.stop(`${reason}, and starts again`, { keepsLocks });
+      await this.stop(`${logText}, and starts again`, { keepsLocks });
       if (delayMs > 0) await sleep(delayMs, undefined, { signal: this.#testbed.config.signal });
-      between();
+      beforeStart();
       this.#testbed.injector.record(createUserAttributes(this.user), { kind: "restarted" });
       await this.start();
     } finally {
@@ -125,33 +137,39 @@ export class ControllerReplica {
     }
   }
 
-  /** Revokes a store lease as if it had expired. Returns false if it was already gone. */
-  async expireLease({ id: hex }: GrantedLease): Promise<boolean> {
+  /** Revokes a lease as if it had expired. Returns false if it was already gone. */
+  async expireLease({ id: hexId }: GrantedLease): Promise<boolean> {
     const { etcd } = this.#testbed.cluster;
-    const id = leaseId(BigInt.asIntN(64, BigInt(`0x${hex}`)));
+    const id = leaseId(BigInt.asIntN(64, BigInt(`0x${hexId}`)));
     try {
       const { keys } = await etcd.leaseTimeToLive({}, { id, keys: true });
       await etcd.leaseRevoke({}, id);
-      this.#revokedLeases.set(hex, keys.map(utf8Text).map(keyPrefixOf).map(formatLeasedKeysLabel));
+      this.#keyGroupsByRevokedLease.set(hexId, keys.map(utf8Text).map(keyPrefixOf).map(formatLeasedKeysLabel));
       return true;
     } catch {
       return false;
     }
   }
   /**
-   * Returns the labels of the keys that `expireLease` removed, but only for leases that the controller probably meant to
-   * let expire, because it never renewed a lease with that TTL.
+   * Returns the key groups (see `#keyGroupsByRevokedLease`) of the revoked leases that the controller probably meant to let
+   * expire, because it never renewed a lease with the same TTL. If these keys are missing later, that need not be a bug.
    */
   get unrenewedKeys(): readonly string[] {
-    return this.#findLeases(this.#testbed.events).flatMap(({ id, isRenewed }) => (isRenewed ? [] : (this.#revokedLeases.get(id) ?? [])));
+    return this.#findLeases(this.#testbed.events).flatMap(({ id, isRenewed }) =>
+      isRenewed ? [] : (this.#keyGroupsByRevokedLease.get(id) ?? []),
+    );
   }
-  /** Revokes the leases in `#lingeringLeases`, to simulate waiting until they expire. Returns undefined if there are none. */
+  /** Revokes the leases in `#orphanedLeases`, to simulate waiting until they expire. Returns undefined if there are none. */
   expireLingeringLeases(): Promise<unknown> | undefined {
-    const leases = this.#lingeringLeases.splice(0);
+    const leases = this.#orphanedLeases.splice(0);
     if (leases.length === 0) return undefined;
     this.#testbed.recordDisruption(`the leases of ${this.user}'s earlier processes expire`);
     return Promise.all(leases.map((lease) => this.expireLease(lease)));
   }
+  /**
+   * Returns the leases that were granted in `events`. `isRenewed` is set if this run or a baseline run renewed a lease with the
+   * same TTL.
+   */
   #findLeases(events: readonly ClientEvent[]): readonly GrantedLease[] {
     return findGrantedLeases(events, [...this.#baselineEvents, ...this.#testbed.events]);
   }
@@ -161,29 +179,29 @@ export class ControllerReplica {
     return this.#testbed.events.slice(this.#firstEventIndex).filter(({ user }) => user === this.user);
   }
 
-  /**
-   * Releases the dead process's locks, or the next process would always have to wait for them to expire. client-go
-   * acquires a Lease without a holder immediately.
-   */
+  /** Releases the killed process's locks, so that the next process does not have to wait for them to expire. */
   async #releaseLocks(): Promise<void> {
     const { cluster, history } = this.#testbed;
     const events = this.#testbed.events.slice(this.#nextLockScanIndex).filter(({ user }) => user === this.user);
     this.#nextLockScanIndex = this.#testbed.events.length;
-    const written = events.flatMap((event) =>
+    // `side` is "api" for a write to the Kubernetes API, as opposed to etcd.
+    const writtenObjectIds = events.flatMap((event) =>
       event.kind === "write" && event.side === "api" ? event.changed.map(({ name }) => `${event.resource}/${name}`) : [],
     );
-    const items = [...new Set(written)].flatMap((id) => history.currentState.get(id) ?? []);
-    for (const { resource, name: qualifiedName, text } of items) {
+    const writtenObjects = [...new Set(writtenObjectIds)].flatMap((id) => history.currentState.get(id) ?? []);
+    for (const { resource, name: qualifiedName, text: json } of writtenObjects) {
       const [namespace = "", name = ""] = qualifiedName.split("/");
+      // client-go acquires a Lease immediately if it has no holder.
       if (resource === LEASES)
         await cluster.client.resource(RESOURCES.leases, namespace).patch(name, "merge", { spec: { holderIdentity: "" } });
-      if (!text.includes(`"${LEADER_ANNOTATION}"`) || (resource !== "configmaps" && resource !== "endpoints")) continue;
+      // Older clients keep the leader election record in an annotation of a ConfigMap or an Endpoints object.
+      if (!json.includes(`"${LEADER_ANNOTATION}"`) || (resource !== "configmaps" && resource !== "endpoints")) continue;
       const lock = cluster.client.resource(resource === "configmaps" ? RESOURCES.configMaps : RESOURCES.endpoints, namespace);
       await lock.patch(name, "merge", { metadata: { annotations: { [LEADER_ANNOTATION]: "{}" } } });
     }
     for (const lease of this.#findLeases(events)) {
       if (expiresDuringDowntime(lease)) await this.expireLease(lease);
-      else this.#lingeringLeases.push(lease);
+      else this.#orphanedLeases.push(lease);
     }
   }
 }

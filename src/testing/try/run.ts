@@ -40,10 +40,20 @@ import { formatStepTitle, resolveStepLimitMs } from "./steps.js";
 import { FIRST_REPLICA_USER, type Testbed } from "./testbed.js";
 import type { Outcome } from "./types.js";
 
-// Performs one run of `trimast try`, which tests a controller with the user's shell steps. A baseline run has no faults,
-// and records the state once the controller is idle after each step. Every other run injects the faults of one plan, and
-// must reach the same states within the recovery timeout (`recoveryTimeoutMs`). The controller is idle when it has changed
-// nothing for `quietMs`. Failure messages refer to the controller as "it".
+// Performs one run of `trimast try`, which tests a controller with the user's shell commands (the steps). A baseline run has no
+// faults, and records the cluster's state once the controller is idle after each step. Every other run injects the faults of one
+// plan, and must reach the same states within the recovery timeout. If it does not, the run may wait once more, for much longer (the
+// extended wait), to distinguish a slow controller from a broken one.
+//
+// The `Testbed` is the run's cluster, together with a record of what the controller did in it. The `PlanExecutor` injects the faults.
+// A fault "hits" when it affects a request. A plan "holds" while it withholds the controller's watch events, or keeps the controller
+// or its pods from running, past the end of a step.
+//
+// The controller is idle once it has changed nothing for a certain time. The user's setting for that time is `quietMs`, and
+// `#idleThresholdMs` adapts it to the current run and step.
+//
+// A `Finding` is a detected failure, and its text refers to the controller as "it". Users list known failures by their text in
+// `--accept` files, so the texts must not be reworded.
 
 /** This is thrown to end a run from inside any wait. */
 class RunEnded extends Error {
@@ -55,6 +65,7 @@ class RunEnded extends Error {
   }
 }
 
+/** Creates a finding that quotes the last output lines of `process`. */
 const createFinding = (kind: FindingKind, text: string, process: Command | undefined): Finding => ({
   kind,
   text: [text, ...(process?.lastLines ?? []).map((line) => `| ${line}`)].join("\n"),
@@ -89,14 +100,19 @@ export class Run {
   readonly #baseline: Baseline | undefined;
   readonly #replica: ControllerReplica;
   readonly #executor: PlanExecutor;
-  /** Recognizes objects that may be missing because the plan hid the step that calls for them from the controller. */
+  /**
+   * Recognizes objects that are allowed to be missing. If the plan hides a step from the controller, such as a scale-up that a later
+   * step reverts, the controller has no reason to create that step's objects.
+   */
   readonly #isExpectedOmission: (difference: Difference) => boolean;
   readonly #extendedWait: ExtendedWait;
   /** This is set the first time that the controller reaches the right state in a different way than in the baseline runs. */
   #historyOnlyOutcome: Outcome | undefined;
-  #idleThresholdMs: number;
+  /** The idle threshold that applies when no baseline says how long the controller pauses in its work. */
+  #defaultIdleThresholdMs: number;
+  /** The number of the current step, counted from 1. It is 0 while the controller starts for the first time. */
   #step = 0;
-  /** Marks the start of the current phase. */
+  /** The numbers of events and changes, the testbed's time and the real time at the start of the current phase. */
   #phaseStart = { events: 0, changes: 0, ms: 0, realMs: 0 };
   /** The cluster's state when the controller was last idle. */
   #lastIdleState: Snapshot | undefined;
@@ -107,7 +123,7 @@ export class Run {
     this.#testbed = testbed;
     this.#plan = planRun?.plan;
     this.#baseline = planRun?.baseline;
-    this.#idleThresholdMs = "plan" in mode ? testbed.config.scenario.quietMs : mode.idleThresholdMs;
+    this.#defaultIdleThresholdMs = "plan" in mode ? testbed.config.scenario.quietMs : mode.idleThresholdMs;
     this.#isExpectedOmission = planRun === undefined ? () => false : createOmissionCheck(planRun.baseline, planRun.plan);
     this.#extendedWait = new ExtendedWait(testbed, (finding) => planRun?.isWorthWaiting?.(finding) === true);
     this.#replica = new ControllerReplica(
@@ -146,6 +162,7 @@ export class Run {
   }
 
   get #passingOutcome(): Outcome {
+    // `late` is set if the controller recovered only during an extended wait.
     return this.#extendedWait.late ?? this.#historyOnlyOutcome ?? { kind: "passed" };
   }
 
@@ -168,13 +185,12 @@ export class Run {
   }
 
   /**
-   * Waits for the controller to become idle while the plan withholds its watch events, or keeps it or its pods from
-   * running. The wait is bounded, because a controller that has not seen a deletion may keep recreating what the
-   * garbage collector removes.
+   * Waits for the controller to become idle while the plan holds. The wait is bounded, because a controller that has not seen a
+   * deletion may keep recreating what the garbage collector removes.
    */
   async #settleWhileHeld(): Promise<void> {
-    const deadlineMs = this.#testbed.nowMs + this.#baselineDurationMs + this.#settleMs;
-    await this.#waitUntil(() => this.#isQuietFor(this.#settleMs) || this.#testbed.nowMs > deadlineMs);
+    const deadlineMs = this.#testbed.nowMs + this.#baselineDurationMs + this.#idleThresholdMs;
+    await this.#waitUntil(() => this.#isQuietFor(this.#idleThresholdMs) || this.#testbed.nowMs > deadlineMs);
   }
   /** Returns how long this step took to settle in the last baseline run. The first one is not typical, because it waits longer. */
   get #baselineDurationMs(): number {
@@ -221,17 +237,20 @@ export class Run {
    */
   async #runStep(step: string): Promise<void> {
     const executor = this.#executor;
-    const [wasHolding, restarts] = [executor.isHolding, this.#replica.restarts];
-    const { failedReads, leaderKill } = executor;
+    const [wasHolding, restartsBefore] = [executor.isHolding, this.#replica.restarts];
+    const { failedReads: failedReadsBefore, leaderKill: leaderKillBefore } = executor;
     const firstAttempt = await this.#runCommand(step);
     if (firstAttempt.hasSucceeded) return;
     const text = `step ${this.#step} ${firstAttempt.exitDescription}: ${formatStepTitle(step)}`;
-    const hasLostMaster = leaderKill !== "over" && executor.leaderKill !== "none";
-    const hasFailedReads = executor.failedReads > failedReads;
+    // `leaderKill` is the progress of a fault that kills the store's leader: "none", "under way" or "over". If that fault overlapped
+    // the step, the step may have lost its own connection.
+    const hasLostMaster = leaderKillBefore !== "over" && executor.leaderKill !== "none";
+    const hasFailedReads = executor.failedReads > failedReadsBefore;
     let mayBeCausedByPlan = wasHolding || hasLostMaster || hasFailedReads || executor.isPaused || executor.isDisconnectedAt(this.#step);
-    if (this.#replica.isDown || this.#replica.restarts > restarts || executor.isPaused) {
+    if (this.#replica.isDown || this.#replica.restarts > restartsBefore || executor.isPaused) {
       await executor.releaseEarly();
       const waitMs = RECOVERY_WAIT_FACTOR * this.#testbed.config.scenario.quietMs;
+      // The executor is busy while a fault is in progress that will end by itself.
       await this.#waitUntil(() => !this.#replica.isStarting && !(executor.isPaused && executor.isBusy));
       const deadlineMs = this.#testbed.nowMs + this.#recoveryTimeoutMs;
       await this.#waitUntil(() => this.#isQuietFor(waitMs) || this.#testbed.nowMs > deadlineMs);
@@ -249,7 +268,8 @@ export class Run {
     testbed.stepFirstRequestMs = undefined;
     const command = await testbed.startStep(step, `step ${this.#step}`);
     await this.#waitUntil(async () => {
-      // A step may also wait for the controller without any request, such as by polling its port.
+      // A step may also wait for the controller without sending any request, for example by polling the controller's port. Such a
+      // step is recognized only by being overdue.
       const isOverdue = this.#isQuietFor(limitMs / 2) || testbed.nowMs - this.#phaseStart.ms > this.#baselineDurationMs + limitMs / 2;
       if (command.hasEnded || isOverdue || testbed.stepFirstRequestMs !== undefined) this.#executor.onStepBegun();
       if (command.hasEnded) return true;
@@ -277,6 +297,10 @@ export class Run {
 
   // ---------------------------------------------------------------- Waiting until idle
 
+  /**
+   * Returns how long a wrong state may last. `patienceMs` is the user's setting (--patience). A plan adds `graceMs` if even a correct
+   * client needs extra time after its fault, for example to back off.
+   */
   get #recoveryTimeoutMs(): number {
     return this.#testbed.config.scenario.patienceMs + (this.#plan?.graceMs ?? 0);
   }
@@ -304,14 +328,15 @@ export class Run {
    * Returns how long the controller must be quiet to count as idle. That is a little longer than its longest pause in
    * the baseline runs.
    */
-  get #settleMs(): number {
+  get #idleThresholdMs(): number {
     const { quietMs } = this.#testbed.config.scenario;
     // Those pauses were measured with a single replica. With two, the faster one reaches the state before the other has
     // acted.
     if (this.#executor.secondReplica !== undefined && this.#replica.process?.hasEnded === false) return quietMs;
-    if (this.#executor.withheld === "nodes") return quietMs;
+    const areNodesCordoned = this.#executor.withheld === "nodes";
+    if (areNodesCordoned) return quietMs;
     const pauseMs = this.#checkpoint?.longestPauseMs;
-    return pauseMs === undefined ? this.#idleThresholdMs : Math.min(quietMs, SETTLE_MS_MIN + 2 * pauseMs);
+    return pauseMs === undefined ? this.#defaultIdleThresholdMs : Math.min(quietMs, SETTLE_MS_MIN + 2 * pauseMs);
   }
   #isQuietFor(ms: number): boolean {
     return !this.#replica.isStarting && this.#testbed.isQuietFor(ms);
@@ -322,31 +347,36 @@ export class Run {
     const testbed = this.#testbed;
     const { quietMs } = testbed.config.scenario;
     const recoveryTimeoutMs = this.#recoveryTimeoutMs;
-    let sinceMs = testbed.nowMs;
+    // The start of the wait is moved forward for as long as the controller is starting or a fault is in progress.
+    let waitStartMs = testbed.nowMs;
     let lastIdleMs = 0;
-    let reachedMs: number | undefined;
+    // The time at which the controller was first idle with the expected state.
+    let stateReachedMs: number | undefined;
     // These requests also fail in the baseline runs, so no retry is awaited for them.
     const expectedFailures = this.#baseline === undefined ? [] : findExpectedFailures(this.#baseline, this.#step);
+    // The comparison with the baseline is repeated only when the store's revision has changed.
     let lastComparison: { readonly revision: number; readonly isSame: boolean } | undefined;
     await this.#waitUntil(() => {
       const { nowMs } = testbed;
-      if (this.#replica.isStarting || this.#executor.isBusy) sinceMs = nowMs;
-      const isTimedOut = nowMs - Math.max(sinceMs, testbed.lastDisruptionMs ?? 0) > recoveryTimeoutMs;
+      if (this.#replica.isStarting || this.#executor.isBusy) waitStartMs = nowMs;
+      // A disruption is a fault that hits, or a restart of the controller. It resets the recovery timeout.
+      const isTimedOut = nowMs - Math.max(waitStartMs, testbed.lastDisruptionMs ?? 0) > recoveryTimeoutMs;
       const isJustAfterFault = nowMs - (testbed.lastDisruptionMs ?? Number.NEGATIVE_INFINITY) < quietMs * AFTER_FAULT_FACTOR;
-      const isIdle = sinceMs !== nowMs && !isJustAfterFault && this.#isQuietFor(this.#settleMs);
+      const isIdle = waitStartMs !== nowMs && !isJustAfterFault && this.#isQuietFor(this.#idleThresholdMs);
       if (isIdle && lastComparison?.revision !== testbed.history.revision)
         lastComparison = { revision: testbed.history.revision, isSame: this.#findStateDifferences().length === 0 };
       if (isIdle && lastComparison?.isSame) {
-        reachedMs ??= nowMs;
-        if (isTimedOut || (this.#hasRecovered && !this.#mayRetry(reachedMs, expectedFailures))) return true;
+        stateReachedMs ??= nowMs;
+        if (isTimedOut || (this.#hasRecovered && !this.#mayRetry(stateReachedMs, expectedFailures))) return true;
       }
       if (isIdle) lastIdleMs = nowMs;
-      const wasRecentlyIdle = lastIdleMs > sinceMs + recoveryTimeoutMs / 2 + this.#extendedWait.currentExtensionMs;
-      if (isTimedOut && this.#idleThresholdMs > quietMs) {
+      // The controller was recently idle if it was idle during the last half of a recovery timeout before the deadline.
+      const wasRecentlyIdle = lastIdleMs > waitStartMs + recoveryTimeoutMs / 2 + this.#extendedWait.currentExtensionMs;
+      if (isTimedOut && this.#defaultIdleThresholdMs > quietMs) {
         // The controller writes periodically, for example a heartbeat. The gaps between those writes are not pauses in
         // its work.
-        this.#idleThresholdMs = quietMs;
-        sinceMs = nowMs;
+        this.#defaultIdleThresholdMs = quietMs;
+        waitStartMs = nowMs;
         this.isPeriodic = true;
         return false;
       }
@@ -358,8 +388,8 @@ export class Run {
       return false;
     });
     this.#recordRecovery();
-    // End the run after a child object was damaged or a competing write was injected. Both leave side effects, so the
-    // states after later steps would differ from the baseline.
+    // End the run if the plan has deleted or modified an object that the controller created (`damage`), or has injected a competing
+    // write (`lostUpdateCheck`). Both leave side effects, so the states after later steps would differ from the baseline.
     if (this.#executor.damage !== undefined || this.#executor.lostUpdateCheck !== undefined) throw new RunEnded(this.#passingOutcome);
     this.#lastIdleState = new Map(testbed.history.currentState);
     this.#checkHistory();
@@ -371,11 +401,11 @@ export class Run {
   #checkHistory(): void {
     const [baseline, { events, history }] = [this.#baseline, this.#testbed];
     if (baseline === undefined) return;
-    const { alarm: reportedFinding, trace } = findExtraDeletions(baseline, events, history.changes);
-    if (reportedFinding !== undefined) this.#endWithFinding(reportedFinding);
+    const { alarm: harmfulDeletions, trace: harmlessDeletions } = findExtraDeletions(baseline, events, history.changes);
+    if (harmfulDeletions !== undefined) this.#endWithFinding(harmfulDeletions);
     const expected = this.#checkpoint?.snapshot ?? history.currentState;
     const stateDifferences = [
-      ...trace,
+      ...harmlessDeletions,
       ...findAllDifferences(expected, history.currentState, baseline.rules).filter((difference) => this.#isRelevant(difference)),
     ];
     // Without a fault, such a difference says nothing about the plan.
@@ -385,18 +415,19 @@ export class Run {
       text: `${this.#stepDescription}, the state is right, and only its history differs`,
       differences: stateDifferences,
     };
+    // "another trace" is the outcome of a run that reached the right states by a different sequence of changes.
     this.#historyOnlyOutcome ??= { kind: "another trace", finding, step: this.#step };
   }
   /** A controller whose write has just failed is not idle. The wait is bounded, because it may repeat such a write forever. */
-  #mayRetry(reachedMs: number, expectedFailures: readonly string[]): boolean {
+  #mayRetry(stateReachedMs: number, expectedFailures: readonly string[]): boolean {
     const { nowMs, failures, config } = this.#testbed;
     const { quietMs } = config.scenario;
-    if (nowMs - reachedMs >= RECOVERY_WAIT_FACTOR * quietMs) return false;
+    if (nowMs - stateReachedMs >= RECOVERY_WAIT_FACTOR * quietMs) return false;
     return failures.since(nowMs - AFTER_FAULT_FACTOR * quietMs).some((request) => !expectedFailures.includes(request));
   }
   /**
-   * Returns whether the controller has reopened its usual watches, or has exited as in the baseline. A missing watch
-   * shows at the next step.
+   * Returns whether the controller has reopened its usual watches, or has exited as in the baseline. It also returns true after
+   * a long quiet period, because the next step will reveal a watch that is still missing.
    */
   get #hasRecovered(): boolean {
     const { watches = [], hasExited = false } = this.#checkpoint ?? {};
@@ -410,9 +441,11 @@ export class Run {
   #findStateDifferences(): Finding["differences"] {
     const expected = this.#checkpoint?.snapshot;
     if (expected === undefined || this.#baseline === undefined || this.#executor.lostUpdateCheck !== undefined) return [];
+    // `rules` say how fields are compared. `relations` say which random values, such as passwords, must be equal or stay unchanged.
     const { rules, relations, isIgnored } = this.#baseline;
     const { currentState } = this.#testbed.history;
     const { damage } = this.#executor;
+    // If the plan has deleted or modified one of the controller's objects, check only that the controller has repaired it.
     if (damage !== undefined)
       return findDifferences(expected, withoutVictim(currentState, damage), rules).filter(
         (difference) => isUnrepaired(damage.action, difference) && !isIgnored(difference),
@@ -426,7 +459,10 @@ export class Run {
   #isRelevant(difference: Difference): boolean {
     return !this.#isExpectedOmission(difference) && !this.#baseline?.isIgnored(difference);
   }
-  /** Checks the watches after the last step, because no later step would reveal one that was never reopened. */
+  /**
+   * Checks the watches after the last step, because no later step would reveal a watch that was never reopened. A controller with
+   * such a watch no longer sees changes, and is reported as "deaf".
+   */
   async #expectWatches(): Promise<void> {
     const testbed = this.#testbed;
     const sinceMs = testbed.nowMs;
@@ -448,8 +484,7 @@ export class Run {
   }
   /**
    * Builds the finding for an expired recovery timeout: "restless" (never idle), "deaf" (no reaction) or "state" (wrong
-   * state). `wasRecentlyIdle` covers the second half of the timeout, or an equally long period at the end of the
-   * extended wait.
+   * state). `wasRecentlyIdle` is true if the controller was idle at some point shortly before the timeout expired.
    */
   #describeTimeout(wasRecentlyIdle: boolean): Finding {
     const { history, events } = this.#testbed;
@@ -460,6 +495,7 @@ export class Run {
       const text = `it does not come to rest within ${waited} ${after}; the last change was to ${[resource, name].filter(Boolean).join("/")}`;
       return { kind: "restless", text, differences: stateDifferences };
     }
+    // The controller wrote during this step in every baseline run, but not now. Writes to leader election locks do not count.
     const hasNoReaction =
       this.#checkpoint?.hasWritten &&
       this.#step > 0 &&
@@ -480,6 +516,7 @@ export class Run {
       this.#executor.poll();
       const { finding = this.#executor.finding, nowMs } = this.#testbed;
       if (finding !== undefined && !this.#isIgnored(finding)) this.#endWithFinding(finding);
+      // The deadline covers both the step and the wait until the controller is idle, which the message calls "its rest".
       if (nowMs - this.#phaseStart.ms > this.#phaseMsMax)
         this.#fail("restless", `step ${this.#step} and its rest do not end by the plan's deadline`, undefined);
       await this.#superviseController();
@@ -494,15 +531,17 @@ export class Run {
     return kind === "state" && differences.length > 0 && differences.every((difference) => this.#baseline?.isIgnored(difference));
   }
 
+  /** Restarts the controller if it has exited and that is allowed, and otherwise fails the run. */
   async #superviseController(): Promise<void> {
     const replica = this.#replica;
     const { process, isRestarting } = replica;
     if (replica.isStartOverdue) this.#fail("died", `it made no request within ${formatShortDuration(START_MS_MAX)} of its start`, process);
-    const { secondReplica, excusesExit } = this.#executor;
+    // Some plans start a second replica to take over. Some allow the controller to exit, because they remove something that it needs.
+    const { secondReplica, excusesExit: planAllowsExit } = this.#executor;
     if (secondReplica?.hasFinishedStarting && secondReplica.process?.hasEnded)
       this.#fail("died", `its second copy ${secondReplica.process.exitDescription}`, secondReplica.process);
     if (process === undefined || isRestarting || replica.isDown || !process.hasEnded || secondReplica !== undefined) return;
-    const { asPod = false, restarts } = this.#testbed.config.scenario;
+    const { asPod = false, restarts: isRestartEnabled } = this.#testbed.config.scenario;
     // A controller that exits when its work is done is treated like a Job. `--as-pod` restarts it after every exit instead.
     const isJob = !asPod && (this.#baseline?.isJob ?? replica.hasFinishedStarting);
     if (process.hasSucceeded && isJob) return;
@@ -510,7 +549,7 @@ export class Run {
     const shouldRestart =
       this.#baseline === undefined
         ? asPod && (replica.hasFinishedStarting || replica.restarts > 0)
-        : isJob || excusesExit || restarts || asPod;
+        : isJob || planAllowsExit || isRestartEnabled || asPod;
     this.#executor.onControllerExit();
     if (shouldRestart && replica.mayRestart)
       return replica.restart(process.exitDescription, { delayMs: asPod ? replica.nextBackoffMs() : 0 });
@@ -523,20 +562,22 @@ export class Run {
 
   /** Ends the run with this finding, unless the controller is given more time to recover. */
   #reportOrKeepWaiting(finding: Finding): void {
-    // The only problem may be a lock that a dead process holds. Revoking it resets the recovery timeout.
+    // The only problem may be a lock that a dead process holds. Revoking the lock's lease resets the recovery timeout.
     if (this.#replica.expireLingeringLeases() !== undefined) return;
     const { unrenewedKeys } = this.#replica;
     const differences = finding.differences.filter(({ object, isMissing }) => !isMissing || !unrenewedKeys.includes(object));
-    // The test revoked the leases of the missing keys, and the controller may have meant them to expire anyway.
+    // All differences are missing keys whose leases this run has revoked. The controller never renewed such leases, so it may have
+    // meant the keys to expire anyway.
     if (differences.length === 0 && finding.differences.length > 0)
       throw new RunEnded({
         kind: "inconclusive",
-        why: `only keys are missing whose lease it was never seen to renew: ${unrenewedKeys[0]}`,
+        why: `the only missing keys had leases that the controller was never seen to renew: ${unrenewedKeys[0]}`,
       });
     const reportedFinding = { ...finding, differences };
     // An extra leased key suggests that a lock has two holders, so it gets no extended wait.
     if (differences.some(isExtraLeasedKey) || !this.#extendedWait.startOrContinue(reportedFinding)) this.#endWithFinding(reportedFinding);
   }
+  /** Ends any extended wait, because the controller has reached the expected state. */
   #recordRecovery(): void {
     // Before the fault has hit, a slow run says nothing about the plan.
     const sinceMs = Math.max(this.#phaseStart.realMs, this.#testbed.lastDisruptionRealMs);

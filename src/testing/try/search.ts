@@ -19,35 +19,45 @@ import type { PreparedSearch } from "./prepare.js";
 import type { Testbed } from "./testbed.js";
 import type { PlanResult, StoppedPlan } from "./types.js";
 
-// Runs the fault plans of `trimast try` against the controller under test, and decides each plan's verdict. A failure (a
-// `Finding`) is reported only if running the plan again confirms it, and failures with the same cause are reported once.
-// A controller that misses the recovery timeout normally gets one extended wait, and is "late" if it recovers then.
+// `trimast try` tests a Kubernetes controller by injecting faults. A plan describes the faults of one run, and the result of that run
+// is compared with the baseline, which is a set of recorded runs without faults. This file runs the plans, and decides the verdict of
+// each:
+//
+// - A failure (a `Finding`) gets the verdict "failed" only if a replay reproduces it, and "unconfirmed" otherwise.
+// - If the controller misses the recovery timeout, the run normally waits longer. The verdict is "late" if it recovers then.
+// - The verdict is "race" if the only differences are values that the controller also produces without faults.
+// - The verdict is "accepted" if the user has listed the failure as known.
+//
+// Failures with the same likely cause are reported only once.
 
 export interface SearchOptions {
   /** This many plans run in parallel. */
   readonly jobs: number;
   /** No further plan starts after this many have failed. */
   readonly failuresMax: number;
-  /** If true, the recovery timeout is a hard deadline, and there is no extended wait. */
+  /** If true, the recovery timeout is a hard deadline, and a run never waits longer for the controller. */
   readonly hasDeadline: boolean;
-  /** Signals the time limit. It stops the plans in progress, except those that have already detected a failure. */
+  /** This is aborted at the search's time limit. It stops the plans in progress, except those that have already detected a failure. */
   readonly stop: AbortSignal;
   /** Returns the path of a plan's files, without an extension. */
   readonly basePathFor: (number: number) => string;
-  /** The user's list of known failures, which do not fail the test. */
+  /** The user's list of known failures, which do not fail the test. Its method `accept` returns whether a failure is listed. */
   readonly accepted: AcceptedFindings;
   readonly onStopped: (plan: StoppedPlan) => void;
   readonly onFinished: (result: PlanResult) => void;
 }
 
-/** Runs the plans in order, within the limits. An interruption also stops the plans in progress, and the results so far are returned. */
+/**
+ * Runs the plans in order, within the limits of `options`. If the user interrupts the search (`config.signal`), all plans in progress
+ * are stopped, and the results so far are returned.
+ */
 export async function runPlans(prepared: PreparedSearch, plans: readonly Plan[], options: SearchOptions): Promise<readonly PlanResult[]> {
-  const { signal } = prepared.config;
+  const { signal: interruptSignal } = prepared.config;
   const results: PlanResult[] = [];
   const judge = new PlanJudge(prepared, options);
   const queue = [...plans.entries()];
   const mayContinue = (): boolean =>
-    !signal.aborted && !options.stop.aborted && results.filter(({ verdict }) => verdict === "failed").length < options.failuresMax;
+    !interruptSignal.aborted && !options.stop.aborted && results.filter(({ verdict }) => verdict === "failed").length < options.failuresMax;
   const runWorker = async (): Promise<void> => {
     for (let next = queue.shift(); next !== undefined && mayContinue(); next = queue.shift()) {
       const result = await judge.judge({ number: next[0] + 1, plan: next[1] });
@@ -56,53 +66,60 @@ export async function runPlans(prepared: PreparedSearch, plans: readonly Plan[],
       await judge.waitForConfirmations();
     }
   };
-  // After an error in one job, the others finish their plans, so that no cluster or process is leaked.
+  // After an error in one worker, the others finish their plans, so that no cluster or process is leaked.
   const onWorkerError = (error: unknown): void => {
     queue.length = 0;
     if (error !== options.stop.reason) throw error;
   };
-  const jobs = await Promise.allSettled(Array.from({ length: options.jobs }, () => runWorker().catch(onWorkerError)));
-  const failed = jobs.find((job) => job.status === "rejected");
-  if (failed !== undefined && !signal.aborted) throw failed.reason;
+  const workers = await Promise.allSettled(Array.from({ length: options.jobs }, () => runWorker().catch(onWorkerError)));
+  const failed = workers.find((worker) => worker.status === "rejected");
+  if (failed !== undefined && !interruptSignal.aborted) throw failed.reason;
   return results.sort((a, b) => a.number - b.number);
 }
 
 type NumberedPlan = Pick<PlanResult, "number" | "plan">;
 type Failure = { readonly finding: Finding; readonly step: number };
 interface FirstAttemptOptions extends Pick<PlanRunOptions, "isWorthWaiting" | "stop"> {
-  /** If this returns false, the failure is left unconfirmed. */
+  /** If this returns false, the verdict is "unconfirmed" and no files are saved. The testbed is the run's cluster and controller. */
   readonly isReportable?: (testbed: Testbed, failure: Failure) => boolean;
 }
 
-/** Runs a plan for the first time, and keeps its log and recording if it fails or is late. */
+/**
+ * Runs a plan for the first time. If it fails or is late, saves its log and a recording of the cluster's history. Also returns clues
+ * about the cause, such as the request that the fault hit, which are used to group failures.
+ */
 async function runFirstAttempt(
   inputs: PlanRunInputs,
   { number, plan }: NumberedPlan,
   { basePathFor, onStopped, accepted }: SearchOptions,
   { isReportable = () => true, ...runOptions }: FirstAttemptOptions,
-): Promise<{ readonly result: PlanResult; readonly evidence: CauseClues }> {
+): Promise<{ readonly result: PlanResult; readonly clues: CauseClues }> {
   const basePath = basePathFor(number);
   const startMs = performance.now();
-  let judged: Pick<PlanResult, "verdict" | "files"> | undefined;
-  let evidence: CauseClues = { failedCall: undefined, log: "" };
+  let verdictOverride: Pick<PlanResult, "verdict" | "files"> | undefined;
+  let clues: CauseClues = { failedCall: undefined, log: "" };
   const outcome = await runPlanOnce(inputs, plan, {
     ...runOptions,
     onEnded: async (testbed, end) => {
-      evidence = { failedCall: testbed.failedCall, log: testbed.log.text, persistentFinding: testbed.persistentFinding };
+      clues = { failedCall: testbed.failedCall, log: testbed.log.text, persistentFinding: testbed.persistentFinding };
       if (end.kind !== "failed" && end.kind !== "late") return;
-      if (!isReportable(testbed, end)) judged = { verdict: "unconfirmed" };
-      else if (accepted.accept(plan, end.finding)) judged = { verdict: "accepted" };
+      if (!isReportable(testbed, end)) verdictOverride = { verdict: "unconfirmed" };
+      else if (accepted.accept(plan, end.finding)) verdictOverride = { verdict: "accepted" };
       else {
         await saveEvidence(testbed, basePath, end.kind === "late" ? `late: ${end.finding.text}` : end.finding.text);
-        judged = { verdict: end.kind, files: evidenceFilePaths(basePath) };
+        verdictOverride = { verdict: end.kind, files: evidenceFilePaths(basePath) };
       }
     },
     onStopped: (testbed) => {
-      saveLog(testbed, basePath, "none: the plan was stopped");
+      const verdictText = "none: the plan was stopped";
+      saveLog(testbed, basePath, verdictText);
       onStopped({ number, plan, log: evidenceFilePaths(basePath).log });
     },
   });
-  return { result: { number, plan, outcome, verdict: outcome.kind, tookMs: Math.round(performance.now() - startMs), ...judged }, evidence };
+  return {
+    result: { number, plan, outcome, verdict: outcome.kind, tookMs: Math.round(performance.now() - startMs), ...verdictOverride },
+    clues,
+  };
 }
 
 const toValueKey = ({ object, path, actual }: Difference): string => `${object} ${path} ${actual}`;
@@ -111,16 +128,23 @@ const toValueKey = ({ object, path, actual }: Difference): string => `${object} 
 class PlanJudge {
   readonly #prepared: PreparedSearch;
   readonly #options: SearchOptions;
-  /** Maps each cause to whether a replay reproduced it. The promise settles when all such replays have ended. */
+  /**
+   * Maps the likely cause of a failure (`toCauseKey`) to whether a replay reproduced it. The promise settles when all replays for that
+   * cause have ended.
+   */
   readonly #confirmed = new Map<string, Promise<boolean>>();
   /**
-   * Holds the failures that persisted through an extended wait, so that later plans skip that wait. The key includes
-   * the failed request, because the same symptom after a different request may still heal.
+   * Holds the failures that remained even though the run waited beyond the recovery timeout, so that later plans skip that wait. The
+   * key includes the request that the fault hit, because the controller may still recover from the same failure after a fault in
+   * another request.
    */
   readonly #persistentFindings = new Set<string>();
   /** Holds the unexpected field values that appeared before any fault was injected, and so come from a race in the controller. */
   readonly #racingValues = new Set<string>();
-  /** Maps each verdict and grouping key to the number of the plan whose report covers it. */
+  /**
+   * Maps a verdict and a grouping key to the number of the plan under which such results are reported. Each result has several grouping
+   * keys, such as its likely cause and the request that the fault hit. Results that share any key are reported together.
+   */
   readonly #reported = new Map<string, number>();
 
   constructor(prepared: PreparedSearch, options: SearchOptions) {
@@ -128,7 +152,7 @@ class PlanJudge {
     this.#options = options;
   }
 
-  /** Resolves when the running confirmations have ended. A job awaits this before its next plan, so that they get the CPU. */
+  /** Resolves when the running confirmations have ended. A worker awaits this before its next plan, so that the replays get the CPU. */
   async waitForConfirmations(): Promise<void> {
     await Promise.allSettled(this.#confirmed.values());
   }
@@ -143,21 +167,23 @@ class PlanJudge {
       !this.#persistentFindings.has(toFindingKey(finding, failedCall)) &&
       !this.#isRace(finding) &&
       !accepted.accept(plan, finding);
-    const { result: first, evidence } = await runFirstAttempt(this.#prepared, numbered, this.#options, { stop, isWorthWaiting });
+    const { result: first, clues } = await runFirstAttempt(this.#prepared, numbered, this.#options, { stop, isWorthWaiting });
     const { outcome } = first;
     if (!("finding" in outcome) || first.verdict === "accepted") return first;
     if (outcome.kind === "race") for (const difference of outcome.finding.differences) this.#racingValues.add(toValueKey(difference));
     const result = outcome.kind === "failed" ? await this.#confirm(first, outcome.finding) : first;
-    if (result.verdict === "failed" && evidence.persistentFinding)
-      this.#persistentFindings.add(toFindingKey(evidence.persistentFinding, evidence.failedCall));
+    if (result.verdict === "failed" && clues.persistentFinding)
+      this.#persistentFindings.add(toFindingKey(clues.persistentFinding, clues.failedCall));
     this.#savePlan(result, outcome);
-    return this.#withEarlierReport(
-      result,
-      listGroupingKeys(plan, result.verdict === "race" ? { ...outcome, kind: "race" } : outcome, evidence),
-    );
+    // The confirmation may have revealed that the failure is a race, and races are grouped differently.
+    const groupingKeys = listGroupingKeys(plan, result.verdict === "race" ? { ...outcome, kind: "race" } : outcome, clues);
+    return this.#withEarlierReport(result, groupingKeys);
   }
 
-  /** Returns whether every differing value is one that also varies without faults. The comparison rules "mask" such fields. */
+  /**
+   * Returns whether every differing value also occurs without faults: either it varied between the baseline runs (`isMasked`), or it
+   * appeared in an earlier plan before any fault was injected.
+   */
   #isRace(finding: Finding): boolean {
     const { rules } = this.#prepared.baseline;
     const isRacing = (difference: Difference): boolean =>
@@ -178,14 +204,16 @@ class PlanJudge {
       return { ...result, verdict: isConfirmed ? "failed" : "unconfirmed" };
     } catch (error) {
       if (!this.#prepared.config.signal.aborted) throw error;
+      // The user interrupted the search before the replays had finished.
       return { ...result, verdict: "unconfirmed", isCutShort: true };
     }
   }
   async #failsAgain(plan: Plan, finding: Finding): Promise<boolean> {
+    // More runs without faults may show that these fields vary anyway.
     if (hasOnlyFieldDifferences(finding)) await this.#prepared.recordMoreBaselineRuns();
     for (let attempts = 0; attempts < CONFIRMATIONS_MAX && !this.#isRace(finding); attempts++) {
-      // Wait only for other failures, which may be temporary. The failure that is being confirmed needs no extended
-      // wait.
+      // Wait beyond the recovery timeout only for a different failure, which may be temporary. If the same failure appears again, it is
+      // confirmed without that wait.
       const isWorthWaiting = (_: Testbed, otherFinding: Finding): boolean =>
         !this.#options.hasDeadline && !isSameFinding(finding, otherFinding);
       const replay = await runPlanOnce(this.#prepared, plan, { isWorthWaiting });
@@ -194,6 +222,10 @@ class PlanJudge {
     return false;
   }
 
+  /**
+   * Writes the plan file, from which the user can replay the failure. For a failed or late plan, the file also caches the baseline (in
+   * the field `reference`) and a fingerprint of the failure (in the field `alarm`).
+   */
   #savePlan({ plan, verdict, files }: PlanResult, { finding, step }: Failure): void {
     if (files === undefined) return;
     const { config, baseline: recordedBaseline, resources, setupState, containerEnvs } = this.#prepared;
@@ -211,9 +243,9 @@ class PlanJudge {
 }
 
 /**
- * Runs a plan once against the baseline in its file. The controller may have changed since, and may correctly reach
- * another state. So only a pass counts, or the exact failure that the file was written for. Returns undefined if the
- * baseline has to be recorded again.
+ * Replays a plan file once, using the baseline that is cached in it. The controller may have been changed since the file was written,
+ * and may now correctly reach a different state. The result is therefore trusted only if the plan passes, or fails exactly as recorded
+ * in the file. Otherwise this returns undefined, and the caller must record a new baseline.
  */
 export async function runWithCachedBaseline(
   { config, setupState }: PreparedSearch,
@@ -225,9 +257,12 @@ export async function runWithCachedBaseline(
   if (cached === undefined) return undefined;
   const { baseline, resources, alarm: fingerprint } = cached;
   const invariants = config.scenario.invariants.length === 0 ? undefined : compileInvariants(config.scenario.invariants, resources);
+  // A string is the message of a compilation error.
   if (typeof invariants === "string") return undefined;
-  const isRecordedFinding = (testbed: Testbed, { finding, step }: Failure): boolean =>
-    testbed.lastDisruptionMs !== undefined && fingerprintFinding(finding, step) === fingerprint;
+  const isRecordedFinding = (testbed: Testbed, { finding, step }: Failure): boolean => {
+    const wasFaultInjected = testbed.lastDisruptionMs !== undefined;
+    return wasFaultInjected && fingerprintFinding(finding, step) === fingerprint;
+  };
   try {
     const { result } = await runFirstAttempt({ config, baseline, invariants }, { number: 1, plan: file.plan }, options, {
       isReportable: isRecordedFinding,
@@ -242,6 +277,10 @@ export async function runWithCachedBaseline(
   }
 }
 
+/**
+ * Two findings are the same if they share a symptom, such as a wrong value in the same field of the same object. If the first finding
+ * lists no differences, as after a crash, only their kinds are compared.
+ */
 function isSameFinding(first: Finding, second: Finding): boolean {
   if (first.differences.length === 0) return first.kind === second.kind;
   return listSymptoms(first).some((symptom) => listSymptoms(second).includes(symptom));

@@ -6,22 +6,34 @@ import { type Command, type GroupProcess, OutputTail, type RunLog } from "./proc
 import { extractLeadIn, extractSettings } from "./steps.js";
 import type { ShellName } from "./types.js";
 
-// Runs the user's test steps for `trimast try`. Each step is a shell command, and all steps of a run share one shell, so
-// that variables, functions and the working directory carry over. A step may begin with lead-in lines, which start
-// background jobs or change shell settings (`cd`, `export`, `set`).
+// Runs the user's test steps for `trimast try`. Each step is a shell command, and all steps of a test run share one shell, so
+// that variables, functions and the working directory carry over. The shell runs `DRIVER`, which receives the steps on
+// standard input and prints the status of each.
+//
+// A step may have preparatory lines before its main command, such as `cd`, `export`, a function definition or a background
+// job. `extractLeadIn` returns these lines.
 
-/** Precedes a step's exit status. It travels with the output, so the output is complete when it arrives. */
-const STATUS_MARK = "\u001etrimast-status ";
 /**
- * The status of a step that succeeded and whose subshell is still running. Status "0" means that the step ended its
- * subshell with `exit 0` or `exec`, so that its shell settings are lost.
+ * The shell prints this marker and then the step's status, in the same stream as the step's output. So when the status arrives,
+ * all of the output has arrived too.
  */
+const STATUS_MARK = "\u001etrimast-status ";
+/** The status of a step that succeeded and whose subshell is still running, so that its variables and directory carry over. */
 const SUBSHELL_ALIVE = "ok";
+/**
+ * The status of a step that succeeded, but terminated its subshell with `exit 0` or `exec`, so that its variables and directory
+ * are lost. Any status other than these two is the exit code of a failed step.
+ */
+const SUBSHELL_EXITED = "0";
 
 /**
- * Reads one step from each input line and runs it in a subshell. If the step succeeds, that subshell runs the later steps, with everything
- * that the step has defined. If it fails, including by `exit` or `set -e`, the parent continues, so the step can be retried from the state
- * in which it began. Steps arrive on file descriptor 8, and statuses are written to 9.
+ * This script reads one step from each input line and runs it in a new subshell. If the step succeeds, the subshell calls
+ * `_try_serve` recursively to read the next step, which thus inherits everything that this step has defined. If the step fails,
+ * including by `exit` or `set -e`, the subshell exits and its parent reads the next step. A failed step can therefore be retried
+ * from the state in which it began.
+ *
+ * Steps arrive on file descriptor 8, and statuses are written to 9. `set -e` and `set -x` must not affect the script itself, so
+ * it turns them off after each step, and restores them from `_try_options` for the next.
  */
 const DRIVER = `exec 8<&0 9>&1 2>&1 </dev/null
 _try_newline='
@@ -46,16 +58,19 @@ _try_serve() {
 
 interface ShellOptions {
   readonly name: ShellName;
-  /** The file of the steps, relative to the working directory. */
+  /** The path of the user's script that contains the steps, relative to the working directory. */
   readonly file?: string | undefined;
-  /** The driver script is written below this directory, which belongs to the run. */
+  /** The test run's temporary directory. For bash, `DRIVER` is written to a file below it. */
   readonly directory?: string;
 }
 
 /**
- * Steps find neighboring files by `$0` and, in bash, by `BASH_SOURCE`. The latter is the path from which the running
- * function was loaded, and cannot be assigned. So the driver is loaded from another directory, by the same relative path
- * as the steps' file.
+ * Builds the command line that starts the shell. Steps may locate other files relative to the user's script, so `$0` and, in
+ * bash, `BASH_SOURCE` must hold the path of that script, such as ./test/steps.sh.
+ *
+ * `$0` is simply passed as an argument. `BASH_SOURCE` cannot be assigned: bash sets it to the path from which the running
+ * function was sourced. So `DRIVER` is saved under the same relative path in a temporary folder. The shell changes to that
+ * folder, sources the file, and changes back.
  */
 function buildShellCommand({ name, file, directory }: ShellOptions): readonly string[] {
   // If its stdin is a socket, bash reads ~/.bashrc, which may set another KUBECONFIG.
@@ -70,20 +85,24 @@ function buildShellCommand({ name, file, directory }: ShellOptions): readonly st
   return [...shell, 'cd "$1" && . "$0" && cd "$OLDPWD" && shift && _try_serve', path, folder];
 }
 
+/** Quotes the text as a shell word that fits on one input line. Each newline is replaced with a variable that `DRIVER` defines. */
 const quoteAsLine = (text: string): string => `'${text.replaceAll("'", "'\\''").replaceAll("\n", `'"$_try_newline"'`)}'\n`;
 
-/** etcdctl rejects `--endpoints` if ETCDCTL_ENDPOINTS is also set. */
+/** Returns whether the text uses `--endpoints`. If so, ETCDCTL_ENDPOINTS must be unset, because etcdctl rejects the combination. */
 export const hasEndpointsFlag = (text: string): boolean => text.includes("--endpoints");
 
+/** Tracks the status and output of a step that has been sent to the shell. */
 class Step implements Command {
   readonly name: string;
   readonly tail = new OutputTail();
-  readonly settings: string;
+  /** The preparatory lines of the step that are safe to run again, such as `cd` and `export`. */
+  readonly shellStateCommands: string;
+  /** Undefined until the shell has printed the status. */
   status: string | undefined;
   readonly #shell: GroupProcess;
 
-  constructor(name: string, settings: string, shell: GroupProcess) {
-    this.settings = settings;
+  constructor(name: string, shellStateCommands: string, shell: GroupProcess) {
+    this.shellStateCommands = shellStateCommands;
     this.name = name;
     this.#shell = shell;
   }
@@ -91,7 +110,7 @@ class Step implements Command {
     return this.status !== undefined || this.#shell.hasEnded;
   }
   get hasSucceeded(): boolean {
-    return this.status === SUBSHELL_ALIVE || this.status === "0";
+    return this.status === SUBSHELL_ALIVE || this.status === SUBSHELL_EXITED;
   }
   get exitDescription(): string {
     return this.status === undefined
@@ -113,35 +132,40 @@ export class StepShell {
   readonly #log: RunLog;
   #step: Step | undefined;
   /** Buffers an incomplete status mark until the remainder arrives. */
-  #pending = "";
-  #definesEndpoints = false;
+  #partialStatusMark = "";
+  /** True once a preparatory line has used `--endpoints`, for example in a variable or function that later steps may use. */
+  #hasPersistentEndpointsFlag = false;
   /** Commands such as `cd` and `export` whose effect was lost when their subshell exited. They run again before the next step. */
-  #lostSettings = "";
+  #commandsToReplay = "";
 
   constructor(options: ShellOptions, log: RunLog, spawn: (command: readonly string[], onOutput: (text: string) => void) => GroupProcess) {
     this.#log = log;
     this.#process = spawn(buildShellCommand(options), (text) => this.#read(text));
   }
 
+  /** Whether a step is running. */
   get isInStep(): boolean {
     return this.#step?.hasEnded === false;
   }
+  /** Whether a step is running and one of the shell's processes is using the CPU or waiting for it, rather than being blocked. */
   get isRunnable(): boolean {
     return this.isInStep && this.#process.isRunnable;
   }
+  /** Sends the step to the shell, and returns a handle to observe or kill it. `name` labels its output in the log. */
   start(step: string, name: string): Command {
-    if (hasEndpointsFlag(extractLeadIn(step))) this.#definesEndpoints = true;
+    if (hasEndpointsFlag(extractLeadIn(step))) this.#hasPersistentEndpointsFlag = true;
+    // Point etcdctl at the test cluster (ETCD_ENDPOINTS), unless the user has specified endpoints.
     const etcdctlSetup =
-      this.#definesEndpoints || hasEndpointsFlag(step)
+      this.#hasPersistentEndpointsFlag || hasEndpointsFlag(step)
         ? "unset ETCDCTL_ENDPOINTS"
         : `export ETCDCTL_ENDPOINTS="\${ETCDCTL_ENDPOINTS-\${ETCD_ENDPOINTS-}}"`;
-    if (this.#step?.status === SUBSHELL_ALIVE) this.#lostSettings = "";
-    if (this.#step?.status === "0") this.#lostSettings += `${this.#step.settings}\n`;
+    if (this.#step?.status === SUBSHELL_ALIVE) this.#commandsToReplay = "";
+    if (this.#step?.status === SUBSHELL_EXITED) this.#commandsToReplay += `${this.#step.shellStateCommands}\n`;
     this.#step = new Step(name, extractSettings(step), this.#process);
-    this.#process.input?.write(quoteAsLine(`${etcdctlSetup}; ${this.#lostSettings}${step}`));
+    this.#process.input?.write(quoteAsLine(`${etcdctlSetup}; ${this.#commandsToReplay}${step}`));
     return this.#step;
   }
-  /** An idle shell first gets to run its EXIT traps. */
+  /** Kills the shell. If no step is running, the shell first gets some time to exit by itself and run its EXIT traps. */
   async kill(): Promise<void> {
     this.#process.input?.end();
     for (let ms = 0; ms < SHELL_EXIT_MS_MAX && this.#step?.hasEnded && !this.#process.hasEnded; ms += POLL_MS) await sleep(POLL_MS);
@@ -149,15 +173,16 @@ export class StepShell {
   }
 
   #read(chunk: string): void {
-    const lines = (this.#pending + chunk).split("\n");
+    const lines = (this.#partialStatusMark + chunk).split("\n");
     const partialLine = lines.pop() ?? "";
     for (const line of lines) {
       const [output = "", status] = line.split(STATUS_MARK);
       this.#print(`${output}\n`);
       if (status !== undefined && this.#step !== undefined) this.#step.status ??= status;
     }
+    // A chunk may end in the middle of a status marker, which is followed by at most three characters ("255"). Hold that part back.
     const markAt = partialLine.indexOf(STATUS_MARK.charAt(0), partialLine.length - `${STATUS_MARK}255`.length);
-    this.#pending = markAt < 0 ? "" : partialLine.slice(markAt);
+    this.#partialStatusMark = markAt < 0 ? "" : partialLine.slice(markAt);
     this.#print(markAt < 0 ? partialLine : partialLine.slice(0, markAt));
   }
   #print(text: string): void {

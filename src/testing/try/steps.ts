@@ -10,7 +10,8 @@ import type { Scenario, ShellName } from "./types.js";
  * Returns how long a step may run without a change in the cluster. The default is never below the controller's time to
  * recover (the recovery timeout), because a step may wait for the controller.
  */
-export const resolveStepLimitMs = ({ stepLimitMs, patienceMs }: Scenario): number => stepLimitMs ?? Math.max(STEP_LIMIT_MS, patienceMs);
+export const resolveStepLimitMs = ({ stepLimitMs, patienceMs: recoveryTimeoutMs }: Scenario): number =>
+  stepLimitMs ?? Math.max(STEP_LIMIT_MS, recoveryTimeoutMs);
 
 /** Matches a line that only changes the shell's state. */
 const onlyChangesShellState = (line: string): boolean =>
@@ -41,7 +42,9 @@ function parseShebangOptions(line: string): readonly string[] {
   const options = words.slice(index + 1).filter((word) => index >= 0 && !["-", "--", "--norc", "--noprofile"].includes(word));
   if (options.length === 0) return [];
   if (!options.every((word, i) => /^[-+][aCefuvxBEHPT]*o?$/.test(word) || (/^[a-z]+$/.test(word) && options[i - 1]?.endsWith("o"))))
-    throw new SyntaxError(`line 1: steps cannot have the options ${options.join(" ")}; keep those that the command "set" takes`);
+    throw new SyntaxError(
+      `line 1: unsupported shebang options ${options.join(" ")}; use only options that the shell's "set" command accepts`,
+    );
   return [`set ${options.join(" ")}`];
 }
 
@@ -76,7 +79,7 @@ async function findEnd(lines: readonly string[], first: number, shell: ShellName
 /** Splits the text into steps, each a complete shell command. Comments and blank lines are skipped. Rejects with a SyntaxError. */
 export async function parseSteps(text: string, shell: ShellName | undefined): Promise<readonly string[]> {
   const lines = text.split(/\r\n|\r|\n/);
-  const leadIn = shell === undefined ? [] : [...parseShebangOptions(lines[0] ?? "")];
+  const leadInCommands = shell === undefined ? [] : [...parseShebangOptions(lines[0] ?? "")];
   const steps: string[] = [];
   for (let index = 0; index < lines.length; index++) {
     const first = index;
@@ -87,13 +90,14 @@ export async function parseSteps(text: string, shell: ShellName | undefined): Pr
       .slice(first, index + 1)
       .join("\n")
       .trim();
-    if (isLeadIn(command)) leadIn.push(command);
-    else if (shell === undefined || leadIn.length === 0) steps.push([...leadIn, command].join("\n"));
-    else steps.push(`${leadIn.splice(0).join("\n")}${MAIN_COMMAND_MARK}${command}`);
+    // Without a shell (on Windows), no state carries over between steps, so each step repeats all lead-in commands so far.
+    if (isLeadIn(command)) leadInCommands.push(command);
+    else if (shell === undefined || leadInCommands.length === 0) steps.push([...leadInCommands, command].join("\n"));
+    else steps.push(`${leadInCommands.splice(0).join("\n")}${MAIN_COMMAND_MARK}${command}`);
   }
   // After the last step, only a background job or a sourced file can still have an effect.
   const hasEffect = (command: string): boolean => command.endsWith("&") || (shell !== undefined && /^(?:source|\.) /.test(command));
-  return leadIn.some(hasEffect) ? [...steps, leadIn.join("\n")] : steps;
+  return leadInCommands.some(hasEffect) ? [...steps, leadInCommands.join("\n")] : steps;
 }
 
 /** Returns the step's lead-in, or "" if it has none. */

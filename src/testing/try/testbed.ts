@@ -55,14 +55,20 @@ import { SteadyClock } from "./steady-clock.js";
 import { shellFor } from "./steps.js";
 import type { RunEnvironment, Scenario } from "./types.js";
 
-// A `Testbed` is the environment of one run of `trimast try`, which tests a controller by injecting faults: a new
-// in-process cluster, the child processes, and a record of the controller's requests. It also keeps the run's clock,
-// which decides when the controller counts as idle and when its time to recover from a fault has run out.
+// `trimast try` tests a controller by injecting faults. The user supplies a scenario: shell commands that prepare the cluster
+// once (the setup), and shell commands that exercise the controller (the test steps). One invocation, called a search, runs the
+// test steps many times: first without faults, and then once for each plan, which is a list of faults to inject. Several runs may
+// execute in parallel in this process. A failure that a run detects is a `Finding`, whose text calls the controller "it".
+//
+// A `Testbed` is the environment of one run: a new in-process cluster, the child processes, and a record of the controller's
+// requests. It also keeps the run's clock, which decides when the controller counts as idle, and when the recovery timeout (its
+// time to recover from a fault) has expired.
 
-/** The controller's replicas authenticate as these users. */
+/** The replicas of the controller authenticate as these users. The command's output calls the controller "the program". */
 export const FIRST_REPLICA_USER = "program";
 export const SECOND_REPLICA_USER = "program-2";
 const isControllerUser = (user: string): boolean => user === FIRST_REPLICA_USER || user === SECOND_REPLICA_USER;
+/** Returns the attributes of a Kubernetes API request in which only the user is set. */
 export const createUserAttributes = (user: string): RequestAttributes => ({
   side: "api",
   user,
@@ -73,8 +79,9 @@ export const createUserAttributes = (user: string): RequestAttributes => ({
 });
 
 /**
- * Converts the real duration of one poll interval to the run's time (`nowMs`). `busyMs` is the part in which the
- * controller or this process was using the CPU, and counts for less.
+ * Converts the real duration of one poll interval to time on the run's clock (`nowMs`). `busyMs` is the part in which the
+ * controller or this process was using the CPU. It counts for less, so that a slow machine does not cause timeouts. The interval
+ * is capped, so that a stall of this process is not mistaken for idleness.
  */
 function toRunTimeMs({ idleMs, busyMs }: { readonly idleMs: number; readonly busyMs: number }): number {
   return (idleMs + busyMs * BUSY_TIME_FACTOR) * Math.min(1, POLL_ELAPSED_MS_MAX / (idleMs + busyMs));
@@ -83,6 +90,7 @@ function toRunTimeMs({ idleMs, busyMs }: { readonly idleMs: number; readonly bus
 /** All runs of a search share these inputs. */
 export interface SearchConfig extends RunEnvironment {
   readonly scenario: Scenario;
+  /** The cluster's certificates and private keys. */
   readonly keys: Keys;
   /** The store's content after the setup. It is undefined while the setup itself runs. */
   readonly setupSnapshot: ClusterSnapshot | undefined;
@@ -99,6 +107,7 @@ export class Testbed {
   readonly cluster: StartedCluster["cluster"];
   readonly injector: Injector;
   readonly history: History;
+  /** The objects and etcd keys that existed when the run began. */
   readonly initialState: Snapshot;
   readonly log = new RunLog();
   /** Records the requests of the controller's replicas, the watch events sent to them, and the faults that hit them. */
@@ -106,8 +115,8 @@ export class Testbed {
   /** Holds the controller's requests that RBAC denied. */
   readonly deniedRequests = new Set<string>();
   /**
-   * Holds the ports on which a webhook call during a test step could not connect to the controller. A port is removed
-   * once a connection succeeds.
+   * The controller's ports to which the API server could not connect when it called a webhook during a test step. A port is
+   * removed once a connection succeeds.
    */
   readonly closedPorts = new Set<number>();
   /** Tracks the controller's failed writes that it may still retry. */
@@ -124,25 +133,29 @@ export class Testbed {
   lastDisruptionMs: number | undefined;
   /** The same instant as `lastDisruptionMs`, in real time. */
   lastDisruptionRealMs = 0;
-  /** The search's time limit. It ends the run unless `isStoppable` has been cleared. */
+  /** This signal is aborted when the search reaches its time limit. That ends this run if `obeysTimeLimit` is true. */
   stop: AbortSignal | undefined;
+  /** This is cleared when the run has detected a failure and waits to see whether the controller corrects it. */
   isStoppable = true;
   /** A failure that the controller did not correct even when it was given extra time (see `ExtendedWait`). */
   persistentFinding: Finding | undefined;
-  /** The verb and resource of the controller's first request that a fault hit. */
+  /** The verb and resource of the first request that a fault hit, such as "update pods status". */
   failedCall: string | undefined;
   /** The longest time between two activities since `resetIdleTracking` was last called. */
   longestPauseMs = 0;
-  /** This is set before the controller starts if the plan has connection faults. */
+  /** True if the plan injects connection faults, for which each replica needs its own ports. Set it before the controller starts. */
   hasOutages = false;
-  /** This rule for client behavior is not enforced, because the plan makes it impossible to follow. */
+  /** A rule of correct API usage that is not checked in this run, because the plan makes it impossible to follow. */
   waivedRule: Misconduct["rule"] | undefined;
   /** Counts all requests on the API server's socket, from any user. */
   requestCount = 0;
   readonly #startedCluster: StartedCluster & { readonly clock: SteadyClock };
   readonly #networks = new NetworkNamespaces();
   readonly #misuseDetector = new MisuseDetector();
-  /** Holds the watches whose last attempt hit a fault that no longer resets the recovery timeout. */
+  /**
+   * The watches whose last attempt failed because of a fault that has already hit more than TIMEOUT_RESETS_MAX requests. The next
+   * attempt to open such a watch does not count as activity.
+   */
   readonly #repeatedlyFailingWatches = new Set<string>();
   readonly #invariantChecker: InvariantChecker | undefined;
   readonly #processes: (GroupProcess | StepShell)[] = [];
@@ -155,7 +168,7 @@ export class Testbed {
   #checkedChangeCount = 0;
   #polls = 0;
   #shortenedPageCount = 0;
-  /** This is undefined when a new busy check is due. */
+  /** Caches whether any child process is using or waiting for the CPU. It is undefined if that has to be checked again. */
   #isBusy: boolean | undefined;
   #finding: Finding | undefined;
 
@@ -190,6 +203,7 @@ export class Testbed {
    */
   static async open(config: SearchConfig, invariants?: Invariants): Promise<Testbed> {
     const { scenario, keys, setupSnapshot, tempDir } = config;
+    // `loops` says whether the cluster runs its built-in controllers and scheduler.
     const options = { masters: 3, loops: scenario.controllers, nodes: scenario.nodes };
     let testbed: Testbed | undefined;
     const onApiRequest = (): void => {
@@ -213,6 +227,7 @@ export class Testbed {
     }
   }
 
+  /** Takes a snapshot (an image) of the cluster's store, from which the clusters of later runs can start. */
   takeSnapshot(): Promise<ClusterSnapshot> {
     return this.#startedCluster.image();
   }
@@ -224,13 +239,16 @@ export class Testbed {
     if (this.isStoppable) this.stop?.throwIfAborted();
     this.#podEmulator?.refreshFiles();
     const { idle, active } = performance.eventLoopUtilization(before.load);
-    // A response or an event wakes the controller, which invalidates the last busy check.
-    const isDue = this.#polls % POLLS_PER_BUSY_CHECK === 0 || this.requestCount + this.events.length > before.traffic;
+    // Checking the child processes is expensive, so the result is reused for a few polls. A response or an event may have
+    // woken the controller, so any traffic invalidates it.
+    const hasNewTraffic = this.requestCount + this.events.length > before.traffic;
+    if (this.#polls % POLLS_PER_BUSY_CHECK === 0 || hasNewTraffic) this.#isBusy = undefined;
     this.#polls++;
-    if (isDue) this.#isBusy = undefined;
-    // The check only decides how idle time counts, so skip it if many jobs leave this process no idle time.
+    // The result only affects how this process's idle time is counted, so skip the check if there was almost none.
     if (idle >= IDLE_MS_MIN) this.#isBusy ??= this.#processes.some((child) => child.isRunnable);
-    this.nowMs += toRunTimeMs(this.#isBusy !== false ? { idleMs: 0, busyMs: idle + active } : { idleMs: idle, busyMs: active });
+    // Unless the child processes are known to be idle, the whole interval counts as busy.
+    const areChildrenIdle = this.#isBusy === false;
+    this.nowMs += toRunTimeMs(areChildrenIdle ? { idleMs: idle, busyMs: active } : { idleMs: 0, busyMs: idle + active });
   }
   isQuietFor(ms: number): boolean {
     return this.nowMs - this.lastActivityMs >= ms;
@@ -247,7 +265,7 @@ export class Testbed {
     this.lastActivityMs = this.nowMs;
     this.longestPauseMs = 0;
   }
-  /** Logs a fault or another intervention, which restarts the quiet period and the recovery timeout. */
+  /** Logs a fault or another intervention, which restarts the idle timer and the recovery timeout. */
   recordDisruption(description: string): void {
     this.log.add("fault", description);
     this.recordActivity();
@@ -255,7 +273,10 @@ export class Testbed {
     this.lastDisruptionRealMs = performance.now();
   }
 
-  /** Returns a finding that needs no comparison of states, such as a misuse of the API ("conduct") or a violated invariant. */
+  /**
+   * Returns the first failure that can be detected without comparing the state to a run without faults: a violated invariant, a
+   * misuse of the API (kind "conduct"), or a controller that never becomes idle (kind "restless").
+   */
   get finding(): Finding | undefined {
     const { changes } = this.history;
     this.#finding ??= this.#invariantChecker?.check(changes.slice(this.#checkedChangeCount));
@@ -277,7 +298,7 @@ export class Testbed {
   async openPorts(): Promise<void> {
     await this.#buildEnv(FIRST_REPLICA_USER);
   }
-  /** Starts a replica of the controller with its own credentials and its own store port. */
+  /** Starts a replica (a copy) of the controller, with its own credentials and its own etcd client port. */
   async startCopy(user: string): Promise<GroupProcess> {
     const { command, scenario, keys, hasMounts } = this.config;
     const env = await this.#buildEnv(user);
@@ -287,17 +308,19 @@ export class Testbed {
       hasMounts ? { ca: keys.ca, server: readServerUrl(env) } : undefined,
     );
     this.containerEnv = container?.env ?? {};
+    // With --as-pod, the controller also gets the arguments of the container that it stands in for.
     const argv = container?.buildCommand(command, { takesArgs: scenario.asPod === true }) ?? command;
     const replica = await this.#spawn(user, argv, { ...env, ...this.containerEnv });
     this.#replicas.push(replica);
     return replica;
   }
-  /** A failed step can be started again, because the shell returns to its state before the step. */
+  /** Starts a setup command or a test step. A failed one can be started again, because the shell returns to its previous state. */
   async startStep(step: string, name: string): Promise<Command> {
     const { scenario, setupSnapshot, guard } = this.config;
     // There is no snapshot yet while the setup runs.
     const shell = setupSnapshot === undefined ? scenario.setupShell : scenario.stepsShell;
     if (shell === undefined) return this.startCommand(step, name);
+    // `guard` ensures that a child's process group is killed if this process is killed.
     const options = { env: await this.#buildEnv(undefined), log: this.log, guard };
     if (this.#shell === undefined) {
       const prefix = await this.#namespacePrefix(shell, options.env);
@@ -339,7 +362,8 @@ export class Testbed {
       user === undefined ? {} : omitUndefined({ user, outages: this.hasOutages, endpoints: this.config.scenario.endpoints });
     const env = this.#envs.get(user) ?? this.cluster.env(credentials);
     this.#envs.set(user, env);
-    // The cluster removes its own directory synchronously, which with kubectl's many files would stall the other jobs.
+    // Keep kubectl's cache out of the cluster's directory. That directory is removed synchronously, and deleting so many files
+    // would stall the parallel runs.
     const directory = this.#ensureRunDirectory();
     return { ...(await env), KUBECACHEDIR: join(directory, "kubectl"), TRIMAST_TRY_DIR: join(directory, "files") };
   }
@@ -371,7 +395,10 @@ export class Testbed {
     this.log.add("rbac", `denied: ${request}`);
     this.config.onDenied?.(request);
   }
-  /** The setup is never isolated: it may have to download a chart. */
+  /**
+   * Returns the command prefix that runs a process in a network namespace, for --isolate. The setup is never isolated, because it
+   * may have to download a Helm chart.
+   */
   async #namespacePrefix(name: string, env: NodeJS.ProcessEnv): Promise<readonly string[]> {
     const { scenario, setupSnapshot } = this.config;
     return scenario.isolates && setupSnapshot !== undefined
@@ -386,10 +413,12 @@ export class Testbed {
   }
 
   #isLeaderElectionEvent(event: ClientEvent): boolean {
+    // `isBookkeeping` recognizes objects that only record leadership or progress, such as a ConfigMap that serves as a lock.
     const isLock = ({ name }: ObjectVersion): boolean => {
       const item = this.history.currentState.get(`${event.resource}/${name}`);
       return item !== undefined && isBookkeeping(item);
     };
+    // A "sent" event is a delivery on a watch, and `shown` lists the objects that were delivered.
     return isLeaseOrEvent(event) || (event.kind === "sent" && event.shown.every(isLock));
   }
 
@@ -407,12 +436,13 @@ export class Testbed {
     // Only watch deliveries ("sent") and newly opened watches count as activity here. Reads and no-op writes do not,
     // because a controller may poll. Endless retries of a failing watch do not count either, or the result would depend
     // on their rate.
-    const isActivity =
-      event.kind === "sent" || (event.kind === "watch opened" && !this.#repeatedlyFailingWatches.delete(toWatchKey(event)));
+    const isWatchRetry = event.kind === "watch opened" && this.#repeatedlyFailingWatches.has(toWatchKey(event));
+    if (isWatchRetry) this.#repeatedlyFailingWatches.delete(toWatchKey(event));
+    const isActivity = event.kind === "sent" || (event.kind === "watch opened" && !isWatchRetry);
     if (isActivity && !this.#isLeaderElectionEvent(event)) this.recordActivity();
     if (event.kind === "fault") this.#onFaultHit(event);
-    // A paging fault has shortened this list response. Count that as a disruption, because a controller that mistakes
-    // it for the whole list never requests the next page, which would fail.
+    // A paging fault shortens the first page of a list, and then fails the request for the next page. A buggy controller may take
+    // the short page for the whole list and never send that request. The short page itself therefore counts as a disruption.
     if (event.kind !== "read" || !event.isShortened) return;
     this.#shortenedPageCount++;
     if (this.#shortenedPageCount <= TIMEOUT_RESETS_MAX) this.recordDisruption(`"list ${event.resource}" gets a short page`);

@@ -25,7 +25,7 @@ export interface Scenario {
   readonly restarts: boolean;
   /** The controller is idle after this long without a change. */
   readonly quietMs: number;
-  /** The recovery timeout: how long a wrong state may last before it counts as a failure. */
+  /** The recovery timeout: how long the controller may take to bring the cluster to the expected state. */
   readonly patienceMs: number;
   /** How long a step may run without any change in the cluster. `resolveStepLimitMs` gives the default. */
   readonly stepLimitMs?: number;
@@ -60,10 +60,10 @@ export interface RunEnvironment {
   readonly command: readonly string[];
   /** The directory for the runs' temporary files. */
   readonly tempDir: string;
-  /** Ensures that the child's process group is killed if this process is killed. */
+  /** Registers a child process for cleanup, so that its process group is killed if this process is killed. */
   readonly guard: (child: Child) => void;
   readonly signal: AbortSignal;
-  /** The base path (without an extension) at which a failed baseline run saves its log and recording. */
+  /** The path, without an extension, at which a failed baseline run (also called a reference run) saves its log and recording. */
   readonly referenceFiles?: string;
   /** True if several runs execute at the same time. */
   readonly isParallel?: boolean;
@@ -72,18 +72,21 @@ export interface RunEnvironment {
   readonly warn?: (text: string) => void;
 }
 
-/** The controller missed the recovery timeout, but recovered `healedMs` after the fault or step that caused the wrong state. */
+/** The controller missed the recovery timeout, but reached the expected state later. */
 export interface LateOutcome {
   readonly kind: "late";
   readonly finding: Finding;
   readonly step: number;
+  /** How long the recovery took, measured from the fault or step that the controller had to react to. */
   readonly healedMs: number;
 }
 
 /**
- * With `not reached`, the fault never hit. With `inconclusive`, the run could not continue, for a reason other than the
- * controller. With `another trace`, the controller reached the right states, but in a different way than in the
- * baseline. With `race`, a field differed that also varies without a fault.
+ * The result of one run with faults. Besides "passed", "failed" and "late", it can be:
+ * - "not reached": the fault was never triggered.
+ * - "inconclusive": the run could not continue, for a reason other than the controller.
+ * - "another trace": the controller reached the expected states, but through a different sequence of changes than in the baseline.
+ * - "race": a field differed from the baseline, but it also varies without a fault.
  */
 export type Outcome =
   | { readonly kind: "passed" | "not reached" }
@@ -97,12 +100,12 @@ export interface PlanResult {
   readonly plan: Plan;
   /** An `unconfirmed` plan failed once but not when replayed. An `accepted` plan's failure is listed in the `--accept` file. */
   readonly verdict: Outcome["kind"] | "unconfirmed" | "accepted";
-  /** The number of an earlier result with the same verdict and cause, which stands for this one in the report. */
+  /** If an earlier plan had the same verdict and cause, this is its number. The report then describes only the earlier plan. */
   readonly sameAs?: number;
   readonly outcome: Outcome;
   /** The duration of the plan's first run. */
   readonly tookMs: number;
-  /** This is set if the plan failed once and the search was interrupted before the replay. */
+  /** Set if the plan failed once, and the search was interrupted before a replay could confirm the failure. */
   readonly isCutShort?: true;
   /** Only a plan that failed or was late has files. */
   readonly files?: { readonly plan: string; readonly recording: string; readonly log: string };

@@ -111,7 +111,7 @@ describe("against a cluster", () => {
     [".dat", map("never", { dat: {} })],
     ["object 2 needs kind", [map("never"), { apiVersion: "v1" }]],
     ["invalid YAML in line", `${JSON.stringify(map("never"))}\n---\na: [`],
-    ["read a file first", "manifest.yaml"],
+    ["To apply a file, pass its contents", "manifest.yaml"],
     ['no kind "Nothing" in example.org/v1', { ...map("never"), apiVersion: "example.org/v1", kind: "Nothing" }],
     ['not "default"', { ...map(""), metadata: { name: "never", namespace: "other" } }, { namespace: "default" }],
     ['has no field "dryrun"', map("never"), { dryrun: true }],

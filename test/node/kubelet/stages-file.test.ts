@@ -43,7 +43,7 @@ test.each([
   ["selector: {images: &a [*a]}", "images: write a string"],
   ["selector: {images: *a}", "s.yaml:5:22: unknown anchor a"],
   ["selectr: {}", "s.yaml:5:3: unknown key `selectr`: did you mean `selector`?"],
-  ["next: {exited: {message: m}}", "s.yaml:5:19: unknown key `message`: known are code, reason"],
+  ["next: {exited: {message: m}}", "s.yaml:5:19: unknown key `message`: known keys: code, reason"],
   ["next: {exited: {code: true}}", "s.yaml:5:25: code: write a number from 0 to 255"],
   ["next: {running: {notReady: [{name: c}]}}", "s.yaml:5:31: notReady: write a string"],
   ["next: {stays: false}", "s.yaml:5:17: `stays` must be a mapping"],

@@ -10,6 +10,7 @@ import type { RemoteGroup, RemoteResource } from "../discovery/index.js";
 export interface LocalGroup {
   readonly group: string;
   readonly version: string;
+  /** Discovery describes these resources with the same type as those of an aggregated (remote) API server. */
   readonly resources: readonly RemoteResource[];
   /** `url` is the path and query of an authorized request. */
   read(url: string): Promise<{ readonly code: number; readonly body: unknown }>;
@@ -25,6 +26,7 @@ export const toDiscoveryGroup = ({ group, version, resources }: LocalGroup): Rem
 });
 
 export async function serveLocalGroup(group: LocalGroup, { method }: ApiRequest, url: string): Promise<ApiResponse> {
+  // `failure` creates an error that is sent to the client as a Status with this reason.
   if (method !== "GET" && method !== "HEAD")
     throw failure("MethodNotAllowed", "the server does not allow this method on the requested resource");
   const { code, body } = await group.read(url);

@@ -1,10 +1,13 @@
-/** The route of a group and version that this API server serves itself, because no APIService delegates it. */
+/**
+ * A route is an opaque ID of the server that serves an API group and version. This route stands for the local API server, which
+ * serves everything that no APIService delegates.
+ */
 export const LOCAL_ROUTE = "";
 
 interface Subscriber {
   readonly name: string;
   readonly route: string;
-  readonly onMoved: () => void;
+  readonly onChange: () => void;
 }
 
 /**
@@ -15,7 +18,7 @@ export class Routes {
   #byName: ReadonlyMap<string, string> = new Map();
   readonly #subscribers = new Set<Subscriber>();
 
-  /** Returns an opaque ID of the server for an APIService name, which has the form "VERSION.GROUP". */
+  /** Returns the route for an APIService name, which has the form "VERSION.GROUP". */
   routeFor(name: string): string {
     return this.#byName.get(name) ?? LOCAL_ROUTE;
   }
@@ -26,14 +29,14 @@ export class Routes {
     for (const subscriber of [...this.#subscribers]) {
       if (this.routeFor(subscriber.name) === subscriber.route) continue;
       const wasSubscribed = this.#subscribers.delete(subscriber);
-      if (wasSubscribed) subscriber.onMoved();
+      if (wasSubscribed) subscriber.onChange();
     }
   }
-  /** Calls `onMoved` once when the route of `name` changes, or immediately if it already has. Returns a function that unsubscribes. */
-  onRouteChange(name: string, route: string, onMoved: () => void): () => void {
-    const subscriber = { name, route, onMoved };
+  /** Calls `onChange` once when the route of `name` changes, or immediately if it already has. Returns a function that unsubscribes. */
+  onRouteChange(name: string, route: string, onChange: () => void): () => void {
+    const subscriber = { name, route, onChange };
     if (this.routeFor(name) === route) this.#subscribers.add(subscriber);
-    else onMoved();
+    else onChange();
     return () => {
       this.#subscribers.delete(subscriber);
     };

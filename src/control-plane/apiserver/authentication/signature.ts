@@ -4,8 +4,9 @@ import type { ReadJwt } from "../../../lib/pki/codec/index.js";
 /** Only these JWK parameters are imported. Others, such as `key_ops`, would make WebCrypto reject keys that kube-apiserver accepts. */
 const PUBLIC_PARAMETERS: ReadonlySet<string> = new Set(["kty", "crv", "x", "y", "n", "e"]);
 
-/** Whether one of these keys signed the token with this algorithm. */
+/** Returns whether one of the keys signed the token with the algorithm `alg`. `jwt` has been parsed, but not verified yet. */
 export async function isSignedByAny(keys: readonly JWK[], alg: string, jwt: ReadJwt): Promise<boolean> {
+  // `signed` is the part of the token that the signature covers: "HEADER.PAYLOAD".
   const [header = "", payload = ""] = jwt.signed.split(".");
   const jws = { protected: header, payload, signature: Buffer.from(jwt.signature).toString("base64url") };
   for (const key of keys) {

@@ -15,6 +15,8 @@ const clientGoneError = (): StatusError => timeout("the client went away before 
  * The cancellation state of one API request, like Go's context: it is cancelled at the deadline, or when the client
  * disconnects. It also counts the request's writes to the store, so that an error can report whether anything may have
  * been stored. To save allocations, the AbortSignal is only created on first use.
+ *
+ * Request handlers use it through the interface `RequestWork`, in which a cancelled request is said to have "ended".
  */
 export class RequestContext implements RequestWork {
   /** The deadline, on the monotonic clock. */
@@ -33,16 +35,16 @@ export class RequestContext implements RequestWork {
   get mayHaveStored(): boolean {
     return this.#writes > 0;
   }
-  /** Called when a write is sent to the store. */
+  /** Records that a write was sent to the store. */
   sent(): void {
     this.#writes++;
   }
-  /** Called when a write is known not to have been stored. */
+  /** Records that a write which was sent has definitely not been stored. */
   refused(): void {
     this.#writes--;
   }
 
-  /** Sets the deadline. */
+  /** Sets the deadline at which the request is cancelled. */
   endAt(dueMs: number, clock: MonotonicClock): void {
     this.dueMs = dueMs;
     this.#clock = clock;

@@ -5,7 +5,7 @@ import { CRD_RESOURCE, type CrdTracker } from "./follower.js";
 /** An admission plugin that rejects new custom resources while their CRD is terminating or deleted, because nothing would clean them up. */
 export const createTerminatingCrdPlugin = (crds: CrdTracker): AdmissionPlugin => ({
   name: "CustomResourceTerminating",
-  // `row` describes the requested resource. The plugin applies to custom resources only.
+  // The plugin handles only custom resources. `row` is the requested resource's entry in the API server's resource table.
   concerns: ({ row }) => row.custom !== undefined,
   admit: (request) => {
     if (request.operation !== "CREATE") return;
@@ -16,8 +16,8 @@ export const createTerminatingCrdPlugin = (crds: CrdTracker): AdmissionPlugin =>
     const crd = crds.stateOf(group, resource);
     if (crd === undefined) throw notFoundError();
     if (crd.isTerminating) throw terminatingError();
-    // The cached CRD may be stale, so `createWithin` makes the write conditional on the CRD's revision. `check` runs if
-    // the CRD has changed.
+    // The cached CRD may be stale, so register it as the new object's parent: the transaction that creates the object
+    // then also compares the CRD's revision. If the CRD has changed, `check` is called with its current version.
     request.createWithin?.({
       ...CRD_RESOURCE,
       name: crd.name,

@@ -5,11 +5,11 @@ import { EtcdError, putRequest } from "../../../store/etcd/api/index.js";
 import { decodeAndConvert, keyOf, prefixOf, storedObjects } from "../registry/index.js";
 import { type Api, type Exchange, targetOf } from "../verbs/index.js";
 
-// Fault injection that simulates a concurrent writer, which changes an object just before the client under test does.
-// This provokes conflicts, and reveals clients that overwrite the changes of others. `COMPETING_WRITER` holds the annotation key
-// and the field manager of the simulated writer. An `Exchange` is an authorized request.
+// Fault injection that simulates a concurrent writer, which changes an object just before the client under test does. This provokes
+// conflicts, and reveals clients that overwrite the changes of others. The simulated writer has its own annotation key and field
+// manager name (`CONCURRENT_WRITER`). Each `exchange` is the client's request, which has been authorized but not yet executed.
 
-/** Gives the request's object a new resourceVersion without changing its content. */
+/** Gives the object that the request targets a new resourceVersion, without changing its content. */
 export const touchObject = (exchange: Exchange): Promise<void> => bumpResourceVersion(exchange.api, keyOf(targetOf(exchange)));
 
 /**
@@ -17,13 +17,14 @@ export const touchObject = (exchange: Exchange): Promise<void> => bumpResourceVe
  * be the admission webhook. If a real writer gets there first, there is no retry, because that write has the same effect.
  */
 export async function injectConcurrentWrite(exchange: Exchange): Promise<void> {
-  // `row` describes the requested resource.
-  const [{ row }, { registry, cacher }] = [exchange.found, exchange.api];
-  const { found: stored } = await registry.store.get(keyOf(targetOf(exchange)));
-  if (stored === undefined) return;
-  const object = await decodeAndConvert(row, stored);
+  const { row: resourceDefinition } = exchange.found;
+  const { registry, cacher } = exchange.api;
+  const { found: storedEntry } = await registry.store.get(keyOf(targetOf(exchange)));
+  if (storedEntry === undefined) return;
+  const object = await decodeAndConvert(resourceDefinition, storedEntry);
   const { annotations, uid = "", managedFields = [] } = object.metadata;
-  // If the object already has the annotation from an earlier injection, only its resourceVersion changes.
+  // The annotation's value is the object's UID, which distinguishes it from a copy that a controller made from another object. If the
+  // object already has the annotation from an earlier injection, only its resourceVersion changes.
   if (annotations?.[COMPETING_WRITER.annotation] === uid) return touchObject(exchange);
   const fieldsV1 = { "f:metadata": { "f:annotations": { [`f:${COMPETING_WRITER.annotation}`]: {} } } };
   const managedFieldsEntry = {
@@ -38,14 +39,18 @@ export async function injectConcurrentWrite(exchange: Exchange): Promise<void> {
     annotations: { ...annotations, [COMPETING_WRITER.annotation]: uid },
     managedFields: [...managedFields, managedFieldsEntry],
   };
-  const { value } = await storedObjects(row).encode({ ...object, metadata }, exchange.work);
-  const result = await registry.store.update(stored.key, stored.revision, value, { ttlSeconds: row.stored?.ttlSeconds });
+  const codec = storedObjects(resourceDefinition);
+  const { work: requestContext } = exchange;
+  const { value } = await codec.encode({ ...object, metadata }, requestContext);
+  // Some resources, such as Events, are stored with a TTL.
+  const ttlSeconds = resourceDefinition.stored?.ttlSeconds;
+  const result = await registry.store.update(storedEntry.key, storedEntry.revision, value, { ttlSeconds });
   if (result.kind === "ok") await cacher.waitFor(result.revision);
 }
 
 /**
- * Whether an update is based on a version that includes the injected write, judging by its managedFields. Returns
- * undefined if the object has no managedFields. The request body has not been validated yet.
+ * Returns whether the object in a client's update is based on a version that includes the injected write, judging by its managedFields.
+ * Returns undefined if it has none. The request body has not been validated yet, so the field may have any type.
  */
 export function includesConcurrentWrite({ metadata }: KubeObject): boolean | undefined {
   const entries = metadata?.managedFields;
@@ -54,12 +59,15 @@ export function includesConcurrentWrite({ metadata }: KubeObject): boolean | und
 
 /** Gives the owner of the stored object `value` a new resourceVersion, which makes its controller reconcile again. */
 export async function touchOwner(exchange: Exchange, value: Bytes): Promise<void> {
-  const { ownerReferences = [], namespace = "" } = storedObjects(exchange.found.row).decode(value).metadata;
+  const { row: resourceDefinition } = exchange.found;
+  const { table: servedResources } = exchange.api;
+  const codec = storedObjects(resourceDefinition);
+  const { ownerReferences = [], namespace = "" } = codec.decode(value).metadata;
   const owner = ownerReferences.find(({ controller }) => controller) ?? ownerReferences[0];
-  const row = owner && exchange.api.table.byKind(parseApiVersion(owner.apiVersion)?.group ?? "", owner.kind);
-  // `row.stored` is set if the owner's resource is persisted in the store.
-  if (owner !== undefined && row?.stored !== undefined)
-    await bumpResourceVersion(exchange.api, `${prefixOf({ row, namespace })}${owner.name}`);
+  const ownerDefinition = owner && servedResources.byKind(parseApiVersion(owner.apiVersion)?.group ?? "", owner.kind);
+  // Skip an owner whose kind is unknown or is not persisted in the store. Otherwise its key is its resource's key prefix plus its name.
+  if (owner !== undefined && ownerDefinition?.stored !== undefined)
+    await bumpResourceVersion(exchange.api, `${prefixOf({ row: ownerDefinition, namespace })}${owner.name}`);
 }
 
 /** Stores the same content under a new resourceVersion, as a storage migration does. Resolves once the watch cache has the event. */

@@ -12,7 +12,16 @@ import { injectDiscoveryFaults, injectReadFaults, isPaginatedList, SHORT_PAGE_IT
 import { describeRequiredRule, isFromCluster, objectNameFromKey, toScope, toSubject, toWatchSubject } from "./subjects.js";
 import { FaultInjectingSink, tooOldMessage } from "./watch.js";
 
+// Applies injected faults to the requests of the Kubernetes API server, to test how controllers cope with failures. The injector holds
+// the faults that a user has set. Each fault targets certain requests, and strikes at a named point in their handling, such as "write"
+// or "list". The injector also keeps a log of the object versions that each client read and wrote, from which incorrect client behavior
+// is detected.
+
+/** Handles a request normally. An `Exchange` is an authorized request, with its user, its resource type and the server's state. */
 type Serve = (exchange: Exchange) => Promise<ApiResponse>;
+
+/** Returns the requested resource type, which is a row in the server's table of resources. */
+const resourceTypeOf = (exchange: Exchange) => exchange.found.row;
 
 const RETRY_AFTER_SECONDS = 1;
 /** The messages include the fault's name, so that an injected error is not mistaken for a real one. */
@@ -27,10 +36,8 @@ const isServerErrorOrThrottling = (code: number): boolean => code === HTTP_TOO_M
 const httpStatusOf = (error: unknown): number => (error instanceof StatusError ? error.status.code : undefined) ?? HTTP_SERVER_ERROR;
 
 /**
- * The API server's side of fault injection, which tests how controllers cope with failures. For each request it fetches a
- * matching fault from the injector and applies it. It also records which object versions the client read or wrote, so that
- * incorrect client behavior can be detected. An `Exchange` is an authorized request. `injector.take(point, subject)` returns
- * the fault that applies at that point of the request, if any, and counts it as triggered.
+ * Wraps the handling of each request. At each injection point it calls `injector.take(point, subject)`, which returns the fault to
+ * apply, if any, and counts it as triggered. The subject is the request's user, verb, resource and object name.
  */
 export class FaultInterceptor implements Interceptor {
   readonly #injector: Injector;
@@ -47,7 +54,11 @@ export class FaultInterceptor implements Interceptor {
   watch: Interceptor["watch"] = (exchange, watch) => new FaultInjectingSink(this.#injector, exchange, watch);
   path: Interceptor["path"] = (path, user) => injectDiscoveryFaults(this.#injector, path, this.clientNameOf(user));
 
-  /** Probes and metrics requests are not counted, because programs other than the client send them too. */
+  /**
+   * Reports a response to the injector, which counts successes and errors. It omits requests of the cluster's own components, and
+   * requests whose client has disconnected (`isGone`). It also omits probes and metrics requests, because programs other than the
+   * client under test send them too.
+   */
   responded(request: ApiRequest, { code }: ApiResponse): void {
     const { onResponse } = this.#injector;
     if (onResponse === undefined || isFromCluster(request) || request.isGone) return;
@@ -57,9 +68,9 @@ export class FaultInterceptor implements Interceptor {
   }
 
   async request(exchange: Exchange, serve: Serve): Promise<ApiResponse> {
-    // Skip resources that are not persisted, and clients that are not under test. `exchange.found.row` describes the resource.
-    if (exchange.found.row.stored === undefined || !this.#injector.observes(this.clientNameOf(exchange.user))) return serve(exchange);
-    // The subject is what faults are matched against: the user, verb, resource and name.
+    const isPersisted = resourceTypeOf(exchange).stored !== undefined;
+    // The injector observes only the clients that are under test.
+    if (!isPersisted || !this.#injector.observes(this.clientNameOf(exchange.user))) return serve(exchange);
     const subject = toSubject(exchange);
     if (subject.verb === "watch") return this.#beginWatch(exchange, serve);
     if (isLongRunning(exchange.info)) return serve(exchange);
@@ -70,46 +81,48 @@ export class FaultInterceptor implements Interceptor {
 
   async #beginWatch(exchange: Exchange, serve: Serve): Promise<ApiResponse> {
     const subject = toWatchSubject(exchange);
-    // Informers use such a watch in place of a list.
+    // Informers use a watch with sendInitialEvents in place of a list, so the faults for lists apply to it.
     if (exchange.info.query.get("sendInitialEvents") === "true")
       injectReadFaults(this.#injector, { ...subject, verb: "list" }, exchange.info);
     // The fault "watch-gone" simulates a compaction, so a watch from an older resourceVersion fails with 410 Expired.
-    // `expiredFor` only looks the fault up, and `hit` counts it as triggered.
-    const activeFault = this.#injector.expiredFor(subject, exchange.api.cacher.revision);
-    if (activeFault?.fault.kind !== "watch-gone") return serve(exchange);
-    this.#injector.hit(activeFault, subject);
-    throw failure("Expired", tooOldMessage(subject, activeFault.fault.revision ?? 0));
+    const compactionFault = this.#injector.expiredFor(subject, exchange.api.cacher.revision);
+    if (compactionFault?.fault.kind !== "watch-gone") return serve(exchange);
+    // Count the fault as triggered. Unlike `take`, the lookup above does not do that.
+    this.#injector.hit(compactionFault, subject);
+    throw failure("Expired", tooOldMessage(subject, compactionFault.fault.revision ?? 0));
   }
 
   async #get(exchange: Exchange, subject: RequestAttributes, serve: Serve): Promise<ApiResponse> {
-    let wasDelivered = true;
+    let clientLearnedState = true;
     try {
       return await serve(exchange);
     } catch (error) {
-      wasDelivered = !isServerErrorOrThrottling(httpStatusOf(error));
+      // An error such as 404 still tells the client the state of the object, but a 429 or 5xx does not.
+      clientLearnedState = !isServerErrorOrThrottling(httpStatusOf(error));
       throw error;
     } finally {
-      // Record the version that the client saw (`shown`) and the key range that it read (`covers`). The version comes from
-      // the cache, so it is at least as new as the one that the client received.
+      // Log the version that the client was shown, and the key range that the read covers. The version comes from the watch cache, so
+      // it is at least as new as the version in the response. `isGone` means that the object does not exist.
       const { cacher } = exchange.api;
-      const cached = cacher.get(`${prefixOf({ row: exchange.found.row, namespace: exchange.info.namespace })}${exchange.info.name}`);
+      const cached = cacher.get(`${prefixOf({ row: resourceTypeOf(exchange), namespace: exchange.info.namespace })}${exchange.info.name}`);
       const receivedVersion: ObjectVersion = cached
         ? { name: subject.name, revision: cached.revision }
         : { name: subject.name, revision: cacher.revision, isGone: true };
       const coveredRange = { scope: toScope(exchange), revision: cacher.revision };
-      this.#injector.record(subject, { kind: "read", shown: [receivedVersion], ...(wasDelivered && { covers: coveredRange }) });
+      this.#injector.record(subject, { kind: "read", shown: [receivedVersion], ...(clientLearnedState && { covers: coveredRange }) });
     }
   }
 
   async #list(exchange: Exchange, subject: RequestAttributes, serve: Serve): Promise<ApiResponse> {
     const acceptsStale = exchange.info.query.get("resourceVersion") === "0";
-    // If a fault is waiting for a second page, lower the limit so that the list has one.
+    // Faults at the point "page" strike the second or a later page. If such a fault is pending, lower the limit to force more pages.
     const isPaged = isPaginatedList(exchange.info);
     const shouldShortenPage =
       isPaged && Number(exchange.info.query.get("limit")) > SHORT_PAGE_ITEMS && this.#injector.awaits("page", subject);
     const observedExchange: Exchange = {
       ...exchange,
       info: shouldShortenPage ? withShortPage(exchange.info) : exchange.info,
+      // The server calls this hook with the result of the list.
       listed: (items, revision, hasMore) => {
         const receivedVersions = items
           .slice(0, OBJECTS_PER_EVENT_MAX)
@@ -131,9 +144,10 @@ export class FaultInterceptor implements Interceptor {
     const query = new URLSearchParams(exchange.info.query);
     query.set("resourceVersion", String(Math.min(revision, exchange.api.cacher.revision)));
     query.set("resourceVersionMatch", "Exact");
-    // A list from the cache has no pages.
+    // A real stale list is served from the watch cache, which ignores the limit.
     query.delete("limit");
     return serve({ ...observedExchange, info: { ...exchange.info, query } }).catch((error: unknown) => {
+      // If the stale revision has been compacted, serve the list without the fault.
       if (error instanceof RevisionCompacted || (error instanceof StatusError && error.status.reason === "Expired"))
         return serve(observedExchange);
       throw error;
@@ -142,12 +156,13 @@ export class FaultInterceptor implements Interceptor {
 
   async #write(exchange: Exchange, subject: RequestAttributes, serve: Serve): Promise<ApiResponse> {
     const writes: StoredWrite[] = [];
-    const resourcePrefix = prefixOf({ row: exchange.found.row, namespace: "" });
+    const resourcePrefix = prefixOf({ row: resourceTypeOf(exchange), namespace: "" });
     let faultBeforeWrite: ActiveFault | undefined;
+    // A deletion, or an update without a resourceVersion, can overwrite a version that the client has never seen.
     let isUnconditional = subject.verb === "delete";
     let includesInjectedWrite: boolean | undefined;
     const onRequestObject = (object: KubeObject): void => {
-      // Record whether the update is based on a concurrent write that an earlier fault injected.
+      // Check whether the client's update preserves the change that an earlier "write-rival" fault made to the object.
       if (subject.verb === "update") includesInjectedWrite = includesConcurrentWrite(object);
       isUnconditional = subject.verb === "update" && subject.subresource === "" && !object.metadata?.resourceVersion;
       exchange.request.noteObject?.(object);
@@ -161,15 +176,17 @@ export class FaultInterceptor implements Interceptor {
       response = await serve({
         ...exchange,
         request: requestWith(exchange.request, { noteObject: onRequestObject }),
-        // These hooks are called with each stored write, and with the options of a deletion.
+        // The server calls this hook for each write that it stores.
         wrote: (write) => {
           if (write.key.startsWith(resourcePrefix)) writes.push(write);
         },
+        // The server calls this hook with the DeleteOptions, because a deletion can request a dry run in its body.
         deletes: (options) => {
           isDryRun = options.isDryRun;
         },
       });
     } catch (error) {
+      // "failed" is an error that may be transient, and "refused" means that the request itself was rejected.
       const outcome = isServerErrorOrThrottling(httpStatusOf(error)) ? "failed" : "refused";
       this.#injector.record(subject, { kind: "write", outcome, changed: [], ...describeAttempt() });
       throw error;
@@ -185,12 +202,15 @@ export class FaultInterceptor implements Interceptor {
     const holder = subject.resource === LEASES && lastValue !== undefined ? readLeaseHolder(exchange, lastValue) : undefined;
     const details = omitUndefined({
       holder,
+      // Whether the client had seen the injected write of the simulated other client (the rival).
       knowsRival: includesInjectedWrite,
+      // The version that this write overwrote.
       replaced: isUnconditional && writes[0] !== undefined ? await findOverwrittenVersion(exchange, writes[0]) : undefined,
     });
     const result = writes.length > 0 ? ({ outcome: "stored" } as const) : ({ outcome: "unchanged", ...describeAttempt() } as const);
     this.#injector.record(subject, { kind: "write", ...result, changed, ...details });
-    // "echo-late" delays the watch event for this write. Touching the owner makes the client reconcile before that event arrives.
+    // The fault "echo-late" delays the watch event for the client's own write. Bump the resourceVersion of the object's owner, so that
+    // the client reconciles while its cache is still stale.
     if (faultBeforeWrite?.fault.kind === "echo-late" && lastValue !== undefined) await touchOwner(exchange, lastValue);
     if (writes.length > 0) await this.#injectAfterWrite(exchange, subject);
     return response;
@@ -214,12 +234,13 @@ export class FaultInterceptor implements Interceptor {
     if (kind === "kill-before") await activeFault?.ended(exchange.request.signal);
     const createError = kind && INJECTED_ERRORS[kind];
     if (createError !== undefined) throw createError();
-    // Simulate another client that changes the object just before this write.
+    // "write-rival" simulates another client that changes the object just before this write.
     if (kind === "write-rival") await injectConcurrentWrite(exchange);
-    // `echo-late` delays the watch event for the client's own write. It also bumps the resourceVersion before a patch,
-    // but not before an update, which would then fail with a conflict and leave no event to delay.
+    // `touchObject` bumps the object's resourceVersion, which makes an update fail with a conflict. "echo-late" does this only before a
+    // patch, because its write has to succeed.
     if (kind === "write-conflict" || (kind === "echo-late" && verb === "patch")) await touchObject(exchange);
     if (kind === "echo-late" && delayMs !== undefined) {
+      // Delay the watch event for this write, by adding a temporary fault that delays the client's watches of the resource.
       this.#injector.set(
         { kind: "watch-late", side: "api", user, target: resource, delayMs, forMs: delayMs },
         `${activeFault?.id} ${resource}`,
@@ -230,14 +251,16 @@ export class FaultInterceptor implements Interceptor {
 
   /** Injects faults that strike after the write is stored, so that the client gets a timeout, a reset or no response at all. */
   async #injectAfterWrite({ request }: Exchange, subject: RequestAttributes): Promise<void> {
+    // `takeStored` is `take` for the point after a write was stored.
     const activeFault = this.#injector.takeStored(subject);
     if (activeFault?.fault.kind === "write-timeout") throw timeout("injected by the fault write-timeout");
+    // "write-cut" resets the HTTP stream. The other faults withhold the response until they end or the client disconnects.
     if (activeFault?.fault.kind === "write-cut") request.reset?.();
     else await activeFault?.ended(request.signal);
   }
 }
 
 function readLeaseHolder(exchange: Exchange, value: Uint8Array): string {
-  const { spec } = storedObjects(exchange.found.row).decode(value) as { readonly spec?: { readonly holderIdentity?: string } };
+  const { spec } = storedObjects(resourceTypeOf(exchange)).decode(value) as { readonly spec?: { readonly holderIdentity?: string } };
   return spec?.holderIdentity ?? "";
 }

@@ -10,10 +10,11 @@ const VERSIONS_MAX = 16;
 
 /**
  * Looks up the object version that an unconditional update or delete has overwritten, so that fault tests can detect a
- * client that overwrote a change it never saw. Returns the object's creation revision and the revision of the
- * overwritten version. For an update, that is the last revision that changed anything other than status and metadata,
- * which other controllers modify all the time. Returns undefined if the store's history does not reach back far enough.
- * `exchange` is the request that made the write.
+ * client that overwrote a change it never saw. `exchange` is the request that made the write.
+ *
+ * In the result, `createdAt` is the revision that created the object, and `revision` is that of the overwritten version. For an
+ * update, it is the last revision that changed anything other than status and metadata, which other controllers modify all
+ * the time. Returns undefined if the store's history does not reach back far enough.
  */
 export async function findOverwrittenVersion(
   exchange: Exchange,
@@ -24,6 +25,7 @@ export async function findOverwrittenVersion(
       ({ kvs }) => kvs[0],
       () => undefined,
     );
+  // `exchange.found.row` describes the requested resource type, which determines how a stored value is decoded.
   const extractContent = (value: Bytes): Json => {
     const { metadata: _metadata, status: _status, ...content } = storedObjects(exchange.found.row).decode(value);
     return content as Json;

@@ -3,14 +3,14 @@ import { isDiscoveryPath, type RequestAttributes } from "../../../faults/table/i
 import { expired, failure, internalError } from "../../../kube/meta/index.js";
 import type { RequestInfo } from "../chain/index.js";
 
-// Injects faults into gets, lists and discovery requests, to test how clients cope. The injector holds the faults that
-// a test has set, and returns one if it matches the request's user, verb, resource and name (the `subject`).
-// `take(point, subject)` also counts the fault as triggered, and `observes(user)` is true for a client under test.
+// Injects faults into gets, lists and discovery requests, to test how clients cope. The injector holds the faults that a test has set.
+// `Injector.take` returns a fault that matches the request's user, verb, resource and name, and counts it as triggered. Its first
+// argument is the injection point, such as "read", or "page" for the later pages of a list.
 
 /** Throws if a fault rejects the read. */
-export function injectReadFaults(injector: Injector, subject: RequestAttributes, { query }: RequestInfo): void {
-  const isLaterPage = subject.verb === "list" && Boolean(query.get("continue"));
-  const kind = (injector.take("read", subject) ?? (isLaterPage ? injector.take("page", subject) : undefined))?.fault.kind;
+export function injectReadFaults(injector: Injector, attributes: RequestAttributes, { query }: RequestInfo): void {
+  const isLaterPage = attributes.verb === "list" && Boolean(query.get("continue"));
+  const kind = (injector.take("read", attributes) ?? (isLaterPage ? injector.take("page", attributes) : undefined))?.fault.kind;
   if (kind === "page-expire") throw expired("The provided continue parameter is too old, injected by the fault page-expire");
   if (kind !== undefined) throw internalError(`injected by the fault ${kind}`);
 }
@@ -32,8 +32,9 @@ export function withShortPage(info: RequestInfo): RequestInfo {
 
 export function injectDiscoveryFaults(injector: Injector, path: string, user: string): void {
   const resource = path.endsWith("/") ? path.slice(0, -1) : path;
+  // The injector observes only the clients that are under test.
   if (!isDiscoveryPath(resource) || !injector.observes(user)) return;
-  const subject: RequestAttributes = { side: "api", user, verb: "get", resource, subresource: "", name: "" };
-  if (injector.take("discovery", subject)) throw failure("ServiceUnavailable", "injected by the fault discovery-error");
-  injector.record(subject, { kind: "discovered" });
+  const attributes: RequestAttributes = { side: "api", user, verb: "get", resource, subresource: "", name: "" };
+  if (injector.take("discovery", attributes)) throw failure("ServiceUnavailable", "injected by the fault discovery-error");
+  injector.record(attributes, { kind: "discovered" });
 }

@@ -6,13 +6,14 @@ import { prefixOf } from "../registry/index.js";
 import type { ResourceRow, ResourceTable } from "../resources/index.js";
 import type { Exchange } from "../verbs/index.js";
 
-// Describes API requests for the fault injector, which matches faults against a request's user, verb, resource and name (its
-// subject) and tracks the key range and selectors that a read covers (its `Scope`). An `Exchange` is an authorized request,
-// and its `found.row` describes the requested resource. `row.stored` is set if that resource is persisted.
+// Converts API requests into the descriptions that the fault injector needs. The injector uses them to decide which faults
+// apply to a request, and to record which keys a client has read or is watching.
+//
+// Most functions take an `Exchange`, which is an authorized request together with its context. Its `found.row` is the
+// requested resource's entry in the API server's table of resources.
 
-/** Extracts "namespace/name" or "name" from a key of the request's resource. */
-export const objectNameFromKey = ({ found: resolved }: Exchange, key: string): string =>
-  key.slice(prefixOf({ row: resolved.row, namespace: "" }).length);
+/** Extracts "namespace/name" or "name" from a storage key of the request's resource. */
+export const objectNameFromKey = ({ found: { row } }: Exchange, key: string): string => key.slice(prefixOf({ row, namespace: "" }).length);
 
 /**
  * True for requests from the cluster's own components. In-process calls carry an identity. Over the network, components
@@ -21,19 +22,21 @@ export const objectNameFromKey = ({ found: resolved }: Exchange, key: string): s
 export const isFromCluster = (request: ApiRequest): boolean =>
   request.identity !== undefined || request.header(COMPONENT_HEADER) !== undefined;
 
-export function toSubject({ api, info, found: resolved, user, request }: Exchange): RequestAttributes {
+/** Returns the attributes against which faults are matched: who sent the request, and what it does to which object. */
+export function toSubject({ api, info, found: { row }, user, request }: Exchange): RequestAttributes {
   const { verb, subresource, namespace, name } = info;
   const isCollection = name === "" || verb === "list" || verb === "watch";
   const qualifiedName = namespace === "" ? name : `${namespace}/${name}`;
   const objectName = isCollection ? "" : qualifiedName;
   return {
+    // The injector also handles requests to the etcd store, whose side is "store".
     side: "api",
+    // The interceptor exists if fault injection is enabled. It knows the name by which faults refer to this user.
     user: api.interceptor?.clientNameOf(user) ?? user.name,
     verb,
-    resource: groupResourceText(resolved.row),
+    resource: groupResourceText(row),
     subresource,
     name: objectName,
-    // `isOwn` marks a request from one of the cluster's own components.
     ...(isFromCluster(request) && { isOwn: true }),
   };
 }
@@ -45,52 +48,61 @@ export function describeRequiredRule(info: Exchange["info"]): string {
   return `${verb} ${groupResourceText(info)}${subresource && `/${subresource}`}${namespace && ` in namespace ${namespace}`}`;
 }
 
+/** Returns the attributes of a watch request, including the objects that it selects and the revision after which it starts. */
 export function toWatchSubject(exchange: Exchange): WatchSubject {
   const { namespace, query } = exchange.info;
-  const selection = [namespace, query.get("labelSelector"), query.get("fieldSelector")].filter(Boolean).join(" ");
-  // `after` is the revision after which the watch starts. It is left out if the watch starts at the current revision.
-  const after = query.get("sendInitialEvents") === "true" ? 0 : Number(query.get("resourceVersion"));
-  return { ...toSubject(exchange), selection, ...(after > 0 && { after }) };
+  // An example is "shop app=web spec.nodeName=node-1".
+  const namespaceAndSelectors = [namespace, query.get("labelSelector"), query.get("fieldSelector")].filter(Boolean).join(" ");
+  const resourceVersion = Number(query.get("resourceVersion"));
+  const resumesFromRevision = query.get("sendInitialEvents") !== "true" && resourceVersion > 0;
+  return { ...toSubject(exchange), selection: namespaceAndSelectors, ...(resumesFromRevision && { after: resourceVersion }) };
 }
 
-/** Returns the key range that a get, a list or a watch covers. */
+/** Returns the range of storage keys that a get, a list or a watch covers, and its label and field selectors. */
 export function toScope({ found: { row }, info: { namespace, name, query } }: Exchange): Scope {
   const prefix = prefixOf({ row, namespace });
-  const isSingle = name !== "" && (namespace !== "" || !row.namespaced);
-  // A prefix ends with "/", and "0" is the next character.
-  const keys = isSingle ? singleKeyScope(latin1(utf8(`${prefix}${name}`))) : { start: prefix, end: `${prefix.slice(0, -1)}0` };
+  const isSingleObject = name !== "" && (namespace !== "" || !row.namespaced);
+  // A `Scope` holds keys with one character per byte, hence the conversion of the name. The range of a collection ends at
+  // its prefix with the final "/" replaced by the next ASCII character, "0".
+  const keys = isSingleObject ? singleKeyScope(latin1(utf8(`${prefix}${name}`))) : { start: prefix, end: `${prefix.slice(0, -1)}0` };
   const [labels, fields] = [query.get("labelSelector"), query.get("fieldSelector")];
-  const isSelectorRedundant = isSingle && fields === `metadata.name=${name}`;
+  const isSelectorRedundant = isSingleObject && fields === `metadata.name=${name}`;
   return { ...keys, ...(labels && { labels }), ...(fields && !isSelectorRedundant && { fields }) };
 }
 
 const CLIENT_ID_CHARS_MAX = 200;
-/** kubectl identifies each of its processes in a header. */
+/** Returns a string that tells apart the clients of one user. The `kubectl-session` header is unique to each kubectl process. */
 const identifyClient = ({ request }: Exchange): string =>
   [request.header("kubectl-session"), request.header("user-agent")].filter(Boolean).join(" ").slice(0, CLIENT_ID_CHARS_MAX);
 
+/** Describes a newly opened watch: its client, the server's current revision, its keys, and whether it sends initial events. */
 export function describeWatchStart(exchange: Exchange): WatchStart {
   const { query } = exchange.info;
+  const currentRevision = exchange.api.cacher.revision;
   const start = {
     client: identifyClient(exchange),
-    present: exchange.api.cacher.revision,
-    ...(exchange.found.row.stored !== undefined && { scope: toScope(exchange) }),
+    present: currentRevision,
+    ...(isPersisted(exchange.found.row) && { scope: toScope(exchange) }),
   };
-  // `present` is the current revision. `initial` is set if the watch begins with the current state. It is "marked" if a
-  // bookmark marks the end of those events.
+  // With sendInitialEvents=true, the watch first sends the existing objects, and marks their end with a bookmark.
   if (query.has("sendInitialEvents")) return query.get("sendInitialEvents") === "true" ? { ...start, initial: "marked" } : start;
+  // Without that parameter, a watch with no resourceVersion (or 0) also sends the existing objects, but no such bookmark.
   return Number(query.get("resourceVersion")) > 0 ? start : { ...start, initial: "unmarked" };
 }
+
+/** Some resources, such as TokenReviews, are never written to the store. */
+const isPersisted = (row: ResourceRow): boolean => row.stored !== undefined;
 
 const listAliases = (row: ResourceRow): readonly string[] =>
   [row.resource, row.singular, row.kind.toLowerCase(), ...row.shortNames].flatMap((name) => [name, `${name}.${row.group}`]);
 
 /**
- * Resolves any name that kubectl accepts to the resource name that faults use. Throws if there is no such resource, or
- * if `object` has a namespace although the resource is cluster-scoped, or the reverse.
+ * Resolves any name that kubectl accepts, such as "deploy", to the name that faults use, such as "deployments.apps". Throws
+ * if there is no such resource. If an `object` is given, it must be "NAMESPACE/NAME" for a namespaced resource, and "NAME"
+ * for a cluster-scoped resource.
  */
 export function resolveResourceName({ rows }: ResourceTable, name: string, object?: string): string {
-  const persistedResources = rows.filter((row) => row.stored !== undefined);
+  const persistedResources = rows.filter(isPersisted);
   const row = persistedResources.find((candidate) => listAliases(candidate).includes(name.toLowerCase()));
   if (row !== undefined && object !== undefined && object.includes("/") !== row.namespaced)
     throw new Error(`an object of ${row.resource} must be given as ${row.namespaced ? "NAMESPACE/NAME" : "NAME"}, not as ${object}`);
@@ -102,6 +114,9 @@ export function resolveResourceName({ rows }: ResourceTable, name: string, objec
   throw new Error(`the cluster has no resource named ${name}${suggestion === undefined ? "" : `. Did you mean ${suggestion}?`}`);
 }
 
-/** Maps each key prefix to its resource. If two resources share their objects, the first one wins. */
+/**
+ * Maps each storage key prefix to the name of its resource. If two resources are stored under the same prefix, the first
+ * in the table is used. The entries are reversed because a Map keeps the last value for a key.
+ */
 export const storedResources = ({ rows }: ResourceTable): ReadonlyMap<string, string> =>
   new Map(rows.flatMap((row) => (row.stored === undefined ? [] : [[row.stored.prefix, groupResourceText(row)] as const])).toReversed());

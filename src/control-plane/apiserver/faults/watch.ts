@@ -14,15 +14,19 @@ export const tooOldMessage = ({ after = 0 }: WatchSubject, revision: number): st
  * inactive, everything passes straight through.
  */
 export class FaultInjectingSink implements InterceptedWatchSink {
+  /** An optional fast path for writing an event whose bytes are shared between watches. It is set if the wrapped sink has one. */
   readonly share?: NonNullable<ByteSink["share"]>;
   readonly #injector: Injector;
+  /** The watch request and its context. */
   readonly #exchange: Exchange;
   readonly #sink: ByteSink;
   readonly #gate: WatchGate;
   /** The events that the next write will contain. */
   #pendingEvents: ObjectVersion[] = [];
-  #isInitial = false;
-  #isTimeout = false;
+  /** True if the next write contains synthetic events for the objects that existed when the watch started. */
+  #hasInitialEvents = false;
+  /** True if the watch is ending because the timeout that the client requested has expired. */
+  #hasTimedOut = false;
   #bookmarkRevision: number | undefined;
 
   constructor(injector: Injector, exchange: Exchange, { sink, stop, errorFrame }: InterceptedWatch) {
@@ -45,7 +49,6 @@ export class FaultInjectingSink implements InterceptedWatchSink {
         }),
       unreadBytes: () => sink.queuedBytes,
     });
-    // `share` is an optional fast path for writing an event whose bytes are shared between watches.
     const { share } = sink;
     if (share !== undefined)
       this.share = (event) => (injector.isActive ? this.#sendThroughGate(event.length, () => share(event)) : share(event));
@@ -60,29 +63,33 @@ export class FaultInjectingSink implements InterceptedWatchSink {
   announce(key: string, revision: number, type: string, isInitial: boolean): void {
     if (!this.#injector.isActive) return;
     this.#pendingEvents.push({ name: objectNameFromKey(this.#exchange, key), revision, ...(type === "DELETED" && { isGone: true }) });
-    this.#isInitial ||= isInitial;
+    this.#hasInitialEvents ||= isInitial;
   }
   announceBookmark(revision: number): void {
     if (this.#injector.isActive) this.#bookmarkRevision = revision;
   }
   announceTimeout(): void {
-    this.#isTimeout = true;
+    this.#hasTimedOut = true;
   }
   write(bytes: Bytes): boolean {
     return this.#injector.isActive ? this.#sendThroughGate(bytes.length, () => this.#sink.write(bytes)) : this.#sink.write(bytes);
   }
   end(): void {
     const send = (): void => {
-      this.#gate.close("cleanly", { isTimeout: this.#isTimeout });
+      this.#gate.close("cleanly", { isTimeout: this.#hasTimedOut });
       this.#sink.end();
     };
+    // Send the end through the gate as a write without events, so that it does not overtake events that are being delayed.
     this.#gate.pass({ shown: [], isInitial: false, bytes: 0, send });
   }
   closed(): void {
     this.#gate.close(this.#exchange.request.isEndedByServer ? "cleanly" : "by the client");
   }
 
-  /** Returns false to signal backpressure. Events that the gate delays count as accepted, because the gate has its own buffer limit. */
+  /**
+   * Hands a write to the gate, which performs it now or later. Returns false to signal backpressure. Events that the gate delays
+   * count as accepted, because the gate has its own buffer limit.
+   */
   #sendThroughGate(bytes: number, write: () => boolean): boolean {
     let isAccepted = true;
     const send = (): void => {
@@ -90,8 +97,8 @@ export class FaultInjectingSink implements InterceptedWatchSink {
     };
     // `shown` lists the object versions that this write delivers to the client, and `progress` is the revision of its
     // bookmark.
-    const delivery = { shown: this.#pendingEvents, isInitial: this.#isInitial, progress: this.#bookmarkRevision, bytes, send };
-    [this.#pendingEvents, this.#isInitial, this.#bookmarkRevision] = [[], false, undefined];
+    const delivery = { shown: this.#pendingEvents, isInitial: this.#hasInitialEvents, progress: this.#bookmarkRevision, bytes, send };
+    [this.#pendingEvents, this.#hasInitialEvents, this.#bookmarkRevision] = [[], false, undefined];
     this.#gate.pass(delivery);
     return isAccepted;
   }

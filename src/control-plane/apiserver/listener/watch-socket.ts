@@ -24,7 +24,7 @@ export function withWatchSockets(handle: Handle): Handle {
   return (request) => {
     const upgrade = isWebSocket(request) ? request.raw?.upgrade : undefined;
     if (upgrade === undefined || requestInfo(request.method, request.url).verb !== "watch") return handle(request);
-    // An aggregated server sends the 101 response itself.
+    // Only a 200 stream is upgraded here. If the watch is proxied to an aggregated API server, that server responds with 101 itself.
     return handle(request).then((response) =>
       response.kind === "stream" && response.code === 200 ? upgradeToWebSocket(request, upgrade, response) : response,
     );
@@ -79,11 +79,11 @@ function upgradeToWebSocket(request: ApiRequest, upgrade: Upgrade, watch: Stream
 }
 
 function forwardEvents(watch: Stream, { socket, head }: Upgrade, framing: Framing): StreamHandlers {
-  const messages = new WebSocketStream(socket, head, { text: framing === "lines", lingerMs: WATCH_SOCKET_LINGER_MS });
+  const webSocket = new WebSocketStream(socket, head, { text: framing === "lines", lingerMs: WATCH_SOCKET_LINGER_MS });
   const splitter = new WatchEventSplitter(framing);
   let hasEnded = false;
   const closeSocket = (code?: number): void => {
-    if (!hasEnded) messages.close(code);
+    if (!hasEnded) webSocket.close(code);
     hasEnded = true;
   };
   /** Aborts the watch. The notification is deferred, because `watch.start` may not have returned yet. */
@@ -95,19 +95,19 @@ function forwardEvents(watch: Stream, { socket, head }: Upgrade, framing: Framin
     write: (bytes) => {
       const events = hasEnded ? [] : splitter.push(bytes);
       if (events === "too large") abortWatch(CLOSE.tooLarge);
-      else for (const event of events) messages.write(event);
+      else for (const event of events) webSocket.write(event);
       reportBufferedBytes(socket);
-      return !hasEnded && !messages.writableNeedDrain;
+      return !hasEnded && !webSocket.writableNeedDrain;
     },
     end: () => closeSocket(),
     get queuedBytes() {
-      return messages.writableLength;
+      return webSocket.writableLength;
     },
   });
-  messages.on("drain", () => {
+  webSocket.on("drain", () => {
     if (!hasEnded) handlers.drained();
   });
   // Messages from the client are ignored.
-  messages.resume().once("end", () => abortWatch());
+  webSocket.resume().once("end", () => abortWatch());
   return { drained: () => {}, closed: () => abortWatch() };
 }

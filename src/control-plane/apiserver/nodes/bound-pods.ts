@@ -14,11 +14,13 @@ export const createBoundPodsLookup =
   (cacher: Pick<Cacher, "loading" | "indexing" | "now">, decode: DecodeStored): BoundPodsLookup =>
   async (node) => {
     const indexTerm = matchNodeName(node);
+    // `loading` and `indexing` each return a promise while that work is still in progress.
     await cacher.loading(PODS_PREFIX);
     await cacher.indexing(PODS_PREFIX, indexTerm);
-    // `now` returns the cached objects below a prefix, starting at a key (here, at the first).
+    const startKey = PODS_PREFIX;
+    const currentSnapshot = cacher.now(PODS_PREFIX, startKey, indexTerm);
     // Objects that cannot be decrypted are skipped.
-    return [...cacher.now(PODS_PREFIX, PODS_PREFIX, indexTerm).objects]
+    return [...currentSnapshot.objects]
       .filter(({ isReadable }) => isReadable)
       .map((item) => item.object(decode) as unknown as Pod)
       .filter(({ spec }) => spec.nodeName === node);

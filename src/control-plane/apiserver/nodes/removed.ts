@@ -46,7 +46,8 @@ export function rejectRemovedNodes(certificates: Authenticator, reader: ObjectRe
     });
   };
   const subscribe = subscribeToBindings(cacher);
-  // Returns a hook with which an open stream, such as a watch, registers to be closed when this key is revoked.
+  // Returns a hook (an `Ending`) with which an open stream, such as a watch, registers a callback that closes it when this key is revoked.
+  // The hook returns a function that cancels the registration.
   const onRevoked =
     (node: string, keyHash: string): Ending =>
     (closeStream) => {
@@ -68,7 +69,7 @@ export function rejectRemovedNodes(certificates: Authenticator, reader: ObjectRe
     const node = authenticated.kind === "user" ? nodeOf(authenticated.user) : undefined;
     if (authenticated.kind !== "user" || node === undefined) return authenticated;
     const outcome = { ...authenticated, onRevoked: onRevoked(node, keyHash) };
-    // Another API server may have just bound this key, so wait for the cache to catch up before rejecting it.
+    // Another API server may have just bound this key, so wait until the cache is `current` with the store before rejecting it.
     const checkAgain = async (): Promise<Authenticated> => {
       await cacher.current();
       return (await isRevoked(node, keyHash)) ? { kind: "refused", why: `the node ${node} was removed` } : outcome;

@@ -2,9 +2,9 @@ import { type Clock, unlessAborted } from "../../../lib/host/index.js";
 import { TURN_MS_MAX } from "./limits.js";
 
 /**
- * Queues competing writes to one object, so that they take turns. Only one of n concurrent compare-and-swap attempts
- * can win, so together they would need n * n / 2 attempts. A turn is not a lock: it expires, and the store's comparison
- * still decides. API Priority and Fairness bounds the number of waiters.
+ * Queues competing writes to one object, so that they take turns. Without a queue, n concurrent writers would need about n * n / 2
+ * compare-and-swap attempts, because only one of them wins each round. A turn is not a lock: it expires, and the store's comparison
+ * still decides whether a write succeeds. API Priority and Fairness bounds the number of waiters.
  */
 export class WriteQueues {
   readonly #clock: Pick<Clock, "after">;

@@ -16,13 +16,16 @@ export class LeaseFences {
   /** Holds the update of each Lease that is in flight. These promises never reject. */
   readonly #updates = new Map<string, Promise<void>>();
 
-  /** Returns the Lease's revision to compare with. Rejects with Conflict if another process holds the Lease. */
+  /**
+   * Returns the Lease revision on which a fenced write must be conditional. The result is a plain number if it is cached,
+   * and otherwise a promise, which rejects with Conflict if the writer no longer holds the Lease.
+   */
   revision(fence: WriteFence, read: ReadLease): Soon<number> {
     // Wait for a renewal that is in flight. Otherwise the write would fail its comparison, and have to go through Raft a second time.
     const update = this.#updates.get(fence.key);
     return update === undefined ? this.#heldRevision(fence, read) : update.then(() => this.#heldRevision(fence, read));
   }
-  /** `fence.holds` tells whether a version of the Lease still belongs to the writer. If the cached one does not, the store decides. */
+  /** Uses the cached Lease if it shows that the writer holds it. Otherwise the cache may be stale, so the Lease is read from the store. */
   #heldRevision(fence: WriteFence, read: ReadLease): Soon<number> {
     const cached = this.#leases.get(fence.key);
     if (cached !== undefined && fence.holds(cached)) return cached.revision;
@@ -46,7 +49,7 @@ export class LeaseFences {
     );
   }
 
-  /** Call this with each update that this server sends. If its key fences other writes, they wait for it and use its revision. */
+  /** Call this with each update that this server sends. If it updates a tracked Lease, fenced writes wait for it and use its revision. */
   observeUpdate(key: string, value: Bytes, update: Promise<Written>): void {
     if (!this.#leases.has(key)) return;
     const finish = (result?: Written): void => {

@@ -1,22 +1,26 @@
 import type { CachedObject } from "./cached-object.js";
-import { decodeHead, extractLabelsJson } from "./head.js";
+import { decodeHead as decodeFirstBytes, extractLabelsJson } from "./head.js";
 
-// Lets the watch cache index objects by key, node name or label without parsing their JSON. The values are found by
-// string search in `searchable`, which is the object's raw JSON if that is available.
+// Lets the watch cache index objects by key, node name or label without parsing their JSON. The values are found by string search in an
+// object's raw JSON, which `CachedObject.searchable` returns. It is undefined if the object is stored in another form, and the value is
+// then unknown.
 
 /** The value cannot be determined without decoding the object, so it may be anything. */
 export const UNKNOWN = Symbol("unknown");
 /** The value of an indexed field in one object. Undefined means that the object does not have the field. */
 export type FieldValue = string | undefined | typeof UNKNOWN;
 
-/** A field by which objects are indexed. `read` does not decode the object, so it may return UNKNOWN, but it never misses a value. */
+/**
+ * A field by which objects are indexed. `read` does not decode the object, so it may return UNKNOWN. If the object has the field,
+ * `read` returns either its true value or UNKNOWN, so an index lookup never overlooks a matching object.
+ */
 export interface IndexedField {
   readonly id: string;
   read(object: CachedObject): FieldValue;
 }
 /** A field value that a selector requires. An index lookup may return false positives, so the selector must still be evaluated. */
 export interface FieldMatch {
-  /** The field to compare. */
+  /** The indexed field that must have `value`. */
   readonly facet: IndexedField;
   readonly value: string;
 }
@@ -40,11 +44,12 @@ const LABELS = '"labels":{';
 const NODE_NAME = '"nodeName":"';
 
 /**
- * Reads a label from the metadata at the start of the JSON. If `labels` only occurs elsewhere, the value is unknown: it
- * may be the object's own labels, or belong to a pod template or to any field of a custom object.
+ * Returns the value of the label whose JSON begins with `jsonPrefix`, such as `"app":"`. Only labels in their usual position, in the
+ * metadata at the start of the JSON, can be read.
  */
 function findLabelValue(json: RawJson, jsonPrefix: string): FieldValue {
-  const labels = extractLabelsJson(typeof json === "string" ? json : decodeHead(json));
+  const labels = extractLabelsJson(typeof json === "string" ? json : decodeFirstBytes(json));
+  // A `labels` field in any other position may hold the object's own labels, but may also belong to a pod template, for example.
   if (labels === undefined) return json.includes(LABELS) ? UNKNOWN : undefined;
   const offset = labels.indexOf(jsonPrefix);
   return offset < 0 ? undefined : sliceUpTo('"', labels, offset + jsonPrefix.length);

@@ -6,25 +6,25 @@ import { INDEXED_AT_ONCE, INDEXES_MAX } from "./limits.js";
 import { EMPTY, type Snapshot, union } from "./snapshot.js";
 import { SortedObjects } from "./sorted-objects.js";
 
-// Secondary indexes of the watch cache, which speed up lists with selectors. Each index covers one field (its `facet`),
+// Secondary indexes of the watch cache, which speed up lists with selectors. Each index covers one field,
 // such as one label or `spec.nodeName`, which can usually be read without decoding the object. If it cannot, the value
 // is UNKNOWN, and the object is returned for every lookup.
 
 /** Indexes the objects of one resource, or of one of its namespaces, by the value of one field. */
 class Index {
   readonly prefix: string;
-  readonly #facet: IndexedField;
+  readonly #field: IndexedField;
   readonly #byValue = new Map<string, SortedObjects>();
   readonly #unknown = new SortedObjects();
   /** This is set until the index contains all objects. */
   building: Promise<void> | undefined;
 
-  constructor(prefix: string, facet: IndexedField) {
+  constructor(prefix: string, field: IndexedField) {
     this.prefix = prefix;
-    this.#facet = facet;
+    this.#field = field;
   }
   add(object: CachedObject): void {
-    const value = this.#facet.read(object);
+    const value = this.#field.read(object);
     if (value === undefined) return;
     const bucket = value === UNKNOWN ? this.#unknown : (this.#byValue.get(value) ?? this.#createBucket(value));
     bucket.set(object);
@@ -36,7 +36,7 @@ class Index {
     return objects;
   }
   remove(object: CachedObject): void {
-    const value = this.#facet.read(object);
+    const value = this.#field.read(object);
     if (value === undefined) return;
     if (value === UNKNOWN) return this.#unknown.delete(object.key);
     const objects = this.#byValue.get(value);
@@ -69,17 +69,17 @@ export class Indexes {
    * Builds the index if necessary, and returns a promise while it is incomplete. `prefix` is the key prefix of a
    * resource or of a namespace in it.
    */
-  prepare(prefix: string, facet: IndexedField): Promise<void> | undefined {
-    const id = prefix + facet.id;
-    const index = this.#byId.get(id) ?? this.#startBuild(prefix, facet);
+  prepare(prefix: string, field: IndexedField): Promise<void> | undefined {
+    const id = prefix + field.id;
+    const index = this.#byId.get(id) ?? this.#startBuild(prefix, field);
     this.#byId.delete(id);
     this.#byId.set(id, index);
     const [oldest] = this.#byId.keys();
     if (this.#byId.size > INDEXES_MAX && oldest !== undefined) this.#byId.delete(oldest);
     return index.building;
   }
-  #startBuild(prefix: string, facet: IndexedField): Index {
-    const index = new Index(prefix, facet);
+  #startBuild(prefix: string, field: IndexedField): Index {
+    const index = new Index(prefix, field);
     index.building = this.#build(index).then(() => {
       index.building = undefined;
     });
@@ -91,6 +91,7 @@ export class Indexes {
     let visitedCount = 0;
     for (const object of all(index.prefix)) {
       visitedCount++;
+      // Let other work run between batches of objects.
       if (visitedCount % INDEXED_AT_ONCE === 0) await slicer.next();
       // Objects that changed in the meantime were already indexed by `replace`.
       if (isCurrent(object)) index.add(object);
@@ -109,8 +110,12 @@ export class Indexes {
    * Returns the objects below `prefix`, starting at the key `from`, that may have the given value. `indexPrefix` is the
    * prefix that was passed to `prepare`. Returns undefined if that index is missing or incomplete.
    */
-  snapshot(indexPrefix: string, { facet, value }: FieldMatch, { prefix, from }: { prefix: string; from: string }): Snapshot | undefined {
-    const index = this.#byId.get(indexPrefix + facet.id);
+  snapshot(
+    indexPrefix: string,
+    { facet: field, value }: FieldMatch,
+    { prefix, from }: { prefix: string; from: string },
+  ): Snapshot | undefined {
+    const index = this.#byId.get(indexPrefix + field.id);
     return index === undefined || index.building !== undefined ? undefined : index.snapshot(value, prefix, from);
   }
 }

@@ -1,4 +1,4 @@
-import { isDeadline } from "./errors.js";
+import { isDeadline as isTimeout } from "./errors.js";
 import { prefixRangeEnd, ROOT, resourceOf, type Span } from "./keys.js";
 import { PAGE_BYTES_MAX, PAGE_BYTES_MIN, PAGE_GROWTH, PAGE_KEYS_FIRST, PAGE_KEYS_MAX, PAGE_PATIENCE } from "./limits.js";
 import type { ObjectStore } from "./store.js";
@@ -8,20 +8,20 @@ import type { Page, Stored } from "./types.js";
 // that no call times out.
 
 export interface PagingOptions {
-  /** The common prefix of all keys, which is used for metrics. */
+  /** The common prefix of all keys, such as "/registry/pods/". It is used only to label metrics. */
   readonly prefix?: string;
   /** Limits the keys of one page, if the caller is unlikely to need more. */
   readonly keysMax?: number;
-  /** The number and total size of similar objects, whose mean size determines how many keys the first page has. */
+  /** The number and total size of objects that are like those to be read. Their mean size determines how many keys the first page has. */
   readonly like?: { readonly objects: number; readonly bytes: number };
-  /** True if no client is waiting, so that reading a single object may take longer than the usual call timeout. */
+  /** If true, the retry after a timeout gets a longer timeout. Set it for background reads, for which no client is waiting. */
   readonly isPatient?: boolean;
 }
 
 /** A Range request limits keys but not bytes, so the number of keys adapts to the observed object sizes and to timeouts. */
 class PageSize {
   readonly #keysMax: number;
-  #bytes = PAGE_BYTES_MAX;
+  #targetBytes = PAGE_BYTES_MAX;
   #keys = PAGE_KEYS_FIRST;
 
   constructor({ keysMax = PAGE_KEYS_MAX, like: similarObjects }: PagingOptions) {
@@ -33,28 +33,34 @@ class PageSize {
     return Math.min(this.#keys, this.#keysMax);
   }
   #keysThatFit(meanBytes: number): number {
-    return Math.max(1, Math.floor(this.#bytes / Math.max(1, meanBytes)));
+    return Math.max(1, Math.floor(this.#targetBytes / Math.max(1, meanBytes)));
   }
   /** Sizes the next page for more objects like these. */
   adaptTo(items: readonly Stored[]): void {
     const bytes = items.reduce((sum, { value }) => sum + value.length, 0);
     this.#keys = Math.min(this.keys * PAGE_GROWTH, this.#keysThatFit(bytes / items.length));
   }
-  /** Resets the size, because the next page belongs to another resource, whose object sizes are unknown. */
+  /** Goes back to a small page. It is called when the next page belongs to another resource, whose object sizes are unknown. */
   reset(): void {
     this.#keys = Math.min(this.#keys, PAGE_KEYS_FIRST);
   }
-  /** Either the objects are larger than before, or the link is slow. Reading one key reveals their size without another timeout. */
+  /**
+   * A timeout means that the objects are larger than before, or that the network is slow. The next page has only one key, which reveals
+   * the object size with the least risk of another timeout.
+   */
   shrinkAfterTimeout(): void {
-    this.#bytes = Math.max(PAGE_BYTES_MIN, this.#bytes / PAGE_GROWTH);
+    this.#targetBytes = Math.max(PAGE_BYTES_MIN, this.#targetBytes / PAGE_GROWTH);
     this.#keys = 1;
   }
 }
 
 /**
- * Reads a key range at one revision (0 for the newest), and yields each page with the range that it covers. The range
- * may span several resources. A read that continues a resource stops at its end, so a page's `more` and `count` may not
- * refer to the whole range.
+ * Reads the keys in `span`, the range [from, to), at one revision (0 for the newest), and yields each page with the range that it
+ * covers.
+ *
+ * `span` may include several resources, such as Pods and Secrets. If a page ends in the middle of a resource, the following requests
+ * ask only for the rest of that resource. A page's `more` and `count` describe the range of its own request, which may therefore be
+ * only a part of `span`.
  */
 export async function* readPages(
   store: ObjectStore,
@@ -65,34 +71,37 @@ export async function* readPages(
   const size = new PageSize(paging);
   for (let { from, to } = span, revision = requestedRevision; ; ) {
     const page = await readPage(store, { from, to, revision }, size, paging);
-    const last = page.more ? page.items.at(-1) : undefined;
-    const next = last === undefined ? to : `${last.key}\0`;
+    // If the limit has truncated the page, the next one begins directly after its last key.
+    const truncatedAt = page.more ? page.items.at(-1) : undefined;
+    const next = truncatedAt === undefined ? to : `${truncatedAt.key}\0`;
     yield { ...page, span: { from, to: next } };
     if (next === span.to) return;
     // Sizes differ by resource: a page size that was tuned for small Leases must not be used for large Secrets.
-    const resource = last === undefined ? "" : resourceOf(last.key);
-    if (last === undefined) size.reset();
-    else size.adaptTo(page.items.filter(({ key }) => key.startsWith(resource)));
-    const stopsAtResourceEnd = resource !== "" && prefixRangeEnd(resource) < span.to;
+    const resourcePrefix = truncatedAt === undefined ? "" : resourceOf(truncatedAt.key);
+    if (truncatedAt === undefined) size.reset();
+    else size.adaptTo(page.items.filter(({ key }) => key.startsWith(resourcePrefix)));
+    const stopsAtResourceEnd = resourcePrefix !== "" && prefixRangeEnd(resourcePrefix) < span.to;
     from = next;
-    to = stopsAtResourceEnd ? prefixRangeEnd(resource) : span.to;
+    to = stopsAtResourceEnd ? prefixRangeEnd(resourcePrefix) : span.to;
     revision = page.revision;
   }
 }
 
+/** Reads one page. After a timeout it retries once, with a single key. */
 async function readPage(
   store: ObjectStore,
   range: Span & { readonly revision: number },
   size: PageSize,
   paging: PagingOptions,
 ): Promise<Page> {
-  // `callMs` is the timeout of one call to the store.
-  const read = (callMs: number): Promise<Page> => store.page(paging.prefix ?? ROOT, { ...range, limit: size.keys, callMs });
+  const defaultTimeoutMs = store.callMs;
+  const read = (timeoutMs: number): Promise<Page> => store.page(paging.prefix ?? ROOT, { ...range, limit: size.keys, callMs: timeoutMs });
   try {
-    return await read(store.callMs);
+    return await read(defaultTimeoutMs);
   } catch (error) {
-    if (!isDeadline(error)) throw error;
+    if (!isTimeout(error)) throw error;
     size.shrinkAfterTimeout();
-    return read(paging.isPatient ? store.callMs * PAGE_PATIENCE : store.callMs);
+    const timeoutFactor = paging.isPatient ? PAGE_PATIENCE : 1;
+    return read(defaultTimeoutMs * timeoutFactor);
   }
 }

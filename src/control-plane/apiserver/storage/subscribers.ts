@@ -4,10 +4,11 @@ import { type FieldMatch, type IndexedField, UNKNOWN } from "./indexed-fields.js
 /** Receives the changes of a resource in revision order. The methods are called from the store's watch, and must not throw. */
 export interface Subscriber {
   change(change: CacheChange): void;
-  /** Called when the cache was reloaded, so that changes have been missed. */
+  /** Called when the subscription must end because changes were missed: the cache was reloaded, or a change could not be decrypted. */
   broken(): void;
 }
 
+/** The subscribers that filter on one indexed field (`facet`), grouped by the value that they want. */
 interface FieldSubscribers {
   readonly facet: IndexedField;
   readonly byValue: Map<string, Set<Subscriber>>;
@@ -21,32 +22,33 @@ const MATCH_ALL: FieldMatch = { facet: { id: "any", read: () => "" }, value: "" 
  * `spec.nodeName`. If an object's value is UNKNOWN, all subscribers of that field get the change.
  */
 export class Subscribers {
-  /** Groups subscribers by the prefix of a resource or namespace, and then by field. */
-  readonly #groups = new Map<string, Map<string, FieldSubscribers>>();
+  /** Groups subscribers by the store key prefix of the resource or namespace that they watch, and then by the ID of the field. */
+  readonly #byPrefix = new Map<string, Map<string, FieldSubscribers>>();
 
   /** Returns a function that unsubscribes. */
   add(prefix: string, subscriber: Subscriber, { facet, value } = MATCH_ALL): () => void {
-    const groups = this.#groups.get(prefix) ?? new Map<string, FieldSubscribers>();
-    const group = groups.get(facet.id) ?? { facet, byValue: new Map<string, Set<Subscriber>>() };
+    const byField = this.#byPrefix.get(prefix) ?? new Map<string, FieldSubscribers>();
+    const group = byField.get(facet.id) ?? { facet, byValue: new Map<string, Set<Subscriber>>() };
     const subscribers = group.byValue.get(value) ?? new Set();
     group.byValue.set(value, subscribers.add(subscriber));
-    this.#groups.set(prefix, groups.set(facet.id, group));
+    this.#byPrefix.set(prefix, byField.set(facet.id, group));
     return () => {
       const wasSubscribed = subscribers.delete(subscriber);
       if (!wasSubscribed || subscribers.size > 0) return;
       group.byValue.delete(value);
-      if (group.byValue.size === 0) groups.delete(facet.id);
-      if (groups.size === 0) this.#groups.delete(prefix);
+      if (group.byValue.size === 0) byField.delete(facet.id);
+      if (byField.size === 0) this.#byPrefix.delete(prefix);
     };
   }
 
+  /** Delivers a change to the subscribers of the whole resource and of the object's namespace. `resource` is the resource's key prefix. */
   dispatch(resource: string, change: CacheChange): void {
     this.#dispatchTo(resource, change);
     const namespaceEnd = change.key.indexOf("/", resource.length);
     if (namespaceEnd >= 0) this.#dispatchTo(change.key.slice(0, namespaceEnd + 1), change);
   }
   #dispatchTo(prefix: string, change: CacheChange): void {
-    for (const { facet, byValue } of this.#groups.get(prefix)?.values() ?? []) {
+    for (const { facet, byValue } of this.#byPrefix.get(prefix)?.values() ?? []) {
       const newValue = change.object && facet.read(change.object);
       const oldValue = change.previous && facet.read(change.previous);
       if (newValue === UNKNOWN || oldValue === UNKNOWN) {
@@ -58,9 +60,9 @@ export class Subscribers {
     }
   }
 
-  /** Terminates the subscribers of one resource, or of all resources by default. */
+  /** Terminates the subscribers of the resource with this key prefix, or of all resources by default. */
   terminate(resource = ""): void {
-    const groups = [...this.#groups].flatMap(([prefix, byFacet]) => (prefix.startsWith(resource) ? [...byFacet.values()] : []));
+    const groups = [...this.#byPrefix].flatMap(([prefix, byField]) => (prefix.startsWith(resource) ? [...byField.values()] : []));
     for (const subscriber of groups.flatMap(({ byValue }) => [...byValue.values()].flatMap((subscribers) => [...subscribers])))
       subscriber.broken();
   }

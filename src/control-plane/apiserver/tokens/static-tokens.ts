@@ -15,9 +15,10 @@ const hashToken = (token: string): string => createHash("sha256").update(token).
 
 /** Authenticates the bearer tokens of --token-auth-file. If a token is listed twice, the last line counts, as in Kubernetes. */
 export function staticTokens(lines: readonly StaticToken[]): TokenSource {
-  const users = new Map(lines.map(({ token, name, uid, groups }) => [hashToken(token), userOf(name, groups, { uid })]));
+  const usersByDigest = new Map(lines.map(({ token, name, uid, groups }) => [hashToken(token), userOf(name, groups, { uid })]));
+  // A static token names no audience, so it is valid only for the API server's own audiences.
   return forApiServerAudience(async (token) => {
-    const user = users.get(hashToken(token));
+    const user = usersByDigest.get(hashToken(token));
     return user && { kind: "user", user };
   });
 }

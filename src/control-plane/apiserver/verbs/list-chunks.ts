@@ -16,9 +16,9 @@ export interface LazyList {
   readonly envelope: KubeObject;
   readonly length: number;
   element(index: number): Json;
-  /** Returns the element's JSON if the cache has it. */
+  /** Returns the element's already encoded JSON, if the watch cache has it. */
   readonly encoded?: (index: number) => string | readonly Bytes[] | undefined;
-  /** Returns an object that identifies this element across all lists that contain it. */
+  /** Returns the key under which the element's encoded size is cached. Lists that share an element return the same object for it. */
   identity(index: number): object;
 }
 
@@ -89,7 +89,10 @@ function* yamlChunks(list: LazyList): Generator<Bytes> {
 
 /** Caches the sizes of encoded items for each kind of list, so that only the first list encodes them twice. */
 const ITEM_SIZES = new WeakMap<KindSchema, WeakMap<object, number>>();
-/** To decide when to yield to the event loop, looking up a cached size counts as much as encoding this many bytes. */
+/**
+ * While it measures the items, the encoder yields to the event loop after every `LIST_CHUNK_BYTES` of encoded data. An item whose size
+ * is cached is not encoded, but the lookup still takes time, so it is counted as this many bytes.
+ */
 const LOOKUP_BYTES = 16;
 
 /** The protobuf envelope begins with the total size of the items, so they are measured first, as kube-apiserver does. */

@@ -34,7 +34,10 @@ const VIEWS = new WeakMap<Api, Map<string, WatchView>>();
 
 /**
  * Selects and encodes the events of a watch. Identical watches share one view, so that each change is selected and encoded
- * only once. An `Exchange` is an authorized request, and its `found` field holds the requested resource (`row`) and version.
+ * only once.
+ *
+ * An `Exchange` is an authorized request. Its `found` field holds the requested API version, and the resource's `row` in the table
+ * of served resources, which has its group and kind.
  */
 export class WatchView {
   /** The key prefix of the watched objects. */
@@ -86,6 +89,7 @@ export class WatchView {
   }
 
   selects(object: CachedObject | undefined): object is CachedObject {
+    // `all` is true if the watch has no selector. The object then does not have to be decoded.
     const { all: selectsEverything } = this.#filter;
     return object !== undefined && (selectsEverything || this.#filter.matches(object));
   }
@@ -155,12 +159,12 @@ export class WatchView {
     const exchangeNow = { ...this.#exchange, nowMs: this.#exchange.api.clock.wallMs() };
     return table(exchangeNow, [object], this.#metaVersion(), { resourceVersion: object.metadata.resourceVersion ?? "" }, hasColumns);
   }
-  #decodeForClient({ object, revision }: ViewEvent): KubeObject {
+  #decodeForClient({ object: cached, revision }: ViewEvent): KubeObject {
     const { row, version } = this.#exchange.found;
     // Webhook conversions have already been done by the time an event gets here, so the conversion below is synchronous.
-    const stored = object.object(storedObjects(row).decode);
+    const stored = cached.object(storedObjects(row).decode);
     const atRevision =
-      revision === object.revision ? stored : { ...stored, metadata: { ...stored.metadata, resourceVersion: String(revision) } };
+      revision === cached.revision ? stored : { ...stored, metadata: { ...stored.metadata, resourceVersion: String(revision) } };
     if (!version.conversion) return atRevision;
     const converted = version.conversion.fromStored([atRevision]);
     return (converted as readonly KubeObject[])[0] as KubeObject;

@@ -17,8 +17,8 @@ export const findBalancerNodes = (nodes: readonly Node[]): readonly BalancerNode
     return report === undefined ? [] : [{ addresses: report.addresses.map((ip) => addressForPods(ip, node)), report }];
   });
 /**
- * An offline machine has only its loopback address, which inside a pod would mean the pod itself. Use the node's own address
- * in its pod CIDR instead, which is the first one (10.244.1.1 in 10.244.1.0/24).
+ * A node without a network connection has only its loopback address, which inside a pod would mean the pod itself. In that case, this
+ * returns the node's own address in its pod CIDR, which is the first one (10.244.1.1 in 10.244.1.0/24).
  */
 function addressForPods(ip: string, { spec }: Node): string {
   const octets = spec?.podCIDR?.split("/")[0]?.split(".") ?? [];
@@ -33,7 +33,7 @@ export interface BalancerInputs {
   /** The EndpointSlice default/kubernetes. */
   readonly apiServerSlice: EndpointSlice | undefined;
 }
-/** Returns the addresses of the machines that have all ports of the Service open, IPv4 first. */
+/** Returns the addresses of the nodes that have all ports of the Service open, IPv4 first. */
 export function balancerAddresses(
   service: Service,
   { balancerNodes, nodes, slices, apiServerSlice }: BalancerInputs,
@@ -41,8 +41,9 @@ export function balancerAddresses(
   const servicePorts = relayedPorts(service);
   const hasIpv6 = service.spec.clusterIPs?.some(isIpv6) === true;
   const candidates = balancerNodes.flatMap(({ addresses, report }) => {
-    const opened = report.balancers[service.metadata.uid] ?? {};
-    const ports = servicePorts.map((entry) => ({ port: opened[portKey(entry)] ?? 0, protocol: entry.protocol ?? "TCP" }));
+    // This maps each Service port, such as "TCP/80", to the port that the node has opened for it.
+    const openPortsByKey = report.balancers[service.metadata.uid] ?? {};
+    const ports = servicePorts.map((entry) => ({ port: openPortsByKey[portKey(entry)] ?? 0, protocol: entry.protocol ?? "TCP" }));
     if (ports.length === 0 || ports.some(({ port }) => port === 0)) return [];
     // `hasFilter` means that the node's packet filter handles the traffic. Otherwise a userspace proxy relays it.
     const ipMode = report.hasFilter ? ("VIP" as const) : ("Proxy" as const);
@@ -56,7 +57,8 @@ export function balancerAddresses(
   const apiServerAddresses = usesApiPort ? (apiServerSlice?.endpoints ?? []).flatMap(({ addresses }) => addresses) : [];
   const published = sortByAddress(candidates.filter(({ ip }) => !apiServerAddresses.includes(ip)));
   if (service.spec.externalTrafficPolicy !== "Local") return published;
-  // Machines without a pod drop the traffic. If there is no pod at all, keep all addresses, because installers wait for an address.
+  // With the policy "Local", a node without a ready pod of the Service drops the traffic. If no node has such a pod, keep all
+  // addresses, because tools such as `helm install --wait` wait for the Service to get an address.
   const podHostAddresses = addressesWithPods(nodes, slices);
   return published.some(({ ip }) => podHostAddresses.has(ip)) ? published.filter(({ ip }) => podHostAddresses.has(ip)) : published;
 }
@@ -69,7 +71,7 @@ function addressesWithPods(nodes: readonly Node[], slices: readonly EndpointSlic
 const HTTP_PORT = 80;
 type IngressAddress = NonNullable<NonNullable<NonNullable<Ingress["status"]>["loadBalancer"]>["ingress"]>[number];
 /**
- * Returns the addresses of the live nodes that serve Ingresses. Nodes before version 0.4.0 write their addresses to the
+ * Returns the addresses of the ready nodes that serve Ingresses. Nodes before version 0.4.0 write their addresses to the
  * status themselves, and those are kept while the node is ready.
  */
 export function ingressAddresses(ingress: Ingress, nodes: readonly Node[]): readonly IngressAddress[] {
@@ -85,7 +87,7 @@ export function ingressAddresses(ingress: Ingress, nodes: readonly Node[]): read
 
 const isIpv6 = (ip: string): boolean => ip.includes(":");
 const nodeAddresses = ({ status }: Node): readonly string[] => (status?.addresses ?? []).map(({ address }) => address);
-/** Also removes duplicates, because nodes may share a machine. */
+/** Also removes duplicates, because several nodes may run on one host. */
 function sortByAddress<T extends { readonly ip?: string }>(entries: readonly T[]): readonly T[] {
   const unique = new Map(entries.map((entry) => [`${isIpv6(entry.ip ?? "") ? 6 : 4} ${entry.ip}`, entry]));
   return [...unique].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, entry]) => entry);

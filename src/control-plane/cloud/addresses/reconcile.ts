@@ -23,6 +23,7 @@ const WORKERS = 2;
 /** Writes the addresses of live nodes into the status of LoadBalancer Services, as k3s' ServiceLB does. */
 export const balancerAddressController: ControllerDefinition = {
   name: "node-load-balancer",
+  // The controller acts as this service account, and starts when the caches of the resources in `reads` have synced.
   account: "service-controller",
   workers: WORKERS,
   reads: [RESOURCES.services, RESOURCES.nodes, RESOURCES.endpointSlices],
@@ -53,13 +54,14 @@ function createBalancerController({ client, informers, clock, events }: Controll
   const serviceKey = ({ metadata }: EndpointSlice): string => `${metadata.namespace}/${metadata.labels?.[SERVICE_LABEL]}`;
   slices.addIndex(BY_SERVICE, (slice) => [serviceKey(slice)]);
   const hasLocalTrafficPolicy = (key: string): boolean => services.lister.get(key)?.spec.externalTrafficPolicy === "Local";
-  // Reports are parsed once for all Services.
+  // Caches the parsed port annotations of the nodes for all Services, until a node changes.
   let balancerNodes: readonly BalancerNode[] | undefined;
   const nodesChanged = (): readonly string[] => {
     balancerNodes = undefined;
     return services.lister.list().filter(needsBalancerReconcile).map(keyOf);
   };
   return {
+    // Each callback returns the keys of the Services to enqueue when the watched object changes.
     watches: [
       watching(services, (service) => (needsBalancerReconcile(service) ? [keyOf(service)] : undefined)),
       watching(slices, (slice) => [serviceKey(slice)].filter(hasLocalTrafficPolicy)),
@@ -82,7 +84,7 @@ function createBalancerController({ client, informers, clock, events }: Controll
       const status = statusPatch(service, addresses, timeText(clock.wallMs()), CONDITION_REASON);
       if (status === undefined) return undefined;
       const { name, namespace, resourceVersion } = service.metadata;
-      // The `unread` client does not decode the response body.
+      // The response is not needed, so use the `unread` variant of the client, which does not decode it.
       const api = client.resource<Service>(RESOURCES.services, namespace).unread;
       await api.patch(name, "merge", { metadata: { resourceVersion }, status }, { subresource: "status" }).catch(ignoreNotFound);
       if (addresses.length > 0) events.event(service, "Normal", "EnsuredLoadBalancer", "Ensured load balancer");

@@ -39,6 +39,7 @@ export class NodeBalancers {
   constructor(options: NodeBalancersOptions) {
     this.#options = options;
     const logFailure = ({ message }: Error): void => options.log.warn("cannot open the ports of load balancers", { why: message });
+    // The task runs again after `againMs` if it throws or resolves with false.
     this.#task = new DelayedTask({ clock: options.clock, failed: logFailure, againMs: RETRY_MS, run: () => this.#reconcile() });
   }
   /** Resolves when the ports of all current Services are open or have failed to open. */
@@ -101,6 +102,7 @@ export class NodeBalancers {
     const hasLocalAddress = ({ status }: Service): number =>
       Number(status?.loadBalancer?.ingress?.some(({ ip }) => ip === address) ?? false);
     const services = informers.of<Service>(RESOURCES.services).lister.list().filter(wantsLoadBalancer);
+    // `relayedPorts` returns the TCP and UDP ports of a Service. SCTP ports cannot be forwarded by this process.
     return services
       .filter((service) => relayedPorts(service).length > 0)
       .sort((a, b) => hasLocalAddress(b) - hasLocalAddress(a) || byAge(a, b));

@@ -12,8 +12,8 @@ import {
 import { certificatePems } from "../../../lib/pki/codec/index.js";
 import type { ControllerOptions } from "../framework/types.js";
 
-// Decides whether a CSR for a node's client certificate may be approved. A ConfigMap binds each node name to the public
-// keys of one machine, so that another machine with a bootstrap token cannot take over that name.
+// Decides whether a CSR for a node's client certificate may be approved. A ConfigMap binds each node name to the public keys of one
+// machine, so that another machine with a bootstrap token cannot take over that name. In messages, a "master" is a control-plane host.
 
 /** Several keys are kept, because Kubernetes' kubelet generates one for each renewal and keeps its former key if the certificate does not arrive. */
 const KEYS_MAX = 8;
@@ -81,15 +81,16 @@ const hasReported = (node: Node | undefined): boolean => Boolean(node?.status?.n
 export async function bindName(
   client: RestClient,
   certRequest: NodeCertRequest,
-  { masters, rootCa = "" }: ControllerOptions,
+  { masters: getControlPlaneHosts, rootCa = "" }: ControllerOptions,
 ): Promise<BindingDecision> {
   const { node } = certRequest;
   if (!canBind(node)) return deny("a node's name is a lower-case DNS name of at most 240 characters");
   const bindings = client.resource<ConfigMap>(RESOURCES.configMaps, NODE_BINDINGS.namespace);
   const existing = await bindings.get(bindingName(node)).catch(ignoreNotFound);
   const nodeObject = await client.resource<Node>(RESOURCES.nodes).get(node).catch(ignoreNotFound);
-  // `masters` returns the names of the control-plane hosts, including those that are down.
-  const isInUse = masters?.().nodes.includes(node) || hasReported(nodeObject);
+  // The list of control-plane hosts includes those that are down.
+  const isControlPlaneHost = getControlPlaneHosts?.().nodes.includes(node);
+  const isInUse = isControlPlaneHost || hasReported(nodeObject);
   const unusedState = nodeObject === undefined ? "no node" : "prepared";
   const state = isInUse ? "in use" : unusedState;
   // During a CA rotation, the root CA bundle holds both the old and the new certificate.

@@ -10,7 +10,7 @@ export type OwnerLookup =
   | { readonly kind: "absent" }
   /** A cluster-scoped object cannot have a namespaced owner. */
   | { readonly kind: "invalid" }
-  /** The caller must get the owner from the API server. */
+  /** The owner may exist. The caller must ask the API server for it, using this resource and namespace. */
   | { readonly kind: "ask"; readonly resource: Discovered; readonly namespace: string };
 
 const groupKindKey = (group: string, kind: string): string => `${group}/${kind}`;
@@ -27,6 +27,7 @@ export class OwnerKinds {
    */
   readonly #versions = new Map<string, readonly string[]>();
 
+  /** Replaces the list of resources that the API server serves with the latest result of discovery. */
   set(resources: readonly Discovered[]): void {
     const allSpellings = resources.flatMap((resource) =>
       spellingsOf(resource.kind).map((kind) => [groupKindKey(resource.group, kind), resource] as const),

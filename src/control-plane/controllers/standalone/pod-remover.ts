@@ -8,8 +8,10 @@ import { ignoreNotFoundError } from "../shared/gone.js";
  */
 export const podRemoverController: ControllerDefinition = {
   name: "namespace-pod-remover",
+  // The service account in kube-system that the controller acts as.
   account: "namespace-controller",
   workers: 5,
+  // The caches that must be synced before the controller starts.
   reads: [RESOURCES.namespaces],
   create: ({ client, informers }) => {
     const terminatingNamespaces: Watch = {

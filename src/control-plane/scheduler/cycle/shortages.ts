@@ -15,7 +15,7 @@ export interface Shortage {
   readonly free: string;
   readonly missing: string;
   readonly allocatable: string;
-  /** How much of the request is free, from 0 to 1. */
+  /** The free amount divided by the requested amount, from 0 to 1. */
   readonly share: number;
   /** True if the request would not fit even on the empty node. */
   readonly exceedsNode: boolean;
@@ -32,6 +32,7 @@ export function computeShortages(pod: PodInfo, node: NodeInfo, reasons: readonly
     if (!reason.startsWith(INSUFFICIENT)) return [];
     const resource = reason.slice(INSUFFICIENT.length);
     const amountIn = (amounts: Amounts): number => getResourceAmount(amounts, resource);
+    // `requests.actual` excludes the defaults that scoring substitutes for missing requests.
     return [describeShortage(reason, resource, [amountIn(pod.requests.actual), amountIn(node.requested), amountIn(node.allocatable)])];
   });
 }

@@ -22,6 +22,7 @@ import { availableFaults, type FormValues } from "./offers.js";
 // applies to: Kubernetes ("api") or etcd ("store").
 
 const DELAYS_MS = [100, 500, 1_000, 3_000, 10_000, 30_000, 120_000];
+/** The choices for how long a fault lasts (`forMs`). With 0, it lasts until the user removes (heals) it. */
 const DURATIONS_MS = [0, 5_000, 10_000, 30_000, 60_000, 600_000];
 const ADMIN_USER = "kubernetes-admin";
 const ALL_APIS: readonly Side[] = ["api", "store"];
@@ -34,8 +35,8 @@ export function FaultForm({ client }: { readonly client: ClientView }) {
   const updateValues = (changes: Partial<FormValues>): void => setValues({ ...values, ...changes });
   const watchedResources = new Set(client.watches.filter(({ side }) => side === values.side).map(({ resource }) => resource));
   return (
-    <section class="aim" aria-label="Aim a fault">
-      <h2>Aim a fault at {client.user}</h2>
+    <section class="aim" aria-label="Inject a fault">
+      <h2>Inject a fault into the requests of {client.user}</h2>
       {client.user === ADMIN_USER && (
         <p class="warn">
           The dashboard and simulated nodes also run as this user, so its faults affect them. Give your program its own user.
@@ -107,9 +108,10 @@ const DurationSelect = ({ label, optionsMs, value, onChange }: DurationSelectPro
 function FaultButton({ fault }: { readonly fault: ClientFault }) {
   const { kind, side, user, target, delayMs } = fault;
   const [isOpen, setOpen] = useState(false);
+  // The action "set" activates the fault. `hits` counts the open watches that it affected immediately.
   const inject = (): void =>
     void sendFaultCommand({ act: "set", fault }).then(
-      ({ hits = 0 }) => showNotice(`${user}: ${formatFault(fault)} ${hits > 0 ? "has hit its open watches" : "is set"}`),
+      ({ hits = 0 }) => showNotice(`${user}: ${formatFault(fault)} ${hits > 0 ? "was applied to the client's open watches" : "is set"}`),
       (error: Error) => showNotice(error.message, "bad"),
     );
   // A fault that kills the client's process cannot be injected from the browser, so its button reveals a command instead.

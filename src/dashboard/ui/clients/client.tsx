@@ -7,7 +7,9 @@ import { sendFaultCommand } from "../parts/orders.js";
 import { age, count, pluralize } from "../parts/text.js";
 
 // The dashboard's detail view of one client, which is identified by its user name. `frame` is the server's latest update.
+// Its numbers cover the time since the masters (the control-plane processes) began to monitor their clients.
 
+/** A `Side` identifies one of the two APIs that a client can call: the Kubernetes API, or the store's etcd API. */
 export const API_NAMES: Readonly<Record<Side, string>> = { api: "Kubernetes API", store: "store" };
 const VISIBLE_WATCHES_MAX = 100;
 
@@ -35,7 +37,7 @@ export function Client({ client, frame, mayHealFaults }: ClientProps) {
       <header>
         <h2>{user}</h2>
         <p class="faint">
-          {apis.length === 0 ? "not seen since counting began" : apis.map((side) => API_NAMES[side]).join(" and ")}
+          {apis.length === 0 ? "not seen since monitoring began" : apis.map((side) => API_NAMES[side]).join(" and ")}
           {lastSeenMs !== undefined && `, last active ${age(frame.atMs - lastSeenMs)} ago`}
         </p>
       </header>
@@ -86,8 +88,8 @@ function ActiveFault({ fault, mayHeal }: { readonly fault: FaultView; readonly m
 }
 
 /**
- * Lists the client's incorrect uses of the API, such as overwriting a change that it never saw. `frame.unknown` lists
- * the servers that did not report.
+ * Lists the client's violations of the "rules of conduct" (docs/faults.md). These are incorrect uses of the API, such as overwriting a
+ * change that the client never saw. `frame.unknown` lists the masters that did not report.
  */
 function Violations({ client: { conduct: violations }, frame }: Omit<ClientProps, "mayHealFaults">) {
   return (
@@ -96,7 +98,7 @@ function Violations({ client: { conduct: violations }, frame }: Omit<ClientProps
       {frame.unknown.length > 0 ? (
         <p class="warn">Unknown: {frame.unknown.join(", ")} did not report.</p>
       ) : (
-        violations.length === 0 && <p class="good">No rule was broken since counting began.</p>
+        violations.length === 0 && <p class="good">No rule was broken since monitoring began.</p>
       )}
       <ul class="rows" aria-label="Conduct">
         {violations.map(({ rule, resource, text, count: times, atMs }) => (
@@ -115,6 +117,10 @@ function Violations({ client: { conduct: violations }, frame }: Omit<ClientProps
   );
 }
 
+/**
+ * Lists the client's open watches. `heldEvents` counts the events that an injected fault is holding back, and `lagMs` is the age of the
+ * oldest of them. `selection` holds the namespace and selectors of a Kubernetes watch, or the event filters of a store watch.
+ */
 function Watches({ watches }: Pick<ClientView, "watches">) {
   const visibleWatches = [...watches]
     .sort((a, b) => a.resource.localeCompare(b.resource) || b.openMs - a.openMs)
@@ -129,7 +135,7 @@ function Watches({ watches }: Pick<ClientView, "watches">) {
             <tr>
               <th>Resource or keys</th>
               <th class="number">Lag</th>
-              <th class="number">Events held</th>
+              <th class="number">Events held back</th>
               <th>Selection</th>
               <th>Master</th>
               <th class="number">Age</th>

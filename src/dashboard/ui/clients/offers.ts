@@ -18,7 +18,7 @@ export interface FormValues {
   /** An empty target means all resources or keys. */
   readonly target: string;
   readonly delayMs: number;
-  /** The fault lasts this long, or until it is healed if this is 0. */
+  /** The duration of the fault. If it is 0, the fault lasts until the user removes it. */
   readonly forMs: number;
 }
 

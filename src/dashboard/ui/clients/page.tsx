@@ -24,11 +24,11 @@ const emptyClientView = (user: string): ClientView => ({
 });
 
 /**
- * The dashboard's Clients page. It lists the programs that use the cluster, and lets the user inject faults into their
- * requests. A client's `conduct` lists its incorrect uses of the API. The masters (control-plane processes) track clients
- * only while this page is open, and `unknown` names the masters that did not report.
+ * The dashboard's Clients page. It lists the programs that use the cluster, and lets the user inject faults into their requests.
+ * The masters (control-plane processes) track clients only while this page is open.
  */
 export function Page() {
+  // The server pushes updates ("frames") to the page. `unknown` in an update names the masters that did not report.
   const { frame: update, why: errorMessage } = useFrame("clients");
   const permissions = useRights({ injectFaults: { verb: "post", path: CLIENT_FAULTS_PATH } });
   const user = query.value.get("user") ?? "";
@@ -45,7 +45,7 @@ export function Page() {
       <header>
         <h1>Clients</h1>
         <p class="faint">
-          {update.sinceMs === undefined ? "Not counted yet" : `Counted for ${age(update.atMs - update.sinceMs)}`}
+          {update.sinceMs === undefined ? "Requests are not counted yet" : `Requests counted for ${age(update.atMs - update.sinceMs)}`}
           {update.watchesLeftOut > 0 && `; ${update.watchesLeftOut} more watches are not shown`}
         </p>
       </header>
@@ -60,7 +60,7 @@ export function Page() {
         {client && maySetFaults && <FaultForm key={user} client={client} />}
         {client && !maySetFaults && (
           <p class="faint">
-            {update.isReplay ? "Faults cannot be injected during a replay." : "Only a user who may kill masters can set faults."}
+            {update.isReplay ? "Faults cannot be injected during a replay." : "Injecting faults requires permission to kill masters."}
           </p>
         )}
       </div>
@@ -68,6 +68,7 @@ export function Page() {
   );
 }
 
+/** Lists the clients by user name. A client's `conduct` lists its incorrect uses of the API. */
 function Users({ frame: update, selectedUser }: { readonly frame: ClientsFrame; readonly selectedUser: string }) {
   return (
     <section class="users" aria-label="Users">
@@ -105,8 +106,8 @@ function Users({ frame: update, selectedUser }: { readonly frame: ClientsFrame; 
 const NoClients = () => (
   <section aria-label="No clients">
     <h2>No client yet</h2>
-    <p>A program appears here as soon as it watches, reads or writes. Clients are told apart by their user, so give yours a name:</p>
+    <p>A program appears here as soon as it watches, reads or writes. Clients are identified by user name, so give your program its own:</p>
     <Command text="kubectl --as my-app --as-group system:masters get pods --watch" />
-    <p class="faint">A service account's token has a name too. Clients of the store without credentials are system:anonymous.</p>
+    <p class="faint">A service account also counts as a user. etcd clients without credentials appear as system:anonymous.</p>
   </section>
 );

@@ -1,7 +1,8 @@
 import type { MemberFrame, QuorumFrame } from "../../server/feed/index.js";
 
-// Formats the state of the masters (control-plane processes, each with one store member) for the dashboard. The input
-// is the server's latest status update.
+// Formats the state of the masters (control-plane processes, each with one store member) for the dashboard. The input is the
+// latest status update ("frame") from the dashboard's server. A master is remote (`isElsewhere`) if it runs on another machine
+// than that server.
 
 /** Returns a master's state in one word, as `trimast status` shows it. */
 export function getDisplayState({ state, isElsewhere: isRemote, now: liveStatus }: MemberFrame): string {

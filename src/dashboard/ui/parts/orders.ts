@@ -16,11 +16,11 @@ function rethrowWithExplanation(error: Error): never {
  * Sends a command for a master or node. `peer` is the other master if the action cuts a link between two. "resume" is
  * retried on timeout, because the browser may have connected to the paused master itself.
  */
-export async function sendCommand(path: `${"masters" | "nodes"}/${string}`, act: Act, peer?: string): Promise<void> {
-  const request = { method: "POST", body: JSON.stringify({ act, peer }) } as const;
+export async function sendCommand(path: `${"masters" | "nodes"}/${string}`, action: Act, peer?: string): Promise<void> {
+  const request = { method: "POST", body: JSON.stringify({ act: action, peer }) } as const;
   for (let retriesLeft = RESUME_RETRIES_MAX; ; retriesLeft--) {
     try {
-      const options = act === "resume" ? { ...request, signal: AbortSignal.timeout(RESUME_TIMEOUT_MS) } : request;
+      const options = action === "resume" ? { ...request, signal: AbortSignal.timeout(RESUME_TIMEOUT_MS) } : request;
       await fetchApi(`/trimast/${path}`, options);
       return;
     } catch (error) {
@@ -29,7 +29,7 @@ export async function sendCommand(path: `${"masters" | "nodes"}/${string}`, act:
   }
 }
 
-/** Sets or ends a fault for a client. `hits` is above zero if a new fault has immediately affected the client's open watches. */
+/** Starts or stops a fault for a client. `hits` is the number of the client's open watches that a new fault has affected immediately. */
 export const sendFaultCommand = (command: FaultCommand): Promise<{ readonly hits?: number }> =>
   fetchJson<{ readonly hits?: number }>(CLIENT_FAULTS_PATH, { method: "POST", body: JSON.stringify(command) }).catch(
     rethrowWithExplanation,

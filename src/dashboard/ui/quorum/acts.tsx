@@ -9,7 +9,9 @@ import { markKill } from "./story.js";
 // The dashboard's card with the buttons that disrupt or restore one master (control-plane process), to show how the
 // quorum reacts.
 
+/** Describes one button. */
 interface Action {
+  /** The command that the button sends to the server, such as "kill". */
   readonly act: Act;
   readonly text: string;
   readonly tooltip: string;
@@ -59,6 +61,7 @@ const BUTTON_CLASSES: Readonly<Partial<Record<Act, string>>> = { kill: "danger",
 
 interface ActionResult {
   readonly text: string;
+  /** The CSS class that colors the text. */
   readonly tone: string;
   /** The action that has succeeded. */
   readonly act?: Act;
@@ -75,7 +78,9 @@ const isOutdated = ({ act }: ActionResult, state: MemberFrame["state"]): boolean
   act !== undefined && state !== "unreachable" && state !== (STATE_AFTER[act] ?? "running");
 
 interface MasterActionsProps {
+  /** The latest status update from the server, which covers all masters. */
   readonly frame: QuorumFrame;
+  /** The status of the selected master. */
   readonly member: MemberFrame;
   /** Keeps this master selected. Otherwise the card follows the leader. */
   readonly pinSelection: () => void;
@@ -123,7 +128,7 @@ export function MasterActions({ frame, member, pinSelection }: MasterActionsProp
       </header>
       {isRemote ? (
         <p>
-          It runs on another machine. <code>trimast status</code> asks it for its state.
+          This master runs on another machine. Run <code>trimast status</code> to see its state.
         </p>
       ) : (
         Object.entries({ ...actionsWhileRunning(peers), ...stoppedActions }).map(([group, actions]) => (

@@ -22,6 +22,7 @@ export function Latency() {
   const container = useRef<HTMLDivElement>(null);
   const width = useWidth(container);
   const nowMs = Date.now();
+  // The signals `samples` and `marks` hold the results of the test writes and the cluster events, oldest first.
   const visibleSamples = samples.value.filter(({ atMs }) => atMs > nowMs - CHART_SPAN_MS);
   const spanMs = SPANS_MS.find((ms) => nowMs - ms <= (visibleSamples[0]?.atMs ?? nowMs)) ?? CHART_SPAN_MS;
   const right = Math.max(MARGIN.left, width - MARGIN.right);
@@ -82,7 +83,7 @@ export function Latency() {
 
 /**
  * Draws one event as a vertical line. The line starts below the label rows, so that it does not cross any text. A short
- * tick next to the label is aligned with it.
+ * tick next to the label is aligned with it. `tone` is the CSS class that sets the color.
  */
 function EventMarker({
   mark: { text, tone },
@@ -93,6 +94,7 @@ function EventMarker({
   readonly x: number;
   readonly place: LabelPosition | undefined;
 }) {
+  // `place` is undefined if there is no room for the label. `place.from` is the label's left edge.
   const isLeft = place !== undefined && place.from < x;
   return (
     <g class={`marked ${tone}`} transform={`translate(${x} 0)`}>

@@ -1,8 +1,8 @@
 import { signal } from "@preact/signals";
 import { fetchApi } from "../api.js";
 
-// The write probe behind the dashboard's latency chart. The page keeps sending empty writes through Raft, and records
-// how long each takes.
+// The write probe behind the dashboard's latency chart. The page keeps posting to /trimast/pulse, which commits an empty write through
+// Raft, and records how long each request takes.
 
 export interface LatencySample {
   readonly atMs: number;

@@ -2,8 +2,8 @@ import { signal } from "@preact/signals";
 import type { QuorumFrame } from "../../server/feed/index.js";
 import { getDisplayState, remoteMasterNames } from "../parts/masters.js";
 
-// Derives events, such as a master (control-plane process) going down or a new leader, by comparing consecutive status
-// updates from the server. The dashboard shows them in its timeline, and as marks in the latency chart.
+// Builds the dashboard's timeline of cluster events, such as a master (control-plane process) going down or a new leader. The events
+// are derived by comparing consecutive status updates (`QuorumFrame`) from the server. They also appear as marks in the latency chart.
 
 export interface TimelineEvent {
   readonly atMs: number;
@@ -50,7 +50,7 @@ export const marks = signal<readonly Mark[]>([]);
 const MERGE_WINDOW_MS = 5_000;
 
 function addMark(text: string, tone: Mark["tone"], atMs: number): void {
-  // A text about a master begins with its name.
+  // If the mark concerns a master, its text begins with the master's name, as in "m1 down".
   const name = text.split(" ")[0];
   const last = marks.value.findLast((mark) => mark.text.startsWith(`${name} `));
   const isRecent = last !== undefined && Math.abs(atMs - last.atMs) < MERGE_WINDOW_MS;

@@ -29,7 +29,7 @@ export function Timeline({ loadedHistory, visibleChanges, selectedRevision, onSe
       <Histogram loadedHistory={loadedHistory} visibleChanges={visibleChanges} selectedRevision={selectedRevision} />
       <input
         type="range"
-        aria-label="Moment"
+        aria-label="Revision"
         min={oldest}
         max={newest}
         value={selectedRevision}
@@ -49,7 +49,7 @@ export function Timeline({ loadedHistory, visibleChanges, selectedRevision, onSe
         )}
         {isFullyLoaded && !isNow && (
           <>
-            <b>{atMs > 0 ? new Date(atMs).toLocaleTimeString() : "Before"}</b>, revision {count(selectedRevision)}{" "}
+            <b>{atMs > 0 ? new Date(atMs).toLocaleTimeString() : "Unknown time"}</b>, revision {count(selectedRevision)}{" "}
             <button type="button" onClick={() => onSelect(undefined)}>
               Back to now
             </button>
@@ -78,7 +78,7 @@ function Histogram({ loadedHistory: { changes }, visibleChanges, selectedRevisio
   return (
     <figure>
       <figcaption>
-        Changes over time, up to {count(maxCount)} in {barMs / 1_000} s
+        Changes over time. Each bar covers {barMs / 1_000} s, and the tallest represents {count(maxCount)}.
       </figcaption>
       <svg viewBox={`0 0 ${bars.length} ${CHART_HEIGHT}`} preserveAspectRatio="none" aria-hidden="true">
         {bars.map(({ changeCount, isPast }, i) => {

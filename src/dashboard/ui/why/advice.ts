@@ -4,7 +4,7 @@
 export interface Shortage {
   readonly reason: string;
   readonly resource: string;
-  /** The pod's request. This and the next three fields are formatted quantities. */
+  /** The amount that the pod requests. Like `free`, `missing` and `allocatable`, it is a formatted quantity such as "500m". */
   readonly asked: string;
   readonly free: string;
   readonly missing: string;
@@ -13,6 +13,7 @@ export interface Shortage {
   readonly share: number;
   /** True if the request would not fit even on the empty node. */
   readonly exceedsNode: boolean;
+  /** A summary such as "asks for 500m, has 200m free of 4". */
   readonly text: string;
 }
 
@@ -22,7 +23,7 @@ export interface PluginRejection {
   readonly reasons: readonly string[];
   readonly shortages?: readonly Shortage[];
 }
-/** The scheduler's verdict on one node: the filter plugins that rejected it, and its scores with their total. */
+/** The scheduler's result for one node: the filter plugins that rejected it (`refusals`), and its scores with their total. */
 export interface NodeResult {
   readonly node: string;
   readonly refusals: readonly PluginRejection[];
@@ -61,6 +62,7 @@ export const listRemedies = (rejections: readonly PluginRejection[], node: strin
 /** Returns the node with the fewest rejection reasons and, among those, the smallest shortage. */
 export function closestFittingNode(nodes: readonly NodeResult[]): NodeResult | undefined {
   const countReasons = ({ refusals: rejections }: NodeResult): number => rejections.flatMap(({ reasons }) => reasons).length;
+  // Each shortage adds the fraction of the request that is missing, plus 1 if deleting other pods could not make enough room.
   const shortageScore = ({ refusals: rejections }: NodeResult): number =>
     rejections
       .flatMap(({ shortages = [] }) => shortages)

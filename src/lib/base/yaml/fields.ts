@@ -12,8 +12,8 @@ export interface YamlFile {
 }
 
 /**
- * Creates an error at the node's position. If its value contains a character that only looks like YAML syntax, the
- * message points that out.
+ * Creates an error at the node's position. If its value contains a Unicode character that only looks like YAML syntax, a
+ * hint of the form "(it has CHARACTER, U+XXXX: FIX)" is appended to the message, where "it" is the value.
  */
 export function errorAt(file: YamlFile, node: unknown, message: string): Error {
   const values = (isSeq(node) ? node.items : [node]).filter(isScalar).map(({ value }) => String(value));
@@ -33,7 +33,7 @@ export function expectKeys(file: YamlFile, map: YAMLMap, allowedKeys: readonly s
     const name = isScalar(key) ? String(key.value) : "";
     if (allowedKeys.includes(name)) continue;
     const suggestion = nearest(name, allowedKeys);
-    const hint = suggestion === undefined ? `known are ${allowedKeys.join(", ") || "none"}` : `did you mean \`${suggestion}\`?`;
+    const hint = suggestion === undefined ? `known keys: ${allowedKeys.join(", ") || "none"}` : `did you mean \`${suggestion}\`?`;
     throw errorAt(file, key, `unknown key \`${name}\`: ${hint}`);
   }
 }

@@ -23,8 +23,10 @@ export const YAML_NESTING_MAX = 500;
  * about 200 bytes for each, and composes the document without a pause.
  */
 export const YAML_TOKENS_MAX = 600_000;
-const STEP_TOKENS = 1_000;
+/** The parsing generator yields after this many tokens. */
+const TOKENS_PER_YIELD = 1_000;
 
+/** Describes why the input was rejected. Its `kind` distinguishes it from a successful result. */
 export interface YamlReadError {
   readonly kind: "fault";
   /** The YAML library's error code, or TOO_DEEP or TOO_LONG. */
@@ -39,7 +41,7 @@ interface YamlOptions
   extends Pick<ParseOptions, "uniqueKeys">,
     Pick<DocumentOptions, "version" | "logLevel">,
     Pick<SchemaOptions, "schema"> {
-  /** How to treat documents after the first. Default: "refused". */
+  /** Says whether further documents after the first are ignored or cause an error. The default is an error ("refused"). */
   readonly further?: "ignored" | "refused";
   /** If set, a CR without LF does not end a line, for compatibility with Trimast 0.3.0 and earlier. */
   readonly keepsLoneCr?: boolean;
@@ -98,7 +100,7 @@ function* parseTokens(text: string, documentsMax: number): Steps<Tokens | YamlRe
       return createError(lines, tooDeepNode.offset, "TOO_DEEP", `lists and maps are nested deeper than ${YAML_NESTING_MAX} levels`);
     count++;
     if (count > YAML_TOKENS_MAX) return createError(lines, parser.offset, "TOO_LONG", `the text has more than ${YAML_TOKENS_MAX} tokens`);
-    if (count % STEP_TOKENS === 0) yield;
+    if (count % TOKENS_PER_YIELD === 0) yield;
   }
   if (documents <= documentsMax) tokens.push(...parser.end());
   return { kind: "tokens", tokens, lines, text };

@@ -7,8 +7,8 @@ import { admitByProof } from "./user-proof.js";
 
 interface PeerPortOptions {
   /**
-   * Checks that a connection comes from the same OS user, and resolves with the reason if it does not. It is skipped
-   * for a client that proves this with the user's key (user-proof.ts). If undefined, all connections are served.
+   * Checks that a connection comes from the same OS user as this process. It resolves with undefined to accept the connection, or
+   * with the reason for rejecting it. If this option is undefined, all connections are served.
    */
   readonly admit: AdmitSocket | undefined;
   readonly serve: (socket: Socket) => void;
@@ -43,7 +43,7 @@ async function listen(endpoint: Endpoint, options: PeerPortOptions): Promise<Pee
         rejectionReason === undefined && !socket.destroyed ? options.serve(socket) : socket.destroy(),
       );
   });
-  // Limit the connections that unknown clients can open. Above the limit new ones are closed, and idle ones time out.
+  // Limit the connections that unknown clients can open. Node closes new connections above the limit.
   server.maxConnections = PEER_CONNECTIONS_MAX;
   await new Promise<void>((resolve, reject) => {
     server.once("error", reject);
@@ -52,7 +52,9 @@ async function listen(endpoint: Endpoint, options: PeerPortOptions): Promise<Pee
       resolve();
     });
   });
-  // This must follow `listen`, because only proofs that were made after the port was bound may be accepted.
+  // As a faster alternative to `admit`, a client may send a proof: a timestamp that is signed with a secret key of the OS user
+  // (see user-proof.ts). This line must follow `listen`, because it rejects proofs from before this moment. A previous owner of
+  // the port could have recorded those.
   if (admit !== undefined) admit = admitByProof(admit);
   return {
     close: async () => {

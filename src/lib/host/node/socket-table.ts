@@ -7,11 +7,21 @@ import { type Ip, parseIp, unmappedBytes } from "../../base/ip/index.js";
 import { TABLE_PIECE_BYTES, TABLE_READ_BYTES } from "./limits.js";
 
 const TABLES = ["/proc/net/tcp", "/proc/net/tcp6"] as const;
+/** Columns: number, the socket's own address, its peer's, state, queues, timer, retransmits, user, timeout, inode. */
+const [CLIENT_COLUMN, SERVER_COLUMN, USER_COLUMN, INODE_COLUMN] = [1, 2, 7, 9];
+/** The inode of a socket that its program has closed. Such a row shows UID 0 regardless of its former owner, so it must be ignored. */
+const CLOSED_INODE = "0";
+const WORD_BYTES = 4;
+/** The first 12 bytes of an IPv4-mapped IPv6 address (::ffff:a.b.c.d). */
+const MAPPED_PREFIX = [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff] as const;
 
 /** Yields a socket table in chunks of whole rows. */
 export type ReadTable = (path: string) => AsyncIterable<string>;
 
-/** Uses `readv`, which fetches thousands of rows in one call. With `readFile`, every 4 KiB page would take one event loop iteration. */
+/**
+ * Reads a socket table. The kernel returns at most one 4 KiB page per buffer, so this uses `readv` with many small buffers,
+ * which fetches thousands of rows in one call. With `readFile`, every page would take one event loop iteration.
+ */
 export async function* readSocketTable(path: string): AsyncIterable<string> {
   const buffer = Buffer.allocUnsafeSlow(TABLE_READ_BYTES);
   const sliceAt = (_: unknown, i: number): Buffer => buffer.subarray(i * TABLE_PIECE_BYTES, (i + 1) * TABLE_PIECE_BYTES);
@@ -65,11 +75,6 @@ export async function* findClients(connections: readonly AddressPairs[], read: R
   }
 }
 
-/** Columns: number, the socket's own address, its peer's, state, queues, timer, retransmits, user, timeout, inode. */
-const [CLIENT_COLUMN, SERVER_COLUMN, USER_COLUMN, INODE_COLUMN] = [1, 2, 7, 9];
-/** The inode of a socket that its program has closed. Such a row shows UID 0 regardless of its former owner, so it must be ignored. */
-const CLOSED_INODE = "0";
-
 /** Returns the columns of each row that contains this address. Other rows are not parsed. */
 function findRowsWithAddress(rows: string, server: string): readonly (readonly string[])[] {
   const matchingRows: string[][] = [];
@@ -97,8 +102,6 @@ export function toAddressPairs({ remoteAddress = "", remotePort = 0, localAddres
 }
 /** The tables omit IPv6 zones, such as %eth0 in fe80::1%eth0. */
 const parseIpWithoutZone = (address: string): Ip | undefined => parseIp(address.split("%", 1)[0] ?? "");
-const WORD_BYTES = 4;
-const MAPPED_PREFIX = [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff] as const;
 const isLittleEndian = endianness() === "LE";
 const hexWord = (bytes: readonly number[]): string =>
   (isLittleEndian ? [...bytes].reverse() : bytes)

@@ -58,8 +58,9 @@ function hasProof(socket: Socket, firstChunk: Buffer, boundNs: bigint): boolean 
 }
 
 /**
- * Accepts a connection that has a valid proof, and otherwise falls back to `admit`. Call it after the port is bound. No
- * data is consumed.
+ * Returns a check that accepts a connection with a valid proof, and otherwise falls back to `admit`, which looks up the
+ * socket's owner. Both checks resolve to undefined to accept the connection, or to the reason for rejecting it. The check
+ * consumes no data from the socket. This function must be called after the port is bound.
  */
 export function admitByProof(admit: AdmitSocket): AdmitSocket {
   const boundNs = process.hrtime.bigint();

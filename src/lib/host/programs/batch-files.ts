@@ -40,7 +40,8 @@ const EMPTY_EXPANSION = "%cd:~,%";
 /** Unlike caret escapes, this quoting also survives the second parse in a batch file that forwards `%*`. */
 function quote(argument: string): string {
   if (SAFE_ARGUMENT.test(argument) && !argument.endsWith("\\")) return argument;
-  // Backslashes before a quote must be doubled, and a doubled quote keeps cmd.exe inside the string.
+  // Backslashes before a quote must be doubled. That includes those at the end of the argument, which precede the closing
+  // quote. A quote is escaped by doubling it, which keeps cmd.exe inside the string.
   const escaped = argument.replace(/\\+/g, (backslashes, offset: number) =>
     (argument[offset + backslashes.length] ?? '"') === '"' ? backslashes + backslashes : backslashes,
   );

@@ -4,7 +4,7 @@ import { join } from "node:path";
 
 // Rewrites stack traces of the bundled package so that they show the original TypeScript files and lines.
 
-/** Matches a bundle's file name, line and column at the end of a stack frame. The folder before it is removed separately. */
+/** Matches the text that directly follows the folder in a stack frame: a bundle's file name, line and column ("cli-AB12CD34.js:7:42"). */
 const BUNDLE_POSITION = /([\w-]{1,100}-[0-9A-Z]{8}\.js):(\d{1,7}):(\d{1,5})/y;
 
 /** A decoded source map takes megabytes, so it is held weakly and may be garbage-collected between errors. */

@@ -5,35 +5,46 @@ import { clearLastParser, ParserSlots } from "./http1-parser.js";
 import { COUNTED_BYTES_MIN, ITEM_OVERHEAD_BYTES, PARSER_BYTES_MAX, REQUEST_OVERHEAD_BYTES, TRAILER_BYTES_MAX } from "./limits.js";
 import { type ConnectionMemoryBudget, type MemoryAccount, UNCOUNTED } from "./memory.js";
 
-// Charges the memory of each HTTP/1.1 connection to the budget that all connections share, so that slow or hostile
-// clients cannot exhaust the server's memory. As in Node, a request's head is its request line and headers.
+// Charges the memory of each HTTP/1.1 connection to the budget that all connections share, so that slow or hostile clients cannot
+// exhaust the server's memory. As in Node, a request's "head" is its request line and headers.
+//
+// Node's HTTP parser needs special care. It can keep a copy of a head after the request has ended, and even after the connection
+// has closed, because parsers are pooled. `ParserSlots` estimates the size of these copies, and `clearLastReleasedParser` frees
+// them in the parser that Node has just returned to the pool.
 
 /** The parser is cleared only if the client sent at least this much. Less input cannot leave much memory in it. */
 const CLEAR_PARSER_BYTES_MIN = 1024;
 
-/** Tracks the memory of an HTTP/1.1 connection: request heads, bodies that are being read or not sent yet, and its socket's write buffer. */
+/**
+ * Tracks the memory of one HTTP/1.1 connection: request heads, request bodies that are being read, response bodies that have not
+ * been sent yet, and the socket's write buffer.
+ */
 class Http1MemoryAccount implements MemoryAccount {
-  readonly memory: ConnectionMemoryBudget;
+  readonly budget: ConnectionMemoryBudget;
   readonly #socket: Socket;
-  readonly #slots = new ParserSlots();
+  readonly #parserMemory = new ParserSlots();
+  /** The value of `heldBytes` that the budget has last recorded. It is `UNCOUNTED` while the account is not registered there. */
   lastReportedBytes = UNCOUNTED;
   /** The protocol (such as WebSocket) that took over after an upgrade. Its buffers are charged too. */
   upgraded: { readonly heldBytes: number } | undefined;
-  #requestBytes = 0;
-  #upgradeBytes = 0;
+  /** The memory of the open requests, except for bodies: their heads, and state such as watchers. */
+  #openRequestBytes = 0;
+  /** The memory of the head of an upgrade request, which is kept until the connection closes. */
+  #upgradeHeadBytes = 0;
   #bodyBytes = 0;
-  /** The bytes of an incomplete request head or of possible trailers: all input since the last head, except bodies of a known length. */
+  /** The received bytes that may belong to an incomplete head, or to the trailers of a chunked request. */
   #partialHeadBytes = 0;
   #lastChunkBytes = 0;
   /** The last request whose head was complete, until it has ended. */
   #request: IncomingMessage | undefined;
 
-  constructor(socket: Socket, memory: ConnectionMemoryBudget) {
+  constructor(socket: Socket, budget: ConnectionMemoryBudget) {
     this.#socket = socket;
-    this.memory = memory;
+    this.budget = budget;
   }
+  /** The part of `heldBytes` that is not freed when the client reads its responses. */
   get requestStateBytes(): number {
-    return this.#requestBytes + this.#upgradeBytes + this.#partialHeadBytes;
+    return this.#openRequestBytes + this.#upgradeHeadBytes + this.#partialHeadBytes;
   }
   /**
    * The connection's total memory. The socket's write buffer is mostly part of a body that is already counted, so only
@@ -46,12 +57,18 @@ class Http1MemoryAccount implements MemoryAccount {
   get sentBytes(): number {
     return this.#socket.bytesWritten;
   }
+  /** Counts a chunk of data from the socket, before Node parses it. */
   readonly countChunk = ({ length }: Buffer): void => {
     const request = this.#request;
-    if (request?.complete !== false) this.#partialHeadBytes += length;
-    else if (isChunked(request)) this.#partialHeadBytes = Math.min(this.#partialHeadBytes + length, TRAILER_BYTES_MAX);
+    const isBetweenRequests = request?.complete !== false;
+    if (isBetweenRequests) {
+      this.#partialHeadBytes += length;
+    } else if (isChunked(request)) {
+      // Trailers cannot be distinguished from a chunked body here, so count all data as trailers, up to their maximum size.
+      this.#partialHeadBytes = Math.min(this.#partialHeadBytes + length, TRAILER_BYTES_MAX);
+    }
     this.#lastChunkBytes = length;
-    if (this.#partialHeadBytes >= COUNTED_BYTES_MIN) this.memory.updateUsage(this);
+    if (this.#partialHeadBytes >= COUNTED_BYTES_MIN) this.budget.updateUsage(this);
   };
   readonly clearParser = (): void => {
     if (this.#socket.bytesRead >= CLEAR_PARSER_BYTES_MIN) clearLastParser();
@@ -61,12 +78,14 @@ class Http1MemoryAccount implements MemoryAccount {
     const bytes = this.#finishHead(request);
     this.#request = request;
     this.chargeRequestState(bytes);
-    // The parser's memory stays charged until the connection is closed.
-    if (this.#slots.bytes > PARSER_BYTES_MAX) {
+    // If the parser retains too much, close the connection after this response, which clears the parser. The request stays
+    // charged until then.
+    if (this.#parserMemory.bytes > PARSER_BYTES_MAX) {
       response.shouldKeepAlive = false;
       return;
     }
     const releaseRequest = (): void => {
+      // The parser may retain trailers too, and `#parserMemory` does not track them. Close the connection to free them.
       if (request.rawTrailers.length > 0) return this.#socket.destroySoon();
       if (this.#request === request && isChunked(request)) this.#partialHeadBytes = 0;
       if (this.#request === request) this.#request = undefined;
@@ -76,25 +95,26 @@ class Http1MemoryAccount implements MemoryAccount {
     response.on("close", () => (request.complete ? releaseRequest() : request.once("end", releaseRequest)));
   }
   beginUpgrade(request: IncomingMessage): void {
-    this.#upgradeBytes = this.#finishHead(request);
-    this.memory.updateUsage(this);
+    this.#upgradeHeadBytes = this.#finishHead(request);
+    this.budget.updateUsage(this);
   }
-  /** Returns the memory to charge for the request. */
+  /** Records that a head is complete, and returns the number of bytes to charge for its request. */
   #finishHead({ url = "", rawHeaders }: IncomingMessage): number {
     let textBytes = url.length;
     for (const text of rawHeaders) textBytes += text.length;
-    // `rawHeaders` can be too small: Node drops excess lines, and answers some requests without an event. So use the received bytes if they
-    // are more, except for the last chunk, which may contain a body.
+    // `rawHeaders` can understate what the parser has stored, because Node drops excess header lines, and answers some requests
+    // itself without emitting an event. Use the number of received bytes if it is greater. Exclude the last chunk from that
+    // number, because it may contain a body.
     const bytes = Math.max(textBytes, this.#partialHeadBytes - this.#lastChunkBytes);
     const lines = rawHeaders.length / 2;
-    this.#slots.recordHead(lines, bytes);
+    this.#parserMemory.recordHead(lines, bytes);
     this.#partialHeadBytes = 0;
     // The head is stored twice: in the parser, and as strings.
     return 2 * bytes + lines * ITEM_OVERHEAD_BYTES + REQUEST_OVERHEAD_BYTES;
   }
   chargeRequestState(bytes: number): void {
-    this.#requestBytes += bytes;
-    this.memory.updateUsage(this);
+    this.#openRequestBytes += bytes;
+    this.budget.updateUsage(this);
   }
   chargeBodyUntilClosed(message: IncomingMessage | ServerResponse, bytes: number): void {
     message.once("close", () => this.#chargeBody(-bytes));
@@ -102,7 +122,7 @@ class Http1MemoryAccount implements MemoryAccount {
   }
   #chargeBody(bytes: number): void {
     this.#bodyBytes += bytes;
-    this.memory.updateUsage(this);
+    this.budget.updateUsage(this);
   }
   disconnect(): void {
     this.#socket.destroy();
@@ -111,13 +131,13 @@ class Http1MemoryAccount implements MemoryAccount {
 const ACCOUNTS = new WeakMap<Duplex, Http1MemoryAccount>();
 const isChunked = ({ headers }: IncomingMessage): boolean => headers["transfer-encoding"] !== undefined;
 
-/** Starts charging the connection to `memory`. The functions below do nothing for sockets that are not registered here. */
-export function trackHttp1Memory(socket: Socket, memory: ConnectionMemoryBudget): void {
+/** Starts charging the connection to `budget`. The functions below do nothing for sockets that are not registered here. */
+export function trackHttp1Memory(socket: Socket, budget: ConnectionMemoryBudget): void {
   if (socket.destroyed) return;
-  const account = new Http1MemoryAccount(socket, memory);
+  const account = new Http1MemoryAccount(socket, budget);
   ACCOUNTS.set(socket, account);
-  memory.add(account);
-  socket.on("close", () => memory.unregister(account));
+  budget.add(account);
+  socket.on("close", () => budget.unregister(account));
 }
 
 /** Tracks the memory of request heads, from their first byte until nothing refers to them. Call it after adding the server's listeners. */
@@ -147,13 +167,16 @@ export function trackUpgradedMemory(socket: Duplex, protocol: { readonly heldByt
 /** Adjusts the memory that is charged for a request's state other than buffers, such as watchers. `bytes` may be negative. */
 export const chargeConnectionMemory = (socket: Duplex, bytes: number): void => ACCOUNTS.get(socket)?.chargeRequestState(bytes);
 
-/** Call it when a write has returned false, or the buffers of an upgraded connection have grown. */
+/**
+ * Updates the connection's usage in the budget. Call it when a write has returned false, or an upgraded connection's buffers have
+ * grown.
+ */
 export function reportBufferedBytes(socket: Duplex): void {
   const account = ACCOUNTS.get(socket);
-  account?.memory.updateUsage(account);
+  account?.budget.updateUsage(account);
 }
 
-/** Counts bytes until the response has been sent. */
+/** Charges `bytes` of a response's body to its connection until the response has been sent. */
 export function chargeUntilSent(response: ServerResponse, bytes: number): void {
   if (bytes >= COUNTED_BYTES_MIN) ACCOUNTS.get(response.req.socket)?.chargeBodyUntilClosed(response, bytes);
 }
@@ -168,7 +191,7 @@ export function whenMemoryForBody(response: ServerResponse, bytesMax: number, re
   const bytes = isLengthUnknown ? bytesMax : Math.min(Number(request.headers["content-length"] ?? request.readableLength), bytesMax);
   const account = bytes < COUNTED_BYTES_MIN ? undefined : ACCOUNTS.get(request.socket);
   if (account === undefined) return read();
-  account.memory.whenMemoryAvailable(bytes, () => {
+  account.budget.whenMemoryAvailable(bytes, () => {
     // A chunked body is charged at the maximum size only while it arrives: most are small, and a watch's response lasts for hours.
     if (!response.writableEnded) account.chargeBodyUntilClosed(isLengthUnknown ? request : response, bytes);
     read();

@@ -16,23 +16,30 @@ export const LATE_PERIODS_MAX = 2;
 export const FLUSH_THRESHOLD_BYTES = 4 * 1024;
 /** The number of file descriptors that are reserved for the WAL, the database and peer connections. etcd reserves the same number. */
 export const DESCRIPTORS_RESERVED = 150;
-/** A request body is read only when this many times its size is free in the memory budget, or when half of the budget is free. */
+/** A request body is read only when the memory budget has room for this multiple of its size, or is at least half free. */
 export const UPLOAD_HEADROOM_FACTOR = 64;
-/** How often waiting uploads are checked, and how long until one starts anyway. The connection that uses the most memory may then be closed. */
+/** How often uploads and responses that wait for memory check whether enough is free. */
 export const MEMORY_POLL_MS = 50;
+/** After waiting this long for memory, an upload starts anyway. The connection that uses the most memory may then be closed. */
 export const MEMORY_WAIT_MS_MAX = 10_000;
-/** Large responses are produced only while the thread's connections use less than this share of the limit, and only this many at a time. */
+/** Large responses are produced only while the thread's connections use less than this fraction of the memory limit. */
 export const RESPONSES_SHARE = 1 / 4;
+/** At most this many large responses are produced at a time. */
 export const RESPONSES_RUNNING_MAX = 2;
-/** While large responses wait for memory, a connection that uses this much and makes no progress for this long is closed. */
+/** While large responses wait for memory, a connection that uses at least this much memory is closed if it stalls. */
 export const STALLED_BYTES_MIN = 1024 * 1024;
+/** A connection counts as stalled after this long without progress. */
 export const STALLED_MS_MAX = 5_000;
 /** Smaller HTTP/1.1 bodies are not counted, because they are no larger than a connection's own buffers. */
 export const COUNTED_BYTES_MIN = 16 * 1024;
-/** Responses that are produced on demand pause at this many unsent bytes. It must be at least a socket's high-water mark, or no `drain` follows. */
+/**
+ * Responses that are produced on demand pause at this many unsent bytes. The value must be at least a socket's high-water mark,
+ * or no `drain` event follows.
+ */
 export const PAUSE_THRESHOLD_BYTES = 64 * 1024;
-/** The memory that is charged for the objects of an open HTTP/1.1 request, and for each header line or WebSocket message. */
+/** The memory that is charged for the objects of an open HTTP/1.1 request. */
 export const REQUEST_OVERHEAD_BYTES = 4 * 1024;
+/** The memory that is charged for each header line or WebSocket message, in addition to its contents. */
 export const ITEM_OVERHEAD_BYTES = 200;
 /** An HTTP/1.1 connection is closed after a response if Node's parser would keep more than this many bytes of its request headers. */
 export const PARSER_BYTES_MAX = 16 * 1024;

@@ -9,7 +9,10 @@ export interface MemoryAccount {
   readonly requestStateBytes?: number;
   /** The total bytes sent. It shows that a client is reading even if `heldBytes` stays the same. */
   readonly sentBytes?: number;
-  /** The size at the last `updateUsage`, or UNCOUNTED. It is stored here because a map would be written with every request. */
+  /**
+   * The value of `heldBytes` that the budget last counted, or UNCOUNTED. It is kept here rather than in a map in the budget, to avoid a
+   * map update for every request.
+   */
   lastReportedBytes: number;
   /** Closes the connection with a reason that the client can read. */
   disconnect(): void;
@@ -47,7 +50,7 @@ export class ConnectionMemoryBudget {
     return this.#total;
   }
 
-  /** The total, less the `requestStateBytes` that the last `recount` found. */
+  /** The bytes in buffers: the total, minus the `requestStateBytes` that the last `recount` found. */
   get buffered(): number {
     return this.#total - this.#requestStateTotal;
   }
@@ -117,13 +120,13 @@ export class ConnectionMemoryBudget {
    */
   whenMemoryAvailable(bytes: number, proceed: () => void): void {
     if (this.#hasMemoryFor(bytes)) return proceed();
-    if (this.#waiting.size === 0) setTimeout(this.#admit, MEMORY_POLL_MS).unref();
+    if (this.#waiting.size === 0) setTimeout(this.#pollWaitingRequests, MEMORY_POLL_MS).unref();
     this.#waiting.add({ bytes, proceed, waitedMs: 0 });
   }
   #hasMemoryFor(bytes: number): boolean {
     return this.#processTotal + Math.min(bytes * UPLOAD_HEADROOM_FACTOR, this.#limitBytes / 2) <= this.#limitBytes;
   }
-  readonly #admit = (): void => {
+  readonly #pollWaitingRequests = (): void => {
     this.recount();
     for (const waiting of this.#waiting) {
       waiting.waitedMs += MEMORY_POLL_MS;
@@ -131,7 +134,7 @@ export class ConnectionMemoryBudget {
       this.#waiting.delete(waiting);
       waiting.proceed();
     }
-    if (this.#waiting.size > 0) setTimeout(this.#admit, MEMORY_POLL_MS).unref();
+    if (this.#waiting.size > 0) setTimeout(this.#pollWaitingRequests, MEMORY_POLL_MS).unref();
   };
 
   /** Updates `total`, and returns the account that uses the most memory. */

@@ -11,7 +11,7 @@ export class OpenSockets implements Iterable<Socket> {
   readonly #max: number;
   readonly #all = new Set<Socket>();
   /** Sockets that may not have sent anything yet, oldest first. */
-  readonly #idleSinceAccept = new Set<Socket>();
+  readonly #possiblyIdle = new Set<Socket>();
 
   constructor(max: number) {
     this.#max = max;
@@ -31,7 +31,7 @@ export class OpenSockets implements Iterable<Socket> {
       return false;
     }
     this.#all.add(socket);
-    this.#idleSinceAccept.add(socket);
+    this.#possiblyIdle.add(socket);
     socket.on("close", () => this.#forget(socket));
     return true;
   }
@@ -44,8 +44,8 @@ export class OpenSockets implements Iterable<Socket> {
   }
 
   #closeOldestIdle(): boolean {
-    for (const socket of this.#idleSinceAccept) {
-      this.#idleSinceAccept.delete(socket);
+    for (const socket of this.#possiblyIdle) {
+      this.#possiblyIdle.delete(socket);
       if (socket.bytesRead > 0) continue;
       this.#forget(socket);
       socket.destroy();
@@ -55,7 +55,7 @@ export class OpenSockets implements Iterable<Socket> {
   }
   #forget(socket: Socket): void {
     this.#all.delete(socket);
-    this.#idleSinceAccept.delete(socket);
+    this.#possiblyIdle.delete(socket);
   }
 }
 

@@ -28,13 +28,17 @@ export class ResponseQueue {
     return this.#waiting.length;
   }
 
-  /** Resolves when the response may be produced. Call `leave` once it is charged to its connection, or has failed. */
+  /**
+   * Queues a response, and resolves when the caller may produce it. The caller must then call `leave`, either when the response
+   * is counted in its connection's memory usage, or when producing it has failed.
+   */
   enter(): Promise<void> {
     return new Promise((begin) => {
       this.#waiting.push(begin);
       this.#admit();
     });
   }
+  /** Reports that a response is no longer being produced, so that the next one can start. */
   leave(): void {
     this.#running--;
     this.#admit();
@@ -53,6 +57,7 @@ export class ResponseQueue {
   #mayBegin(): boolean {
     return this.#hasFreeMemory || this.#blockedMs >= MEMORY_WAIT_MS_MAX;
   }
+  /** True while the connections use less than the fraction RESPONSES_SHARE of the memory limit. */
   get #hasFreeMemory(): boolean {
     return this.#memory.buffered < this.#memory.bytesMax * RESPONSES_SHARE;
   }
@@ -74,7 +79,9 @@ export class ResponseQueue {
     const previous = this.#progress;
     this.#progress = new Map();
     for (const account of this.#memory.accounts) {
-      if (account.lastReportedBytes - (account.requestStateBytes ?? 0) < STALLED_BYTES_MIN) continue;
+      // Each account tracks the memory of one connection. Exclude the state of its open requests, which reading would not free.
+      const bufferedBytes = account.lastReportedBytes - (account.requestStateBytes ?? 0);
+      if (bufferedBytes < STALLED_BYTES_MIN) continue;
       const { heldBytes, sentBytes } = account;
       const last = previous.get(account);
       const stalledMs = last?.heldBytes === heldBytes && last.sentBytes === sentBytes ? last.stalledMs + MEMORY_POLL_MS : 0;

@@ -12,11 +12,13 @@ export interface JoinCandidate {
   readonly memberId?: string;
 }
 
-/** The decision on a join request: the machine is already a member, is to be added, or is rejected. */
+/** The decision on a join request. */
 export type JoinDecision =
+  /** The machine is already a member, so the member list does not change. */
   | { readonly kind: "member"; readonly member: Member }
-  /** The members in `replaced` are removed first. */
+  /** The machine is to be added, after the members in `replaced` have been removed. */
   | { readonly kind: "add"; readonly replaced: readonly Member[] }
+  /** The request is rejected. `why` is the error message. */
   | { readonly kind: "refuse"; readonly why: string };
 
 export const hasPeerUrl = (member: Member, peerUrls: readonly string[]): boolean => member.peerUrls.some((url) => peerUrls.includes(url));

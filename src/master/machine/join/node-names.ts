@@ -14,12 +14,12 @@ const fetchBinding = (client: RestClient, node: string) =>
 
 /** Returns whether a machine has joined under this name with a token. Its Node object may not exist. */
 export async function isNameBound(client: RestClient, node: string): Promise<boolean> {
+  // `canBind` is false if the node name would not yield a valid ConfigMap name. Such a name never has a binding.
   return canBind(node) && (await fetchBinding(client, node)).keys.length > 0;
 }
 
 /** Revokes all client certificates of this node, and lets another machine take its name. */
 export async function releaseNodeName(client: RestClient, node: string): Promise<void> {
-  // `canBind` is false if the name would not yield a valid ConfigMap name, so it has no binding.
   if (!canBind(node)) return;
   const initialBinding = await fetchBinding(client, node);
   // The write is retried if its outcome is unknown, for example after a timeout.
@@ -28,6 +28,7 @@ export async function releaseNodeName(client: RestClient, node: string): Promise
     // If the original keys are already revoked, the earlier attempt succeeded. Any key that is bound now belongs to a new
     // machine with this name, and must be kept.
     if (isRetry && wasRemoved && initialBinding.keys.every((key) => revokedKeys.includes(key))) return;
+    // `wasRemoved` records that a machine with this name was removed. From then on, only a bound key is accepted for the name.
     const releasedBinding = toBindingConfigMap(node, {
       keys: [],
       wasRemoved: true,

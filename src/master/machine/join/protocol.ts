@@ -34,6 +34,7 @@ export interface MasterJoinResponse {
   readonly hasReplaced: boolean;
   readonly memberId: string;
   readonly clusterId: string;
+  /** The cluster's masters. */
   readonly masters: readonly ListedMaster[];
   readonly settings: MasterSettings;
   /** The contents of the responding master's settings.yaml. */

@@ -37,17 +37,19 @@ export interface JoinDependencies {
 }
 
 const BOOTSTRAP_USER = "system:bootstrap:";
-const NEW_TOKEN_ADVICE = "trimast token create, on a master";
+const NEW_TOKEN_ADVICE = "run trimast token create on a master";
 
 /** Handles a request to JOIN_PATH that the API has authenticated and authorized. Throws StatusError. */
 export async function handleJoin(deps: JoinDependencies, user: string, body: Uint8Array): Promise<MasterJoinResponse | WorkerJoinResponse> {
   const request = parseJoinRequest(parseJson(body));
   if (request === undefined) throw badRequest("the request to join is malformed");
-  if (!user.startsWith(BOOTSTRAP_USER)) throw failure("Forbidden", `a machine joins with a token: ${NEW_TOKEN_ADVICE}`);
+  if (!user.startsWith(BOOTSTRAP_USER)) throw failure("Forbidden", `joining requires a token: ${NEW_TOKEN_ADVICE}`);
   if (request.role === "worker") return admitWorker(deps, request);
   const secret = await verifyMasterToken(deps, user.slice(BOOTSTRAP_USER.length), request);
   const settings = readMachineFile(deps.dataDir)?.settings ?? settingsFromClusterFile(deps.dataDir);
   const membership = await admitMaster(deps, { request, secret, peerUrl: httpsUrl(request.address, settings.ports.peer) });
+  // `settingsFile` is the text of settings.yaml. `specInForce` holds the settings that this master actually runs with, which
+  // differ if that file was edited after the master started.
   const [settingsFile, specInForce] = [readSettingsText(deps.dataDir), readClusterFile(deps.dataDir)?.spec];
   return { ...membership, settings, ...omitUndefined({ settingsFile, specInForce }), keys: sharedKeys(deps.dataDir) };
 }
@@ -72,7 +74,7 @@ async function admitWorker(deps: JoinDependencies, request: JoinRequest): Promis
   const { name } = request;
   const { members } = await deps.etcd.memberList({}, { linearizable: false });
   if (members.some((m) => m.name === name))
-    throw failure("Conflict", `${name} is a master: choose another --name, or trimast remove ${name} first`);
+    throw failure("Conflict", `${name} is a master: choose another --name, or run trimast remove ${name} first`);
   await throwIfNodeIsRunning(deps, request);
   const { seccompDefault, podLogsDir, containerLogsDir } = readClusterFile(deps.dataDir)?.spec ?? {};
   return omitUndefined({ seccompDefault, podLogsDir, containerLogsDir });
@@ -100,15 +102,16 @@ async function isStaleAfterRecovery({ client, etcd }: JoinDependencies, node: No
 
 async function throwIfNameIsWorker(deps: JoinDependencies, request: MasterJoinRequest): Promise<void> {
   const { name } = request;
+  // A name is bound to a worker's key when the worker joins, even if its Node object does not exist.
   if (await isNameBound(deps.client, name))
-    throw failure("Conflict", `${name} is a worker: choose another --name, or trimast remove ${name} first`);
+    throw failure("Conflict", `${name} is a worker: choose another --name, or run trimast remove ${name} first`);
   await throwIfNodeIsRunning(deps, request);
 }
 
 const secretPath = (name: string): string => `/api/v1/namespaces/${TOKEN_SECRETS.namespace}/secrets/${name}`;
 /**
- * `claim` is a random secret that lets the same machine retry with an already used token. Only its hash is stored,
- * because users who can read the Secret must not be able to join.
+ * `claim` is a random value that the joining machine generates, so that it can retry with a token that it has used. Only
+ * its hash is stored, because users who can read the Secret must not be able to join.
  */
 const hashClaim = ({ claim, name }: MasterJoinRequest): string => createHash("sha256").update(`${name} ${claim}`).digest("hex");
 
@@ -151,6 +154,7 @@ type AdmissionResult = Pick<MasterJoinResponse, "isMember" | "hasReplaced" | "me
 async function admitMaster(deps: JoinDependencies, { request, secret, peerUrl }: MasterAdmission): Promise<AdmissionResult> {
   const { etcd, links, log } = deps;
   let isTokenConsumed = false;
+  // `addJoiningMember` calls this before it changes the membership. `isNewName` is true if no member has this name yet.
   const approve = async (isNewName: boolean): Promise<void> => {
     if (isNewName) await throwIfNameIsWorker(deps, request);
     if (!isTokenConsumed) await consumeToken(deps, secret, request);
@@ -160,10 +164,12 @@ async function admitMaster(deps: JoinDependencies, { request, secret, peerUrl }:
   const { id, clusterId, members, replaced } = await addition.catch((error: unknown) => {
     if (error instanceof JoinRejectedError) throw failure("Conflict", error.message);
     if (!(error instanceof EtcdError)) throw error;
-    const why = error.code === "unhealthy" ? "a voting master is down: start it, or trimast remove NAME first" : error.message;
+    const why = error.code === "unhealthy" ? "a voting master is down: start it, or run trimast remove NAME first" : error.message;
     throw failure("Conflict", `the cluster cannot add a master now: ${why}`);
   });
+  // A machine that has a member's data sends that member's ID. If the cluster still lists it, nothing was added.
   const isMember = hexId(id) === request.memberId;
+  // `replaced` is an earlier member with the same name, which was removed to make room for this one.
   const hasReplaced = replaced !== undefined;
   if (!isMember) log.info("a master joins as a learner", { name: request.name, url: peerUrl, id: hexId(id), replaces: hasReplaced });
   const masters = members.map(({ name, peerUrls, clientUrls }) => ({ name, peerUrls, clientUrls }));

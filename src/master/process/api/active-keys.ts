@@ -80,7 +80,7 @@ export function reloadCertificatesPeriodically(options: CertificateReloadOptions
     againMs: intervalMs,
     run: async () => {
       keys.apply(readPki(), api);
-      // Returning false makes the task run again after `againMs`.
+      // Returning false makes the task repeat. `againMs` is the delay before the next run, also after a failure.
       return false;
     },
   });

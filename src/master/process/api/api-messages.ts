@@ -10,7 +10,7 @@ import type { ApiSettings } from "./api-settings.js";
 
 export interface ApiAddresses {
   readonly url: string;
-  /** The URL that all masters share, at which clients reach any healthy API server. */
+  /** The front URL, which all masters share. Like a load balancer, it leads clients to any healthy API server. */
   readonly front?: string;
   /** The URL at which other machines reach this API. It differs from `url` if that is a wildcard address. */
   readonly reachedAt?: string;
@@ -21,12 +21,13 @@ export interface ApiAddresses {
 }
 
 /**
- * The arguments with which the API thread is started. `apiFd` and `frontFd` are inherited listening sockets for this
- * master's own URL and the shared one. `joinsFront` is true if other masters already accept on the shared socket, in which
- * case this one does so only once it is ready.
+ * The arguments with which the API thread is started. `apiFd` is the inherited listening socket for this master's own URL, and
+ * `frontFd` is the one for the front URL. `joinsFront` is true if other masters already accept connections on the front socket. This
+ * master then waits until it is ready before it accepts any.
  */
 export interface ApiArguments extends Pick<MasterArguments, "name" | "frontFd" | "joinsFront" | "apiFd"> {
   readonly settings: ApiSettings;
+  /** The addresses of this master's API server and of the other masters. */
   readonly spec: ApiAddresses;
   readonly clusterDir: string;
   readonly auditLog: string;
@@ -36,7 +37,7 @@ export interface ApiArguments extends Pick<MasterArguments, "name" | "frontFd" |
   readonly clockOffsetMs?: Float64Array;
 }
 
-/** The member's peer connections and its Raft role. */
+/** The state of the store member's links (its Raft connections to the other masters), and its Raft role. */
 export interface LinkState {
   /** The names of the masters to which there is no peer connection. */
   readonly down: readonly string[];
@@ -54,9 +55,12 @@ export type ApiThreadCommand =
    * until it reports otherwise. `isSlow` is true if it was slow recently, even if it is healthy now.
    */
   | { readonly kind: "health"; readonly sickness: Sickness | undefined; readonly isSlow: boolean }
-  /** The peer connections changed. `lost` is true if a connection was just closed, or the member's role has changed. */
+  /**
+   * The peer connections or the member's role have changed. If `lost` is true, the API thread also notifies its listeners. It is set
+   * when a connection was closed, and also when the member changed between learner and voter.
+   */
   | ({ readonly kind: "links"; readonly lost: boolean } & LinkState)
-  /** A request for the injector of faults into clients' requests. The response has the same `serial`. */
+  /** Sets, ends or lists the faults that are injected into the requests of API clients. The response has the same `serial`. */
   | { readonly kind: "clients"; readonly serial: number; readonly request: InjectorRequest }
   /** Makes the thread reload its keys and certificates. The response has the same `serial`. */
   | { readonly kind: "keys"; readonly serial: number }
@@ -67,7 +71,7 @@ export type ApiThreadEvent =
   /** `loaded` means that the thread's code has been loaded. */
   | { readonly kind: "loaded" | "listening" | "ready" | "stopped" }
   | { readonly kind: "failed"; readonly message: string }
-  /** The thread has bound the shared URL's socket, or has closed it if `fd` is undefined. */
+  /** The thread has bound the front URL's socket, or has closed it if `fd` is undefined. */
   | { readonly kind: "front"; readonly fd: number | undefined }
   /** This event and the next are the responses to the commands of the same kind. */
   | { readonly kind: "clients"; readonly serial: number; readonly answer: InjectorResponse | { readonly refused: string } }

@@ -10,7 +10,10 @@ import { readFiles } from "./api-files.js";
 // This module turns a cluster's settings into the API server's configuration, by reading the files that they refer to
 // (authentication, authorization, encryption, audit, admission and tracing).
 
-/** The cluster's settings are passed as a whole, so that a new key in `cluster/settings/keys.ts` needs no plumbing. */
+/**
+ * The cluster's settings are passed as a whole, so that a new key in `cluster/settings/keys.ts` needs no plumbing.
+ * `serving` adds the settings of this master's listeners, such as the allowed hosts and origins.
+ */
 export type ApiSettings = Partial<ClusterSpec> & Pick<MasterSpec, "serving">;
 export type ApiHost = Pick<Host, "clock" | "log" | "random">;
 
@@ -47,6 +50,7 @@ export function buildApiConfig(settings: ApiSettings, host: ApiHost, auditLog: s
 }
 
 const toAuditWebhook = (webhook: AuditWebhookSettings): AuditWebhook => ({
+  // The kubeconfig gives the webhook's address and the credentials for it.
   at: readKubeconfig(webhook.config),
   mode: webhook.mode,
   backoffMs: webhook.initialBackoffMs,

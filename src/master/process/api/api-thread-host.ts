@@ -38,16 +38,21 @@ const STOP_TIMEOUT_MS = 500;
 
 /** The main thread's handle on the API thread, which loads its code while the store opens. */
 export interface ApiThread {
+  /** Injects faults into the requests of the API server's clients, for testing. */
   readonly injector: ApiInjector;
   /**
-   * Connects the thread to the store and starts the API server. Resolves when it listens, and rejects if it cannot. If
-   * `startSignal` is given, this resolves immediately, the API server starts once that promise resolves, and a failure
-   * is reported to `onFatal`.
+   * Connects the thread to the store and starts the API server. Resolves when the server listens, and rejects if it cannot.
+   *
+   * If `startSignal` is given, this method resolves immediately instead. The API server then starts once `startSignal` resolves,
+   * and a failure is reported to `onFatal`.
    */
   begin(store: StoreServices, startSignal?: Promise<void>): Promise<RunningApi>;
   /** Resolves when the API uses the keys and certificates that are currently in the data directory. */
   reloadKeys(): Promise<void>;
-  /** Returns the file descriptor of the front (the API address that all masters share), if this master has bound it. */
+  /**
+   * Returns the file descriptor of the listening socket for the API address that all masters share (the "front" address), or
+   * undefined if this master has not bound it.
+   */
   frontFd(): number | undefined;
   stop(): Promise<void>;
 }
@@ -56,33 +61,37 @@ function startWorker(args: ApiArguments, storePort: MessagePort): Worker {
   // The watch cache lives on this heap, which V8 would otherwise limit to 2 or 4 GB regardless of the machine's memory.
   const resourceLimits = { maxOldGenerationSizeMb: Math.floor(totalmem() / 1024 ** 2) };
   // Both threads count their connection buffers in shared memory, so that they share one memory budget.
-  const totals = new ThreadTotals("store");
-  getMemoryBudget().shareWith(totals);
-  const workerData = { args, store: storePort, totals: totals.buffer };
-  return new Worker(bundled("api-thread.js"), { workerData, transferList: [storePort], resourceLimits });
+  const memoryCounters = new ThreadTotals("store");
+  getMemoryBudget().shareWith(memoryCounters);
+  const workerData = { args, store: storePort, totals: memoryCounters.buffer };
+  const scriptPath = bundled("api-thread.js");
+  return new Worker(scriptPath, { workerData, transferList: [storePort], resourceLimits });
 }
 
 export function startApiThread({ args, log, onLoaded, onFatal }: ApiThreadOptions): ApiThread {
-  const { port1: mainPort, port2: store } = new MessageChannel();
-  const worker = startWorker(args, store);
+  const { port1: mainPort, port2: workerPort } = new MessageChannel();
+  const worker = startWorker(args, workerPort);
   const sendCommand = (message: ApiThreadCommand): void => worker.postMessage(message);
   const [listening, ready, stopped] = [deferred(), deferred(), deferred()];
   let { frontFd } = args;
   let isStopping = false;
   const injector = new InjectorProxy(sendCommand);
-  const reloads = new KeyReloads(sendCommand);
+  const keyReloader = new KeyReloader(sendCommand);
   const eventHandlers: { readonly [K in ApiThreadEvent["kind"]]: (event: Extract<ApiThreadEvent, { readonly kind: K }>) => void } = {
     loaded: onLoaded,
     listening: () => listening.resolve(),
     ready: () => ready.resolve(),
     stopped: () => stopped.resolve(),
     failed: ({ message }) => listening.reject(new Error(message)),
+    // The thread has bound or closed the socket of the shared API address.
     front: ({ fd }) => {
       frontFd = fd;
     },
-    // "clients" and "keys" are the responses to fault injection requests and to key reloads.
+    // The response to a request to inject faults into clients' requests.
     clients: (response) => injector.handleResponse(response),
-    keys: (response) => reloads.handleResponse(response),
+    // The response to a request to reload keys and certificates.
+    keys: (response) => keyReloader.handleResponse(response),
+    // The list of the currently injected faults.
     faults: ({ faults }) => injector.updateFaults(faults),
     log: ({ level, message, fields }) => log[level](message, fields),
   };
@@ -98,6 +107,7 @@ export function startApiThread({ args, log, onLoaded, onFatal }: ApiThreadOption
   const listen = async ({ member, methods, nowMs }: StoreServices): Promise<void> => {
     // Calls run as root: the API server does its own authorization, and must keep working after `etcdctl auth enable`.
     serveThread({ port: mainPort, methods, nowMs, statusOf, user: "root" });
+    // Tell the thread that the store is ready, and which gRPC method paths it serves.
     sendCommand({ kind: "begin", paths: methods.map((m) => m.path), ...readLinkState(member) });
     subscriptions.push(...forwardMemberState(member, sendCommand));
     await listening.promise;
@@ -109,7 +119,7 @@ export function startApiThread({ args, log, onLoaded, onFatal }: ApiThreadOption
       else startSignal.then(() => (isStopping ? undefined : listen(services))).catch(onFatal);
       return { ready: ready.promise };
     },
-    reloadKeys: () => reloads.request(),
+    reloadKeys: () => keyReloader.request(),
     frontFd: () => frontFd,
     stop: async () => {
       isStopping = true;
@@ -125,28 +135,32 @@ export function startApiThread({ args, log, onLoaded, onFatal }: ApiThreadOption
   };
 }
 
+/**
+ * Returns the state of the member's peer connections ("links"), and its Raft role. `down` names the masters to which it has no
+ * connection. `connected` names this master and those to which it has one, but is empty unless they form a majority.
+ */
 const readLinkState = (member: StoreMember): LinkState => ({
   down: mastersDown(member),
   connected: connectedMajority(member),
   isLearner: member.isLearner,
 });
 
-/**
- * Reports the member's health now, and each later change of its health, peer connections ("links") and
- * role. `sickness` is the reason why the member is unhealthy, if it is.
- */
+/** Sends the member's health to the API thread now, and later every change of its health, peer connections or Raft role. */
 function forwardMemberState(member: StoreMember, sendCommand: (message: ApiThreadCommand) => void): readonly { stop(): void }[] {
   let { isLearner } = member;
+  // The field `lost` makes the API thread notify its listeners. That is needed after a lost connection and after a role change.
+  const reportLinks = ({ notifyListeners }: { readonly notifyListeners: boolean }): void =>
+    sendCommand({ kind: "links", ...readLinkState(member), lost: notifyListeners });
   const reportRole = (): void => {
     if (isLearner === member.isLearner) return;
     isLearner = member.isLearner;
-    // `lost` makes the API thread notify its listeners. It is set after a role change as well as after a lost connection.
-    sendCommand({ kind: "links", ...readLinkState(member), lost: true });
+    reportLinks({ notifyListeners: true });
   };
+  // `sickness` is the reason why the member is unhealthy, or undefined if it is healthy.
   const reportHealth = (): void => sendCommand({ kind: "health", sickness: member.health.sickness, isSlow: member.health.isSlow });
   reportHealth();
   return [
-    member.onLink((isUp) => sendCommand({ kind: "links", ...readLinkState(member), lost: !isUp })),
+    member.onLink((isUp) => reportLinks({ notifyListeners: !isUp })),
     member.observe(reportRole),
     member.health.onChange(reportHealth),
     member.health.onSlownessChange(reportHealth),
@@ -164,6 +178,7 @@ class InjectorProxy implements ApiInjector {
   constructor(sendCommand: (message: ApiThreadCommand) => void) {
     this.#sendCommand = sendCommand;
   }
+  /** Sends a request to the injector, and resolves with its response. */
   ask: ApiInjector["ask"] = (request) =>
     new Promise((resolve, reject) => {
       this.#lastRequestId++;
@@ -172,13 +187,14 @@ class InjectorProxy implements ApiInjector {
       );
       this.#sendCommand({ kind: "clients", serial: this.#lastRequestId, request });
     });
+  /** Returns the last reported faults, with their remaining durations reduced by the age of the report. */
   faults(): readonly FaultView[] {
     const ageMs = Math.round(performance.now() - this.#reportedAtMs);
     return this.#faults.map((fault) => (fault.leftMs === undefined ? fault : { ...fault, leftMs: Math.max(0, fault.leftMs - ageMs) }));
   }
-  handleResponse({ serial, answer: response }: Extract<ApiThreadEvent, { readonly kind: "clients" }>): void {
-    this.#pending.get(serial)?.(response);
-    this.#pending.delete(serial);
+  handleResponse({ serial: requestId, answer: response }: Extract<ApiThreadEvent, { readonly kind: "clients" }>): void {
+    this.#pending.get(requestId)?.(response);
+    this.#pending.delete(requestId);
   }
   updateFaults(faults: readonly FaultView[]): void {
     this.#faults = faults;
@@ -187,7 +203,7 @@ class InjectorProxy implements ApiInjector {
 }
 
 /** Makes the API thread reload its keys, and matches its responses to the pending requests. */
-class KeyReloads {
+class KeyReloader {
   readonly #sendCommand: (message: ApiThreadCommand) => void;
   readonly #pending = new Map<number, Deferred>();
   #lastRequestId = 0;
@@ -202,10 +218,10 @@ class KeyReloads {
     this.#sendCommand({ kind: "keys", serial: this.#lastRequestId });
     return response.promise;
   }
-  handleResponse({ serial, problem }: Extract<ApiThreadEvent, { readonly kind: "keys" }>): void {
-    if (problem === undefined) this.#pending.get(serial)?.resolve();
-    else this.#pending.get(serial)?.reject(new Error(problem));
-    this.#pending.delete(serial);
+  handleResponse({ serial: requestId, problem: errorMessage }: Extract<ApiThreadEvent, { readonly kind: "keys" }>): void {
+    if (errorMessage === undefined) this.#pending.get(requestId)?.resolve();
+    else this.#pending.get(requestId)?.reject(new Error(errorMessage));
+    this.#pending.delete(requestId);
   }
 }
 

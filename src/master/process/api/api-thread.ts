@@ -13,11 +13,11 @@ import { offsetClock, openSharedCounters } from "../../faults/index.js";
 import { type ServeApiOptions, type ServedApi, serveApi } from "./api.js";
 import type { ApiArguments, ApiThreadCommand, ApiThreadEvent, LinkState } from "./api-messages.js";
 
-/**
- * This is the entry point of the worker thread that runs a master's API server, controllers and scheduler. The store
- * keeps the main thread to itself, because decoding a large object can take a second and must not delay Raft heartbeats
- * or other clients. The two threads communicate through the messages in api-messages.ts.
- */
+// This is the entry point of the worker thread that runs the API server, controllers and scheduler of a master (a
+// control-plane process). The master's member of the etcd-compatible store has the main thread to itself, because
+// decoding a large object can take a second and must not delay Raft heartbeats or other clients. The main thread sends
+// commands to this thread, which sends events back. Both are defined in api-messages.ts.
+
 interface WorkerData {
   readonly args: ApiArguments;
   /** The channel for RPCs to the store. */
@@ -44,7 +44,7 @@ function createForwardingLog(context: LogFields = {}): Log {
   };
 }
 
-/** The store member's peer connections, as last reported by the main thread. */
+/** The store member's connections to the other masters (its links) and its Raft role, as last reported by the main thread. */
 class MirroredLinks implements Links {
   #state: LinkState;
   readonly #lossListeners = new Set<() => void>();
@@ -58,50 +58,54 @@ class MirroredLinks implements Links {
   isDown(master: string): boolean {
     return this.#state.down.includes(master);
   }
+  /** Returns this master and those that it is connected to, or an empty list if they are not a majority. */
   connectedMajority(): readonly string[] {
     return this.#state.connected;
   }
+  /** Calls the listener when a connection to another master closes, and also when the member's Raft role changes. */
   onLost(listener: () => void): { stop(): void } {
     this.#lossListeners.add(listener);
     return { stop: () => this.#lossListeners.delete(listener) };
   }
   update({ lost, ...state }: Extract<ApiThreadCommand, { readonly kind: "links" }>): void {
     this.#state = state;
-    // `lost` is true if a peer connection was just closed, or the member's role has changed.
     if (lost) for (const listener of this.#lossListeners) listener();
   }
 }
 
-/** The health of the store's member, as its thread last reported it. */
+/** The store member's health, as last reported by the main thread. */
 class MirroredHealth implements MemberHealth {
-  readonly #observers = new Set<() => void>();
+  readonly #changeListeners = new Set<() => void>();
   /** The reason why the member is unhealthy, or undefined if it is healthy. */
   sickness: Sickness | undefined;
+  /** True if the member was slow recently, even if it is healthy now. */
   isSlow = false;
 
   onChange(listener: () => void): { stop(): void } {
-    this.#observers.add(listener);
-    return { stop: () => this.#observers.delete(listener) };
+    this.#changeListeners.add(listener);
+    return { stop: () => this.#changeListeners.delete(listener) };
   }
   update({ sickness, isSlow }: Extract<ApiThreadCommand, { readonly kind: "health" }>): void {
     this.isSlow = isSlow;
     if (sickness === this.sickness) return;
     this.sickness = sickness;
-    for (const listener of this.#observers) listener();
+    for (const listener of this.#changeListeners) listener();
   }
 }
 
 const health = new MirroredHealth();
 /**
- * The main thread caches the list of injected faults, so that it can serve `status` while this thread is busy. Changes
- * are batched for this long.
+ * The main thread caches the list of injected faults, so that it can serve `trimast status` while this thread is busy.
+ * Changes to the list are batched for this long before they are sent there.
  */
 const FAULTS_REPORT_MS = 20;
 let faultsReportTimer: NodeJS.Timeout | undefined;
+/** Injects faults, such as errors and delays, into the API requests of selected clients (see `trimast fault`). */
 const injector = new Injector(createNodeClock(), () => {
   faultsReportTimer ??= setTimeout(reportFaults, FAULTS_REPORT_MS);
 });
 startJournalFile(injector, "api");
+
 function reportFaults(): void {
   clearTimeout(faultsReportTimer);
   faultsReportTimer = undefined;
@@ -109,15 +113,18 @@ function reportFaults(): void {
 }
 
 async function dispatchToInjector(request: InjectorRequest): Promise<InjectorResponse> {
-  // Only a new fault that targets a resource needs its target resolved. `targetsPath` is true if the target is a URL path.
+  // A "set" request adds a fault. If its target is a resource name as the user typed it, the name must be resolved first.
+  // Other requests, and faults whose target is absent or a URL path, go to the injector unchanged.
   if (request.kind !== "set" || request.fault.target === undefined || targetsPath(request.fault.kind))
     return handleInjectorRequest(injector, request, openSharedCounters);
   // Only the API server can resolve a resource name, so wait for it if it has not started yet.
-  const api = await (apiPromise ?? new Promise<ServedApi>((resolve) => waitingForBegin.push(resolve)));
+  const api = await (apiPromise ?? new Promise<ServedApi>((resolve) => apiStartWaiters.push(resolve)));
   await api.ready;
   const target = await api.resourceNamed(request.fault.target, request.fault.name);
   return handleInjectorRequest(injector, { ...request, fault: { ...request.fault, target } }, openSharedCounters);
 }
+
+/** The response repeats the request's ID (`serial`), so that the main thread can match the two. */
 async function respondToInjectorRequest({ serial, request }: Extract<ApiThreadCommand, { readonly kind: "clients" }>): Promise<void> {
   const answer = await dispatchToInjector(request).catch((error: Error) => ({ refused: error.message }));
   reportFaults();
@@ -126,9 +133,11 @@ async function respondToInjectorRequest({ serial, request }: Extract<ApiThreadCo
 
 let links: MirroredLinks | undefined;
 let apiPromise: Promise<ServedApi> | undefined;
-const waitingForBegin: ((api: Promise<ServedApi>) => void)[] = [];
+const apiStartWaiters: ((api: Promise<ServedApi>) => void)[] = [];
 
+/** `paths` lists the store's gRPC method paths. Calls to the store identify a method by its index in this list. */
 function startApi({ paths, ...state }: Extract<ApiThreadCommand, { readonly kind: "begin" }>): Promise<ServedApi> {
+  // The offset is in shared memory, so that `trimast clock` can shift the wall clock while this thread runs.
   const clock = offsetClock(createNodeClock(), args.clockOffsetMs ?? new Float64Array(1));
   links = new MirroredLinks(state);
   const options: ServeApiOptions = {
@@ -138,7 +147,7 @@ function startApi({ paths, ...state }: Extract<ApiThreadCommand, { readonly kind
     links,
     etcd: new EtcdStub(new ThreadCalls({ port: store, paths, nowMs: () => clock.monotonicMs() })),
     host: { clock, log: createForwardingLog(), random: createNodeRandom() },
-    // The "front" is the API address that all masters share.
+    // The "front" is the API address that all masters share. `fd` is its listening socket, or undefined once that is closed.
     onFrontSocketChanged: (fd) => postEvent({ kind: "front", fd }),
   };
   return startOrUnwind((disposers) => serveApi(options, disposers));
@@ -147,12 +156,13 @@ function startApi({ paths, ...state }: Extract<ApiThreadCommand, { readonly kind
 const reportFailure = (error: unknown): void =>
   postEvent({ kind: "failed", message: error instanceof Error ? error.message : String(error) });
 
-async function reloadKeys(serial: number): Promise<void> {
+/** Reloads the API server's keys and certificates, and reports the result to the main thread. */
+async function reloadKeys(requestId: number): Promise<void> {
   try {
     (await apiPromise)?.reloadKeys();
-    postEvent({ kind: "keys", serial });
+    postEvent({ kind: "keys", serial: requestId });
   } catch (error) {
-    postEvent({ kind: "keys", serial, problem: (error as Error).message });
+    postEvent({ kind: "keys", serial: requestId, problem: (error as Error).message });
   }
 }
 
@@ -165,9 +175,10 @@ async function stop(): Promise<void> {
 
 mainThread.on("message", (command: ApiThreadCommand) => {
   switch (command.kind) {
+    // The store is ready for calls, so the API server can start.
     case "begin":
       apiPromise = startApi(command);
-      for (const resolve of waitingForBegin.splice(0)) resolve(apiPromise);
+      for (const resolve of apiStartWaiters.splice(0)) resolve(apiPromise);
       apiPromise.then((api) => {
         postEvent({ kind: "listening" });
         return api.ready.then(() => postEvent({ kind: "ready" }));
@@ -177,7 +188,7 @@ mainThread.on("message", (command: ApiThreadCommand) => {
       return links?.update(command);
     case "health":
       return health.update(command);
-    // This is a request to inject faults into clients' requests, or to list or end such faults.
+    // This command manages client faults: it adds, lists or removes the faults that are injected into clients' requests.
     case "clients":
       return void respondToInjectorRequest(command);
     case "keys":

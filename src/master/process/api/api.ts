@@ -27,18 +27,21 @@ import { createPodDialer } from "./pods-door.js";
 import { SharedAddressListener } from "./shared-address-listener.js";
 import { StepAside } from "./step-aside.js";
 
-// This module assembles the Kubernetes API server of one master, with its dashboard and its control loops (controllers
-// and scheduler). `front` is the load-balanced API address that all masters share. While a master's store member is
-// unhealthy, the master "steps aside": it stops accepting at that address, and hands its control loops to another
-// master.
+// This module assembles the Kubernetes API server of one master (a control-plane process), with its dashboard and its
+// control loops (controllers and scheduler).
+//
+// The API server listens on the master's own URL (`spec.url`). If the cluster has a load-balanced URL that all masters
+// share (`spec.front`), it listens on that too.
 
 export interface ServeApiOptions extends ApiArguments {
   readonly etcd: EtcdApi;
   readonly health: MemberHealth;
+  /** Injects faults into the requests of API clients. */
   readonly injector: Injector;
+  /** Reports which other masters the store member has a peer connection to. */
   readonly links: Links;
   readonly host: ApiHost;
-  /** Called when this master binds the front's socket itself, and when it closes it. */
+  /** Called with the file descriptor when this master binds the shared address, and with undefined when it releases it. */
   readonly onFrontSocketChanged: (fd: number | undefined) => void;
 }
 
@@ -77,7 +80,7 @@ export function configureClusterApi({ settings, spec, host, clusterDir, auditLog
     tls: activeKeys.tls,
     advertise,
     identity: apiServerIdentity(advertise, spec.url),
-    // These are the allowed Origin and Host headers for requests from browsers.
+    // Requests from web pages in a browser are allowed only with these Origin and Host headers.
     pages: {
       origins: allowedOrigins,
       hosts: [...allowedHosts, ...(settings.tlsSan ?? []), ...[spec.url, spec.front ?? spec.url].map(urlHost)],
@@ -85,32 +88,37 @@ export function configureClusterApi({ settings, spec, host, clusterDir, auditLog
   } satisfies Partial<ApiConfig>;
 }
 
-/** Starts a master's apiserver at its own address, and at the front address that all masters share. */
+/** Starts a master's API server on its own address, and on the address that all masters share. */
 export async function serveApi(options: ServeApiOptions, disposers: Disposers): Promise<ServedApi> {
-  const { name, settings, etcd, health, injector, links, host, spec, clusterDir, frontFd, joinsFront = false, apiFd, dashboard } = options;
+  const { name, settings, etcd, health, injector, links, host, spec, clusterDir, dashboard } = options;
+  // The parent process may have passed listening sockets for the master's own address and for the shared address.
+  const { apiFd: ownFd, frontFd: sharedFd, joinsFront: othersAlreadyAccept = false } = options;
   const activeKeys = new ActiveKeys(readPki(clusterDir));
   const config = configureClusterApi(options, activeKeys);
-  const ownAddress = apiFd === undefined ? addressOf(spec.url) : { fd: apiFd };
-  // With `joinsFront`, other masters already accept on the inherited front socket, so this one joins them only once it is ready.
-  const listen = [ownAddress, ...(frontFd === undefined || joinsFront ? [] : [{ fd: frontFd }])];
+  const ownAddress = ownFd === undefined ? addressOf(spec.url) : { fd: ownFd };
+  // If other masters already accept connections on the shared socket, this master does so only once it is ready.
+  const listen = [ownAddress, ...(sharedFd === undefined || othersAlreadyAccept ? [] : [{ fd: sharedFd }])];
+  // `health.sickness` is the reason why the store member is unhealthy, or undefined if it is healthy.
   const storeHealth = { isSick: () => health.sickness !== undefined, isSlow: () => health.isSlow === true };
   const api = await assembleApi({ ...config, electionMs: settings.store?.electionMs, etcd, listen, injector, ...storeHealth }, disposers);
   disposers.use(reloadCertificatesPeriodically({ readPki: () => readPki(clusterDir), keys: activeKeys, api, host }));
+  // Serve the endpoint that `trimast join` calls to add a machine to the cluster.
   serveJoin(api, { etcd, links, dataDir: clusterDir, host });
   const key = (): string => activeKeys.serviceAccountKey;
   disposers.use(dashboard && serveDashboard({ ...dashboard, name, api, etcd, host, version: VERSION, dataDir: clusterDir, key }));
   const loops = disposers.use(startControlLoops(options, api, activeKeys));
-  const frontAddress = spec.front === undefined ? undefined : addressOf(spec.front);
-  const front = disposers.use(
+  const sharedAddress = spec.front === undefined ? undefined : addressOf(spec.front);
+  const sharedListener = disposers.use(
     new SharedAddressListener({
       api,
       host,
-      address: frontAddress,
-      fd: frontFd,
-      listensWhenReady: joinsFront,
+      address: sharedAddress,
+      fd: sharedFd,
+      listensWhenReady: othersAlreadyAccept,
       onSocketChanged: options.onFrontSocketChanged,
     }),
   );
+  // An extra address may never appear, so use the long retry interval, which otherwise applies if the shared address is a DNS name.
   const retryMs = CLUSTER_LIMITS.FRONT_NAME_RETRY_MS;
   const extraListeners = extraListenAddresses(options).map((address) =>
     disposers.use(new SharedAddressListener({ api, host, address, retryMs })),
@@ -123,17 +131,19 @@ export async function serveApi(options: ServeApiOptions, disposers: Disposers): 
     ownEndpointUrl,
     tls: activeKeys.nodeClient,
   });
-  disposers.use(stepAsideWhenUnhealthy(options, { api, fronts: [front, ...extraListeners], others, loops }));
+  disposers.use(stepAsideWhenUnhealthy(options, { api, sharedListeners: [sharedListener, ...extraListeners], others, loops }));
   return { ...api, reloadKeys: () => activeKeys.apply(readPki(clusterDir), api) };
 }
 
 /**
- * Returns additional IP addresses to listen on. Binding them is retried, because an address may appear later (on a VPN,
- * for example) or currently belong to another master. Loopback is included for SSH tunnels.
+ * Returns additional addresses to listen on, which are the IP addresses among the certificate's extra SANs. Binding them
+ * is retried, because an address may appear later (on a VPN, for example) or currently belong to another master.
  */
 function extraListenAddresses({ settings: { tlsSan = [] }, spec: { url, front = url }, clusterDir }: ServeApiOptions): readonly Address[] {
   const { port } = addressOf(isLoopback(urlHost(url)) ? front : url);
-  const hosts = new Set([...tlsSan, ...(isMachineDirectory(clusterDir) ? ["127.0.0.1"] : [])]);
+  // A master that was set up by `trimast init` or `trimast join` also listens on loopback, for SSH tunnels.
+  const loopbackHosts = isMachineDirectory(clusterDir) ? ["127.0.0.1"] : [];
+  const hosts = new Set([...tlsSan, ...loopbackHosts]);
   return [...hosts].filter((host) => isIP(host) !== 0 && ![url, front].map(urlHost).includes(host)).map((host) => ({ host, port }));
 }
 
@@ -150,8 +160,10 @@ function startControlLoops(
     links,
     host,
     api,
+    // The node add-ons (volumes, addresses and metrics) use the same API server.
     addons: api,
     registry: { mirrorOf, etcd, url: spec.url, directory: join(clusterDir, name, "images"), tls: activeKeys.nodeClient },
+    // Nodes do not automatically get certificates for the masters' names, with which they could impersonate a master.
     masters: () => listReservedMasterNames(clusterDir, activeKeys.tls.cert, (spec.others ?? []).map(urlHost)),
     get caPem() {
       return activeKeys.ca;
@@ -165,28 +177,35 @@ function startControlLoops(
 
 interface StepAsideTargets {
   readonly api: RunningApiServer;
-  readonly fronts: readonly SharedAddressListener[];
+  readonly sharedListeners: readonly SharedAddressListener[];
   readonly others: OtherMasters;
   readonly loops: RunningLoops;
 }
-function stepAsideWhenUnhealthy({ name, health, host }: ServeApiOptions, { api, fronts, others, loops }: StepAsideTargets): StepAside {
+/**
+ * Makes this master step aside while its store member is unhealthy and another master is ready: it stops serving API
+ * clients, so that they reconnect to another master, and gives up the leadership of its control loops.
+ */
+function stepAsideWhenUnhealthy({ name, health, host }: ServeApiOptions, targets: StepAsideTargets): StepAside {
+  const { api, sharedListeners, others, loops } = targets;
   const logReleaseFailure = ({ message }: Error): void => host.log.warn("cannot hand over the scheduler and controllers", { why: message });
   return new StepAside({
     health,
     host,
     probeOtherMasters: (path) => others.probe(path),
+    // `sendAway` asks clients to reconnect (with GOAWAY on HTTP/2), while the server keeps serving.
     promptReconnect: api.sendAway,
     stepAside: (why) => {
       // Stop accepting first, so that clients that receive GOAWAY do not reconnect to this master.
-      for (const front of fronts) front.setSuspended(true);
+      for (const listener of sharedListeners) listener.setSuspended(true);
       api.stepAside(why);
+      // Stop the control loops, and release their leader-election Leases through a healthy master.
       loops.setAside(true);
       others.withReadyClient((client) => releaseLeases(client, name)).catch(logReleaseFailure);
     },
     resumeServing: () => {
-      // `comeBack` undoes `stepAside`, and `setAside(false)` lets the control loops compete for leadership again.
+      // Accept requests and connections again, and let the control loops compete for leadership.
       api.comeBack();
-      for (const front of fronts) front.setSuspended(false);
+      for (const listener of sharedListeners) listener.setSuspended(false);
       loops.setAside(false);
     },
   });
@@ -198,17 +217,19 @@ interface Address {
 }
 export const addressOf = (url: string): Address => {
   const endpoint = endpointOf(url);
-  if (!("port" in endpoint)) throw new Error(`${url}: the apiserver listens on host and port`);
+  if (!("port" in endpoint)) throw new Error(`${url}: the API server's URL must have a host and a port`);
   return { host: endpoint.host, port: endpoint.port };
 };
 const urlHost = (url: string): string => addressOf(url).host;
 
 /**
- * Returns the API address for pods: the front if pods can reach it, and otherwise this master's own. The scope is "none" if
- * the master's own address is not a routable IP either, in which case `ip` is only a stand-in.
+ * Returns the API address to advertise to pods. Its `scope` tells which address was chosen:
+ * - "shared": the address that all masters share, if it is a routable IP address.
+ * - "own": otherwise this master's address, if it is a routable IP address.
+ * - "none": neither is routable, so `ip` is only a placeholder.
  */
-export function chooseAdvertisedAddress(ownAddress: Address, front: string | undefined): Advertised {
-  const shared = front === undefined ? undefined : addressOf(front);
+export function chooseAdvertisedAddress(ownAddress: Address, sharedUrl: string | undefined): Advertised {
+  const shared = sharedUrl === undefined ? undefined : addressOf(sharedUrl);
   if (shared !== undefined && isRoutableIp(shared.host)) return { ip: shared.host, port: shared.port, scope: "shared" };
   return { ip: advertisedIp(ownAddress.host), port: ownAddress.port, scope: isRoutableIp(ownAddress.host) ? "own" : "none" };
 }
@@ -216,20 +237,25 @@ export function chooseAdvertisedAddress(ownAddress: Address, front: string | und
  * Returns this master's entry for the Endpoints of the `kubernetes` Service in a multi-master cluster. Returns
  * undefined unless all masters are routable on the same port, because the Endpoints have a single port.
  */
-export function getOwnEndpoint({ url, reachedAt = url, others = [], mayGrow = false }: ApiAddresses): Advertised["own"] {
-  const { host, port } = addressOf(reachedAt);
+export function getOwnEndpoint(addresses: ApiAddresses): Advertised["own"] {
+  // The URL at which other machines reach this master differs from `url` if that is a wildcard address.
+  const { url, reachedAt: externalUrl = url, others: otherMasterUrls = [], mayGrow: mastersMayJoinLater = false } = addresses;
+  const { host, port } = addressOf(externalUrl);
+  const isMultiMaster = mastersMayJoinLater || otherMasterUrls.length > 0;
   const isReachableOnSamePort = (other: Address): boolean => isRoutableIp(other.host) && other.port === port;
-  return (mayGrow || others.length > 0) && [reachedAt, ...others].map(addressOf).every(isReachableOnSamePort)
-    ? { ip: host, port }
-    : undefined;
+  return isMultiMaster && [externalUrl, ...otherMasterUrls].map(addressOf).every(isReachableOnSamePort) ? { ip: host, port } : undefined;
 }
+/**
+ * Returns the URL that is advertised for this master alone: its entry from `getOwnEndpoint` (`advertise.own`), or else the
+ * address from `chooseAdvertisedAddress` if that belongs to this master.
+ */
 function ownEndpointUrlOf(advertise: Advertised): string | undefined {
   const ownAddress = advertise.own ?? (advertise.scope === "own" ? advertise : undefined);
   return ownAddress && `https://${hostPort({ host: ownAddress.ip, port: ownAddress.port })}`;
 }
 /**
- * Returns the API server's identity. Masters without an advertised address of their own may share a host name, so their
- * URL (`among`) distinguishes them.
+ * Returns the identity from which the name of the API server's Lease is derived. Masters that do not advertise their own
+ * address may run on the same machine, so `among` is set to the master's URL to distinguish those with the same host name.
  */
 export const apiServerIdentity = ({ scope, ip, port }: Advertised, url: string): ApiServerIdentity => ({
   hostname: hostname(),
@@ -237,7 +263,10 @@ export const apiServerIdentity = ({ scope, ip, port }: Advertised, url: string):
 });
 const isRoutableIp = (host: string): boolean => isIP(host) !== 0 && advertisedIp(host) === host;
 
-/** Endpoints must not be loopback addresses. Falls back to another address of this machine, and then to a documentation address. */
+/**
+ * Returns `host` if it is valid in an Endpoints object, which excludes DNS names, loopback and wildcard addresses. Otherwise it
+ * returns another address of this machine or, if there is none, an address from the range reserved for documentation.
+ */
 function advertisedIp(host: string): string {
   if (isIP(host) !== 0 && !/^(127\.|::1$|0\.0\.0\.0$|::$)/.test(host)) return host;
   const others = Object.values(networkInterfaces()).flatMap((all) => all ?? []);

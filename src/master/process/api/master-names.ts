@@ -12,15 +12,16 @@ function hostsInCertificate(pem: string): readonly string[] {
 }
 
 /**
- * Returns the host names and node names that belong to masters (control-plane machines). The CSR approver does not
- * auto-approve node certificates for them, because the node could then impersonate a master. `hosts` are the other
- * masters' hosts as known at startup.
+ * Returns the host names and node names that belong to masters (control-plane machines). The CSR approver does not auto-approve
+ * node certificates for them, because the node could then impersonate a master. `otherMasterHosts` is the list that was known at
+ * startup.
  */
-export function listReservedMasterNames(dataDir: string, serverCert: string, hosts: readonly string[]) {
+export function listReservedMasterNames(dataDir: string, serverCert: string, otherMasterHosts: readonly string[]) {
   const spec = readClusterFile(dataDir)?.spec;
   const masters = spec?.masters ?? [];
   return {
-    hosts: [...hostsInCertificate(serverCert), ...(spec ? apiNames(dataDir, spec) : []), ...hosts],
+    // `apiNames` returns the SANs that the cluster's current settings require in the API server's certificate.
+    hosts: [...hostsInCertificate(serverCert), ...(spec ? apiNames(dataDir, spec) : []), ...otherMasterHosts],
     // Node names are reserved only for masters set up by `trimast init` or `join`. On a manually configured master, the
     // node joins with a token like any other, so its certificate must be approved.
     nodes: readMachineFile(dataDir) === undefined ? [] : masters.map(({ name }) => name),

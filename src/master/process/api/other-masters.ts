@@ -15,7 +15,7 @@ import type { OtherMastersState } from "./step-aside.js";
 export interface OtherMastersOptions {
   readonly api: Pick<RunningApiServer, "server" | "isAnswering">;
   readonly clock: Host["clock"];
-  /** The URLs of the other masters' APIs, from the cluster file as it was at this master's start. */
+  /** The URLs of the other masters' API servers, as listed in cluster.json when this master (control-plane process) started. */
   readonly configuredUrls: readonly string[];
   /**
    * This master's URL, if it is among the endpoints of the `kubernetes` Service. Those endpoints then also list
@@ -41,8 +41,9 @@ export class OtherMasters {
   }
 
   /**
-   * Resolves with "ready" if another master is ready, "none" if none is, "unknown" if some do not respond, and "alone"
-   * if there are no others.
+   * Requests a readiness endpoint (`path`, such as "/readyz") from the other masters. Resolves with "ready" if one of them is ready,
+   * "none" if all respond and none is ready, "unknown" if none is ready and some do not respond, and "alone" if there are no other
+   * masters.
    */
   async probe(path: string): Promise<OtherMastersState> {
     const { configuredUrls, tls } = this.#options;
@@ -50,10 +51,10 @@ export class OtherMasters {
     if (servers.length === 0) return "alone";
     // Each request costs a TLS handshake, so first probe only the master that was ready last time.
     if (this.#lastReadyUrl !== undefined && (await findReady([this.#lastReadyUrl], tls, path)).ready !== undefined) return "ready";
-    const { ready, silent } = await findReady(servers, tls, path);
+    const { ready, silent: unresponsive } = await findReady(servers, tls, path);
     this.#lastReadyUrl = ready;
     if (ready !== undefined) return "ready";
-    return silent.length > 0 ? "unknown" : "none";
+    return unresponsive.length > 0 ? "unknown" : "none";
   }
 
   /** Runs `work` with a client of the master that was most recently ready. Does nothing if there is none. */

@@ -11,14 +11,18 @@ import { addressOf, configureClusterApi } from "./api.js";
 import type { ApiSettings } from "./api-settings.js";
 import { connectStore } from "./store-wait.js";
 
+/** The options of `serveRemote`. */
 export interface ServeRemote {
+  /** The client URLs of the store. */
   readonly endpoints: readonly string[];
+  /** The TLS settings for the connections to the store. */
   readonly tls: RemoteTls | undefined;
+  /** The URL at which the API server listens. */
   readonly url: string;
   readonly pki: Pki;
-  /** Reads the current keys and certificates. It is called periodically, so that renewed certificates are used without a restart. */
+  /** A callback that rereads the keys and certificates. It runs periodically, so that renewed certificates are used without a restart. */
   readonly renewed?: () => Pki;
-  /** Called with the reason if startup has to wait because the store is not reachable yet. */
+  /** A callback that receives the reason if startup has to wait because the store is not reachable yet. */
   readonly waits?: (why: string) => void;
   /** The cluster whose encryption, audit and other settings apply. If it is absent, the defaults apply. */
   readonly cluster?: { readonly settings: ApiSettings; readonly clusterDir: string; readonly auditLog: string };
@@ -40,7 +44,10 @@ export function serveRemote({ endpoints, tls, url, pki, cluster, ...callbacks }:
   });
 }
 
-/** Wraps configuration errors in SettingsRefused, which the CLI prints with a suggested fix. */
+/**
+ * Configuring the API server reads the files that the settings refer to, such as the encryption configuration. If that fails, this
+ * function rethrows the error as SettingsRefused, which the CLI prints with a suggested fix.
+ */
 const configureOrThrowSettingsError: typeof configureClusterApi = (api, keys) => {
   try {
     return configureClusterApi(api, keys);

@@ -23,9 +23,9 @@ export interface SharedAddressOptions {
 }
 
 /**
- * Manages this master's listener on the API address that all masters share (the "front", `spec.front`). If the masters run
- * on one machine, they inherit the same listening socket and all accept on it. Otherwise only one master at a time can bind
- * the address. An unhealthy master suspends its listener, so that clients reach a healthy one.
+ * Manages this master's listener on the API address that all masters share. The configuration (`spec.front`) and the log call it the
+ * front address. If the masters run on one machine, they inherit the same listening socket and all accept on it. Otherwise only one
+ * master at a time can bind the address. An unhealthy master suspends its listener, so that clients reach a healthy one.
  */
 export class SharedAddressListener {
   readonly #options: SharedAddressOptions;
@@ -83,7 +83,7 @@ export class SharedAddressListener {
       (listener) => {
         this.#isBinding = false;
         this.#listener = listener;
-        host.log.debug("holds the front address", { ...address });
+        host.log.debug("listening on the front address", { ...address });
         onSocketChanged?.(listener.fd);
         this.#closeIfSuspended();
       },

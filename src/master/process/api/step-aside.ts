@@ -16,9 +16,11 @@ export const OTHERS_UNKNOWN_WATCH_LIFETIME_MS = 5_000;
 export const NO_QUORUM_WATCH_LIFETIME_MS = 30_000;
 
 /**
- * A `Sickness` is the reason why a member is unhealthy. If it only lags (`behind`) or its disk has stalled, it at first hands its
- * clients only to a master that has not been slow itself. Once the same problem has lasted this long, any ready master will do. The
- * time is shorter for a disk, because a stall that lasts means that a single write is hanging.
+ * How long an unhealthy master insists that the master which takes over its clients has not been slow recently. After this time, it accepts
+ * any ready master.
+ *
+ * The keys are the reasons for being unhealthy (`Sickness`): the member lags behind the leader, or its disk has stalled. For all other
+ * reasons, any ready master is accepted immediately. The time is shorter for the disk, because a long stall means that a write is hanging.
  */
 export const ACCEPT_SLOW_MASTER_AFTER_MS: Readonly<Partial<Record<Sickness, number>>> = { behind: 30_000, diskStalled: 4_000 };
 
@@ -54,6 +56,7 @@ export class StepAside {
     this.#options = options;
     const { clock, log } = options.host;
     const failed = ({ message }: Error): void => log.error("cannot step aside", { why: message });
+    // The task runs again after `againMs` if it fails or resolves with false.
     this.#probeTask = new DelayedTask({ clock, failed, againMs: PROBE_INTERVAL_MS, run: () => this.#probeOthers() });
     this.#observer = options.health.onChange(() => this.#onHealthChanged());
     this.#onHealthChanged();
@@ -86,6 +89,7 @@ export class StepAside {
     const outage = this.#outage;
     if (outage === undefined) return true;
     outage.goaway ??= host.clock.after(GOAWAY_DELAY_MS, () => promptReconnect({ endsWatches: false }));
+    // With `unlessSlow`, a master reports that it is ready only if it has not been slow recently.
     const others = await probeOtherMasters(this.#needsFastMaster() ? "/readyz?unlessSlow" : "/readyz");
     if (outage !== this.#outage || health.sickness === undefined) return true;
     if (others !== "unknown") outage.goaway.cancel();
@@ -110,8 +114,8 @@ export class StepAside {
    */
   #needsFastMaster(): boolean {
     const { health, host } = this.#options;
-    const patienceMs = (health.sickness && ACCEPT_SLOW_MASTER_AFTER_MS[health.sickness]) ?? 0;
-    return !this.#isAside && host.clock.monotonicMs() - this.#healthChangedMs < patienceMs;
+    const acceptSlowAfterMs = (health.sickness && ACCEPT_SLOW_MASTER_AFTER_MS[health.sickness]) ?? 0;
+    return !this.#isAside && host.clock.monotonicMs() - this.#healthChangedMs < acceptSlowAfterMs;
   }
 
   #stepAside(why: Sickness): void {

@@ -22,9 +22,11 @@ export interface LoopbackStore {
 export async function openLoopbackPort({ api, member, nowMs }: LoopbackStore): Promise<ClientPort> {
   const metrics = new Metrics();
   const handle: HandleHttp = (request) => handleHttp({ member: member(), api, metrics })(request);
-  const serving = { methods: etcdMethods(api), receiveBytesMax: DEFAULT_STORE.requestBytesMax + GRPC_OVERHEAD_BYTES, nowMs };
+  const grpcOptions = { methods: etcdMethods(api), receiveBytesMax: DEFAULT_STORE.requestBytesMax + GRPC_OVERHEAD_BYTES, nowMs };
   const spec = { clientUrls: ["http://127.0.0.1:0"], advertiseClientUrls: [] };
-  // The port has no TLS (`{}`), and admits no users besides the current one (`[]`).
-  const [port] = await openClientPorts(spec, {}, { admit: createLocalUserFilter([]), serving, handle });
+  const noTls = {};
+  // The filter always admits the current user. Its argument lists additional users.
+  const admit = createLocalUserFilter([]);
+  const [port] = await openClientPorts(spec, noTls, { admit, serving: grpcOptions, handle });
   return assertDefined(port, "expected a listener for the client URL");
 }

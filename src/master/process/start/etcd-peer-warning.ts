@@ -5,12 +5,12 @@ import type { EtcdCaller } from "../../../lib/host/node/index.js";
  * Trimast's peer protocol differs from etcd's, so a real etcd member cannot join a Trimast cluster. Returns a handler
  * that logs such an attempt, but only the first, because etcd retries several times a second.
  */
-export function createEtcdPeerWarning(log: Log, name: string): (caller: EtcdCaller) => void {
+export function createEtcdPeerWarning(log: Log, memberName: string): (caller: EtcdCaller) => void {
   let hasWarned = false;
   return ({ path, version }) => {
     if (hasWarned) return;
     hasWarned = true;
-    const why = `an etcd ${version} member tried to connect to ${name}, which runs Trimast: they cannot be members of one cluster`;
+    const why = `an etcd ${version} member tried to connect to ${memberName}, which runs Trimast: they cannot be members of one cluster`;
     // If the version is unknown, it is empty, which leaves a double space in the message.
     log.error("refused a peer", { why: why.replace("  ", " "), path });
   };

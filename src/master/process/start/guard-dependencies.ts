@@ -18,8 +18,11 @@ import { enclosingClusterDir, type MasterStartContext, suggestFixForMaster } fro
 // so that lost data or another cluster's data cannot cause a split brain. The guard does no I/O itself, so that it can
 // run in simulation. This module builds its production dependencies: disk, network and error messages.
 
+/** `fatal` is called if the process must exit, and `removed` if the member has been removed from its cluster. */
 export interface GuardOptions extends Pick<GuardDeps, "fatal" | "removed"> {
+  /** The same as etcd's --initial-cluster-state. */
   readonly initialState: "new" | "existing";
+  /** How the master (the control-plane process that contains this member) was launched. */
   readonly start: LaunchMode;
   readonly forceNewCluster?: boolean;
 }
@@ -40,6 +43,7 @@ export function buildGuardDependencies(context: MasterStartContext, options: Gua
       request: (url, call) => callPeerPort(url, { ...call, security }),
       fetchEtcdVersion: (url, timeoutMs) => probeEtcdVersion(url, { security, timeoutMs }),
     },
+    // What this machine knows about the member, such as whether it has run here before.
     machine: createHostRecords(context),
     messageContext: buildMessageContext(context),
     // The guard uses these dependencies to inspect the member's WAL and backend without starting the member.
@@ -60,7 +64,10 @@ export function buildGuardDependencies(context: MasterStartContext, options: Gua
   };
 }
 
-function buildGuardFlags(context: MasterStartContext, { initialState, start, forceNewCluster = false }: GuardOptions): StartupFlags {
+function buildGuardFlags(
+  context: MasterStartContext,
+  { initialState, start: launchMode, forceNewCluster = false }: GuardOptions,
+): StartupFlags {
   // These are the members of the initial bootstrap, as in etcd's --initial-cluster.
   const members = listBootstrapMembers(context.cluster);
   const peerUrls = context.spec.advertisePeerUrls;
@@ -70,7 +77,8 @@ function buildGuardFlags(context: MasterStartContext, { initialState, start, for
     members,
     peerUrls,
     initialState,
-    identityFromData: start.identityFromData,
+    // If true, existing data determines the member's IDs, regardless of the two IDs above.
+    identityFromData: launchMode.identityFromData,
     forceNewCluster,
     // Reject a leftover --force-new-cluster flag that an earlier startup has already applied.
     rejectsRepeatedForce: enclosingClusterDir(context) !== undefined,
@@ -93,10 +101,10 @@ function buildMessageContext(context: MasterStartContext): MessageContext {
 /**
  * Builds the error for a member that has run before but has no data now. `trimast etcd` and the library API know only
  * the member's own directory, so in those cases the cluster spec is read from the parent directory.
- * `advice` has details for the suggested fix that the directory does not record.
  */
 function missingDataError({ dataDir, clusterDir, cluster, advice }: MasterStartContext): StartRefused {
   const parent = dirname(resolve(dataDir));
   const enclosingSpec = clusterDir === undefined ? readClusterFile(parent)?.spec : undefined;
+  // `advice.config` is the --config flag of `trimast master`, if it was given. It is needed for the suggested fix.
   return lostDataError(parent, enclosingSpec ?? cluster, basename(resolve(dataDir)), advice?.config);
 }

@@ -21,25 +21,36 @@ import { type RecoveryRecord, readRecovery } from "../../machine/index.js";
 import { isDerivedByRecovery } from "./ids.js";
 import { enclosingClusterDir, type MasterStartContext } from "./start-context.js";
 
-/**
- * Implements the start guard's access to local files. The start guard checks a member's data before the member may
- * serve. It needs the record that this master has run before, and the identities of its siblings (other masters whose
- * data is in the same cluster directory). The caller must hold the lock on the master's directory.
- */
+// Before a master (a control-plane process with a store member) may serve, the start guard checks that its data is safe
+// to start from. This module gives the guard the information that it needs from this host:
+//
+// - The start record, a file outside the master's data directory that is written once the master has a WAL. It lets the
+//   guard tell a wiped data directory from a new member.
+// - The siblings, which are the other masters whose data directories are in the same cluster directory.
+// - The recovery record. When `trimast recover` replaces a lost cluster with a new one, it writes this record into the new
+//   cluster's store. Masters of the old cluster stop when they learn of the recovery.
+//
+// `context.clusterDir` is the cluster directory. `enclosingClusterDir` returns it only if the master's data directory is
+// directly inside it, and otherwise returns undefined.
+
+/** The caller must hold the lock on the master's data directory. */
 export function createHostRecords(context: MasterStartContext): HostRecords {
-  const { dataDir, clusterDir } = context;
-  const record = findStartRecord(context);
+  const { dataDir } = context;
+  const startRecord = findStartRecord(context);
   return {
-    record,
+    record: startRecord,
     hasData: hasMemberData(dataDir),
+    // This is true if --wal-dir has placed the WAL outside the data directory, usually on a separate disk.
     hasLogDisk: hasSeparateWalDir(dataDir),
     readSiblings: async () => (await Promise.all(siblingDirectories(context).map(readSibling))).flat(),
     recordStart: ({ id, clusterId }) => {
-      if (enclosingClusterDir(context) !== undefined || record !== undefined)
+      // The record is stored under the data directory's parent. Unless that is the cluster directory, it may not belong to
+      // Trimast, so an existing record is updated but no new one is created.
+      if (enclosingClusterDir(context) !== undefined || startRecord !== undefined)
         writeStartRecord(dataDir, { id: hexId(id), clusterId: hexId(clusterId) });
     },
-    // After --force-new-cluster, mark the siblings as removed. Otherwise `trimast up` would start them, and they could
-    // continue as the old cluster.
+    // The guard calls this after --force-new-cluster has removed the other members. Mark the siblings as removed, because
+    // `trimast up` would otherwise start them, and they could continue as the old cluster.
     recordForce: () => {
       for (const directory of siblingDirectories(context)) {
         if (existsSync(directory)) replaceFile(join(directory, REMOVED_FILE), "removed from its cluster\n");
@@ -48,16 +59,23 @@ export function createHostRecords(context: MasterStartContext): HostRecords {
     },
     recordRemoval: () => recordRemoval(dataDir),
     readRecovery: (member) => readOwnRecovery(context, member),
-    // Returns whether to believe a peer that claims to have replaced this cluster through `trimast recover`. Such claims are
-    // ignored while this machine is still creating its cluster (phase "founding"), because its own recovery record is not stored yet.
-    trustsRecoveries: () =>
-      usesClusterKeys(context) && (clusterDir === undefined || readMachineFile(clusterDir)?.phase.kind !== "founding"),
+    trustsRecoveries: () => canTrustRecoveryClaims(context),
+    // A recovery derives the new cluster ID from the old one, so the guard can also recognize a recovery by the two IDs.
     isRecoveredId: isDerivedByRecovery,
   };
 }
 
+/** Returns whether to believe a peer that claims that `trimast recover` has replaced this cluster with the peer's. */
+function canTrustRecoveryClaims(context: MasterStartContext): boolean {
+  if (!usesClusterKeys(context)) return false;
+  if (context.clusterDir === undefined) return true;
+  // In the phase "founding", `trimast init` or `trimast recover` is still creating this cluster. Its own recovery record
+  // is not stored yet, so the guard could not tell which of the two clusters is the newer one.
+  return readMachineFile(context.clusterDir)?.phase.kind !== "founding";
+}
+
 /**
- * Returns the record that this master has run before. Outside a cluster directory, a file at the record's path may belong to
+ * Returns the master's start record, if it has one. Outside a cluster directory, a file at the record's path may belong to
  * another program, so it counts only if it contains a cluster ID.
  */
 function findStartRecord(context: MasterStartContext): StartRecord | undefined {

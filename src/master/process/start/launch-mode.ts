@@ -17,7 +17,10 @@ type StartedBy =
 /** If `identityFromData` is true, the member's ID is taken from its existing data rather than from the configuration. */
 export type LaunchMode = StartedBy & { readonly identityFromData: boolean };
 
-/** The same information in its public form, which the library API and the on-disk argument files use. */
+/**
+ * The same information in its public form, which the library API and the on-disk argument files use. `dataDecides` is the public name
+ * of `identityFromData`.
+ */
 export type LaunchFields = Pick<MasterArguments, "dataDecides" | "service" | "clusterDir">;
 
 export function toLaunchMode({ dataDecides: identityFromData = false, service, clusterDir }: LaunchFields): LaunchMode {
@@ -25,4 +28,4 @@ export function toLaunchMode({ dataDecides: identityFromData = false, service, c
   return clusterDir === undefined ? { kind: "standalone", identityFromData } : { kind: "command", clusterDir, identityFromData };
 }
 
-export const getServiceCommand = (start: LaunchMode): ServiceCommand | undefined => (start.kind === "service" ? start.command : undefined);
+export const getServiceCommand = (mode: LaunchMode): ServiceCommand | undefined => (mode.kind === "service" ? mode.command : undefined);

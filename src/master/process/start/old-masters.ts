@@ -12,20 +12,23 @@ import type { MasterStartContext } from "./start-context.js";
 const NOTIFY_INTERVAL_MS = 1_000;
 
 /**
- * Prevents a split brain after `trimast recover` has replaced a cluster. Masters of the old cluster may come back and
- * keep serving, so this class polls their addresses and notifies them of the recovery, which makes them stop. An
- * operator can override that on the old cluster, for example if the recovery was only a test. The override is recorded
- * as `goesOn`.
+ * Prevents a split brain after `trimast recover` has created this cluster to replace another cluster. The masters of the replaced
+ * cluster (the old masters) may come back and keep serving. This class therefore polls their addresses and notifies them of the
+ * recovery, which makes them stop. The addresses are listed in the recovery record, which is kept in this cluster's store.
+ *
+ * An operator can tell the old cluster to ignore the recovery and keep serving, for example if the recovery was only a test.
  */
 export class OldMasterNotifier {
   readonly #context: MasterStartContext;
   readonly #member: StoreMember;
+  /** Provides the member's identity, a client for peer requests, and the detector of other clusters that compete with this one. */
   readonly #guard: StartGuard;
   /** Addresses with a request in flight. They are skipped, so that an unresponsive one does not delay the others. */
   readonly #inFlightUrls = new Set<string>();
   /**
-   * The addresses from the first round that have not been contacted yet. Addresses discovered later are not added,
-   * because `isContested` would then become true again, and this cluster would give up its virtual IP.
+   * The addresses that were in the recovery record when it was first read, and for which the first request has not finished yet.
+   * Addresses that are discovered later are not added, because `isContested` would then become true again, and this
+   * cluster would give up its virtual IP.
    */
   #uncontactedUrls: Set<string> | undefined;
   /** The old masters, or undefined until the recovery record has been read. */
@@ -36,33 +39,39 @@ export class OldMasterNotifier {
     this.#context = context;
     this.#member = member;
     this.#guard = guard;
+    // Without the cluster's own CA for peer TLS, an old master could not be authenticated, so none is contacted.
     if (!usesClusterKeys(context)) this.#oldMasters = [];
   }
 
   /**
-   * The masters of other running clusters that this one replaced ("predecessor") or was replaced by ("successor"), for
-   * `trimast status`. `at` is the master's name. An old master that has `goesOn` is listed even if it is unreachable now.
+   * Returns the masters of other clusters that run alongside this one, for `trimast status`. In each entry, `at` is the name of
+   * the master, and `kind` says whether its cluster was replaced by this one ("predecessor") or replaces this one ("successor").
    */
   get rivals(): readonly RivalStatus[] {
-    const serving = (this.#oldMasters ?? []).filter((m) => m.goesOn);
-    const predecessors = serving.map((m) => ({ kind: "predecessor", at: m.name, address: hostOf(m.peerUrl) }) as const);
-    const others = this.#guard.replacementDetector.rivals.map(
-      // The kind "founding" means that the same cluster was bootstrapped a second time.
+    // An old master has `goesOn` set once it has reported that it ignores the recovery. It is listed even if it is unreachable now.
+    const stillServing = (this.#oldMasters ?? []).filter((m) => m.goesOn);
+    const predecessors = stillServing.map((m) => ({ kind: "predecessor", at: m.name, address: hostOf(m.peerUrl) }) as const);
+    const detected = this.#guard.replacementDetector.rivals.map(
+      // The kind "founding" means that members with empty data directories have bootstrapped a second cluster with the same ID.
+      // The status has no such kind, so it is reported as a successor with a flag.
       ({ kind, at }): RivalStatus => (kind === "founding" ? { kind: "successor", at, isSecondFounding: true } : { kind, at }),
     );
-    return [...predecessors, ...others];
+    return [...predecessors, ...detected];
   }
 
   /**
-   * True if this cluster must not take the virtual IP of the API. If both clusters keep serving, the older one keeps
-   * it, because otherwise a recovery test could take over production's address during an outage.
+   * True if this cluster must not take the virtual IP of the API, because another cluster may be using it. If both clusters keep
+   * serving, the older cluster keeps the address. Otherwise a recovery test could take over production's address during an
+   * outage.
    */
   get isContested(): boolean {
     const areAllContacted = this.#oldMasters?.length === 0 || this.#uncontactedUrls?.size === 0;
-    return this.#guard.replacementDetector.hasPendingDecision || !areAllContacted || this.rivals.some(({ kind }) => kind === "predecessor");
+    // A pending decision means that this cluster may itself have been replaced, in which case this member has to stop.
+    const mayBeReplaced = this.#guard.replacementDetector.hasPendingDecision;
+    return mayBeReplaced || !areAllContacted || this.rivals.some(({ kind }) => kind === "predecessor");
   }
 
-  /** Notifies the old masters periodically, until the member stops or none is left. */
+  /** Notifies the old masters periodically, until this member stops or the list of old masters is empty. */
   async runUntilStopped(): Promise<void> {
     while (!this.#member.stopped && this.#oldMasters?.length !== 0) {
       if (this.#member.hasState) await this.#notifyAll().catch((error: unknown) => this.#logFailure(error));
@@ -86,24 +95,27 @@ export class OldMasterNotifier {
     }
   }
 
+  /** Tells one old master about the recovery, and records how it responded. */
   async #notify({ name, peerUrl }: OldMaster, record: RecoveryRecord): Promise<void> {
     const { peerClient, identity, replacementDetector } = this.#guard;
-    // If the address has rejoined this cluster, a no-op update removes it from the record.
+    // If the address now belongs to a member of this cluster, only update the record, which drops all such addresses.
     if (this.#memberUrls().includes(peerUrl)) return this.#updateRecord(record, (masters) => masters);
     const memberList = await peerClient.fetchMemberList(peerUrl, "members");
     if (memberList === undefined || memberList.clusterId === identity.clusterId) return;
-    // Exchange ancestry with the peer (the IDs of the clusters that each side replaced), to determine which cluster is
-    // the newer one.
-    const peerAncestry = await replacementDetector.exchangeStatus({ ...memberList, name, url: peerUrl });
-    if (peerAncestry === undefined) {
+    // This exchange is the notification. Each side reports the IDs of the clusters that it has replaced, from which both can tell
+    // which cluster is newer.
+    const peerStatus = await replacementDetector.exchangeStatus({ ...memberList, name, url: peerUrl });
+    if (peerStatus === undefined) {
       // The peer runs an older version, which cannot be stopped from here. Report it if its cluster still has a quorum.
+      // With "quorum", the request is a linearizable read.
       const hasQuorum = (await peerClient.fetchMemberList(peerUrl, "quorum")) !== undefined;
       if (hasQuorum) replacementDetector.report({ kind: "predecessor", at: name });
-    } else if (peerAncestry.overruled.includes(record.clusterId)) {
-      // An operator has configured the peer to ignore this recovery and keep serving.
+    } else if (peerStatus.overruled.includes(record.clusterId)) {
+      // `overruled` lists the replacement clusters that an operator has told the peer to ignore, so the peer keeps serving.
       await this.#updateRecord(record, (masters) => masters.map((m) => (m.peerUrl === peerUrl ? { ...m, goesOn: true } : m)));
-    } else if (isSuccessorOf(await replacementDetector.buildStatus(), peerAncestry)) {
-      // The peer has accepted the recovery. Add its members, because some may have joined or moved after the backup was taken.
+    } else if (isSuccessorOf(await replacementDetector.buildStatus(), peerStatus)) {
+      // The peer has accepted the recovery. Add the members of its cluster to the record, because some may have joined or moved
+      // after the backup from which this cluster was recovered.
       await this.#updateRecord(record, (masters) => [...masters, ...toOldMasters(memberList.members)]);
     }
   }

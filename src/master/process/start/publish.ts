@@ -7,8 +7,9 @@ import { EtcdError, isUnavailable } from "../../../store/etcd/api/index.js";
 import { readIdentityFile } from "../../../store/etcd/guard/index.js";
 import { MemberApi, PUBLISHED_CLUSTER_VERSION, type StoreMember } from "../../../store/etcd/member/index.js";
 
-// Like an etcd member, a master publishes its name and client URLs through Raft on every startup. This module does
-// that, and checks beforehand that the entry fits the size limits.
+// Like an etcd member, a master (control-plane process) publishes its name and client URLs through Raft on every startup. This module does
+// that. It also has the two startup checks that concern the size of Raft entries: the published entry must fit the size limits, and the
+// configured maximum request size must fit into an entry.
 
 /** Name and addresses are limited because every checkpoint and every member list carries them. A DNS name has up to 253 bytes. */
 export const NAME_BYTES_MAX = 255;
@@ -56,9 +57,10 @@ export async function publishWhenPossible(member: StoreMember, spec: MasterSpec)
   const internalApi = new MemberApi(member, member.parts.config);
   await retryWhileRunning(member, "cannot become a voter, retrying", async () => {
     const identity = await readIdentityFile(member.parts.host.disk);
+    // The result is a string if the member's identity file is absent or damaged.
+    const isReadable = typeof identity === "object";
     // Only `trimast rejoin` sets `wantsVote`. Other learners wait for someone to promote them.
-    if (typeof identity === "object" && identity.wantsVote && member.isLearner)
-      await internalApi.memberPromote({ user: "root" }, member.id);
+    if (isReadable && identity.wantsVote && member.isLearner) await internalApi.memberPromote({ user: "root" }, member.id);
   });
 }
 

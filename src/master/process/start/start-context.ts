@@ -4,15 +4,22 @@ import { advise, type ClusterSpec, type MasterArguments, type MasterSpec, type P
 import type { Log } from "../../../lib/host/index.js";
 
 /**
- * The configuration and directories of a master that is starting. `advice` has details for the fixes that error messages
- * suggest, if the directory does not record them.
+ * The configuration and directories of a master (control-plane process) that is starting.
+ *
+ * The inherited `advice` field is used only to write the commands that error messages suggest. `advice.config` is the path that was
+ * passed to --config, and `advice.kind` overrides the detection of how the cluster was started.
  */
 export interface MasterStartContext extends Pick<MasterArguments, "advice"> {
+  /** The configuration of the whole cluster. */
   readonly cluster: ClusterSpec;
+  /** The configuration of this master. */
   readonly spec: MasterSpec;
   /** The master's own directory. */
   readonly dataDir: string;
-  /** Absent for `trimast etcd` and embedded stores. */
+  /**
+   * The directory with the cluster-wide files, such as cluster.json. It is undefined if only the store runs, as with `trimast etcd` or
+   * a store that is embedded as a library.
+   */
   readonly clusterDir?: string | undefined;
   readonly log: Log;
 }
@@ -25,6 +32,9 @@ export const enclosingClusterDir = ({ dataDir, clusterDir }: MasterStartContext)
 export function suggestFixForMaster(problem: Problem, context: MasterStartContext): string {
   const { spec, dataDir, advice } = context;
   const clusterDir = enclosingClusterDir(context);
-  const kind = advice?.kind ?? (clusterDir === undefined ? "etcd" : detectClusterKind(clusterDir, "master"));
-  return advise(problem, kind, { ...advice, name: spec.name, dataDir: clusterDir ?? dataDir, peerUrls: spec.advertisePeerUrls });
+  // A cluster's kind names the command that started it: "etcd" for `trimast etcd`, "master" for `trimast master`, and so on.
+  const kindIfUndetected = "master";
+  const clusterKind = advice?.kind ?? (clusterDir === undefined ? "etcd" : detectClusterKind(clusterDir, kindIfUndetected));
+  // `advise` looks up the fix for this problem and kind of cluster, and fills in the names and paths.
+  return advise(problem, clusterKind, { ...advice, name: spec.name, dataDir: clusterDir ?? dataDir, peerUrls: spec.advertisePeerUrls });
 }

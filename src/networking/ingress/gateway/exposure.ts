@@ -38,6 +38,7 @@ export function buildInternalCondition(gateway: Gateway, isInternal: boolean): C
         "PortTaken",
         "it has only a cluster IP, because an Ingress or an older Gateway already uses its port and host on the machine",
       );
+    // A Gateway without the annotation becomes internal if its port and host are taken, and then stays internal.
     case "undeclared":
       return trueCondition(
         CONDITION,

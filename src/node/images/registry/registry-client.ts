@@ -38,6 +38,7 @@ export class RegistryClient {
       throw error;
     }
   }
+  /** Works like `request`, but resolves with the response alone. */
   async send(request: RegistryRequest): Promise<IncomingMessage> {
     return (await this.request(request)).response;
   }
@@ -59,6 +60,7 @@ export class RegistryClient {
         return await work();
       } catch (cause) {
         const error = toNetworkError(url, cause);
+        // This is the minimum wait before a retry, or undefined if a retry would not help.
         const { retryAfterMs } = error;
         if (retryAfterMs === undefined || retryAfterMs > RETRY_DELAY_MS_MAX || attempt >= attemptsMax) throw error;
         const backoffMs = Math.min(retryDelayMs * 2 ** (attempt - 1), RETRY_DELAY_MS_MAX);

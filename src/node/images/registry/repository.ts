@@ -15,7 +15,7 @@ export interface PullOptions extends RegistryClientOptions {
 }
 /** An endpoint that serves a registry's images: a mirror or, with `isRegistry`, the registry itself. */
 export interface Mirror {
-  /** The mirror's base URL, without a path. */
+  /** The endpoint's base URL, without a path. */
   readonly url: string;
   readonly tls?: ClientTls;
   /** Returns the mirror's bearer token. It is called before every pull, so that a rotated token is used. */
@@ -36,6 +36,7 @@ export const originRegistry = ({ registry }: Reference): Mirror => ({ url: regis
 
 export function mirrorCredentials({ token }: Mirror): RegistryCredentials | undefined {
   const registryToken = token?.();
+  // `registryToken` is sent as the bearer token. `token` would be an OAuth refresh token, which mirrors do not use.
   return registryToken === undefined ? undefined : { username: "", password: "", token: "", registryToken };
 }
 

@@ -13,7 +13,10 @@ export interface ConnectionOptions {
   readonly dial?: Dial;
   readonly tls?: ClientTls;
   readonly signal?: AbortSignal;
-  /** The idle timeout. It defaults to `IDLE_TIMEOUT_MS`, or to `UPLOAD_IDLE_TIMEOUT_MS` for a PUT. */
+  /**
+   * The idle timeout: how long the connection may be silent before the request fails. It defaults to `IDLE_TIMEOUT_MS`, or to
+   * `UPLOAD_IDLE_TIMEOUT_MS` for a PUT.
+   */
   readonly silenceMs?: number;
 }
 export interface RegistryRequest {
@@ -25,7 +28,10 @@ export interface RegistryRequest {
   /** Creates the request body. It is called for each attempt, because a stream can be read only once. */
   readonly body?: () => Readable | Bytes;
 }
-/** Sends one request, without following redirects. Rejects with RegistryError if there is no response. */
+/**
+ * Sends one request, without following redirects. The `Reply` holds the response together with its URL and status. Rejects
+ * with RegistryError if there is no response.
+ */
 export type Exchange = (request: RegistryRequest, authorization?: string) => Promise<Reply>;
 
 export function createExchange({ dial, tls = {}, signal, silenceMs }: ConnectionOptions): Exchange {
@@ -75,6 +81,7 @@ export async function followRedirects(
     const url = redirectLocation(reply);
     if (url === undefined || !mayFollow(url)) return reply;
     reply.response.destroy();
+    // The error code "notFound" also covers other failures that a retry would not fix, such as a bad redirect.
     if (isDowngrade(hop.url, url)) throw new RegistryError("notFound", `${hop.url.host} redirects from HTTPS to HTTP`);
     // After 303 the upload has been processed, and only its result is fetched.
     const isProcessed = reply.status === 303 && (hop.method === "POST" || hop.method === "PUT");

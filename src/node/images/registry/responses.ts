@@ -5,7 +5,8 @@ import { RegistryError } from "./errors.js";
 import { ERROR_BYTES_MAX, ERROR_CHARS_MAX } from "./limits.js";
 
 // This module reads the HTTP responses of an image registry, and turns error responses into RegistryErrors that say
-// whether a retry may help.
+// whether a retry may help. The code "unavailable" means that it may. The code "notFound" covers not only a 404, but every
+// permanent failure that is not about authorization, such as an oversized response.
 
 /** A response, and the URL that it came from after all redirects. */
 export interface Reply {
@@ -63,6 +64,7 @@ interface Failure {
   /** The server's own explanation after a colon, or "". */
   readonly detail: string;
   readonly isUnavailable: boolean;
+  /** Set only for TRANSIENT_STATUSES. It is 0 if the server did not ask for a delay. */
   readonly retryAfterMs: number | undefined;
 }
 async function readFailure({ url, status, response }: Reply): Promise<Failure> {
@@ -74,7 +76,7 @@ async function readFailure({ url, status, response }: Reply): Promise<Failure> {
   return {
     summary: `${url.host} responded with ${`${status} ${STATUS_CODES[status] ?? ""}`.trim()}${wait}`,
     detail: text === "" ? "" : `: ${escapeControls(text.slice(0, ERROR_CHARS_MAX).replace(/\s+/g, " "))}`,
-    isUnavailable: retryAfterMs !== undefined || status >= 500,
+    isUnavailable: TRANSIENT_STATUSES.has(status) || status >= 500,
     retryAfterMs,
   };
 }

@@ -16,8 +16,8 @@ export interface VolumeBackend {
    */
   servesNode(nodeName: string): boolean;
   /**
-   * Creates the storage for a PVC, and returns its path and node affinity label. If this node can never provide it,
-   * returns the reason as `impossible`.
+   * Creates the storage for a PVC, and returns its `Place`: its path, and the node label for the PV's node affinity. If the
+   * node can never provide the volume, the result is `{ impossible: reason }` instead.
    */
   create(claim: PersistentVolumeClaim): Promise<Place | { readonly impossible: string }>;
   /** Returns whether this backend created the volume. Other volumes are never deleted, regardless of the path in their PV. */
@@ -30,8 +30,8 @@ export interface VolumeBackend {
 }
 
 /**
- * Returns the backend for real nodes. `findFolder` returns the client that manages the volumes on a node's disk, or
- * undefined if the node provides no volumes or is unreachable.
+ * Returns the backend for real nodes. Each node keeps its volumes in one folder on its disk, and a `VolumeFolder` has the
+ * operations on that folder. `findFolder` returns undefined if the node provides no volumes or is unreachable.
  */
 export function nodeDiskBackend(findFolder: (nodeName: string) => VolumeFolder | undefined): VolumeBackend {
   const requireFolder = (nodeName: string): VolumeFolder => {
@@ -48,6 +48,7 @@ export function nodeDiskBackend(findFolder: (nodeName: string) => VolumeFolder |
       const request = {
         claim: `${metadata.namespace}/${metadata.name}`,
         bytes: bytesOf(spec.resources?.requests),
+        // A block volume is stored as a disk image file, and any other volume as a directory.
         isDisk: spec.volumeMode === "Block",
       };
       const created = await requireFolder(nodeName).create(volumeNameOf(claim), request);

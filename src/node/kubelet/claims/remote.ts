@@ -4,9 +4,8 @@ import { textResponse } from "../server/responses.js";
 import { isVolumeName, isVolumePath } from "./folder/index.js";
 import type { CreateVolumeResult, VolumeFolder } from "./volume-folder.js";
 
-// The volume provisioner runs in the control plane, but a local volume's folder is on a node. This module has both ends
-// of the HTTP calls between them, which go through the API server's node proxy. The action "make" creates a volume (a
-// block device if `isDisk`), and "note" records its PVC. `impossible` in a response says why the node can never provide it.
+// The volume provisioner runs in the control plane, but a local volume's folder is on a node. This module has both ends of the
+// HTTP calls between them, which go through the API server's node proxy.
 
 /** Deleting a large volume may exceed this timeout. The node keeps deleting, so a retry has less to do. */
 const CALL_TIMEOUT_MS = 30_000;
@@ -27,8 +26,10 @@ export function remoteVolumeFolder(client: RestClient, nodeName: string): Volume
   };
   return {
     create: async (name, { claim, bytes, isDisk }) => {
+      // `claim` identifies the PVC, and `isDisk` requests a block device.
       const responseText = await call(name, "make", { claim, bytes: String(bytes), disk: String(isDisk) });
       const { path, impossible } = JSON.parse(responseText) as { readonly path?: unknown; readonly impossible?: unknown };
+      // `impossible` is the reason why the node can never provide this volume.
       if (typeof impossible === "string") return { impossible };
       if (typeof path !== "string" || !isVolumePath(path, name)) throw new Error(`node ${nodeName} returned an invalid volume path`);
       return { path };

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { refreshLoopDeviceSizes } from "../volumes/block.js";
 import { formatVolumeMetadata, volumeMetadataPath } from "./folder/index.js";
 
-/** The new volume's path or, in `impossible`, the reason why this node can never provide it. */
+/** Holds the new volume's path on success. If this node can never provide the volume, `impossible` holds the reason instead. */
 export type CreateVolumeResult = { readonly path: string } | { readonly impossible: string };
 /**
  * Manages the local PersistentVolumes on one node's disk by name. Every call is idempotent. `claim` is the PVC, as
@@ -25,12 +25,12 @@ export interface VolumeFolder {
  * small metadata file next to each volume records its PVC.
  */
 export const volumeFolder = (root: string): VolumeFolder => ({
-  create: async (name, { claim, bytes, isDisk }) => {
+  create: async (name, { claim, bytes, isDisk: isBlockVolume }) => {
     const path = join(root, name);
-    if (isDisk && !(await hasLoopDevices())) return { impossible: NO_LOOP_DEVICES };
+    if (isBlockVolume && !(await hasLoopDevices())) return { impossible: NO_LOOP_DEVICES };
     await mkdir(root, { recursive: true });
     await writeFile(volumeMetadataPath(path), formatVolumeMetadata(claim), { mode: 0o600 });
-    if (isDisk) await createSparseFile(path, bytes);
+    if (isBlockVolume) await createSparseFile(path, bytes);
     else {
       await mkdir(path, { recursive: true });
       // The pod may run as any user. This is safe because other local users cannot enter the parent directory.

@@ -24,7 +24,7 @@ const YAML_TRUE = /^(?:true|yes|y|on)$/i;
 export function parseStages(text: string, file: string): readonly Stage[] {
   const error: YamlFile["error"] = ({ line, col }, message) => new StageError(`${file}:${line}:${col}: ${message}`);
   const parsed = readYamlDocuments(text);
-  // The kind "fault" is a YAML syntax error.
+  // The parser returns a YAML syntax error as a result of the kind "fault", with its line and column.
   if (parsed.kind === "fault") throw error(parsed, parsed.message);
   const documents = parsed.documents.filter(({ contents }) => !isEmpty(contents));
   if (documents.length > STAGES_MAX) throw new StageError(`${file}: ${documents.length} stages; at most ${STAGES_MAX}`);
@@ -155,7 +155,8 @@ function resolveAliases(file: YamlFile, document: Document): void {
       if (isMap(node)) for (const pair of node.items) Object.assign(pair, { key: resolve(pair.key), value: resolve(pair.value) });
       return node;
     }
-    if (!anchors.has(node.source)) throw errorAt(file, node, `unknown anchor ${node.source}; to write a star, put it in quotes`);
+    if (!anchors.has(node.source))
+      throw errorAt(file, node, `unknown anchor ${node.source}; if you mean a literal "*", put the value in quotes`);
     return anchors.get(node.source);
   };
   resolve(document.contents);

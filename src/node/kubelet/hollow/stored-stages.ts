@@ -28,6 +28,7 @@ export function parseStoredStages(text: string, file: string): StoredStages {
     };
   } catch (error) {
     if (legacyStages === undefined) throw error;
+    // Only the old parser accepts the file. Use its result, and report the current parser's error as a warning.
     return { stages: legacyStages, warning: `${(error as Error).message}. The stored text is read as by release 0.3.0` };
   }
 }
@@ -106,6 +107,7 @@ function readDelayMs(delay: string): number {
   return Number(count) * (UNITS_MS[unit] ?? throwInvalidStage());
 }
 
-function readMapping(value: Json | undefined, keys?: readonly string[]): JsonObject {
-  return isObject(value) && Object.keys(value).every((key) => keys?.includes(key) !== false) ? value : throwInvalidStage();
+function readMapping(value: Json | undefined, allowedKeys?: readonly string[]): JsonObject {
+  const isAllowed = (key: string): boolean => allowedKeys === undefined || allowedKeys.includes(key);
+  return isObject(value) && Object.keys(value).every(isAllowed) ? value : throwInvalidStage();
 }

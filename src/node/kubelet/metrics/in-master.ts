@@ -2,7 +2,7 @@ import { type Node, type Pod, RESOURCES } from "../../../kube/api/index.js";
 import { type RestClient, timeText } from "../../../kube/client/index.js";
 import { hasAddon, isAddonDisabled, isHollowNode, isNodeReady, reportsAddons } from "../../../kube/meta/index.js";
 import type { Clock, Log } from "../../../lib/host/index.js";
-import { buildMetricsResponse, type Document, isUsageRequest, parseMetricsRequest } from "./documents.js";
+import { buildMetricsResponse, isUsageRequest, type Document as MetricsResponse, parseMetricsRequest } from "./documents.js";
 import { Kubelets } from "./kubelets.js";
 
 /** With these options, a list is served from the API server's watch cache. */
@@ -17,13 +17,14 @@ export function createMetricsHandler(deps: {
   readonly client: RestClient;
   readonly clock: Clock;
   readonly log: Log;
-}): (url: string) => Promise<Document> {
+}): (url: string) => Promise<MetricsResponse> {
   const { client, clock } = deps;
   const kubelets = new Kubelets(deps);
+  // Returns the current time in the format of metav1.Time.
   const now = (): string => timeText(clock.wallMs());
   return async (url) => {
     const request = parseMetricsRequest("GET", url);
-    // Discovery requests need no usage data.
+    // Discovery and availability checks need no usage data. The parsed request has a `path` only if it names no resource.
     if (!isUsageRequest(url) || "path" in request) return buildMetricsResponse(url, { nodes: () => [], pods: () => [], measured: [], now });
     const { items: nodes } = await client.resource<Node>(RESOURCES.nodes).list(CACHED);
     const hollowNodes = nodes.filter(isHollowNode);

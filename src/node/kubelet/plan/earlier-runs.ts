@@ -12,7 +12,7 @@ const LOST_TERMINATION = {
 const REPORTED_RUNS = 2;
 
 /**
- * Merges the container runs (executions) from the pod's status into those observed in the runtime. After a reboot the
+ * Merges the container runs (executions) from the pod's status into `observed`, the pod's state in the runtime. After a reboot the
  * runtime may have lost earlier runs, and a container that must run only once would otherwise run again.
  */
 export function restoreRunsFromStatus(pod: Pod, observed: Observed): Observed {
@@ -50,13 +50,15 @@ function reportedRuns(status: ContainerStatus, requestedImage: string): readonly
     sandboxId: "",
     attempt: status.restartCount - i,
     crashes: 0,
-    // These two fields track the RestartAllContainers action, which the status does not record.
+    // The status does not record whether the RestartAllContainers action started this run (`isWithAll`), or when that action last
+    // took place (`knownAllMs`).
     isWithAll: false,
     knownAllMs: undefined,
     state: "exited",
     image: status.image,
     imageId: status.imageID,
     requestedImage,
+    // These are the paths of the recursively read-only mounts.
     readOnlyBelow: (status.volumeMounts ?? []).filter((mount) => mount.recursiveReadOnly === "Enabled").map((mount) => mount.mountPath),
     user: user && { uid: user.uid, gid: user.gid, supplementalGroups: user.supplementalGroups ?? [] },
   }));

@@ -11,7 +11,7 @@ import { findBackupSuperblock } from "./superblocks.js";
 
 export interface Disk {
   readonly device: string;
-  /** The mount point among the pod's volumes. */
+  /** The mount point, which is in the pod's volume directory. */
   readonly folder: string;
 }
 export interface DiskOptions {
@@ -80,10 +80,11 @@ async function readSuperblockMode(device: string): Promise<"ro" | "rw" | undefin
 }
 
 async function format(device: string, type: string): Promise<void> {
-  const damaged = await findBackupSuperblock(device);
-  if (damaged !== undefined)
+  // A backup superblock shows that the device is not empty, but holds a file system whose primary superblock is damaged.
+  const backupSuperblock = await findBackupSuperblock(device);
+  if (backupSuperblock !== undefined)
     throw new ConfigError(
-      `${device} has a backup superblock of ${damaged.type}, and is not formatted: repair it with ${damaged.repair}, or run mkfs.${type} on it if its data may be erased`,
+      `${device} has a backup superblock of ${backupSuperblock.type}, so it will not be formatted: repair it with ${backupSuperblock.repair}, or run mkfs.${type} on it if its data may be erased`,
     );
   await runProgram(`mkfs.${type}`, [...(FILE_SYSTEMS.get(type)?.mkfsOptions ?? []), device], LONG_TIMEOUT);
 }

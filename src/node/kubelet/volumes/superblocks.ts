@@ -5,6 +5,7 @@ import { runProgram } from "../../../lib/host/programs/index.js";
 // same, so before formatting, this module searches for backup superblocks to avoid destroying data.
 
 const [KIB, MIB, GIB] = [2 ** 10, 2 ** 20, 2 ** 30];
+/** This many bytes are read at each offset, which covers all the fields that are checked. */
 const READ_BYTES = 128;
 /** The number of XFS allocation groups is unknown, so every count from 2 up to this one is tried. */
 const XFS_GROUPS_MAX = 64;
@@ -24,7 +25,9 @@ const LAYOUTS: readonly SuperblockLayout[] = [
     // Backups are at the start of block groups 1, 3, 5, 7 and 9. A group has 8 * blockSize blocks. With 1 KiB blocks,
     // groups begin one block later.
     offsets: () =>
-      [KIB, 2 * KIB, 4 * KIB].flatMap((block) => [1, 3, 5, 7, 9].map((group) => group * 8 * block * block + (block === KIB ? KIB : 0))),
+      [KIB, 2 * KIB, 4 * KIB].flatMap((blockSize) =>
+        [1, 3, 5, 7, 9].map((group) => group * 8 * blockSize * blockSize + (blockSize === KIB ? KIB : 0)),
+      ),
     // The magic (s_magic, 0x38) has only two bytes, so s_log_block_size (0x18) and s_rev_level (0x4c) must be plausible
     // too.
     isSuperblock: (bytes) => bytes.readUInt16LE(0x38) === 0xef53 && bytes.readUInt32LE(0x18) <= 2 && bytes.readUInt32LE(0x4c) <= 1,

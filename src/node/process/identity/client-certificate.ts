@@ -18,7 +18,7 @@ export interface NodeIdentity {
   readonly directory: string;
 }
 
-/** Requests a certificate for the node's current key, or for a new one, and saves it. */
+/** Requests a certificate for the node's current key, or for a new one. Saves and returns the certificate and its key. */
 export async function requestClientCertificate(
   credentials: HttpsOptions,
   { name, directory }: NodeIdentity,
@@ -46,7 +46,7 @@ export async function requestClientCertificate(
 /**
  * Requests a certificate with a bootstrap token. It uses a new key when joining, or if a request for a new key is still
  * pending and may have been approved. If that is denied because the node's name is bound to the current key, it retries
- * with the current key.
+ * with the current key. If the retry is denied too, it throws the first denial.
  */
 export async function requestWithToken(credentials: HttpsOptions, node: NodeIdentity & { readonly isJoining?: boolean }): Promise<Pair> {
   const { directory, isJoining } = node;

@@ -15,6 +15,10 @@ import { kubeconfigText } from "./token.js";
 // with a token (TLS bootstrapping), renews it, and reloads the CA bundle. Credentials are updated in place, so that new
 // connections use them.
 
+/** These tell `requestClientCertificate` whether to keep the node's private key or to generate a new one. */
+const KEEP_KEY = "current";
+const GENERATE_KEY = "new";
+
 const BOOTSTRAP_TOKEN_PATTERN = /^[a-z0-9]{6}\.[a-z0-9]{16}$/;
 /** Renew when less than this fraction of the lifetime is left. Upstream kubelets renew with 10% to 30% left. */
 const RENEW_FRACTION = 0.3;
@@ -40,7 +44,7 @@ export async function loadNodeCredentials(options: NodeCredentialsOptions): Prom
   const { kubeconfig, name, directory, servers } = options;
   const configured = Object.assign(readKubeconfig(kubeconfig), servers && { servers }, readSavedCaBundle({ kubeconfig, directory }));
   if (!BOOTSTRAP_TOKEN_PATTERN.test(configured.token?.() ?? "")) return configured;
-  const { token: _token, ...server } = configured;
+  const { token: _token, ...connectionOptions } = configured;
   const savedCert = CLIENT_CERT_FILES.read(directory, name);
   const remainingFraction = savedCert === undefined ? 0 : remainingLifetimeFraction(savedCert.cert);
   const isSignedByOtherCa =
@@ -48,23 +52,23 @@ export async function loadNodeCredentials(options: NodeCredentialsOptions): Prom
   // If another CA signed the certificate, either the node missed a CA rotation and was given a new token, or the cluster
   // has a separate client CA. In the second case the token may have expired, so ignore a failure.
   const newCert = isSignedByOtherCa ? await requestWithToken(configured, options).catch(() => undefined) : undefined;
-  if (newCert !== undefined) return { ...server, ...newCert };
-  const certCredentials = savedCert !== undefined && remainingFraction > 0 ? { ...server, ...savedCert } : undefined;
+  if (newCert !== undefined) return { ...connectionOptions, ...newCert };
+  const certCredentials = savedCert !== undefined && remainingFraction > 0 ? { ...connectionOptions, ...savedCert } : undefined;
   // The token is needed if there is no valid certificate, or if a joining node's certificate was revoked.
   if (certCredentials === undefined || (options.isJoining && (await isRejectedByApi(certCredentials))))
-    return { ...server, ...(await requestWithToken(configured, options)) };
+    return { ...connectionOptions, ...(await requestWithToken(configured, options)) };
   // A renewal authenticates with the current certificate, because the token may have expired.
   return remainingFraction > RENEW_FRACTION
     ? certCredentials
-    : { ...server, ...(await requestClientCertificate(certCredentials, options, "current")) };
+    : { ...connectionOptions, ...(await requestClientCertificate(certCredentials, options, KEEP_KEY)) };
 }
 
 /** Returns whether the API rejects the node's saved certificate, as after `trimast remove`. Returns false if the API does not respond. */
 export async function isSavedCertificateRefused({ kubeconfig, name, directory }: NodeCredentialsOptions): Promise<boolean> {
   const savedCert = CLIENT_CERT_FILES.read(directory, name);
   if (savedCert === undefined) return false;
-  const { token: _token, ...server } = { ...readKubeconfig(kubeconfig), ...readSavedCaBundle({ kubeconfig, directory }) };
-  return isRejectedByApi({ ...server, ...savedCert });
+  const { token: _token, ...connectionOptions } = { ...readKubeconfig(kubeconfig), ...readSavedCaBundle({ kubeconfig, directory }) };
+  return isRejectedByApi({ ...connectionOptions, ...savedCert });
 }
 const isRejectedByApi = (credentials: HttpsOptions): Promise<boolean> =>
   withClient(credentials, "kubelet", (client) => client.json({ method: "GET", path: "/version" })).then(() => false, isUnauthorized);
@@ -179,11 +183,11 @@ export async function renewIfDue(
   fraction: number,
 ): Promise<void> {
   if (credentials.cert === undefined || remainingLifetimeFraction(credentials.cert) > fraction) return;
-  Object.assign(credentials, await requestClientCertificate(credentials, { name, directory }, "current"));
+  Object.assign(credentials, await requestClientCertificate(credentials, { name, directory }, KEEP_KEY));
 }
 /** Requests a certificate for a new key. This is done during a CA rotation, so that a leaked key becomes useless. */
 export async function replaceKey(credentials: HttpsOptions, node: NodeIdentity): Promise<void> {
-  Object.assign(credentials, await requestClientCertificate(credentials, node, "new"));
+  Object.assign(credentials, await requestClientCertificate(credentials, node, GENERATE_KEY));
 }
 /** Returns true if the certificate was issued to this node through a CSR, rather than read from a kubeconfig. */
 export const usesBootstrappedCertificate = (
@@ -194,8 +198,9 @@ export const usesBootstrappedCertificate = (
 /** Adds an explanation and a suggested fix to the 401 that a removed node gets at startup. */
 export function wrapUnauthorizedError(error: unknown, { name, directory }: Pick<NodeCredentialsOptions, "name" | "directory">): unknown {
   if (!isUnauthorized(error) || CLIENT_CERT_FILES.read(directory, name) === undefined) return error;
-  const fix = `repeat trimast join with a new token; for trimast node, delete ${join(directory, "pki", "node.key")} and start it with one`;
-  return new Error(`Unauthorized: the node ${name} was removed, or its certificate is no longer valid. To come back, ${fix}`, {
+  const keyFile = join(directory, "pki", "node.key");
+  const fix = `repeat trimast join with a new token; if you use trimast node, delete ${keyFile} and start the node with a new token`;
+  return new Error(`Unauthorized: the node ${name} was removed, or its certificate is no longer valid. To add the node again, ${fix}`, {
     cause: error,
   });
 }

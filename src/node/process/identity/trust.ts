@@ -19,7 +19,7 @@ export interface NodeKeyRotatorOptions extends InformerFactoryOptions {
   /** The connection options of the API client. Their CA bundle and certificate are replaced in place. */
   readonly access: HttpsOptions;
   readonly kubeconfig: string;
-  /** The Nodes on whose behalf this process confirms a rotation. */
+  /** The names of the Nodes for which this process confirms a rotation. There are several if the process simulates nodes. */
   readonly names: readonly string[];
   /** Called when `access.ca` has changed. */
   readonly onCaChanged: (ca: string) => void;
@@ -114,10 +114,11 @@ export class NodeKeyRotator {
   }
 
   /**
-   * The phases are "trust" (accept the new keys too), "sign" (use them) and "drop" (reject the old ones). `step` is the
-   * value with which the node confirms the phase.
+   * Applies one phase of a rotation, and confirms it by annotating the Nodes. The phases are "trust" (accept the new keys too), "sign"
+   * (use them) and "drop" (reject the old ones). The request has the value for that annotation, and the hash of the new CA's public key
+   * if the CA is being replaced.
    */
-  async #applyAndConfirmPhase({ step, phase, authority: newCaKeyHash }: RotationRequest): Promise<void> {
+  async #applyAndConfirmPhase({ step: confirmationValue, phase, authority: newCaKeyHash }: RotationRequest): Promise<void> {
     // The errors below are printed by `trimast rotate` after this node's name, so "it" means this node.
     const { access, names, realNode } = this.#options;
     if (newCaKeyHash !== undefined) {
@@ -129,7 +130,7 @@ export class NodeKeyRotator {
       if (phase === "drop" && bundle.length > newCas.length) throw new Error("it still trusts the old CA");
     }
     await realNode?.renewVolumes();
-    await this.#annotate(names, { [ROTATION_ANNOTATION]: step, [ROTATION_PROBLEM_ANNOTATION]: null });
+    await this.#annotate(names, { [ROTATION_ANNOTATION]: confirmationValue, [ROTATION_PROBLEM_ANNOTATION]: null });
   }
   async #replaceCertificates(newCas: readonly X509Certificate[]): Promise<void> {
     const { access, kubeconfig, realNode } = this.#options;
@@ -140,7 +141,8 @@ export class NodeKeyRotator {
       await replaceKey(access, realNode);
     if (isSignedByOldCa(access.cert))
       throw new Error(`its certificate is signed by the old CA: replace ${kubeconfig} with a master's kubeconfig`);
-    if (isSignedByOldCa(realNode?.serving.issued)) throw new Error("it waits for a serving certificate: kubectl get csr");
+    if (isSignedByOldCa(realNode?.serving.issued))
+      throw new Error("it is waiting for a serving certificate: check its request with kubectl get csr");
   }
 
   async #annotate(names: readonly string[], annotations: Readonly<Record<string, string | null>>): Promise<void> {

@@ -19,13 +19,13 @@ const LAST_SERVER_TIMEOUT_MS = 10_000;
 export interface ApiRelayOptions {
   readonly network: Pick<NodeNetwork, "listen">;
   readonly address: string;
-  /** The API servers that the node's own client uses. That client detects failures, and the proxy follows its current choice. */
+  /** The API servers that the node's own client uses. That client detects failures, and the relay follows its current choice. */
   readonly servers: Pick<ApiServers, "all" | "current" | "onChosen">;
 }
 
 /**
- * Opens a TCP proxy behind the `kubernetes` Service, which forwards pods' connections to the API server that the node
- * itself uses. It is needed because pods cannot reach API servers that listen on loopback.
+ * Opens a TCP relay behind the `kubernetes` Service, which forwards pods' connections to the API server that the node itself uses. It is
+ * needed because pods cannot reach API servers that listen on loopback.
  */
 export async function openApiRelay({ network, address, servers }: ApiRelayOptions): Promise<Listener> {
   const serverBySocket = new Map<Socket, string>();
@@ -43,8 +43,8 @@ export async function openApiRelay({ network, address, servers }: ApiRelayOption
   };
   const relay = relayTo(dialAnyServer, { connectionsMax: CONNECTIONS_MAX });
   const listener = await openRelay(relay, (accept) => network.listen({ address, port: 0 }, accept));
-  // After a failover, close connections to other servers. A frozen server would keep them open, and client-go takes 45
-  // s to notice.
+  // After a failover, close the connections to other servers. A frozen server would keep them open, and client-go would take 45 seconds to
+  // notice that.
   const subscription = servers.onChosen((chosen) => {
     for (const [socket, server] of serverBySocket) if (server !== chosen) socket.destroy();
   });

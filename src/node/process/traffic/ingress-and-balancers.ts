@@ -7,7 +7,7 @@ import type { TrafficOptions } from "./options.js";
 // Trimast's node has a built-in Ingress controller and serves Services of type LoadBalancer. This module starts both,
 // if they are enabled as add-ons.
 
-/** `ownServices` are the Services that this node serves itself. */
+/** `ownServices` are the built-in Services whose requests every node answers itself, instead of forwarding them to pods. */
 export interface IngressAndBalancerContext extends Pick<IngressOptions, "ownServices" | "nodeTopology"> {
   /** The machine's address as pods can reach it. */
   readonly address: string;
@@ -15,7 +15,7 @@ export interface IngressAndBalancerContext extends Pick<IngressOptions, "ownServ
   ipv6Address(): string | undefined;
   /** True if the node can use the kernel's packet filter (nftables). */
   readonly hasFilter: boolean;
-  /** The node's address in its pod CIDR. */
+  /** The pods' default gateway, which is the node's own address in its pod CIDR. */
   readonly gateway: string;
   /** Registers a server to be closed with the node. */
   closeWithNode<T extends { close(): void }>(server: T): T;
@@ -50,18 +50,18 @@ async function openIngress(
 ): Promise<void> {
   const { client, log, addons, runtime } = options;
   const retryOptions = { clock: options.clock, server: options.servers.current, timeoutMs: ACCESS_REVIEW_TIMEOUT_MS };
-  const [readsIngresses, readsSecrets, readsGateways] = await retryUntilReachable(retryOptions, () =>
+  const [canReadIngresses, canReadSecrets, canReadGateways] = await retryUntilReachable(retryOptions, () =>
     Promise.all([
       canWatch(client, "networking.k8s.io", "ingresses"),
       canWatch(client, "", "secrets"),
       canWatch(client, "gateway.networking.k8s.io", "gateways"),
     ]),
   );
-  if (!readsIngresses)
+  if (!canReadIngresses)
     return log.warn(
-      "this node may not read Ingresses, and serves none: run trimast node token once, which updates the nodes' role, and restart the node",
+      "this node is not allowed to read Ingresses and serves none: run trimast node token to update the nodes' role, then restart the node",
     );
-  const permissions = { readsSecrets, readsGateways: readsGateways && readsSecrets };
+  const permissions = { readsSecrets: canReadSecrets, readsGateways: canReadGateways && canReadSecrets };
   const ingress = closeWithNode(
     new IngressController({
       ...options,

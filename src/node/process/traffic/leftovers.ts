@@ -5,7 +5,7 @@ import { replaceFile } from "../../../cluster/directory/index.js";
 import { type NodeNetwork, ROUTE_PROTOCOL } from "../../../networking/network/index.js";
 import { removeForwardRules } from "./forward-rules.js";
 import { removeTables, tableName } from "./table-name.js";
-import { DEVICE } from "./tunnel-plan.js";
+import { DEVICE as TUNNEL_DEVICE } from "./tunnel-plan.js";
 
 // A node changes the machine's network: it adds nftables tables, routes, a tunnel, and its pods' gateway addresses.
 // This module removes them after the node has exited.
@@ -22,9 +22,9 @@ export function recordGateways(folder: string, addresses: readonly string[]): vo
 }
 
 /**
- * Undoes a node's changes to the machine's network after its process has exited. `linkGroup` is the interface group of
- * its pods, and identifies its nftables tables. The routes and the tunnel are shared by all nodes on the machine, and
- * are removed too.
+ * Undoes a node's changes to the machine's network after its process has exited. `linkGroup` is the number of the interface group (as
+ * in `ip link set group`) of the node's pod interfaces. The node's nftables tables are named after it. The routes and the tunnel are
+ * shared by all nodes on the machine, and are removed too.
  */
 export async function removeNodeNetworking(
   network: NodeNetwork,
@@ -34,7 +34,7 @@ export async function removeNodeNetworking(
   await removeForwardRules(network, tableName(linkGroup));
   // `network.try` runs a command and tolerates its failure, for example if there is nothing to delete.
   for (const family of ["-4", "-6"]) await network.try(["ip", family, "route", "flush", "proto", ROUTE_PROTOCOL]);
-  await network.try(["ip", "link", "delete", DEVICE]);
+  await network.try(["ip", "link", "delete", TUNNEL_DEVICE]);
   for (const address of readGateways(folder))
     await network.try(["ip", "address", "delete", `${address}/${isIP(address) === 6 ? 128 : 32}`, "dev", "lo"]);
 }

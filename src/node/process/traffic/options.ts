@@ -16,7 +16,7 @@ export interface TrafficOptions {
   /** The part of the container runtime that concerns the pods' network interfaces. */
   readonly runtime: PodsNetwork;
   readonly nodeName: string;
-  /** The node's state directory. */
+  /** The path of the directory in which the node keeps its state. */
   readonly folder: string;
   /** Tells which add-ons are enabled, and publishes the ports that they open on the Node object. */
   readonly addons: Pick<NodeAddons, "has" | "report" | "markReportComplete">;
@@ -32,18 +32,23 @@ export interface TrafficOptions {
   /** Returns the DNS search path of the local pod that has this address. */
   dnsSearchPath(address: string): readonly string[];
   /**
-   * Settings for the built-in replacement for a cloud provider, which is used if the nodes run on the same machine
-   * as the masters. Nodes with the same `key` run only one instance between them. `isFormer` returns whether a node
-   * name is one that this machine had before it was renamed.
+   * Settings for the built-in replacement for a cloud provider. It is used only if the nodes run on the same machine as the
+   * control plane.
    */
-  readonly cloud: (Pick<LocalCloudOptions, "isFormer"> & { readonly key: string }) | undefined;
+  readonly cloud: LocalCloudSettings | undefined;
+}
+
+/** `isFormer(nodeName)` returns whether this machine had that node name before it was renamed. */
+interface LocalCloudSettings extends Pick<LocalCloudOptions, "isFormer"> {
+  /** The directory that contains the nodes' state directories. Nodes with the same key share one instance of the provider. */
+  readonly key: string;
 }
 
 /** The host side of the pods' network interfaces, for any container runtime. */
 export interface PodsNetwork extends Pick<ContainerRuntime, "network" | "linkGroup" | "hasIpv6"> {
   /**
-   * True if an external container engine created the interfaces, so that they are not in a Linux interface group
-   * (`linkGroup`).
+   * True if an external container engine created the interfaces, so that they are not yet in the Linux interface group
+   * `linkGroup`, by which the node's nftables rules recognize pod traffic.
    */
   readonly lacksGroups?: true;
 }

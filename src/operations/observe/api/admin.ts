@@ -16,6 +16,7 @@ import { observeWholeCluster, requireClusterFile, throwIfOriginalIsRunning } fro
  */
 export function getApiUrl({ masters }: ClusterSpec, { name, clientUrl }: MemberView): string | undefined {
   const configuredMaster = masters.find((m) => m.name === name && m.advertiseClientUrls.includes(clientUrl));
+  // The empty argument leaves out the address that all masters share, so that the result is this master's own URL.
   if (configuredMaster !== undefined) return apiAddress({}, configuredMaster);
   const firstApiUrl = masters[0]?.apiUrl;
   return firstApiUrl === undefined || clientUrl === ""
@@ -26,7 +27,7 @@ export function getApiUrl({ masters }: ClusterSpec, { name, clientUrl }: MemberV
 export function readAdminClientOptions(dataDir: string): HttpsOptions {
   if (requireClusterFile(dataDir).spec.masters.every((m) => m.apiUrl === undefined))
     throw new OperationError("usage", `no API is served in ${dataDir}`, { fix: fixFor("noApi") });
-  // In a copied data directory, the kubeconfig would reach the cluster that it was copied from.
+  // If this data directory is a copy and the original cluster is running, the kubeconfig would connect to the original.
   throwIfOriginalIsRunning(dataDir);
   return readKubeconfig(kubeconfigPath(dataDir));
 }

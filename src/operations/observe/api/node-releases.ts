@@ -7,8 +7,8 @@ import { createNodeClock } from "../../../lib/host/node/index.js";
 import { getApiUrl, readAdminClientOptions } from "./admin.js";
 
 /**
- * The Trimast version of each node, for `trimast status`. Simulated (hollow) nodes are only counted. Null means
- * unknown; readiness is unknown without a quorum, because nodes cannot report it then.
+ * The Trimast version of each node, as `trimast status` prints it in the field `release`. Simulated (hollow) nodes are only counted
+ * for each version. Null means unknown. Readiness is unknown while the cluster has no quorum, because nodes cannot report it then.
  */
 export interface NodeReleases {
   readonly real: readonly { readonly name: string; readonly ready: boolean | null; readonly release: string | null }[];

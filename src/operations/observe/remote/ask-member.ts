@@ -14,11 +14,12 @@ const CERT_VALIDITY_ERROR = /certificate (has expired|is not yet valid)/;
  * directory's certificates. `onCertTimeError` is called if the member's certificate is expired or not yet valid by the
  * local clock.
  */
-export function createStatusFetcher(dataDir: string, file: ClusterFile, onCertTimeError?: (url: string) => void): FetchMemberStatus {
+export function createStatusFetcher(dataDir: string, clusterFile: ClusterFile, onCertTimeError?: (url: string) => void): FetchMemberStatus {
   return async (url) => {
     const context = { deadlineMonotonicMs: performance.now() + STATUS_TIMEOUT_MS };
     try {
-      const tls = tlsFor({}, [url], { dataDir, file });
+      const noTlsFlags = {};
+      const tls = tlsFor(noTlsFlags, [url], { dataDir, file: clusterFile });
       const options = { endpoints: [url], ignoreProxy: true, ...(tls === undefined ? {} : { tls }) };
       return await fetchAdminStatus(options, context).catch((error: unknown) => {
         if (error instanceof RemoteError && error.code === GRPC.unimplemented) return fetchEtcdStatus(options, context);

@@ -28,6 +28,7 @@ export async function isQuorumLost(
   if (list === undefined) return false;
   const results = await Promise.all(list.members.filter((m) => !m.isLearner).map((m) => probeMember(m, probeOptions)));
   if (results.includes("hasLeader") || !results.includes("noLeader")) return false;
+  // Only the members whose state is unknown could still have a leader, and only if there are enough of them for a majority.
   return results.filter((result) => result === "unknown").length < majority(results.length);
 }
 

@@ -9,8 +9,9 @@ import { verifyTable } from "./tables.js";
 
 export interface InspectOptions {
   /**
-   * What the directory must hold. With `nothing` it may be empty, with `database` it must hold a LevelDB database, and
-   * with `checkpoint` that database must also hold data.
+   * The minimum that the directory must contain. With "nothing", it may be empty. With "database", it must contain a LevelDB
+   * database. With "checkpoint", that database must also contain data, because the store has saved its applied Raft state (a
+   * checkpoint) there before.
    */
   readonly expects: "nothing" | "database" | "checkpoint";
   /** True if no write was interrupted. A last record with a wrong checksum then counts as damage too. */
@@ -77,7 +78,10 @@ async function readRecordFile(path: string, { wasClosedCleanly }: InspectOptions
 
 const lastRecordError = (path: string): Error => new BackendDamaged(`${path}: checksum of the last record does not match`);
 
-/** Reads the MANIFEST. If it has lost applied edits, that is detected later, because it then refers to a file that LevelDB has deleted. */
+/**
+ * Reads the MANIFEST, which is LevelDB's log of changes to its set of files. If changes that took effect are missing from its
+ * end, that is detected later, because the MANIFEST then refers to a file that LevelDB has deleted.
+ */
 async function readManifest(path: string, options: InspectOptions): Promise<Manifest> {
   const { records, tail } = await readRecordFile(path, options);
   // LevelDB would refuse to open a MANIFEST with a garbled tail.
@@ -85,7 +89,10 @@ async function readManifest(path: string, options: InspectOptions): Promise<Mani
   return replayManifest(records, path);
 }
 
-/** Returns the live logs, oldest first. The log that the MANIFEST names must exist: LevelDB creates and syncs it before writing that edit. */
+/**
+ * Returns the live logs, oldest first. The log that the MANIFEST names must exist, because LevelDB creates and syncs a log before
+ * recording it there.
+ */
 function liveLogs(names: readonly string[], { logNumber }: Manifest): readonly string[] {
   const logNumbers = names.filter((name) => /^\d+\.log$/.test(name)).map((name) => Number.parseInt(name, 10));
   const numbers = [logNumber, ...logNumbers.filter((number) => number > logNumber).sort((a, b) => a - b)];

@@ -2,7 +2,7 @@ import { BackendDamaged } from "../types.js";
 
 // LevelDB's low-level encodings, for the code that verifies a database's files before LevelDB opens them.
 
-/** LevelDB rotates and shifts stored checksums, so that a checksum over data that contains checksums stays reliable. */
+/** LevelDB rotates a checksum and adds a constant before storing it, so that a checksum over data with checksums in it stays reliable. */
 export function maskCrc(crc: number): number {
   return ((((crc >>> 15) | (crc << 17)) >>> 0) + 0xa282ead8) >>> 0;
 }

@@ -12,8 +12,8 @@ const TYPE_OFFSET = 6;
 const [FULL, FIRST, MIDDLE, LAST] = [1, 2, 3, 4];
 
 /**
- * The state of the bytes after the last complete record. A kill or a full disk leaves a truncated record (`cut`). A
- * power failure may also leave zeros or garbage.
+ * Describes the bytes after the last complete record. "cut" is a truncated record, which is left if the process is killed or the
+ * disk is full during a write. A power failure may also leave zeros ("zeroed") or garbage ("garbled").
  */
 export type Tail = "none" | "cut" | "zeroed" | "garbled";
 

@@ -4,12 +4,11 @@ import { requireFile, withDiskErrors } from "../failures.js";
 import { BackendDamaged } from "../types.js";
 import { FieldReader, maskCrc } from "./encoding.js";
 
-/**
- * This file verifies the checksums of a LevelDB table file. LevelDB itself reads blocks without verifying them: a
- * flipped bit in the bloom filter makes a stored key appear absent, and one in a data block can abort the process on an
- * assertion. A table ends in a footer that points to the index block and to the metaindex block, which points to the
- * filter.
- */
+// This file verifies the checksums of a LevelDB table file. LevelDB itself reads blocks without verifying them: a
+// flipped bit in the bloom filter makes a stored key appear absent, and one in a data block can abort the process on an
+// assertion. A table ends in a footer that points to the index block and to the metaindex block, which points to the
+// filter.
+
 const FOOTER_BYTES = 48;
 const MAGIC_OFFSET = 40;
 const MAGIC = 0xdb4775248b80fb57n;
@@ -33,7 +32,10 @@ export interface Table {
   readonly bytes: number;
 }
 
-/** Verifies size, footer, index and filter; with `data` also the data blocks, which takes 1.5 seconds per gigabyte. */
+/**
+ * Verifies the table's size, footer, index and filter. If `options.data` is true, it also verifies the data blocks, which
+ * takes 1.5 seconds per gigabyte.
+ */
 export async function verifyTable(table: Table, options: { readonly data: boolean }): Promise<void> {
   const { path } = table;
   const file = await requireFile(path, "open", () => open(path, "r"));
@@ -64,6 +66,7 @@ const sliceBlock = (bytes: Buffer, { offset, size }: BlockHandle): Buffer => byt
 /** Verifies and returns `block`, which includes its trailer. */
 function verifyBlock(block: Buffer, path: string, handle: BlockHandle): Buffer {
   const isComplete = block.length === handle.size + TRAILER_BYTES;
+  // The arguments of `crc32c` are the data, the initial CRC, and the start and end offsets.
   if (isComplete && block.readUInt32LE(handle.size + 1) === maskCrc(crc32c(block, 0, 0, handle.size + 1))) return block;
   throw new BackendDamaged(`${path} at byte ${handle.offset}: block checksum does not match`);
 }
@@ -92,6 +95,7 @@ function* readBlockHandles(block: Buffer, path: string): Generator<BlockHandle> 
   if (block[size] !== UNCOMPRESSED) return;
   const entries = new FieldReader(block.subarray(0, size - 4 * (block.readUInt32LE(size - 4) + 1)), path);
   while (!entries.isAtEnd) {
+    // Skip the length of the prefix that this key shares with the previous key.
     entries.readVarint();
     const [keyBytes, valueBytes] = [entries.readVarint(), entries.readVarint()];
     entries.readBytes(keyBytes);

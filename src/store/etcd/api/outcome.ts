@@ -24,7 +24,7 @@ const REJECTION_CODES: ReadonlySet<number> = new Set([
 export function outcomeOf(error: unknown): FailedOutcome {
   if (error instanceof RemoteError) return error.isUnsent || REJECTION_CODES.has(error.code) ? "notStored" : "unknown";
   if (!(error instanceof EtcdError)) return "unknown";
-  // Trimast and etcd both return these two errors before they propose.
+  // Trimast and etcd both return "noLeader" and "tooManyRequests" before they propose the write to Raft.
   const isRejected = REJECTION_CODES.has(error.grpc) || error.code === "noLeader" || error.code === "tooManyRequests";
   return isRejected || error.isUnsent ? "notStored" : "unknown";
 }

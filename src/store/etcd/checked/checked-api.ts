@@ -6,7 +6,7 @@ import { integer, lease, member, text, type Validator } from "./validators.js";
 import { checkedWatch } from "./watch.js";
 
 // Wraps the store's etcd API for programs that embed the store. Their calls bypass protobuf decoding, so the arguments
-// are validated here.
+// are validated ("checked") here. The validators `lease` and `member` accept a lease ID and a member ID, and `text` accepts a string.
 
 const noArgument: Validator<undefined> = () => undefined;
 

@@ -56,6 +56,7 @@ const signal: Validator<AbortSignal> = (value, path) => {
     ? (value as AbortSignal)
     : throwTypeError(path, "an AbortSignal", value);
 };
+/** A `Caller` is an alternative to an AbortSignal. Its `hasEnded` is true once the client has canceled the call or disconnected. */
 const caller: Validator<Caller> = (value, path) =>
   typeof requireObject(value, path)["hasEnded"] === "boolean"
     ? (value as Caller)
@@ -120,10 +121,11 @@ const TARGETS: Readonly<Record<CompareTarget["kind"], Validator<CompareTarget>>>
   lease: record({ kind: oneOf("lease"), lease }),
   mismatch: record({ kind: oneOf("mismatch") }),
 };
-// "mismatch" stands for a compare target that etcd does not know, and "unknown" for such an operator.
+// The target "mismatch" represents a compare target that etcd does not recognize.
 const targetKind = oneOf("version", "create", "mod", "value", "lease", "mismatch");
 const compare = record<Compare>({
   ...KEY_RANGE_FIELDS,
+  // "unknown" represents a comparison operator that etcd does not recognize.
   result: oneOf("equal", "greater", "less", "notEqual", "unknown"),
   target: (value, path) => TARGETS[targetKind(requireObject(value, path)["kind"], `${path}.kind`)](value, path),
 });
@@ -142,6 +144,7 @@ const txnFields = record({
 export const txn: Validator<TxnRequest> = (value, path) => validateTxn(value, path, 1);
 /** The depth limit also stops the recursion for a transaction that contains itself. */
 function validateTxn(value: unknown, path: string, depth: number): TxnRequest {
+  // `more` is appended to etcd's standard message for this error.
   if (depth > TXN_DEPTH_MAX) throw new EtcdError("tooManyOps", { more: `transactions nest at most ${TXN_DEPTH_MAX} levels deep` });
   const fields = txnFields(value, path);
   const branches = { success: [] as RequestOp[], failure: [] as RequestOp[] };

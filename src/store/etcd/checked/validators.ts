@@ -28,6 +28,7 @@ export const bytes: Validator<Bytes> = (value, path) => {
   return isBytes(value) ? Buffer.from(value) : throwTypeError(path, "a string or a Uint8Array", value);
 };
 
+/** Accepts a boolean. */
 export const flag: Validator<boolean> = (value, path) =>
   typeof value === "boolean" ? value : throwTypeError(path, "true or false", value);
 
@@ -83,17 +84,17 @@ export function record<T>(shape: FieldValidators<T>): Validator<T> {
   return (value, path) => {
     const input = requireObject(value, path);
     const output: Record<string, unknown> = {};
-    let hasAllFields = true;
+    let hasUsedDefault = false;
     for (const [name, validate] of fields) {
       const field = validate(input[name], `${path}.${name}`);
       if (field === undefined) continue;
       output[name] = field;
-      hasAllFields &&= input[name] !== undefined;
+      hasUsedDefault ||= input[name] === undefined;
     }
     for (const name of Object.keys(input)) {
       if (Object.hasOwn(shape, name) || input[name] === undefined) continue;
       const message = `${path} has no field "${name}": its fields are ${Object.keys(shape).join(", ")}`;
-      if (!hasAllFields) throw new TypeError(message);
+      if (hasUsedDefault) throw new TypeError(message);
       warnOnce(name, message);
     }
     return output as T;

@@ -2,7 +2,7 @@ import type { EtcdApi, EtcdErrorLike, WatchSink, WatchStream } from "../api/inde
 import type { Lifetime } from "./lifetime.js";
 import * as requests from "./requests.js";
 import type { KvApi, KvWatchStream } from "./types.js";
-import { callback, id, requireObject } from "./validators.js";
+import { callback as requireCallback, id as requireId, requireObject } from "./validators.js";
 
 /**
  * Wraps `api.watch` for programs that embed the store, and validates its arguments. These methods return no promise, so
@@ -12,9 +12,10 @@ export function checkedWatch(api: EtcdApi, lifetime: Lifetime): KvApi["watch"] {
   return (context, sink) => {
     const checkedContext = requests.context(context, "watch: context");
     const { deliver, deliverAlike, closed } = requireObject(sink, "watch: sink");
-    callback(deliver, "watch: sink.deliver");
-    callback(closed, "watch: sink.closed");
-    if (deliverAlike !== undefined) callback(deliverAlike, "watch: sink.deliverAlike");
+    requireCallback(deliver, "watch: sink.deliver");
+    requireCallback(closed, "watch: sink.closed");
+    // The optional `deliverAlike` callback delivers the same events to several watch IDs in one call.
+    if (deliverAlike !== undefined) requireCallback(deliverAlike, "watch: sink.deliverAlike");
     return new CheckedStream(sink, lifetime, (guarded) => api.watch(checkedContext, guarded));
   };
 }
@@ -36,7 +37,6 @@ class CheckedStream implements KvWatchStream {
       this.#fail(lifetime.error);
       return;
     }
-    // The optional `deliverAlike` callback delivers one response to several watch IDs.
     const deliverToMany: WatchSink["deliverAlike"] = (response, ids) => this.#deliver(() => sink.deliverAlike?.(response, ids));
     this.#stream = open({
       deliver: (response) => this.#deliver(() => sink.deliver(response)),
@@ -51,7 +51,7 @@ class CheckedStream implements KvWatchStream {
     this.#streamIfOpen?.create(checked);
   }
   cancel(watchId: unknown): void {
-    const checked = id(watchId, "cancel: watchId");
+    const checked = requireId(watchId, "cancel: watchId");
     this.#streamIfOpen?.cancel(checked);
   }
   requestProgress(): void {

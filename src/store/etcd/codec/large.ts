@@ -5,8 +5,11 @@ import { bytesFieldSize, putBytesField, putVarint, varintSize } from "../../../l
 import type { KeyValue, OpResult, TxnResult, WithHeader } from "../api/index.js";
 import { resultHasWrites } from "./responses.js";
 
-// Encodes large KV responses as protobuf in steps, so that one response does not block the event loop. A first pass computes the sizes,
-// and a second copies the bytes. The output is identical to that of the generated codecs.
+// Encodes large KV responses as protobuf in steps, so that one response does not block the event loop. A first pass computes the sizes, and
+// a second copies the bytes. The output is identical to that of the generated codecs.
+//
+// `Steps<T>` is a generator that returns a T, and yields whenever its caller should let the event loop run. `WorkMeter.spend` adds up the
+// work that was done, and returns true when it is time to yield.
 
 /** Results up to this size are encoded in one piece. */
 const SINGLE_STEP_BYTES_MAX = 4 * 1024 * 1024;

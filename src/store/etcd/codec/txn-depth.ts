@@ -1,8 +1,10 @@
 import { Reader } from "../../../lib/wire/index.js";
 import { TXN_DEPTH_MAX } from "../api/index.js";
 
-/** Tags of TxnRequest.success and .failure, and of RequestOp.request_txn. */
+// A protobuf tag is `(field number << 3) | wire type`, and embedded messages have wire type 2.
+/** The tags of TxnRequest.success (field 2) and TxnRequest.failure (field 3). */
 const BRANCH_TAGS: readonly number[] = [18, 26];
+/** The tag of RequestOp.request_txn (field 4). */
 const NESTED_TAGS: readonly number[] = [34];
 /** Each nesting level takes at least two tags and two lengths. */
 const LEVEL_BYTES_MIN = 4;

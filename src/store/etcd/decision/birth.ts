@@ -29,8 +29,9 @@ export function checkFirstStart(identity: Identity, evidence: Evidence): CheckRe
 }
 
 /**
- * Rejects an empty data directory if local files show that the member once had data. The host keeps a record of its
- * members outside their data directories. In the result, `says` is the source of the evidence.
+ * Rejects an empty data directory if local files show that the member once had data. `machineRecord` is a record of the member that
+ * this host keeps outside the data directory, so it survives the loss of that directory. In a rejection, `says` names the source that
+ * shows that the member ran before.
  */
 export function checkNotStartedBefore({ id, isInitialMember, isRestored }: Identity, { machineRecord }: Evidence): CheckResult {
   if (machineRecord !== undefined && (isInitialMember || machineRecord.id === hexId(id)))
@@ -48,7 +49,7 @@ function checkSiblingDirectories({ isInitialMember, clusterId }: Identity, { sib
 }
 
 /**
- * Refuses the start if a peer is a real etcd: the two peer protocols are incompatible, so both would retry forever. It
+ * Rejects the startup if a peer is a real etcd: the two peer protocols are incompatible, so both would retry forever. It
  * also requests the member list of every known peer.
  */
 export function checkNoEtcdPeers(evidence: Evidence): CheckResult {
@@ -64,8 +65,9 @@ export function checkNoEtcdPeers(evidence: Evidence): CheckResult {
 
 function checkPeerMemberLists({ id, clusterId, isInitialMember }: Identity, evidence: Evidence): CheckResult {
   const peers = knownPeers(evidence);
-  // "members" selects the peers' local member lists, and "quorum" the lists from linearizable reads.
-  const lists = [...collectMemberLists(evidence.replies, "members", peers), ...collectMemberLists(evidence.replies, "quorum", peers)];
+  const locallyReadLists = collectMemberLists(evidence.replies, "members", peers);
+  const linearizableLists = collectMemberLists(evidence.replies, "quorum", peers);
+  const lists = [...locallyReadLists, ...linearizableLists];
   // A lagging peer may still list the member as unstarted, so one peer that lists it as started is enough.
   if (lists.some((list) => list.clusterId === clusterId && hasStarted(list.members.find((m) => m.id === id))))
     return rejectStart({ rule: "ranBefore", id, says: "peer" });

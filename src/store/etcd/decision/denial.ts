@@ -1,6 +1,9 @@
-// Detects a data directory that was wiped or replaced by an old copy, which would break Raft's guarantees. Each time a
-// member boots, it increments a counter and picks a random nonce. It sends both in the peer handshake, and peers record
-// them. A peer rejects the handshake if they contradict its record.
+// Detects a data directory that was wiped or replaced by an old copy, which would break Raft's guarantees. Each time a member boots,
+// it increments a counter and picks a random nonce. It sends both in the peer handshake, and peers record them. A peer rejects
+// (denies) the handshake if they contradict its record.
+//
+// The upper 16 bits of a nonce are the directory tag. The tag is chosen at the first boot and then stays the same, so it identifies a
+// data directory and its copies. A wiped directory gets a new tag.
 
 /** Identifies one boot of a member. The nonce distinguishes two boots with the same count, such as those of a directory and its copy. */
 export interface RecordedBoot {
@@ -10,17 +13,18 @@ export interface RecordedBoot {
 /** A boot as it is sent in the handshake, with the nonces of the preceding boots, newest first. */
 export interface AnnouncedBoot extends RecordedBoot {
   readonly earlierNonces: readonly number[];
-  /** True if all nonces so far have the same `directoryTag`. That is not so in a directory that an older version created. */
+  /**
+   * True if all boots of this directory have used the same directory tag. Older versions randomized the whole nonce, so the tag of a
+   * directory that they created has no meaning.
+   */
   readonly hasOneTag?: boolean;
 }
 
 const TAG_BITS = 16;
 
-/**
- * The upper 16 bits of a nonce stay constant, and identify the data directory and its copies. The tag is part of the
- * nonce so that peers on older versions record it too.
- */
+/** Extracts the directory tag. It is part of the nonce, and not a separate field, so that peers on older versions record it too. */
 export const directoryTag = (nonce: number): number => nonce >>> TAG_BITS;
+/** Returns the nonce for a new boot, which keeps the directory tag of the `last` nonce. `random` is a random 32-bit number. */
 export const nextNonce = (last: number | undefined, random: number): number =>
   last === undefined ? random : directoryTag(last) * 2 ** TAG_BITS + (random % 2 ** TAG_BITS);
 
@@ -39,16 +43,17 @@ export function compareWithRecordedBoot(
   // Check the tag first. Otherwise a wiped directory would be classified as "unknown" once it had been booted often enough.
   if (hasOneTag === true && directoryTag(nonce) !== directoryTag(recorded.nonce)) return "contradicts";
   if (count < recorded.count) return "contradicts";
+  // Look up the nonce that the peer claims to have used for the recorded boot.
   const announcedNonce = [nonce, ...earlierNonces][count - recorded.count];
   if (announcedNonce === undefined) return "unknown";
   return announcedNonce === recorded.nonce ? "continues" : "contradicts";
 }
 
-/** A peer has rejected this member's handshake, because it has recorded a conflicting boot of the same member. */
+/** The facts that this member knows after a peer has rejected its handshake. */
 export interface HandshakeRejection {
-  /** How the peer's own boot relates to this member's record of it. "continues" proves that both come from the same bootstrap. */
+  /** The result of the reverse check, in which this member compares the peer's boot with its own record of that peer. */
   readonly peerContinuity: BootContinuity;
-  /** True if the boot that the peer has recorded had this directory's tag, which also proves a common bootstrap. */
+  /** True if the peer's record of this member has this member's current directory tag. */
   readonly hasSeenThisDirectory: boolean;
   /** True if the peer is in this member's member list. */
   readonly isPeerAMember: boolean;
@@ -58,17 +63,19 @@ export interface HandshakeRejection {
 
 export type RejectionDecision =
   /**
-   * If `isFinal` is set, the decision is persisted, and the member does not start again even if the peer is down.
-   * "ranBefore" means that the directory was wiped, and "oldCopy" that it is a stale copy.
+   * The member must stop. `rule` gives the reason: "ranBefore" means that its directory is empty although it has run before, so it was
+   * wiped, and "oldCopy" means that the directory is an old copy. If `isFinal` is true, the decision is stored on disk, and the member
+   * never starts from this directory again. Otherwise a peer has to reject it again after a restart.
    */
   | { readonly kind: "stop"; readonly rule: "ranBefore" | "oldCopy"; readonly isFinal: boolean }
-  /** The member keeps running, because the peer comes from a second bootstrap ("founding") of the cluster. */
+  /** The member keeps running. The rule "otherFounding" means that the peer belongs to a separately bootstrapped cluster. */
   | { readonly kind: "goOn"; readonly rule: "otherFounding" };
 
 /**
- * Decides whether a member must stop after a peer has rejected its handshake. IDs are derived from flags, so members
- * that have lost their disks can bootstrap a second cluster with the same IDs, and the two clusters then reject each
- * other. Only a peer from the same bootstrap proves that this directory is out of date.
+ * Decides whether a member must stop after a peer has rejected its handshake. A rejection alone does not prove that this member's
+ * directory is out of date. Cluster and member IDs are derived from flags, so members that have lost their disks can bootstrap a
+ * second cluster with the same IDs, and the two clusters then reject each other. A member that has data must not be stopped by such a
+ * cluster.
  */
 export function decideAfterRejection({
   peerContinuity,
@@ -76,10 +83,13 @@ export function decideAfterRejection({
   isPeerAMember,
   hasNoClientWrites,
 }: HandshakeRejection): RejectionDecision {
-  // Persist the decision, so that a wiped member cannot restart while its peers are down. The exception is when both
-  // sides contradict each other, because either may then be the original.
+  // A member without client writes has nothing to lose by stopping, so its directory is treated as wiped. The decision is final, so
+  // that the member cannot restart while its peers are down. The exception is a peer that contradicts this member's record too,
+  // because either side may then be the original.
   if (hasNoClientWrites) return { kind: "stop", rule: "ranBefore", isFinal: peerContinuity !== "contradicts" };
+  // Either fact proves that the peer belongs to the same cluster, so its record is right and this directory is out of date.
   if (peerContinuity === "continues" || hasSeenThisDirectory) return { kind: "stop", rule: "oldCopy", isFinal: true };
+  // The peer probably belongs to the same cluster, but there is no proof. Stop to be safe, but allow a later restart.
   if (peerContinuity === "unknown" && isPeerAMember) return { kind: "stop", rule: "oldCopy", isFinal: false };
   return { kind: "goOn", rule: "otherFounding" };
 }

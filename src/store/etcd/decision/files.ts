@@ -1,3 +1,5 @@
+// Names the files in an etcd member's data directory that are examined to decide how the member starts.
+
 /** This file in a member's directory records that the member was removed from its cluster. */
 export const REMOVED_FILE = "removed";
 /** This file holds a member's IDs if they cannot be derived from the flags, because the member joined later or was restored. */

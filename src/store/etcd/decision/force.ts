@@ -14,8 +14,14 @@ import {
   requestMissingReplies,
 } from "./peers.js";
 
-// Decides whether a member may start with --force-new-cluster. The functions do no I/O: if they need a reply from a
-// peer or a scan of the data directory, they return a request for it and are called again with the result.
+// Decides whether a member may start with --force-new-cluster, which makes it the only member of its cluster.
+//
+// The functions do no I/O. If they need more information, they return a request for it, and are called again with the result in
+// `evidence`. They can request two things:
+// - A survey, which loads the WAL and the applied state from the data directory. Its kind is "used" if the directory holds data.
+// - Replies from peers. The query "members" returns the peer's local member list. The query "quorum" returns that list after a
+//   linearizable read, so a reply proves that the peer's cluster has a quorum. The query "standing" returns the peer's status,
+//   which says whether it has lost log entries.
 
 const listOtherMembers = (survey: DirectoryScan, { id }: Identity): readonly Member[] =>
   survey.kind === "used" ? (survey.members ?? []).filter((m) => m.id !== id) : [];
@@ -23,57 +29,70 @@ const listOtherMembers = (survey: DirectoryScan, { id }: Identity): readonly Mem
 const uniqueById = (members: readonly Member[]): readonly Member[] =>
   members.filter((member) => members.find(({ id }) => id === member.id) === member);
 
-/** --force-new-cluster removes all other members. It is rejected if that would split a cluster that has a quorum or can regain one. */
+/** Rejects --force-new-cluster if it would split a cluster that has a quorum or can regain one, and allows it otherwise. */
 export function decideForceNewCluster(identity: Identity, evidence: Evidence): Decision {
   const { survey, replies } = evidence;
-  // The decision "survey" requests a scan of the data directory, whose result arrives in `evidence.survey`.
   if (survey?.kind !== "used") return { kind: "survey", identity };
-  // `survey.logged` lists the members that appear only in unapplied WAL entries.
-  const storedMembers = [...listOtherMembers(survey, identity), ...(survey.logged ?? [])];
+  // `logged` holds the members that appear in unapplied WAL entries, and the initial members if there is no applied state.
+  const unappliedMembers = survey.logged ?? [];
+  const storedMembers = [...listOtherMembers(survey, identity), ...unappliedMembers];
+
+  // Query every known peer. Replies from other clusters, and from this member itself, are ignored.
   const peers = knownPeers(evidence, storedMembers);
-  const listsFromOwnCluster = (topic: "members" | "quorum") =>
-    collectMemberLists(replies, topic, peers).filter(
+  const collectPeerLists = (query: "members" | "quorum") =>
+    collectMemberLists(replies, query, peers).filter(
       ({ clusterId, memberId }) => clusterId === identity.clusterId && memberId !== identity.id,
     );
-  // "members" queries a peer's local member list, "quorum" the list after a linearizable read, and "standing" its status report.
-  const [lists, quorumLists] = [listsFromOwnCluster("members"), listsFromOwnCluster("quorum")];
-  const listsWithoutSelf = lists.filter((list) => !includesMember(list, identity.id));
+  const peerLists = collectPeerLists("members");
+  const quorumLists = collectPeerLists("quorum");
+  const peerListsWithoutSelf = peerLists.filter((list) => !includesMember(list, identity.id));
   const pendingQueries = requestMissingReplies(
     replies,
     queriesForUrls(collectPeerUrls(peers), "members"),
-    followUpQueries(lists, "standing"),
-    followUpQueries(listsWithoutSelf, "quorum"),
+    followUpQueries(peerLists, "standing"),
+    followUpQueries(peerListsWithoutSelf, "quorum"),
   );
   if (pendingQueries !== undefined) return pendingQueries;
+
+  // Check 1: reject if a peer has a quorum in a cluster that no longer includes this member. The flag may be in every member's
+  // systemd unit, so the effect "spendForce" also records it as used, which makes later startups ignore it. Otherwise, restarting
+  // this member while that cluster is down would create a second cluster.
   const quorumListsWithoutSelf = quorumLists.filter((list) => !includesMember(list, identity.id));
-  // Another member has already formed a cluster without this one. The flag may be in every member's systemd unit, so
-  // record it as used ("spendForce"). Otherwise a restart while that cluster is down would create a second one.
   if (quorumListsWithoutSelf.length > 0)
     return rejectStart(
       { rule: "quorumNotLost", finding: "goesOnWithout", names: formatPeerNames(quorumListsWithoutSelf) },
       { kind: "spendForce" },
     );
-  // Without a WAL this member might not vote, so it is not counted. Starting it to find out is unsafe: if this
-  // directory is a copy, peers would then reject the original.
-  // `loss` says whether the member has lost acknowledged entries. Leaving it undefined excludes the member from the count.
+
+  // Check 2: reject if this member and the reachable peers could elect a leader without the flag.
+  // `loss` says whether this member has lost log entries that it had acknowledged. If it is undefined, the member is not counted as a
+  // voter. That applies if its WAL is missing, because it may then be unable to vote. A trial startup would settle the question, but
+  // is unsafe: if this directory is a copy, the peers would afterwards reject the original directory as outdated.
   const self: LocalVoter = {
     id: identity.id,
     loss: evidence.directory.hasWal ? survey.loss : undefined,
     hasUncommittedConfChange: survey.hasUncommittedConfChange,
   };
-  if (canElectWith(replies, lists, self)) return rejectStart({ rule: "quorumNotLost", finding: "canElect", names: formatPeerNames(lists) });
-  const pendingLeaderQueries = requestMissingReplies(replies, followUpQueries(lists, "quorum"));
+  if (canElectWith(replies, peerLists, self))
+    return rejectStart({ rule: "quorumNotLost", finding: "canElect", names: formatPeerNames(peerLists) });
+
+  // Check 3: reject if any peer has a leader right now.
+  const pendingLeaderQueries = requestMissingReplies(replies, followUpQueries(peerLists, "quorum"));
   if (pendingLeaderQueries !== undefined) return pendingLeaderQueries;
   if (quorumLists.length > 0) return rejectStart({ rule: "quorumNotLost", finding: "hasLeader", names: formatPeerNames(quorumLists) });
-  // Warn that writes may be lost with the members being removed. Members whose removal was already committed (`gone`) are left out.
-  const removed = uniqueById(storedMembers).filter(({ id }) => id !== identity.id && !survey.gone?.includes(id));
-  const unreachableMembers = removed.filter(({ id }) => !lists.some(({ memberId }) => memberId === id));
+
+  // The quorum is lost, so the flag is allowed. Warn that writes which only the removed members have will be lost. The warning
+  // omits members whose removal was already committed.
+  const alreadyRemovedIds = survey.gone;
+  const removed = uniqueById(storedMembers).filter(({ id }) => id !== identity.id && !alreadyRemovedIds?.includes(id));
+  const unreachableMembers = removed.filter(({ id }) => !peerLists.some(({ memberId }) => memberId === id));
   return { kind: "force", identity, effects: removed.length > 0 ? [{ kind: "warnOfLoss", removed, silent: unreachableMembers }] : [] };
 }
 
 /**
- * Rejects --force-new-cluster if it has already taken effect and members have been added since. Otherwise the flag
- * would be ignored with a warning.
+ * Handles a --force-new-cluster that has already taken effect in this data directory, and that is therefore not applied again. If
+ * members have been added since, the startup is rejected (rule "forceSpent"). The etcd-compatible command line does not set
+ * `rejectsRepeatedForce`, and only warns instead. Returns undefined if the startup may continue.
  */
 export function checkForceNotRepeated(identity: Identity, { flags, survey }: Evidence): CheckResult {
   if (!flags.forceNewCluster || !flags.rejectsRepeatedForce) return undefined;

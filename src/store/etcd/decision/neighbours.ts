@@ -4,29 +4,45 @@ import type { Identity, Replies } from "./evidence.js";
 import type { QueryPeers } from "./outcome.js";
 import { collectMemberLists, followUpQueries, hasMajorityWithout, type PeerMemberList, requestMissingReplies } from "./peers.js";
 
-// Decides whether a running member must stop, based on the replies of voters that have no Raft connection to it. Those
-// voters may have been restored from a backup into another cluster, or may have removed this member.
+// Decides whether a running store member must stop because its cluster has moved on without it. The member finds that out by querying
+// its neighbours, the other voters, when it has no Raft connection to them. There are two reasons to stop:
+// - The other voters were restored from a backup, which gave them a new cluster ID, but this member was not.
+// - The other voters have removed this member, for example through --force-new-cluster.
+//
+// A voter that reports a different cluster ID than this member's is called "foreign". The functions here do no I/O.
+
+/** The query for a peer's local member list, which includes its cluster ID. */
+const MEMBER_LIST_QUERY = "members";
+/** The query for the member list after a linearizable read. A peer responds only if its cluster has a leader and a quorum. */
+const LINEARIZABLE_LIST_QUERY = "quorum";
+/** The query for a peer's status report, which says among other things whether its cluster was restored from a backup. */
+const STATUS_QUERY = "standing";
 
 /** The information that a running member has about the voters that are not connected to it. */
 export interface DisconnectedVotersInput {
   readonly identity: Identity;
   /** All voters, including this member. */
   readonly voters: readonly Member[];
-  /** Voters that have applied this member's removal. Voters from another bootstrap are excluded. */
+  /**
+   * The voters that rejected this member's connection because they have applied its removal. It omits the voters of a cluster that
+   * was bootstrapped separately, which may have removed a different member with the same ID.
+   */
   readonly removedBy: readonly MemberId[];
   /** True if this member has no data beyond what it got at bootstrap or from a backup. */
   readonly hasNoUniqueData: boolean;
   /** True if no client has been served yet and no peer has reported a --force-new-cluster. */
   readonly isStarting: boolean;
-  /** The replies include the member lists of the disconnected voters. */
+  /** The replies received so far, by query and peer URL. The caller has already sent MEMBER_LIST_QUERY to the disconnected voters. */
   readonly replies: Replies;
 }
 
+/** Each `PeerMemberList` stands for the peer that returned it. In a decision to stop, `rule` selects the error message. */
 export type DisconnectedVotersDecision =
+  /** The caller must send these queries, and call again with the replies. */
   | QueryPeers
-  /** The `foreign` voters now belong to a restored cluster. `working` is one of them that has a leader. */
+  /** This member missed a restore: the `foreign` voters now form another cluster. `working` is a foreign voter that has a leader. */
   | { readonly kind: "stop"; readonly rule: "missedRestore"; readonly foreign: readonly PeerMemberList[]; readonly working: PeerMemberList }
-  /** The peers in `by` have removed this member, and have a leader. */
+  /** The cluster continues without this member. `by` lists the peers that have removed it and have a leader. */
   | { readonly kind: "stop"; readonly rule: "leftBehind"; readonly by: readonly PeerMemberList[] }
   /** The member keeps running. The caller logs the `foreign` voters, which belong to other clusters. */
   | { readonly kind: "goOn"; readonly foreign: readonly PeerMemberList[] };
@@ -37,29 +53,30 @@ export type DisconnectedVotersDecision =
  */
 export function decideOnDisconnectedVoters(input: DisconnectedVotersInput): DisconnectedVotersDecision {
   const { identity, voters, replies } = input;
-  const lists = collectMemberLists(replies, "members", voters);
+  const lists = collectMemberLists(replies, MEMBER_LIST_QUERY, voters);
   const foreign = lists.filter(({ clusterId }) => clusterId !== identity.clusterId);
-  // Voters that now belong to another cluster only matter if this cluster has no majority without them.
-  const foreignMajority = hasMajorityWithout(voters.length, foreign.length) ? [] : foreign;
-  // A peer older than 0.5.0 does not announce its --force-new-cluster, and only reports that this member was removed. An
-  // unproven removal is therefore checked here. The caller handles a proven one.
-  const removingPeers =
+  // Foreign voters only matter if this member's cluster cannot reach a quorum without them.
+  const foreignNeededForQuorum = hasMajorityWithout(voters.length, foreign.length) ? [] : foreign;
+  // The caller stops the member if its removal is proven (see `isRemovalProven`). During startup, a report without such proof is
+  // followed up here too: it is the only sign that a peer older than version 0.5.0 has used --force-new-cluster.
+  const peersReportingRemoval =
     input.isStarting && !isRemovalProven(input) ? lists.filter(({ memberId }) => input.removedBy.includes(memberId)) : [];
-  // A peer answers the "quorum" query only if it has a leader. The "standing" query fetches its status report.
   const pendingQueries = requestMissingReplies(
     replies,
-    followUpQueries([...foreignMajority, ...removingPeers], "quorum"),
-    followUpQueries(foreignMajority, "standing"),
+    followUpQueries([...foreignNeededForQuorum, ...peersReportingRemoval], LINEARIZABLE_LIST_QUERY),
+    followUpQueries(foreignNeededForQuorum, STATUS_QUERY),
   );
   if (pendingQueries !== undefined) return pendingQueries;
-  const hasLeader = ({ url }: PeerMemberList): boolean => replies.quorum.get(url) !== undefined;
-  const working = foreignMajority.find(hasLeader);
-  // If the other cluster was not restored, members that lost their disks bootstrapped it, and this member may have the only
-  // copy of the data. A peer that does not say which is the case is assumed to be restored.
-  const mayBeRestored = foreignMajority.some(({ url }) => replies.standing.get(url)?.isRestored !== false);
-  if (working !== undefined && (mayBeRestored || input.hasNoUniqueData)) return { kind: "stop", rule: "missedRestore", foreign, working };
-  const by = removingPeers.filter(hasLeader);
-  return by.length > 0 ? { kind: "stop", rule: "leftBehind", by } : { kind: "goOn", foreign };
+  const hasLeader = ({ url }: PeerMemberList): boolean => replies[LINEARIZABLE_LIST_QUERY].get(url) !== undefined;
+  const foreignWithLeader = foreignNeededForQuorum.find(hasLeader);
+  // The foreign voters were either restored from a backup, or lost their disks and bootstrapped an empty cluster. In the second case,
+  // this member may have the only copy of the data, so it stops only if it has no unique data. A peer that does not say
+  // whether it was restored is assumed to have been.
+  const mayBeRestored = foreignNeededForQuorum.some(({ url }) => replies[STATUS_QUERY].get(url)?.isRestored !== false);
+  if (foreignWithLeader !== undefined && (mayBeRestored || input.hasNoUniqueData))
+    return { kind: "stop", rule: "missedRestore", foreign, working: foreignWithLeader };
+  const removersWithLeader = peersReportingRemoval.filter(hasLeader);
+  return removersWithLeader.length > 0 ? { kind: "stop", rule: "leftBehind", by: removersWithLeader } : { kind: "goOn", foreign };
 }
 
 /**

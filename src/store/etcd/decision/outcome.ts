@@ -2,8 +2,9 @@ import type { Member } from "../api/index.js";
 import type { Identity, MemberAndClusterId, PeerQuery, ReplacedMarker, Sibling } from "./evidence.js";
 import type { StartRule } from "./rules.js";
 
-// These types are the results of `decideStart`, which determines whether a member may start. It can allow startup, reject
-// it, or request more evidence first. In a rejection, `rule` identifies the safety rule that was violated.
+// These types are the results of `decideStart`, which determines whether a member of the etcd-compatible store can start without losing
+// data or splitting its cluster. The function does no I/O. It allows the startup, rejects it, or asks its caller to gather more
+// evidence and call it again.
 
 /** The peer whose reply caused the rejection. */
 interface ReportingPeer {
@@ -11,45 +12,77 @@ interface ReportingPeer {
   readonly url: string;
 }
 
+/** In each variant, `rule` is the ID of the safety rule that forbids the startup. The other fields are for the error message. */
 type RejectionDetails =
+  /** The data directory records that the member was removed from its cluster. */
   | { readonly rule: "removed" }
-  /** The identity file is corrupt, and there is no Raft data to take the IDs from. */
+  /** The file with the member and cluster IDs is corrupt, and there is no Raft data to recover the IDs from. */
   | { readonly rule: "identityUnknown" }
-  /** The flags differ from those with which the member was restored. */
+  /** The member was restored from a backup with different flags than it has now. `stored` has the IDs from its data directory. */
   | { readonly rule: "otherConfiguration"; readonly stored: MemberAndClusterId }
+  /** The peer in `at` is a real etcd server of the given version. Its peer protocol is incompatible with Trimast's. */
   | { readonly rule: "etcdAmongMembers"; readonly at: ReportingPeer; readonly version: string }
-  /** The member has run before, but its data is gone. `says` is the source of that information. */
+  /**
+   * The member has run before, but its data is gone. `says` is the source that shows the earlier run:
+   * - "machine": a record that the host keeps outside the data directory.
+   * - "restore": the member was restored from a backup, which always writes data.
+   * - "peer": a peer lists the member as started.
+   * - "directory": a marker in the data directory, left after a peer reported that the member had data before.
+   */
   | { readonly rule: "ranBefore"; readonly id: MemberAndClusterId["id"]; readonly says: "machine" | "restore" | "peer" | "directory" }
+  /**
+   * The member would bootstrap a cluster, but the member in `at` already belongs to a different one. That is either a peer or a sibling
+   * (a member whose data directory is on the same host).
+   */
   | { readonly rule: "otherClusterExists"; readonly at: ReportingPeer | Sibling; readonly clusterId: bigint }
-  /** No peer lists an unstarted member at this address. Unless `lists` is "current", an unreachable peer may have the entry. */
+  /**
+   * The member wants to join, but the peers' member lists have no entry for it, which `member add` would have created. `lists` tells
+   * how reliable that result is:
+   * - "none": no peer returned a member list.
+   * - "stale": the lists may be out of date, so an unreachable peer may have the entry.
+   * - "current": a list came from a linearizable read.
+   */
   | { readonly rule: "notAdded"; readonly lists: "none" | "stale" | "current" }
   /** The member's WAL is missing, and it is not safe to create a new one. */
   | { readonly rule: "logAbsent"; readonly id: MemberAndClusterId["id"] }
-  /** The data directory predates a restore, while that of another member on this host was restored. */
+  /** A sibling was restored from a backup, but this member still has its data from before the restore. `own` has this member's IDs. */
   | { readonly rule: "olderDirectory"; readonly own: MemberAndClusterId; readonly sibling: Sibling }
-  /** --force-new-cluster has already taken effect once. */
+  /** --force-new-cluster is set, but the flag is "spent": it may be used only once, and has already taken effect. */
   | { readonly rule: "forceSpent" }
   /**
-   * --force-new-cluster was requested, but the peers in `names` have a quorum or can regain one. "goesOnWithout" means
-   * that they have a quorum and no longer list this member.
+   * --force-new-cluster is set, but the existing cluster still works. `names` lists the peers that show this, and `finding` is their
+   * state:
+   * - "goesOnWithout": they have a quorum, and no longer list this member.
+   * - "canElect": enough of them are running to elect a leader.
+   * - "hasLeader": they have a leader.
    */
   | { readonly rule: "quorumNotLost"; readonly finding: "goesOnWithout" | "canElect" | "hasLeader"; readonly names: string }
-  /** A forced or recovered cluster has replaced this member's cluster. */
+  /**
+   * A new cluster, created by --force-new-cluster or `trimast recover`, has replaced this member's cluster. `mark` is the marker in the
+   * data directory that records this.
+   */
   | { readonly rule: "replaced"; readonly mark: ReplacedMarker };
 
 /** The reason why a member does not start. `StartGuard` turns it into an error message. */
 export type StartRejection = RejectionDetails & { readonly rule: StartRule };
 
-/** A side effect of the decision. The caller applies it before it opens the member or reports the rejection. */
+/** A side effect of the decision. The caller performs it before it starts the member or reports the rejection. */
 export type Effect =
+  /** Saves the member and cluster IDs in the data directory. */
   | { readonly kind: "storeIdentity"; readonly ids: MemberAndClusterId }
-  /** Records that --force-new-cluster has been used, so that later starts ignore the flag. */
+  /** Records that --force-new-cluster has been used, so that later startups ignore the flag. */
   | { readonly kind: "spendForce" }
-  /** Records that this member keeps running, like the peer named `by`, although the cluster `id` was created to replace theirs. */
+  /**
+   * Records that this member ignores the replacement of its cluster, and keeps running. `id` is the ID of the replacing cluster. `by`
+   * is the name of a peer that already ignores the replacement, for example because the operator told it to.
+   */
   | { readonly kind: "overrule"; readonly id: string; readonly by: string }
-  /** Warns that --force-new-cluster has no effect on an empty data directory. */
+  /** Logs a warning that --force-new-cluster has no effect, because the data directory is empty. */
   | { readonly kind: "warnOfIdleForce" }
-  /** Warns that writes held only by the `removed` members are lost. `silent` lists those that did not respond. */
+  /**
+   * Logs a warning that --force-new-cluster drops the members in `removed`, so that writes which only they had are lost. `silent` lists
+   * the members that did not respond to queries.
+   */
   | { readonly kind: "warnOfLoss"; readonly removed: readonly Member[]; readonly silent: readonly Member[] };
 
 /** Requests that the caller send these queries to peers, and call `decideStart` again with the replies. */
@@ -58,15 +91,17 @@ export interface QueryPeers {
   readonly queries: readonly PeerQuery[];
 }
 
-/** A request for more evidence. After "wait", the peers' replies are discarded and the peers are queried again. */
+/** A request for more evidence. */
 export type EvidenceRequest =
   | QueryPeers
-  /** Requests a scan of the member's log and state. */
+  /** Requests a scan of the member's WAL and applied state. */
   | { readonly kind: "survey"; readonly identity: Identity }
-  /** Requests the cluster IDs in the data directories of the other members on this host (the siblings). */
+  /** Requests the cluster IDs from the siblings' data directories. */
   | { readonly kind: "readSiblings" }
+  /** Requests that the caller wait, discard the peers' replies and try again, because `rule` may be satisfied later. */
   | { readonly kind: "wait"; readonly rule: "notAdded" | "logAbsent" };
 
+/** The member must not start. `refusal` holds the reason. */
 export interface RejectDecision {
   readonly kind: "refuse";
   readonly refusal: StartRejection;
@@ -74,8 +109,11 @@ export interface RejectDecision {
 }
 
 /**
- * "birth" bootstraps a cluster, "join" starts an empty member of one, "restart" opens existing data, and "force" makes it a single-member
- * cluster.
+ * The member may start. `kind` tells how:
+ * - "birth": it bootstraps a new cluster.
+ * - "join": it joins an existing cluster, with an empty data directory.
+ * - "restart": it continues from its existing data.
+ * - "force": it turns its existing data into a single-member cluster (--force-new-cluster).
  */
 export interface StartDecision {
   readonly kind: "birth" | "join" | "restart" | "force";

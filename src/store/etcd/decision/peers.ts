@@ -4,9 +4,12 @@ import type { Evidence, MemberList, PeerQuery, QueryTopic, Replies } from "./evi
 import type { QueryPeers } from "./outcome.js";
 import { canElect, type DataLoss, decodeNextVoters } from "./standing.js";
 
-// Helpers for the checks that decide whether a member may start. They build queries for peers and evaluate the replies,
-// without doing I/O. The topic "members" is a peer's local member list, "quorum" is that list after a linearizable
-// read, and "standing" is the peer's status report.
+// Helpers for the checks that decide whether a member may start. They build queries for peers and evaluate the replies, without
+// doing I/O. Each query has one of these topics:
+// - "members": the peer's local member list.
+// - "quorum": that list after a linearizable read, which needs a quorum.
+// - "standing": the peer's status report, which says among other things whether it has lost log entries.
+// - "etcd": the version of etcd, if the peer is an etcd server instead of a Trimast member.
 
 export type Peer = Pick<Member, "name" | "peerUrls">;
 
@@ -24,7 +27,10 @@ export const queriesForUrls = (urls: readonly string[], topic: QueryTopic): read
 export const followUpQueries = (lists: readonly PeerMemberList[], topic: QueryTopic): readonly PeerQuery[] =>
   lists.map(({ url }) => ({ topic, url }));
 
-/** Returns a request for the queries that have not been sent yet, or undefined if there are none. */
+/**
+ * Returns an "ask" decision, which tells the caller to send those of the queries that have no entry in `replies` yet. Returns
+ * undefined if all of them have been sent.
+ */
 export function requestMissingReplies(replies: Replies, ...queryLists: readonly (readonly PeerQuery[])[]): QueryPeers | undefined {
   const queries = queryLists.flat().filter(({ topic, url }) => !replies[topic].has(url));
   return queries.length === 0 ? undefined : { kind: "ask", queries };
@@ -59,17 +65,18 @@ export const voterIds = (members: readonly Member[]): readonly MemberId[] => mem
 /** A member publishes its client addresses once it runs and has a leader. */
 export const hasStarted = (member: Pick<Member, "clientUrls"> | undefined): boolean => (member?.clientUrls.length ?? 0) > 0;
 
-/** Whether a cluster with these voters has a majority left without `lost` of them. */
+/** Returns whether a cluster with `voters` voting members still has a majority after it has lost `lost` of them. */
 export const hasMajorityWithout = (voters: number, lost: number): boolean => voters - lost > voters / 2;
 
 export const formatPeerNames = (lists: readonly PeerMemberList[]): string => lists.map(({ name, url }) => name || url).join(", ");
 
-/**
- * How the local member would take part in an election. `loss` indicates whether it has lost acknowledged entries, and
- * is undefined if it would not vote at all.
- */
+/** Describes how the local member would take part in an election. */
 export interface LocalVoter {
   readonly id: MemberId;
+  /**
+   * Whether the member has lost log entries that it had acknowledged: "none", "possible" or "proven". It is undefined if the
+   * member cannot vote, for example because its WAL is missing.
+   */
   readonly loss: DataLoss | undefined;
   readonly hasUncommittedConfChange: boolean;
 }

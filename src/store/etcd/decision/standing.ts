@@ -1,7 +1,9 @@
 import { hexId, type MemberId, memberId, utf8, utf8Text } from "../../../lib/base/index.js";
 import { type Ballot, decideElection, type Electorate } from "../../raft/index.js";
 
-// The JSON status report that members request from each other when they decide whether to start or to keep running.
+// Defines the JSON status report (also called a member's "standing") that store members request from each other when they decide
+// whether to start or to keep running. For example, a member must stop if its cluster has been replaced by a successor, which is a new
+// cluster that --force-new-cluster or `trimast recover` created from the old cluster's data.
 
 export const PEER_STATUS_BYTES_MAX = 64 * 1024;
 
@@ -9,8 +11,8 @@ export const PEER_STATUS_BYTES_MAX = 64 * 1024;
 export type DataLoss = "none" | "possible" | "proven";
 
 /**
- * The status that a member reports to a peer that has no Raft connection to it. IDs are hexadecimal. Versions before
- * 0.5.0 do not report it.
+ * A member's status report. It is exchanged outside of Raft, so the peer that asks for it may still be starting, or may belong to another
+ * cluster. IDs are hexadecimal. Trimast versions before 0.5.0 send no report.
  */
 export interface PeerStatus {
   readonly name: string;
@@ -19,13 +21,19 @@ export interface PeerStatus {
   /** How long the member's cluster has had a quorum, or 0 if it has none. */
   readonly quorumAgeMs: number;
   readonly loss: DataLoss;
-  /** The IDs of forced or recovered clusters that were meant to replace the member's cluster, and that the member ignores. */
+  /**
+   * The cluster IDs of the successors that the member has overruled, which means that it keeps running although they exist. It does so
+   * if an operator has told it to, or if its own cluster has had a quorum since before the successor was created.
+   */
   readonly overruled: readonly string[];
-  /** Present if the member's cluster was created by `trimast recover`. `ancestors` are the IDs of the clusters that it replaces. */
+  /**
+   * Present if the member's cluster was created by `trimast recover`. `ageMs` is the time since then, and `ancestors` are the IDs of the
+   * clusters that it replaces.
+   */
   readonly recovery?: { readonly ageMs: number; readonly ancestors: readonly string[] } | undefined;
   /** During a membership change, the voters after the change, or "unknown" if the member cannot determine them. */
   readonly nextVoters?: readonly string[] | "unknown" | undefined;
-  /** False if the cluster was bootstrapped empty and not restored from a backup. Version 0.5.0 omits the field. */
+  /** True if the cluster was restored from a backup, and false if it started empty. Version 0.5.0 omits the field. */
   readonly isRestored?: boolean;
 }
 
@@ -34,7 +42,7 @@ export const encodePeerStatus = (status: PeerStatus | undefined): Uint8Array => 
 const isId = (value: unknown): boolean => typeof value === "string" && /^[0-9a-f]{1,16}$/.test(value);
 const areIds = (value: unknown): boolean => Array.isArray(value) && value.every(isId);
 
-/** Returns undefined for an invalid report. IDs are validated because they become file names. */
+/** Returns undefined for an invalid report. IDs are validated because they are used in file names, such as `replaced-<cluster ID>`. */
 export function decodePeerStatus(bytes: Uint8Array): PeerStatus | undefined {
   if (bytes.length > PEER_STATUS_BYTES_MAX) return undefined;
   try {
@@ -48,21 +56,24 @@ export function decodePeerStatus(bytes: Uint8Array): PeerStatus | undefined {
 }
 
 /**
- * Classifies a member's data loss. `hasState` is false if it has no applied state. `logTruncation` is set if its log may
- * have lost entries that it acknowledged.
+ * Classifies a member's data loss. `hasState` is false if its key-value data is missing. `logTruncation` is set if the end of its Raft
+ * log may have been lost, and `isProven` is true if acknowledged entries are known to be missing.
  */
 export function classifyLoss(hasState: boolean, logTruncation: { readonly isProven: boolean } | undefined): DataLoss {
   if (!hasState || logTruncation?.isProven) return "proven";
   return logTruncation === undefined ? "none" : "possible";
 }
 
+// An `Electorate` lists the members whose votes decide an election: the current `voters`, and the `next` voters during a membership
+// change. These two functions convert `next` to and from the report's `nextVoters`.
 export const encodeNextVoters = ({ next }: Electorate): PeerStatus["nextVoters"] => (next === "unknown" ? next : next?.map(hexId));
 export const decodeNextVoters = (next: PeerStatus["nextVoters"]): Electorate["next"] =>
   next === "unknown" ? next : next?.map((id) => memberId(BigInt(`0x${id}`)));
 
 /**
- * How a member votes for the candidate with the best log. A member that may have lost entries ("doubt") or has lost some
- * ("loss") casts a conditional vote, which counts only if the election is unanimous.
+ * Maps a member's data loss to the vote that it would cast for the candidate with the most up-to-date log. `true` is an ordinary Raft
+ * vote. "doubt" and "loss" are conditional votes, which count only if all voters vote for the candidate. Even then, the candidate
+ * loses if a majority has voted "loss", because a committed entry may then be missing from every log.
  */
 const VOTE_BY_DATA_LOSS = { none: true, possible: "doubt", proven: "loss" } as const satisfies Record<DataLoss, Ballot>;
 

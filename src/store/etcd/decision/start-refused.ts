@@ -1,7 +1,12 @@
 export interface StartRefusal {
-  /** "force" means that --force-new-cluster was refused. */
+  /**
+   * - "restoring": a restore into the data directory has not finished.
+   * - "lostData": the member has run before, but its data is gone.
+   * - "otherCluster": the member and its peers do not belong to the same cluster, or would not after this startup.
+   * - "force": --force-new-cluster was rejected.
+   */
   readonly reason: "restoring" | "lostData" | "otherCluster" | "force";
-  /** The description of the problem. */
+  /** Describes what is wrong. */
   readonly what: string;
   /** The command that the operator should run instead. */
   readonly fix: string;

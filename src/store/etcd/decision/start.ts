@@ -15,16 +15,31 @@ import {
 } from "./peers.js";
 import { isFromOwnCluster } from "./standing.js";
 
+// This module decides whether a store member can start without losing data or splitting its cluster. It does no I/O. Its input
+// (`Evidence`) holds the member's flags, facts about its data directory, and the replies of peers so far. If a decision needs
+// more, the result is a request for it, and the caller gathers that evidence and calls `decideStart` again.
+//
+// Each `check` function returns a rejection, a request for evidence, or undefined if the check has passed. In a rejection,
+// `rule` names the safety rule that was violated, which selects the error message.
+
+/** The query for a peer's status report, which says among other things whether the peer has lost log entries. */
+const STATUS_QUERY = "standing";
+/** The query for a peer's local member list. */
+const MEMBER_LIST_QUERY = "members";
+/** The query for the member list after a linearizable read. A peer responds only if its cluster has a leader and a quorum. */
+const LINEARIZABLE_MEMBER_LIST_QUERY = "quorum";
+/** The kind of decision that bootstraps a new cluster. */
+const BOOTSTRAP = "birth";
+
 /**
- * Decides, without doing I/O, whether a member bootstraps a cluster ("birth"), joins one, restarts, forces a new
- * cluster or must not start. The result may also be a request for more evidence, such as replies from peers or a scan
- * of the data directory ("survey"). The caller then gathers it and calls again. Each `check` function returns undefined
- * if it passes.
+ * Decides whether the member bootstraps a cluster, joins one, restarts from its data, forces a new cluster or must not start.
+ * The `effects` of a decision are actions that the caller performs first, such as writing a file or logging a warning.
  */
 export function decideStart(evidence: Evidence): Decision {
   const { flags, directory } = evidence;
   const mayForce = flags.forceNewCluster && !directory.wasForceNewClusterApplied;
   if (directory.isRemoved && !mayForce) return rejectStart({ rule: "removed" });
+  // Determine the member ID and the cluster ID. This step may itself reject the start or request evidence.
   const identified = resolveIdentity(evidence);
   if (identified.kind !== "identified") return identified;
   const decision = decideWithIdentity(identified.identity, evidence, mayForce);
@@ -35,29 +50,36 @@ export function decideStart(evidence: Evidence): Decision {
 
 function decideWithIdentity(identity: Identity, evidence: Evidence, mayForce: boolean): Decision {
   const { flags, directory, survey } = evidence;
+  // `directory.owner` holds the member ID and cluster ID that are recorded in the directory's Raft files.
   const wasUsedBefore = directory.hasData || directory.owner !== undefined;
   const lostDataCheck = directory.hasData ? undefined : checkNotStartedBefore(identity, evidence);
   if (lostDataCheck !== undefined) return lostDataCheck;
+  // A used directory without a WAL needs a full scan of its contents (`survey`), which is costly and so is done only on request.
+  // The scan result is "blank" if there are only leftovers of an interrupted first startup, and "used" otherwise.
   if (wasUsedBefore && !directory.hasWal && survey === undefined) return { kind: "survey", identity };
   if (!wasUsedBefore || survey?.kind === "blank") {
+    // Warn that --force-new-cluster has no effect on an empty directory.
     const effects: readonly Effect[] = flags.forceNewCluster ? [{ kind: "warnOfIdleForce" }] : [];
-    return checkFirstStart(identity, evidence) ?? { kind: identity.isInitialMember ? "birth" : "join", identity, effects };
+    return checkFirstStart(identity, evidence) ?? { kind: identity.isInitialMember ? BOOTSTRAP : "join", identity, effects };
   }
   const restoreCheck = checkNotFromBeforeRestore(identity, evidence);
   if (restoreCheck !== undefined) return restoreCheck;
   if (mayForce) return decideForceNewCluster(identity, evidence);
+  // `wasWiped` means that a peer has reported that this member had another data directory before, whose data is lost. `says`
+  // tells the error message where that fact is recorded.
   if (directory.wasWiped) return rejectStart({ rule: "ranBefore", id: identity.id, says: "directory" });
   return checkForceNotRepeated(identity, evidence) ?? checkMissingLog(identity, evidence) ?? restartUnlessReplaced(identity, evidence);
 }
 
 /**
- * Rejects a data directory that predates a restore if another member's directory on this host (a sibling) is a restored
- * one. Rolling back all of the directories together is allowed.
+ * Rejects a data directory from before a snapshot restore, if another member's directory on this host (a sibling) belongs to the
+ * restored cluster. If the operator has put back the old directories of all members on this host, the check passes.
  */
 function checkNotFromBeforeRestore(identity: Identity, { directory, machineRecord, siblings }: Evidence): CheckResult {
   // `machineRecord` is kept outside the data directory, and names the cluster that this member last ran in or was restored into.
   const recordedClusterId = machineRecord?.clusterId;
-  // If the WAL belongs to another cluster than the flags specify, opening the member fails with a more specific error.
+  // The last condition skips a directory whose Raft files do not match the member's cluster ID. If they belong to another
+  // cluster, opening the member fails later with a more specific error.
   if (
     recordedClusterId === undefined ||
     recordedClusterId === hexId(identity.clusterId) ||
@@ -70,64 +92,76 @@ function checkNotFromBeforeRestore(identity: Identity, { directory, machineRecor
 }
 
 /**
- * Lets a member whose log is missing start only if a leader can refill the log. Once a new log has been created,
- * putting the old one back no longer helps, and if a majority did that, no leader could be elected safely.
+ * Lets a member whose WAL is missing start only if it can recover the entries from a leader. Starting creates a new, empty WAL,
+ * after which the operator can no longer repair the member by putting the old WAL back. If a majority of members started that
+ * way, no leader could be elected safely.
  */
 function checkMissingLog(identity: Identity, evidence: Evidence): CheckResult {
   const { directory, survey } = evidence;
-  // `survey.loss` is undefined if the directory cannot be opened at all. The member then reports that more specific error itself.
+  // `survey.loss` says whether the member has lost acknowledged entries. It is undefined if the directory cannot be opened at
+  // all, in which case opening the member fails later with a more specific error.
   if (directory.hasWal || survey?.kind !== "used" || survey.loss === undefined) return undefined;
   const rejection = rejectStart({ rule: "logAbsent", id: identity.id });
-  // A separate WAL disk may merely not be mounted yet. Mounting it later would hide the new log.
+  // If the WAL has its own disk, that disk may just not be mounted yet. A new WAL would be written into the empty mount point,
+  // and would disappear from view once the disk is mounted.
   if (directory.hasSeparateWalDisk) return rejection;
   const others = (survey.members ?? identity.members).filter(({ id }) => id !== identity.id);
+  // The only voter has no leader to recover from, so it may start only if it is known to have lost no entries.
   if (others.every(({ isLearner }) => isLearner)) return survey.mayHaveLostEntries ? rejection : undefined;
   const leaderCheck = checkLeaderAvailable(identity, evidence, survey);
-  if (leaderCheck !== "none") return leaderCheck;
+  if (leaderCheck !== "noLeader") return leaderCheck;
+  // Query the peers again later, until the timeout for waiting for them has expired.
   return evidence.mayWait ? { kind: "wait", rule: "logAbsent" } : rejection;
 }
 
 /**
- * Returns undefined if there is a leader or one can be elected, and "none" otherwise. This member counts as a voter that
- * has lost entries. Its vote matters if a peer's last write was torn, because the election must then be unanimous. Peers
- * whose own WAL is missing do not respond.
+ * Passes if the cluster has a leader or could elect one with this member's help. Returns "noLeader" otherwise.
+ *
+ * Trimast extends Raft here: the vote of a member that may have lost entries counts only if the election is unanimous. So if
+ * a peer is in that state, for example after a partial write to its WAL, an election may need this member's vote too. Peers
+ * whose own WAL is missing do not respond to queries, and so are not counted.
  */
 function checkLeaderAvailable(
   identity: Identity,
   evidence: Evidence,
   survey: Extract<DirectoryScan, { kind: "used" }>,
-): CheckResult | "none" {
+): CheckResult | "noLeader" {
   const { replies } = evidence;
   const peers = knownPeers(evidence, survey.members);
-  // "members" queries a peer's local member list, "quorum" the list after a linearizable read, and "standing" its status report.
-  const lists = collectMemberLists(replies, "members", peers).filter(({ clusterId }) => clusterId === identity.clusterId);
+  const memberLists = collectMemberLists(replies, MEMBER_LIST_QUERY, peers).filter(({ clusterId }) => clusterId === identity.clusterId);
   const pendingQueries = requestMissingReplies(
     replies,
-    queriesForUrls(collectPeerUrls(peers), "members"),
-    followUpQueries(lists, "standing"),
+    queriesForUrls(collectPeerUrls(peers), MEMBER_LIST_QUERY),
+    followUpQueries(memberLists, STATUS_QUERY),
   );
   if (pendingQueries !== undefined) return pendingQueries;
-  if (canElectWith(replies, lists, { id: identity.id, loss: "proven", hasUncommittedConfChange: false })) return undefined;
-  // Even if no new leader could be elected, an existing leader can refill the log.
+  // Without a WAL, this member counts as a voter that has certainly lost entries.
+  const localVoter = { id: identity.id, loss: "proven", hasUncommittedConfChange: false } as const;
+  if (canElectWith(replies, memberLists, localVoter)) return undefined;
+  // Even if no new leader could be elected, an existing leader can send this member the missing entries.
   return (
-    requestMissingReplies(replies, followUpQueries(lists, "quorum")) ??
-    (collectMemberLists(replies, "quorum", peers).length > 0 ? undefined : "none")
+    requestMissingReplies(replies, followUpQueries(memberLists, LINEARIZABLE_MEMBER_LIST_QUERY)) ??
+    (collectMemberLists(replies, LINEARIZABLE_MEMBER_LIST_QUERY, peers).length > 0 ? undefined : "noLeader")
   );
 }
 
 /**
- * A member stays down if a forced or recovered cluster has replaced its own, unless the operator has overruled that on
- * another member.
+ * Restarts the member, unless its cluster was replaced by a new one through --force-new-cluster or `trimast recover`. The data
+ * directory has a marker file for each such replacement, with the new cluster's ID and the URLs of the member's old peers.
+ *
+ * The old cluster may keep running regardless, for example if the operator has told one of its members to ignore the
+ * replacement. That member lists the new cluster's ID under `overruled` in its status report. This member then starts too, and
+ * the "overrule" effect records the same choice in its own directory.
  */
 function restartUnlessReplaced(identity: Identity, { directory, replies }: Evidence): Decision {
   const effects: Effect[] = [];
   for (const marker of directory.replacedBy) {
-    const pendingQueries = requestMissingReplies(replies, queriesForUrls(marker.urls, "standing"));
+    const pendingQueries = requestMissingReplies(replies, queriesForUrls(marker.urls, STATUS_QUERY));
     if (pendingQueries !== undefined) return pendingQueries;
-    const statuses = marker.urls.map((url) => replies.standing.get(url));
-    const overridingPeer = statuses.find((status) => isFromOwnCluster(identity, status) && status.overruled.includes(marker.id));
-    if (overridingPeer === undefined) return rejectStart({ rule: "replaced", mark: marker });
-    effects.push({ kind: "overrule", id: marker.id, by: overridingPeer.name });
+    const statuses = marker.urls.map((url) => replies[STATUS_QUERY].get(url));
+    const overrulingPeer = statuses.find((status) => isFromOwnCluster(identity, status) && status.overruled.includes(marker.id));
+    if (overrulingPeer === undefined) return rejectStart({ rule: "replaced", mark: marker });
+    effects.push({ kind: "overrule", id: marker.id, by: overrulingPeer.name });
   }
   return { kind: "restart", identity, effects };
 }

@@ -2,7 +2,8 @@ import type { PeerStatus } from "./standing.js";
 
 // Decides which cluster must stop if an old one and its successor both run. A successor is a cluster that
 // --force-new-cluster or `trimast recover` created from the old one. The old cluster keeps running only if it had a
-// quorum before the successor existed, or if the operator overruled the successor.
+// quorum before the successor existed, or if the operator overruled the successor by creating the file
+// `overruled-ID` (with the successor's cluster ID) in an old member's directory.
 
 type ClusterOrigin = Pick<PeerStatus, "clusterId" | "recovery">;
 
@@ -18,8 +19,8 @@ export function isSuccessorOf(candidate: ClusterOrigin, other: ClusterOrigin): b
 }
 
 /**
- * The age that is assumed if a successor does not report its own. Old members that restart query their peers well
- * within this time.
+ * The age that is assumed if a successor does not report its own. An old member that has just restarted queries its peers well
+ * within this time, so a quorum that the old cluster has only just regained does not count as older than the successor.
  */
 const DEFAULT_SUCCESSOR_AGE_MS = 10_000;
 

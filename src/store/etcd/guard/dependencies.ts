@@ -10,11 +10,13 @@ export interface PeerRequest {
   readonly path: string;
   readonly request: Bytes;
   readonly timeoutMs: number;
+  /** The size limit for the response. */
   readonly answerBytesMax: number;
 }
 
 /** Single requests to a peer's port, which need no established Raft connection. Neither method rejects. */
 export interface PeerRequestSender {
+  /** Resolves with the response, or with the reason (`why`) for which the request failed. */
   request(url: string, call: PeerRequest): Promise<Bytes | { readonly why: string }>;
   /** Resolves with undefined unless etcd listens at the URL. */
   fetchEtcdVersion(url: string, timeoutMs: number): Promise<string | undefined>;
@@ -26,11 +28,11 @@ export interface PeerRequestSender {
  */
 export interface Recovery {
   readonly ancestors: readonly string[];
-  /** The wall-clock time of the recovery. */
+  /** The time at which the recovery began, in milliseconds since the Unix epoch. */
   readonly beganWallMs: number;
 }
 
-/** Gives access to the records that the machine keeps outside the member's directory. */
+/** Gives access to what the host machine knows about the member, including the records that it keeps outside the data directory. */
 export interface HostRecords {
   /** The record that this member has run on this host before, if there is one. */
   readonly record: MachineRecord | undefined;
@@ -40,10 +42,14 @@ export interface HostRecords {
   readonly hasLogDisk: boolean;
   /** Lists the data directories of the other members on this host. */
   readSiblings(): Promise<readonly Sibling[]>;
-  /** Called when the log exists. It is synchronous, so that the member votes and acknowledges nothing meanwhile. */
+  /**
+   * Records that the member has run on this host. It is called once the member's WAL has been created or opened. It is
+   * synchronous, so that the member cannot vote or acknowledge entries before the record is written.
+   */
   recordStart(identity: Identity): void;
   /** Called after --force-new-cluster has removed the other members. */
   recordForce(): void;
+  /** Records that the member was removed from its cluster. */
   recordRemoval(): void;
   /** Resolves with undefined unless `recover` created this cluster. Rejects while the member cannot serve reads. */
   readRecovery(member: StoreMember): Promise<Recovery | undefined>;
@@ -76,6 +82,7 @@ export interface MessageContext {
 export interface GuardDeps {
   readonly host: Pick<Host, "clock" | "disk" | "log">;
   readonly flags: StartupFlags;
+  /** The member's timeouts. */
   readonly times: MemberTimeouts;
   readonly peerRequests: PeerRequestSender;
   readonly machine: HostRecords;

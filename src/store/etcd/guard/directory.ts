@@ -25,64 +25,71 @@ export async function readDirectory(deps: GuardDeps): Promise<DirectoryFacts> {
     readIdentityFile(disk),
     hasSegments(disk, WAL_DIRECTORY),
   ]);
-  // The term-and-vote record is a string if its file is missing or corrupt. The WAL then has to identify the member.
-  const owner = typeof termAndVote === "string" ? await readWalOwner(deps, identityFile === "damaged") : termAndVote.identity;
+  // The file with the Raft term and vote also records which member owns the directory. If that file is unusable, the WAL
+  // has to identify the member.
+  const hasTermAndVote = termAndVote !== "absent" && termAndVote !== "damaged";
+  const owner = hasTermAndVote ? termAndVote.identity : await readWalOwner(deps, identityFile === "damaged");
+  // `deps.machine` provides what the host process has already found out about the directory.
+  const { hasData, hasLogDisk } = deps.machine;
   return {
     owner: owner && { id: memberId(owner.memberId), clusterId: clusterId(owner.clusterId) },
     identityFile,
-    hasData: deps.machine.hasData,
+    // Unlike `hasWal`, this is also true if only an applied state or a damaged part of a WAL exists.
+    hasData,
     hasWal,
-    hasSeparateWalDisk: deps.machine.hasLogDisk,
+    hasSeparateWalDisk: hasLogDisk,
     isRemoved: fileNames.includes(REMOVED_FILE),
-    wasWiped: typeof termAndVote !== "string" && termAndVote.wasEmptied === true,
+    // This is set if a peer has reported that the member had data before this directory was created.
+    wasWiped: hasTermAndVote && termAndVote.wasEmptied === true,
     wasForceNewClusterApplied: fileNames.includes(FORCED_FILE),
-    // These marker files record that a forced or recovered cluster has replaced this member's cluster.
+    // These marker files record that --force-new-cluster or `trimast recover` has replaced this member's cluster with another.
     replacedBy: await readReplacedMarkers(disk, fileNames),
   };
 }
 
-async function readWalOwner({ host, flags }: GuardDeps, isOwnerRequired: boolean): Promise<WalIdentity | undefined> {
+/** Reads the member and cluster IDs from the WAL. Returns undefined if there is no WAL, or if it is corrupt and the IDs are not needed. */
+async function readWalOwner({ host, flags }: GuardDeps, isIdentityFileDamaged: boolean): Promise<WalIdentity | undefined> {
   try {
     return await readIdentity(host.disk, WAL_DIRECTORY);
   } catch (error) {
-    // If the flags determine the member's identity, a corrupt WAL is not fatal here: startup recovers its readable part.
-    if (error instanceof WalCorrupt && !isOwnerRequired && flags.initialState === "new" && !flags.identityFromData) return undefined;
+    // The IDs of a cluster's initial members can be computed from the flags, unless the member is configured to take them
+    // from its data. A corrupt WAL is then not fatal here, because startup recovers its readable part.
+    const canUseFlags = flags.initialState === "new" && !flags.identityFromData;
+    if (error instanceof WalCorrupt && canUseFlags && !isIdentityFileDamaged) return undefined;
     throw error;
   }
 }
 
 /** Loads the WAL and the applied state as a normal startup would, and summarizes the membership and any data loss. */
 export async function scanDirectory(deps: GuardDeps, identity: Identity): Promise<DirectoryScan> {
-  const {
-    onDisk,
-    wal,
-    store,
-    state,
-    initialMembers: bootstrapMembership,
-  } = await scanMemberStorage(deps.createScanDeps(identity), {
-    hooks: { onQuotaExceeded: () => {} },
-  });
-  await Promise.all([wal?.close(), store.close()]);
+  const storage = await scanMemberStorage(deps.createScanDeps(identity), { hooks: { onQuotaExceeded: () => {} } });
+  const { onDisk, state: appliedState } = storage;
+  await Promise.all([storage.wal?.close(), storage.store.close()]);
+  // The plan says what a startup would do with this data: "bootstrap" a new member, "resume", or "refuse" to start.
   const plan = planStartup(onDisk);
   if (plan.kind === "bootstrap") return { kind: "blank" };
-  const members = state?.members.list();
-  // A readable WAL consists of one or more contiguous runs of entries.
+  const members = appliedState?.members.list();
+  // A readable WAL consists of one or more sequences of consecutive entries (`runs`).
   const entries = "runs" in onDisk.log ? onDisk.log.runs.flatMap((run) => run.entries) : [];
-  const unappliedEntries = entries.filter(({ index }) => index > (state?.appliedIndex ?? 0));
-  // With no applied state, the member replays the WAL, starting from the bootstrap membership.
-  const initialMembers = state === undefined ? (bootstrapMembership?.list() ?? []) : [];
-  // `logged` lists the members that only the WAL knows of, and `gone` (below) those whose removal it has committed.
-  const usedDirectory = { kind: "used", members, logged: [...initialMembers, ...listMembersInEntries(unappliedEntries)] } as const;
+  const unappliedEntries = entries.filter(({ index }) => index > (appliedState?.appliedIndex ?? 0));
+  // With no applied state, the member replays the WAL, starting from the cluster's initial members.
+  const initialMembers = appliedState === undefined ? (storage.initialMembers?.list() ?? []) : [];
+  const unappliedMembers = [...initialMembers, ...listMembersInEntries(unappliedEntries)];
+  const usedDirectory = { kind: "used", members, logged: unappliedMembers } as const;
+  // If the member cannot start from this data, the extent of the data loss is unknown.
   if (plan.kind === "refuse") return { ...usedDirectory, loss: undefined, hasUncommittedConfChange: false, mayHaveLostEntries: true };
   const hasUncommittedConfChange = plan.entries.some(({ kind, index }) => kind === "membership" && index > plan.hardState.commit);
-  const removedMembers = listRemovedMemberIds(plan.entries.filter(({ index }) => index <= plan.hardState.commit));
-  // "snapshot" means that the state is lost and must come from the leader. `floor` is set if the WAL may have lost acknowledged entries.
-  const hasState = plan.state !== "snapshot";
+  const removedMemberIds = listRemovedMemberIds(plan.entries.filter(({ index }) => index <= plan.hardState.commit));
+  // A member that has lost its applied state must get a snapshot from the leader.
+  const needsSnapshot = plan.state === "snapshot";
+  // If the WAL may have lost acknowledged entries, the member must regain this log position before it votes normally.
+  const positionToRegain = plan.floor;
   return {
     ...usedDirectory,
-    gone: removedMembers,
-    loss: classifyLoss(hasState, plan.floor),
+    gone: removedMemberIds,
+    // The data loss is "none", "possible" or "proven".
+    loss: classifyLoss(!needsSnapshot, positionToRegain),
     hasUncommittedConfChange,
-    mayHaveLostEntries: plan.floor !== undefined,
+    mayHaveLostEntries: positionToRegain !== undefined,
   };
 }

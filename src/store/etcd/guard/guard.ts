@@ -12,6 +12,11 @@ import { ReplacementDetector } from "./replacement-detector.js";
 import { FORCE_FLAG } from "./startup-errors.js";
 import { StoppableTimers } from "./stoppable-timers.js";
 
+/** The `StartDecision` kind of a member that bootstraps a new cluster. */
+const BOOTSTRAP = "birth";
+/** The ID of the rule that a member must stop if its peers report that it was removed. */
+const REMOVED_MEMBER_RULE = "leftBehind";
+
 interface OpenedMember {
   readonly member: StoreMember;
   readonly api: MemberApi;
@@ -20,18 +25,23 @@ interface OpenedMember {
 }
 
 /**
- * Prevents a member from accidentally bootstrapping a second cluster or splitting an existing one. It checks the data
- * directory and the peers before the member opens. Afterwards `PeerMonitor` keeps checking disconnected voters, and
- * `ReplacementDetector` detects a forced or recovered cluster that has replaced this one. The methods appear in the
- * order in which they are called at startup.
+ * Prevents a store member from accidentally bootstrapping a second cluster or splitting an existing one. It checks the
+ * data directory and the peers before the member opens its data. Two checks continue while the member runs:
+ * - `PeerMonitor` finds out whether disconnected voting members have removed this member or belong to another cluster.
+ * - `ReplacementDetector` finds out whether --force-new-cluster or `trimast recover` has created a new cluster (a
+ *   successor) that replaces this one.
+ *
+ * The methods appear in the order in which they are called at startup.
  */
 export class StartGuard {
   readonly peerClient: PeerQueryClient;
   readonly #deps: GuardDepsWithIdentity;
+  /** Whether the member bootstraps a cluster, joins one, restarts from its data or was started with --force-new-cluster. */
   readonly #startKind: StartDecision["kind"];
   readonly #timers: StoppableTimers;
   #opened: OpenedMember | undefined;
   #isServingMemberList = false;
+  /** True if the member learned of its removal before `onMemberOpened`, which then handles the removal. */
   #isRemovalPending = false;
 
   private constructor(deps: GuardDeps, { kind, identity }: StartDecision) {
@@ -55,22 +65,23 @@ export class StartGuard {
   }
 
   /**
-   * Called once the WAL exists. Only now does the host record that the member has run, so that an interrupted first
-   * startup can be retried.
+   * Called once the WAL exists. It records on this machine that the member has run, after which an empty data directory
+   * counts as data loss. Recording that any earlier would prevent an interrupted first startup from being retried.
    */
   async onMemberOpened(member: StoreMember): Promise<void> {
     const deps = this.#deps;
     deps.machine.recordStart(deps.identity);
-    if (this.#startKind === "force") await this.#recordForce();
+    if (this.#startKind === "force") await this.#recordForceNewCluster();
     const { peerClient } = this;
-    // An `overruled-<id>` marker file lets this member keep running although the cluster `id` was created to replace its own.
+    // A marker file named `overruled-<id>` tells this member to ignore the successor with that ID and keep running.
     const replacementDetector = new ReplacementDetector(deps, {
       member,
       asker: peerClient,
       overruled: findMarkedIds(await deps.host.disk.list("."), "overruled"),
     });
     const peerMonitor = new PeerMonitor(deps, { member, replacementDetector, peerClient, timers: this.#timers });
-    // A learner also serves its peers' queries, because it may be the only member that has seen another one start.
+    // From here on `handlePeerRequest` responds, even on a learner. A peer may ask whether it has started before, and a
+    // learner may be the only member that knows.
     this.#opened = { member, api: new MemberApi(member, member.parts.config), replacementDetector, peerMonitor };
     if (this.#isRemovalPending) this.onMemberRemoved();
   }
@@ -90,26 +101,31 @@ export class StartGuard {
   async waitUntilSafeToServe(): Promise<void> {
     const { member, replacementDetector, peerMonitor } = assertDefined(this.#opened, "an open member");
     this.#isServingMemberList = true;
-    // A member that bootstraps a cluster ("birth") or joins one has just queried its peers.
-    const startCheck = this.#startKind === "birth" || this.#startKind === "join" ? Promise.resolve() : peerMonitor.checkAtStart();
+    const hasJustQueriedPeers = this.#startKind === BOOTSTRAP || this.#startKind === "join";
+    const startCheck = hasJustQueriedPeers ? Promise.resolve() : peerMonitor.checkAtStart();
     // Avoid an unhandled rejection if this method throws before the promise is awaited.
     startCheck.catch(() => {});
     await waitForWorkOrLeader(member, startCheck);
+    // If a successor has been detected, wait until it is decided whether this member may keep running. This throws if not.
     await replacementDetector.waitForDecisions();
+    // Either promise rejects if a later check finds that the member must stop.
     Promise.race([startCheck.then(() => peerMonitor.keepChecking()), replacementDetector.replaced]).catch((error: unknown) => {
       if (!member.stopped) this.#deps.fatal(error);
     });
   }
 
-  /** Called when the member learns of its removal. A proven removal is stored, because the peers that report it may be down at the next start. */
+  /**
+   * Called when the member learns of its removal. The removal is proven if the member has applied it from its own log, or if
+   * enough voters confirm it. It is then recorded on disk, because those voters may be down at the next startup.
+   */
   onMemberRemoved(): void {
-    const { host, machine, removed, onRule } = this.#deps;
+    const { host, machine, removed: stopMember, onRule } = this.#deps;
     const opened = this.#opened;
     this.#isRemovalPending = opened === undefined;
-    const recordRemoval = async (isFinal: boolean): Promise<void> => {
-      // Tell tests that the rule for a removed member has applied.
-      onRule?.("leftBehind");
-      if (!isFinal) return;
+    const recordRemoval = async (isProven: boolean): Promise<void> => {
+      // `onRule` is a hook with which tests observe why a member stops.
+      onRule?.(REMOVED_MEMBER_RULE);
+      if (!isProven) return;
       await host.disk.replaceFile(REMOVED_FILE, utf8("removed from its cluster\n"));
       machine.recordRemoval();
     };
@@ -118,7 +134,7 @@ export class StartGuard {
       .awaitRemoval()
       .then(recordRemoval)
       .catch((error: unknown) => host.log.error("cannot record the member's removal", { why: String(error) }))
-      .finally(() => (opened.member.stopped ? undefined : removed?.()));
+      .finally(() => (opened.member.stopped ? undefined : stopMember?.()));
   }
 
   stop(): void {
@@ -126,9 +142,10 @@ export class StartGuard {
   }
 
   /** --force-new-cluster overrides any earlier record that this member was removed or that its cluster was replaced. */
-  async #recordForce(): Promise<void> {
+  async #recordForceNewCluster(): Promise<void> {
     const { host, machine } = this.#deps;
     await removeScratch(host.disk, REMOVED_FILE);
+    // A marker file named `replaced-<id>` prevents the member from starting, unless `overruled-<id>` exists too.
     for (const id of findMarkedIds(await host.disk.list("."), "replaced"))
       await writeMarker(host, `overruled-${id}`, [`${FORCE_FLAG} was used here`]);
     machine.recordForce();

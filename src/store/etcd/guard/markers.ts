@@ -5,7 +5,8 @@ import type { GuardDeps } from "./dependencies.js";
 
 // --force-new-cluster and `trimast recover` create a new cluster that replaces the old one. A member of the old cluster
 // must remember this even while the new one is unreachable, so it writes a marker file named after the new cluster's
-// ID. `replaced-<id>` prevents the member from starting, and `overruled-<id>` lets it run anyway.
+// ID. `replaced-<id>` prevents the member from starting, and `overruled-<id>` lets it run anyway. The second marker is created
+// by an operator who wants to keep the old cluster, or by the member itself if it decides that its own cluster should keep running.
 
 const MARKER_PATTERNS = { replaced: /^replaced-([0-9a-f]{1,16})$/, overruled: /^overruled-([0-9a-f]{1,16})$/ } as const;
 type MarkerKind = keyof typeof MARKER_PATTERNS;
@@ -13,7 +14,10 @@ type MarkerKind = keyof typeof MARKER_PATTERNS;
 export const findMarkedIds = (fileNames: readonly string[], kind: MarkerKind): readonly string[] =>
   fileNames.flatMap((name) => MARKER_PATTERNS[kind].exec(name)?.[1] ?? []);
 
-/** Reads the `replaced-` markers that are not overruled. Each file has the reason on its first line, followed by the peers' URLs. */
+/**
+ * Reads the `replaced-` markers that are not overruled. Each file has the reason on its first line, which is returned as `what`,
+ * followed by the peers' URLs.
+ */
 export function readReplacedMarkers(disk: Disk, fileNames: readonly string[]): Promise<readonly ReplacedMarker[]> {
   const overruled = findMarkedIds(fileNames, "overruled");
   const read = async (id: string): Promise<ReplacedMarker> => {
@@ -23,7 +27,7 @@ export function readReplacedMarkers(disk: Disk, fileNames: readonly string[]): P
   return Promise.all(findMarkedIds(fileNames, "replaced").flatMap((id) => (overruled.includes(id) ? [] : [read(id)])));
 }
 
-/** Never rejects, because a full disk must not change the decision. */
+/** Writes a marker file. A failure is only logged, because a full disk must not change whether the member stops or keeps running. */
 export async function writeMarker(
   { disk, log }: GuardDeps["host"],
   name: `${MarkerKind}-${string}`,
@@ -32,6 +36,9 @@ export async function writeMarker(
   try {
     await disk.replaceFile(name, utf8(`${lines.join("\n")}\n`));
   } catch (error) {
-    log.error("cannot record the decision about another cluster: the next start decides again", { file: name, why: String(error) });
+    log.error("cannot record whether another cluster has replaced this one; this will be checked again at the next startup", {
+      file: name,
+      why: String(error),
+    });
   }
 }

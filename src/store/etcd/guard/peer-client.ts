@@ -25,14 +25,14 @@ export const PEER_STATUS_PATH = "/trimast.Master/Standing";
 const LIST_TIMEOUT_MS = 5_000;
 export const PEER_STATUS_TIMEOUT_MS = 3_000;
 const ETCD_PROBE_TIMEOUT_MS = 400;
-const LIST_BYTES_MAX = 1024 * 1024;
+const LIST_RESPONSE_BYTES_MAX = 1024 * 1024;
 
 /**
  * Queries peers on their peer ports, for the checks that decide whether a member may start or keep running. A result is
  * undefined if there is no response or it cannot be decoded.
  */
 export class PeerQueryClient {
-  /** The error of the last failed request to any address, for use in a refusal's message. */
+  /** The error of the last failed request to any address, for the message that explains why the member may not start. */
   lastFailure: string | undefined;
   readonly #transport: PeerRequestSender;
 
@@ -43,7 +43,7 @@ export class PeerQueryClient {
   /** Fetches the peer's member list. With "quorum" the read is linearizable, so only a peer with a leader responds. */
   async fetchMemberList(url: string, topic: "members" | "quorum", timeoutMs = LIST_TIMEOUT_MS): Promise<MemberList | undefined> {
     const request = MemberListRequest.bytes({ linearizable: topic === "quorum" });
-    const bytes = await this.#call(url, { path: MEMBER_LIST_PATH, request, timeoutMs, answerBytesMax: LIST_BYTES_MAX });
+    const bytes = await this.#call(url, { path: MEMBER_LIST_PATH, request, timeoutMs, answerBytesMax: LIST_RESPONSE_BYTES_MAX });
     return bytes && decodeList(bytes);
   }
 
@@ -59,7 +59,11 @@ export class PeerQueryClient {
     return bytes && decodePeerStatus(bytes);
   }
 
-  /** Sends all queries concurrently, and returns `replies` with the new ones added. The topic "standing" is the peer's status report. */
+  /**
+   * Sends all queries concurrently, and returns a copy of `replies` (the results so far, by topic and URL) with the new results added.
+   * The topics are "members" and "quorum" (see `fetchMemberList`), "standing" (the peer's status report), and "etcd" (the version, if
+   * the peer is a real etcd).
+   */
   async queryAll(replies: Replies, queries: readonly PeerQuery[], listTimeoutMs?: number): Promise<Replies> {
     const queryTopic = async <T extends QueryTopic>(topic: T, query: (url: string) => Promise<PeerResponses[T] | undefined>) => {
       const urls = new Set(queries.flatMap((peerQuery) => (peerQuery.topic === topic ? [peerQuery.url] : [])));

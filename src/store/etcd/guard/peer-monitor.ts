@@ -25,27 +25,35 @@ const START_CHECK_TIMEOUT_MS = 2_000;
 const FIRST_DIALS_POLL_MS = 10;
 const CHECK_EVERY_MS = 2_000;
 const REMOVAL_CHECK_EVERY_MS = 1_000;
-/** A member whose removal a peer has reported stops after this many checks in a row without a leader. One election takes fewer. */
+/**
+ * After a peer has reported that this member was removed, the member stops if this many consecutive checks find no leader. An ordinary
+ * election finishes sooner.
+ */
 const LEADERLESS_CHECKS_MAX = 5;
 
 export interface PeerMonitorDeps {
   readonly member: StoreMember;
+  /** Detects that this cluster has been replaced by another, through --force-new-cluster or a disaster recovery. */
   readonly replacementDetector: ReplacementDetector;
   readonly peerClient: PeerQueryClient;
   readonly timers: StoppableTimers;
 }
 
 /**
- * Finds out why voters are not connected to this member, at startup and then periodically. They may belong to another
- * cluster now, or may have removed this member. In both cases this member may have to stop. In messages, a "master" is a
- * control-plane process, which contains one store member.
+ * Finds out why other voting members are not connected to this member, at startup and then periodically. They may belong to another
+ * cluster now, or may have removed this member. In both cases this member may have to stop, which the checks signal by throwing
+ * `StartRefused`, even after startup.
+ *
+ * In messages, a "master" is a control-plane process, which contains one store member. `rejoinFix` is the advice on how to add this
+ * member to the cluster again.
  */
 export class PeerMonitor {
+  /** The member's identity, flags and logger, which all of the startup and split-brain checks (the guard) share. */
   readonly #guardDeps: GuardDepsWithIdentity;
   readonly #deps: PeerMonitorDeps;
   /** Addresses and cluster IDs that have already been logged. */
   readonly #loggedPeers = new Set<string>();
-  /** The peers that appeared to come from a second bootstrap of this cluster at the previous check. */
+  /** The peers that the previous check suspected of a second bootstrap (see `#reportSecondBootstrap`). */
   #suspects: readonly MemberId[] = [];
 
   constructor(guardDeps: GuardDepsWithIdentity, deps: PeerMonitorDeps) {
@@ -58,9 +66,9 @@ export class PeerMonitor {
     const { member, timers } = this.#deps;
     const deadlineMs = member.nowMs() + START_CHECK_TIMEOUT_MS;
     // Wait for the first handshakes, in which peers report a --force-new-cluster or this member's removal.
-    const isDialling = (): boolean => member.peers.views().some(({ state, dials }) => state === "dialling" && dials === 1);
-    while (isDialling() && member.nowMs() < deadlineMs) await timers.wait(FIRST_DIALS_POLL_MS);
-    await this.#check({ isStarting: true, listMs: Math.max(deadlineMs - member.nowMs(), FIRST_DIALS_POLL_MS) });
+    const isFirstDialPending = (): boolean => member.peers.views().some(({ state, dials }) => state === "dialling" && dials === 1);
+    while (isFirstDialPending() && member.nowMs() < deadlineMs) await timers.wait(FIRST_DIALS_POLL_MS);
+    await this.#check({ isStarting: true, memberListTimeoutMs: Math.max(deadlineMs - member.nowMs(), FIRST_DIALS_POLL_MS) });
   }
 
   /** Resolves when the member has stopped. Rejects with StartRefused. */
@@ -74,8 +82,8 @@ export class PeerMonitor {
   }
 
   /**
-   * Called after a peer has reported this member's removal. Resolves when the member should stop, with true if the
-   * removal is proven. A removal by --force-new-cluster is left to `ReplacementDetector`.
+   * Called after a peer has reported this member's removal. Resolves when the member should stop, with true if the member has applied
+   * the removal itself or enough voters confirm it. A removal by --force-new-cluster is left to `ReplacementDetector`.
    */
   async awaitRemoval(): Promise<boolean> {
     const { member, replacementDetector, timers } = this.#deps;
@@ -83,9 +91,9 @@ export class PeerMonitor {
     let hasLoggedSplit = false;
     for (let leaderlessChecks = 0; leaderlessChecks < LEADERLESS_CHECKS_MAX; await timers.wait(REMOVAL_CHECK_EVERY_MS)) {
       if (member.stopped) return false;
-      const isForced = replacementDetector.detectForceNewCluster();
+      const hasSeenForceNewCluster = replacementDetector.detectForceNewCluster();
       if (member.state.members.wasRemoved(member.id) || isRemovalProven(this.#collectRemovalReports())) return true;
-      if (isForced) continue;
+      if (hasSeenForceNewCluster) continue;
       leaderlessChecks = member.status.leader === NO_MEMBER ? leaderlessChecks + 1 : 0;
       if (leaderlessChecks > 0 || hasLoggedSplit) continue;
       hasLoggedSplit = true;
@@ -108,41 +116,55 @@ export class PeerMonitor {
     return { voters, removedBy: voters.flatMap(({ id }) => (views.some((view) => view.id === id && view.saysRemoved) ? [id] : [])) };
   }
 
-  async #check({ isStarting, listMs: listTimeoutMs }: { readonly isStarting: boolean; readonly listMs?: number }): Promise<void> {
+  async #check({
+    isStarting,
+    memberListTimeoutMs,
+  }: {
+    readonly isStarting: boolean;
+    readonly memberListTimeoutMs?: number;
+  }): Promise<void> {
     const { member, replacementDetector, peerClient } = this.#deps;
     const { identity } = this.#guardDeps;
     const connected = new Set(member.peers.views().flatMap((view) => (view.up ? [view.id] : [])));
     const disconnected = this.#voters().filter(({ id }) => id !== member.id && !connected.has(id));
-    let replies = await peerClient.queryAll(NO_REPLIES, queriesForUrls(collectPeerUrls(disconnected), "members"), listTimeoutMs);
-    // Old members that come back after --force-new-cluster or a recovery may form a majority, and must not continue as a second cluster.
+    let replies = await peerClient.queryAll(NO_REPLIES, queriesForUrls(collectPeerUrls(disconnected), "members"), memberListTimeoutMs);
+    // After --force-new-cluster or a recovery, members of the old cluster may restart and form a majority of their own. The detector
+    // must learn about the new cluster, so that it can stop this member in that case.
     replacementDetector.detectForceNewCluster();
     const lists = collectMemberLists(replies, "members", disconnected);
     const listsWithoutSelf = lists.filter((list) => list.clusterId !== identity.clusterId || !includesMember(list, identity.id));
     await Promise.all(listsWithoutSelf.map((list) => replacementDetector.exchangeStatus(list)));
     for (;;) {
-      // One handshake reports both the --force-new-cluster and the removal, and it can arrive during any await, so read the two together.
-      const [isForceKnown, removal] = [replacementDetector.detectForceNewCluster(), this.#collectRemovalReports()];
+      // A single handshake reports both a --force-new-cluster and this member's removal, and it can arrive during any await. There must
+      // be no await between these two reads, so that they are consistent.
+      const hasSeenForceNewCluster = replacementDetector.detectForceNewCluster();
+      const removalReports = this.#collectRemovalReports();
       await replacementDetector.waitForDecisions();
-      // Such a member has nothing beyond what it got at bootstrap or from a backup, so stopping it loses no data.
-      const hasNoUniqueData = member.denials.hasNoClientWrites || this.#isFreshlyRestored();
+      // If the member has never acknowledged a client write, or has just been restored from a backup, stopping it loses no data.
+      const { hasNoClientWrites } = member.denials;
+      const hasNoUniqueData = hasNoClientWrites || this.#isFreshlyRestored();
       const decision = decideOnDisconnectedVoters({
-        ...removal,
+        ...removalReports,
         identity,
         hasNoUniqueData,
-        isStarting: isStarting && !isForceKnown,
+        isStarting: isStarting && !hasSeenForceNewCluster,
         replies,
       });
-      // "goOn" means that the member keeps running, and "ask" that more replies from peers are needed. Any other decision
-      // stops the member: peers have removed it ("leftBehind"), or they now belong to another cluster (the `foreign` ones).
+      // The member may keep running. `foreign` lists the voters that now belong to another cluster.
       if (decision.kind === "goOn") return this.#logPeersOfOtherClusters(decision.foreign);
+      // More replies from peers are needed for a decision.
       if (decision.kind === "ask") {
         replies = await peerClient.queryAll(replies, decision.queries);
         continue;
       }
+      // The member must stop. `onRule` is a hook that lets tests observe the reason.
       this.#guardDeps.onRule?.(decision.rule);
-      throw decision.rule === "leftBehind"
-        ? this.#removedByPeersError(decision.by)
-        : this.#otherClusterError(decision.foreign, decision.working);
+      if (decision.rule === "leftBehind") {
+        const { by: removingPeers } = decision;
+        throw this.#removedByPeersError(removingPeers);
+      }
+      const { foreign: foreignPeers, working: peerWithLeader } = decision;
+      throw this.#otherClusterError(foreignPeers, peerWithLeader);
     }
   }
 
@@ -156,15 +178,15 @@ export class PeerMonitor {
     return new StartRefused({
       reason: "otherCluster",
       what: `${formatPeerNames(removingPeers)} went on without ${name}: it was removed, or --force-new-cluster was used there`,
-      fix: `${rejoinFix}. If the force was a mistake, stop ${formatPeerNames(removingPeers)} and start this master again`,
+      fix: `${rejoinFix}. If --force-new-cluster was used by mistake, stop ${formatPeerNames(removingPeers)} and start this master again`,
     });
   }
 
-  #otherClusterError(foreign: readonly PeerMemberList[], peerWithLeader: PeerMemberList): StartRefused {
+  #otherClusterError(foreignPeers: readonly PeerMemberList[], peerWithLeader: PeerMemberList): StartRefused {
     const { identity, messageContext } = this.#guardDeps;
-    const clusters = `${formatPeerNames(foreign)}: cluster ${hexId(peerWithLeader.clusterId)}; ${messageContext.dataDir}: cluster ${hexId(identity.clusterId)}`;
+    const clusters = `${formatPeerNames(foreignPeers)}: cluster ${hexId(peerWithLeader.clusterId)}; ${messageContext.dataDir}: cluster ${hexId(identity.clusterId)}`;
     if (this.#isFreshlyRestored()) {
-      const what = `this master was restored, and the others run another cluster (${clusters})`;
+      const what = `this master was restored, and the other masters belong to a different cluster (${clusters})`;
       const fix = `stop them and restore the same backup there, with the same flags; or, to keep their data instead: ${messageContext.rejoinFix}`;
       return new StartRefused({ reason: "otherCluster", what, fix });
     }
@@ -172,16 +194,16 @@ export class PeerMonitor {
     return new StartRefused({ reason: "otherCluster", what, fix: messageContext.rejoinFix });
   }
 
-  #logPeersOfOtherClusters(foreign: readonly PeerMemberList[]): void {
+  #logPeersOfOtherClusters(foreignPeers: readonly PeerMemberList[]): void {
     const { identity, flags, messageContext, host } = this.#guardDeps;
-    for (const { name, url, clusterId, members } of foreign) {
+    for (const { name, url, clusterId, members } of foreignPeers) {
       const key = `${url} ${clusterId}`;
       if (this.#loggedPeers.has(key)) continue;
       this.#loggedPeers.add(key);
       const listsThisMember = members.some((m) => m.peerUrls.some((peerUrl) => flags.peerUrls.includes(peerUrl)) && hasStarted(m));
       const isOtherClusterOlder = !identity.isRestored && !listsThisMember && members.some(hasStarted);
       const fix = isOtherClusterOlder
-        ? `if that cluster is the right one, ${messageContext.dataDir} holds a second one, or data from before a restore. Stop this master, then: ${messageContext.rejoinFix}`
+        ? `if the peer's cluster is the correct one, ${messageContext.dataDir} contains a separately bootstrapped cluster, or data from before a restore. Stop this master, then: ${messageContext.rejoinFix}`
         : "if that peer has data from before a restore, or bootstrapped a cluster by mistake, stop it and add it to this cluster again";
       const clusters = { "its-cluster": hexId(clusterId), "our-cluster": hexId(identity.clusterId) };
       host.log.error("a peer belongs to another cluster", { peer: name, url, ...clusters, fix });
@@ -189,14 +211,16 @@ export class PeerMonitor {
   }
 
   /**
-   * Reports peers that come from a second bootstrap with the same cluster ID. A peer with a wiped or stale directory
-   * stops as soon as its handshake is rejected, so only a peer that is rejected at two consecutive checks is reported.
+   * Reports peers that come from a second bootstrap: members with empty data directories have created another cluster with the same
+   * cluster ID. Handshakes with such a peer are rejected. That also happens to a peer with a wiped or stale directory, but that peer
+   * then stops immediately. So a peer is reported only if two consecutive checks find a rejection.
    */
   #reportSecondBootstrap(): void {
     const { member, replacementDetector } = this.#deps;
-    // `isDenied` marks a peer whose handshake this member has rejected. `member.denials` tracks the peers that reject this one.
-    const denied = member.peers.views().flatMap(({ id, isDenied }) => (isDenied ? [id] : []));
-    const suspects = [...new Set([...denied, ...member.denials.peersFromOtherBootstrap])];
+    const rejectedByThisMember = member.peers.views().flatMap(({ id, isDenied }) => (isDenied ? [id] : []));
+    const rejectingThisMember = member.denials.peersFromOtherBootstrap;
+    const suspects = [...new Set([...rejectedByThisMember, ...rejectingThisMember])];
+    // The detector calls a second bootstrap "founding", and `at` names the peer on which it was found.
     for (const id of suspects.filter((suspectId) => this.#suspects.includes(suspectId)))
       replacementDetector.report({ kind: "founding", at: member.state.members.get(id)?.name || hexId(id) });
     this.#suspects = suspects;

@@ -10,15 +10,18 @@ import { PeerQueryClient } from "./peer-client.js";
 import { createStartupError, FORCE_FLAG } from "./startup-errors.js";
 
 const RETRY_DELAY_MS = 200;
+/** The warning for each reason to wait: the WAL is missing, or no peer lists this member in its cluster yet. */
 const WAIT_MESSAGES = {
   logAbsent: "the log is missing: waiting for the other members",
-  notAdded: "waiting for a member of the cluster that knows this one",
+  notAdded: "waiting for a peer that has this member in its member list",
 } as const;
 
 /**
- * Runs before a member opens, and rejects if it must not start. `decideStart` does no I/O, so this loop fetches the
- * evidence that it requests (peer replies, a scan of the directory) until it has decided, and then applies the effects
- * of the decision.
+ * Decides whether a store member may start from its data directory, before its storage is opened. Rejects if it must not, for
+ * example because it has lost its data and could vote twice in one term.
+ *
+ * The decision is made by `decideStart`, which does no I/O. This function therefore calls it in a loop, and fetches the evidence
+ * that it requests until it has decided. It then applies the decision's side effects.
  */
 export async function prepareStart(deps: GuardDeps): Promise<StartDecision> {
   const { host, flags, machine, decide = decideStart } = deps;
@@ -26,16 +29,21 @@ export async function prepareStart(deps: GuardDeps): Promise<StartDecision> {
   let evidence: Evidence = {
     flags,
     directory: await readDirectory(deps),
+    // The host keeps this record outside the data directory. It shows that the member has run here before.
     machineRecord: machine.record,
     replies: NO_REPLIES,
+    // This becomes false when the timeout for waiting for peers has expired.
     mayWait: true,
   };
   let waitDeadlineMs: number | undefined;
   const gatherEvidence = async (request: EvidenceRequest): Promise<Partial<Evidence>> => {
+    // Query the peers.
     if (request.kind === "ask") return { replies: await peerClient.queryAll(evidence.replies, request.queries) };
+    // Scan the member's WAL and applied state.
     if (request.kind === "survey") return { survey: await scanDirectory(deps, request.identity) };
-    // Siblings are the other members whose data directories are on this host.
+    // Read the cluster IDs of the other members whose data directories are on this host.
     if (request.kind === "readSiblings") return { siblings: await machine.readSiblings() };
+    // The remaining kind is "wait". Warn the first time, pause, and discard the replies so that the peers are queried again.
     if (waitDeadlineMs === undefined) host.log.warn(WAIT_MESSAGES[request.rule], {});
     const deadlineMs = waitDeadlineMs ?? host.clock.monotonicMs() + deps.times.requestMs;
     waitDeadlineMs = deadlineMs;
@@ -51,6 +59,7 @@ export async function prepareStart(deps: GuardDeps): Promise<StartDecision> {
     }
     for (const effect of decision.effects) await applyEffect(effect, deps);
     if (decision.kind !== "refuse") return decision;
+    // Tests use this callback to observe which rule rejected the startup.
     deps.onRule?.(decision.refusal.rule);
     throw createStartupError(decision.refusal, deps, peerClient.lastFailure);
   }
@@ -60,16 +69,19 @@ async function applyEffect(effect: Effect, { host, messageContext }: GuardDeps):
   switch (effect.kind) {
     case "storeIdentity":
       return writeIdentity(host.disk, effect.ids);
-    // Record that --force-new-cluster was passed but not applied, so that later startups ignore the flag.
     case "spendForce":
+      // Create the marker file that makes later startups ignore --force-new-cluster. The arguments say that the flag is set,
+      // and that the marker does not exist yet.
       return updateForcedMarker(host.disk, { isAsked: true, hasActed: false });
-    // A peer keeps running although another cluster was created to replace this one, so this member does the same.
     case "overrule":
+      // The cluster `effect.id` was created to replace this member's cluster, but the peer named `effect.by` ignores that
+      // and keeps running. Write a marker file, so that this member ignores the replacement too.
       return writeMarker(host, `overruled-${effect.id}`, [`${effect.by} keeps running`]);
     case "warnOfIdleForce":
       return host.log.warn(`${FORCE_FLAG} has no effect: there is no data yet`, {});
-    // `effect.silent` lists the removed members that did not respond.
     case "warnOfLoss": {
+      // --force-new-cluster removes all other members, so writes that only they have received are lost. `effect.silent` lists
+      // the removed members that did not respond to this member's queries.
       const unreachableNames = formatMemberNames(effect.silent);
       const fix = `if ${unreachableNames} can still be started, keep their data: it may have the only copy of those writes`;
       const message = `${FORCE_FLAG}: writes that reached ${formatMemberNames(effect.removed)} and are missing on ${messageContext.name} are lost`;

@@ -19,12 +19,20 @@ import { writeMarker } from "./markers.js";
 import { PEER_STATUS_TIMEOUT_MS, type PeerQueryClient } from "./peer-client.js";
 import { replacedError } from "./startup-errors.js";
 
-/** A competing cluster is still reported for this long after the last contact with it. */
-const COMPETITOR_EXPIRY_MS = 10_000;
-const COMPETITORS_MAX = 16;
+// After a loss of quorum, an operator can create a successor: a new cluster that replaces the old one. If members of the old cluster
+// then come back, both clusters could accept writes. This module runs in every member, and prevents or reports such a split brain.
 
-/** A second cluster that runs alongside this one: its successor, its predecessor, or a second bootstrap with the same ID ("founding"). */
+/** A rival cluster is still reported for this long after the last contact with it. */
+const RIVAL_EXPIRY_MS = 10_000;
+const RIVALS_MAX = 16;
+
+/** A second cluster that is running at the same time as this one. */
 export interface CompetingCluster {
+  /**
+   * - "successor": it was created to replace this cluster.
+   * - "predecessor": this cluster was created to replace it.
+   * - "founding": it was bootstrapped separately with the same cluster ID, for example by members that had lost their disks.
+   */
   readonly kind: "successor" | "predecessor" | "founding";
   /** The name of one of that cluster's members. */
   readonly at: string;
@@ -46,47 +54,51 @@ interface SuccessorCluster {
   /** The name of one of that cluster's members. */
   readonly memberName: string;
   readonly createdBy: "force" | "recover";
+  /** The time since the successor was created. It is undefined if the successor runs a version that does not report it. */
   readonly ageMs: number | undefined;
 }
 
+interface ReplacementDetectorDeps {
+  readonly member: StoreMember;
+  readonly asker: PeerQueryClient;
+  /** The successors that this member had already overruled before it restarted. */
+  readonly overruled: readonly string[];
+}
+
 /**
- * Detects that --force-new-cluster or `trimast recover` has created a successor to this cluster, and then stops this
- * member. The exception is a cluster that has had a quorum since before the successor existed: a recovery drill must
- * not stop production. Forced successors are detected in peer handshakes, and recovered ones from peers' status
- * reports.
+ * Detects that --force-new-cluster or `trimast recover` has created a successor to this cluster, and then stops this member. The
+ * exception is a cluster that has had a quorum since before the successor existed, because a disaster recovery drill must not stop
+ * production. Such a cluster overrules the successor: it keeps running, and ignores that successor from then on.
+ *
+ * A successor from --force-new-cluster is detected in the peer handshake, and one from `trimast recover` in a peer's status report.
  */
 export class ReplacementDetector {
-  /** Rejects with StartRefused when this member must stop. */
+  /** This promise rejects with a `StartRefused` error when this member must stop. It never resolves. */
   readonly replaced: Promise<never>;
   readonly #guardDeps: GuardDepsWithIdentity;
   readonly #member: StoreMember;
   readonly #peerClient: PeerQueryClient;
-  readonly #ignoredSuccessorIds: Set<string>;
+  readonly #overruledSuccessorIds: Set<string>;
   /** The decisions that are pending or have stopped this member, by the successor's ID. */
   readonly #decisions = new Map<string, Promise<void>>();
-  readonly #competingClusters = new Map<string, CompetingCluster & { readonly heardMs: number }>();
+  readonly #rivalsByKey = new Map<string, CompetingCluster & { readonly lastSeenMs: number }>();
   #rejectReplaced: (error: unknown) => void = () => {};
   #hasSeenForcedSuccessor = false;
 
-  constructor(
-    guardDeps: GuardDepsWithIdentity,
-    deps: { readonly member: StoreMember; readonly asker: PeerQueryClient; readonly overruled: readonly string[] },
-  ) {
+  constructor(guardDeps: GuardDepsWithIdentity, deps: ReplacementDetectorDeps) {
     this.#guardDeps = guardDeps;
     this.#member = deps.member;
     this.#peerClient = deps.asker;
-    this.#ignoredSuccessorIds = new Set(deps.overruled);
+    this.#overruledSuccessorIds = new Set(deps.overruled);
     this.replaced = new Promise((_, reject) => {
       this.#rejectReplaced = reject;
     });
     this.replaced.catch(() => {});
   }
 
-  /** The competing clusters that were seen recently, for `trimast status`. */
+  /** The rival clusters that were seen recently, for `trimast status`. */
   get rivals(): readonly CompetingCluster[] {
-    return [...this.#competingClusters.values()]
-      .filter((competitor) => this.#isRecent(competitor))
-      .map(({ kind, at: memberName }) => ({ kind, at: memberName }));
+    return [...this.#rivalsByKey.values()].filter((rival) => this.#isRecent(rival)).map(({ kind, at }) => ({ kind, at }));
   }
   get hasPendingDecision(): boolean {
     return this.#decisions.size > 0;
@@ -96,7 +108,10 @@ export class ReplacementDetector {
     await Promise.all(this.#decisions.values());
   }
 
-  /** Acts on a forced successor that was seen in a peer handshake. Returns true if this process has ever seen one. */
+  /**
+   * Checks whether a peer handshake has revealed a successor from --force-new-cluster, and if so begins to decide whether this member
+   * must stop. Returns true if this process has ever seen such a successor.
+   */
   detectForceNewCluster(): boolean {
     const { successor } = this.#member.incarnation;
     if (successor === undefined) return this.#hasSeenForcedSuccessor;
@@ -110,70 +125,74 @@ export class ReplacementDetector {
   async serveStatus(request: Uint8Array): Promise<Uint8Array> {
     const [ownStatus, peerStatus] = [await this.buildStatus(), decodePeerStatus(request)];
     if (peerStatus !== undefined) this.#processPeerStatus(peerStatus, ownStatus);
-    return encodePeerStatus({ ...ownStatus, overruled: [...this.#ignoredSuccessorIds] });
+    return encodePeerStatus({ ...ownStatus, overruled: [...this.#overruledSuccessorIds] });
   }
 
   /** Exchanges status reports with a peer that does not belong to this cluster, or no longer does. */
   async exchangeStatus(peer: PeerMemberList): Promise<PeerStatus | undefined> {
-    const { machine, identity } = this.#guardDeps;
+    const { machine: hostRecords, identity } = this.#guardDeps;
     const ownStatus = await this.buildStatus().catch(() => undefined);
     const peerStatus = ownStatus && (await this.#peerClient.fetchStatus(peer.url, ownStatus));
     if (ownStatus !== undefined && peerStatus !== undefined) this.#processPeerStatus(peerStatus, ownStatus);
-    // Version 0.4.0 does not report its recoveries, so they are recognized by the cluster ID, and their age is unknown.
-    if (peerStatus?.recovery === undefined && machine.isRecoveredId(peer.clusterId, identity.clusterId))
+    // A cluster that Trimast 0.4.0 has recovered does not report the recovery. It is recognized by its cluster ID, which is derived
+    // from the old ID, and its age is unknown.
+    if (peerStatus?.recovery === undefined && hostRecords.isRecoveredId(peer.clusterId, identity.clusterId))
       this.#decideOnSuccessor({ id: hexId(peer.clusterId), memberName: formatPeerNames([peer]), createdBy: "recover", ageMs: undefined });
     return peerStatus;
   }
 
   async buildStatus(): Promise<PeerStatus> {
     const member = this.#member;
-    const { machine, identity, messageContext, host } = this.#guardDeps;
-    const recoveryRecord = await machine.readRecovery(member);
+    const { machine: hostRecords, identity, messageContext, host } = this.#guardDeps;
+    const recoveryRecord = await hostRecords.readRecovery(member);
     const quorumAgeMs = member.quorum.ageMs;
     return {
       name: messageContext.name,
       clusterId: hexId(identity.clusterId),
       memberIds: member.state.members.list().map(({ id }) => hexId(id)),
       quorumAgeMs,
-      // `raft.floor()` is defined while the log may lack entries that this member has acknowledged.
+      // Report whether this member has lost data: either its key-value state, or log entries that it had acknowledged. `raft.floor()`
+      // is defined while such entries may be missing.
       loss: classifyLoss(member.hasState, member.raft.floor()),
-      overruled: [...this.#ignoredSuccessorIds],
-      // A clock that was set back cannot make the cluster younger than its quorum.
+      overruled: [...this.#overruledSuccessorIds],
+      // The recovered cluster is at least as old as its quorum, even if the wall clock was set back.
       recovery: recoveryRecord && {
         ancestors: recoveryRecord.ancestors,
         ageMs: Math.max(quorumAgeMs, host.clock.wallMs() - recoveryRecord.beganWallMs),
       },
+      // During a membership change, these are the voters after the change.
       nextVoters: encodeNextVoters(member.raft.electorate()),
       isRestored: identity.isRestored,
     };
   }
 
-  /** Records a competing cluster, and logs an error unless it was already seen recently. */
-  report(competitor: CompetingCluster): void {
-    for (const [key, existing] of this.#competingClusters) if (!this.#isRecent(existing)) this.#competingClusters.delete(key);
-    const key = `${competitor.kind} ${competitor.at}`;
-    if (!this.#competingClusters.has(key)) {
-      if (this.#competingClusters.size >= COMPETITORS_MAX) return;
-      const { what, fix } = SPLIT_MESSAGES[competitor.kind];
-      this.#guardDeps.host.log.error(`the cluster may be split: ${what}`, { at: competitor.at, fix });
+  /** Records a rival cluster, and logs an error unless it was already seen recently. */
+  report(rival: CompetingCluster): void {
+    for (const [key, existing] of this.#rivalsByKey) if (!this.#isRecent(existing)) this.#rivalsByKey.delete(key);
+    const key = `${rival.kind} ${rival.at}`;
+    if (!this.#rivalsByKey.has(key)) {
+      if (this.#rivalsByKey.size >= RIVALS_MAX) return;
+      const { what, fix } = SPLIT_MESSAGES[rival.kind];
+      this.#guardDeps.host.log.error(`the cluster may be split: ${what}`, { at: rival.at, fix });
     }
-    this.#competingClusters.set(key, { ...competitor, heardMs: this.#member.nowMs() });
+    this.#rivalsByKey.set(key, { ...rival, lastSeenMs: this.#member.nowMs() });
   }
 
-  #isRecent({ heardMs: lastSeenMs }: { readonly heardMs: number }): boolean {
-    return this.#member.nowMs() - lastSeenMs <= COMPETITOR_EXPIRY_MS;
+  #isRecent({ lastSeenMs }: { readonly lastSeenMs: number }): boolean {
+    return this.#member.nowMs() - lastSeenMs <= RIVAL_EXPIRY_MS;
   }
 
   #processPeerStatus(peerStatus: PeerStatus, ownStatus: PeerStatus): void {
-    // Each use of --force-new-cluster has begun an incarnation (a generation) of this cluster, with an ID of its own.
+    // --force-new-cluster keeps the cluster ID. Each use of it instead begins an incarnation of the cluster, with an ID of its own.
     const { incarnations = [] } = this.#member.incarnation.describeTo(this.#member.id);
-    // `peerStatus.overruled` lists the successors that the peer ignores. If this cluster is among them and descends from the
-    // peer's, the peer is a predecessor, and this cluster leaves the Kubernetes API's virtual IP to it. Descent is checked
-    // because a cluster that is left over from a recovery drill may ignore this one too.
-    const isAncestor = peerStatus.recovery === undefined || ownStatus.recovery?.ancestors.includes(peerStatus.clusterId) === true;
-    const ownIds = [...(isAncestor ? [ownStatus.clusterId] : []), ...incarnations.map(({ id = 0n }) => hexId(id))];
+    // If the peer has overruled this cluster, it belongs to a predecessor that is still running. The peer knows this cluster by an
+    // incarnation ID after --force-new-cluster, and by its cluster ID after a recovery. The cluster ID counts only if the peer's
+    // cluster may be an ancestor of this one, because a cluster that is left over from a drill may have overruled this one too. The
+    // distinction matters, because this cluster leaves the Kubernetes API's virtual IP to a predecessor.
+    const mayBeAncestor = peerStatus.recovery === undefined || ownStatus.recovery?.ancestors.includes(peerStatus.clusterId) === true;
+    const ownIds = [...(mayBeAncestor ? [ownStatus.clusterId] : []), ...incarnations.map(({ id = 0n }) => hexId(id))];
     if (ownIds.some((id) => peerStatus.overruled.includes(id))) this.report({ kind: "predecessor", at: peerStatus.name });
-    // Without an applied state this member cannot tell whether its own cluster was recovered, so it must not decide.
+    // A member that has lost its key-value state cannot tell whether its own cluster was recovered, so it must not decide.
     if (isSuccessorOf(peerStatus, ownStatus) && this.#member.hasState && this.#guardDeps.machine.trustsRecoveries())
       this.#decideOnSuccessor({
         id: peerStatus.clusterId,
@@ -186,9 +205,9 @@ export class ReplacementDetector {
   #decideOnSuccessor(successorCluster: SuccessorCluster): void {
     const { id, ageMs: successorAgeMs } = successorCluster;
     if (this.#decisions.has(id) || this.#member.stopped) return;
-    const ownReport = { quorumAgeMs: this.#member.quorum.ageMs, successorAgeMs, hasOverruled: this.#ignoredSuccessorIds.has(id) };
+    const ownReport = { quorumAgeMs: this.#member.quorum.ageMs, successorAgeMs, hasOverruled: this.#overruledSuccessorIds.has(id) };
     if (provesOldClusterAlive(ownReport)) {
-      void this.#keepRunningDespite(successorCluster);
+      void this.#overruleSuccessor(successorCluster);
       return;
     }
     const decision = this.#consultOwnCluster(successorCluster).then(() => {
@@ -218,10 +237,12 @@ export class ReplacementDetector {
       await Promise.all([...urls.map(confirmsOldCluster), ageMs !== undefined && this.#majorityRunsOlderVersion()])
     ).includes(true);
     if (member.stopped) return;
-    if (mayKeepRunning) return this.#keepRunningDespite(successorCluster);
+    if (mayKeepRunning) return this.#overruleSuccessor(successorCluster);
     const what = describeReplacement(successorCluster, guardDeps.messageContext.name);
+    // `onRule` lets tests observe which decision was made.
     guardDeps.onRule?.("replaced");
-    // The marker file prevents later starts. It is not written if the successor's age is unknown, because the decision is then a guess.
+    // The marker file prevents this member from starting again. It is not written if the successor's age is unknown, because the
+    // decision is then a guess.
     if (ageMs !== undefined) await writeMarker(guardDeps.host, `replaced-${id}`, [what, ...urls]);
     throw replacedError(guardDeps.messageContext, id, what);
   }
@@ -235,35 +256,38 @@ export class ReplacementDetector {
     const peerClient = this.#peerClient;
     const voters = this.#member.state.members.list().filter(({ isLearner }) => !isLearner);
     const isOlderVersionWithLeader = async (url: string): Promise<boolean> => {
-      // Current versions serve the status report before the member list, so a peer that serves only the list runs an older version.
+      // A current version begins to serve its status report no later than its member list. A peer that serves the list but no report
+      // therefore runs an older version.
       if (
         (await peerClient.fetchMemberList(url, "members", PEER_STATUS_TIMEOUT_MS)) === undefined ||
         (await peerClient.fetchStatus(url)) !== undefined
       )
         return false;
+      // With "quorum", the peer returns its member list only if its cluster has a leader.
       const quorumList = await peerClient.fetchMemberList(url, "quorum");
       return quorumList?.clusterId === identity.clusterId && includesMember(quorumList, identity.id);
     };
-    const atAnyUrl = async ({ peerUrls }: Member): Promise<boolean> =>
+    const checkVoter = async ({ peerUrls }: Member): Promise<boolean> =>
       (await Promise.all(peerUrls.map(isOlderVersionWithLeader))).includes(true);
-    const results = await Promise.all(voters.filter(({ id }) => id !== identity.id).map(atAnyUrl));
+    const results = await Promise.all(voters.filter(({ id }) => id !== identity.id).map(checkVoter));
     return results.filter(Boolean).length > voters.length / 2;
   }
 
   /**
-   * Keeps this member running in spite of the successor. If the successor's age is unknown, the decision is a guess and
-   * is not persisted.
+   * Overrules the successor, so that this member keeps running. A marker file preserves the decision across restarts, unless the
+   * successor's age is unknown, in which case the decision is only a guess.
    */
-  async #keepRunningDespite({ id, memberName, ageMs }: SuccessorCluster): Promise<void> {
+  async #overruleSuccessor({ id, memberName, ageMs }: SuccessorCluster): Promise<void> {
     this.report({ kind: "successor", at: memberName });
-    if (ageMs === undefined || this.#ignoredSuccessorIds.has(id)) return;
-    this.#ignoredSuccessorIds.add(id);
+    if (ageMs === undefined || this.#overruledSuccessorIds.has(id)) return;
+    this.#overruledSuccessorIds.add(id);
     this.#guardDeps.onRule?.("keptQuorum");
     await writeMarker(this.#guardDeps.host, `overruled-${id}`, [`this cluster keeps running alongside that of ${memberName}`]);
   }
 }
 
-const describeReplacement = ({ createdBy, memberName }: SuccessorCluster, name: string): string =>
+/** Describes why this member (`ownName`) must stop. `memberName` is a member of the successor. */
+const describeReplacement = ({ createdBy, memberName }: SuccessorCluster, ownName: string): string =>
   createdBy === "force"
-    ? `${memberName} went on without ${name}: --force-new-cluster was used`
-    : `the cluster was recovered without ${name}, and goes on at ${memberName}`;
+    ? `${memberName} went on without ${ownName}: --force-new-cluster was used`
+    : `the cluster was recovered without ${ownName}, and goes on at ${memberName}`;

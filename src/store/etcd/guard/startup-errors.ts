@@ -4,8 +4,8 @@ import { type AdviceContext, CannotRecover, createWipedDirectoryError, FORCED_FI
 import type { GuardDeps, MessageContext } from "./dependencies.js";
 
 // Builds the errors that an operator sees when a member cannot start safely. Each describes the problem (`what`) and
-// how to fix it. In messages, a "master" is a control-plane process, which contains one store member. `rejoinFix` is the
-// advice on how to add this member to its cluster again.
+// how to fix it (`fix`). In messages, a "master" is a control-plane process, which contains one member of the etcd-compatible
+// store, and the "log" is that member's WAL. `rejoinFix` is the advice on how to add this member to its cluster again.
 
 /** Thrown if the data directory belongs to a member that was removed from its cluster. */
 export class MemberRemoved extends Error {
@@ -17,7 +17,7 @@ export class EtcdAmongMembers extends Error {
   override readonly name = "EtcdAmongMembers";
 }
 
-/** Thrown if a new member does not find its entry in the cluster. */
+/** Thrown if a joining member does not find itself in the cluster's member list. */
 export class CannotJoin extends Error {
   override readonly name = "CannotJoin";
 }
@@ -30,7 +30,10 @@ interface ErrorContext {
   readonly messageContext: MessageContext;
 }
 
-/** Converts a rejected startup to an error. `lastPeerError` is the error of the last request to a peer that got no response. */
+/**
+ * Converts a rejected startup to an error. `rejection.rule` identifies the safety check that failed. `lastPeerError` is the
+ * error of the last request to a peer that got no response.
+ */
 export function createStartupError(rejection: StartRejection, context: ErrorContext, lastPeerError: string | undefined): Error {
   const { name, dataDir, rejoinFix, pathOf } = context.messageContext;
   switch (rejection.rule) {
@@ -43,26 +46,30 @@ export function createStartupError(rejection: StartRejection, context: ErrorCont
     // The flags differ from those with which the member was restored.
     case "otherConfiguration":
       return new WrongDirectory(
-        `the data directory belongs to member ${hexId(rejection.stored.id)} of cluster ${hexId(rejection.stored.clusterId)}, which was restored with other masters: use another data directory, or the configuration it was made with`,
+        `the data directory belongs to member ${hexId(rejection.stored.id)} of cluster ${hexId(rejection.stored.clusterId)}, which was restored with a different list of masters: use another data directory, or the configuration it was made with`,
       );
-    case "etcdAmongMembers":
+    case "etcdAmongMembers": {
+      const { at: peer, version } = rejection;
       return new EtcdAmongMembers(
-        `${rejection.at.name} at ${rejection.at.url} is an etcd ${rejection.version}, and ${name} is a Trimast: they cannot be members of one cluster. Start all members with the same program`,
+        `${peer.name} at ${peer.url} runs etcd ${version}, and ${name} runs Trimast: they cannot be members of one cluster. Start all members with the same program`,
       );
+    }
     case "ranBefore":
       return lostDataError(rejection, context);
     case "otherClusterExists":
       return otherClusterError(rejection, context);
+    // The member is joining an existing cluster, but no peer confirms that it has been added.
     case "notAdded":
       return cannotJoinError(rejection, context, lastPeerError);
     case "logAbsent":
       return new CannotRecover("logAbsent", "the log is missing", adviceContext(rejection.id, context));
+    // Another member on this host (the sibling) was restored from a backup, but this member was not.
     case "olderDirectory": {
       const { own, sibling } = rejection;
       const what = `${dataDir} holds data of cluster ${hexId(own.clusterId)}, from before a restore or from elsewhere; ${sibling.directory} belongs to cluster ${hexId(sibling.clusterId)}`;
       return new StartRefused({ reason: "otherCluster", what, fix: rejoinFix });
     }
-    // FORCED_FILE records that the flag has been used, so that it takes effect only once.
+    // --force-new-cluster has been used before. FORCED_FILE records this, so that the flag takes effect only once.
     case "forceSpent": {
       const fix = `start without ${FORCE_FLAG}; to force a second time, delete ${pathOf(FORCED_FILE)}`;
       return new StartRefused({
@@ -73,8 +80,11 @@ export function createStartupError(rejection: StartRejection, context: ErrorCont
     }
     case "quorumNotLost":
       return quorumNotLostError(rejection, context.messageContext);
-    case "replaced":
-      return replacedError(context.messageContext, rejection.mark.id, rejection.mark.what || `the cluster went on without ${name}`);
+    // A forced or recovered cluster has replaced this member's cluster. The stored marker has its ID and may have a description.
+    case "replaced": {
+      const { id: newClusterId, what: description } = rejection.mark;
+      return replacedError(context.messageContext, newClusterId, description || `the cluster went on without ${name}`);
+    }
     default:
       return unreachable(rejection);
   }
@@ -87,8 +97,9 @@ const adviceContext = (id: MemberId, { flags, messageContext }: ErrorContext): A
 });
 
 /**
- * The member has run before, but its data is gone. The message depends on whether the host, the directory, a peer or a
- * restore shows that.
+ * The member has run before, but its data is gone. `evidenceSource` is what shows that it has run: a record on this host
+ * ("machine"), another member ("peer"), an earlier report by another member that is recorded in the data directory
+ * ("directory"), or a restore ("restore").
  */
 function lostDataError({ id, says: evidenceSource }: RejectionByRule<"ranBefore">, context: ErrorContext): Error {
   const { name, dataDir, rejoinFix } = context.messageContext;
@@ -103,22 +114,26 @@ function lostDataError({ id, says: evidenceSource }: RejectionByRule<"ranBefore"
   return new StartRefused({ reason: "lostData", what: `${name} was restored into ${dataDir}, but its log is gone`, fix });
 }
 
-/** The member would bootstrap a cluster, but a peer or another data directory on this host already belongs to a different one. */
+/** The member would bootstrap a cluster, but a peer or another data directory on this host (`other`) belongs to a different one. */
 function otherClusterError(
-  { at, clusterId }: RejectionByRule<"otherClusterExists">,
+  { at: other, clusterId }: RejectionByRule<"otherClusterExists">,
   { flags, messageContext: { name, rejoinFix } }: ErrorContext,
 ): Error {
-  if ("url" in at) {
-    const what = `${at.name} at ${at.url} is a member of cluster ${hexId(clusterId)} already: ${name} would bootstrap a second one`;
+  if ("url" in other) {
+    const what = `${other.name} at ${other.url} is a member of cluster ${hexId(clusterId)} already: ${name} would bootstrap a second one`;
     return new StartRefused({ reason: "otherCluster", what, fix: rejoinFix });
   }
-  const what = `${at.directory} belongs to cluster ${hexId(clusterId)}, not ${hexId(flags.clusterId)}, which ${name} would bootstrap`;
+  const what = `${other.directory} belongs to cluster ${hexId(clusterId)}, not ${hexId(flags.clusterId)}, which ${name} would bootstrap`;
   // Without an identity file, the other member's IDs were derived from its configuration, so this member must be using a different one.
-  if (!at.hasIdentityFile) return new WrongDirectory(`${what}: use the configuration it was made with; to add a master: ${rejoinFix}`);
-  const fix = `restore the same backup with --name ${name} too; or, while the others run: ${rejoinFix}`;
+  if (!other.hasIdentityFile) return new WrongDirectory(`${what}: use the configuration it was made with; to add a master: ${rejoinFix}`);
+  const fix = `restore the same backup with --name ${name} too; or, while the other masters are running: ${rejoinFix}`;
   return new StartRefused({ reason: "otherCluster", what, fix });
 }
 
+/**
+ * `memberListFreshness` describes the member lists that the peers returned: "current" if a quorum confirmed one of them, "stale"
+ * if they may be outdated, and "none" if no peer responded.
+ */
 function cannotJoinError(
   { lists: memberListFreshness }: RejectionByRule<"notAdded">,
   { flags, messageContext: { name } }: ErrorContext,
@@ -134,23 +149,34 @@ function cannotJoinError(
   );
 }
 
-function quorumNotLostError({ finding, names }: RejectionByRule<"quorumNotLost">, { name, rejoinFix, pathOf }: MessageContext): Error {
-  if (finding === "goesOnWithout")
+/**
+ * --force-new-cluster is only for a cluster that has lost its quorum. `clusterState` says why this cluster has not: the peers
+ * have a quorum and no longer list this member ("goesOnWithout"), can elect a leader ("canElect"), or have one ("hasLeader").
+ */
+function quorumNotLostError(
+  { finding: clusterState, names: peerNames }: RejectionByRule<"quorumNotLost">,
+  { name, rejoinFix, pathOf }: MessageContext,
+): Error {
+  if (clusterState === "goesOnWithout")
     return new StartRefused({
       reason: "force",
-      what: `${FORCE_FLAG}: the quorum is not lost, the cluster goes on without ${name} (${names})`,
-      fix: `remove the flag; ${rejoinFix}. To force a new cluster anyway, stop them and delete ${pathOf(FORCED_FILE)}`,
+      what: `${FORCE_FLAG}: the quorum is not lost, the cluster goes on without ${name} (${peerNames})`,
+      fix: `remove the flag; ${rejoinFix}. To force a new cluster anyway, stop the other masters and delete ${pathOf(FORCED_FILE)}`,
     });
-  const why = finding === "canElect" ? "the quorum is not lost, a majority can be reached" : "the cluster has a leader";
-  const fix = `start without ${FORCE_FLAG}; if this master cannot: ${rejoinFix}. To force a new cluster anyway, stop them first`;
-  return new StartRefused({ reason: "force", what: `${FORCE_FLAG}: ${why} (${names})`, fix });
+  const why = clusterState === "canElect" ? "the quorum is not lost, a majority can be reached" : "the cluster has a leader";
+  const forceAnyway = "To force a new cluster anyway, stop the other masters first";
+  const fix = `start without ${FORCE_FLAG}; if this master cannot start that way: ${rejoinFix}. ${forceAnyway}`;
+  return new StartRefused({ reason: "force", what: `${FORCE_FLAG}: ${why} (${peerNames})`, fix });
 }
 
-/** The cluster `id` was created to replace this member's cluster. The file `overruled-<id>` lets the member start anyway. */
-export function replacedError({ rejoinFix, pathOf }: MessageContext, id: string, what: string): StartRefused {
+/**
+ * A new cluster was created to replace this member's cluster. The operator can let the member start anyway by creating the
+ * file `overruled-<newClusterId>`.
+ */
+export function replacedError({ rejoinFix, pathOf }: MessageContext, newClusterId: string, what: string): StartRefused {
   return new StartRefused({
     reason: "otherCluster",
     what: `${what}. This member's data is older, and has been kept`,
-    fix: `${rejoinFix}. To continue with this data instead, stop the other cluster, and before the next start: touch ${pathOf(`overruled-${id}`)}`,
+    fix: `${rejoinFix}. To continue with this data instead, stop the other cluster, and before the next start: touch ${pathOf(`overruled-${newClusterId}`)}`,
   });
 }

@@ -1,8 +1,8 @@
 import type { Clock, Timer } from "../../../lib/host/index.js";
 
 /**
- * Timers for the polling loops of `StartGuard`. After `stop` no wait resolves, so the loops halt and do not keep the
- * process alive.
+ * Timers for the loops that poll a member's peers to detect a split cluster (see `StartGuard`). After `stop` no wait resolves, so
+ * the loops halt and do not keep the process alive.
  */
 export class StoppableTimers {
   readonly #clock: Clock;

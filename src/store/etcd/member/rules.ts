@@ -1,41 +1,57 @@
 import type { StartRule } from "../decision/index.js";
 
 /**
- * The special cases of election, repair and disk space handling that go beyond standard Raft. The member reports each one
- * when it occurs, so that the simulator can check that its runs cover them all. Most concern a voter that may have lost log
- * entries which it had acknowledged. Such a voter records the log position that it must regain, its "floor". Until it gets
- * there, it attaches an "objection" to its vote for any candidate whose log ends before that position. Such a vote counts
- * only in a unanimous election. In the keys, "room" is free disk space, and an "incarnation" is a generation of the cluster.
+ * Lists the ways in which a store member goes beyond standard Raft, in order to survive damaged or full disks and forced recoveries.
+ * Each such behavior is called a rule. The key is its ID, and the value describes it. A member reports the ID to an `OnRule` callback
+ * whenever it applies the rule, so that the simulation tests can check that they exercise every rule.
  */
 export const RULES = {
+  // Elections after a loss of data.
+  //
+  // Raft assumes that a voter never loses log entries that it has acknowledged, but a damaged disk can break that assumption. A voter
+  // that may have lost entries therefore records a "floor", which is the last log position that it may have acknowledged. Until its
+  // log reaches the floor again, it "objects" to any candidate whose log ends before the floor, because that candidate may be missing
+  // committed entries. A vote with an objection does not count towards a majority. It counts only if all voters vote for the candidate.
   objectionInDoubt: "a voter whose last write may be torn objects to a candidate",
   objectionAfterLoss: "a voter that lost entries objects to a candidate",
-  objectionWithoutState: "a voter without applied state objects to a candidate with an older log instead of denying its vote",
+  objectionWithoutState:
+    "a voter that lost its database, and so cannot lead, objects to a candidate with an older log instead of voting no",
   objectionSpendsVote: "a vote with an objection uses up the voter's vote for the term",
-  formerLeaderTrusted: "a voter does not object to the former leader that created all entries which it may have lost",
-  unanimousOverride: "a unanimous vote wins in spite of objections",
-  tooManyLosses: "a unanimous vote does not win, because too many voters have lost entries",
-  lossRevealed: "a follower learns from the leader that it lost entries",
-  floorLowered: "the leader supplies the index of a floor, which the voter did not know",
-  floorReached: "a durable log reaches its floor",
-  floorAtStart: "startup finds that entries may be missing",
+  formerLeaderTrusted: "a voter does not object to a candidate that led the floor's term and still has all entries of that term",
+  unanimousOverride: "a candidate with the votes of all voters wins in spite of objections",
+  tooManyLosses: "a candidate with the votes of all voters does not win, because too many of them have lost entries",
+  lossRevealed: "a follower learns from the leader that the follower's log has lost entries",
+  floorLowered: "a voter that knew only the term of its floor lowers the floor to the leader's last index",
+  floorReached: "a voter clears its floor, because its log on disk has reached that position",
+  floorAtStart: "a member sets a floor at startup, because log entries may be missing",
+
+  // Repairs of a damaged log or database. The database results from applying the log, and the IDs call it the "state". A member
+  // repairs it by replaying the log, or by installing a snapshot from the leader.
   logRewritten: "a damaged log is rewritten from its readable entries",
-  stateReplayed: "a damaged state is rebuilt from the log",
-  stateGivenUp: "a running member discards its damaged state",
-  repairDelayed: "a repair waits, because the last ones failed",
-  failedRepairRemoved: "the damaged state of a failed repair is removed",
-  repairVerified: "damaged files are removed after a repair",
-  snapshotWithoutRoom: "a snapshot is rejected up front because there is not enough disk space",
-  snapshotDelayed: "a snapshot is delayed, because the last one was rejected",
-  secondProcessRefused: "a member's second process is refused while the first is connected",
+  stateReplayed: "a damaged database is rebuilt from the log",
+  stateGivenUp: "a running member discards its damaged database",
+  repairDelayed: "a repair of the database is delayed, because the previous repairs failed",
+  failedRepairRemoved: "the damaged database that a failed repair left behind is removed",
+  repairVerified: "damaged files are removed after their replacements have been verified",
+  snapshotWithoutRoom: "a snapshot is rejected before it is sent, because there is not enough disk space",
+  snapshotDelayed: "a snapshot is delayed, because the previous one was rejected",
+
+  // Two processes that run with the same member ID, for example from a copied data directory.
+  secondProcessRefused: "a member's second process is rejected while the first is connected",
+
+  // Full disks.
   roomAlarmRaised: "writes are rejected, because too few members have free disk space",
   roomAlarmEnded: "writes resume, because a majority has free disk space",
-  forced: "--force-new-cluster starts a new generation of the cluster",
-  incarnationAdopted: "a new member adopts its cluster's generation",
-  otherIncarnationRefused: "a member of another generation of the cluster is rejected",
+
+  // Forced recoveries. Each use of --force-new-cluster starts a new "incarnation" of the cluster. Members of different incarnations
+  // must not communicate, because their logs may have diverged.
+  forced: "--force-new-cluster starts a new incarnation of the cluster",
+  incarnationAdopted: "a new member adopts its cluster's incarnation",
+  otherIncarnationRefused: "a member of another incarnation of the cluster is rejected",
 } as const;
 
 export type Rule = keyof typeof RULES;
 /** These names are no longer reported. They remain for compatibility with the published types of version 0.5.0. */
 type FormerRule = "absentLogRefused" | "absentLogReplaced" | "forceNotRepeated" | "oldCopyRefused";
+/** Called each time a rule is applied. A `StartRule` is one of the safety rules that decide whether a member may start. */
 export type OnRule = ((rule: Rule | StartRule | FormerRule) => void) | undefined;

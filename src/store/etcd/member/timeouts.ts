@@ -1,37 +1,53 @@
 /**
- * The timeouts of a store member that depend on the latency to its peers. The operator expresses that latency through
- * the election timeout.
+ * The timeouts of a member of the etcd-compatible store that depend on the network latency to its peers. They are all derived from the
+ * Raft election timeout, which operators raise for slow networks.
  */
 export interface MemberTimeouts {
-  /** Timeout for a client request. As in etcd, it is 5 s for queues and disk, plus two election timeouts. */
+  /** The timeout for a client request. As in etcd, it is 5 s for queues and disk, plus two election timeouts. */
   readonly requestMs: number;
-  /** After this long without a response to a ReadIndex request, another one is sent. etcd uses 500 ms. */
+  /** A ReadIndex request is sent again if it gets no response for this long. etcd uses 500 ms. */
   readonly readRetryMs: number;
-  /** Timeout for a dial, a handshake, or a call to another member. */
+  /** How long to wait for another member to answer a connection attempt, a handshake or a call. */
   readonly answerMs: number;
-  /** A peer connection that is idle for this long is closed. That starts an election, so this must exceed the longest election timeout. */
+  /**
+   * The idle timeout of a link (a connection to a peer): the link is closed if the peer is silent for this long. Losing the link to the
+   * leader triggers an election, so this must exceed the longest randomized election timeout.
+   */
   readonly linkSilenceMs: number;
   /** A snapshot transfer is aborted if the receiver does not respond for this long. */
   readonly snapshotStallMs: number;
-  /** A member that was not connected for this long does not count as healthy when a membership change is checked. etcd uses 5 s. */
-  readonly memberHealthyMs: number;
   /**
-   * How long a confirmation of leadership stays valid for lease renewals. The leader confirms it with a heartbeat round,
-   * and grants a renewal only if that round started at most this long ago. A new leader extends every lease by as much.
+   * When a membership change is checked, a member counts as healthy only if it has been connected for at least this long. etcd uses 5
+   * s.
+   */
+  readonly memberHealthyMs: number;
+
+  // Before the leader renews an etcd lease, it confirms that it is still the leader, by a round of heartbeats that a majority must
+  // acknowledge. The next two values limit the age of that confirmation, measured from the start of the round.
+
+  /**
+   * The hard limit: a renewal is never granted on an older confirmation, even if it was obtained for this very renewal. That can happen
+   * if the process was paused during the round. A deposed leader may therefore grant renewals for this long. So that it still keeps its
+   * word to those clients, a new leader extends every lease by the same amount.
    */
   readonly leaseWordMs: number;
   /**
-   * If leadership was confirmed within this time, leases are renewed without a new heartbeat round. A deposed leader
-   * may thus renew an already revoked lease for this long, but no lease expires early. etcd allows three heartbeats.
+   * A much shorter limit, for an optimization: while the previous confirmation is this fresh, a renewal reuses it and skips the round.
+   * For this long, a deposed leader may renew a lease that was already revoked, but no lease expires early. etcd allows three heartbeat
+   * intervals.
    */
   readonly leaseFreshMs: number;
-  /** Delay before the revocation of an expired lease is proposed again, if it has not been applied. etcd uses 3 s. */
+
+  /** The revocation of an expired lease is proposed again if it has not been applied after this long. etcd uses 3 s. */
   readonly leaseRetryMs: number;
-  /** A member is unhealthy after this long without its leader, or lagging behind it. A healthy majority has elected a new leader by then. */
+  /**
+   * A member considers itself sick (unhealthy) if it has not heard from a leader, or has lagged behind the leader, for this long. A
+   * healthy majority would have elected a new leader by then.
+   */
   readonly sickMs: number;
-  /** After this long without a leader, the quorum counts as lost. */
+  /** After this long without a leader, the quorum counts as lost. A shorter break counts as an ordinary election. */
   readonly quorumBreakMs: number;
-  /** A log write that takes longer than this counts as a disk stall. */
+  /** A write to the WAL that takes longer than this counts as a disk stall. */
   readonly diskStallMs: number;
 }
 

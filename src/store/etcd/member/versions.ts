@@ -1,11 +1,14 @@
-/** The etcd versions that Trimast reports to clients, which use them to detect features. */
+// The server, cluster and storage versions of etcd that Trimast reports to clients, which use them to detect features.
 export const ETCD_VERSION = "3.7.1";
 export const CLUSTER_VERSION = "3.7.0";
 export const STORAGE_VERSION = "3.7.0";
 
+// The remaining constants are values of Trimast's own cluster version, an integer that determines which features the members
+// may use. It is unrelated to the etcd versions above, including CLUSTER_VERSION.
+
 /**
- * The newest of Trimast's own cluster versions that this binary supports. They are unrelated to the etcd versions
- * above. New clusters start at this version, and existing ones keep theirs until `finishUpgrade` is called.
+ * The newest cluster version that this binary supports. New clusters start at this version, and existing ones keep theirs
+ * until `finishUpgrade` is called.
  */
 export const SUPPORTED_CLUSTER_VERSION = 2;
 /**
@@ -16,7 +19,7 @@ export const REPLICATED_LIMITS_VERSION = 2;
 /** From this cluster version on, a voter can become a learner. */
 export const DEMOTION_VERSION = 2;
 /**
- * The version that members advertise in the Raft log. It stays at 1, because a leader that runs Trimast 0.3.0 would
- * automatically raise the cluster version once all members advertised a higher one.
+ * The version that each member publishes about itself in the Raft log. It stays at 1, because a leader that runs Trimast 0.3.0 would
+ * automatically raise the cluster version once all members published a higher one.
  */
 export const PUBLISHED_CLUSTER_VERSION = 1;

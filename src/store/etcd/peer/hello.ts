@@ -1,36 +1,53 @@
 import { type Bytes, type ClusterId, type MemberId, memberId } from "../../../lib/base/index.js";
 import type { Limits } from "../../../lib/wire/gen/trimast-command.js";
-import { Frame, type Hello, type HelloInit, type Lineage, type LineageInit, type Start } from "../../../lib/wire/gen/trimast-peer.js";
+import {
+  type Start as Boot,
+  Frame,
+  type Hello,
+  type HelloInit,
+  type Lineage,
+  type LineageInit,
+} from "../../../lib/wire/gen/trimast-peer.js";
 
-// Builds and checks the handshake (`Hello`) that members exchange when a peer connection opens. The checks return the
-// reason for rejecting the peer, or an empty string to accept it. Besides the IDs, a handshake carries two safety
-// fields. `start` identifies the member's current boot by a counter and a nonce, so that peers can detect a wiped or
-// copied data directory. `lineage` lists the cluster's generations ("incarnations"), one for each use of
-// --force-new-cluster.
+// Builds and checks the handshake (`Hello`) that members exchange when a peer connection opens. The checks return the reason for
+// rejecting the peer, or an empty string to accept it. Besides comparing IDs and versions, they guard against two dangers:
+//
+// - A member whose data directory was wiped or replaced by an old copy, and which may have forgotten its Raft votes. To detect this,
+//   each boot (process start) of a member has a counter and a random nonce. The member sends them in `Hello.start`, and its peers
+//   record them and reject a later boot that contradicts the record.
+// - A member that was left behind by --force-new-cluster. Each use of that flag begins a new incarnation of the cluster, which keeps
+//   the cluster ID. `Hello.lineage` lists the incarnations that the sender's cluster has gone through.
 
 /** Version of the frames in peer.proto. */
 export const PEER_PROTOCOL = 1;
 
-/** Other versions compare REMOVED and OLD_COPY literally, so they must not change. REMOVED is etcd's own error message. */
+/**
+ * These are the reasons for rejecting a peer. Members that run other versions of Trimast compare REMOVED and OLD_COPY literally, so
+ * those two texts must not change. REMOVED is etcd's own error message.
+ */
 export const REMOVED = "the member has been permanently removed from the cluster";
 export const OLD_COPY = "a later start of this member was seen: its data directory is empty or an old copy";
 export const SECOND_PROCESS = "another process is connected as this member: if this one runs on a copy of its data directory, stop it";
-export const OTHER_DIRECTORY = "the member at this address runs on another data directory than before";
+export const OTHER_DIRECTORY = "the member at this address is using a different data directory than before";
 const TOO_OLD = "the cluster has been upgraded: run a newer release";
-const OTHER_INCARNATION = "one of the two members was removed from the other's cluster by --force-new-cluster";
+const OTHER_INCARNATION = "the two members are no longer in the same cluster: --force-new-cluster removed one of them";
 const NO_INCARNATION = "--force-new-cluster was used with a newer version: upgrade this member";
 
 export interface BootRecords {
   /** Identifies this member's current boot. */
-  readonly own: Readonly<Start>;
+  readonly own: Readonly<Boot>;
   /** False if the boot conflicts with the one that is recorded for that member. */
-  isCurrent(id: MemberId, start: Start): boolean;
-  record(id: MemberId, start: Start): void;
-  /** Returns that member's directory tag: the part of its recorded nonce that identifies its data directory. */
+  isCurrent(id: MemberId, boot: Boot): boolean;
+  record(id: MemberId, boot: Boot): void;
+  /**
+   * Returns the directory tag of that member's recorded boot. The tag is the part of the nonce that stays the same across boots, and so
+   * identifies the data directory.
+   */
   seenTag(id: MemberId): number | undefined;
 }
 
 export interface IncarnationChecker {
+  /** Returns the `lineage` field for a handshake to that member. */
   describeTo(id: MemberId): LineageInit;
   /** False if that member belongs to another incarnation of the cluster. */
   admit(id: MemberId, lineage: Lineage | undefined): boolean;
@@ -39,7 +56,7 @@ export interface IncarnationChecker {
 export interface HelloOptions {
   readonly self: MemberId;
   readonly clusterId: ClusterId;
-  /** The newest cluster version that this member supports. */
+  /** The newest cluster version that this member supports. A peer sends its own in `Hello.speaks`. */
   readonly speaks: number;
   /** The cluster's version. A peer that supports only older versions is rejected. */
   readonly clusterVersion: () => number;
@@ -49,8 +66,8 @@ export interface HelloOptions {
   readonly starts: BootRecords;
   readonly incarnation: IncarnationChecker;
   /**
-   * True while this member knows no leader. Its member list may then be outdated, so it accepts unknown members of the
-   * same cluster.
+   * Whether to accept peers that have the right cluster ID but are not in the member list. This is true while this member knows no
+   * leader, because its list may then be outdated.
    */
   readonly hearsStrangers: () => boolean;
   /**
@@ -61,22 +78,22 @@ export interface HelloOptions {
 }
 
 export function encodeHelloFrame(
-  { self, clusterId, speaks, limits, starts, incarnation }: HelloOptions,
+  { self, clusterId, speaks, limits, starts: boots, incarnation }: HelloOptions,
   toId: MemberId,
   extraFields: HelloInit,
 ): Bytes {
-  const ownFields = { protocol: PEER_PROTOCOL, clusterId, memberId: self, speaks, limits, start: starts.own };
+  const ownFields = { protocol: PEER_PROTOCOL, clusterId, memberId: self, speaks, limits, start: boots.own };
   return Frame.bytes({ hello: { ...ownFields, toId, lineage: incarnation.describeTo(toId), ...extraFields } });
 }
 
 /** Versions before 0.4.0 do not identify their boots, so a missing one never counts as different. */
-export const areDifferentBoots = (a: Start | undefined, b: Start | undefined): boolean =>
+export const areDifferentBoots = (a: Boot | undefined, b: Boot | undefined): boolean =>
   a !== undefined && b !== undefined && (a.count !== b.count || a.nonce !== b.nonce);
 
 export interface IncomingPeer {
   readonly isMember: boolean;
   /** The boot of the process that currently responds at the member's address. */
-  readonly connectedBoot: Start | undefined;
+  readonly connectedBoot: Boot | undefined;
 }
 
 /** Checks the handshake of an incoming connection, and returns the reason for rejecting it. */
@@ -85,7 +102,9 @@ export function checkIncomingHello(options: HelloOptions, hello: Hello, { isMemb
   if (hello.clusterId !== options.clusterId) return "cluster ID mismatch";
   if (hello.toId !== options.self) return "member ID mismatch";
   if (options.wasRemoved(memberId(hello.memberId))) return REMOVED;
-  if (!isMember && !(options.hearsStrangers() && hello.peerUrls.length > 0)) return "unknown member";
+  // A peer that is not in the member list must send its URLs, or this member could not connect back to it.
+  const acceptsNonMember = (): boolean => options.hearsStrangers() && hello.peerUrls.length > 0;
+  if (!isMember && !acceptsNonMember()) return "unknown member";
   return (
     checkIncarnation(options, hello) ||
     checkVersionAndBoot(options, hello) ||
@@ -93,24 +112,30 @@ export function checkIncomingHello(options: HelloOptions, hello: Hello, { isMemb
   );
 }
 
-/** True if the handshake rejects this member's current boot. `hello.denied` is the boot that its sender rejects. */
-export const rejectsOwnBoot = ({ starts, clusterId, self, wasRemoved }: HelloOptions, hello: Hello): boolean =>
+/**
+ * True if the sender of this handshake rejects this member's current boot. A peer that has found a boot to conflict with its record
+ * sends that boot back in `hello.denied`.
+ */
+export const rejectsOwnBoot = ({ starts: boots, clusterId, self, wasRemoved }: HelloOptions, hello: Hello): boolean =>
   hello.denied !== undefined &&
-  !areDifferentBoots(hello.denied, starts.own) &&
+  !areDifferentBoots(hello.denied, boots.own) &&
   hello.clusterId === clusterId &&
   hello.toId === self &&
   !wasRemoved(memberId(hello.memberId));
 
 /** A peer that rejects this member's boot reports its own boot, and the directory tag that it has recorded for this member. */
 export interface RejectionReport {
-  readonly start: Start | undefined;
+  readonly start: Boot | undefined;
   /** Versions before 0.6.0 do not send it. */
   readonly seenTag: number | undefined;
 }
 
-/** The tag is sent plus one, because a tag may be 0, which the wire format cannot distinguish from an absent field. */
-export function seenTagField({ starts }: HelloOptions, id: MemberId): Pick<HelloInit, "seenTag"> {
-  return { seenTag: (starts.seenTag(id) ?? -1) + 1 };
+/**
+ * Encodes the directory tag that is recorded for a peer. It sends the tag plus one, because a tag may be 0, which protobuf cannot
+ * distinguish from an absent field.
+ */
+export function seenTagField({ starts: boots }: HelloOptions, id: MemberId): Pick<HelloInit, "seenTag"> {
+  return { seenTag: (boots.seenTag(id) ?? -1) + 1 };
 }
 export const readRejectionReport = ({ start, seenTag }: Hello): RejectionReport => ({
   start,
@@ -121,10 +146,10 @@ export interface HelloResponseCheck {
   /** The reason why either side rejects the connection, or an empty string if both accept it. */
   readonly why: string;
   /** The peer's boot, if it conflicts with the recorded one. The peer is then running on a different data directory than before. */
-  readonly denied?: Start | undefined;
+  readonly denied?: Boot | undefined;
 }
 
-/** Checks the response to this member's own hello. `hello.refused` is the peer's reason for rejecting it, if any. */
+/** Checks the response to this member's own handshake. `hello.refused` is the peer's reason for rejecting it, if any. */
 export function checkHelloResponse(options: HelloOptions, hello: Hello, expected: MemberId): HelloResponseCheck {
   if (hello.clusterId !== options.clusterId) return { why: hello.refused || "cluster ID mismatch" };
   // Check this even if the peer has rejected the handshake, because that is how a member learns of a --force-new-cluster.
@@ -140,7 +165,8 @@ function checkIncarnation({ incarnation }: HelloOptions, { memberId: id, lineage
   return lineage === undefined ? NO_INCARNATION : OTHER_INCARNATION;
 }
 
-function checkVersionAndBoot({ clusterVersion, starts }: HelloOptions, { speaks, start, memberId: id }: Hello): string {
-  if (speaks < clusterVersion()) return TOO_OLD;
-  return start === undefined || starts.isCurrent(memberId(id), start) ? "" : OLD_COPY;
+function checkVersionAndBoot({ clusterVersion, starts: boots }: HelloOptions, hello: Hello): string {
+  const { speaks: peerMaxVersion, start: boot, memberId: id } = hello;
+  if (peerMaxVersion < clusterVersion()) return TOO_OLD;
+  return boot === undefined || boots.isCurrent(memberId(id), boot) ? "" : OLD_COPY;
 }

@@ -6,7 +6,8 @@ import { ENCODING_SCHEDULER } from "./encoding-scheduler.js";
 import { JSON_PIECE_BYTES } from "./limits.js";
 
 // Converts large protobuf responses to JSON for etcd's HTTP gateway, piece by piece, so that one response neither
-// blocks the event loop nor exists as one huge string.
+// blocks the event loop nor exists as one huge string. A fragment is the JSON text of one field or list item. Fragments are
+// concatenated into pieces of about JSON_PIECE_BYTES, which are sent to the client.
 
 const CODECS = { KeyValue, RangeResponse, DeleteRangeResponse, TxnResponse, ResponseOp } as const;
 type MessageType = keyof typeof CODECS;
@@ -61,8 +62,9 @@ function* generateJsonFragments(type: MessageType, bytes: Bytes): Generator<stri
     const fieldNumber = tag >>> 3;
     const wireType = tag & 7;
     const field = LARGE_FIELDS[type][fieldNumber];
-    const afterPrevious = previous?.isList && previous !== field ? "]," : ",";
-    const separator = from === 0 ? "{" : afterPrevious;
+    const hasListEnded = previous?.isList && previous !== field;
+    const delimiter = hasListEnded ? "]," : ",";
+    const separator = from === 0 ? "{" : delimiter;
     if (field === undefined) {
       reader.skipType(wireType);
       // The bytes of a single field are a valid message by themselves.

@@ -1,6 +1,10 @@
 // When `trimast try` finds a controller bug, it saves the faults that caused it in a plan file that users can commit and
 // replay. This file packs the baseline (the recorded runs without faults) into that plan file, so that a replay need not
 // repeat those runs. It is only a cache: an outdated baseline is recorded again.
+//
+// Because the plan file is committed, the values of Secrets are replaced with digests. Values that change whenever the test is set up
+// (UIDs and the CA certificate) are replaced with placeholders. The result is stored as "CHECKSUM:DATA", where DATA is
+// Brotli-compressed JSON in base64.
 import { createHash } from "node:crypto";
 import { brotliCompressSync, brotliDecompressSync, constants } from "node:zlib";
 import { VERSION } from "../../../cluster/settings/index.js";
@@ -24,24 +28,29 @@ import { listSymptoms } from "./symptoms.js";
  * so only the differences from this state are stored.
  */
 export interface SetupState {
+  /** The test's settings, such as the controller's command and the test steps. */
   readonly scenario: Scenario;
   /** The cluster's objects and keys at the start of each run. */
   readonly initialState: Snapshot;
+  /** The cluster's CA certificate. */
   readonly ca: string;
 }
 export interface CachedBaseline {
   readonly baseline: Baseline;
   /** The user's CEL invariants are compiled against these API resources. */
   readonly resources: readonly string[];
-  /** A fingerprint of the failure that this plan caused when the file was written (see `fingerprintFinding`). */
+  /**
+   * The fingerprint (see `fingerprintFinding`) of the failure that this plan caused when the file was written. A replay uses it to
+   * recognize the same failure. The field's name is part of the stored format.
+   */
   readonly alarm: string;
 }
 
 /** The record of one test step. It holds only the objects that changed (`items`) or were deleted (`gone`) since the setup. */
 type PackedPhase = Omit<Phase, "snapshot"> & { readonly items: readonly Item[]; readonly gone: readonly string[] };
 /**
- * The serialized form. `relations` (which random values equal each other) is stored too, because it cannot be recomputed
- * once Secret data is hashed.
+ * The serialized form. `relations` records which generated values must be equal, such as a password in a Secret and its copy in another
+ * object. It is stored because it cannot be recomputed once the Secret's values have been replaced with digests.
  */
 type Packed = Pick<CachedBaseline, "resources" | "alarm"> &
   Pick<Baseline, "relations"> & { readonly runs: readonly (readonly PackedPhase[])[] };
@@ -50,11 +59,11 @@ interface ObjectBody {
   readonly data?: Record<string, string>;
 }
 
-/** The digest is valid base64, because it replaces the data of Secrets. */
+/** A digest can stand in for a value of a Secret, so it must be valid base64. That is why it has 32 alphanumeric characters. */
 const computeDigest = (text: string): string => `sha256${createHash("sha256").update(text).digest("hex").slice(0, 26)}`;
 /**
- * Returns whether the expected value is the hash of the actual one. For objects with random names, each side is a
- * sorted, comma-separated list of values.
+ * Returns whether a difference is only due to redaction: the cached baseline expects a digest, and the replay has the Secret value with
+ * that digest. Objects with random names are compared as a group, so both sides may be sorted, comma-separated lists of values.
  */
 const matchesDigest = ({ expected, actual }: Difference): boolean =>
   expected === computeDigest(actual) || expected === actual.split(", ").map(computeDigest).sort().join(", ");
@@ -69,6 +78,7 @@ export const fingerprintFinding = (finding: Finding, step: number): string =>
 const computeChecksum = (scenario: Scenario, data: string): string =>
   computeDigest(JSON.stringify([VERSION, { ...scenario, patienceMs: 0 }, data]));
 
+/** Replaces the values of a Secret with their digests, and drops the `managedFields` of every object. */
 function redactItem(item: Item): Item {
   // An item without a resource is a plain etcd key.
   if (item.resource === "") return item;
@@ -86,12 +96,13 @@ function redactItem(item: Item): Item {
 
 const escapeJson = (text: string): string => JSON.stringify(text).slice(1, -1);
 
-/** Pairs each value that changes with every setup with a stable placeholder. Both are spelled as in the packed JSON. */
+/** Returns a [value, placeholder] pair for the CA certificate and for each UID. They are substituted in the serialized JSON text. */
 function listPlaceholders({ initialState, ca }: SetupState): readonly (readonly [string, string])[] {
   const uids = [...initialState].flatMap(([id, { resource, text }]) => {
     const uid = resource === "" ? undefined : (JSON.parse(text) as ObjectBody).metadata?.uid;
     return uid ? [[uid, `<uid ${computeDigest(id)}>`] as const] : [];
   });
+  // An item's text is itself JSON, so the certificate's line breaks are escaped twice when the item is serialized.
   return [[escapeJson(escapeJson(ca)), "<the cluster's CA>"], ...uids];
 }
 
@@ -135,8 +146,8 @@ export function packBaseline(
   const packed: Packed = { ...rest, relations: baseline.relations, runs: baseline.runs.map((run) => run.map(packPhase)) };
   const json = JSON.stringify(packed);
   if (Buffer.byteLength(json) > BASELINE_JSON_BYTES_MAX || hasCredential(json, baseline, [process.env, ...envs])) return undefined;
-  const text = listPlaceholders(setup).reduce((result, [value, name]) => result.replaceAll(value, name), json);
-  // The default quality would stall the clusters of the other jobs for seconds.
+  const text = listPlaceholders(setup).reduce((result, [value, placeholder]) => result.replaceAll(value, placeholder), json);
+  // At Brotli's default quality, this call would block for seconds, and stall the test clusters that run in parallel in this process.
   const data = brotliCompressSync(text, { params: { [constants.BROTLI_PARAM_QUALITY]: 5 } }).toString("base64");
   // The checksum comes first, so that an outdated baseline is rejected without decompressing it.
   return data.length > PACKED_BASELINE_BYTES_MAX ? undefined : `${computeChecksum(scenario, data)}:${data}`;
@@ -149,16 +160,16 @@ export function unpackBaseline(encoded: string, setup: SetupState): CachedBaseli
   if (checksum !== computeChecksum(scenario, data)) return undefined;
   const text = brotliDecompressSync(Buffer.from(data, "base64"), { maxOutputLength: 2 * BASELINE_JSON_BYTES_MAX }).toString();
   const { runs, relations, ...rest } = JSON.parse(
-    listPlaceholders(setup).reduce((result, [value, name]) => result.replaceAll(name, value), text),
+    listPlaceholders(setup).reduce((result, [value, placeholder]) => result.replaceAll(placeholder, value), text),
   ) as Packed;
   const unpackPhase = ({ items, gone, ...phase }: PackedPhase): Phase => ({
     ...phase,
     snapshot: new Map([...[...initialState].filter(([id]) => !gone.includes(id)), ...items.map((item) => [idOf(item), item] as const)]),
   });
-  const learned = buildBaseline(
+  const rebuilt = buildBaseline(
     runs.map((run) => run.map(unpackPhase)),
     (difference) => matchesDigest(difference) || isIgnoredBy(scenario.ignore ?? [], difference),
   );
-  // The baseline is only usable if its runs agree with each other.
-  return learned.kind === "agreed" ? { ...rest, baseline: { ...learned.baseline, relations } } : undefined;
+  // The result is "agreed" if all runs produced the same objects. Otherwise they cannot serve as a baseline.
+  return rebuilt.kind === "agreed" ? { ...rest, baseline: { ...rebuilt.baseline, relations } } : undefined;
 }

@@ -10,7 +10,7 @@ export interface CauseClues {
   /** The request that the fault hit first. */
   readonly failedCall: string | undefined;
   readonly log: string;
-  /** The failure that persisted even after the extended wait for slow retries. */
+  /** The failure that remained after the runner had waited longer than usual for slow retries. Only the plan search reads it. */
   readonly persistentFinding?: Finding | undefined;
 }
 
@@ -34,19 +34,19 @@ function findLoggedError(log: string): string {
   return line === undefined ? "" : maskVarying(line);
 }
 
-/** Results with the same verdict are reported together if they share any of the returned keys. */
+/** Returns the keys for the result of one plan. Results that share any key and have the same verdict (such as "failed") are grouped. */
 export function listGroupingKeys(
   plan: Plan,
   outcome: Outcome & { readonly finding: Finding },
   { failedCall, log }: CauseClues,
 ): readonly string[] {
   const { finding } = outcome;
-  // "late" means that the controller recovered, but only after the recovery timeout.
+  // "late" means that the controller recovered, but only after the recovery timeout. `healedMs` is how long it took.
   if (outcome.kind === "late") return [`healed after ${Math.round(outcome.healedMs / TIMER_STEP_MS)}`];
   // The remaining outcomes (a race in the controller, or a harmless difference) are grouped by the fields that differ.
   if (outcome.kind !== "failed") return finding.differences.map(({ object, path }) => `${object} ${path}`);
-  // Timing can decide between "deaf" (no reaction) and "state" (wrong state), so treat them as one kind. Any other kind
-  // indicates a different bug, even after the same failed request.
+  // Depending on timing, the same bug is found either as "deaf" (the controller stopped reacting) or as "state" (the cluster's
+  // state is wrong), so treat these as one kind. Any other kind indicates a different bug, even after the same failed request.
   const normalizedKind = finding.kind === "deaf" ? "state" : finding.kind;
   const keys = [describeFailedCall(plan, failedCall), findLoggedError(log)].filter(Boolean);
   return [toCauseKey(finding), ...keys.map((key) => `${normalizedKind} ${key}`)];

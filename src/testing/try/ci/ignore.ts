@@ -4,29 +4,34 @@ import type { Difference } from "../../../faults/search/index.js";
 // a fault is compared with the state without faults.
 
 /** Returns every possible split of the rule, one per colon, because an object name or a path can contain colons too, as in `system:viewer`. */
-const listRuleSplits = (rule: string): readonly { readonly objects: string; readonly path: string }[] =>
-  [...rule.matchAll(/:/g)].map(({ index }) => ({ objects: rule.slice(0, index), path: rule.slice(index + 1).replace(/^\./, "") }));
+const listRuleSplits = (rule: string): readonly { readonly selector: string; readonly path: string }[] =>
+  [...rule.matchAll(/:/g)].map(({ index }) => ({ selector: rule.slice(0, index), path: rule.slice(index + 1).replace(/^\./, "") }));
 
 /** The whole path may be `*`. A `*` within a longer path is rejected, because it is not a wildcard there. */
 export const isIgnoreRule = (rule: string): boolean =>
-  listRuleSplits(rule).some(({ objects, path }) => objects !== "" && path !== "" && (path === "*" || !path.includes("*")));
+  listRuleSplits(rule).some(({ selector, path }) => selector !== "" && path !== "" && (path === "*" || !path.includes("*")));
 
 const hasPathPrefix = (text: string, prefix: string, separators: string): boolean =>
   text === prefix || [...separators].some((separator) => text.startsWith(prefix + separator));
 
-/** `objects` is a resource, with or without its group and optionally followed by a namespace and a name, or an etcd key or key prefix. */
-function matchesObjects(object: string, objects: string): boolean {
-  // `object` is the ID to test, such as "deployments.apps/default/web". It is tried with and without its API group.
-  const [resource = "", ...rest] = object.split("/");
-  return [object, [resource.split(".")[0], ...rest].join("/")].some((name) => hasPathPrefix(name, objects.replace(/\/$/, ""), "/ "));
+/**
+ * Returns whether the RESOURCE part of a rule selects an object, whose ID is for example "deployments.apps/default/web". The selector
+ * is a resource, with or without its API group and optionally followed by a namespace and a name. It can also be an etcd key or key
+ * prefix.
+ */
+function selectsObject(objectId: string, selector: string): boolean {
+  // The ID is tried with and without its API group. In the ID, the selected part may be followed by a slash or by a space,
+  // as in "/locks/* with a lease", which stands for all leased keys under a prefix.
+  const [resource = "", ...rest] = objectId.split("/");
+  return [objectId, [resource.split(".")[0], ...rest].join("/")].some((name) => hasPathPrefix(name, selector.replace(/\/$/, ""), "/ "));
 }
 
 /** Returns whether the rule applies to this object, whatever its path is. */
-export const ruleMatchesObject = (rule: string, object: string): boolean =>
-  listRuleSplits(rule).some(({ objects }) => matchesObjects(object, objects));
+export const ruleMatchesObject = (rule: string, objectId: string): boolean =>
+  listRuleSplits(rule).some(({ selector }) => selectsObject(objectId, selector));
 
 /** Rules have the form RESOURCE:PATH. A path covers all fields below it, and `*` also covers whether the object exists. */
 export const isIgnoredBy = (rules: readonly string[], { object, path }: Pick<Difference, "object" | "path">): boolean =>
   rules
     .flatMap(listRuleSplits)
-    .some((rule) => matchesObjects(object, rule.objects) && (rule.path === "*" || hasPathPrefix(path, rule.path, ".[")));
+    .some((rule) => selectsObject(object, rule.selector) && (rule.path === "*" || hasPathPrefix(path, rule.path, ".[")));

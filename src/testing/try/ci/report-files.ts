@@ -15,6 +15,8 @@ export function saveJunitReport(file: string, text: string): void {
  * there. Writes no file if nothing failed.
  */
 export function saveFindings(findingsFile: string, results: readonly PlanResult[]): void {
+  // A plan describes the faults of one run, and `outcome` is how that run ended. The `verdict` is final: it is not "failed" if the failure
+  // could not be reproduced or is already known.
   const lines = results.flatMap(({ plan, verdict, outcome }) =>
     verdict === "failed" && outcome.kind === "failed" ? toAcceptanceLines(plan, outcome.finding) : [],
   );

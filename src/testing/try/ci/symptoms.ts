@@ -2,7 +2,7 @@ import { type Finding, isPlanKind, type Plan } from "../../../faults/search/inde
 
 // `trimast try` tests a controller by injecting faults. This file describes each failure that it finds (a `Finding`) in
 // one-line symptoms that are identical in every run. Symptoms are used to group findings by cause, and to match them
-// against the user's file of known failures.
+// against the user's file of known failures. A `Plan` describes one run: the kind of fault, and the actions that inject it.
 
 const splitWords = (text: string): readonly string[] => text.trim().split(/\s+/);
 
@@ -62,6 +62,7 @@ function describeFaultTarget({ actions }: ExecutedPlan): string {
   const { verb, target, name, subresource } = actions.findLast((action) => "fault" in action)?.fault ?? {};
   const targetText = splitWords(`${verb ?? ""} ${[target, name, subresource].filter(Boolean).join("/")}`).join(" ");
   const [first = { before: 0 }] = actions;
+  // An action runs either before or after a test step, and `before` or `after` holds the number of that step.
   return targetText || `step ${"before" in first ? first.before : first.after}`;
 }
 
@@ -90,7 +91,8 @@ export class AcceptedFindings {
       if (fault === "" || fault.startsWith("#")) continue;
       if (words.length < 3 || !(fault === "*" || isPlanKind(fault)))
         throw new SyntaxError(
-          `line ${i + 1} must have the form <fault kind or *> <finding kind> <details>: copy lines from the alarms.txt of a search`,
+          `line ${i + 1} must have the form <fault kind or *> <finding kind> <details>: ` +
+            "copy lines from the alarms.txt file that trimast try writes when it fails",
         );
       this.#lines.add(words.join(" "));
     }

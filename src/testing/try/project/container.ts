@@ -10,10 +10,14 @@ import type { Workload } from "./installed.js";
 import { prepareMounts } from "./mounts.js";
 import { API_AUDIENCE } from "./tokens.js";
 
-// Implements `trimast try --for DEPLOYMENT`, which runs the controller under test as a local process with the
-// environment variables and volumes of its pod.
+// `trimast try` tests a user's controller by running it against a temporary cluster with injected faults. With `--for DEPLOYMENT`, the
+// controller runs as a local process, but gets the environment variables and volumes of that Deployment's pod. This file provides them.
+//
+// The volumes' files are written below a local directory. Where possible they are bind-mounted at their pod paths, in a private mount
+// namespace. Otherwise the paths in the controller's variables and arguments are rewritten to point to that directory.
 
-const NODE: NodeView = {
+/** The values that the downward API reports for the node and for the pod's IP. */
+const LOCAL_NODE: NodeView = {
   hostIps: ["127.0.0.1"],
   podIps: ["127.0.0.1"],
   allocatable: { cpu: `${availableParallelism()}`, memory: `${totalmem()}` },
@@ -24,15 +28,15 @@ const EXCLUDED_VARIABLES = ["PATH", "HOME", "KUBECONFIG", "ETCD_ENDPOINTS", "KUB
 const SERVICE_ACCOUNT_PATH = "/var/run/secrets/kubernetes.io/serviceaccount";
 
 export interface ContainerOptions {
-  /** This snapshot is kept up to date with the store. */
+  /** The cluster's current objects, by RESOURCE/NAMESPACE/NAME. The caller keeps this map up to date. */
   readonly clusterState: Snapshot;
-  /** The volumes are written below this directory, which belongs to the run. */
+  /** The directory below which the volumes are written. A volume with the mount path /etc/config is written to ROOT/etc/config. */
   readonly root: string;
-  /** Maps each audience to its token. */
+  /** The pod's service account tokens, by audience. */
   readonly tokens: ReadonlyMap<string, string>;
   /**
-   * The API server's CA and URL, for the pod's service account files. It is absent if volumes cannot be mounted at
-   * their pod paths. Paths in variables and arguments are then rewritten to point below `root`.
+   * The API server's CA and URL, which a pod needs for its in-cluster configuration. The caller passes them only if this machine
+   * supports mounts at pod paths. If they are absent, nothing is mounted and there are no service account files.
    */
   readonly pod?: { readonly ca: string; readonly server: URL } | undefined;
 }
@@ -45,12 +49,13 @@ export class LocalContainer {
   readonly #workload: Workload;
   readonly #options: ContainerOptions;
   readonly #variables: ReadonlyMap<string, string>;
-  /** Holds the mount paths whose content comes from the API. */
+  /** The mount paths of the volumes whose files come from API objects, such as Secret, ConfigMap and projected volumes. */
   readonly #apiBackedPaths = new Set<string>();
-  /** Lists the mount paths that the controller sees at the same place as in its pod. */
-  readonly #mountedPaths: readonly string[];
-  /** This command prefix runs a command with those mounts in place. */
+  /** The mount paths that are bind-mounted, so that the controller sees them at the same place as in its pod. */
+  readonly #bindMountedPaths: readonly string[];
+  /** The wrapper command that runs the controller in a mount namespace with those bind mounts. */
   readonly #commandPrefix: readonly string[];
+  /** The files that were last written, by local path. */
   #files = new Map<string, Bytes>();
 
   /** Throws SearchAbortedError if the pod could not start. */
@@ -64,30 +69,34 @@ export class LocalContainer {
       file: (_volume: string, path: string) => ({ path, text: undefined }),
     };
     try {
-      this.#variables = environmentOf(workload.pod, workload.container, { node: NODE, sources, services: new Map() });
+      this.#variables = environmentOf(workload.pod, workload.container, { node: LOCAL_NODE, sources, services: new Map() });
       this.#writeFiles();
     } catch (error) {
       if (!(error instanceof ConfigError)) throw error;
       throw new SearchAbortedError(
         "input",
         `--for: its pod could not start: ${error.message}`,
-        "create what is missing in --setup, or use --as",
+        "create the missing objects in the --setup file, or use --as ACCOUNT instead of --for",
       );
     }
-    const paths = [...this.#mounts.map(({ mountPath }) => mountPath), ...(this.#hasAccountFiles ? [SERVICE_ACCOUNT_PATH] : [])];
+    const paths = [...this.#volumeMounts.map(({ mountPath }) => mountPath), ...(this.#hasAccountFiles ? [SERVICE_ACCOUNT_PATH] : [])];
     for (const path of ["/tmp", ...paths].map((entry) => this.#localPath(entry)))
       if (!this.#files.has(path)) mkdirSync(path, { recursive: true });
-    // Other volumes are not mounted over an existing path: an emptyDir at /tmp, for example, could hide the user's script.
+    // Only service account files and API-backed volumes may be mounted over an existing path. An emptyDir at /tmp, for example, could
+    // hide the user's script.
     const canMountAtPodPath = (path: string): boolean =>
       path === SERVICE_ACCOUNT_PATH || this.#apiBackedPaths.has(path) || !existsSync(path);
-    this.#mountedPaths = options.pod === undefined ? [] : paths.filter(canMountAtPodPath);
-    const mounts = this.#mountedPaths.map((path) => ({ source: this.#localPath(path), target: posix.resolve("/", path) }));
+    this.#bindMountedPaths = options.pod === undefined ? [] : paths.filter(canMountAtPodPath);
+    const mounts = this.#bindMountedPaths.map((path) => ({ source: this.#localPath(path), target: posix.resolve("/", path) }));
     this.#commandPrefix = mounts.length === 0 ? [] : prepareMounts(`${options.root}.mounts`, mounts);
   }
 
-  /** TMPDIR is redirected too, because controller-runtime looks for its certificate there. */
+  /**
+   * The controller's environment variables. TMPDIR is set to the local copy of the pod's /tmp, because controller-runtime reads its
+   * webhook certificate from $TMPDIR/k8s-webhook-server by default, and pods usually mount a Secret there.
+   */
   get env(): NodeJS.ProcessEnv {
-    const paths = this.#mounts.map(({ mountPath }) => mountPath);
+    const paths = this.#volumeMounts.map(({ mountPath }) => mountPath);
     const inherited = [...this.#variables].filter(([name]) => !EXCLUDED_VARIABLES.includes(name));
     const server = this.#files.has(this.#localPath(`${SERVICE_ACCOUNT_PATH}/token`)) ? this.#options.pod?.server : undefined;
     return {
@@ -97,16 +106,17 @@ export class LocalContainer {
     };
   }
   /**
-   * The user's command replaces the container's `command`. With `takesArgs`, the container's `args` are appended. Paths
-   * are only rewritten for volumes whose content comes from the API, because any other path may name a local script.
+   * Returns the command line that starts the controller. The user's command replaces the container's `command`. If `takesArgs` is true,
+   * the container's `args` are appended. Paths in arguments are rewritten only for API-backed volumes, because any other path may name
+   * a local script.
    */
   buildCommand([program = "", ...userArgs]: readonly string[], { takesArgs }: { readonly takesArgs: boolean }): readonly string[] {
     const podArgs = (takesArgs ? (this.#workload.container.args ?? []) : []).map((arg) => expand(arg, (name) => this.#variables.get(name)));
     return [...this.#commandPrefix, program, ...[...userArgs, ...podArgs].map((arg) => this.#redirect(arg, [...this.#apiBackedPaths]))];
   }
   /**
-   * Updates the files, because a controller that creates its own certificate stores it in a Secret and waits for the
-   * file. As with a kubelet, the files remain if their Secret or ConfigMap is deleted.
+   * Updates the volumes' files from the cluster's current state, as a kubelet does. Some controllers depend on this: they store a new
+   * certificate in a Secret, and wait for it to appear in their volume. The files remain if their Secret or ConfigMap is deleted.
    */
   refresh(): void {
     try {
@@ -116,13 +126,16 @@ export class LocalContainer {
     }
   }
 
-  get #mounts(): readonly VolumeMount[] {
+  get #volumeMounts(): readonly VolumeMount[] {
     return this.#workload.container.volumeMounts ?? [];
   }
-  /** Admission mounts the service account's files unless the pod opts out or mounts something else at their path. */
+  /**
+   * As with the ServiceAccount admission plugin, the pod gets the service account's files unless it opts out or mounts something else
+   * at their path. `mountsToken` is the account's own automountServiceAccountToken.
+   */
   get #hasAccountFiles(): boolean {
     const { pod, mountsToken } = this.#workload;
-    const isPathOccupied = this.#mounts.some(({ mountPath }) => posix.resolve("/", mountPath) === SERVICE_ACCOUNT_PATH);
+    const isPathOccupied = this.#volumeMounts.some(({ mountPath }) => posix.resolve("/", mountPath) === SERVICE_ACCOUNT_PATH);
     return this.#options.pod !== undefined && (pod.spec.automountServiceAccountToken ?? mountsToken ?? true) && !isPathOccupied;
   }
   #accountFiles(): readonly (readonly [string, Bytes])[] {
@@ -142,7 +155,7 @@ export class LocalContainer {
   #redirect(text: string, mountPaths: readonly string[]): string {
     const pathStart = text.startsWith("-") ? text.indexOf("=") + 1 : 0;
     const isBelow = (path: string): boolean => `${text.slice(pathStart)}/`.startsWith(posix.join(path, "/"));
-    const needsRedirect = mountPaths.some(isBelow) && !this.#mountedPaths.some(isBelow);
+    const needsRedirect = mountPaths.some(isBelow) && !this.#bindMountedPaths.some(isBelow);
     return needsRedirect ? `${text.slice(0, pathStart)}${this.#options.root}${text.slice(pathStart)}` : text;
   }
   #readData(resource: "secrets" | "configmaps", name: string): Data | undefined {
@@ -161,7 +174,7 @@ export class LocalContainer {
       configMap: (source: string) => this.#readData("configmaps", source),
       secret: (source: string) => this.#readData("secrets", source),
       token: (audience: string | undefined) => utf8(this.#options.tokens.get(audience ?? API_AUDIENCE) ?? ""),
-      node: NODE,
+      node: LOCAL_NODE,
     };
     const files = volume && filesOf(pod, volume, sources);
     if (files !== undefined) this.#apiBackedPaths.add(mountPath);
@@ -170,7 +183,7 @@ export class LocalContainer {
       .map(({ path, bytes }) => [this.#localPath(posix.join(mountPath, path.slice(subPath.length))), bytes]);
   }
   #writeFiles(): void {
-    const files = new Map([...this.#mounts.flatMap((mount) => this.#listVolumeFiles(mount)), ...this.#accountFiles()]);
+    const files = new Map([...this.#volumeMounts.flatMap((mount) => this.#listVolumeFiles(mount)), ...this.#accountFiles()]);
     for (const path of this.#files.keys()) if (!files.has(path)) rmSync(path, { force: true });
     for (const [path, bytes] of files) {
       const existing = this.#files.get(path);

@@ -13,7 +13,7 @@ export interface Account {
 export interface Workload {
   readonly pod: Pod;
   readonly container: Container;
-  /** The service account's own `automountServiceAccountToken`. */
+  /** The value of `automountServiceAccountToken` in the ServiceAccount object (not in the pod). */
   readonly mountsToken?: boolean | undefined;
 }
 export interface InstalledObjects {
@@ -26,7 +26,10 @@ export const listObjects = <T>(snapshot: Snapshot, resource: string, namespace?:
     .filter((item) => item.resource === resource && (namespace === undefined || item.name.startsWith(`${namespace}/`)))
     .map(({ text }) => JSON.parse(text) as T);
 
-/** `name` is NAME or NAMESPACE/NAME. */
+/**
+ * Finds the object called `name`, which is NAME or NAMESPACE/NAME. If there is not exactly one, it throws an error of the
+ * category "input" (invalid user input), whose message names the command-line `flag`.
+ */
 function findOne<T extends Deployment | ServiceAccount>(snapshot: Snapshot, resource: string, name: string, flag: string): T {
   const all = listObjects<T>(snapshot, resource);
   const qualifyName = ({ metadata }: T): string => `${metadata.namespace}/${metadata.name}`;

@@ -38,6 +38,7 @@ function listEntries(folder: string): readonly Dirent[] {
  */
 export function prepareMounts(directory: string, requested: readonly Mount[]): readonly string[] {
   const resolved = requested.map(({ source, target }) => ({ source, target: resolveLinks(target) }));
+  // Keep only the outermost mounts: a target that lies below another target gets no mount of its own.
   const mounts = resolved.filter(({ target }) => !resolved.some((other) => other.target !== target && isBelow(target, other.target)));
   const root = join(directory, "root");
   // The new root usually lies below /tmp, and /tmp is bind-mounted into the new root. Unless the root is unbindable,
@@ -48,18 +49,20 @@ export function prepareMounts(directory: string, requested: readonly Mount[]): r
     else writeFileSync(join(root, target), "");
     lines.push(`${escapeFstabField(source)} ${escapeFstabField(join(root, target))} none ${options} 0 0`);
   };
+  // Recreates the host's `folder` in the new root, with the requested mounts in place.
   const mirror = (folder: string): void => {
     mkdirSync(join(root, folder), { recursive: true });
     const childTowards = (target: string): string => join(folder, target.slice(join(folder, "/").length).split("/")[0] ?? "");
-    const replaced = new Set(mounts.filter(({ target }) => isBelow(target, folder)).map(({ target }) => childTowards(target)));
+    // These entries of `folder` are mount targets or their ancestors, so they must not be bind-mounted from the host.
+    const overridden = new Set(mounts.filter(({ target }) => isBelow(target, folder)).map(({ target }) => childTowards(target)));
     for (const entry of listEntries(folder)) {
       const path = join(folder, entry.name);
-      if (replaced.has(path)) continue;
+      if (overridden.has(path)) continue;
       // An entry of a directory such as /tmp may be gone by the time of the mount.
       if (!entry.isSymbolicLink()) bind(path, path, entry.isDirectory(), "rbind,nofail");
       else if (existsSync(path)) symlinkSync(readlinkSync(path), join(root, path));
     }
-    for (const path of replaced) {
+    for (const path of overridden) {
       const source = mounts.find(({ target }) => target === path)?.source;
       if (source === undefined) mirror(path);
       else bind(source, path, statSync(source).isDirectory(), "bind");

@@ -14,6 +14,7 @@ export class PodEmulator {
   readonly tokens: PodTokens;
   readonly #workload: Workload;
   readonly #account: Account;
+  /** Follows the cluster's store, and provides its current objects and revision. */
   readonly #history: History;
   readonly #containers = new Map<string, LocalContainer>();
   #lastRefreshRevision = 0;
@@ -27,16 +28,19 @@ export class PodEmulator {
 
   /**
    * Returns the replica's container, and creates it on first use. A second replica gets a different pod name, because
-   * that name is often its identity in leader election. Rejects if the pod could not start. `podAccess` holds the API
-   * server's CA and URL, and is only given if the volumes can be mounted at the same paths as in the pod.
+   * that name is often its identity in leader election. Rejects if a real pod with this spec could not start, for
+   * example because a Secret is missing.
+   *
+   * `apiServer` has the CA and URL for the pod's service account files. The caller omits it if this machine cannot mount
+   * the volumes at the paths that they have in the pod.
    */
-  async ensureContainer(replica: string, directory: string, podAccess: ContainerOptions["pod"]): Promise<LocalContainer> {
+  async ensureContainer(replica: string, directory: string, apiServer: ContainerOptions["pod"]): Promise<LocalContainer> {
     const existing = this.#containers.get(replica);
     if (existing !== undefined) return existing;
     const { pod } = this.#workload;
     const metadata = { ...pod.metadata, name: this.#containers.size === 0 ? pod.metadata.name : `${pod.metadata.name}-2` };
     const tokens = await this.tokens.issue(replica, this.#workload, this.#account);
-    const options = { clusterState: this.#history.currentState, root: join(directory, replica), tokens, pod: podAccess };
+    const options = { clusterState: this.#history.currentState, root: join(directory, replica), tokens, pod: apiServer };
     const local = new LocalContainer({ ...this.#workload, pod: { ...pod, metadata } }, options);
     this.#containers.set(replica, local);
     return local;

@@ -27,16 +27,21 @@ export class PodTokens {
     return this.#replicaByCredentialId.get(extra?.get(CREDENTIAL_ID)?.[0] ?? "");
   }
 
-  /** Returns the tokens by audience. There are none if the account does not exist, as with `default` when the built-in controllers are off. */
+  /**
+   * Returns the tokens by audience. There are none if the account does not exist, as with `default` when the built-in controllers
+   * are off.
+   */
   async issue(replica: string, { pod }: Workload, { namespace, name }: Account): Promise<ReadonlyMap<string, string>> {
     const projections = (pod.spec.volumes ?? []).flatMap(({ projected }) => projected?.sources ?? []);
     const audiences = new Set([
       API_AUDIENCE,
       ...projections.map(({ serviceAccountToken }) => serviceAccountToken?.audience ?? API_AUDIENCE),
     ]);
-    const { items } = await this.#client.resource(RESOURCES.serviceAccounts, namespace).list({ fieldSelector: `metadata.name=${name}` });
+    const { items: matchingAccounts } = await this.#client
+      .resource(RESOURCES.serviceAccounts, namespace)
+      .list({ fieldSelector: `metadata.name=${name}` });
     const tokens = new Map<string, string>();
-    for (const audience of items.length > 0 ? audiences : []) {
+    for (const audience of matchingAccounts.length > 0 ? audiences : []) {
       const { status } = await this.#client.json<{ readonly status: { readonly token: string } }>({
         method: "POST",
         path: `/api/v1/namespaces/${namespace}/serviceaccounts/${name}/token`,

@@ -27,6 +27,7 @@ const getNestedObject = (object: JsonObject, path: string): JsonObject =>
  */
 export const noPrivileged: AdmissionPlugin = {
   name: "NoPrivileged",
+  // The plugin is called only for the requests that match this filter.
   concerns: matchResources(Object.keys(POD_SPEC_PATHS), { operations: ["CREATE", "UPDATE"], subresources: ["", "ephemeralcontainers"] }),
   // `row` describes the requested resource: its group, plural name and kind.
   validate: ({ object, row }) => {

@@ -6,10 +6,10 @@ const SCROLLBACK_ROWS = 2_000;
 /** Limits the output that waits to be drawn. A WebSocket cannot be paused, so a flood beyond this is dropped. */
 const PENDING_CHARS_MAX = 8 * 1024 * 1024;
 const COLOUR_NAMES = ["Black", "Red", "Green", "Yellow", "Blue", "Magenta", "Cyan", "White"];
-/** xterm.js' names for --t-0 to --t-15 of `parts/ansi.css`. */
+/** The names of the 16 ANSI colours in xterm.js. `parts/ansi.css` defines their values as the CSS variables --t-0 to --t-15. */
 const ANSI_COLOURS = [...COLOUR_NAMES.map((name) => name.toLowerCase()), ...COLOUR_NAMES.map((name) => `bright${name}`)];
 
-Terminal.strings.promptLabel = "Terminal: what you type goes to the container. Shift and Tab leave it.";
+Terminal.strings.promptLabel = "Terminal: what you type goes to the container. Press Shift+Tab to leave the terminal.";
 
 /** The xterm.js terminal for the dashboard's exec sessions. It owns its DOM element, so it keeps its content while no page shows it. */
 export class Screen {
@@ -82,6 +82,7 @@ function readTheme(parent: HTMLElement): ITheme {
   };
   const theme = {
     ...Object.fromEntries(ANSI_COLOURS.map((name, i) => [name, resolve(`--t-${i}`)])),
+    // --ink is the page's text colour, and --paper is its background colour.
     foreground: resolve("--ink"),
     background: resolve("--paper"),
     cursor: resolve("--ink"),

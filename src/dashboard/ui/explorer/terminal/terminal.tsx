@@ -10,6 +10,7 @@ export function Terminal({ session, isShell }: { readonly session: Session; read
   useEffect(() => {
     if (status === "") session.screen.terminal.focus();
   }, [status]);
+  // An empty status is only hidden visually (the class "unseen"), so that screen readers announce it when it changes.
   return (
     <>
       <section class="terminal-box mono" aria-label="Output" ref={box} />

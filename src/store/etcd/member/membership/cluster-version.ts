@@ -24,7 +24,9 @@ function strictestLimits(all: readonly ClusterLimits[]): ClusterLimits {
   };
 }
 
+/** The subset of a store member that this module uses. Each `…Port` type describes one group of the member's methods and fields. */
 export interface VersionDeps extends StatePort, LeadershipPort {
+  /** The dependencies with which the member was created. */
   readonly parts: Pick<MemberDeps, "host" | "config">;
   readonly peers: Pick<Peers, "views">;
 }
@@ -38,8 +40,12 @@ function listOtherMembers({ state, peers, id }: VersionDeps): readonly OtherMemb
   const views = peers.views();
   return state.members.list().flatMap((member) => (member.id === id ? [] : [{ member, view: views.find((v) => v.id === member.id) }]));
 }
-/** Whether the peer is connected and supports the newest cluster version. `view.speaks` is the newest one that it supports. */
-const runsCurrentVersion = ({ view }: OtherMember): boolean => view?.up === true && view.speaks >= SUPPORTED_CLUSTER_VERSION;
+/** Whether the peer is connected and supports the newest cluster version that this member supports. */
+function runsCurrentVersion({ view }: OtherMember): boolean {
+  if (view?.up !== true) return false;
+  const { speaks: newestVersionOfPeer } = view;
+  return newestVersionOfPeer >= SUPPORTED_CLUSTER_VERSION;
+}
 const computeClusterLimits = (member: VersionDeps, others: readonly OtherMember[]): ClusterLimits =>
   strictestLimits([localLimits(member.parts.config), ...others.flatMap(({ view }) => view?.limits ?? [])]);
 
@@ -97,8 +103,8 @@ export class LimitsReplicator {
     this.#lastCheckedQuotaBytes = effective;
     if (effective === own) return;
     const allowsOlderVersions = state.members.version < REPLICATED_LIMITS_VERSION;
-    const until = allowsOlderVersions ? "all members run this release with that quota" : "no member has a smaller one";
-    parts.host.log.warn(`the cluster's quota is in force instead of this member's, until ${until}`, { cluster: effective, member: own });
+    const until = allowsOlderVersions ? "all members run this release with this member's quota" : "no member has a smaller quota";
+    parts.host.log.warn(`the cluster's quota overrides this member's quota until ${until}`, { cluster: effective, member: own });
   }
 }
 
@@ -118,7 +124,7 @@ export const upgradeBlockers = (member: VersionDeps): readonly string[] =>
  * already that version.
  */
 export async function finishUpgrade(member: VersionDeps & ComparePort & ProposePort & ReadPort): Promise<boolean> {
-  // Wait for a linearizable read, so that the version is current.
+  // Wait until local reads are linearizable, so that the version below is up to date.
   await member.readable({});
   if (member.state.members.version >= SUPPORTED_CLUSTER_VERSION) return false;
   const assertNoBlockers = (): void => {

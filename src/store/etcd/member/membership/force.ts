@@ -11,29 +11,31 @@ import type { StateStore } from "../state-store.js";
 import { appendIncarnation, type Lineage, writeLineage } from "./lineage.js";
 import { beginIncarnation, type IncarnationSource } from "./new-incarnation.js";
 
-// Implements --force-new-cluster, which turns one surviving member into a single-member cluster. The cluster keeps its
-// ID, so each use is recorded as a new generation ("incarnation") in a history ("lineage"). Peer handshakes compare
-// that history to reject former members.
+// Implements --force-new-cluster, which turns one surviving member into a single-member cluster.
+//
+// The cluster keeps its ID, so the ID cannot be used to keep the former members out. Instead, each use of the flag begins a new
+// generation of the cluster, called an incarnation. Every member stores the list of incarnations, called the lineage. Members compare
+// their lineages when they connect, and so recognize a former member.
 
 /** This marker file is created when --force-new-cluster is applied, and removed at the first startup without the flag. */
 export const FORCED_FILE = "forced";
 
 /**
- * Whether the flag has already been used. A flag that was left in a systemd unit must not remove the members that were
- * added since.
+ * Returns whether --force-new-cluster has already been applied. If so, the flag must be ignored: a flag that was forgotten in a
+ * systemd unit would otherwise remove, at the next restart, all members that were added in the meantime.
  */
 export const hasForceTakenEffect = async (disk: Disk): Promise<boolean> => (await disk.readFile(FORCED_FILE)) !== undefined;
 
 /**
- * Creates the marker file if the flag is set (`isAsked`), and removes it if it is not, so that a later use takes effect
- * again. `hasActed` is true if the marker currently exists.
+ * Creates the marker file if --force-new-cluster is set. Removes the file if the flag is not set, so that a later use of the flag
+ * takes effect again.
  */
 export async function updateForcedMarker(
   disk: Disk,
-  { isAsked, hasActed }: { readonly isAsked: boolean; readonly hasActed: boolean },
+  { isAsked: isFlagSet, hasActed: markerExists }: { readonly isAsked: boolean; readonly hasActed: boolean },
 ): Promise<void> {
-  if (isAsked === hasActed) return;
-  if (isAsked) return disk.replaceFile(FORCED_FILE, utf8("--force-new-cluster has acted\n"));
+  if (isFlagSet === markerExists) return;
+  if (isFlagSet) return disk.replaceFile(FORCED_FILE, utf8("--force-new-cluster has acted\n"));
   await removeScratch(disk, FORCED_FILE);
   await disk.syncDirectory(".");
 }
@@ -58,28 +60,39 @@ export interface ForcedClusterState {
 export async function forceNewCluster(deps: MemberDeps, survivor: SurvivorStorage, plan: ResumePlan): Promise<ForcedClusterState> {
   const { host, config, walDirectory } = deps;
   const { wal, store, hardStateFile, state } = survivor;
-  // Files that were quarantined as corrupt can no longer be restored from peers. Rename them, so that the clean-up does not delete them.
+  // Corrupt files are quarantined, and normally deleted once the member has fetched their data from its peers. No peers remain, so the
+  // files may hold the only copy. Rename them, so that they are never deleted automatically.
   for (const directory of [".", walDirectory]) {
     for (const path of await listQuarantined(host.disk, directory)) await host.disk.rename(path, `${path}.kept-${host.clock.wallMs()}`);
     await host.disk.syncDirectory(directory);
   }
-  // Write the lineage before the membership. After a crash in between, the survivor still lists the others, and they adopt the new
-  // incarnation.
+  // Write the new lineage before the other members are removed. If the process crashes between the two steps, they are still members,
+  // and they adopt the new incarnation when they connect.
   const lineage = appendIncarnation(survivor.lineage, config.id, host);
   await writeLineage(host.disk, lineage);
-  // The committed entries are applied separately, because only the revisions up to here are certainly those of the old cluster.
+  // `plan` holds what startup read from the write-ahead log. Its committed entries are applied separately, because only the
+  // revisions up to there are certainly those of the old cluster.
   const isCommitted = ({ index }: Entry): boolean => index <= plan.hardState.commit;
   applyEntriesOffline(state, plan.entries.filter(isCommitted));
   deps.onForceNewCluster?.({ committedRevision: state.mvcc.revision() });
   const unappliedEntries = plan.entries.filter((entry) => !isCommitted(entry));
   const source: IncarnationSource = { kind: "survivor", id: config.id, state, unappliedEntries, termAndVote: plan.hardState };
+  // This applies the remaining entries, removes the other members, and starts an empty log.
   const { base, hardState } = await beginIncarnation(source, {
     backend: store,
     beginLog: (start, initialHardState) => wal.reset(start, initialHardState),
   });
-  // The member is now alone, so clear its records of lost entries (`floor`), of peers, and of a peer's finding that this
-  // directory is a stale copy (`isRetired`) or was wiped (`wasEmptied`).
-  await hardStateFile.update({ floor: undefined, hasPeers: false, isRetired: false, wasEmptied: false, peers: new Map() });
+  // The member's data now defines the cluster, so reset everything that compares it with the former peers.
+  await hardStateFile.update({
+    // The log position that the member had to reach again after it lost entries.
+    floor: undefined,
+    hasPeers: false,
+    // These two are set if a peer has proved that this data directory is an outdated copy or was wiped.
+    isRetired: false,
+    wasEmptied: false,
+    peers: new Map(),
+  });
+  // Tests use this hook to check which code paths were taken.
   deps.onRule?.("forced");
   return { base, hardState, lineage };
 }

@@ -6,60 +6,74 @@ import type { ClockPort, LeadershipPort, StatePort } from "../ports.js";
 import type { MemberTimeouts } from "../timeouts.js";
 import { incarnationsSince, type Lineage, writeLineage } from "./lineage.js";
 
+// Keeps the members that --force-new-cluster has removed apart from the cluster that it has created. The flag keeps the cluster ID and
+// removes all members except one, the survivor, so the ID cannot tell the old and the new cluster apart.
+//
+// Each use of the flag therefore begins a new generation of the cluster, called an incarnation, with a random ID. The lineage is the
+// list of a cluster's incarnations, oldest first, and is empty if the flag was never used. Members exchange their lineages in the peer
+// handshake.
+
+/** The parts of the local member that the tracker uses. */
 export interface IncarnationDeps extends ClockPort, Pick<StatePort, "state">, Pick<LeadershipPort, "id"> {
+  /** `host` provides the disk, the clock and the logger. `onRule` is a hook that reports which case has occurred. */
   readonly parts: Pick<MemberDeps, "host" | "onRule">;
   readonly times: MemberTimeouts;
 }
 
-/** A later incarnation of the cluster that does not include this member. */
+/** A later incarnation that has replaced this member's cluster, and does not include this member. */
 export interface Successor {
   readonly id: bigint;
-  /** The successor's member that responded. */
+  /** The member of that incarnation whose handshake revealed it. */
   readonly member: MemberId;
-  /** The successor's age, measured by that member's clock. */
+  /** The time since that incarnation began, measured by that member's clock. */
   readonly ageMs: number;
 }
 
 const wasSurvivor = (incarnations: Lineage, id: MemberId): boolean => incarnations.some(({ survivor }) => survivor === id);
 
 /**
- * Rejects peers from the other side of a --force-new-cluster. That flag keeps the cluster ID but removes all members
- * except one, the survivor. Each use begins a new generation of the cluster, called an incarnation, and the lineage is
- * the list of incarnations. A member that joins afterwards copies the lineage from its first handshake.
+ * Rejects peers that belong to another incarnation, and detects when a later incarnation has replaced this member's cluster. A member
+ * that joins after --force-new-cluster has no lineage yet, so it copies the lineage from its first handshake.
  */
 export class IncarnationTracker implements IncarnationChecker {
   readonly #member: IncarnationDeps;
   readonly #fatal: (error: unknown) => void;
   #lineage: Lineage;
-  #knownSinceMs: number;
+  /** The monotonic time at which this process read the lineage from disk or copied it from a peer. */
+  #lineageLoadedAtMs: number;
   #pendingLineageWrite: Promise<void> | undefined;
-  #successor: (Successor & { readonly heardMs: number }) | undefined;
+  #successor: (Successor & { readonly lastSeenMs: number }) | undefined;
 
   constructor(member: IncarnationDeps, lineage: Lineage, fatal: (error: unknown) => void) {
     this.#member = member;
     this.#lineage = lineage;
-    this.#knownSinceMs = member.nowMs();
+    this.#lineageLoadedAtMs = member.nowMs();
     this.#fatal = fatal;
   }
 
   /**
-   * The forced cluster that has replaced this one, if one of its members has responded recently. Once that cluster is
-   * stopped, this one no longer counts as replaced.
+   * The incarnation that has replaced this member's cluster, if there was a recent handshake with one of its members. If the successor
+   * is shut down, this becomes undefined again.
    */
   get successor(): Successor | undefined {
     if (this.#successor === undefined) return undefined;
-    const { heardMs: lastSeenMs, ...successor } = this.#successor;
+    const { lastSeenMs, ...successor } = this.#successor;
     const sinceLastSeenMs = this.#member.nowMs() - lastSeenMs;
+    // `answerMs` is the timeout for a handshake or a call to another member.
     const timeoutMs = this.#member.times.answerMs;
     return sinceLastSeenMs > timeoutMs ? undefined : { ...successor, ageMs: successor.ageMs + sinceLastSeenMs };
   }
 
-  /** Returns the lineage for the handshake with member `id`. */
+  /**
+   * Returns the lineage information to send in the handshake with member `id`. Its field `listsReceiver` tells that member whether it
+   * is in the sender's member list.
+   */
   describeTo(id: MemberId): LineageInit {
     const member = this.#member;
-    // Peers compute an incarnation's age as `wallMs - beganWallMs`. Even if the clock was set back, that age must not be
-    // less than the time for which this process has known the incarnation.
-    const minWallMs = Math.max(0, ...this.#lineage.map(({ beganWallMs }) => beganWallMs)) + member.nowMs() - this.#knownSinceMs;
+    // The handshake includes this member's wall clock time (`wallMs`), from which the peer subtracts an incarnation's start time
+    // (`beganWallMs`) to get its age. Even if the clock was set back, that age must not be less than the time since this process
+    // loaded the lineage.
+    const minWallMs = Math.max(0, ...this.#lineage.map(({ beganWallMs }) => beganWallMs)) + member.nowMs() - this.#lineageLoadedAtMs;
     const wallMs = Math.floor(Math.max(member.parts.host.clock.wallMs(), minWallMs));
     return { incarnations: this.#lineage, wallMs, listsReceiver: this.#isListedMember(id) };
   }
@@ -69,6 +83,8 @@ export class IncarnationTracker implements IncarnationChecker {
    * but stores the peer's lineage, so that a later attempt succeeds.
    */
   admit(id: MemberId, peerLineage: HandshakeLineage | undefined): boolean {
+    // These are the peer's incarnations that follow this member's latest one. The list is empty if both are in the same incarnation,
+    // and undefined if the peer's lineage is older or unrelated.
     const newerIncarnations = incarnationsSince(peerLineage?.incarnations ?? [], this.#lineage);
     if (newerIncarnations?.length === 0) return true;
     if (peerLineage !== undefined && newerIncarnations !== undefined) this.#onNewerIncarnation(id, peerLineage, newerIncarnations);
@@ -84,13 +100,14 @@ export class IncarnationTracker implements IncarnationChecker {
   #onNewerIncarnation(from: MemberId, { incarnations, listsReceiver, wallMs }: HandshakeLineage, newerIncarnations: Lineage): void {
     const member = this.#member;
     const [first] = newerIncarnations;
-    // `listsReceiver` is true if the peer's member list includes this member. If it does although this member was not the
-    // survivor, it must have joined since, and adopts the lineage.
+    // If the peer lists this member although it was not the survivor, this member must have been added to the new incarnation, so it
+    // copies the lineage.
     if (listsReceiver && !wasSurvivor(newerIncarnations, member.id))
       this.#pendingLineageWrite ??= this.#adopt(incarnations).catch(this.#fatal);
-    // Otherwise this member's cluster has been replaced, unless the member has no data yet and is simply unknown to that peer.
+    // Otherwise this member's cluster has been replaced. The exception is a member that is not in its own member list: it is still
+    // joining and has no data, so the peer may simply not know about it yet.
     else if (first !== undefined && this.#isListedMember(member.id))
-      this.#successor = { id: first.id, member: from, ageMs: Math.max(0, wallMs - first.beganWallMs), heardMs: member.nowMs() };
+      this.#successor = { id: first.id, member: from, ageMs: Math.max(0, wallMs - first.beganWallMs), lastSeenMs: member.nowMs() };
   }
 
   async #adopt(lineage: Lineage): Promise<void> {
@@ -101,7 +118,7 @@ export class IncarnationTracker implements IncarnationChecker {
       incarnation: lineage.at(-1)?.id.toString(16) ?? "",
     });
     this.#lineage = lineage;
-    this.#knownSinceMs = this.#member.nowMs();
+    this.#lineageLoadedAtMs = this.#member.nowMs();
     this.#pendingLineageWrite = undefined;
   }
 

@@ -10,7 +10,10 @@ import { readChecksummedFile, writeChecksummedFile } from "../start/checksummed-
 /** The cluster's incarnations, oldest first. The list is empty if --force-new-cluster was never used. */
 export type Lineage = readonly Incarnation[];
 
-/** The lineage is stored twice, outside the state and the log: a member that loses either must still know which cluster to repair from. */
+/**
+ * The lineage is stored twice, in files that are separate from the member's database and its Raft log. A member that loses
+ * its database or its log must still know which cluster it may fetch the data from.
+ */
 export const LINEAGE_FILES = ["lineage.1", "lineage.2"] as const;
 /**
  * The lineage is capped because every handshake carries it. A peer whose incarnation has been dropped from it is still
@@ -36,6 +39,7 @@ export async function writeLineage(disk: Disk, incarnations: Lineage): Promise<v
   for (const path of LINEAGE_FILES) await writeChecksummedFile(disk, path, StoredLineage.bytes({ incarnations }));
 }
 
+/** Returns the lineage with a new incarnation at its end. `survivor` is the member that was started with --force-new-cluster. */
 export function appendIncarnation(lineage: Lineage, survivor: MemberId, { random, clock }: Pick<Host, "random" | "clock">): Lineage {
   const id = (BigInt(random.uint32()) << 32n) | BigInt(random.uint32());
   return [...lineage, { id, survivor, beganWallMs: Math.floor(clock.wallMs()) }].slice(-INCARNATIONS_MAX);

@@ -5,7 +5,7 @@ import { applyEntriesOffline, type State } from "../applier.js";
 import { checkpointMeta } from "../snapshots/checkpoints.js";
 
 type IncarnationOrigin =
-  /** --force-new-cluster on the member with this ID, which becomes the only member. The cluster keeps its ID. */
+  /** --force-new-cluster was used on the surviving member with this ID, which becomes the only member. The cluster keeps its ID. */
   | { readonly kind: "survivor"; readonly id: MemberId }
   /** A restore, import or recovery. The state lists new members under a new cluster ID, and existing alarms do not apply to them. */
   | { readonly kind: "restored" };
@@ -28,6 +28,8 @@ export interface IncarnationTarget {
  * Starts a new incarnation of a cluster: the same data with new members, after --force-new-cluster or a restore. It
  * applies the remaining entries, writes a checkpoint and starts a new log. This is the only way to change the
  * membership outside the Raft log, and the new log starts after the change so that no replay can undo it.
+ *
+ * In the result, `base` is the position of the last applied entry, after which the new log starts.
  */
 export async function beginIncarnation(
   source: IncarnationSource,

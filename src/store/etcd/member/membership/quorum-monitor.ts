@@ -7,11 +7,11 @@ import type { MemberTimeouts } from "../timeouts.js";
 
 /** Explains why no leader is elected. Both lists hold names of voters, and at least one is not empty. */
 export interface Deadlock {
-  /** Voters that do not respond. Starting them ends the deadlock. */
+  /** The voters that do not respond. Starting them ends the deadlock. */
   readonly silent: readonly string[];
   /**
-   * Voters that respond, but may have lost log entries or their state. If all voters respond, only --force-new-cluster
-   * or a backup helps.
+   * The voters that respond, but may have lost Raft log entries or their database. If all voters respond and the deadlock persists, the
+   * operator must use --force-new-cluster or restore a backup.
    */
   readonly incomplete: readonly string[];
 }
@@ -22,19 +22,30 @@ export function describeDeadlock({ silent, incomplete }: Deadlock): string {
   return `waiting for ${silent.join(", ")}${incomplete.length === 0 ? "" : `, because ${dataLossNote}`}`;
 }
 
+/**
+ * The parts of the local store member that the monitor uses. The base interfaces provide its clock, its Raft `status`, and its `state`,
+ * which is the data that it has applied from the Raft log, including the member list.
+ */
 export interface QuorumMonitorDeps extends ClockPort, LeadershipPort, Pick<StatePort, "state"> {
+  /** The member's logger (`host.log`) and its configuration. */
   readonly parts: Pick<MemberDeps, "host" | "config">;
   readonly peers: Pick<Peers, "call" | "views">;
   readonly times: MemberTimeouts;
-  /** The part of its data ("state" or "log") that this member must still fetch from its peers, if any. */
+  /**
+   * What this member has lost and must still fetch from its peers: its database ("state"), its Raft log ("log"), or nothing (undefined).
+   */
   readonly repairing: string | undefined;
   readonly stopped: boolean;
 }
 
 /**
- * Tracks how long the cluster has had a quorum. That decides whether it must stop if --force-new-cluster or a recovery
- * creates a second cluster from it. While there is no leader, this class also queries the voters and logs the reason.
- * Nothing is persisted.
+ * Monitors the cluster's quorum from one member's point of view, for two purposes. Nothing is persisted.
+ *
+ * First, it measures the quorum's age, which is how long the cluster has had a quorum without interruption. An operator who believes that
+ * the cluster is dead may create a replacement with --force-new-cluster or `trimast recover`. If the old cluster then meets its
+ * replacement, it normally shuts down. It keeps running if its quorum is older than the replacement, because then it was never dead.
+ *
+ * Second, while there is no leader, it queries the other voters and logs why none can be elected.
  */
 export class QuorumMonitor {
   readonly #member: QuorumMonitorDeps;
@@ -54,7 +65,10 @@ export class QuorumMonitor {
   get deadlock(): Deadlock | undefined {
     return this.#hasLeader ? undefined : this.#deadlock;
   }
-  /** How long the cluster is known to have had a quorum, or 0 if it has none. An election does not interrupt this period. */
+  /**
+   * How long the cluster is known to have had a quorum, or 0 if it has none. An ordinary election does not interrupt this period. The
+   * quorum only counts as lost after `quorumBreakMs` without a leader.
+   */
   get ageMs(): number {
     const nowMs = this.#member.nowMs();
     return this.#quorumSinceMs === undefined || nowMs - this.#leaderSeenAtMs > this.#member.times.quorumBreakMs
@@ -69,10 +83,11 @@ export class QuorumMonitor {
   check(): void {
     const { times, status } = this.#member;
     const nowMs = this.#member.nowMs();
-    const { quorumBreakMs: quorumLostAfterMs, sickMs: unhealthyAfterMs } = times;
-    if (nowMs - this.#leaderSeenAtMs > quorumLostAfterMs) this.#quorumSinceMs = undefined;
+    // The diagnosis begins when the member has been without a leader for long enough to count as unhealthy.
+    const diagnoseAfterMs = times.sickMs;
+    if (nowMs - this.#leaderSeenAtMs > times.quorumBreakMs) this.#quorumSinceMs = undefined;
     if (!this.#hasLeader) {
-      if (nowMs - this.#leaderSeenAtMs >= unhealthyAfterMs && nowMs >= this.#nextDiagnosisMs) void this.#diagnose();
+      if (nowMs - this.#leaderSeenAtMs >= diagnoseAfterMs && nowMs >= this.#nextDiagnosisMs) void this.#diagnose();
       return;
     }
     const isNewQuorumOrTerm = this.#quorumSinceMs === undefined || this.#ageQueriedInTerm !== status.term;
@@ -92,18 +107,19 @@ export class QuorumMonitor {
   async #diagnose(): Promise<void> {
     const member = this.#member;
     const leaderSeenAtMs = this.#leaderSeenAtMs;
+    // Prevent a second diagnosis from starting while this one waits for responses.
     this.#nextDiagnosisMs = Number.POSITIVE_INFINITY;
     const others = await Promise.all(
-      this.#otherVoters().map(async (id) => ({ name: this.#memberName(id), answer: await this.#queryPeer(id) })),
+      this.#otherVoters().map(async (id) => ({ name: this.#memberName(id), response: await this.#queryPeer(id) })),
     );
     this.#nextDiagnosisMs = member.nowMs() + member.parts.config.electionMs;
     if (member.stopped || this.#hasLeader || leaderSeenAtMs !== this.#leaderSeenAtMs) return;
     // Peers reject a removed member, so it would wrongly report them as unreachable.
     if (member.state.members.wasRemoved(member.id)) return;
-    const silent = others.flatMap(({ name, answer: response }) => (response === undefined ? [name] : []));
-    const incomplete = others.flatMap(({ name, answer: response }) => (response?.isRepairing ? [name] : []));
+    const silent = others.flatMap(({ name, response }) => (response === undefined ? [name] : []));
+    const incomplete = others.flatMap(({ name, response }) => (response?.isRepairing ? [name] : []));
     if (member.repairing !== undefined) incomplete.push(member.parts.config.name);
-    // If all voters respond and most have complete data, the election is merely slow.
+    // If all voters respond and a majority has complete data, the election is merely slow.
     const isBlocked = silent.length > 0 || (others.length > 0 && 2 * incomplete.length >= others.length + 1);
     this.#report(isBlocked ? { silent: silent.sort(), incomplete: incomplete.sort() } : undefined);
   }
@@ -112,20 +128,24 @@ export class QuorumMonitor {
     const previousDescription = this.#deadlock && describeDeadlock(this.#deadlock);
     this.#deadlock = deadlock;
     if (deadlock === undefined || describeDeadlock(deadlock) === previousDescription) return;
-    // `trimast explain` prints the documentation of an error code.
-    const lastResort = "restore a backup or go on with one member (trimast explain TE0401), which loses the writes that it lacks";
-    const fix = deadlock.silent.length > 0 ? `start them, or repair the network. If they are lost for good, ${lastResort}` : lastResort;
+    // `trimast explain` prints the documentation of an error code, and TE0401 is "no quorum".
+    const lastResort =
+      "restore a backup, or continue with a single member (see trimast explain TE0401). Writes missing from that backup or member are lost";
+    const fix = deadlock.silent.length > 0 ? `start them, or repair the network. If they are permanently lost, ${lastResort}` : lastResort;
     const fields = { waitsFor: deadlock.silent.join(), fix };
     this.#member.parts.host.log.warn(`no leader can be elected: ${describeDeadlock(deadlock)}`, fields);
   }
 
-  /** Versions before 0.5.0 respond with an error, which leaves the fields at their default values. */
+  /**
+   * Requests a peer's quorum age and repair status, and returns undefined if the peer is unreachable. Trimast versions before 0.5.0 do not
+   * know this request. Their error response reads as an age of 0 and no repair.
+   */
   async #queryPeer(id: MemberId): Promise<Answer | undefined> {
     const response = await this.#member.peers.call(id, { kind: CallKind.QUORUM });
     return response === "unreachable" ? undefined : response;
   }
 
-  /** A member without an applied state has no member list, so its configured peers are used instead. */
+  /** A member that has not applied any data yet has no member list, so all peers that its transport knows (`views`) are used instead. */
   #otherVoters(): readonly MemberId[] {
     const { state, peers, id: self } = this.#member;
     const { voters } = state.members.raftMembership();

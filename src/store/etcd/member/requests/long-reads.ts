@@ -16,6 +16,7 @@ const LIMITS = { runningMax: 4, waitingMax: 10_000 } as const;
 const ATTEMPTS_MAX = 3;
 
 export interface LongReadsDeps extends ClockPort, HeaderPort, Pick<StatePort, "mvcc"> {
+  /** The member's own dependencies, of which only the host's clock is needed here. */
   readonly parts: Pick<MemberDeps, "host">;
   /** False while the member has no applied state, and waits for a snapshot. */
   readonly hasState: boolean;
@@ -73,7 +74,8 @@ export class LongReads {
     const { deadlineMonotonicMs = Number.POSITIVE_INFINITY } = context;
     // Installing a snapshot replaces `mvcc`. The key index of the old one would then point into the wrong database.
     if (!this.#member.hasState || this.#member.mvcc !== mvcc) throw new EtcdError("unhealthy");
-    if (hasEnded(context)) throw new EtcdError("requestCanceled");
+    const isCanceledByClient = hasEnded(context);
+    if (isCanceledByClient) throw new EtcdError("requestCanceled");
     if (this.#member.nowMs() >= deadlineMonotonicMs) throw new EtcdError("contextDeadline");
   }
 }

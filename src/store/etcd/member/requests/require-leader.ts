@@ -2,11 +2,12 @@ import { type CallContext, type Caller, type EtcdCode, EtcdError, hasEnded } fro
 import type { Health } from "../upkeep/health.js";
 
 export interface InterceptorDeps {
+  /** A member is "left behind" if it is cut off from its leader, or lags behind it. */
   readonly health: Pick<Health, "isLeftBehind">;
   readonly isLearner: boolean;
   /** True if no leader has been known for an election timeout. */
   readonly leaderless: boolean;
-  /** Calls `run` repeatedly while this member is unhealthy (`isLeftBehind`): cut off from its leader, or lagging behind it. */
+  /** Calls `run` repeatedly while this member is left behind. */
   whileLeftBehind(run: () => void): void;
 }
 
@@ -16,11 +17,11 @@ export interface MethodPolicy {
   readonly shape?: "stream" | "chunks";
   /** Whether a learner serves the method: always, or only for serializable reads. */
   readonly learner?: "serves" | "servesSerializable";
-  /** The error for a call that is pending when the member becomes unhealthy. */
+  /** The error with which a pending call fails when the member is left behind. */
   readonly endsWith?: EtcdCode;
 }
 
-type Method = (context: CallContext, first?: unknown, second?: unknown) => unknown;
+type Method = (context: CallContext, firstArg?: unknown, secondArg?: unknown) => unknown;
 
 /** Makes a request look cancelled once the interceptor has failed it, so that work on it stops even if the client stays connected. */
 class FailableCaller implements Caller {
@@ -67,13 +68,13 @@ export class RequireLeaderInterceptor {
       if (name === "constructor") continue;
       const method = (Reflect.get(api, name) as Method).bind(api);
       const intercepted = this.#wrapMethod(method, policies[name] ?? {});
-      const value: Method = (context, first, second) =>
-        (context.requireLeader || member.isLearner ? intercepted : method)(context, first, second);
+      const value: Method = (context, firstArg, secondArg) =>
+        (context.requireLeader || member.isLearner ? intercepted : method)(context, firstArg, secondArg);
       Object.defineProperty(api, name, { value, writable: true, configurable: true });
     }
   }
 
-  /** Calls `failCall` once when the member becomes unhealthy, unless `stop` was called first. */
+  /** Calls `failCall` once when the member is left behind, unless `stop` was called first. */
   monitor(failCall: () => void): { stop(): void } {
     this.#pendingCalls.add(failCall);
     return { stop: () => this.#pendingCalls.delete(failCall) };
@@ -81,15 +82,15 @@ export class RequireLeaderInterceptor {
 
   #wrapMethod(method: Method, policy: MethodPolicy): Method {
     // A pending write may still be committed, so the default error is a timeout, which does not imply that it was rejected.
-    const { shape, endsWith = "timeoutConnectionLost" } = policy;
-    const checked: Method = (context, first, second) => {
-      this.#assertCanServe(policy, context, first);
-      if (!context.requireLeader || shape === "stream") return method(context, first, second);
-      if (shape === "chunks") return this.#interceptChunks(method(context, first, second) as AsyncGenerator<unknown>, endsWith);
+    const { shape, endsWith: errorCode = "timeoutConnectionLost" } = policy;
+    const checked: Method = (context, firstArg, secondArg) => {
+      this.#assertCanServe(policy, context, firstArg);
+      if (!context.requireLeader || shape === "stream") return method(context, firstArg, secondArg);
+      if (shape === "chunks") return this.#interceptChunks(method(context, firstArg, secondArg) as AsyncGenerator<unknown>, errorCode);
       const caller = new FailableCaller(context);
-      return this.#rejectIfUnhealthy(method({ ...context, caller }, first, second), endsWith, caller);
+      return this.#rejectIfUnhealthy(method({ ...context, caller }, firstArg, secondArg), errorCode, caller);
     };
-    return shape === undefined ? async (context, first, second) => checked(context, first, second) : checked;
+    return shape === undefined ? async (context, firstArg, secondArg) => checked(context, firstArg, secondArg) : checked;
   }
 
   #assertCanServe({ learner }: MethodPolicy, context: CallContext, request: unknown): void {

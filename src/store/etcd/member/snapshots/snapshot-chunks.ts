@@ -6,8 +6,12 @@ import type { BackendSnapshot } from "../../../backend/types.js";
 // Splits a backend snapshot into checksummed chunks, which the leader sends to a lagging follower.
 
 /**
- * Yields chunks of about `chunkBytes`. The first carries the snapshot's metadata, and the last carries the chained
- * checksum of all chunks. `stream` is the ID of the transfer. A chunk's `key` and `value` are parallel arrays.
+ * Yields chunks of about `chunkBytes`. Their fields are defined by the peer protocol:
+ *
+ * - `stream` is the ID of the transfer.
+ * - `key` and `value` are parallel arrays with the chunk's records.
+ * - `head` is the snapshot's metadata, and is set only in the first chunk.
+ * - `total` is the chained checksum of all chunks, and is set only in the last chunk.
  */
 export async function* splitIntoChunks(
   snapshot: BackendSnapshot,
@@ -18,32 +22,32 @@ export async function* splitIntoChunks(
   const head = { index: appliedIndex, term: appliedTerm, state: MemberState.from(state), sizeBytes };
   let sequence = 0;
   let totalChecksum = 0;
-  let key: Bytes[] = [];
-  let value: Bytes[] = [];
+  let keys: Bytes[] = [];
+  let values: Bytes[] = [];
   let bytes = 0;
   const finishChunk = (last: boolean): SnapshotChunkInit => {
-    const checksum = computeChunkChecksum(key, value);
+    const checksum = computeChunkChecksum(keys, values);
     totalChecksum = chainChecksum(totalChecksum, checksum);
     const chunk = {
       stream,
       sequence,
       head: sequence === 0 ? head : undefined,
-      key,
-      value,
+      key: keys,
+      value: values,
       checksum,
       last,
       total: last ? totalChecksum : 0,
     };
     sequence++;
-    key = [];
-    value = [];
+    keys = [];
+    values = [];
     bytes = 0;
     return chunk;
   };
   for await (const pairs of snapshot.pairs()) {
     for (const [k, v] of pairs) {
-      key.push(fromLatin1(k));
-      value.push(v);
+      keys.push(fromLatin1(k));
+      values.push(v);
       bytes += k.length + v.length;
       if (bytes >= chunkBytes()) yield finishChunk(false);
     }
@@ -51,6 +55,7 @@ export async function* splitIntoChunks(
   yield finishChunk(true);
 }
 
+/** Returns the CRC-32C of each key followed by its value. If a malformed chunk has no value for a key, the key is used again. */
 export function computeChunkChecksum(keys: readonly Bytes[], values: readonly Bytes[]): number {
   let crc = 0;
   for (let i = 0; i < keys.length; i++) crc = crc32c(values[i] ?? (keys[i] as Bytes), crc32c(keys[i] as Bytes, crc));

@@ -10,11 +10,12 @@ import { ClusterMembers } from "../membership/membership.js";
 import type { OnRule } from "../rules.js";
 import { chainChecksum, computeChunkChecksum } from "./snapshot-chunks.js";
 
-/** A snapshot that was received completely. `replacement.commit` makes it the member's state. */
+/** A snapshot that was received completely. */
 export interface ReceivedSnapshot {
   readonly meta: SnapshotMeta;
   /** The encoded `MemberState`, which includes the member list. */
   readonly state: Bytes;
+  /** A new database with the snapshot's keys. Committing it replaces the member's current database. */
   readonly replacement: Replacement;
 }
 
@@ -32,9 +33,12 @@ export interface ReceiverOptions {
   readonly backend: Pick<Backend, "beginReplace">;
   readonly disk: Pick<Disk, "freeBytes">;
   readonly log: Log;
-  /** The backoff is shared with `Repair`, because a snapshot that is installed and then found damaged also counts as a failure. */
+  /**
+   * Delays the next transfer after a failure. It is shared with the code that repairs a damaged database, because a snapshot that is
+   * installed and then found damaged also counts as a failure.
+   */
   readonly backoff: Backoff;
-  /** Tells the simulator and tests which special case has occurred. */
+  /** A test hook. It is called with the name of a rare code path, so that simulations can check that they have reached it. */
   readonly onRule: OnRule;
   /** Hands a complete snapshot to Raft. Resolves with false if it is no longer needed. */
   readonly install: (snapshot: ReceivedSnapshot) => Promise<boolean>;
@@ -127,12 +131,12 @@ export class SnapshotReceiver {
   async #checkSpaceForSnapshot(sizeBytes: number): Promise<string | undefined> {
     const { log, onRule } = this.#options;
     const missingBytes = sizeBytes + requiredHeadroomBytes(sizeBytes) - (await this.#freeBytes());
-    const isReported = this.#isOutOfSpace;
+    const wasAlreadyLogged = this.#isOutOfSpace;
     this.#isOutOfSpace = missingBytes > 0;
     if (!this.#isOutOfSpace) return undefined;
     onRule?.("snapshotWithoutRoom");
     const why = `the disk has no room for a snapshot of ${toMegabytes(sizeBytes)} MB: free ${toMegabytes(missingBytes)} MB more`;
-    if (!isReported) log.warn("cannot receive a snapshot", { why });
+    if (!wasAlreadyLogged) log.warn("cannot receive a snapshot", { why });
     return why;
   }
 
@@ -159,6 +163,7 @@ export class SnapshotReceiver {
   async #finish(current: IncomingSnapshot, chunk: SnapshotChunk): Promise<SnapshotAnswerInit> {
     this.#current = undefined;
     const { stream, replacement, meta, state } = current;
+    // The last chunk carries the checksum of the whole transfer in `total`.
     if (current.totalChecksum !== chunk.total) {
       await replacement.abandon();
       return { stream, taken: current.nextSequence, refused: "total checksum mismatch" };

@@ -18,7 +18,10 @@ import { splitIntoChunks } from "./snapshot-chunks.js";
 
 export interface SenderOptions {
   readonly backend: Pick<Backend, "snapshot" | "sizeBytes">;
-  /** The size of the records. The files may be smaller by compression, or larger by data that LevelDB has not compacted yet. */
+  /**
+   * Returns the total size of the stored keys and values. The backend's files may be smaller because of compression, or larger
+   * because LevelDB has not compacted them yet.
+   */
   readonly recordBytes: () => number;
   readonly peers: Pick<Peers, "sendSnapshotChunk" | "call">;
   readonly clock: Clock;
@@ -81,6 +84,7 @@ export class SnapshotSender {
     }
   }
 
+  /** Handles a member's response to a chunk. */
   onAnswer(from: MemberId, response: SnapshotAnswer): void {
     this.#transfers.get(from)?.onAnswer(response);
   }
@@ -207,8 +211,10 @@ class Transfer {
     if (isUnresponsive || now - this.#lastProgressMs > stallTimeoutMs + SNAPSHOT_CHUNK_MS_MAX) this.#failure = "no answer";
     const stream = this.#newStream();
     this.#pendingEchoes.add(stream);
+    // Send an echo. Its sequence number is not 0, because only chunk 0 can begin a new transfer.
     if (!peers.sendSnapshotChunk(this.#to, { stream, sequence: 1 })) this.#failure ??= this.#linkFailureReason(now);
-    // Also ping the receiver. The echo has to wait while a snapshot is being installed, but a ping is answered immediately.
+    // Also ping the receiver with an empty call. The echo has to wait while a snapshot is being installed, but the receiver
+    // responds to a ping immediately.
     void peers.call(this.#to, { kind: CallKind.NONE }).then((response) => {
       if (response !== "unreachable") this.#lastPingResponseMs = clock.monotonicMs();
     });
@@ -216,8 +222,7 @@ class Transfer {
 
   /** If the connection stays down, the receiver has probably exited and lost the chunks that it had received. */
   #linkFailureReason(now: number): string | undefined {
-    return now - Math.max(this.#lastPingResponseMs, this.#lastProgressMs) > deriveTimeouts(this.#options.config).answerMs
-      ? "the link is down"
-      : undefined;
+    const peerCallTimeoutMs = deriveTimeouts(this.#options.config).answerMs;
+    return now - Math.max(this.#lastPingResponseMs, this.#lastProgressMs) > peerCallTimeoutMs ? "the link is down" : undefined;
   }
 }

@@ -1,5 +1,5 @@
 import { hexId, type MemberId } from "../../../../lib/base/index.js";
-import type { Start } from "../../../../lib/wire/gen/trimast-peer.js";
+import type { Start as Boot } from "../../../../lib/wire/gen/trimast-peer.js";
 import type { Raft } from "../../../raft/types.js";
 import { type BootContinuity, compareWithRecordedBoot, decideAfterRejection, directoryTag } from "../../decision/index.js";
 import type { Peers, RejectionReport } from "../../peer/index.js";
@@ -9,11 +9,14 @@ import type { MemberTimeouts } from "../timeouts.js";
 import type { HardStateFile } from "./hard-state-file.js";
 import { CannotRecover, createWipedDirectoryError } from "./refusals.js";
 
+/** The parts of the local store member that the handler uses. */
 export interface RejectedMember extends ClockPort, Pick<StatePort, "state"> {
+  /** The member's dependencies. `onRule` lets tests observe a decision, and `fatal` reports an error that must terminate the member. */
   readonly parts: Pick<MemberDeps, "config" | "onRule" | "fatal">;
   readonly raft: Pick<Raft, "status" | "floor">;
   readonly peers: Pick<Peers, "views">;
   readonly times: MemberTimeouts;
+  /** False while the member has no key-value state, because the state was lost or is being replaced by a snapshot. */
   readonly hasState: boolean;
   readonly stopped: boolean;
 }
@@ -31,10 +34,15 @@ const FIRST_REVISION = 1;
 const TRACKED_PEERS_MAX = 16;
 
 /**
- * Handles a peer's rejection of this member's handshake. Every boot of a member has a counter and a random nonce, which
- * peers record. If a peer's record conflicts with this boot, the data directory was probably wiped or replaced by an
- * old copy. The member may then have forgotten Raft votes, and must stop. The outcome is persisted next to the term and
- * vote.
+ * Decides whether this member must stop after a peer has rejected its handshake.
+ *
+ * Every boot (process start) of a member has a counter and a random nonce, which peers record. A peer rejects a boot that conflicts
+ * with its record. There are two possible causes:
+ * - This member's data directory was wiped or replaced by an old copy. The member may have forgotten its Raft votes, and must stop.
+ * - The peer comes from another bootstrap: members that had lost their disks have formed a second cluster with the same cluster and
+ *   member IDs. This member then keeps running.
+ *
+ * The outcome is persisted in the hard state file, together with the Raft term and vote.
  */
 export class HandshakeRejectionHandler {
   readonly #member: RejectedMember;
@@ -49,17 +57,19 @@ export class HandshakeRejectionHandler {
 
   /** The peers that currently reject this member and come from another bootstrap with the same cluster ID. */
   get peersFromOtherBootstrap(): readonly MemberId[] {
-    const sinceMs = this.#member.nowMs() - this.#member.times.answerMs;
+    const handshakeTimeoutMs = this.#member.times.answerMs;
+    const sinceMs = this.#member.nowMs() - handshakeTimeoutMs;
     return [...this.#rejectedAtMs].flatMap(([id, rejectedAtMs]) => (rejectedAtMs >= sinceMs ? [id] : []));
   }
 
-  /** True if this member has certainly never acknowledged a client write. After a restart, any unapplied entry could be one. */
+  /** True if it is certain that this member has never acknowledged a client write. */
   get hasNoClientWrites(): boolean {
     const { state, raft, hasState, parts } = this.#member;
     const { lastIndex } = raft.status();
-    // A floor means that the log may have lost entries, which could have been client writes.
+    // `raft.floor()` is defined while the log may be missing entries that this member has acknowledged, which could be client writes.
     if (raft.floor() !== undefined) return false;
     if (!hasState) return lastIndex === 0;
+    // After a restart, any log entry that has not been applied yet could be a client write.
     if (!this.#deps.isFirstBoot && lastIndex > state.appliedIndex) return false;
     const { mvcc, auth, members } = state;
     const hasInitialMembership = members.list().every(({ id }) => parts.config.initialMembers.some((initial) => initial.id === id));
@@ -67,7 +77,8 @@ export class HandshakeRejectionHandler {
     return isUnwritten && hasInitialMembership && members.removed().length === 0;
   }
 
-  compareBoot(id: MemberId, boot: Start | undefined): BootContinuity {
+  /** Checks whether a peer's boot is consistent with the last boot that this member has recorded for that peer. */
+  compareBoot(id: MemberId, boot: Boot | undefined): BootContinuity {
     return boot === undefined ? "unknown" : compareWithRecordedBoot(this.#deps.hardStateFile.record.peers.get(id), boot);
   }
 
@@ -76,7 +87,8 @@ export class HandshakeRejectionHandler {
     const { hardStateFile, halt } = this.#deps;
     if (stopped) return;
     const isPeerAMember = !hasState || state.members.get(from) !== undefined;
-    // Part of every nonce is a tag that identifies the data directory. `seenTag` is the one in the peer's record of this member.
+    // Part of every nonce is a tag that identifies the data directory. `seenTag` is the tag that the peer has recorded for this member,
+    // and `nonces[0]` is the nonce of the current boot.
     const hasSeenThisDirectory = seenTag === directoryTag(hardStateFile.record.nonces[0] ?? 0);
     const decision = decideAfterRejection({
       peerContinuity: this.compareBoot(from, boot),
@@ -85,32 +97,35 @@ export class HandshakeRejectionHandler {
       hasNoClientWrites: this.hasNoClientWrites,
     });
     parts.onRule?.(decision.rule);
-    // The member keeps running if the peer comes from a second bootstrap of the cluster. Otherwise it must stop.
+    // The decision is to keep running ("goOn") only if the peer comes from another bootstrap.
     if (decision.kind === "goOn") return this.#recordOtherBootstrap(from);
+    // "ranBefore" means that the directory holds no client data although the peer has seen this member run before.
     const wasWiped = decision.rule === "ranBefore";
-    const why = `member ${hexId(from)} has seen a later start of this directory`;
+    const why = `member ${hexId(from)} has seen this member run with newer data`;
     const error = wasWiped ? createWipedDirectoryError(parts.config) : new CannotRecover("oldCopy", why, parts.config);
     halt();
-    // If the evidence is conclusive (`isFinal`), `isRetired` prevents all later startups. Otherwise `isStartDenied` makes
-    // the next boot reuse this counter and nonce, so that the peer rejects it again.
+    // If the evidence is conclusive (`isFinal`), `isRetired` prevents the member from ever booting from this directory again, and
+    // `wasEmptied` selects the error that it reports. Otherwise `isStartDenied` records that this boot was rejected. The next boot then
+    // reuses this counter and nonce, so that a restart cannot get the member past the peer's check.
     const persistedOutcome = decision.isFinal ? { isRetired: true, wasEmptied: wasWiped } : { isStartDenied: true };
     hardStateFile.update(persistedOutcome).then(() => parts.fatal(error), parts.fatal);
   }
 
   /**
-   * Called when a peer connects. Once every peer has accepted this boot, the next one must increment the counter again.
-   * Otherwise a copy of the directory would go undetected.
+   * Clears `isStartDenied` once every peer has accepted this boot. If the flag stayed set, the next boot would reuse the counter and
+   * nonce, and peers could not tell the data directory from a copy that was taken now.
    */
   linkCameUp(): void {
-    if (this.#deps.hardStateFile.record.isStartDenied && this.#member.peers.views().every(({ up }) => up)) this.#setBootRejected(false);
+    if (this.#deps.hardStateFile.record.isStartDenied && this.#member.peers.views().every(({ up }) => up))
+      this.#persistIsStartDenied(false);
   }
 
   #recordOtherBootstrap(from: MemberId): void {
     if (this.#rejectedAtMs.has(from) || this.#rejectedAtMs.size < TRACKED_PEERS_MAX) this.#rejectedAtMs.set(from, this.#member.nowMs());
-    if (!this.#deps.hardStateFile.record.isStartDenied) this.#setBootRejected(true);
+    if (!this.#deps.hardStateFile.record.isStartDenied) this.#persistIsStartDenied(true);
   }
 
-  #setBootRejected(isStartDenied: boolean): void {
+  #persistIsStartDenied(isStartDenied: boolean): void {
     const { hardStateFile, halt } = this.#deps;
     hardStateFile.update({ isStartDenied }).catch((error: unknown) => {
       halt();

@@ -5,41 +5,61 @@ import type { Floor, LogPosition } from "../../../raft/types.js";
 import type { WalIdentity, WalPosition } from "../../../wal/types.js";
 import type { RecordedBoot } from "../../decision/index.js";
 
-// Persists a member's Raft term and vote, how far its WAL has reached, and its boot history. Each boot has a counter and a
-// random nonce, which peers remember so that they can detect a wiped or copied data directory. The record is kept in two
-// identical files outside the WAL. The files and their protobuf message are named "promise", because a vote is a promise to
-// the other members.
+// Persists a member's hard state record: its Raft term and vote, and the facts that are needed to detect lost data. The record is kept
+// in two identical files outside the write-ahead log (WAL). In the file names and the protobuf schema it is called "promise".
+//
+// The record helps to detect two kinds of loss:
+// - A truncated WAL, because the record says how far the WAL had been written.
+// - A data directory that was wiped or replaced by an old copy. Each boot (process start) of a member has a counter and a random
+//   nonce. The member sends both in its handshake with a peer, which records them, and rejects a later handshake that contradicts
+//   them.
 
-/** The facts that a member must not forget. They are stored outside the log, so that a truncated log can be detected. */
+/** The facts that a member must not forget, even if its WAL is damaged. */
 export interface HardStateRecord {
   readonly identity: WalIdentity;
   readonly term: Term;
   readonly vote: MemberId;
-  /** The number of times that the member has booted from this directory. */
+  /** The boot counter: the number of times that the member has booted from this directory. */
   readonly starts: number;
   /** The nonces of the most recent boots, newest first. */
   readonly nonces: readonly number[];
-  /** True if all nonces so far have the same upper 16 bits, which then identify the directory. */
+  /**
+   * The upper 16 bits of a nonce are a tag that identifies the data directory. This is true if all boots of this directory have used
+   * the same tag, which is not the case if an older version created it.
+   */
   readonly hasOneTag?: boolean;
-  /** The log's files have reached at least this far. */
+  /** The WAL had been written at least up to this segment file and batch of entries. If it ends earlier, it was truncated. */
   readonly position: WalPosition;
-  /** The log's last entry. It is set only between a clean shutdown and the next boot. */
+  /** The term and index of the last log entry at a clean shutdown. The next boot clears it. */
   readonly cleanEnd: LogPosition | undefined;
-  /** Set if entries were lost. The log must reach this position before the member votes normally again. */
+  /**
+   * This is set if the member may have lost log entries, and holds the highest term and index that it may have acknowledged. Until its
+   * log reaches that position again, its vote has less weight for candidates whose logs end earlier. `isProven` is false if the
+   * missing data may be just a torn write that was never acknowledged.
+   */
   readonly floor: Floor | undefined;
-  /** The last snapshot whose installation began: a state at this position may be ahead of the log without any loss. */
+  /**
+   * The term and index of the last snapshot that the member began to install. A crash during the installation can leave the key-value
+   * state ahead of the log. If the state is at this position, that does not indicate a truncated log.
+   */
   readonly installing: LogPosition | undefined;
-  /** True if the cluster has other voters, from which a lost state can be fetched. */
+  /** True if the cluster has other voting members, so that this member can fetch a snapshot if it loses its key-value state. */
   readonly hasPeers: boolean;
-  /** True if a peer has seen a later boot. This directory is then a stale copy that may have forgotten votes, and must not be used. */
+  /**
+   * True if this directory must not be used again, because a peer has proved that the member has run with newer data. The directory
+   * may then be missing votes that the member has cast.
+   */
   readonly isRetired: boolean;
-  /** Set with `isRetired` if the directory had no data yet, which means that the original one was wiped. */
+  /** Gives the reason for `isRetired`: true if the directory was wiped, and false if it is an old copy. */
   readonly wasEmptied?: boolean;
-  /** True if a peer has rejected the last boot. The next boot then reuses its counter and nonce. */
+  /**
+   * True if a peer has rejected the handshake of the last boot, but the evidence was not enough to set `isRetired`. The next boot then
+   * reuses the counter and the nonce, so that restarting does not get the member past the peer's check.
+   */
   readonly isStartDenied?: boolean;
   /** True if this member raised the NOSPACE alarm for its own disk, and is therefore responsible for clearing it. */
   readonly raisedNoSpace: boolean;
-  /** The latest known boot of each peer. */
+  /** The counter and nonce of each peer's latest known boot, against which this member checks the peer's handshakes. */
   readonly peers: ReadonlyMap<MemberId, RecordedBoot>;
 }
 
@@ -71,6 +91,7 @@ function encode(record: HardStateRecord, writeCount: number): Bytes {
   return bytes;
 }
 
+/** The content of one of the two files. `writeCount` increases with every write, so it shows which copy is newer. */
 interface RecordCopy {
   readonly record: HardStateRecord;
   readonly writeCount: number;
@@ -112,7 +133,7 @@ export interface StoredCopies {
   /** The record is "absent" in a new or restored directory, and in one that was written by a version before 0.4.0. */
   readonly record: HardStateRecord | "absent" | "damaged";
   readonly writeCount: number;
-  /** Files that are missing or damaged. */
+  /** The names of the files that are missing or damaged. The next write replaces them. */
   readonly unsound: readonly string[];
 }
 
@@ -138,18 +159,19 @@ async function readCopy(disk: Disk, path: string): Promise<RecordCopy | "absent"
 /** Keeps the record durable. Both copies are overwritten in place and concurrently, which takes the time of one sync and needs no free space. */
 export class HardStateFile {
   readonly #disk: Disk;
-  readonly #invalidFiles: readonly string[];
+  readonly #missingOrDamagedFiles: readonly string[];
   #record: HardStateRecord;
   #writeCount: number;
   #files: readonly DiskFile[] | undefined;
   #lastWrite: Promise<void> = Promise.resolve();
+  /** True if a write is scheduled but has not begun. It will include all updates that are made until then. */
   #isQueued = false;
   #isClosed = false;
 
-  /** Writes nothing yet. */
+  /** The constructor does not write `record`. The first call of `update` does. */
   constructor(disk: Disk, stored: StoredCopies, record: HardStateRecord) {
     this.#disk = disk;
-    this.#invalidFiles = stored.unsound;
+    this.#missingOrDamagedFiles = stored.unsound;
     this.#writeCount = stored.writeCount;
     this.#record = record;
   }
@@ -183,13 +205,13 @@ export class HardStateFile {
       return;
     }
     this.#files = await Promise.all(HARD_STATE_FILES.map((path) => this.#openAndWrite(path, bytes)));
-    // The process that created the files may have been killed before it synced the directory. If a file was replaced just
-    // now, that has already synced it.
-    if (this.#invalidFiles.length === 0) await this.#disk.syncDirectory(".");
+    // The process that created the files may have been killed before it synced the directory, so sync it now. That is unnecessary if a
+    // file has just been replaced, because `replaceFile` syncs the directory.
+    if (this.#missingOrDamagedFiles.length === 0) await this.#disk.syncDirectory(".");
   }
 
   async #openAndWrite(path: string, bytes: Bytes): Promise<DiskFile> {
-    const isReplaced = this.#invalidFiles.includes(path);
+    const isReplaced = this.#missingOrDamagedFiles.includes(path);
     if (isReplaced) await this.#disk.replaceFile(path, bytes);
     const file = await this.#disk.open(path, "write");
     if (!isReplaced) await file.writeDurably(0, bytes);

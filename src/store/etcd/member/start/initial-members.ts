@@ -5,6 +5,7 @@ import { readChecksummedFile, writeChecksummedFile } from "./checksummed-file.js
 // Stores the cluster's initial members in a file next to the WAL. Replaying the log from its first entry needs that
 // membership, and the flags cannot supply it because they may have changed.
 
+/** The file is named after the founding members, which is another term for the initial members. */
 const initialMembersPath = (walDirectory: string): string => `${walDirectory}/founders`;
 
 export async function writeInitialMembers(disk: Disk, walDirectory: string, members: ClusterMembers): Promise<void> {
@@ -14,5 +15,5 @@ export async function writeInitialMembers(disk: Disk, walDirectory: string, memb
 /** Returns undefined if the file is missing or damaged. A replay of the whole log then needs other evidence of the initial members. */
 export async function readInitialMembers(disk: Disk, walDirectory: string): Promise<ClusterMembers | undefined> {
   const encoded = await readChecksummedFile(disk, initialMembersPath(walDirectory));
-  return typeof encoded === "string" ? undefined : ClusterMembers.decode(encoded);
+  return encoded === "absent" || encoded === "damaged" ? undefined : ClusterMembers.decode(encoded);
 }

@@ -33,11 +33,13 @@ export interface LoadSource {
 
 /** Reads the whole stored state, which also verifies its checksums. Throws BackendDamaged or StoreContradiction if it is corrupt. */
 export async function loadState(deps: LoadDeps, { store, hooks, members, applied }: LoadSource): Promise<State> {
+  // `recordSpace` returns the synchronous key-value view of the backend, through which the MVCC store reads and writes its records.
   const mvcc = await loadMvcc(deps, store, store.recordSpace(), hooks);
   if (members.limits !== undefined) mvcc.setLimits(members.limits);
   return { mvcc, auth: await loadAuth(store), members, appliedIndex: applied.index, appliedTerm: applied.term };
 }
 
+/** Scans the MVCC records in the backend and feeds them to a loader (from `beginLoad`), which builds the MVCC store. */
 async function loadMvcc(deps: LoadDeps, backend: Backend, space: Space, hooks: StateHooks): Promise<Mvcc> {
   const { requestBytesMax, txnOpsMax } = deps.config;
   const loader = deps.beginLoad({

@@ -20,19 +20,25 @@ export class PeerBootRecords implements BootRecords {
     this.#fatal = fatal;
   }
 
-  /** This member's current boot, as it is sent to peers. */
+  /**
+   * This member's current boot, as it is sent to peers. The upper bits of a nonce are a tag that identifies the data directory.
+   * `hasOneTag` is true if all boots from this directory have used the same tag, which older versions did not guarantee.
+   */
   get own(): Start {
     const { starts, nonces, hasOneTag = false } = this.#hardStateFile.record;
     return { count: starts, nonce: nonces[0] ?? 0, earlierNonces: nonces.slice(1), hasOneTag };
   }
 
-  /** Returns the part of the peer's recorded nonce that identifies its data directory. */
+  /** Returns the tag of the data directory that the peer used at its recorded boot. */
   seenTag(id: MemberId): number | undefined {
     const recordedBoot = this.#hardStateFile.record.peers.get(id);
     return recordedBoot && directoryTag(recordedBoot.nonce);
   }
 
-  /** False if `boot` contradicts the peer's recorded boot. If the recorded one is too old to compare, the peer is trusted. */
+  /**
+   * Returns false if `boot` contradicts the peer's recorded boot. A peer sends only its most recent nonces, so if the recorded
+   * boot is older than all of them, the nonces cannot be compared and the peer is trusted.
+   */
   isCurrent(id: MemberId, boot: Start): boolean {
     return compareWithRecordedBoot(this.#hardStateFile.record.peers.get(id), boot) !== "contradicts";
   }

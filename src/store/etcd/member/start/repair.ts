@@ -9,27 +9,45 @@ import { isCorruptionError, type StateStore } from "../state-store.js";
 import type { HardStateFile } from "./hard-state-file.js";
 import { CannotRecover } from "./refusals.js";
 
+// Repairs a store member whose state turns out to be corrupt while the member is running. The state is the database that
+// results from applying the Raft log. The member discards it and receives a snapshot from the leader. The damaged files
+// are quarantined (renamed), and are deleted only after the new state has been verified.
+
 export interface RepairDeps {
+  /**
+   * The member's environment and configuration. `onRule` is an optional hook that is told the name of each recovery rule
+   * that the member applies, so that tests can check that every rule is exercised.
+   */
   readonly parts: Pick<MemberDeps, "host" | "config" | "walDirectory" | "onRule">;
+  /** Holds the member's state. */
   readonly store: StateStore;
   readonly raft: Pick<Raft, "floor" | "status">;
-  /** The file with the Raft term and vote, which also records whether there are other members. */
+  /**
+   * The file with the Raft term and vote, which are the member's promise not to vote twice in a term. It also records
+   * whether there are other members.
+   */
   readonly promise: Pick<HardStateFile, "record">;
+  /** The loop that feeds events to Raft. */
   readonly loop: Pick<Loop, "enqueue" | "isStopped">;
   readonly counters: MemberCounters;
+  /** Delays accepting the next snapshot if the state is damaged repeatedly, as it would be on a failing disk. */
   readonly backoff: Backoff;
   /** Called when the state can no longer be read or updated. */
   readonly onStateLost: (error: EtcdError) => void;
+  /** Stops the member because of an error that it cannot recover from. */
   readonly fatal: (error: unknown) => void;
 }
 
-/** This range covers every key of the backend. */
+/** This range covers every key of the database, because a key is a string with one character (at most \u00ff) per byte. */
 const ALL_KEYS = { from: "", to: "\u0100" };
 
-/** Repairs a running member by discarding its damaged state and fetching a new one. Damaged files are removed once the new ones are verified. */
+/** Starts a repair when the state is found to be corrupt, and removes the damaged files when the repair is complete. */
 export class Repair {
   readonly #deps: RepairDeps;
-  /** The commit index at startup. A replayed state must reach it before it can replace the damaged one. */
+  /**
+   * The commit index at startup. A member may rebuild a damaged state at startup by replaying its log. The damaged files are
+   * kept until the rebuilt state has been saved with all entries up to this index.
+   */
   readonly #commitAtStart: number;
   #mayHaveDamagedFiles = true;
   #isCleaning = false;
@@ -44,7 +62,7 @@ export class Repair {
     const { parts, store, promise: hardStateFile, loop, counters, backoff, onStateLost, fatal } = this.#deps;
     if (!isCorruptionError(error)) return fatal(error);
     if (store.isDamaged || loop.isStopped) return;
-    // "onlyStateLost" means that this was the only copy of the state.
+    // A member without peers has the only copy of the state, so there is nowhere to fetch a new one from.
     if (!hardStateFile.record.hasPeers)
       return fatal(new CannotRecover("onlyStateLost", `the stored state is damaged: ${error.message}`, parts.config));
     parts.host.log.error("rebuilding the stored state from the other members", { why: `the stored state is damaged: ${error.message}` });
@@ -77,14 +95,14 @@ export class Repair {
   }
 
   async #verifyAndRemove(directories: readonly string[]): Promise<void> {
-    const { parts, store, raft } = this.#deps;
+    const { parts, store } = this.#deps;
     for await (const _ of store.scan(ALL_KEYS)) {
       // Reading a record verifies its checksum, so there is nothing else to do.
     }
     for (const directory of directories) {
       if (!this.#isFullyRepaired()) throw new EtcdError("unhealthy");
-      // A "sound" store has a usable state. `raft.floor()` is defined while the log may lack acknowledged entries.
-      const proof = { isStateVerified: store.condition === "sound", isLogComplete: raft.floor() === undefined };
+      // `removeQuarantined` asserts both conditions before it deletes anything.
+      const proof = { isStateVerified: this.#isStateUsable(), isLogComplete: this.#isLogComplete() };
       const paths = await removeQuarantined(parts.host.disk, directory, proof);
       if (paths.length === 0) continue;
       parts.onRule?.("repairVerified");
@@ -92,10 +110,23 @@ export class Repair {
     }
   }
 
-  /** True if the new state is on disk and the log has regained all acknowledged entries. Until it has, `raft.floor()` is defined. */
+  /** True if the new state is on disk and the log has regained all acknowledged entries. */
   #isFullyRepaired(): boolean {
-    const { store, raft, loop } = this.#deps;
+    const { store, loop } = this.#deps;
     const isDurable = (store.checkpointed?.appliedIndex ?? -1) >= this.#commitAtStart;
-    return !loop.isStopped && store.condition === "sound" && isDurable && raft.floor() === undefined;
+    return !loop.isStopped && this.#isStateUsable() && isDurable && this.#isLogComplete();
+  }
+
+  /** The state is unusable while it is lost, and while a snapshot is being installed. */
+  #isStateUsable(): boolean {
+    return this.#deps.store.condition === "sound";
+  }
+
+  /**
+   * If the member may have lost log entries that it had acknowledged, Raft records the position that the log must reach again
+   * (the floor). Raft clears the floor when the log has caught up.
+   */
+  #isLogComplete(): boolean {
+    return this.#deps.raft.floor() === undefined;
   }
 }

@@ -15,9 +15,14 @@ import { type LoadDeps, loadState, type StateHooks } from "./load.js";
 import { WrongDirectory } from "./refusals.js";
 import type { DiskContents, StateOnDisk, WalOnDisk } from "./startup-plan.js";
 
-// Reads a member's data directory without repairing anything, so that its startup can be planned. It reads the WAL, the
-// applied state, the hard state record (term and vote), the initial members and the history of --force-new-cluster (the
-// lineage).
+// Reads a member's data directory without repairing anything, so that its startup can be planned. The directory holds:
+// - the Raft log, in the write-ahead log (WAL);
+// - the state, which is the result of applying the log up to the last checkpoint;
+// - the hard state record, which has the term and the vote, in two copies;
+// - the members with which the cluster was bootstrapped;
+// - the lineage, which is the list of all uses of --force-new-cluster on this cluster, also in two copies.
+//
+// The log and the state are reported as "sound" if they are intact, and as "damaged" if they are corrupt.
 
 export interface ScanDeps extends LoadDeps, Pick<MemberDeps, "walDirectory" | "openWal" | "openBackend" | "discardBackend"> {
   readonly host: Pick<MemberDeps["host"], "disk" | "log">;
@@ -26,7 +31,9 @@ export interface ScanDeps extends LoadDeps, Pick<MemberDeps, "walDirectory" | "o
 
 /** The contents of a data directory. The caller must close `wal` and `store`. */
 export interface MemberScan {
+  /** A summary of what was found, from which the startup is planned. */
   readonly onDisk: DiskContents;
+  /** The newest intact copy of the hard state record, and the names of the copies that must be rewritten. */
   readonly hardStateCopies: StoredCopies;
   /** The open WAL, if it is intact. Nothing has been written to it. */
   readonly wal: Wal | undefined;
@@ -35,6 +42,7 @@ export interface MemberScan {
   readonly state: State | undefined;
   readonly initialMembers: ClusterMembers | undefined;
   readonly lineage: LineageCopies;
+  /** True if --force-new-cluster was applied at an earlier startup and has been set ever since. It must then not be applied again. */
   readonly wasForceNewClusterApplied: boolean;
 }
 
@@ -46,6 +54,7 @@ export interface ScanOptions {
 /** Returns the IDs of the member that a directory belongs to, or undefined if no file in it has them. */
 export async function readMemberIdentity(disk: Disk, walDirectory: string): Promise<WalIdentity | undefined> {
   const { record } = await readHardStateRecord(disk);
+  // If the record is "absent" or "damaged", fall back to the IDs in the WAL's segment headers.
   return typeof record === "string" ? readIdentity(disk, walDirectory) : record.identity;
 }
 
@@ -56,14 +65,14 @@ export async function scanMemberStorage(deps: ScanDeps, options: ScanOptions): P
   if (typeof hardStateCopies.record !== "string") checkIdentity(config, hardStateCopies.record.identity);
   const storedInitialMembers = await readInitialMembers(host.disk, walDirectory);
   const legacyRebuildIndex = await readLegacyRebuildMarker(host.disk, walDirectory);
-  const [lineage, wasForceNewClusterApplied] = await Promise.all([readLineage(host.disk), hasForceTakenEffect(host.disk)]);
+  const [lineageCopies, wasForceNewClusterApplied] = await Promise.all([readLineage(host.disk), hasForceTakenEffect(host.disk)]);
   const { log, wal } = await retryOnceIfDamaged(
     () => readLog(deps, options),
     ({ log }) => log.kind === "damaged",
   );
-  const { finding, store, state } = await retryOnceIfDamaged(
+  const { stateOnDisk, store, state } = await retryOnceIfDamaged(
     () => readState(deps, options.hooks),
-    ({ finding }) => finding.kind === "damaged",
+    ({ stateOnDisk }) => stateOnDisk.kind === "damaged",
   );
   const configured = config.initialMembers.length > 0 ? new ClusterMembers(config.clusterId, config.initialMembers) : undefined;
   const initialMembers = storedInitialMembers?.clusterId === config.clusterId ? storedInitialMembers : configured;
@@ -71,15 +80,16 @@ export async function scanMemberStorage(deps: ScanDeps, options: ScanOptions): P
   const onDisk: DiskContents = {
     hardStateRecord: hardStateCopies.record,
     log,
-    state: finding,
+    state: stateOnDisk,
     initialMembersSource: initialMembers === undefined ? "unknown" : initialMembersSource,
     legacyRebuildIndex,
-    // `seeds` are the members that the configuration lists.
+    // `seeds` lists the members whose addresses are in the configuration. They are contacted before the log provides the membership.
     hasConfiguredPeers: config.seeds.some((m) => m.id !== config.id),
-    isLineageDamaged: lineage.lineage === "damaged",
+    isLineageDamaged: lineageCopies.lineage === "damaged",
+    // This is true if --force-new-cluster must be applied during this startup.
     isForced: config.forceNewCluster && !wasForceNewClusterApplied,
   };
-  return { onDisk, hardStateCopies, wal, store, state, initialMembers, lineage, wasForceNewClusterApplied };
+  return { onDisk, hardStateCopies, wal, store, state, initialMembers, lineage: lineageCopies, wasForceNewClusterApplied };
 }
 
 /** Reads a second time after damage, because a checksum may also fail from a transient error between disk and memory. */
@@ -98,6 +108,7 @@ function checkIdentity(config: ScanDeps["config"], owner: Partial<WalIdentity> &
   }
 }
 
+/** Opens the WAL. If it is corrupt, this returns the entries that can still be read, and no open WAL. */
 async function readLog(deps: ScanDeps, { onSegment }: ScanOptions): Promise<{ readonly log: WalOnDisk; readonly wal?: Wal }> {
   const { host, config, walDirectory: directory } = deps;
   try {
@@ -106,8 +117,9 @@ async function readLog(deps: ScanDeps, { onSegment }: ScanOptions): Promise<{ re
     const { wal, contents } = opened;
     const { start, entries, hardState, isTailInDoubt = false } = contents;
     checkIdentity(config, contents.identity);
-    // An intact ("sound") WAL is a single contiguous run of entries. `isTailInDoubt` means that its last batch is incomplete,
-    // and may have been acknowledged before it was damaged.
+    // A damaged WAL may have gaps, so the result is a list of contiguous runs of entries, each with the position that precedes it
+    // (`before`). An intact WAL is a single run. `isTailInDoubt` is true if its last batch of entries is incomplete: that may be a
+    // torn write, or a batch that was acknowledged and damaged later.
     const runs = [{ before: start, entries, hardState }];
     return { wal, log: { kind: "sound", start, runs, isEndKnown: true, isTailInDoubt, position: wal.position() } };
   } catch (error) {
@@ -130,7 +142,7 @@ async function checkOwnerOfDamagedLog({ host, config, walDirectory }: ScanDeps):
 }
 
 interface StateReadResult {
-  readonly finding: StateOnDisk;
+  readonly stateOnDisk: StateOnDisk;
   readonly store: StateStore;
   readonly state?: State;
 }
@@ -140,30 +152,34 @@ async function readState(deps: ScanDeps, hooks: StateHooks): Promise<StateReadRe
   try {
     store = new StateStore(deps, await deps.openBackend());
     const meta = store.checkpointed;
-    if (meta === undefined) return { finding: { kind: "empty" }, store };
+    if (meta === undefined) return { stateOnDisk: { kind: "empty" }, store };
     const members = ClusterMembers.decode(meta.state);
     checkIdentity(deps.config, members);
     const checkpoint = { index: meta.appliedIndex, term: meta.appliedTerm };
     const state = await loadState(deps, { store, hooks, members, applied: checkpoint });
-    return { finding: { kind: "sound", checkpoint, hasPeers: hasOtherVoters(members, deps.config.id) }, store, state };
+    return { stateOnDisk: { kind: "sound", checkpoint, hasPeers: hasOtherVoters(members, deps.config.id) }, store, state };
   } catch (error) {
     // Close the store, or this process could not open the directory again.
     await store?.close();
     if (!isCorruptionError(error)) throw error;
-    return { finding: { kind: "damaged", why: `the stored state is damaged: ${error.message}` }, store: StateStore.damaged(deps) };
+    return { stateOnDisk: { kind: "damaged", why: `the stored state is damaged: ${error.message}` }, store: StateStore.damaged(deps) };
   }
 }
 
 export const hasOtherVoters = (members: ClusterMembers, self: MemberId): boolean =>
   members.list().some((m) => m.id !== self && !m.isLearner);
 
-/** Versions before 0.4.0 wrote this file while they rebuilt a member. It holds the index that the rebuild had to reach. */
+/**
+ * Versions before 0.4.0 kept this marker file while they rebuilt a member's lost data from its peers. It holds the log index that the
+ * rebuild had to reach.
+ */
 export const legacyRebuildMarkerPath = (walDirectory: string): string => `${walDirectory}/rebuilding`;
 
 async function readLegacyRebuildMarker(disk: Disk, walDirectory: string): Promise<Index | undefined> {
   const bytes = await disk.readFile(legacyRebuildMarkerPath(walDirectory));
   if (bytes === undefined) return undefined;
-  // The marker still counts if it is unreadable, or if a second rebuild lowered it to 0.
+  // The file's existence means that the rebuild is unfinished, even if it holds no usable index. Its content may be unparsable, or a
+  // second rebuild may have overwritten the index with 0.
   const value = Number(utf8Text(bytes));
   return Number.isSafeInteger(value) && value > 0 ? index(value) : UNKNOWN_INDEX;
 }

@@ -4,9 +4,15 @@ import type { Entry, Floor, HardState, LogPosition } from "../../../raft/types.j
 import type { SalvagedWal, WalPosition, WalRun } from "../../../wal/types.js";
 import type { HardStateRecord } from "./hard-state-file.js";
 
-// Pure functions that plan a member's startup from the contents of its disk: the WAL, the applied state, and the hard state
-// record. That record is a separate file with the term, the vote and the WAL's last known end, so that a truncated WAL can
-// be detected. Its files are named `promise.*`, and messages call it the promise record.
+// Pure functions that plan a member's startup from the contents of its disk, any part of which may be missing or damaged:
+// - The log is the Raft write-ahead log (WAL). It consists of segment files, to which entries are appended in numbered batches.
+// - The state is the key-value data to which the log has been applied. Its checkpoint is the position of the last applied entry.
+// - The hard state record holds the term, the vote and the log's last known end. It is stored outside the log, in two copies, so that
+//   a truncated log can be detected. Its files are named `promise.1` and `promise.2`, so error messages call it the promise record.
+//
+// A member that has lost the end of its log may have acknowledged entries that it no longer has, so its vote could elect a leader
+// that is missing committed entries. Such a member gets a "floor": the highest log position that it may have acknowledged. Its votes
+// are restricted until its log has reached the floor again.
 
 /**
  * A cluster is bootstrapped as if from a snapshot at index 1 that contains its members. A member that joins later does
@@ -15,31 +21,38 @@ import type { HardStateRecord } from "./hard-state-file.js";
 export const BOOTSTRAP_SNAPSHOT: LogPosition = { index: index(1), term: term(1) };
 export const EMPTY_LOG_POSITION: LogPosition = { index: index(0), term: term(0) };
 
+/** The log as it was found on disk. Its readable entries are grouped into `runs`, each of which is a sequence without gaps. */
 export type WalOnDisk =
   | { readonly kind: "absent" }
   /**
-   * An intact ("sound") WAL is one contiguous run of entries. A damaged one may consist of several runs. `isTailInDoubt`
-   * means that the last batch of entries is incomplete, and may have been acknowledged before it was damaged.
+   * An undamaged log, which has a single run. `isTailInDoubt` is true if its last batch is incomplete, and it is unknown whether that
+   * is a harmless torn write or a batch that was acknowledged and damaged later.
    */
   | ({ readonly kind: "sound"; readonly isTailInDoubt: boolean } & SalvagedWal)
+  /** A damaged log, which may have several runs. `why` describes the damage. */
   | ({ readonly kind: "damaged"; readonly why: string } & SalvagedWal);
 
 export type StateOnDisk =
   /** There is no checkpoint. */
   | { readonly kind: "empty" }
   | { readonly kind: "damaged"; readonly why: string }
+  /** The state is undamaged. `hasPeers` is true if its member list has other voters. */
   | { readonly kind: "sound"; readonly checkpoint: LogPosition; readonly hasPeers: boolean };
 
 export interface DiskContents {
   readonly hardStateRecord: HardStateRecord | "absent" | "damaged";
   readonly log: WalOnDisk;
   readonly state: StateOnDisk;
-  /** The source of the cluster's initial members. "configured" means that the configured members' IDs yield the cluster's ID. */
+  /**
+   * Says how the members with which the cluster was bootstrapped are known. They are needed to replay the log from its beginning.
+   * "stored" means from a file, and "configured" means from the member's configuration, if that matches the cluster's ID.
+   */
   readonly initialMembersSource: "stored" | "configured" | "unknown";
-  /** If a version before 0.4.0 left a rebuild unfinished, this is the index that the rebuild had to reach. */
+  /** Set if a version before 0.4.0 was interrupted while it rebuilt lost data from the peers. It is the log index that it had to reach. */
   readonly legacyRebuildIndex: Index | undefined;
+  /** True if the member's flags list other members. */
   readonly hasConfiguredPeers: boolean;
-  /** Both copies of the lineage, the history of --force-new-cluster, are damaged. */
+  /** True if both copies of the lineage are damaged. The lineage records each use of --force-new-cluster in the cluster's history. */
   readonly isLineageDamaged?: boolean;
   /** True if --force-new-cluster applies to this startup. */
   readonly isForced: boolean;
@@ -55,18 +68,18 @@ export type Refusal =
   | "lineageUnknown"
   /** The log is missing but may come back, for example if its disk is not mounted yet. */
   | "logAbsent"
-  /** Entries that may have been acknowledged are missing, and no other member has them. */
+  /** The cluster's only copy of the log has lost entries that may have been acknowledged. */
   | "onlyLogLost"
-  /** The state is damaged, and neither the log nor another member can replace it. */
+  /** The cluster's only copy of the state is lost: neither the log nor another member can replace it. */
   | "onlyStateLost";
 
 export interface ResumePlan {
   readonly kind: "resume";
   /** Whether to "load" the checkpoint, "replay" the log from the beginning, or wait for a "snapshot". */
   readonly state: "load" | "replay" | "snapshot";
-  /** "keep" the files, "reset" them because the state is ahead, or "rewrite" them from what is readable. */
+  /** Whether to "keep" the log, "reset" it because it does not continue from the state, or "rewrite" it from its readable entries. */
   readonly log: "keep" | "reset" | "rewrite";
-  /** The position of the state, or the log's start if there is no state. */
+  /** The position from which the member resumes: the state's checkpoint, or the log's start if there is no usable state. */
   readonly base: LogPosition;
   /** The entries after `base`. */
   readonly entries: readonly Entry[];
@@ -85,42 +98,53 @@ export type StartupPlan =
   | { readonly kind: "refuse"; readonly refusal: Refusal; readonly why: string }
   | ResumePlan;
 
+/** Decides whether the member bootstraps, resumes from its data (and how it repairs that data), or must not start. */
 export function planStartup(onDisk: DiskContents): StartupPlan {
   const { hardStateRecord, log, isForced } = onDisk;
   if (hardStateRecord === "absent" && log.kind === "absent" && onDisk.state.kind === "empty") return { kind: "bootstrap" };
   const state = markDamagedIfGap(onDisk.state, log);
-  const base = state.kind === "sound" ? state.checkpoint : ((log.kind === "absent" ? undefined : log.start) ?? EMPTY_LOG_POSITION);
+  const logStart = log.kind === "absent" ? undefined : log.start;
+  const base = state.kind === "sound" ? state.checkpoint : (logStart ?? EMPTY_LOG_POSITION);
   const hasPeers = peersExist(onDisk, state);
+
+  // Compare how far the log once reached with the entries that can still be used. Any shortfall becomes the floor.
   const end = determineLogEnd(onDisk, base);
   const usableRun = findUsableRun(onDisk, base, end);
   const hardState = recoverHardState(onDisk, base, usableRun);
-  const last = usableRun?.entries.at(-1) ?? base;
-  const floor = computeFloor(onDisk, { end, last, hardState, hasPeers });
+  const lastKept = usableRun?.entries.at(-1) ?? base;
+  const floor = computeFloor(onDisk, { end, lastKept, hardState, hasPeers });
+
   const stateDamage = state.kind === "damaged" ? state.why : undefined;
-  const logDamage = log.kind === "damaged" ? log.why : end.why;
-  const source = chooseStateSource(onDisk, state, { base, hasPeers });
+  const logDamage = log.kind === "damaged" ? log.why : end.lossDescription;
+  const stateSource = chooseStateSource(onDisk, state, { base, hasPeers });
   const refuse = (refusal: Refusal, why: string): StartupPlan => ({ kind: "refuse", refusal, why });
 
-  if (source === undefined) return refuse("onlyStateLost", stateDamage ?? "the stored state is missing");
+  if (stateSource === undefined) return refuse("onlyStateLost", stateDamage ?? "the stored state is missing");
+  // With --force-new-cluster, the operator accepts the remaining risks.
   if (!isForced) {
+    // `isRetired` is set in the record once a peer has proved that this member has run with newer data.
     const isStaleCopy = typeof hardStateRecord !== "string" && hardStateRecord.isRetired;
     if (isStaleCopy) return refuse("oldCopy", "another member has seen a later start of this directory");
     if (onDisk.isLineageDamaged) return refuse("lineageUnknown", "both copies of the cluster's lineage are damaged");
     if (hasPeers && hardStateRecord === "damaged") return refuse("votesUnknown", "both copies of the promise record are damaged");
     if (hasPeers && !areVotesKnown(onDisk, base, end)) return refuse("votesUnknown", logDamage ?? "the log is missing");
+    // `isProven` means that entries were certainly lost. Without peers, the member cannot get them back.
     if (!hasPeers && floor?.isProven) return refuse("onlyLogLost", logDamage ?? "an earlier start found entries missing");
   }
   const soundLogAction = usableRun === undefined ? "reset" : "keep";
   const logAction = log.kind === "sound" ? soundLogAction : "rewrite";
   const entries = usableRun?.entries ?? [];
-  return { kind: "resume", state: source, log: logAction, base, entries, hardState, floor, hasPeers, stateDamage, logDamage };
+  return { kind: "resume", state: stateSource, log: logAction, base, entries, hardState, floor, hasPeers, stateDamage, logDamage };
 }
 
 const isSamePosition = (a: LogPosition | undefined, b: LogPosition): boolean => a?.index === b.index && a.term === b.term;
 const intactRecord = ({ hardStateRecord }: DiskContents): HardStateRecord | undefined =>
   typeof hardStateRecord === "string" ? undefined : hardStateRecord;
 
-/** After damage to its own journal, LevelDB silently falls back to an older checkpoint. The entries in between may be gone. */
+/**
+ * Treats the state as damaged if it ends before the log begins. This can happen because LevelDB, which stores the state, silently falls
+ * back to an older checkpoint after damage to its own journal. The log may no longer have the entries that follow that checkpoint.
+ */
 function markDamagedIfGap(state: StateOnDisk, log: WalOnDisk): StateOnDisk {
   const start = log.kind === "absent" ? undefined : log.start;
   if (state.kind !== "sound" || start === undefined || state.checkpoint.index >= start.index) return state;
@@ -132,20 +156,21 @@ function peersExist(onDisk: DiskContents, state: StateOnDisk): boolean {
   return state.kind === "sound" ? state.hasPeers : (intactRecord(onDisk)?.hasPeers ?? onDisk.hasConfiguredPeers);
 }
 
+/** Chooses where the member gets its state from. Returns undefined if there is no way to get it. */
 function chooseStateSource(
   { initialMembersSource, log, isForced }: DiskContents,
   state: StateOnDisk,
   { base, hasPeers }: { readonly base: LogPosition; readonly hasPeers: boolean },
 ): ResumePlan["state"] | undefined {
   if (state.kind === "sound") return "load";
-  const canFetch = hasPeers && !isForced;
+  const canFetchSnapshot = hasPeers && !isForced;
   // If the initial members are not stored, an older version may have created the cluster, and applied entries with limits
   // (such as the quota) from its flags. A replay with today's flags could give another result, so a snapshot is safer.
-  const prefersSnapshot = canFetch && initialMembersSource !== "stored" && state.kind === "damaged";
+  const prefersSnapshot = canFetchSnapshot && initialMembersSource !== "stored" && state.kind === "damaged";
   if (isSamePosition(base, BOOTSTRAP_SNAPSHOT) && initialMembersSource !== "unknown" && !prefersSnapshot) return "replay";
   // A joining member starts with an empty log, regardless of which peers its flags list.
   const isJoining = log.kind === "sound" && base.index === 0 && state.kind === "empty" && !isForced;
-  return canFetch || isJoining ? "snapshot" : undefined;
+  return canFetchSnapshot || isJoining ? "snapshot" : undefined;
 }
 
 interface LogEnd {
@@ -153,41 +178,49 @@ interface LogEnd {
   readonly lastEntry: LogPosition | undefined;
   /** True if the files end where they should. */
   readonly isIntact: boolean;
-  /** True if one more batch may have been acknowledged. */
+  /** True if the incomplete batch after `lastEntry` may have been acknowledged. */
   readonly isInDoubt: boolean;
-  /** The evidence that the files are shorter than they were. */
-  readonly why: string | undefined;
+  /** Describes the evidence that the log has lost its end, if there is any. */
+  readonly lossDescription: string | undefined;
 }
 
+/** Determines how far the log once reached, and whether its files still reach that far. */
 function determineLogEnd(onDisk: DiskContents, base: LogPosition): LogEnd {
   const { log } = onDisk;
   const hardStateRecord = intactRecord(onDisk);
-  // `cleanEnd` is the last entry at a clean shutdown. Older versions do not update it, so ignore it if the log or the
+  // The record's `cleanEnd` is the last entry at a clean shutdown. Older versions do not update it, so ignore it if the log or the
   // state has advanced since.
   const isRecordStale =
     (log.kind !== "absent" && log.position.batch > (hardStateRecord?.position.batch ?? 0)) ||
     base.index > (hardStateRecord?.cleanEnd?.index ?? 0);
-  const cleanEnd = isRecordStale ? undefined : hardStateRecord?.cleanEnd;
-  if (log.kind === "absent") return { lastEntry: cleanEnd, isIntact: false, isInDoubt: false, why: "the log is missing" };
+  const lastAtShutdown = isRecordStale ? undefined : hardStateRecord?.cleanEnd;
+  if (log.kind === "absent") return { lastEntry: lastAtShutdown, isIntact: false, isInDoubt: false, lossDescription: "the log is missing" };
   const lastRun = log.runs.at(-1);
-  const last = log.isEndKnown ? (lastRun?.entries.at(-1) ?? lastRun?.before) : undefined;
-  // If the member stopped while it was installing a snapshot, the state may be ahead of the log without any loss.
-  const isInstalling =
+  // `isEndKnown` is false if unreadable data follows the last run. `before` is the entry that precedes a run.
+  const lastOnDisk = log.isEndKnown ? (lastRun?.entries.at(-1) ?? lastRun?.before) : undefined;
+  // The record's `installing` is the position of the last snapshot that the member began to install. If the member stopped during that
+  // installation, the state may be ahead of the log without any loss.
+  const wasInstallingSnapshot =
     onDisk.state.kind === "sound" && isSamePosition(hardStateRecord?.installing, base) && !log.runs.some((run) => entriesAfter(run, base));
-  const why =
-    describeTruncation(log.position, hardStateRecord?.position) ?? (isInstalling ? undefined : describeLogBehindState(last, base));
-  if (last === undefined || why !== undefined) return { lastEntry: cleanEnd, isIntact: false, isInDoubt: false, why };
-  const isInDoubt = log.kind === "sound" && log.isTailInDoubt && cleanEnd === undefined;
-  const isSupersededBySnapshot = isInstalling && log.kind === "sound";
-  const lastEntry = isSupersededBySnapshot ? base : { term: last.term, index: last.index };
-  return { lastEntry, isIntact: true, isInDoubt, why: isInDoubt ? "the last batch of the log is incomplete" : undefined };
+  const lossDescription =
+    describeTruncation(log.position, hardStateRecord?.position) ??
+    (wasInstallingSnapshot ? undefined : describeLogBehindState(lastOnDisk, base));
+  if (lastOnDisk === undefined || lossDescription !== undefined)
+    return { lastEntry: lastAtShutdown, isIntact: false, isInDoubt: false, lossDescription };
+  // After a clean shutdown the log's end is known, so an incomplete batch leaves no doubt.
+  const isInDoubt = log.kind === "sound" && log.isTailInDoubt && lastAtShutdown === undefined;
+  const isSupersededBySnapshot = wasInstallingSnapshot && log.kind === "sound";
+  const lastEntry = isSupersededBySnapshot ? base : { term: lastOnDisk.term, index: lastOnDisk.index };
+  return { lastEntry, isIntact: true, isInDoubt, lossDescription: isInDoubt ? "the last batch of the log is incomplete" : undefined };
 }
 
+/** Returns a description if the log ends before the position in the hard state record. A position's `batch` is the next one to write. */
 function describeTruncation(actual: WalPosition, recorded: WalPosition | undefined): string | undefined {
   if (recorded === undefined) return undefined;
-  if (actual.segment < recorded.segment) return `the log ends with segment ${actual.segment}, and had reached segment ${recorded.segment}`;
+  if (actual.segment < recorded.segment)
+    return `the log ends with segment ${actual.segment}, but had previously reached segment ${recorded.segment}`;
   return actual.batch < recorded.batch
-    ? `the log ends before batch ${actual.batch}, and had reached batch ${recorded.batch - 1}`
+    ? `the log ends before batch ${actual.batch}, but had previously reached batch ${recorded.batch - 1}`
     : undefined;
 }
 
@@ -197,7 +230,10 @@ function describeLogBehindState(last: LogPosition | undefined, base: LogPosition
   return `the log ends at index ${last.index}, and the stored state is at ${base.index}`;
 }
 
-/** Returns the run's entries after `base`, if the run contains that entry. The term must match too: the index alone may be another leader's. */
+/**
+ * Returns the run's entries after `base`, if the run contains that entry. The term must match too, because another leader may have
+ * written a different entry at the same index.
+ */
 function entriesAfter(run: WalRun, base: LogPosition): readonly Entry[] | undefined {
   if (isSamePosition(run.before, base)) return run.entries;
   const baseOffset = base.index - (run.entries[0]?.index ?? 0);
@@ -235,6 +271,7 @@ function recoverHardState(
   return { term: term(newestTerm), vote: memberId(vote), commit: index(Math.max(commit, base.index)) };
 }
 
+/** Returns whether the latest term and vote have survived, in the log or in the hard state record. */
 function areVotesKnown(onDisk: DiskContents, base: LogPosition, end: LogEnd): boolean {
   const hardStateRecord = intactRecord(onDisk);
   const { log } = onDisk;
@@ -246,14 +283,15 @@ function areVotesKnown(onDisk: DiskContents, base: LogPosition, end: LogEnd): bo
 
 interface FloorFacts {
   readonly end: LogEnd;
-  /** The last entry that is kept. */
-  readonly last: LogPosition;
+  /** The last entry that the member will have after this startup. */
+  readonly lastKept: LogPosition;
   readonly hardState: HardState;
   readonly hasPeers: boolean;
 }
 
 /** Returns the highest log position that the member may have acknowledged but no longer has, or undefined if nothing is lost. */
-function computeFloor(onDisk: DiskContents, { end, last, hardState, hasPeers }: FloorFacts): Floor | undefined {
+function computeFloor(onDisk: DiskContents, { end, lastKept, hardState, hasPeers }: FloorFacts): Floor | undefined {
+  // If the last index is unknown, assume that any entry of the current term may have been acknowledged.
   const unknownPosition = { term: hardState.term, index: UNKNOWN_INDEX };
   const hasUnfinishedLegacyRebuild = hasPeers && (onDisk.legacyRebuildIndex ?? 0) > hardState.commit;
   // Each of these positions is a loss unless the kept log reaches it. `isProven` is false if the missing entries may be a
@@ -265,6 +303,7 @@ function computeFloor(onDisk: DiskContents, { end, last, hardState, hasPeers }: 
     hasUnfinishedLegacyRebuild ? { ...unknownPosition, isProven: true } : undefined,
   ];
   let floor: Floor | undefined;
-  for (const loss of possibleLosses) if (loss !== undefined && !reaches(last, loss)) floor = raiseFloor(floor, loss);
+  // The floor is the highest of the positions that are lost.
+  for (const loss of possibleLosses) if (loss !== undefined && !reaches(lastKept, loss)) floor = raiseFloor(floor, loss);
   return floor;
 }

@@ -22,8 +22,16 @@ import { CannotRecover } from "./refusals.js";
 import { hasOtherVoters, legacyRebuildMarkerPath, type MemberScan, scanMemberStorage } from "./scan.js";
 import { BOOTSTRAP_SNAPSHOT, type DiskContents, EMPTY_LOG_POSITION, planStartup, type ResumePlan } from "./startup-plan.js";
 
-// Opens a member's storage, repairs it if necessary, and creates its Raft instance.
+// Opens a member's storage, repairs it if necessary, and creates its Raft instance. The storage has three parts:
+// - The WAL, which holds the Raft log.
+// - The state, which results from applying the log. It is saved to disk in checkpoints.
+// - The hard state record, a small file outside the WAL. It holds the term, the vote and the WAL's last known end, so that a
+//   truncated WAL can be detected.
+//
+// A member that may have lost acknowledged entries has a `floor`: the log position that it must reach again before it votes
+// normally. Calls of `onRule` only report which startup rule applied, so that tests can observe it.
 
+/** A member's open storage, and the Raft instance that was created from it. */
 interface StartedStorage {
   readonly store: StateStore;
   readonly wal: Wal;
@@ -31,8 +39,9 @@ interface StartedStorage {
   readonly raft: Raft;
   readonly state: State;
   readonly hardState: HardState;
+  /** Callbacks from the state to the member. They are placeholders until the member exists and assigns them. */
   readonly hooks: StateHooks;
-  /** The history of --force-new-cluster. */
+  /** The history of the uses of --force-new-cluster on this cluster. */
   readonly lineage: Lineage;
 }
 
@@ -66,7 +75,7 @@ export async function openStorage(deps: MemberDeps): Promise<OpenedStorage> {
  * because the flag may have been copied into the systemd unit of a joining member.
  */
 async function recordForceFlag({ host, config, onRule }: MemberDeps, { wasForceNewClusterApplied }: MemberScan): Promise<void> {
-  // Create the marker file if the flag is set, and remove it otherwise.
+  // Create the marker file if the flag is set (`isAsked`), and remove it otherwise. `hasActed` says whether it exists now.
   await updateForcedMarker(host.disk, { isAsked: config.forceNewCluster, hasActed: wasForceNewClusterApplied });
   if (!config.forceNewCluster || !wasForceNewClusterApplied) return;
   onRule?.("forceSpent");
@@ -89,7 +98,9 @@ class Startup {
     this.#scan = scan;
     this.#store = scan.store;
     this.#wal = scan.wal;
-    this.#lineage = scan.lineage.lineage === "damaged" ? [] : scan.lineage.lineage;
+    const { lineage: storedLineage } = scan.lineage;
+    this.#lineage = storedLineage === "damaged" ? [] : storedLineage;
+    // The record is stored in two copies. If neither is readable, `record` is the string "absent" or "damaged".
     const { record } = scan.hardStateCopies;
     this.#hardStateFile = new HardStateFile(
       deps.host.disk,
@@ -98,6 +109,7 @@ class Startup {
     );
   }
 
+  /** Records the WAL's new end when the WAL begins a new segment file. */
   onSegment(position: WalPosition): Promise<void> {
     return this.#hardStateFile.update({ position });
   }
@@ -107,6 +119,7 @@ class Startup {
     await Promise.allSettled([this.#wal?.close(), this.#store.close(), this.#hardStateFile.close()]);
   }
 
+  /** Initializes an empty data directory, for an initial member of a new cluster or for a member that joins an existing cluster. */
   async bootstrap(): Promise<StartedStorage> {
     const { host, config, walDirectory, createWal } = this.#deps;
     this.#scan = undefined;
@@ -120,44 +133,54 @@ class Startup {
     // Create the WAL before the hard state record, because a record without a WAL counts as data loss.
     const wal = await createWal({ ...this.#walOptions(), identity: this.#hardStateFile.record.identity, start, hardState });
     this.#wal = wal;
-    // A joining member has no state yet. The condition "lost" makes it wait for a snapshot, whereas "sound" means usable.
+    // A joining member has no state yet. Marking the state as "lost" makes it wait for a snapshot from the leader.
     if (!isInitialMember) this.#store.setCondition("lost");
     const state = await this.#emptyState(members, start);
     await this.#recordBoot(wal, hardState, { hasPeers: !isInitialMember || hasOtherVoters(members, config.id) });
     return this.#startRaft(wal, state, { hardState, base: start, entries: [], firstStart: isInitialMember, isStateLost: !isInitialMember });
   }
 
+  /**
+   * Starts from existing data. `plan.state` says where the state comes from: the member can "load" the checkpoint, "replay" the
+   * log from the beginning, or wait for a "snapshot" from the leader. `plan.entries` are the log entries after the position
+   * `plan.base`, which is that of the checkpoint, or the start of the log if there is no usable checkpoint.
+   */
   async resume(plan: ResumePlan): Promise<StartedStorage> {
     const { host, config, walDirectory } = this.#deps;
     const scan = this.#scan;
-    check(scan !== undefined, "a start must run only once");
+    check(scan !== undefined, "a Startup object must be used only once");
     // Release the scan and its entries, because the WAL's callback keeps this object alive.
     this.#scan = undefined;
     const { hardState, floor, hasPeers, base, entries } = plan;
     reportDamage(this.#deps, plan, scan.onDisk);
     if (scan.lineage.needsRewrite) await writeLineage(host.disk, this.#lineage);
-    // `floor` is the position up to which acknowledged entries may have been lost. Persist it first, because the repair
-    // erases the evidence.
+    // Persist the floor first, because repairing the log erases the evidence that entries were lost.
     if (floor !== undefined) await this.#hardStateFile.update({ term: hardState.term, vote: hardState.vote, floor, hasPeers });
+    // Versions before 0.4.0 recorded an unfinished repair in a marker file. The floor now covers that case.
     if (scan.onDisk.legacyRebuildIndex !== undefined) await removeScratch(host.disk, legacyRebuildMarkerPath(walDirectory));
     const wal = await this.#repairLog(plan, scan);
     const state = await this.#prepareState(plan, scan);
     await this.#recordBoot(wal, hardState, { floor, hasPeers });
     if (scan.onDisk.isForced) return this.#forceNewCluster(wal, state, plan);
     const { log } = scan.onDisk;
+    // An intact ("sound") WAL consists of a single contiguous run of entries.
     const walEntries = plan.log === "keep" && plan.state === "load" && log.kind === "sound" ? (log.runs[0]?.entries ?? []) : [];
-    const applied = entriesToRetain(base, walEntries, config.keepEntries);
+    const retainedEntries = entriesToRetain(base, walEntries, config.keepEntries);
     return this.#startRaft(wal, state, {
       hardState,
       base,
       entries,
-      applied,
+      applied: retainedEntries,
       floor,
       firstStart: false,
       isStateLost: plan.state === "snapshot",
     });
   }
 
+  /**
+   * Returns a WAL that is ready for appends. The plan says whether to "keep" the files, to "reset" them because the state is ahead
+   * of the log, or to "rewrite" them from the entries that are still readable.
+   */
   async #repairLog({ log: action, base, entries, hardState }: ResumePlan, { onDisk }: MemberScan): Promise<Wal> {
     if (action === "rewrite") {
       this.#deps.onRule?.("logRewritten");
@@ -175,11 +198,12 @@ class Startup {
     const wal = this.#wal;
     check(wal !== undefined, "a member that resumes has a log");
     if (action === "reset") await wal.reset(base, hardState);
-    // The first write repairs a torn tail. It also brings the log's term and vote up to the record's.
+    // The first write repairs a torn tail. It also updates the WAL's term and vote if the hard state record has newer ones.
     else await wal.append({ entries: [], hardState, sync: false });
     return wal;
   }
 
+  /** Returns the state from the checkpoint, or an empty state that a replay of the log or a snapshot will fill. */
   async #prepareState(plan: ResumePlan, scan: MemberScan): Promise<State> {
     const store = this.#store;
     const { config, host, onRule } = this.#deps;
@@ -187,10 +211,12 @@ class Startup {
     if (plan.stateDamage !== undefined) store.markDamaged();
     if (plan.state === "replay" && scan.initialMembers !== undefined) {
       if (plan.stateDamage !== undefined) onRule?.("stateReplayed");
-      // Each failed repair has left a damaged copy of the state. If the log is complete, those copies hold nothing unique.
+      // Each earlier repair that failed has left a damaged copy of the state on disk. If the log is complete, it contains every
+      // write in those copies, so they can be deleted.
       if (plan.stateDamage !== undefined && plan.floor === undefined)
         await removeFailedRepairs(host.disk, ".", { readableUpTo: BOOTSTRAP_SNAPSHOT.index, logStartsAfter: plan.base.index });
       await store.quarantineIfDamaged();
+      // The empty state counts as usable ("sound"), because Raft will apply the whole log to it.
       store.setCondition("sound");
       return this.#adoptLimitsFromFlags(await this.#emptyState(scan.initialMembers, BOOTSTRAP_SNAPSHOT));
     }
@@ -204,8 +230,8 @@ class Startup {
   }
 
   /**
-   * Older versions took the limits from flags and did not store them. They are adopted once, and stored before any
-   * entry is applied with them.
+   * Older versions took the store's limits, such as the quota, from flags and did not store them. For data from such a version,
+   * this takes the limits from the flags once, and stores them before any entry is applied with them.
    */
   async #adoptLimitsFromFlags(state: State): Promise<State> {
     const { members, mvcc } = state;
@@ -216,12 +242,13 @@ class Startup {
     return state;
   }
 
+  /** Writes this boot to the hard state record. It clears `cleanEnd`, the last log position that a clean shutdown records. */
   #recordBoot(wal: Wal, { term, vote }: HardState, extraFields: Partial<HardStateRecord>): Promise<void> {
     const { record } = this.#hardStateFile;
     const nonces = [nextNonce(record.nonces[0], this.#deps.host.random.uint32()), ...record.nonces].slice(0, NONCES_MAX);
-    // Peers compare the boot counter and recent nonces to detect a stale directory. If a peer rejected the last boot
-    // (`isStartDenied`), do not advance them: a restart loop would otherwise push the conflicting nonce out of the history,
-    // and peers would accept the member.
+    // Each boot increments a counter (`starts`) and adds a random nonce. Peers remember both, so that they can detect an outdated
+    // copy of the data directory. If a peer rejected the last boot (`isStartDenied`), do not advance them: a restart loop would
+    // otherwise push the conflicting nonce out of the history, and peers would accept the member.
     const bootFields = record.isStartDenied ? { isStartDenied: false } : { starts: record.starts + 1, nonces };
     return this.#hardStateFile.update({ term, vote, ...bootFields, position: wal.position(), cleanEnd: undefined, ...extraFields });
   }
@@ -246,7 +273,7 @@ class Startup {
 
   #startRaft(wal: Wal, state: State, { base, ...start }: Omit<RaftStart, "snapshot"> & { readonly base: LogPosition }): StartedStorage {
     const snapshot = { ...base, membership: state.members.raftMembership() };
-    // A `returning` member asks for pre-votes soon, instead of waiting for a full election timeout.
+    // `returning` makes a restarted member request pre-votes soon, instead of waiting for a full election timeout.
     const raft = this.#deps.createRaft(raftConfig(this.#deps), { ...start, snapshot, returning: !start.firstStart });
     const { hardState } = start;
     return {
@@ -262,7 +289,10 @@ class Startup {
   }
 }
 
-/** Creates the record for a directory that has none: a new or restored one, or one from an older version. */
+/**
+ * Creates the hard state record for a data directory that has none, for example because it is new, restored, or from an older
+ * version.
+ */
 function createFirstRecord({ config }: MemberDeps, { onDisk: { log } }: MemberScan): HardStateRecord {
   return {
     identity: { clusterId: config.clusterId, memberId: config.id },
@@ -270,13 +300,17 @@ function createFirstRecord({ config }: MemberDeps, { onDisk: { log } }: MemberSc
     vote: NO_MEMBER,
     starts: 0,
     nonces: [],
+    // All nonces of this directory will have the same upper 16 bits (the tag), which identify the directory.
     hasOneTag: true,
     position: log.kind === "absent" ? { segment: 0, batch: 0 } : log.position,
     cleanEnd: undefined,
     floor: undefined,
+    // No snapshot installation has begun.
     installing: undefined,
     hasPeers: false,
+    // No peer has found this directory to be an outdated copy.
     isRetired: false,
+    // This member has not raised the NOSPACE alarm.
     raisedNoSpace: false,
     peers: new Map(),
   };
@@ -290,6 +324,7 @@ function reportDamage({ host: { log }, onRule }: MemberDeps, plan: ResumePlan, {
   else if (state === "snapshot" && base.index > 0)
     log.error("rebuilding the stored state from the other members", { why: "it is missing" });
   if (logDamage === undefined && floor === undefined) return;
+  // `floor.isProven` below is false if the missing entries may be only a torn write that was never acknowledged.
   const fields = { why: logDamage ?? "an earlier start found entries missing" };
   if (floor === undefined) log.warn("repairing the log; no entry is lost", fields);
   else if (isForced) log.error("continuing without entries that may have been acknowledged", fields);
@@ -299,8 +334,9 @@ function reportDamage({ host: { log }, onRule }: MemberDeps, plan: ResumePlan, {
 }
 
 /**
- * Returns the newest entries up to the checkpoint, for lagging followers. Members that are stopped together end a few entries apart, and
- * without these entries the one that stopped first would need a full snapshot.
+ * Returns the newest entries up to the checkpoint. They are already applied, but Raft keeps them for lagging followers. When all
+ * members are stopped together, their logs differ by a few entries, and without these the member that stopped first would need a
+ * full snapshot.
  */
 function entriesToRetain(checkpoint: LogPosition, entries: readonly Entry[], countMax: number): readonly Entry[] {
   const end = entries.findIndex((entry) => entry.index === checkpoint.index);

@@ -10,7 +10,10 @@ import type { HardStateFile } from "../start/hard-state-file.js";
 import { hasNoSpaceAlarm } from "./quota-alarm.js";
 
 export interface DiskSpaceDeps extends StatePort, Pick<LeadershipPort, "id" | "isLeader">, ProposePort, ReadPort {
-  /** What the member was created with. `onRule` tells tests which case occurred; "room" in its events means disk space. */
+  /**
+   * The dependencies that the member was created with. `onRule` is a hook that lets tests observe decisions. It is called with
+   * "roomAlarmRaised" when the alarm for low disk space is raised, and with "roomAlarmEnded" when it is cleared.
+   */
   readonly parts: Pick<MemberDeps, "host" | "walDirectory" | "onRule">;
   readonly peers: Pick<Peers, "call">;
   readonly stopped: boolean;
@@ -58,7 +61,7 @@ export class DiskSpaceMonitor {
     if (free >= FREE_DISK_BYTES_MIN || hasNoSpaceAlarm(member) || member.state.members.get(member.id) === undefined) return;
     const majorityMayHaveSpace = await this.#isTrueForMajority((bytes) => bytes === undefined || bytes >= FREE_DISK_BYTES_MIN);
     if (member.stopped) return;
-    const consequence = majorityMayHaveSpace ? "this member exits if it runs out of space" : "writes are refused until there is room";
+    const consequence = majorityMayHaveSpace ? "this member exits if it runs out of space" : "writes are rejected until space is freed";
     if (this.#lastWarning !== consequence) host.log.warn(`the disk is almost full: ${consequence}`);
     this.#lastWarning = consequence;
     if (majorityMayHaveSpace) return;
@@ -70,8 +73,8 @@ export class DiskSpaceMonitor {
   }
 
   /**
-   * Clears the alarms for low disk space once a majority has enough again. `shortOfRoom` lists the members that raised one.
-   * The leader clears all of them, because such a member may be dead.
+   * Clears the alarms for low disk space once a majority has enough again. Each member clears its own alarm. The leader
+   * also clears those of the other members, which `shortOfRoom` lists, because such a member may be down.
    */
   async #clearAlarms(): Promise<void> {
     const member = this.#member;
@@ -96,7 +99,7 @@ export class DiskSpaceMonitor {
     const { raisedNoSpace } = this.#hardStateFile.record;
     if (hasNoSpaceAlarm(member)) return raisedNoSpace || (await member.parts.host.disk.readFile(this.#legacyMarkerPath)) !== undefined;
     if (!raisedNoSpace) return false;
-    // Confirm with a linearizable read that the alarm is gone, because this member may be lagging.
+    // This member may be lagging, so wait until its state is current (a linearizable read) before concluding that the alarm is gone.
     await member.readable({});
     if (!hasNoSpaceAlarm(member)) await this.#forgetOwnAlarm();
     return false;

@@ -10,6 +10,7 @@ import type { Health } from "./health.js";
 import { majorityRoundTripMs, type RoundTripDeps } from "./round-trips.js";
 
 export interface LeaderTransferDeps extends RoundTripDeps, LeadershipPort, Pick<StatePort, "state"> {
+  /** `host` provides the logger, and `config.electionMs` is the election timeout. */
   readonly parts: Pick<MemberDeps, "host" | "config">;
   readonly raft: Pick<Raft, "membership" | "progress" | "status">;
   /** With `isEager`, the transferee is told to campaign once it has been sent the whole log, even before it acknowledges it. */
@@ -37,7 +38,7 @@ export class LeaderTransferMonitor {
     this.#loop = loop;
   }
 
-  /** Returns the voter with the most complete log among those that keep up. */
+  /** Returns the voter with the most complete log among the recently active voters to which replication works normally. */
   pickTransferee(): MemberId | undefined {
     return this.#listCandidates()[0];
   }
@@ -63,13 +64,13 @@ export class LeaderTransferMonitor {
   }
 
   /**
-   * If all disks are slow, the leader stays, because an election needs several syncs within its timeout and might never
-   * end. After a very long stall it transfers its leadership regardless.
+   * If all disks are slow, this member remains the leader, because an election needs several fsyncs within its timeout and might
+   * never complete. After a very long stall it transfers its leadership regardless.
    */
   async #transferToFasterDisk(): Promise<void> {
     const member = this.#member;
-    const isHanging = member.nowMs() - this.#stalledSinceMs > HANGING_DISK_ELECTION_TIMEOUTS * member.parts.config.electionMs;
-    if (isHanging) return this.#transferTo(this.pickTransferee(), "the disk stalls");
+    const isStalledTooLong = member.nowMs() - this.#stalledSinceMs > HANGING_DISK_ELECTION_TIMEOUTS * member.parts.config.electionMs;
+    if (isStalledTooLong) return this.#transferTo(this.pickTransferee(), "the disk stalls");
     if (this.#isAskingCandidates) return;
     this.#isAskingCandidates = true;
     let isChosen = false;
@@ -86,7 +87,10 @@ export class LeaderTransferMonitor {
     this.#isAskingCandidates = false;
   }
 
-  /** Transfers leadership to the first voter that reports a much shorter round trip to a majority. If there is none, the leader stays. */
+  /**
+   * Transfers leadership to the first voter that reaches a majority at least `NEARER_FACTOR` times as fast as this leader does. If
+   * there is no such voter, this member remains the leader.
+   */
   async #searchBetterConnectedVoter(): Promise<void> {
     const member = this.#member;
     const { term } = member.status;

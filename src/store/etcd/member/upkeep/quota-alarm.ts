@@ -13,8 +13,8 @@ function raiseNoSpace(member: Pick<QuotaAlarmDeps, "id" | "mvcc" | "propose">): 
 }
 
 /**
- * Raises NOSPACE when an applied write exceeds the quota. It first waits for a linearizable read: a member cannot know that it is behind,
- * for example after a pause, and a later entry may have disarmed the alarm.
+ * Raises the NOSPACE alarm when an applied write exceeds the quota. The member may be applying old entries without knowing it, for
+ * example after a pause, and a later entry may have disarmed the alarm. It therefore first catches up, with a linearizable read.
  */
 export class QuotaAlarm {
   readonly #member: QuotaAlarmDeps;
@@ -35,10 +35,12 @@ export class QuotaAlarm {
       if (this.#exceededInState === member.mvcc) raiseNoSpace(member);
       this.#exceededInState = undefined;
     };
-    // `readable` starts the linearizable read, and `tell` registers its callbacks. If it fails, no alarm is raised this time.
-    member.readable({}).tell({ done, failed: () => this.cancelPending() });
+    const linearizableRead = member.readable({});
+    // `tell` registers callbacks, like a promise's `then`. If the read fails, no alarm is raised this time.
+    linearizableRead.tell({ done, failed: () => this.cancelPending() });
   }
 
+  /** Cancels an alarm that is still waiting for its read. It is also called when a disarm is applied. */
   cancelPending(): void {
     this.#exceededInState = undefined;
   }

@@ -6,8 +6,8 @@ import { ROUND_TRIPS_KEPT, TICK_MS } from "../limits.js";
 import type { Loop } from "../loop.js";
 import type { ClockPort, LeadershipPort } from "../ports.js";
 
-// Measures round-trip times between members. Raft uses them to adapt its timing to slow links, and a leader to find a
-// better-connected voter.
+// Measures round-trip times between members. Raft uses them to adapt its timing to slow links. The leader also uses them to find a
+// better-connected voter, to which it can transfer the leadership.
 
 export interface RoundTripDeps extends ClockPort, Pick<LeadershipPort, "id"> {
   readonly raft: Pick<Raft, "membership">;

@@ -29,6 +29,7 @@ export function serveSpotCheck(state: State, { index, afterRevision, revision }:
  * majority raises the CORRUPT alarm and stops serving.
  */
 export class SpotCheck {
+  /** The local member. `CorruptionPort` is the part of its interface that corruption checks use. */
   readonly #member: CorruptionPort;
   readonly #onDiverged: () => void;
   #hasDiverged: boolean;
@@ -60,6 +61,7 @@ export class SpotCheck {
     const member = this.#member;
     const { appliedIndex, mvcc } = member.state;
     if (this.#hasDiverged) this.#onDiverged();
+    // `hasState` is false while the member's key-value state is lost or is being replaced by a snapshot.
     if (this.#isRunning || !member.hasState || appliedIndex === this.#lastCompleteIndex) return;
     this.#isRunning = true;
     try {
@@ -94,7 +96,7 @@ export class SpotCheck {
       hashCounters(state),
     ];
     const compareWith = async (id: MemberId): Promise<ComparisonResult> => {
-      // Retry for up to an election timeout while the peer is behind, but do not wait for a disconnected one.
+      // Retry for up to an election timeout if the peer lags (`behindMs`), but do not wait if it is unreachable (`awayMs`).
       const response = await callUntilCaughtUp(member, id, call, { awayMs: 0, behindMs: member.parts.config.electionMs });
       if (response === undefined) return "unknown";
       // The hashes of the counters (`summary` in the response) are comparable only if both members are at the same index.

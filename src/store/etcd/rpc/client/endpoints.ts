@@ -58,7 +58,7 @@ export class Endpoints<Channel extends { close(): void }> {
     return this.#isClosed;
   }
 
-  /** Replaces the endpoints. Returns false if they are unchanged. */
+  /** Replaces the list of endpoints with `urls`, and keeps the channels of those that remain. Returns false if it is unchanged. */
   moveTo(urls: readonly string[]): boolean {
     const existing = new Map(this.#all.map((tracked) => [tracked.url, tracked]));
     if (urls.length === existing.size && urls.every((url) => existing.has(url))) return false;
@@ -171,7 +171,10 @@ export class Endpoints<Channel extends { close(): void }> {
     tracked.lastProbe = { isHealthy, atMs: this.#nowMs() };
     if (this.#isClosed) return;
     if (!isHealthy) this.#sendDueProbes();
-    for (const suspect of isHealthy ? this.#inUse().filter((other) => this.isSuspect(other)) : []) {
+    // A healthy endpoint takes over from the suspect ones. A suspect that has not failed a probe, but whose probe is
+    // overdue, first gets a grace period in which to respond.
+    const suspects = isHealthy ? this.#inUse().filter((other) => this.isSuspect(other)) : [];
+    for (const suspect of suspects) {
       if (suspect.lastProbe?.isHealthy === false) this.#failOver(suspect, tracked);
       else this.#options.clock.after(FAILOVER_GRACE_MS, () => this.#failOver(suspect, tracked));
     }

@@ -1,5 +1,6 @@
-// Timing of the etcd client's failover. With several endpoints, the client probes the one in use with a linearizable read, and switches
-// if it fails while another passes. With these values a failover takes about 2 s, unless it has to wait for an election.
+// Timing of the etcd client's failover. With several endpoints, the client probes the current one with a linearizable read. It switches
+// endpoints if that probe fails and a probe of another endpoint succeeds. With these values a failover takes about 2 s, unless it has
+// to wait for an election.
 
 /** Probe interval for an endpoint that has open calls or streams. */
 export const PROBE_EVERY_MS = 500;
@@ -17,13 +18,16 @@ export const PROBE_TIMEOUT_MS = 10_000;
  * members recover at about the same time, and a failover would be needless.
  */
 export const FAILOVER_GRACE_MS = 200;
-/** After a failover, a write that was sent to the previous endpoint waits this long for its response. */
+/**
+ * A write cannot safely be retried, because it may have been applied. So after a failover, a write that was already sent to the
+ * previous endpoint waits up to this long for its response before it fails.
+ */
 export const WRITE_LINGER_MS = 500;
-/** A write does not wait for its response after a failover if its endpoint has already been unresponsive for this long. */
+/** The wait of WRITE_LINGER_MS is cut short once the previous endpoint has been unresponsive for this long in total. */
 export const WRITE_SILENCE_MS_MAX = SUSPECT_AFTER_MS + FAILOVER_GRACE_MS + WRITE_LINGER_MS;
 /** Probe results expire after this time. */
 export const PROBE_RESULT_TTL_MS = 1_000;
-/** A write waits at most this long for an endpoint that is known to be healthy, and is then sent anyway. */
+/** A new write is held back until an endpoint is known to be healthy. After this time it is sent anyway. */
 export const WRITE_HOLD_MS_MAX = 3_000;
 /** A stream that has delivered a response within this time is not failed over, because its traffic may be what delays the probes. */
 export const STREAM_SILENCE_MS = 2_000;

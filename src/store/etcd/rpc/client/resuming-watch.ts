@@ -116,7 +116,10 @@ export class ResumingWatch implements WatchStream {
     if (this.#isPaused) stream.pause();
   }
 
-  /** Requests progress notifications, which keep the revision of a quiet watcher ahead of compactions. */
+  /**
+   * Creates the watcher on the current server, from the first revision that the caller has not seen. It always requests progress
+   * notifications, so that an idle watcher's `nextRevision` advances and has not been compacted when the watcher must resume.
+   */
   #sendCreateRequest({ request, nextRevision }: Watcher): void {
     this.#stream?.create({ ...request, watchId: 0n, startRevision: nextRevision, progressNotify: true });
   }

@@ -3,9 +3,9 @@ import { asUnsent, type CallContext, EtcdError, GRPC, hasEnded, isUnavailable, R
 import type { Endpoints } from "./endpoints.js";
 import { ATTEMPTS_PER_ENDPOINT, WRITE_HOLD_MS_MAX, WRITE_LINGER_MS, WRITE_SILENCE_MS_MAX } from "./limits.js";
 
-export type Outcome<A> = { readonly answer: A } | { readonly error: unknown };
+export type Outcome<Response> = { readonly answer: Response } | { readonly error: unknown };
 
-export interface UnaryOptions<Channel extends { close(): void }, A> {
+export interface UnaryOptions<Channel extends { close(): void }, Response> {
   readonly endpoints: Endpoints<Channel>;
   readonly clock: Pick<Clock, "after">;
   /** True for reads. A write is retried only if it was certainly never sent. */
@@ -15,7 +15,7 @@ export interface UnaryOptions<Channel extends { close(): void }, A> {
   /** The time left until the call's deadline. */
   readonly remainingMs: number | undefined;
   /** Sends the request once. `done` is called later, once. */
-  readonly send: (channel: Channel, done: (outcome: Outcome<A>) => void) => { cancel(): void };
+  readonly send: (channel: Channel, done: (outcome: Outcome<Response>) => void) => { cancel(): void };
 }
 
 /** Recognizes the errors with which grpc-js reports that it could not connect, so that the request was never sent. */
@@ -23,12 +23,13 @@ export const wasNeverSent = (error: unknown): boolean =>
   error instanceof RemoteError && /No connection established|ECONNREFUSED/.test(error.message);
 
 /**
- * One unary call of the etcd client, with its retries on other endpoints. After a failover, a read stays open at the
- * previous endpoint too, and the first response wins.
+ * One unary call of the etcd client, including its retries. `Endpoints` probes the health of the servers, and fails over to another
+ * endpoint if the current one stops responding. After a failover, a read is retried on the new endpoint but also stays open on the
+ * previous one, and the first response wins.
  */
-export class UnaryCall<Channel extends { close(): void }, A> {
-  readonly #options: UnaryOptions<Channel, A>;
-  readonly #settle: (outcome: Outcome<A>) => void;
+export class UnaryCall<Channel extends { close(): void }, Response> {
+  readonly #options: UnaryOptions<Channel, Response>;
+  readonly #settle: (outcome: Outcome<Response>) => void;
   /** One cancel function for each running attempt. */
   readonly #runningAttempts = new Set<() => void>();
   #deadline: Timer | undefined;
@@ -37,7 +38,7 @@ export class UnaryCall<Channel extends { close(): void }, A> {
   #unsentAttempts = 0;
   #isSettled = false;
 
-  constructor(options: UnaryOptions<Channel, A>, settle: (outcome: Outcome<A>) => void) {
+  constructor(options: UnaryOptions<Channel, Response>, settle: (outcome: Outcome<Response>) => void) {
     this.#options = options;
     this.#settle = settle;
     this.#scheduleAttempt();
@@ -54,8 +55,10 @@ export class UnaryCall<Channel extends { close(): void }, A> {
   #scheduleAttempt(): void {
     const { endpoints, isIdempotent, remainingMs, clock } = this.#options;
     if (isIdempotent || hasEnded(this.#options.context)) return this.#send();
+    // A write cannot be retried once it is sent, so it is held back while the endpoint may be unresponsive. It is sent anyway after
+    // WRITE_HOLD_MS_MAX.
     endpoints.whenSafeToWrite(() => this.#send());
-    // gRPC enforces the deadline only for a request that was sent, not for one that is held back.
+    // gRPC enforces the deadline only for a request that was sent, so a write that is still held back needs its own timer.
     if (this.#runningAttempts.size > 0 || this.#isSettled || remainingMs === undefined || remainingMs > WRITE_HOLD_MS_MAX) return;
     this.#deadline ??= clock.after(remainingMs, () => this.#finish({ error: new RemoteError(GRPC.deadlineExceeded, "Deadline exceeded") }));
   }
@@ -90,10 +93,12 @@ export class UnaryCall<Channel extends { close(): void }, A> {
     });
     const giveUp = (): void => {
       giveUpTimer = undefined;
+      // An endpoint is suspect if its latest health probe has failed or is overdue.
       if (endpoints.isSuspect(endpoint)) this.#finish({ error: new EtcdError("timeoutConnectionLost") });
     };
-    // On a failover a read is retried at once. A write cannot be, so it waits a little longer for its response and then
-    // fails.
+    // `registerCall` calls this callback on a failover. A read is retried immediately. A write cannot be retried, so it waits up to
+    // WRITE_LINGER_MS for its response and then fails. That wait is cut short once the endpoint's health probe has been pending for
+    // WRITE_SILENCE_MS_MAX.
     const unregister = endpoints.registerCall(() => {
       if (attemptNumber < this.#attempts) return;
       if (isIdempotent && this.#hasAttemptsLeft) this.#scheduleAttempt();
@@ -115,7 +120,7 @@ export class UnaryCall<Channel extends { close(): void }, A> {
     this.#runningAttempts.add(stop);
   }
 
-  #finish(outcome: Outcome<A>): void {
+  #finish(outcome: Outcome<Response>): void {
     if (this.#isSettled) return;
     this.#isSettled = true;
     this.#deadline?.cancel();
