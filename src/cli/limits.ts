@@ -20,9 +20,9 @@ export const TRY_SHARDS_MAX = 1_000;
 /** How often `--time-limit` is compared with the clock. */
 export const TRY_LIMIT_CHECK_MS = 200;
 /** The setup and the runs without faults may exceed `--time-limit` by this much, so that a short limit still reports on them. */
-export const TRY_LEARNING_GRACE_MS = 120_000;
+export const TRY_BASELINE_GRACE_MS = 120_000;
 /** The long wait and the confirmation of an alarm may exceed `--time-limit` by this much. */
-export const TRY_VERDICT_GRACE_MS = 900_000;
+export const TRY_CONFIRMATION_GRACE_MS = 900_000;
 export const TRY_NODES_MAX = 100;
 /** If the output is a pipe, a line of progress is printed this often. */
 export const TRY_PROGRESS_MS = 15_000;

@@ -13,14 +13,14 @@ import {
 } from "../cluster/members/index.js";
 import { advise } from "../cluster/settings/index.js";
 import { omitUndefined } from "../lib/base/index.js";
-import type { NodeReleases } from "../operations/observe/api/index.js";
+import type { NodeVersions } from "../operations/observe/api/index.js";
 import { addDataDirToHint } from "./hints.js";
 import { kubeconfigExportCommand } from "./platform.js";
 import { bad, fromHome, ok, paint, type Style, sign, table, warn } from "./style.js";
 
 export interface StatusView extends ClusterView {
   /** This is null if the API does not respond, and undefined if the cluster is stopped or has no API. */
-  readonly clusterNodes?: NodeReleases | null | undefined;
+  readonly clusterNodes?: NodeVersions | null | undefined;
 }
 
 /** The shape of `status -o json`, which scripts depend on. */

@@ -96,7 +96,7 @@ export function isAutoPorts(ports: Pick<Resolved<string>, "value" | "from"> | un
 }
 
 /** Returns true if --config or --masters is set, as a flag or as an environment variable. */
-export const selectsCluster = (flags: ClusterFlags): boolean =>
+export const hasConfigOrMastersOption = (flags: ClusterFlags): boolean =>
   (readFlagOrEnv(flags.config, "config", process.env) ?? readFlagOrEnv(flags.masters, "masters", process.env)) !== undefined;
 
 /** `requested` is the spec before flags are applied. `isFromFile` is true if it came from the user's configuration file. */
@@ -110,7 +110,7 @@ interface RequestedCluster extends Pick<SpecSources, "requested" | "isFromFile">
  * neither, returns the spec stored in the data directory, or else the shipped default for three masters.
  */
 export async function readRequestedCluster(flags: ClusterFlags, stored?: Pick<ClusterFile, "spec" | "origin">): Promise<RequestedCluster> {
-  if (stored !== undefined && !selectsCluster(flags)) return { requested: stored.spec, isFromFile: false, origin: stored.origin };
+  if (stored !== undefined && !hasConfigOrMastersOption(flags)) return { requested: stored.spec, isFromFile: false, origin: stored.origin };
   const config = readFlagOrEnv(flags.config, "config", process.env);
   const masters = readFlagOrEnv(flags.masters, "masters", process.env);
   const count = Number(masters?.value ?? 3);
@@ -142,10 +142,10 @@ export async function resolveUpSettings(
 }
 
 /** The stored spec, the path that it came from (`origin`), the source of each setting (`provenance`), and the command that stored it. */
-type Stored = Pick<ClusterFile, "spec" | "origin" | "provenance" | "startedBy">;
+type StoredSettings = Pick<ClusterFile, "spec" | "origin" | "provenance" | "startedBy">;
 
 /** Fills in which command started the cluster. Versions before 0.5.0 did not store that, and a rolling upgrade does not add it. */
-export const withStartedBy = (dataDir: string, stored: Stored): Stored => ({
+export const withStartedBy = (dataDir: string, stored: StoredSettings): StoredSettings => ({
   ...stored,
   startedBy: detectClusterKind(dataDir) === "up" ? "up" : "master",
 });
@@ -154,7 +154,7 @@ export const withStartedBy = (dataDir: string, stored: Stored): Stored => ({
  * Resolves the settings of `trimast master`. Without a configuration file it uses the shipped default. It keeps the stored spec instead
  * if the cluster was started by `trimast up` or has other peer addresses, because the default does not describe such a cluster.
  */
-export async function resolveMasterSettings(flags: SettingFlags, stored?: Stored): Promise<ResolvedSettings> {
+export async function resolveMasterSettings(flags: SettingFlags, stored?: StoredSettings): Promise<ResolvedSettings> {
   const useStoredSpec =
     stored !== undefined && (stored.startedBy === "up" || formatPeerAddresses(stored.spec) !== formatPeerAddresses(defaultClusterSpec(3)));
   const { origin, requested: spec, isFromFile: isFromUserFile } = await readRequestedCluster(flags, useStoredSpec ? stored : undefined);

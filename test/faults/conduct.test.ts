@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { MisuseDetector, RETRIES_MAX, summarizeClients } from "../../src/faults/conduct/index.js";
+import { MisconductDetector, RETRIES_MAX, summarizeClients } from "../../src/faults/conduct/index.js";
 import { type ClientEvent, type ClientsReport, LEASES } from "../../src/faults/table/index.js";
 
 const event = (fields: object): ClientEvent =>
@@ -18,7 +18,7 @@ const tried = (outcome: string, more = {}) => wrote("patch", { outcome, atMs: 20
 const STORE = { side: "store", resource: "jobs/*" };
 
 function rulesBroken(history: readonly ClientEvent[]): readonly string[] {
-  const judge = new MisuseDetector();
+  const judge = new MisconductDetector();
   return history.flatMap((one) => judge.check(one)?.rule ?? []);
 }
 

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { PLAIN } from "../../src/cli/style.js";
-import { formatChaosReport, hasBrokenRule } from "../../src/cli/try/chaos-report.js";
+import { formatChaosReport, hasClientViolation } from "../../src/cli/try/chaos-report.js";
 import type { FaultRecord } from "../../src/faults/chaos/index.js";
 import { Injector } from "../../src/faults/injector/index.js";
 import { JournalReader, startJournalFile } from "../../src/faults/journal/index.js";
@@ -93,7 +93,7 @@ test("a watch that never comes back is a broken rule", async () => {
   tally.add({ kind: "journal ended", atMs: 1_200, noticedMs: 1_300, source: "m1" });
   tally.add({ ...SUBJECT, kind: "write", outcome: "stored", changed: [{ name: "a", revision: 4 }], atMs: 2_000, source: "m2" });
   await tally.evaluateRemainingWatches(60_000);
-  expect(hasBrokenRule({ ...REPORT, journalProblem: undefined, client: tally.summary })).toBe(true);
+  expect(hasClientViolation({ ...REPORT, journalProblem: undefined, client: tally.summary })).toBe(true);
 });
 
 test("the cluster's own writes reach the audit but are not the command's, and an account in kube-system is", async () => {

@@ -25,7 +25,7 @@ const read = (second: number, revision: number, more: object = {}) =>
 const kill =
   (second: number, source: string): Step =>
   (ledger) =>
-    void ledger.endSource({ source, atMs: second * 1_000 - 200, noticedMs: second * 1_000 + 50 });
+    void ledger.endWatchesOfDeadMaster({ source, atMs: second * 1_000 - 200, noticedMs: second * 1_000 + 50 });
 const commit =
   (second: number, revision: number): Step =>
   (ledger) =>
@@ -179,7 +179,9 @@ describe("a paused master", () => {
 test("a round between two faults returns only what later events cannot change", () => {
   const ledger = new WatchResumptionTracker(() => [FAULT]);
   for (const step of [...KILLED, open(12, "m2", { after: 10 })]) step(ledger);
-  expect([ledger.settle(16_000), ledger.settle(30_000), ledger.finish(60_000)].map(({ length }) => length)).toEqual([0, 1, 0]);
+  expect(
+    [ledger.takeFinalResumptions(16_000), ledger.takeFinalResumptions(30_000), ledger.finish(60_000)].map(({ length }) => length),
+  ).toEqual([0, 1, 0]);
 });
 
 test("one pass over the history counts for each query only its own keys and revisions", () => {

@@ -128,8 +128,8 @@ const wrote = (verb: string, name: string, more = {}) =>
 test("more deletions than without faults are an alarm, and fewer are none", () => {
   const deletion = wrote("delete", "default/a");
   const reference = referenceOf(() => [phase([object("secrets", "a")], { events: [deletion] })]);
-  expect([[], [deletion]].map((events) => findExtraDeletions(reference, events, []).alarm)).toEqual([undefined, undefined]);
-  expect(findExtraDeletions(reference, [deletion, deletion], []).alarm?.differences).toEqual([
+  expect([[], [deletion]].map((events) => findExtraDeletions(reference, events, []).harmful)).toEqual([undefined, undefined]);
+  expect(findExtraDeletions(reference, [deletion, deletion], []).harmful?.differences).toEqual([
     { object: "secrets/default/a", path: "", expected: "deleted once", actual: "deleted 2 times" },
   ]);
 });
@@ -158,7 +158,7 @@ describe("one more deletion", () => {
   ])("%s", (_, item, own, expected) => {
     const reference = referenceOf(() => [phase([], lifeOf(item, [1, 2]))]);
     const { events, changes } = lifeOf(item, own);
-    const { alarm, trace } = findExtraDeletions(reference, events, changes);
+    const { harmful: alarm, harmless: trace } = findExtraDeletions(reference, events, changes);
     expect([alarm !== undefined, trace.length]).toEqual(expected === "alarm" ? [true, 0] : [false, 1]);
   });
 });

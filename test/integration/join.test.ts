@@ -6,7 +6,7 @@ import { fromKubeconfig, httpsTransport, RestClient } from "../../src/kube/clien
 import { createNodeClock } from "../../src/lib/host/node/index.js";
 import { makeRequest } from "../../src/lib/pki/index.js";
 import { replaceKey } from "../../src/node/process/identity/credentials.js";
-import { kubeconfigFor, loadNodeCredentials, renewIfDue } from "../../src/node/process/index.js";
+import { ensureBootstrapKubeconfig, loadNodeCredentials, renewIfDue } from "../../src/node/process/index.js";
 import { TestApi } from "../kit/api.js";
 import { until } from "../kit/until.js";
 
@@ -160,15 +160,15 @@ test("a server and a short token are as good as a file, if they belong together"
       await api.trimast("node", "token", "--command"),
     ) ?? [];
   const root = join(api.directory, "short");
-  const kubeconfig = await kubeconfigFor({ server, token, root });
+  const kubeconfig = await ensureBootstrapKubeconfig({ server, token, root });
   expect(await loadNodeCredentials({ kubeconfig, name: "machine-5", directory: root })).toMatchObject({ server });
   // It is there for the next start, also while no master answers.
-  expect(await kubeconfigFor({ server, token, root })).toBe(kubeconfig);
+  expect(await ensureBootstrapKubeconfig({ server, token, root })).toBe(kubeconfig);
   const other = { server, root: join(api.directory, "other") };
-  await expect(kubeconfigFor({ ...other, token: token.replace(/.$/, (last) => (last === "0" ? "1" : "0")) })).rejects.toThrow(
+  await expect(ensureBootstrapKubeconfig({ ...other, token: token.replace(/.$/, (last) => (last === "0" ? "1" : "0")) })).rejects.toThrow(
     /another authority/,
   );
-  await expect(kubeconfigFor({ ...other, token: token.split(":")[0] ?? "" })).rejects.toThrow(/not whole/);
+  await expect(ensureBootstrapKubeconfig({ ...other, token: token.split(":")[0] ?? "" })).rejects.toThrow(/not whole/);
 });
 
 test("a token that does not exist is no credential", async () => {

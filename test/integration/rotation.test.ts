@@ -10,7 +10,7 @@ import { type ConfigMap, RESOURCES, type Secret } from "../../src/kube/api/index
 import { fromKubeconfig, type HttpsOptions, httpsTransport, RestClient, readKubeconfig } from "../../src/kube/client/index.js";
 import { createNodeClock } from "../../src/lib/host/node/index.js";
 import { privateKeyPems, renewCa } from "../../src/lib/pki/index.js";
-import { kubeconfigFor } from "../../src/node/process/index.js";
+import { ensureBootstrapKubeconfig } from "../../src/node/process/index.js";
 import { PROGRAM } from "../kit/api.js";
 import { Workshop } from "../kit/command-line.js";
 import { freePorts } from "../kit/ports.js";
@@ -141,7 +141,7 @@ test("a CA that one master renews reaches the others and the namespaces, and joi
   await until("the Secret has it", async () => (await secret("ca.crt")) === certPem);
   await until("a node that joins gets it", async () => {
     const root = at.path(`joining-${performance.now()}`);
-    return readKubeconfig(await kubeconfigFor({ server, token, root })).ca === certPem;
+    return readKubeconfig(await ensureBootstrapKubeconfig({ server, token, root })).ca === certPem;
   });
 });
 

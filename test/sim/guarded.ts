@@ -69,7 +69,7 @@ export function guardParts(
       pathOf: (file) => file,
       rejoinFix: "move its data away, and add it again",
       forceFix: "force it",
-      ranBefore: () => new StartRefused({ reason: "lostData", what: "it has run before", fix: "" }),
+      createMissingDataError: () => new StartRefused({ reason: "lostData", what: "it has run before", fix: "" }),
     },
     createScanDeps: (identity) => {
       const parts = partsAs(identity);

@@ -8,7 +8,7 @@ import {
   type ReconnectResult,
   reconnectMachine,
 } from "../../operations/join/index.js";
-import { UNIT } from "../../operations/service/index.js";
+import { SYSTEMD_UNIT_NAME } from "../../operations/service/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import type { Out } from "../out.js";
 import { readSecretFlag } from "../secrets.js";
@@ -96,5 +96,5 @@ function printReconnected(result: ReconnectResult, { name, server }: { readonly 
   if (result.kind === "master")
     return print(`${name} is connected to ${result.peer} at ${result.host}, and learns the other masters' addresses from it`);
   print(`${name} now uses ${server}, and learns the other masters' addresses from it`);
-  if (!result.isServiceRunning) out.print(warn(out.style, `its service is not running   fix: systemctl start ${UNIT}`));
+  if (!result.isServiceRunning) out.print(warn(out.style, `its service is not running   fix: systemctl start ${SYSTEMD_UNIT_NAME}`));
 }

@@ -4,14 +4,14 @@ import { kubeconfigPath } from "../../cluster/pki/index.js";
 import { shellQuote } from "../../cluster/settings/index.js";
 import type { Warning } from "../../operations/base/index.js";
 import { type LaunchEvent, MasterStartError } from "../../operations/machine/index.js";
-import { UNIT, unitWarnings } from "../../operations/service/index.js";
+import { SYSTEMD_UNIT_NAME, unitWarnings } from "../../operations/service/index.js";
 import type { JoinCommand } from "../../operations/tokens/index.js";
 import { toTypeableHint } from "../hints.js";
 import type { Out } from "../out.js";
 import { kubeconfigExportCommand } from "../platform.js";
 import { quorumLines } from "../printers.js";
 import { ok, warn } from "../style.js";
-import { startError } from "../verbs/master.js";
+import { toMasterStartCliError } from "../verbs/master.js";
 import { printWarnings } from "../warnings.js";
 
 // Prints the output that `trimast init`, `join`, `recover` and `remove` share. These commands manage the machines of a
@@ -25,7 +25,7 @@ export function printSetupEvent(event: Warning | LaunchEvent, dataDir: string, o
     case "warning":
       return printWarnings([event.text], out);
     case "unitStarted":
-      out.print(ok(out.style, `${UNIT} is running, and will start at boot`));
+      out.print(ok(out.style, `${SYSTEMD_UNIT_NAME} is running, and will start at boot`));
       return printWarnings(unitWarnings(process.execPath, process.env), out);
     // No systemd unit was started, so the user has to run the service. `toTypeableHint` puts `npx` before the command
     // if this process was started through npm.
@@ -63,5 +63,5 @@ export function printVoters(view: ClusterView, out: Out): void {
 
 /** Rethrows an operation's error. If a master failed to start, the error gets the code of the underlying cause. */
 export async function rethrowStartError(error: unknown): Promise<never> {
-  throw error instanceof MasterStartError ? await startError(error.master, error.cause) : error;
+  throw error instanceof MasterStartError ? await toMasterStartCliError(error.master, error.cause) : error;
 }

@@ -3,7 +3,7 @@ import { OperationError } from "../../operations/base/index.js";
 import { MasterStartError } from "../../operations/machine/index.js";
 import { serveMachine } from "../../operations/serve/index.js";
 import { CliError, type ErrorCode, EXIT, type ExitCode, toCliError } from "../errors.js";
-import { startError } from "../verbs/master.js";
+import { toMasterStartCliError } from "../verbs/master.js";
 import { resolveMachineDir } from "./flags.js";
 
 /**
@@ -28,7 +28,7 @@ export async function serve(flags: { readonly dataDir?: string }): Promise<ExitC
   return serveMachine(dataDir, stderrLog).catch(async (error: unknown) => {
     if (!(error instanceof MasterStartError || error instanceof OperationError)) throw error;
     const { code, message, fix, exit } =
-      error instanceof MasterStartError ? await startError(error.master, error.cause) : toCliError(error);
+      error instanceof MasterStartError ? await toMasterStartCliError(error.master, error.cause) : toCliError(error);
     throw new CliError(code, message, { fix, cause: error.cause, exit: NON_RETRYABLE_CODES.includes(code) ? EXIT.stayDown : exit });
   });
 }

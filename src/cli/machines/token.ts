@@ -1,7 +1,7 @@
 import { detectClusterKind } from "../../cluster/directory/index.js";
 import { advise, isLoopback, parseDuration } from "../../cluster/settings/index.js";
 import { hostOf } from "../../master/machine/index.js";
-import { createNodeToken, createToken, listTokens, removeTokens } from "../../operations/tokens/index.js";
+import { createNodeToken, createToken, deleteTokens, listTokens } from "../../operations/tokens/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { addDataDirToHint } from "../hints.js";
 import type { Out } from "../out.js";
@@ -71,6 +71,6 @@ function expiryText(expires: string | null): string {
 /** Each argument is a token's id, or the whole token. */
 export async function tokenRemove(tokens: readonly string[], flags: TokenFlags, out: Out): Promise<ExitCode> {
   const ids = tokens.map((token) => token.split(".")[0] ?? "");
-  await removeTokens(dataDirOf(flags.dataDir, process.env), ids, ({ id }) => out.print(ok(out.style, `token ${id} revoked`)));
+  await deleteTokens(dataDirOf(flags.dataDir, process.env), ids, ({ id }) => out.print(ok(out.style, `token ${id} revoked`)));
   return EXIT.done;
 }

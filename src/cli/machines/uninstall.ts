@@ -1,5 +1,5 @@
 import { listVolumes } from "../../cluster/directory/index.js";
-import { UNIT } from "../../operations/service/index.js";
+import { SYSTEMD_UNIT_NAME } from "../../operations/service/index.js";
 import { type StoredData, type UninstallPlan, uninstallMachine } from "../../operations/uninstall/index.js";
 import { confirmDestructiveAction } from "../confirm.js";
 import { EXIT, type ExitCode } from "../errors.js";
@@ -31,11 +31,11 @@ export async function uninstall(flags: UninstallFlags, out: Out): Promise<ExitCo
   };
   const result = await uninstallMachine(
     { dataDir, keepData: flags.keepData === true, confirm, deleteFiles: (deletion) => deleteCluster(dataDir, deletion, out) },
-    () => print(`removed ${UNIT}`),
+    () => print(`removed ${SYSTEMD_UNIT_NAME}`),
   );
   // "noMachine" means that `init` or `join` has not set up this directory. A systemd unit may still have existed.
   if (result.kind === "noMachine")
-    print(result.hadUnit ? `removed ${UNIT}; no data was found in ${dataDir}` : `nothing is installed in ${dataDir}`);
+    print(result.hadUnit ? `removed ${SYSTEMD_UNIT_NAME}; no data was found in ${dataDir}` : `nothing is installed in ${dataDir}`);
   if (result.kind === "dataKept")
     print(`${result.name} is stopped, data kept in ${dataDir}. To start it again, repeat the command that set it up`);
   // `mayBeListed` is true if the cluster may still list this machine as a member or a node.

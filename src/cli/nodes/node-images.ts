@@ -1,4 +1,4 @@
-import { ownUserNamespace } from "../../node/containers/index.js";
+import { userNamespaceArguments } from "../../node/containers/index.js";
 import type { NodeImages } from "../../node/images/service/index.js";
 import { findNodes, type LocalNode, type NodeLocation, needsUserNamespace, withImages } from "../../operations/images/index.js";
 import { EXIT, type ExitCode } from "../errors.js";
@@ -32,7 +32,7 @@ async function runWithImages(nodes: readonly LocalNode[], work: (nodes: readonly
   if (!needsUserNamespace(nodes) || process.env[IN_NAMESPACE_VARIABLE] !== undefined) return withImages(nodes, work);
   // Re-execute the command in the same kind of namespaces as a rootless node uses: a user namespace that maps the
   // user's subordinate IDs, and a mount namespace.
-  const unshareArguments = [...(await ownUserNamespace()), "--mount"];
+  const unshareArguments = [...(await userNamespaceArguments()), "--mount"];
   const code = await rerunInNamespaces(unshareArguments, { [IN_NAMESPACE_VARIABLE]: "1" });
   return (code ?? EXIT.failed) as ExitCode;
 }

@@ -107,9 +107,9 @@ async function kubeconfigOf({ kubeconfig, server, rootDir, ...secret }: NodeRunF
     throw new CliError("TE0002", `--server ${server}: it is a URL such as https://192.0.2.10:6443`, {
       fix: "trimast node token --command, where the masters are",
     });
-  const { kubeconfigFor, retryUntilReachable } = await import("../../node/process/index.js");
+  const { ensureBootstrapKubeconfig, retryUntilReachable } = await import("../../node/process/index.js");
   const wait = { clock: createNodeClock(), log: createNodeLog({}), server, timeoutMs: API_MS_MAX, signal };
-  return retryUntilReachable(wait, () => kubeconfigFor({ server, token, root: rootDir })).catch((error: Error) => {
+  return retryUntilReachable(wait, () => ensureBootstrapKubeconfig({ server, token, root: rootDir })).catch((error: Error) => {
     throw new CliError("TE0104", `node: ${error.message}`, { fix: "trimast node token --command, where the masters are" });
   });
 }

@@ -89,5 +89,5 @@ function addTryCommand(program: Command, out: Out, setExitCode: SetExitCode): vo
     .option("--junit <file>", "also write a JUnit report")
     .addOption(output())
     .passThroughOptions()
-    .action(async (command, flags) => setExitCode(await (await import("../try/try.js")).tryProgram(command, flags, out)));
+    .action(async (command, flags) => setExitCode(await (await import("../try/try.js")).runTryCommand(command, flags, out)));
 }

@@ -92,11 +92,11 @@ function addLeases(lease: Command, out: Out, done: Done): void {
 function addSnapshots(command: Command, out: Out, done: Done): void {
   connected(command.command("save <file>"))
     .option("--volumes", "the files of PVCs too, into FILE.volumes")
-    .action(async (file, flags) => done(await (await snapshot()).save(file, flags, out)));
+    .action(async (file, flags) => done(await (await snapshot()).saveSnapshot(file, flags, out)));
   command
     .command("status <file>")
     .addOption(new Option("-o, --output <format>", "output format").choices(["text", "json"]))
-    .action(async (file, flags) => done(await (await snapshot()).fileStatus(file, flags, out)));
+    .action(async (file, flags) => done(await (await snapshot()).printSnapshotStatus(file, flags, out)));
   newCluster(command.command("restore <file>").requiredOption("--data-dir <dir>", "where `up --data-dir` will find it"))
     .option("--from <path>", "roles, nodes, ports and keys: a data directory, or a file FILE.cluster (default: the one beside the backup)")
     .option(

@@ -7,7 +7,7 @@ import { shellQuote } from "../hints.js";
 import { wholeNumber } from "../kv/values.js";
 import type { Out } from "../out.js";
 import { resolveNonServiceDataDir } from "../resolve.js";
-import { type ClusterFlags, isAutoPorts, readRequestedCluster, selectsCluster } from "../settings.js";
+import { type ClusterFlags, hasConfigOrMastersOption, isAutoPorts, readRequestedCluster } from "../settings.js";
 import { ok, type Style, warn } from "../style.js";
 import { printWarnings } from "../warnings.js";
 
@@ -78,9 +78,9 @@ const resolveDestination = async (flags: RestoreFlags): Promise<RestoreDestinati
   dataDir: flags.dataDir,
   from: flags.from,
   member: flags.name,
-  wantsAuto: isAutoPorts(readFlagOrEnv(flags.ports, "ports", EMPTY_ENV)),
+  wantsAutoPorts: isAutoPorts(readFlagOrEnv(flags.ports, "ports", EMPTY_ENV)),
   // --config and --masters request a different configuration for the new cluster.
-  cluster: selectsCluster(flags) ? await readRequestedCluster(flags) : undefined,
+  cluster: hasConfigOrMastersOption(flags) ? await readRequestedCluster(flags) : undefined,
   // If the restore is interrupted, the next startup tells the user to repeat this command.
   command: formatCommandLine(),
 });

@@ -17,15 +17,15 @@ export interface SaveFlags extends KvFlags {
  * on this machine, the command also writes a second file (`clusterFile`) with the cluster's settings, nodes and private keys. With
  * --volumes, it adds an archive of the persistent volumes. Together, these files are the backup.
  */
-export const save = (file: string, flags: SaveFlags, out: Out): Promise<ExitCode> =>
+export const saveSnapshot = (file: string, flags: SaveFlags, out: Out): Promise<ExitCode> =>
   withStore(flags, async ({ api }) => {
-    const saved = await saveBackup({ store: api, file, dataDir: dataDirOfCluster(flags), withVolumes: flags.volumes === true });
-    if (flags.output === "json") out.print(savedJson(file, saved));
+    const saved = await saveBackup({ store: api, file, dataDir: findLocalDataDir(flags), withVolumes: flags.volumes === true });
+    if (flags.output === "json") out.print(formatSavedAsJson(file, saved));
     else printSaved(file, saved, out);
     return EXIT.done;
   });
 
-const savedJson = (file: string, { bytes, clusterFile, volumes }: SavedBackup): string =>
+const formatSavedAsJson = (file: string, { bytes, clusterFile, volumes }: SavedBackup): string =>
   JSON.stringify({
     file,
     bytes,
@@ -56,7 +56,7 @@ function printSaved(file: string, { bytes, tookMs, clusterFile, volumes, hasPush
 }
 
 /** Returns the local data directory, or undefined if `--endpoints` points to a different cluster than the one in that directory. */
-function dataDirOfCluster(flags: KvFlags): string | undefined {
+function findLocalDataDir(flags: KvFlags): string | undefined {
   const dataDir = dataDirOf(flags.dataDir, process.env);
   const cluster = readClusterFile(dataDir);
   const clusterUrls = cluster?.spec.masters.flatMap((m) => [...m.advertiseClientUrls, ...m.clientUrls]).map(stripHttpScheme) ?? [];
@@ -66,7 +66,7 @@ function dataDirOfCluster(flags: KvFlags): string | undefined {
 }
 
 /** Implements `trimast snapshot status`, which verifies a backup and prints its revision and size. */
-export async function fileStatus(file: string, flags: { readonly output?: string }, out: Out): Promise<ExitCode> {
+export async function printSnapshotStatus(file: string, flags: { readonly output?: string }, out: Out): Promise<ExitCode> {
   const { describeBackup } = await import("../../operations/member-data/index.js");
   const info = await describeBackup(file);
   if (flags.output === "json") out.print(JSON.stringify(info, undefined, 2));

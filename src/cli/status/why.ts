@@ -1,6 +1,6 @@
 import type { PodExplanation } from "../../control-plane/scheduler/index.js";
 import { whyPod } from "../../master/loops/index.js";
-import { requireClusterFile, runningKubeconfig } from "../../operations/observe/index.js";
+import { requireClusterFile, requireRunningKubeconfigPath } from "../../operations/observe/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { shellQuote } from "../hints.js";
 import type { Out } from "../out.js";
@@ -20,7 +20,7 @@ export async function why(what: string, flags: WhyFlags, out: Out): Promise<Exit
   const dataDir = dataDirOf(flags.dataDir, process.env);
   requireClusterFile(dataDir);
   const namespace = flags.namespace ?? "default";
-  const explanation = await whyPod(runningKubeconfig(dataDir), namespace, name).catch((error: Error) => {
+  const explanation = await whyPod(requireRunningKubeconfigPath(dataDir), namespace, name).catch((error: Error) => {
     throw new CliError("TE0503", error.message, {
       fix: `trimast kubectl get pods -n ${shellQuote(namespace)}, or another namespace: -n NAMESPACE`,
     });

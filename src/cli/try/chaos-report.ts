@@ -28,7 +28,7 @@ const formatSpan = (fromMs: number, toMs: number): string =>
  * Returns whether the command violated a rule for API clients or missed watch events, which fails the run under `--strict`. Incomplete
  * journals cannot prove a violation.
  */
-export function hasBrokenRule({ client: { conduct: violations, watches }, journalProblem }: ChaosReport): boolean {
+export function hasClientViolation({ client: { conduct: violations, watches }, journalProblem }: ChaosReport): boolean {
   return journalProblem === undefined && violations.length + watches.verdicts.skipped + watches.verdicts.deaf > 0;
 }
 
@@ -88,7 +88,7 @@ function clientLines(style: Style, report: ChaosReport): readonly string[] {
       ),
     ];
   const errors = `${serverErrors} answered with a server error${serverErrors > 0 ? ` (${pluralize(failedWrites, "write")})` : ""}`;
-  const isClean = !hasBrokenRule(report) && watches.isComplete && watches.verdicts["not judged"] === 0;
+  const isClean = !hasClientViolation(report) && watches.isComplete && watches.verdicts["not judged"] === 0;
   return [
     (serverErrors < requests ? ok : warn)(style, `${pluralize(requests, "request")}, ${errors}`),
     ...silenceLines(style, report),

@@ -6,7 +6,7 @@ import { journalsPath, prepareJournals, runChaos, writeCommandKubeconfig } from 
 import { CliError } from "../errors.js";
 import type { Out } from "../out.js";
 import { ok, warn } from "../style.js";
-import { formatChaosReport, hasBrokenRule } from "./chaos-report.js";
+import { formatChaosReport, hasClientViolation } from "./chaos-report.js";
 
 const SEED_MAX = 2 ** 32 - 1;
 /** Random seeds stay below this, so that they are short enough to type. */
@@ -69,7 +69,7 @@ export class ChaosRun {
     const report = await runChaos({ dataDir, journals: journalsPath(tempDir), seed: this.#seed, commandExited: commandEnded, interrupted });
     finished.abort();
     this.#out.complain(formatChaosReport(this.#out.errorStyle, report));
-    return { hasLoss: report.audit.lost > 0, hasBrokenRule: hasBrokenRule(report) };
+    return { hasLoss: report.audit.lost > 0, hasBrokenRule: hasClientViolation(report) };
   }
 
   /** Waiting for masters that do not recover can take minutes, so the user may interrupt it. */

@@ -73,7 +73,7 @@ export interface TryRequest {
   readonly warnings: readonly string[];
   readonly jobs: number;
   /** The `--time-limit` for the whole search, or Infinity. */
-  readonly limitMs: number;
+  readonly timeLimitMs: number;
   /** Returns the path, without an extension, of the files that are saved for the plan with this number. */
   readonly basePathFor: (planNumber: number) => string;
   /** The path, without an extension, for the log and recording of a failed run without faults. */
@@ -83,7 +83,7 @@ export interface TryRequest {
   /** The known failures from `--accept`, which do not fail the test. */
   readonly accepted: AcceptedFindings;
   /** The content of the `--plan` file, if one was given. */
-  readonly saved: PlanFile | undefined;
+  readonly savedPlan: PlanFile | undefined;
 }
 
 async function parseFlagFile<T>(file: string | undefined, flag: string, parse: (text: string) => T | Promise<T>): Promise<T | undefined> {
@@ -236,11 +236,11 @@ export async function parseTryFlags(flags: TryFlags): Promise<TryRequest> {
     hasDeadline: flags.patience !== undefined || savedPlan !== undefined,
     dropOptInPlans: (plans) => plans.filter(({ kind }) => !OPT_IN_KINDS.includes(kind) || requested.includes(kind)),
     selectPlans: createPlanFilter(flags),
-    saved: savedPlan,
+    savedPlan,
     accepted: (await parseFlagFile(flags.accept, "--accept", (text) => new AcceptedFindings(text))) ?? new AcceptedFindings(),
     findingsFile,
     jobs: parseJobs(flags.jobs),
-    limitMs: parseDurationFlag(flags.timeLimit, "--time-limit") ?? Number.POSITIVE_INFINITY,
+    timeLimitMs: parseDurationFlag(flags.timeLimit, "--time-limit") ?? Number.POSITIVE_INFINITY,
     basePathFor: (planNumber) => join(directory, replayName ?? String(planNumber)),
     baselineBasePath: join(directory, "without-faults"),
   };

@@ -1,5 +1,5 @@
 import { SearchAbortedError } from "../../testing/try/types.js";
-import { TRY_LEARNING_GRACE_MS, TRY_LIMIT_CHECK_MS, TRY_VERDICT_GRACE_MS } from "../limits.js";
+import { TRY_BASELINE_GRACE_MS, TRY_CONFIRMATION_GRACE_MS, TRY_LIMIT_CHECK_MS } from "../limits.js";
 
 /**
  * Enforces the `--time-limit` of `trimast try`, which tests a controller by injecting faults. The time counts from this object's
@@ -11,9 +11,9 @@ export class TimeLimit {
   readonly #graceExpired = new AbortController();
   readonly #limitReached = new AbortController();
   /** This signal is aborted when the current stage's grace period has expired too. All remaining work must then stop. */
-  readonly signal: AbortSignal = this.#graceExpired.signal;
+  readonly graceExpiredSignal: AbortSignal = this.#graceExpired.signal;
   /** This signal is aborted when the limit is reached during the plans. No further plan starts, and running plans are cut short. */
-  readonly stop: AbortSignal = this.#limitReached.signal;
+  readonly limitReachedSignal: AbortSignal = this.#limitReached.signal;
   readonly #deadlineMs: number;
   readonly #logPath: string;
 
@@ -29,8 +29,8 @@ export class TimeLimit {
    * Runs `work`, which executes the plans. The grace period leaves time to confirm a failure that was detected before the limit, by
    * running its plan again.
    */
-  duringPlans<T>(work: () => Promise<T>): Promise<T> {
-    return this.#runWithDeadline(this.#graceExpired, () => this.#runWithDeadline(this.#limitReached, work, 0), TRY_VERDICT_GRACE_MS);
+  enforceDuringPlans<T>(work: () => Promise<T>): Promise<T> {
+    return this.#runWithDeadline(this.#graceExpired, () => this.#runWithDeadline(this.#limitReached, work, 0), TRY_CONFIRMATION_GRACE_MS);
   }
   /** Runs `work`, and aborts `controller` if `work` is still running `graceMs` after the limit. */
   #runWithDeadline<T>(controller: AbortController, work: () => Promise<T>, graceMs: number): Promise<T> {
@@ -45,11 +45,11 @@ export class TimeLimit {
    * Runs `work`, which is part of the baseline stage. Without this limit, a step could wait forever for a cluster whose objects never
    * stop changing. Throws SearchAbortedError, which ends the command, if `work` fails after the grace period has expired.
    */
-  async beforePlans<T>(work: () => Promise<T>): Promise<T> {
+  async enforceDuringBaseline<T>(work: () => Promise<T>): Promise<T> {
     try {
-      return await this.#runWithDeadline(this.#graceExpired, work, TRY_LEARNING_GRACE_MS);
+      return await this.#runWithDeadline(this.#graceExpired, work, TRY_BASELINE_GRACE_MS);
     } catch (error) {
-      if (!this.signal.aborted) throw error;
+      if (!this.graceExpiredSignal.aborted) throw error;
       const fix = `increase --time-limit, or check ${this.#logPath} for a step that never finishes`;
       // "reference" is the error category for failures of the baseline stage.
       throw new SearchAbortedError("reference", "the setup and the runs without faults did not finish within --time-limit", fix);

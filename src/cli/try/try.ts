@@ -45,7 +45,7 @@ const ERROR_CODES = { start: "TE0901", reference: "TE0902", input: "TE0002" } as
 >;
 
 /** Runs the search, prints and saves its reports, and returns the exit code. */
-export async function tryProgram(command: readonly string[], flags: TryFlags, out: Out): Promise<ExitCode> {
+export async function runTryCommand(command: readonly string[], flags: TryFlags, out: Out): Promise<ExitCode> {
   const request = await parseTryFlags(flags);
   const saveJunit = (text: string): void => {
     if (flags.junit !== undefined) saveJunitReport(flags.junit, text);
@@ -111,13 +111,13 @@ function choosePlans(all: readonly Plan[], { request, flags }: SearchContext): r
 /** Sets up the search within the time limit. Each request of the controller that RBAC denies is added to `deniedRequests`. */
 function setUpSearch({ command, request, cleanup, printer, signal }: SearchContext, limit: TimeLimit, deniedRequests: Set<string>) {
   const { scenario, jobs, baselineBasePath } = request;
-  return limit.beforePlans(() =>
+  return limit.enforceDuringBaseline(() =>
     prepareSearch(scenario, {
       command,
       tempDir: cleanup.directory,
       // The cleanup process kills the child's process group if this process exits first.
       guard: (child) => cleanup.guard(child, /* isGroup */ true),
-      signal: AbortSignal.any([signal, limit.signal]),
+      signal: AbortSignal.any([signal, limit.graceExpiredSignal]),
       // A baseline run that fails saves its log and recording at this path.
       referenceFiles: baselineBasePath,
       isParallel: jobs > 1,
@@ -132,9 +132,9 @@ function setUpSearch({ command, request, cleanup, printer, signal }: SearchConte
 
 async function search(context: SearchContext): Promise<TryReport> {
   const { command, request, flags, printer } = context;
-  const { scenario, jobs, limitMs, basePathFor, baselineBasePath, findingsFile, hasDeadline } = request;
+  const { scenario, jobs, timeLimitMs: limitMs, basePathFor, baselineBasePath, findingsFile, hasDeadline } = request;
   // --plan replays one plan from a file, and --accept lists known failures that do not fail the search.
-  const { saved: planFile, accepted: acceptedFailures } = request;
+  const { savedPlan: planFile, accepted: acceptedFailures } = request;
   const limit = new TimeLimit(limitMs, `${baselineBasePath}.log`);
   const startMs = performance.now();
   const deniedRequests = new Set<string>();
@@ -158,7 +158,7 @@ async function search(context: SearchContext): Promise<TryReport> {
     // If true, a controller that has not recovered from a fault within --patience fails, and gets no extra time.
     hasDeadline,
     // `limit.stop` aborts at --time-limit. `limit.signal` aborts only after an additional grace period.
-    stop: limit.stop,
+    stop: limit.limitReachedSignal,
     basePathFor,
     accepted: acceptedFailures,
     onFinished,
@@ -181,7 +181,7 @@ async function search(context: SearchContext): Promise<TryReport> {
   }
   const onBaselineRunFinished = (runs: number): void => printer.progress(`  ${runs} of ${BASELINE_RUNS} runs without faults`);
   onBaselineRunFinished(0);
-  await limit.beforePlans(() => prepared.recordBaseline(onBaselineRunFinished));
+  await limit.enforceDuringBaseline(() => prepared.recordBaseline(onBaselineRunFinished));
   const { baseline } = prepared;
   printer.print(baselineLine(printer.style, baseline));
   const all = planFile === undefined ? request.dropOptInPlans(generatePlans(baseline, scenario.endpoints)) : [planFile.plan];
@@ -189,7 +189,7 @@ async function search(context: SearchContext): Promise<TryReport> {
   progress.plans = plans.length;
   progress.allPlans = all.length;
   showProgress();
-  const results = await limit.duringPlans(() => runPlans(prepared, plans, options));
+  const results = await limit.enforceDuringPlans(() => runPlans(prepared, plans, options));
   // Read the baseline again, because more baseline runs may have been made to confirm that a failure was real.
   return report({ reference: prepared.baseline, results, isReferenceCached: false });
 }

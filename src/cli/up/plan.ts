@@ -15,7 +15,7 @@ import {
 import { type ClusterSpec, changedKeys, readFlagOrEnv } from "../../cluster/settings/index.js";
 import { OperationError } from "../../operations/base/index.js";
 import { copiedDirectoryError } from "../../operations/observe/index.js";
-import { checkNewSettings, readSchedulerWarnings } from "../../operations/start/index.js";
+import { readSchedulerWarnings, validateNewlyReferencedFiles } from "../../operations/start/index.js";
 import { validateContainerNodes } from "../nodes/count.js";
 import { stripHttpScheme } from "../printers.js";
 import { flagName, isAutoPorts, type ResolvedSettings, readSettingFlags, resolveUpSettings, type SettingFlags } from "../settings.js";
@@ -70,7 +70,7 @@ export async function planUp(dataDir: string, previous: ClusterFile | undefined,
   // `readSchedulerWarnings` is called only because it throws for an invalid file. An unchanged path is not checked: that file
   // may have been deleted, in which case the copy in the data directory is used.
   if (spec.schedulerConfig !== previous?.spec.schedulerConfig) await readSchedulerWarnings(spec.schedulerConfig);
-  await checkNewSettings(spec, previous?.spec);
+  await validateNewlyReferencedFiles(spec, previous?.spec);
   const hasReplacedPorts = spec !== specWithListenAddress;
   const autoPortsHadNoEffect = useAutoPorts && resolved.ports === "fixed" && !needsFreePorts && !hasReplacedPorts;
   const warnings = [

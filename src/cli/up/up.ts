@@ -36,7 +36,7 @@ import { changeNumber, startMissing } from "../nodes/container-nodes.js";
 import type { Out } from "../out.js";
 import { readyBlock } from "../printers.js";
 import { resolveNonServiceDataDir } from "../resolve.js";
-import { readSettingFlags, selectsCluster } from "../settings.js";
+import { hasConfigOrMastersOption, readSettingFlags } from "../settings.js";
 import { bad, ok, warn } from "../style.js";
 import { printStoredWarnings, printWarnings } from "../warnings.js";
 import { Beside } from "./beside.js";
@@ -58,7 +58,7 @@ export async function up(typed: UpFlags, out: Out, owner?: UpOwner): Promise<Exi
   // Clusters with names run side by side.
   const flags = getClusterNameOfDirectory(dataDir) === undefined ? typed : { ...typed, ports: "auto" };
   throwIfRestoreUnfinished(dataDir);
-  const before = readStoredCluster(dataDir, selectsCluster(flags));
+  const before = readStoredCluster(dataDir, hasConfigOrMastersOption(flags));
   if (before && (findLiveSupervisor(before) || listLiveMasters(before).length > 0)) return alreadyRuns(dataDir, before, flags, out);
   throwIfDiskFull(dataDir);
   const planned = await planUp(dataDir, before, flags);

@@ -14,11 +14,11 @@ import { dataDirOf } from "../resolve.js";
 import {
   type ClusterFlags,
   flagName,
+  hasConfigOrMastersOption,
   type ResolvedSettings,
   readRequestedCluster,
   resolveMasterSettings,
   resolveUpSettings,
-  selectsCluster,
 } from "../settings.js";
 import { paint, table } from "../style.js";
 import { printWarnings } from "../warnings.js";
@@ -63,10 +63,10 @@ export async function configPrint(flags: ConfigFlags, out: Out): Promise<ExitCod
 async function nextStart(dataDir: string, flags: ConfigFlags): Promise<ResolvedSettings> {
   const stored = readClusterFile(dataDir);
   const founded = readMachineFile(dataDir)?.settings;
-  if (stored && founded && !selectsCluster(flags)) return nextStartOfMachine(settingsPath(dataDir), founded, stored.spec);
+  if (stored && founded && !hasConfigOrMastersOption(flags)) return nextStartOfMachine(settingsPath(dataDir), founded, stored.spec);
   const typed = getClusterNameOfDirectory(dataDir) === undefined ? flags : { ...flags, ports: "auto" };
   try {
-    return await (stored?.startedBy === "master" && selectsCluster(flags) ? resolveMasterSettings : resolveUpSettings)(
+    return await (stored?.startedBy === "master" && hasConfigOrMastersOption(flags) ? resolveMasterSettings : resolveUpSettings)(
       typed,
       founded ? undefined : stored,
     );

@@ -7,7 +7,7 @@ import { parseHostAndPort } from "../../lib/base/index.js";
 import { createNodeClock } from "../../lib/host/node/index.js";
 import { issue, privateKeyPems } from "../../lib/pki/index.js";
 import { OperationError } from "../../operations/base/index.js";
-import { requireClusterFile, runningKubeconfig } from "../../operations/observe/index.js";
+import { requireClusterFile, requireRunningKubeconfigPath } from "../../operations/observe/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { addDataDirToHint } from "../hints.js";
 import type { Out } from "../out.js";
@@ -122,7 +122,7 @@ interface RoleBindingOptions extends KubeconfigFlags {
 }
 async function createRoleBinding({ dataDir, role, namespace, group, binding, expiresAt }: RoleBindingOptions): Promise<void> {
   // Connect with the administrator's kubeconfig. This throws if the cluster is stopped.
-  const access = readKubeconfig(runningKubeconfig(dataDir));
+  const access = readKubeconfig(requireRunningKubeconfigPath(dataDir));
   const client = new RestClient({ transport: httpsTransport(access), clock: createNodeClock(), userAgent: "trimast" });
   const mustExist = async (kind: string, collection: string, name: string): Promise<void> => {
     const path = `${collection}/${encodeURIComponent(name)}`;

@@ -2,7 +2,7 @@ import { readClusterFile } from "../../cluster/directory/index.js";
 import { apiAddress } from "../../cluster/pki/index.js";
 import { parseHostAndPort } from "../../lib/base/index.js";
 import { buildNoProxyVariables } from "../../lib/host/proxy/index.js";
-import { existingKubeconfig, runningKubeconfig } from "../../operations/observe/index.js";
+import { existingKubeconfig, requireRunningKubeconfigPath } from "../../operations/observe/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { dataDirOf } from "../resolve.js";
 import { runKubectl } from "../terminal/index.js";
@@ -25,7 +25,7 @@ function apiHostsOf(dataDir: string): readonly string[] {
 export async function kubectl(args: readonly string[], flags: { readonly dataDir?: string }): Promise<ExitCode> {
   const dataDir = dataDirOf(flags.dataDir, process.env);
   const kubeconfig = existingKubeconfig(dataDir);
-  if (!NEED_NO_SERVER.has(args[0] ?? "")) runningKubeconfig(dataDir);
+  if (!NEED_NO_SERVER.has(args[0] ?? "")) requireRunningKubeconfigPath(dataDir);
   const env = { ...buildNoProxyVariables(apiHostsOf(dataDir), process.env), KUBECONFIG: kubeconfig };
   const code = await runKubectl(args, env).catch((error: Error) => {
     throw new CliError("TE0003", "there is no kubectl on the path", {

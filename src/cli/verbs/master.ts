@@ -17,12 +17,12 @@ import { assertDefined } from "../../lib/base/index.js";
 import { createNodeClock, createNodeLog } from "../../lib/host/node/index.js";
 import { requireMasterName } from "../../operations/observe/index.js";
 import {
-  checkNewSettings,
   readSchedulerWarnings,
   readStoredCluster,
-  refuseForeignMember,
   syncSchedulerConfigCopy,
+  throwIfForeignData,
   throwIfUnrelatedFiles,
+  validateNewlyReferencedFiles,
 } from "../../operations/start/index.js";
 import { CliError, type ExitCode, OF_FAILURE, toCliError } from "../errors.js";
 import { shellQuote } from "../hints.js";
@@ -54,7 +54,7 @@ export async function master(flags: MasterFlags, out: Out): Promise<ExitCode> {
   const { name } = planned.mine;
   printWarnings(planned.warnings, out);
   throwIfUnrelatedFiles(dataDir, planned.spec);
-  refuseForeignMember(masterDirectory(dataDir, name), planned.spec);
+  throwIfForeignData(masterDirectory(dataDir, name), planned.spec);
   if (planned.spread) refuseMissingCertificates(dataDir, planned);
   const spec = await syncSchedulerConfigCopy(dataDir, planned.spec);
   const { runMaster } = await import("../../master/process/index.js");
@@ -82,13 +82,13 @@ export async function master(flags: MasterFlags, out: Out): Promise<ExitCode> {
     };
     await runMaster(args, undefined, record);
   } catch (error) {
-    throw await startError(name, error);
+    throw await toMasterStartCliError(name, error);
   }
   return new Promise(() => {});
 }
 
 /** Converts the error of a master that failed to start in this process. */
-export async function startError(name: string, error: unknown): Promise<CliError> {
+export async function toMasterStartCliError(name: string, error: unknown): Promise<CliError> {
   const known = toCliError(error);
   if (known.code !== "TE0003") return known;
   const { code, message } = (await import("../../master/process/index.js")).startFailureOf(error);
@@ -109,14 +109,14 @@ async function plan(dataDir: string, flags: MasterFlags): Promise<Planned> {
   const outside = findExposedUrls([mine])[0];
   if (outside !== undefined)
     throw new CliError("TE0102", `${stripHttpScheme(outside)} of ${name} in ${from} is not a loopback address`, { fix: CLUSTER_TLS_FIX });
-  await checkNewSettings({ ...spec, masters: [mine] }, stored?.spec);
+  await validateNewlyReferencedFiles({ ...spec, masters: [mine] }, stored?.spec);
   return { ...settled, mine, spread: hasRemoteMasters(spec, mine) };
 }
 
 /** All files are read, because one that is in use may have been edited since the start. */
 async function checkNextStart(dataDir: string, flags: MasterFlags): Promise<void> {
   const { spec, mine } = await plan(dataDir, flags);
-  await checkNewSettings({ ...spec, masters: [mine] }, undefined);
+  await validateNewlyReferencedFiles({ ...spec, masters: [mine] }, undefined);
 }
 
 /** One master's flags do not change a directory that `up` made. Its protections are always recorded, so that the next start can guard them. */

@@ -1,7 +1,7 @@
 import { listLiveProcesses } from "../../cluster/directory/index.js";
 import { containerNodes, isPortOfOthers } from "../../cluster/processes/index.js";
 import { answeringAddresses } from "../../node/process/index.js";
-import { requireClusterFile, runningKubeconfig } from "../../operations/observe/index.js";
+import { requireClusterFile, requireRunningKubeconfigPath } from "../../operations/observe/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { shellQuote } from "../hints.js";
 import type { Out } from "../out.js";
@@ -24,7 +24,7 @@ export async function open(what: string, flags: OpenFlags, out: Out): Promise<Ex
   const groups = listLiveProcesses(cluster).flatMap(({ name, pid }) => (name !== undefined && nodes.has(name) ? [pid] : []));
   const isOthers = (port: number): boolean => groups.length > 0 && isPortOfOthers(port, groups);
   const asked = { namespace, name, isPortOfOthers: isOthers };
-  const addresses = await answeringAddresses(runningKubeconfig(dataDir), asked).catch((error: Error) => {
+  const addresses = await answeringAddresses(requireRunningKubeconfigPath(dataDir), asked).catch((error: Error) => {
     throw new CliError("TE0503", error.message, { fix: `trimast kubectl get services -n ${shellQuote(namespace)}` });
   });
   if (addresses.length === 0) throw new CliError("TE0504", `${namespace}/${name} does not answer here`);

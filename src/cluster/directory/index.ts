@@ -79,7 +79,7 @@ export {
 } from "./paths.js";
 export { isAlive, isPidAmbiguous, killGroup, ownProcess, processState, signal } from "./process-state.js";
 export { findMasters } from "./rebuild.js";
-export { readMarker, throwIfRestoreUnfinished } from "./restore-marker.js";
+export { readRestoreMarker, throwIfRestoreUnfinished } from "./restore-marker.js";
 export { DirectoryNotEmpty, RestoreTransaction } from "./restore-transaction.js";
 export { DirectoryLocked, FrontRefused, MasterFailed, MastersEnded, NotReadyInTime, StartRefused } from "./start-failures.js";
 export {

@@ -31,7 +31,7 @@ export const EMPTY_MARKER: RestoreMarker = { members: [], logs: {}, volumes: {} 
 
 export const markerPath = (directory: string): string => join(directory, RESTORE_MARKER_FILE);
 
-export function readMarker(directory: string): RestoreMarker | "absent" | "unreadable" {
+export function readRestoreMarker(directory: string): RestoreMarker | "absent" | "unreadable" {
   let text: string;
   try {
     text = readFileSync(markerPath(directory), "utf8");
@@ -77,7 +77,7 @@ export const isInProgress = ({ owner }: RestoreMarker): boolean => owner !== und
 
 /** Throws StartRefused if a restore into this cluster directory or member directory has not finished. */
 export function throwIfRestoreUnfinished(directory: string): void {
-  const ownMarker = readMarker(directory);
+  const ownMarker = readRestoreMarker(directory);
   if (ownMarker !== "absent") throw unfinishedRestoreError(directory, ownMarker === "unreadable" ? EMPTY_MARKER : ownMarker);
   const parentMarker = readParentMarker(directory);
   if (parentMarker !== undefined) throw unfinishedRestoreError(dirname(resolve(directory)), parentMarker);
@@ -90,7 +90,7 @@ export function throwIfRestoreUnfinished(directory: string): void {
 function readParentMarker(memberDirectory: string): RestoreMarker | undefined {
   const path = resolve(memberDirectory);
   try {
-    const marker = readMarker(dirname(path));
+    const marker = readRestoreMarker(dirname(path));
     return typeof marker === "object" && marker.members.includes(basename(path)) ? marker : undefined;
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === "EACCES") return undefined;

@@ -5,7 +5,15 @@ import { DIRECTORY_MODE } from "../limits/index.js";
 import { syncDirectory, syncTree } from "./durable-file.js";
 import { isIgnoredFile } from "./owned.js";
 import { RESTORE_MARKER_FILE, STAGING_FOLDER } from "./paths.js";
-import { createMarker, EMPTY_MARKER, isInProgress, markerPath, type RestoreMarker, readMarker, replaceMarker } from "./restore-marker.js";
+import {
+  createMarker,
+  EMPTY_MARKER,
+  isInProgress,
+  markerPath,
+  type RestoreMarker,
+  readRestoreMarker,
+  replaceMarker,
+} from "./restore-marker.js";
 
 /** Thrown if the target directory of a restore is not empty. */
 export class DirectoryNotEmpty extends Error {
@@ -154,7 +162,7 @@ export class RestoreTransaction {
 }
 
 function readInterruptedMarker(root: string): RestoreMarker | undefined {
-  const marker = readMarker(root);
+  const marker = readRestoreMarker(root);
   if (marker === "absent") return undefined;
   if (marker === "unreadable") throw new DirectoryNotEmpty(`${markerPath(root)} exists, but is not a valid restore marker`);
   if (isInProgress(marker)) throw new DirectoryNotEmpty(`process ${marker.owner?.pid} is restoring ${root}`);

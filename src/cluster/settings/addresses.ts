@@ -20,7 +20,7 @@ export const formatPeerAddresses = ({ masters }: ClusterSpec): string =>
   masters.map((m) => `${m.name} ${m.advertisePeerUrls.join().replaceAll("http://", "")}`).join(", ");
 
 /** The masters with their addresses, and the `PortMode` (in `ports`) to store for the next restart. */
-export interface Addresses extends Pick<Provenance, "ports"> {
+export interface ResolvedAddresses extends Pick<Provenance, "ports"> {
   readonly masters: readonly MasterSpec[];
 }
 interface RestartRequest {
@@ -48,7 +48,13 @@ const peerTlsChangeError = (hadTls: boolean): SettingsRefused =>
  * Returns the masters' addresses for restarting an existing cluster. Throws if names or peer addresses changed, because
  * they identify the Raft members. Automatically chosen ports take precedence over those in the configuration file.
  */
-export function resolveRestartAddresses({ stored, requested, isFromFile, autoPorts, ports: recordedPortMode }: RestartRequest): Addresses {
+export function resolveRestartAddresses({
+  stored,
+  requested,
+  isFromFile,
+  autoPorts,
+  ports: recordedPortMode,
+}: RestartRequest): ResolvedAddresses {
   const peersMatchFile = isFromFile && formatPeerAddresses(stored) === formatPeerAddresses(requested);
   // `defaultClusterSpec(5)` is the built-in default spec for five masters. Smaller default clusters use a prefix of its
   // addresses.

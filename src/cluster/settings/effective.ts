@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { TlsSettings, TlsSide } from "../../lib/host/index.js";
 import type { Keys as KeyDefinitions } from "./key.js";
-import { DEFAULT_STORE, MASTER, SPEC } from "./keys.js";
+import { DEFAULT_STORE, MASTER_KEY_DEFINITIONS, SPEC_KEY_DEFINITIONS } from "./keys.js";
 import type { ClusterSpec, MasterSpec } from "./spec.js";
 import { deriveRoles } from "./spec.js";
 import { duration } from "./values.js";
@@ -80,7 +80,7 @@ const tlsValues = ({ client, peer, minVersion, maxVersion, cipherSuites }: TlsSe
 /** Lists the keys of one master (control-plane process), such as "masters.m1.client". */
 function listMasterKeys(master: MasterSpec): readonly EffectiveKey[] {
   // The name is already part of the path of each key, so it gets no entry.
-  const { name: _name, ...definitions } = MASTER;
+  const { name: _name, ...definitions } = MASTER_KEY_DEFINITIONS;
   const urls = {
     client: master.clientUrls,
     peer: master.peerUrls,
@@ -104,7 +104,11 @@ export function effectiveKeys(spec: ClusterSpec): readonly EffectiveKey[] {
     store,
     tls: firstMaster?.tls && tlsValues(firstMaster.tls),
   };
-  return [{ key: "name", value: spec.name, isDefault: false }, ...spec.masters.flatMap(listMasterKeys), ...listKeys(SPEC, values, "")];
+  return [
+    { key: "name", value: spec.name, isDefault: false },
+    ...spec.masters.flatMap(listMasterKeys),
+    ...listKeys(SPEC_KEY_DEFINITIONS, values, ""),
+  ];
 }
 
 /** Returns the keys of `after` whose effective value differs from that in `before`. */

@@ -249,7 +249,7 @@ export const TLS = {
 
 // ---------------------------------------------------------------- spec
 
-export const MASTER = {
+export const MASTER_KEY_DEFINITIONS = {
   name: needed({ type: value.masterName, about: "lower-case letters, digits and dashes", missing: value.MASTER_NAME }),
   client: needed({
     type: value.address,
@@ -445,12 +445,12 @@ export const CLUSTER_WIDE = {
   }),
 };
 
-const NAMED: Readonly<Record<string, { readonly key?: string }>> = { ...CLUSTER_WIDE, apiUrls: MASTER.apiUrl, tls: {} };
+const NAMED: Readonly<Record<string, { readonly key?: string }>> = { ...CLUSTER_WIDE, apiUrls: MASTER_KEY_DEFINITIONS.apiUrl, tls: {} };
 export const nameInFile = (setting: string): string => NAMED[setting]?.key ?? setting;
 
-export const SPEC = {
+export const SPEC_KEY_DEFINITIONS = {
   masters: needed({
-    type: sections(MASTER, {
+    type: sections(MASTER_KEY_DEFINITIONS, {
       list: "a list of masters",
       item: "a master",
       schema: { minItems: 1, maxItems: MASTERS_MAX },
@@ -477,7 +477,7 @@ export const FILE = {
   apiVersion: needed({ type: value.constant(API_VERSION), missing: `\`apiVersion: ${API_VERSION}\` is missing` }),
   kind: needed({ type: value.constant(KIND), missing: `\`kind: ${KIND}\` is missing` }),
   metadata: key({ type: section({ name: key({ type: value.text, about: "the cluster's name", assumed: "trimast" }) }) }),
-  spec: needed({ type: section(SPEC), missing: "`spec` is missing: it lists the masters" }),
+  spec: needed({ type: section(SPEC_KEY_DEFINITIONS), missing: "`spec` is missing: it lists the masters" }),
 };
 
 /** The files that masters with these settings read. */

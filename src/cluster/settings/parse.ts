@@ -7,11 +7,11 @@ import {
   CLUSTER_WIDE,
   DEFAULT_STORE,
   FILE,
-  type MASTER,
+  type MASTER_KEY_DEFINITIONS,
   MASTERS_MAX,
   nameInFile,
   SERVING,
-  SPEC,
+  SPEC_KEY_DEFINITIONS,
   type STORE,
   type StoreSettings,
 } from "./keys.js";
@@ -46,7 +46,7 @@ function readFile<K extends Keys>(text: string, { file, place }: Source, keys: K
   return readSection({ file: place, lines: read.lines, error }, read.document.contents, section(keys), "the file").values;
 }
 
-function refuseLoneKeys({ values, refuse }: Part<typeof SPEC> | Part<typeof SETTINGS>): void {
+function refuseLoneKeys({ values, refuse }: Part<typeof SPEC_KEY_DEFINITIONS> | Part<typeof SETTINGS>): void {
   // `tls` may be both set and unset, to keep it for only one of the two ports.
   const both = Object.keys(values)
     .map(nameInFile)
@@ -58,7 +58,7 @@ function refuseLoneKeys({ values, refuse }: Part<typeof SPEC> | Part<typeof SETT
     throw refuse("holdFront: `front` is missing, which is the address to hold", "holdFront");
 }
 
-const SETTINGS = { ...SPEC, masters: key({ type: SPEC.masters.type }) };
+const SETTINGS = { ...SPEC_KEY_DEFINITIONS, masters: key({ type: SPEC_KEY_DEFINITIONS.masters.type }) };
 const SETTINGS_FILE = { ...FILE, spec: key({ type: section(SETTINGS), about: "settings of all masters" }) };
 /** Keys that have no meaning on a machine of `init` or `join`, and why. */
 const NOT_FOR_MACHINES = {
@@ -68,7 +68,7 @@ const NOT_FOR_MACHINES = {
   nodes: "hollow nodes are started by trimast node add --kubeconfig",
   runtime: "each machine is a node, unless it is given --no-node",
   containerNodes: "each machine is one node",
-} as const satisfies Partial<Record<keyof typeof SPEC, string>>;
+} as const satisfies Partial<Record<keyof typeof SPEC_KEY_DEFINITIONS, string>>;
 
 /** This has only the keys that the file sets. All others stay as the cluster was founded. */
 export interface FileSettings {
@@ -98,7 +98,7 @@ function pickKeys<V extends object, K extends object>(values: V, keys: K): Pick<
   return Object.fromEntries(Object.entries(values).filter(([name]) => name in keys)) as Pick<V, keyof V & keyof K>;
 }
 
-function mastersOf({ values, refuse }: Part<typeof SPEC>): readonly MasterSpec[] {
+function mastersOf({ values, refuse }: Part<typeof SPEC_KEY_DEFINITIONS>): readonly MasterSpec[] {
   const { masters } = values;
   if (masters.length === 0 || masters.length > MASTERS_MAX)
     throw refuse(`${masters.length} masters: a cluster has 1, 3 or 5, and 2 or 4 while it grows`, "masters");
@@ -115,7 +115,7 @@ function mastersOf({ values, refuse }: Part<typeof SPEC>): readonly MasterSpec[]
   return masters.map((master) => ({ ...masterOf(master, tls), ...serving }));
 }
 
-function masterOf(part: Part<typeof MASTER>, tls: TlsSettings | undefined): MasterSpec {
+function masterOf(part: Part<typeof MASTER_KEY_DEFINITIONS>, tls: TlsSettings | undefined): MasterSpec {
   const { name, advertiseClient, advertisePeer, apiUrl } = part.values;
   const client = urlOf(part, "client", tls);
   const peer = urlOf(part, "peer", tls);
@@ -132,7 +132,7 @@ function masterOf(part: Part<typeof MASTER>, tls: TlsSettings | undefined): Mast
 
 const SIDES = { client: "client", advertiseClient: "client", peer: "peer", advertisePeer: "peer" } as const;
 /** https where the side has certificates and the address does not say otherwise. */
-function urlOf({ values, refuse }: Part<typeof MASTER>, key: keyof typeof SIDES, tls: TlsSettings | undefined): string {
+function urlOf({ values, refuse }: Part<typeof MASTER_KEY_DEFINITIONS>, key: keyof typeof SIDES, tls: TlsSettings | undefined): string {
   const side = SIDES[key];
   const url = withScheme(values[key] ?? "", tls?.[side] === undefined ? "http" : "https");
   if (!isSecure(url) || tls?.[side] !== undefined) return url;

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { parseHostAndPort } from "../../lib/base/index.js";
-import { type Addresses, hasSecurePeers, resolveRestartAddresses } from "./addresses.js";
+import { hasSecurePeers, type ResolvedAddresses, resolveRestartAddresses } from "./addresses.js";
 import { COMPONENTS, ROLES } from "./components.js";
 import { changedKeys } from "./effective.js";
 import { SettingsRefused } from "./error.js";
@@ -65,7 +65,7 @@ export interface Resolution extends Pick<Provenance, "ports"> {
 
 const API_PORT = 6443;
 const NODES_BY_DEFAULT = 3;
-const isAddress = (key: LayerKey): boolean => key === "front" || key === "apiUrls";
+const isApiAddressKey = (key: LayerKey): boolean => key === "front" || key === "apiUrls";
 
 /**
  * Merges the layers: flags override the file, which overrides the stored values, which override the defaults. Has no
@@ -77,12 +77,12 @@ export function resolveSpec(input: SpecSources): Resolution {
   const { masters, ports } = resolveAddresses(sources);
   // The file's API addresses apply only if the cluster has fixed ports.
   const ignoresAddresses = autoPorts || ports !== "fixed";
-  const file = isFromFile ? filterLayer(specToLayer(requested), (key) => !(ignoresAddresses && isAddress(key))) : {};
+  const file = isFromFile ? filterLayer(specToLayer(requested), (key) => !(ignoresAddresses && isApiAddressKey(key))) : {};
   const previousLayer = stored ? storedLayer(stored.spec) : {};
   const previousOrigin = (key: LayerKey): Origin => findStoredOrigin(key, previousLayer, stored?.provenance);
   const isUnset = (key: LayerKey): boolean => requested.unset?.includes(nameInFile(key)) === true;
   // The cluster's addresses depend on these keys, so `spec.unset` cannot discard their stored values.
-  const isImmutable = (key: LayerKey): boolean => key === "dualStack" || (ignoresAddresses && isAddress(key));
+  const isImmutable = (key: LayerKey): boolean => key === "dualStack" || (ignoresAddresses && isApiAddressKey(key));
   // Without a file, every stored value is kept. With a file, `trimast master` keeps none. `trimast up` keeps the values that did not
   // come from the file, such as earlier flags, so that a setting that is deleted from the file returns to its default.
   const keepsStoredValue = (key: LayerKey): boolean => {
@@ -92,12 +92,12 @@ export function resolveSpec(input: SpecSources): Resolution {
   };
   const retained = filterLayer(previousLayer, keepsStoredValue);
   // These are the values from all sources except the defaults.
-  const explicit = { ...filterLayer(inherited, (key) => !isUnset(key)), ...retained, ...file, ...flags };
-  const undoesDualStack = previousLayer.dualStack === true && explicit.dualStack === false;
-  if (undoesDualStack) explicit.dualStack = true;
-  const defaults = defaultsFor(sources, explicit, previousLayer);
-  const apiUrls = masters.map((_, i) => explicit.apiUrls?.[i] ?? defaults.apiUrls?.[i] ?? null);
-  const layer = { ...defaults, ...explicit, apiUrls };
+  const configured = { ...filterLayer(inherited, (key) => !isUnset(key)), ...retained, ...file, ...flags };
+  const undoesDualStack = previousLayer.dualStack === true && configured.dualStack === false;
+  if (undoesDualStack) configured.dualStack = true;
+  const defaults = defaultsFor(sources, configured, previousLayer);
+  const apiUrls = masters.map((_, i) => configured.apiUrls?.[i] ?? defaults.apiUrls?.[i] ?? null);
+  const layer = { ...defaults, ...configured, apiUrls };
   if (layer.roles?.includes("apiserver") && apiUrls.includes(null))
     throw new SettingsRefused(
       "file",
@@ -110,7 +110,7 @@ export function resolveSpec(input: SpecSources): Resolution {
     if (key in file) return "file";
     if (key in retained) return previousOrigin(key);
     // Any other configured value is inherited. Its origin is "chosen", which means that an earlier command chose it.
-    return key in explicit ? "chosen" : "default";
+    return key in configured ? "chosen" : "default";
   };
   // If the source of a stored value was not recorded, the user may have deleted it from the file and expect the default.
   const hasUnknownOrigin = (key: LayerKey): boolean =>
@@ -118,7 +118,7 @@ export function resolveSpec(input: SpecSources): Resolution {
     originOf(key) === "unknown" &&
     !isImmutable(key) &&
     !isDeepStrictEqual(retained[key], newClusterDefaults(sources, {})[key]);
-  const removedKeys = layerKeys(previousLayer).filter((key) => !(key in explicit));
+  const removedKeys = layerKeys(previousLayer).filter((key) => !(key in configured));
   const warnings = [
     ...layerKeys(retained).filter(hasUnknownOrigin).map(nameInFile).map(unknownOriginWarning),
     ...(isFromFile ? layerKeys(retained).filter(isUnset).map(nameInFile).map(immutableWarning) : []),
@@ -143,7 +143,7 @@ function preserveLegacyToken({ requested, stored }: SpecSources): ClusterSpec {
   return { ...requested, store: { ...requested.store, token } };
 }
 
-function resolveAddresses({ command, requested, isFromFile, wantsAuto: autoPorts = false, stored }: SpecSources): Addresses {
+function resolveAddresses({ command, requested, isFromFile, wantsAuto: autoPorts = false, stored }: SpecSources): ResolvedAddresses {
   if (command === "master" || stored === undefined) return { masters: requested.masters, ports: autoPorts ? "auto" : "fixed" };
   return resolveRestartAddresses({ stored: stored.spec, requested, isFromFile, autoPorts, ports: stored.provenance?.ports });
 }
@@ -164,21 +164,21 @@ const newClusterDefaults = ({ requested }: SpecSources, { runtime }: Layer): Lay
  * Returns the defaults that apply. An existing cluster gets a default only to replace a removed value, because a new
  * default could break it: its pods may need what seccomp forbids, for example.
  */
-function defaultsFor(sources: SpecSources, explicit: Layer, previousLayer: Layer): Layer {
+function defaultsFor(sources: SpecSources, configured: Layer, previousLayer: Layer): Layer {
   const { command, requested, flags, stored, inherited } = sources;
-  const allMastersHaveApiUrl = explicit.apiUrls?.includes(null) === false;
+  const allMastersHaveApiUrl = configured.apiUrls?.includes(null) === false;
   if (command === "master") return { roles: allMastersHaveApiUrl ? ROLES : ["store"] };
   // A user who lists the roles gets simulated nodes only on request. If a stored node count exists, stored roles do not count as listed.
-  const usesDefaultNodeCount = "nodes" in previousLayer ? (flags?.roles ?? requested.roles) === undefined : explicit.roles === undefined;
+  const usesDefaultNodeCount = "nodes" in previousLayer ? (flags?.roles ?? requested.roles) === undefined : configured.roles === undefined;
   const applies: Partial<Record<LayerKey, boolean>> = {
     // An existing cluster that has API servers but no shared address does not get one.
     front: "front" in previousLayer || !("apiUrls" in previousLayer),
     nodes: usesDefaultNodeCount,
     // This default applies if the cluster had the setting before, or if it is a new cluster with an API server.
     seccompDefault:
-      "seccompDefault" in previousLayer || ((stored ?? inherited) === undefined && explicit.roles?.includes("apiserver") !== false),
+      "seccompDefault" in previousLayer || ((stored ?? inherited) === undefined && configured.roles?.includes("apiserver") !== false),
   };
-  return filterLayer(newClusterDefaults(sources, explicit), (key) => applies[key] ?? true);
+  return filterLayer(newClusterDefaults(sources, configured), (key) => applies[key] ?? true);
 }
 
 const unknownOriginWarning = (name: string): string =>
@@ -211,12 +211,12 @@ function changeWarnings(
 }
 
 /** Warns about settings that have no effect. They are not errors, because older versions accepted them. */
-function unusedWarnings(command: "up" | "master", explicit: Layer, { roles = [] }: Layer): readonly string[] {
+function unusedWarnings(command: "up" | "master", configured: Layer, { roles = [] }: Layer): readonly string[] {
   return COMPONENTS.flatMap((component) => {
     // `component.config` lists the settings that a component uses. Components outside the masters, such as nodes, need the API.
     const role = component.runsOn === "master" ? component.name : "apiserver";
     const unused = component.config.filter(
-      (key) => key !== "front" && explicit[key] && (!roles.includes(role) || (command !== "up" && UP_ONLY_KEYS.includes(key))),
+      (key) => key !== "front" && configured[key] && (!roles.includes(role) || (command !== "up" && UP_ONLY_KEYS.includes(key))),
     );
     const why = roles.includes(role) ? "trimast master does not start nodes" : `the masters do not have the role ${role}`;
     return unused.length === 0 ? [] : [`these settings have no effect, because ${why}: ${unused.map(nameInFile).join(", ")}`];

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { throwIfRestoreUnfinished } from "../../cluster/directory/index.js";
 import type { Log } from "../../lib/host/index.js";
-import { refuseForeignMember } from "../../operations/start/index.js";
+import { throwIfForeignData } from "../../operations/start/index.js";
 import { discoverCluster } from "./discovery.js";
 import type { EtcdSettings } from "./flags.js";
 import { buildMemberConfig, dataDirOf, type EtcdMemberConfig } from "./member-config.js";
@@ -18,7 +18,7 @@ export async function prepareMember(settings: EtcdSettings, log: Log): Promise<E
   // Like etcd, skip discovery and ignore the --initial-* flags if the member already has a WAL.
   const memberConfig = buildMemberConfig(existsSync(resolve(dataDirOf(settings), "wal")) ? settings : await discoverCluster(settings, log));
   // Throw if the directory has no Trimast WAL yet, but contains a real etcd's data or unrelated files.
-  refuseForeignMember(memberConfig.dataDir, memberConfig.cluster);
+  throwIfForeignData(memberConfig.dataDir, memberConfig.cluster);
   const walDir = settings.get("wal-dir");
   // Link the data directory's WAL to the requested directory.
   if (walDir) linkWalDirectory(memberConfig.dataDir, walDir);

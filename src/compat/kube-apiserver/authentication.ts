@@ -10,7 +10,7 @@ import { readKubeconfig } from "../../kube/client/index.js";
 import { readText } from "../../lib/host/text/index.js";
 import { certificatePems } from "../../lib/pki/codec/index.js";
 import { FLAGS, FlagError, type FlagName, type Flags, splitCsv } from "../apiserver-flags/index.js";
-import { attributeToFlag, readCertificates, readChoice, readFileFlag, readNumberInRange } from "./values.js";
+import { readCertificates, readChoice, readFileFlag, readNumberInRange, withFlagErrorContext } from "./values.js";
 
 // Converts the authentication flags of `trimast kube-apiserver`, which are those of kube-apiserver, into the API
 // server's options. Each function throws FlagError for an invalid flag or file.
@@ -90,7 +90,7 @@ function readTokenSettings(flags: Flags): TokenSettings {
   return {
     issuers,
     audiences: audiences.length === 0 ? issuers : audiences,
-    publicKeys: attributeToFlag("service-account-key-file", () => flags.list("service-account-key-file").flatMap(readPublicKeys)),
+    publicKeys: withFlagErrorContext("service-account-key-file", () => flags.list("service-account-key-file").flatMap(readPublicKeys)),
     // A token request for a longer lifetime is shortened to this many seconds.
     secondsMax: hasMaxLifetime ? Math.floor(readMaxLifetimeMs() / 1_000) : undefined,
     // If true, tokens that are injected into pods stay valid for a year.
@@ -135,7 +135,7 @@ function buildOidcConfig(flags: Flags): AuthenticationConfig | undefined {
     }),
   };
   const text = JSON.stringify({ apiVersion: "apiserver.config.k8s.io/v1", kind: "AuthenticationConfiguration", jwt: [jwt] });
-  const config = attributeToFlag("oidc-issuer-url", () => parseAuthentication(text, "the --oidc-* flags"));
+  const config = withFlagErrorContext("oidc-issuer-url", () => parseAuthentication(text, "the --oidc-* flags"));
   return { ...config, issuers: config.issuers.map((issuer) => ({ ...issuer, algorithms })) };
 }
 

@@ -13,7 +13,7 @@ import type { Host } from "../../lib/host/index.js";
 import { readText } from "../../lib/host/text/index.js";
 import { readAdmissionConfig } from "../../master/process/index.js";
 import { FLAGS, FlagError, type FlagName, type Flags } from "../apiserver-flags/index.js";
-import { attributeToFlag, readChoice, readFileFlag, readNumberInRange } from "./values.js";
+import { readChoice, readFileFlag, readNumberInRange, withFlagErrorContext } from "./values.js";
 
 // Converts the authorization, admission and audit flags of `trimast kube-apiserver`, which are those of kube-apiserver,
 // into the API server's options. Each function throws FlagError for an invalid flag or file.
@@ -47,7 +47,7 @@ export function buildAuthorizers(
 }
 function buildWebhookAuthorizer(flags: Flags): ConfiguredAuthorizer {
   const kubeconfig = flags.text("authorization-webhook-config-file");
-  const connection = attributeToFlag("authorization-webhook-config-file", () => readKubeconfig(kubeconfig));
+  const connection = withFlagErrorContext("authorization-webhook-config-file", () => readKubeconfig(kubeconfig));
   return {
     kind: "Webhook",
     name: "default",
@@ -87,7 +87,7 @@ function resolvePlugins(flags: Flags): { readonly enabled: readonly string[]; re
 export function buildAdmission(flags: Flags): Admission {
   const config = flags.text("admission-control-config-file");
   const { enabled, disabled } = resolvePlugins(flags);
-  const admission = attributeToFlag("admission-control-config-file", () =>
+  const admission = withFlagErrorContext("admission-control-config-file", () =>
     readAdmissionConfig({
       enableAdmissionPlugins: enabled,
       disableAdmissionPlugins: disabled,

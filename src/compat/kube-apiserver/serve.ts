@@ -21,13 +21,13 @@ import {
 } from "./serving.js";
 import { prepareStandaloneControllers, privilegedClient } from "./standalone.js";
 import {
-  attributeToFlag,
   type KeyPair,
   readCertificates,
   readChoice,
   readFileFlag,
   readKeyPairFlags,
   readNumberInRange,
+  withFlagErrorContext,
 } from "./values.js";
 
 // Starts the API server of `trimast kube-apiserver`, which takes kube-apiserver's flags and uses a remote etcd or
@@ -57,7 +57,7 @@ function createLog(flags: Flags): Log {
 function readStoreOptions(flags: Flags) {
   const endpoints = flags.list("etcd-servers");
   if (endpoints.length === 0) throw new FlagError("--etcd-servers must be specified");
-  attributeToFlag("etcd-servers", () => endpoints.map(endpointOf));
+  withFlagErrorContext("etcd-servers", () => endpoints.map(endpointOf));
   const pems = { ca: readFileFlag(flags, "etcd-cafile", readCertificates), ...readKeyPairFlags(flags, "etcd-certfile", "etcd-keyfile") };
   const files = Object.entries(pems).flatMap(([name, pem]) => (pem === undefined ? [] : [[name, Buffer.from(pem)] as const]));
   return { endpoints, ...(files.length === 0 ? {} : { tls: Object.fromEntries(files) }) };

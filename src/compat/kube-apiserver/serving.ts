@@ -10,7 +10,7 @@ import { hostPort } from "../../lib/http/index.js";
 import { selfSigned } from "../../lib/pki/index.js";
 import { apiServerIdentity, chooseAdvertisedAddress } from "../../master/process/index.js";
 import { FlagError, type Flags, findUnsupported, findUnsupportedGates, readBoolean, type ToggleResult } from "../apiserver-flags/index.js";
-import { attributeToFlag, type KeyPair, readChoice, readKeyPairFiles, readKeyPairFlags, readNumberInRange } from "./values.js";
+import { type KeyPair, readChoice, readKeyPairFiles, readKeyPairFlags, readNumberInRange, withFlagErrorContext } from "./values.js";
 
 // Reads the flags of `trimast kube-apiserver` that concern serving: addresses, Service ranges, TLS, and the enabled
 // APIs and feature gates. They are kube-apiserver's own flags. Each function throws FlagError for an invalid value.
@@ -97,7 +97,7 @@ export function prepareServingCertificate(flags: Flags, hosts: readonly string[]
   const directory = flags.text("cert-dir");
   const [certFile, keyFile] = [join(directory, "apiserver.crt"), join(directory, "apiserver.key")];
   if (directory !== "" && (existsSync(certFile) || existsSync(keyFile)))
-    return () => attributeToFlag("cert-dir", () => readKeyPairFiles(certFile, keyFile));
+    return () => withFlagErrorContext("cert-dir", () => readKeyPairFiles(certFile, keyFile));
   const names = [
     "localhost",
     "127.0.0.1",
@@ -112,7 +112,7 @@ export function prepareServingCertificate(flags: Flags, hosts: readonly string[]
   const { certPem: cert, keyPem: key } = selfSigned({ commonName: "kube-apiserver", dnsNames, ips, usages: ["server"] });
   // As in kube-apiserver, an empty --cert-dir keeps the certificate in memory.
   if (directory === "") return () => ({ cert, key });
-  attributeToFlag("cert-dir", () => {
+  withFlagErrorContext("cert-dir", () => {
     mkdirSync(directory, { recursive: true });
     replaceFile(keyFile, key);
     replaceFile(certFile, cert);

@@ -8,7 +8,7 @@ import { FlagError, type FlagName, type Flags } from "../apiserver-flags/index.j
 // flag.
 
 /** Runs `read`, and converts any error into a FlagError that mentions this flag. */
-export function attributeToFlag<T>(name: FlagName, read: () => T): T {
+export function withFlagErrorContext<T>(name: FlagName, read: () => T): T {
   try {
     return read();
   } catch (error) {
@@ -19,7 +19,7 @@ export function attributeToFlag<T>(name: FlagName, read: () => T): T {
 /** Applies `read` to the file that a flag points to. Returns undefined if the flag is empty. */
 export function readFileFlag<T>(flags: Flags, name: FlagName, read: (path: string) => T): T | undefined {
   const path = flags.text(name);
-  return path === "" ? undefined : attributeToFlag(name, () => read(path));
+  return path === "" ? undefined : withFlagErrorContext(name, () => read(path));
 }
 
 export function readChoice<const T extends string>(flags: Flags, name: FlagName, values: readonly T[]): T {

@@ -34,7 +34,7 @@ import {
 import { configuredAdmission } from "./configured.js";
 import { CRD_RESOURCE, CrdTracker, createTerminatingCrdPlugin, customRules, definitionRow, webhookConverters } from "./custom/index.js";
 import { Encryption, encryptedStore, KeysAway, type Rule, WAITS } from "./encryption/index.js";
-import { FaultInterceptor, resolveResourceName, storedResources } from "./faults/index.js";
+import { FaultInterceptor, mapKeyPrefixesToResources, resolveResourceName } from "./faults/index.js";
 import { Fairness, FlowSchemaStatuses } from "./flowcontrol/index.js";
 import { type ApiServerIdentity, IdentityLease, leaseNameOf } from "./identity/index.js";
 import { type AllowedPages, type ListenAt, type Listener, type ListenerOptions, listen } from "./listener/index.js";
@@ -490,7 +490,7 @@ export async function startApiServer(options: ApiServerOptions): Promise<Running
   return {
     ...exposed,
     resourceNamed: (name, object) => cacher.current().then(() => resolveResourceName(api.table, name, object)),
-    storedResources: () => storedResources(api.table),
+    storedResources: () => mapKeyPrefixesToResources(api.table),
     requestsElsewhere: elsewhere,
     serve: (paths) => void more.paths.push(paths),
     serveGroup: (group) => aggregator.serveGroup(group),

@@ -1,9 +1,9 @@
 import type { ClientEvent, ClientsReport, FaultView, Side, WatchView } from "../table/index.js";
-import { MisuseDetector, type Misconduct as Violation } from "./conduct.js";
+import { MisconductDetector, type Misconduct as Violation } from "./conduct.js";
 
 // Merges the reports of the masters (control-plane processes) about client activity into one summary for each user, which
 // the CLI and the dashboard show. A summary includes the client's violations of the rules for correct API use, such as
-// retrying without backoff. `MisuseDetector` finds them.
+// retrying without backoff. `MisconductDetector` finds them.
 
 /** Summarizes one user of the cluster across all masters. */
 export interface ClientView {
@@ -58,7 +58,7 @@ export function summarizeClients(masters: readonly MasterReport[]): ClientsView 
   // Before the last master began recording, the record of what clients were sent is incomplete.
   const sinceMs = Math.max(...reports.map((report) => report.sinceMs ?? Number.POSITIVE_INFINITY));
   const events = reports.flatMap((report) => report.events.filter(({ atMs }) => atMs >= sinceMs)).sort((a, b) => a.atMs - b.atMs);
-  const detector = new MisuseDetector();
+  const detector = new MisconductDetector();
   const violations = unresponsiveMasters.length > 0 ? [] : events.flatMap((event) => detector.check(event) ?? []);
   const watches = reports.flatMap((report) => report.watches.map((watch) => ({ ...watch, master: report.master })));
   const faults = mergeFaults(reports.flatMap((report) => report.faults));

@@ -1,4 +1,4 @@
-import { type ClientEvent, isLeaseOrEvent, isSameResource, LEASES, toRequestKey } from "../table/index.js";
+import { type ClientEvent, concernsLeaseOrEvent, isSameResource, LEASES, toRequestKey } from "../table/index.js";
 
 // Detects common bugs of Kubernetes and etcd clients, such as overwriting a version that the client never read or retrying without
 // backoff. Such a bug is called misconduct. The input is the journal in which the servers record each client's requests and the
@@ -58,14 +58,14 @@ class ClientState {
    * The writes that the client attempted while it held no Lease. A replica makes such writes whether or not it is the leader, for
    * example to create its namespace. Repeating one after losing the Lease is therefore allowed, as long as it changes no data.
    */
-  readonly candidateWrites = new Set<string>();
+  readonly writesWithoutLease = new Set<string>();
 }
 
 /** Checks each client's recorded events, in order, against the rules. A violation is reported only if the events prove it. */
-export class MisuseDetector {
+export class MisconductDetector {
   readonly #clients = new Map<string, ClientState>();
   /** The state of each Lease: its `holderIdentity`, the client (`user`) that last wrote it, and when that holder acquired it. */
-  readonly #holders = new Map<string, { readonly holder: string; readonly user: string; readonly sinceMs: number }>();
+  readonly #leaseHolders = new Map<string, { readonly holder: string; readonly user: string; readonly sinceMs: number }>();
 
   check(event: ClientEvent): Misconduct | undefined {
     const { user, resource, atMs } = event;
@@ -92,13 +92,13 @@ export class MisuseDetector {
    * they could have succeeded. A client with several Leases, one for each shard, may write as long as it holds any of
    * them.
    */
-  #checkLeaseHolder({ leases, candidateWrites }: ClientState, event: EventOf<"write">): Violation {
+  #checkLeaseHolder({ leases, writesWithoutLease: candidateWrites }: ClientState, event: EventOf<"write">): Violation {
     // A replica that is not the leader may still write Lease objects and Kubernetes Events.
-    if (leases.size === 0 || isLeaseOrEvent(event) || event.isDryRun) return undefined;
+    if (leases.size === 0 || concernsLeaseOrEvent(event) || event.isDryRun) return undefined;
     const isStored = event.outcome === "stored";
     if (!isStored && candidateWrites.has(toRequestKey(event))) return undefined;
     const otherHolders = [...leases].map(([name, ownHolder]) => {
-      const { holder = "", user = event.user, sinceMs = 0 } = this.#holders.get(name) ?? {};
+      const { holder = "", user = event.user, sinceMs = 0 } = this.#leaseHolders.get(name) ?? {};
       // A write that was sent before the takeover and stored nothing did no harm, however late its response is.
       const wasSentBeforeTakeover = !isStored && event.atMs - (event.tookMs ?? 0) < sinceMs;
       const isTakenOver = holder !== "" && holder !== ownHolder && user !== event.user;
@@ -131,13 +131,13 @@ export class MisuseDetector {
     if (event.kind === "write") this.#updateLeases(client, event);
   }
 
-  #updateLeases({ leases, candidateWrites }: ClientState, event: EventOf<"write">): void {
+  #updateLeases({ leases, writesWithoutLease: candidateWrites }: ClientState, event: EventOf<"write">): void {
     const { resource, holder, user, atMs } = event;
     if (leases.size === 0) candidateWrites.add(toRequestKey(event));
     if (resource !== LEASES || holder === undefined) return;
     const name = event.changed[0]?.name ?? event.name;
-    const existing = this.#holders.get(name);
-    this.#holders.set(name, { holder, user, sinceMs: existing?.holder === holder ? existing.sinceMs : atMs });
+    const existing = this.#leaseHolders.get(name);
+    this.#leaseHolders.set(name, { holder, user, sinceMs: existing?.holder === holder ? existing.sinceMs : atMs });
     // An empty holder means that the client released the Lease.
     if (holder === "") leases.delete(name);
     else leases.set(name, holder);

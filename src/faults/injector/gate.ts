@@ -67,7 +67,7 @@ export class WatchGate {
     this.#openedMs = host.clock.monotonicMs();
   }
 
-  get isOver(): boolean {
+  get isClosed(): boolean {
     return this.#isClosed;
   }
   /** Whether any events are waiting in the buffer. */

@@ -76,12 +76,12 @@ export class WatchGroup {
    * The last time at which a watch was opened whose predecessor is absent or uncertain. Such a watch may replace an ended
    * watch with overlapping keys, so the check does not report that one as abandoned.
    */
-  unrelatedOpeningMs = Number.NEGATIVE_INFINITY;
+  lastUnpairedOpeningMs = Number.NEGATIVE_INFINITY;
   /**
    * The time of the latest read that looks like polling, because a watch was open and none was opened around that time.
    * If a client polls, a read after a fault does not prove that it was catching up.
    */
-  polledMs = Number.NEGATIVE_INFINITY;
+  lastPollMs = Number.NEGATIVE_INFINITY;
   /** True if the user has closed and reopened a watch without any fault. It may then also do so during a fault, by coincidence. */
   reopensWatchesRoutinely = false;
   /** New watches for which no predecessor has been searched yet. */
@@ -135,7 +135,7 @@ export class WatchGroup {
 
   #confirmPoll(atMs: number): void {
     if (this.#possiblePollMs === undefined || atMs - this.#possiblePollMs <= READ_AFTER_OPEN_MS) return;
-    this.polledMs = this.#possiblePollMs;
+    this.lastPollMs = this.#possiblePollMs;
     this.#possiblePollMs = undefined;
   }
   /** Stops waiting for the successors of watches that ended without a fault and were not reopened in time. */
@@ -152,7 +152,7 @@ export class WatchGroup {
     const candidates = this.awaitingSuccessor.filter((watch) => watch !== next && watch.end.fromMs <= atMs && watch.opening.atMs <= atMs);
     const ended = findBestPredecessor(candidates, next);
     if (ended === undefined) {
-      this.unrelatedOpeningMs = atMs;
+      this.lastUnpairedOpeningMs = atMs;
       // This watch may be the real successor in a recent pair, unless that pair is an exact match.
       for (const pair of this.#pairs) {
         const isRecent = pair.next.opening.atMs + SUCCESSOR_AMBIGUITY_MS >= atMs;
@@ -162,10 +162,10 @@ export class WatchGroup {
     }
     // Another candidate matters only if it disagrees with the best one on whether a fault ended the watch.
     const hasConflictingCandidate = candidates.some((other) => other.end.atMs < atMs && isEndedByFault(other) !== isEndedByFault(ended));
-    if (hasConflictingCandidate) this.unrelatedOpeningMs = atMs;
+    if (hasConflictingCandidate) this.lastUnpairedOpeningMs = atMs;
     if (ended.end.how === "by the client" && ended.end.fault === undefined) this.reopensWatchesRoutinely = true;
     ended.successor = next;
-    next.followsFault = isEndedByFault(ended);
+    next.isResumedAfterFault = isEndedByFault(ended);
     this.awaitingSuccessor.splice(this.awaitingSuccessor.indexOf(ended), 1);
     const isReopenedLate = atMs - ended.end.atMs > ended.reopenTimeoutMs;
     const isOtherSoftware = ended.opening.client !== next.opening.client;

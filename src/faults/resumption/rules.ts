@@ -87,7 +87,7 @@ export function evaluateResumption(group: WatchGroup, pair: ResumptionPair): Pen
   // From here on there may be a gap, which the client must cover with a read. That cannot be checked if the relevant reads were
   // dropped from the group's limited history, or if the user also polls these keys, so that a read may be unrelated.
   const mayHaveLostReads = group.readsDroppedUntilMs >= ended.end.fromMs;
-  const mayBePolling = reads.length > 0 && group.polledMs > ended.opening.atMs;
+  const mayBePolling = reads.length > 0 && group.lastPollMs > ended.opening.atMs;
   if (mayHaveLostReads || mayBePolling) return fixedVerdict(AMBIGUOUS_CLIENT);
   // If the new watch requested no revision, only a read after its opening is certain to cover the gap between the watches.
   const closesGap = (read: Read): boolean => read.revision >= next.startRevision && (after !== undefined || read.atMs >= atMs);
@@ -121,7 +121,7 @@ export function evaluateUnresumed(group: WatchGroup, ended: EndedWatch, runEnd: 
   const hasRead =
     group.readsDroppedUntilMs >= fromMs || group.reads.some((read) => read.atMs >= fromMs && read.atMs < atMs + ended.reopenTimeoutMs);
   // The user has since opened another watch with overlapping keys, which may have replaced this one.
-  if (ended.mayBeContinued) return fixedVerdict(AMBIGUOUS_CLIENT);
+  if (ended.mayHaveBeenReplaced) return fixedVerdict(AMBIGUOUS_CLIENT);
   if (runEnd.endMs - atMs < ended.reopenTimeoutMs)
     return fixedVerdict(notJudged("the command ended before the client had time to reopen the watch"));
   if (hasRead) return fixedVerdict(notJudged("it reread the keys, but opened no new watch"));

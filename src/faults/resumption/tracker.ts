@@ -1,7 +1,7 @@
 import type { ClientEvent, ReadCoverage, Scope } from "../table/index.js";
 import { CommitTimes } from "./commit-times.js";
 import { type ResumptionPair, WatchGroup } from "./group.js";
-import { CLOSE_DELAY_MS, FAULT_AFTERMATH_MS, GROUPS_MAX } from "./limits.js";
+import { CLOSE_DELAY_MS, FAULT_AFTERMATH_MS, USER_SCOPE_PAIRS_MAX } from "./limits.js";
 import type { EventsQuery, MatchingEvents } from "./matching.js";
 import { evaluateResumption, evaluateUnresumed, findRelatedReads, notJudged, type PendingVerdict, type Verdict } from "./rules.js";
 import { covers, isSingleKey, overlaps } from "./scope.js";
@@ -65,12 +65,12 @@ class UserGroups {
     for (const watch of groups.flatMap(({ awaitingSuccessor }) => awaitingSuccessor)) {
       const { scope } = watch.opening;
       const { fromMs: earliestSuccessorMs } = watch.end;
-      const mayHoldReplacement = ({ unrelatedOpeningMs, firstOpening }: WatchGroup): boolean =>
+      const mayHoldReplacement = ({ lastUnpairedOpeningMs: unrelatedOpeningMs, firstOpening }: WatchGroup): boolean =>
         unrelatedOpeningMs >= earliestSuccessorMs &&
         scope !== undefined &&
         firstOpening.scope !== undefined &&
         overlaps(firstOpening.scope, scope);
-      if (groups.some(mayHoldReplacement)) watch.mayBeContinued = true;
+      if (groups.some(mayHoldReplacement)) watch.mayHaveBeenReplaced = true;
     }
   }
   dropIdle(): void {
@@ -101,7 +101,7 @@ export class WatchResumptionTracker {
    * recognized only after the watch's successor has been found.
    */
   #ended: EndedWatch[] = [];
-  /** Holds the watches that a fault ended but that cannot be checked, because `GROUPS_MAX` was reached. */
+  /** Holds the watches that a fault ended but that cannot be checked, because `USER_SCOPE_PAIRS_MAX` was reached. */
   #untracked: EndedWatch[] = [];
 
   constructor(faults: () => readonly FaultSpan[]) {
@@ -127,7 +127,7 @@ export class WatchResumptionTracker {
     this.#close(watch, group, event);
   }
   /** Ends and returns the watches of a master that died between `atMs` and `noticedMs`. */
-  endSource({
+  endWatchesOfDeadMaster({
     source: journal,
     atMs,
     noticedMs,
@@ -146,9 +146,9 @@ export class WatchResumptionTracker {
    * Removes and returns the resumptions that later journal entries cannot change. Call it only while no fault is active, and
    * call `conclude` on the results in order.
    */
-  settle(nowMs: number): readonly PendingResumption[] {
+  takeFinalResumptions(nowMs: number): readonly PendingResumption[] {
     const resumptions = this.#groups.flatMap((group) => group.matchPending(nowMs).flatMap((pair) => this.#evaluatePair(group, pair) ?? []));
-    const tooManyScopes = notJudged(`the command has watches of more than ${GROUPS_MAX} different scopes`);
+    const tooManyScopes = notJudged(`the command has watches of more than ${USER_SCOPE_PAIRS_MAX} different scopes`);
     // This verdict does not depend on the store's history, so its range of revisions is empty.
     const untrackedVerdict: PendingVerdict = { after: 0, through: 0, decide: () => tooManyScopes };
     const untracked = this.#untracked.splice(0).map((watch) => createPendingResumption(watch, untrackedVerdict));
@@ -161,7 +161,7 @@ export class WatchResumptionTracker {
   }
   /** Returns all remaining resumptions. Call it when the command has exited. */
   finish(endMs: number): readonly PendingResumption[] {
-    const resumptions = this.settle(Number.POSITIVE_INFINITY);
+    const resumptions = this.takeFinalResumptions(Number.POSITIVE_INFINITY);
     for (const open of this.#open.values()) for (const [watch] of open.values()) this.#countGaps(watch);
     const unresumed = this.#groups.flatMap((group) =>
       group.awaitingSuccessor.map((watch) => this.#evaluateUnresumedWatch(group, watch, endMs)),
@@ -186,7 +186,7 @@ export class WatchResumptionTracker {
     const groups = this.#users.get(toUserKey(opening)) ?? new UserGroups();
     this.#users.set(toUserKey(opening), groups);
     const key = JSON.stringify(opening.scope ?? [opening.resource, opening.selection]);
-    if (!groups.all.has(key) && groups.all.size < GROUPS_MAX) groups.add(key, new WatchGroup(opening));
+    if (!groups.all.has(key) && groups.all.size < USER_SCOPE_PAIRS_MAX) groups.add(key, new WatchGroup(opening));
     const [watch, group] = [new Watch(opening), groups.all.get(key)];
     group?.open(watch);
     this.#open.set(journal, (this.#open.get(journal) ?? new Map()).set(id, [watch, group]));

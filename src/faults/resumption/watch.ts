@@ -49,12 +49,12 @@ export class Watch {
   end: WatchTermination | undefined;
   successor: Watch | undefined;
   /** True if this watch is the successor of a watch that a fault ended. The client's reconnect backoff may then have grown. */
-  followsFault = false;
+  isResumedAfterFault = false;
   /**
    * True if this watch ended without a successor, but the same user then opened a new watch on overlapping keys. The client may have
    * replaced this watch with the new one, so it must not be reported for failing to resume.
    */
-  mayBeContinued = false;
+  mayHaveBeenReplaced = false;
   firstEvent: { readonly revision: number; readonly atMs: number } | undefined;
   /**
    * If this watch is a successor, the revision up to which the client had already received everything when it opened the watch. This
@@ -84,7 +84,7 @@ export class Watch {
 
   /** Returns how long the client may take to reopen this watch after it ends. */
   get reopenTimeoutMs(): number {
-    return this.followsFault ? REOPEN_TIMEOUT_AFTER_BACKOFF_MS : REOPEN_TIMEOUT_MS;
+    return this.isResumedAfterFault ? REOPEN_TIMEOUT_AFTER_BACKOFF_MS : REOPEN_TIMEOUT_MS;
   }
 
   /**

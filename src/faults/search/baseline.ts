@@ -1,4 +1,4 @@
-import { type ClientEvent, isLeaseOrEvent, isSameResource } from "../table/index.js";
+import { type ClientEvent, concernsLeaseOrEvent, isSameResource } from "../table/index.js";
 import { ABSENT, type ComparisonRules, findDifferences } from "./compare.js";
 import { isBookkeeping } from "./fields.js";
 import { findRaces, hasEnumValues, type Race } from "./races.js";
@@ -60,7 +60,9 @@ export const selectReconcileWrites = (events: readonly ClientEvent[], locks: Rea
     .filter((event) => event.kind === "write")
     .filter(
       (write) =>
-        write.outcome === "stored" && !isLeaseOrEvent(write) && !write.changed.some(({ name }) => locks.has(toSnapshotId(write, name))),
+        write.outcome === "stored" &&
+        !concernsLeaseOrEvent(write) &&
+        !write.changed.some(({ name }) => locks.has(toSnapshotId(write, name))),
     );
 
 export function buildBaseline(runs: readonly (readonly Phase[])[], isIgnored: Baseline["isIgnored"] = () => false): BaselineResult {

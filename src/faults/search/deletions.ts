@@ -53,9 +53,9 @@ const isTemporaryObject = (id: string, { runs }: Baseline): boolean =>
 
 interface ExtraDeletions {
   /** The finding that fails the test, or undefined if no extra deletion was harmful. */
-  readonly alarm: Finding | undefined;
+  readonly harmful: Finding | undefined;
   /** The deletions in which a retry only released the controller's lock, or removed a temporary object, once more. */
-  readonly trace: readonly Difference[];
+  readonly harmless: readonly Difference[];
 }
 
 /**
@@ -82,5 +82,5 @@ export function findExtraDeletions(baseline: Baseline, events: readonly ClientEv
   const differences = extraDeletions.filter((deletion) => !harmless.includes(deletion));
   // This text is shown in the report, where "it" is the controller under test.
   const text = "it deleted what it does not delete without faults";
-  return { alarm: differences.length === 0 ? undefined : { kind: "deleted", text, differences }, trace: harmless };
+  return { harmful: differences.length === 0 ? undefined : { kind: "deleted", text, differences }, harmless };
 }

@@ -1,4 +1,4 @@
-import { type ClientEvent, isLeaseOrEvent, toRequestKey } from "../table/index.js";
+import { type ClientEvent, concernsLeaseOrEvent, toRequestKey } from "../table/index.js";
 import type { Baseline, Write } from "./baseline.js";
 
 // Tracks the failed writes of the controller that `trimast try` tests. A controller with a recent failure may be backing
@@ -20,7 +20,7 @@ export class UnresolvedFailures {
 
   add(event: ClientEvent, atMs: number): void {
     // Writes of Kubernetes Leases and Events are ignored, because they are not part of the controller's work.
-    if (event.kind !== "write" || isLeaseOrEvent(event)) return;
+    if (event.kind !== "write" || concernsLeaseOrEvent(event)) return;
     // "failed" means a 429 or 5xx response, and "refused" an error in the request itself, such as a conflict.
     if (event.outcome === "refused" || event.outcome === "failed")
       this.#unresolved.set(`${event.user} ${toRequestKey(event)}`, { write: event, atMs });

@@ -1,5 +1,5 @@
 import type { ClientEvent } from "../table/index.js";
-import { DOWNTIME_SECONDS } from "./types.js";
+import { ASSUMED_DOWNTIME_SECONDS } from "./types.js";
 
 // `trimast try` tests a controller by injecting faults, and records the controller's requests. This module finds the controller's etcd
 // leases in those records, to decide which of them a fault may expire.
@@ -32,6 +32,7 @@ export function findGrantedLeases(events: readonly ClientEvent[], allEvents: rea
 
 /**
  * Returns whether the lease would expire while the controller is down: it depends on renewals, or its TTL is at most
- * `DOWNTIME_SECONDS`. Other leases, such as for a cached result, outlast every fault.
+ * `ASSUMED_DOWNTIME_SECONDS`. Other leases, such as for a cached result, outlast every fault.
  */
-export const expiresDuringDowntime = ({ ttlSeconds, isRenewed }: GrantedLease): boolean => isRenewed || ttlSeconds <= DOWNTIME_SECONDS;
+export const expiresDuringDowntime = ({ ttlSeconds, isRenewed }: GrantedLease): boolean =>
+  isRenewed || ttlSeconds <= ASSUMED_DOWNTIME_SECONDS;

@@ -2,8 +2,8 @@ import { LEASES } from "../table/index.js";
 import type { Baseline } from "./baseline.js";
 import { parseItem } from "./fields.js";
 import { findGrantedLeases } from "./leases.js";
-import { DOWNTIME_SECONDS, type Item, type Phase, type Plan } from "./types.js";
-import { createWatchFault, findCreateDeletePairs, listWatches, stepsWithEvents } from "./watch-plans.js";
+import { ASSUMED_DOWNTIME_SECONDS, type Item, type Phase, type Plan } from "./types.js";
+import { createWatchFault, findCreateDeletePairs, findStepsWithEvents, listWatches } from "./watch-plans.js";
 import { findWriteTargets, type WriteTarget } from "./write-plans.js";
 
 // Generates the fault plans with which `trimast try` stops, restarts or pauses the controller under test.
@@ -84,11 +84,11 @@ function quickRestartPlans({ runs: [run = []], checkpoints }: Baseline): readonl
   const finalLeases = [...leaseNames].flatMap((name) => run.at(-1)?.snapshot.get(`${LEASES}/${name}`) ?? []);
   const ttlsSeconds = [...findGrantedLeases(events).map(({ ttlSeconds }) => ttlSeconds), ...finalLeases.map(readLeaseDurationSeconds)];
   // The plan gives the old locks this much extra time to expire (`graceMs`), so it cannot be used if a lock lasts longer.
-  if (firstStepWithLock < 0 || ttlsSeconds.some((seconds) => seconds > DOWNTIME_SECONDS)) return [];
+  if (firstStepWithLock < 0 || ttlsSeconds.some((seconds) => seconds > ASSUMED_DOWNTIME_SECONDS)) return [];
   const nextStepWithWrites = checkpoints.findIndex(({ hasWritten }, step) => hasWritten && step > firstStepWithLock);
   const restartStep = nextStepWithWrites < 0 ? firstStepWithLock + 1 : nextStepWithWrites;
   const actions = [{ before: restartStep, do: "restart", keepsLocks: true }] as const;
-  return [{ kind: "restart", text: "it is restarted while its old locks still exist", actions, graceMs: DOWNTIME_SECONDS * 1_000 }];
+  return [{ kind: "restart", text: "it is restarted while its old locks still exist", actions, graceMs: ASSUMED_DOWNTIME_SECONDS * 1_000 }];
 }
 
 export function lifecyclePlans(baseline: Baseline): readonly Plan[] {
@@ -100,7 +100,7 @@ export function lifecyclePlans(baseline: Baseline): readonly Plan[] {
   // These plans do not apply to a controller that exits when its work is done.
   if (isJob) return [];
   const watches = listWatches(baseline);
-  const eventSteps = watches.flatMap((watch) => stepsWithEvents(watch, baseline));
+  const eventSteps = watches.flatMap((watch) => findStepsWithEvents(watch, baseline));
   // A step is active if the controller writes or receives watch events during it.
   const activeSteps = [...run.keys()].filter((step) => checkpoints[step]?.hasWritten || eventSteps.includes(step));
   // "At rest" means that the controller has finished its work for the step and is idle.
@@ -126,7 +126,7 @@ export function lifecyclePlans(baseline: Baseline): readonly Plan[] {
 /** Returns plans that inject a second fault while the controller recovers from the first. */
 export function recoveryPlans(baseline: Baseline): readonly Plan[] {
   const watchRecoveryPlans = listWatches(baseline).flatMap((watch) =>
-    stepsWithEvents(watch, baseline)
+    findStepsWithEvents(watch, baseline)
       .slice(-1)
       .flatMap((step) =>
         (["watch-end", "watch-expire"] as const).map(

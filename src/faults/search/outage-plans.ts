@@ -76,5 +76,5 @@ function plansForServer(side: Side, baseline: Baseline, endpointCount: number): 
  * Returns the outage plans for both servers. They are slow, because they wait for the client's timeouts and backoff, so
  * they are not repeated for every step.
  */
-export const outagePlans = (baseline: Baseline, endpointCount: number): readonly Plan[] =>
+export const createOutagePlans = (baseline: Baseline, endpointCount: number): readonly Plan[] =>
   (["api", "store"] as const).flatMap((side) => plansForServer(side, baseline, endpointCount));

@@ -4,11 +4,11 @@ import { childPlans } from "./children.js";
 import { type Family, PLAN_KINDS, type PlanKind } from "./kinds.js";
 import { expiresDuringDowntime, findGrantedLeases } from "./leases.js";
 import { lifecyclePlans, recoveryPlans } from "./lifecycle-plans.js";
-import { outagePlans } from "./outage-plans.js";
+import { createOutagePlans } from "./outage-plans.js";
 import { readPlans } from "./read-plans.js";
 import type { Plan } from "./types.js";
-import { watchPlans } from "./watch-plans.js";
-import { writePlans } from "./write-plans.js";
+import { createWatchPlans } from "./watch-plans.js";
+import { createWritePlans } from "./write-plans.js";
 
 // Generates and orders the fault plans of `trimast try`, which tests a controller by injecting faults. A plan is a list
 // of actions, each of which runs `before` the user's test step with the given number. Step 0 is the controller's startup.
@@ -99,8 +99,8 @@ function storePlans(baseline: Baseline): readonly Plan[] {
  */
 export function generatePlans(baseline: Baseline, endpointCount = 1): readonly Plan[] {
   const all = [
-    ...writePlans(baseline),
-    ...watchPlans(baseline),
+    ...createWritePlans(baseline),
+    ...createWatchPlans(baseline),
     ...staleListPlans(baseline),
     ...secondReplicaPlans(baseline),
     ...storePlans(baseline),
@@ -110,7 +110,7 @@ export function generatePlans(baseline: Baseline, endpointCount = 1): readonly P
     ...childPlans(baseline),
   ];
   // Without any plan so far, the controller neither writes nor watches, so failed reads and outages would have no visible effect.
-  if (all.length > 0) all.push(...readPlans(baseline), ...outagePlans(baseline, endpointCount));
+  if (all.length > 0) all.push(...readPlans(baseline), ...createOutagePlans(baseline, endpointCount));
   const distinct = [...new Map(all.map((plan) => [JSON.stringify(plan.actions), plan])).values()];
   // Interleave the kinds of plans. The n-th plan of a kind gets the rank n * `spacing`, and low ranks run first.
   const counts = new Map<PlanKind, number>();

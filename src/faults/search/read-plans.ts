@@ -1,5 +1,5 @@
 import { omitUndefined } from "../../lib/base/index.js";
-import { type ClientEvent, formatShortDuration, isLeaseOrEvent } from "../table/index.js";
+import { type ClientEvent, concernsLeaseOrEvent, formatShortDuration } from "../table/index.js";
 import { type Baseline, keyPrefixOf } from "./baseline.js";
 import { idOf, type Plan, type PlannedFault } from "./types.js";
 
@@ -59,7 +59,7 @@ function findCommonReads(baseline: Baseline): readonly Read[] {
     run.map(({ events }, step) =>
       events
         .filter((event) => event.kind === "read")
-        .filter((event) => event.verb !== "txn" && !isLeaseOrEvent(event) && !baseline.locks.has(idOf(event)))
+        .filter((event) => event.verb !== "txn" && !concernsLeaseOrEvent(event) && !baseline.locks.has(idOf(event)))
         .map((event) => describeRead(event, step, baseline)),
     ),
   );

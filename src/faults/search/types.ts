@@ -127,7 +127,7 @@ export interface Plan {
 }
 
 /** A killed controller is assumed to stay down this long, so leases with a longer TTL survive. */
-export const DOWNTIME_SECONDS = 60;
+export const ASSUMED_DOWNTIME_SECONDS = 60;
 
 /** A field or an object that is not as expected. */
 export interface Difference {

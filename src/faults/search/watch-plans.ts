@@ -89,7 +89,7 @@ export function findCreateDeletePairs(run: readonly Phase[], watch: WatchTarget)
 }
 
 /** Returns the steps during which this watch delivered events, if it was already open at the end of the previous step. */
-export const stepsWithEvents = (watch: WatchTarget, { runs: [run = []], checkpoints }: Baseline): readonly number[] =>
+export const findStepsWithEvents = (watch: WatchTarget, { runs: [run = []], checkpoints }: Baseline): readonly number[] =>
   [...run.keys()].filter(
     (step) => checkpoints[step - 1]?.watches.some((open) => isSameWatch(open, watch)) && findDeliveredObjects(run[step], watch).length > 0,
   );
@@ -99,7 +99,7 @@ function createPlansForWatch(watch: WatchTarget, baseline: Baseline): readonly P
     runs: [run = []],
     checkpoints,
   } = baseline;
-  const steps = stepsWithEvents(watch, baseline);
+  const steps = findStepsWithEvents(watch, baseline);
   const pairs = findCreateDeletePairs(run, watch).filter(([from]) => steps.includes(from));
   const createDelayPlan = (step: number): Plan => ({
     kind: "watch-late",
@@ -136,7 +136,7 @@ export function listWatches({ checkpoints }: Baseline): readonly WatchTarget[] {
 }
 
 /** Returns the plans for all watches. Those for the watches that delivered the most events after startup come first. */
-export function watchPlans(baseline: Baseline): readonly Plan[] {
+export function createWatchPlans(baseline: Baseline): readonly Plan[] {
   const countEvents = (watch: WatchTarget): number =>
     (baseline.runs[0] ?? []).slice(1).flatMap((phase) => findDeliveredObjects(phase, watch)).length;
   return listWatches(baseline)

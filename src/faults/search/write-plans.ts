@@ -113,7 +113,7 @@ function priorityOfWrite({ write, isIntermediate }: WriteTarget): number {
  * Returns a plan for each write and each kind of fault that applies to it, followed by plans in which a write keeps failing for
  * OUTAGE_MS. Every fault is injected before the controller starts (`before: 0`), and then waits for its write.
  */
-export function writePlans(baseline: Baseline): readonly Plan[] {
+export function createWritePlans(baseline: Baseline): readonly Plan[] {
   const writeTargets = findWriteTargets(baseline).toSorted((a, b) => priorityOfWrite(b) - priorityOfWrite(a));
   const singleFaultPlans = Object.entries(PLAN_TEXTS).flatMap(([name, describePlan]) => {
     const kind = name as FaultKind;

@@ -18,7 +18,7 @@ import {
 import { type ActiveFault, type Injector, OBJECTS_PER_EVENT_MAX } from "../injector/index.js";
 import { ANONYMOUS_USER, type FaultKind, type RequestAttributes } from "../table/index.js";
 import {
-  describeCoverage,
+  describeReadRange,
   describeStoreCall,
   findFirstWrittenRange,
   formatRange,
@@ -109,7 +109,7 @@ export class FaultInjectingCalls {
       shown: returnedVersions,
       revision,
       ...(isPaged && { isPaged }),
-      ...describeCoverage(request, result, revision),
+      ...describeReadRange(request, result, revision),
     });
     return result;
   }
@@ -143,7 +143,7 @@ export class FaultInjectingCalls {
     // Record each range request in a transaction as a read, without the returned key versions. Only those in the executed
     // branch have a result.
     for (const [range, rangeResult] of listReadRanges(request, result)) {
-      const coverage = rangeResult && describeCoverage(range, rangeResult, revision);
+      const coverage = rangeResult && describeReadRange(range, rangeResult, revision);
       injector.record(describeStoreCall(user, "txn", formatRange(range)), { kind: "read", shown: [], revision, ...coverage });
     }
     if (isReadOnly) return result;

@@ -35,7 +35,7 @@ export function toScope({ key, rangeEnd }: KeyRange): Scope | undefined {
 }
 
 /** `currentRevision` is the revision in the response's header. A count-only read covers no keys. */
-export function describeCoverage(
+export function describeReadRange(
   request: RangeRequest,
   { more }: RangeResult,
   currentRevision: number,

@@ -210,5 +210,5 @@ export const isResourceRequest = ({ kind }: EventDetails): boolean =>
 
 export const LEASES = "leases.coordination.k8s.io";
 /** A controller writes Leases for leader election and Kubernetes Events for reporting. Neither is part of its reconciliation work. */
-export const isLeaseOrEvent = ({ side, resource }: Pick<RequestAttributes, "side" | "resource">): boolean =>
+export const concernsLeaseOrEvent = ({ side, resource }: Pick<RequestAttributes, "side" | "resource">): boolean =>
   side === "api" && (resource === LEASES || resource === "events" || resource === "events.events.k8s.io");

@@ -3,7 +3,7 @@ import { putRequest } from "../../store/etcd/api/index.js";
 import { readers } from "../../store/etcd/checked/index.js";
 import { readCallOptions, readLockOptions } from "./arguments.js";
 import { toEntry, write } from "./keys.js";
-import { acquire, assertHasLease, type LockEntry, oldestKeyRequest, queueRange, runWhileHeld, toLock } from "./lock.js";
+import { acquire, type LockEntry, lockQueueKeyRange, oldestKeyRequest, requireLease, runWhileHeld, toLock } from "./lock.js";
 import type { Session } from "./session.js";
 import type { Election, Entry, Leadership } from "./types.js";
 import { type Batches, openWatch } from "./watch.js";
@@ -46,7 +46,7 @@ async function* leaderChanges(name: string, batches: Batches): AsyncGenerator<En
       let leader: Entry | undefined;
       for (const entry of candidates.values()) if (leader === undefined || entry.createRevision < leader.createRevision) leader = entry;
       const state = `${leader?.revision} ${leader?.key}`;
-      if (state !== lastReported) yield leader && assertHasLease(name, leader);
+      if (state !== lastReported) yield leader && requireLease(name, leader);
       lastReported = state;
     }
 }
@@ -78,12 +78,12 @@ export function createElection(session: Session, name: string): Election {
       // `what` describes the operation in error messages.
       const call = { what: `reading the leader of "${name}"`, ...readCallOptions(options, "leader: options") };
       const [oldest] = (await session.retry(call, (context) => session.api.range(context, oldestKeyRequest(name)))).kvs;
-      return oldest && assertHasLease(name, toEntry(oldest));
+      return oldest && requireLease(name, toEntry(oldest));
     },
     observe: (options) =>
       openWatch(
         session,
-        queueRange(name),
+        lockQueueKeyRange(name),
         { initial: true, after: undefined, ...readCallOptions(options, "observe: options") },
         (batches) => leaderChanges(name, batches),
       ),

@@ -9,7 +9,7 @@ import { acquire, type LockEntry, runWhileHeld, toLock, tryAcquire } from "./loc
 import type { Session } from "./session.js";
 import type { Entry, Hold, Kv, Lock } from "./types.js";
 import { UpdateQueues } from "./update-queues.js";
-import { eachChange, openWatch } from "./watch.js";
+import { flattenBatches, openWatch } from "./watch.js";
 
 // Builds the handle that `trimast/kv` gives to programs (see `Kv` in `types.ts`). Each method validates its arguments
 // and delegates to the module for keys, watches, leases, locks or elections. The `Session` sends the etcd calls and
@@ -57,7 +57,7 @@ function keyMethods(session: Session): Pick<Kv, "get" | "list" | "put" | "delete
       const { prefix, ...start } = validate.readWatchOptions(options, "watch: options");
       if (start.initial && start.after !== undefined)
         throw new TypeError("watch: initial and after both set the start of the watch: omit one");
-      return openWatch(session, parseKeyRange(key, prefix, "watch: key"), start, eachChange);
+      return openWatch(session, parseKeyRange(key, prefix, "watch: key"), start, flattenBatches);
     },
   };
 }

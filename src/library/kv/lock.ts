@@ -27,12 +27,12 @@ export interface LockRequest {
   readonly signal: AbortSignal | undefined;
 }
 
-export const queueRange = (name: string) => withPrefix(utf8(`${name}/`));
+export const lockQueueKeyRange = (name: string) => withPrefix(utf8(`${name}/`));
 export const oldestKeyRequest = (name: string): RangeRequest =>
-  rangeRequest({ ...queueRange(name), sortTarget: "create", sortOrder: "ascend", limit: 1 });
+  rangeRequest({ ...lockQueueKeyRange(name), sortTarget: "create", sortOrder: "ascend", limit: 1 });
 
 /** A key without a lease is ordinary data. If it were treated as a holder, it would block the queue forever. */
-export function assertHasLease(name: string, entry: Entry): Entry {
+export function requireLease(name: string, entry: Entry): Entry {
   if (entry.lease !== undefined) return entry;
   throw new Error(
     `"${name}" cannot name a lock or an election: the key "${entry.key}" starts with that name but has no lease. ` +
@@ -72,7 +72,7 @@ async function enqueue(
   const fence = result.succeeded
     ? result.header.revision
     : assertDefined(getFirstKey(result.responses[0]), "a key that exists").createRevision;
-  const oldest = assertHasLease(name, toEntry(assertDefined(getFirstKey(result.responses[1]), "a key in the queue")));
+  const oldest = requireLease(name, toEntry(assertDefined(getFirstKey(result.responses[1]), "a key in the queue")));
   const held = new AbortScope();
   const toLockLost = (cause: unknown): unknown =>
     cause === session.closing.reason ? cause : new LockLost(`"${name}" is not held any more: ${messageOf(cause)}`, { cause });
@@ -98,7 +98,7 @@ async function awaitTurn(session: Session, name: string, { key, fence }: LockEnt
     if (!succeeded) throw new LockLost(`"${key}" was deleted while it waited`);
     const predecessor = getFirstKey(responses[0]);
     if (predecessor === undefined) return;
-    assertHasLease(name, toEntry(predecessor));
+    requireLease(name, toEntry(predecessor));
     await awaitDeletion(session, predecessor.key, { createRevision: predecessor.createRevision, after: header.revision }, signal);
   }
 }

@@ -198,6 +198,6 @@ export function openWatch<T>(
   return watch;
 }
 
-export async function* eachChange(batches: Batches): AsyncGenerator<Change> {
+export async function* flattenBatches(batches: Batches): AsyncGenerator<Change> {
   for await (const batch of batches) yield* batch;
 }

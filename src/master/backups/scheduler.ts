@@ -5,7 +5,7 @@ import { omitUndefined } from "../../lib/base/index.js";
 import { DelayedTask, type Host } from "../../lib/host/index.js";
 import { BackupFailed, toBackupFailed } from "./failure.js";
 import { readBackups, removeUnfinished, resolveBackupFolder } from "./folder.js";
-import { OVERDUE_MS, RETRY_MS, SCAN_INTERVAL_MS, STOP_MS_MAX } from "./limits.js";
+import { OVERDUE_AFTER_MS, RETRY_DELAY_MS, SCAN_INTERVAL_MS, STOP_TIMEOUT_MS } from "./limits.js";
 import { type BackupReason, findLatestBackup, type NextBackup, planNextBackup, type SizedBackup } from "./plan.js";
 import { saveBackup } from "./save.js";
 import type { SnapshotChunks } from "./write.js";
@@ -61,7 +61,7 @@ export class BackupScheduler {
     this.#task = new DelayedTask({
       clock,
       failed: ignoreFailure,
-      againMs: Math.min(RETRY_MS, options.settings.intervalMs),
+      againMs: Math.min(RETRY_DELAY_MS, options.settings.intervalMs),
       run: () => this.#backUpIfDue(),
     });
   }
@@ -74,7 +74,7 @@ export class BackupScheduler {
     this.#isStopped = true;
     this.#task.stop();
     await new Promise<void>((resolve) => {
-      const timeout = this.#options.host.clock.after(STOP_MS_MAX, resolve);
+      const timeout = this.#options.host.clock.after(STOP_TIMEOUT_MS, resolve);
       void this.#queue.then(() => {
         timeout.cancel();
         resolve();
@@ -94,7 +94,7 @@ export class BackupScheduler {
     const nowMs = this.#options.host.clock.wallMs();
     const last = findLatestBackup(this.#backups, nowMs);
     return {
-      isOverdue: nowMs - this.#planNext().atMs > OVERDUE_MS,
+      isOverdue: nowMs - this.#planNext().atMs > OVERDUE_AFTER_MS,
       failures: this.#failureCount,
       ...omitUndefined({
         last: last && {

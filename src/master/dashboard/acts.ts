@@ -2,7 +2,7 @@ import { controlPost, type FaultRequest, type FaultRequests } from "../../cluste
 import { type ClusterFile, listLiveMasters, readClusterFile, signal } from "../../cluster/directory/index.js";
 import { restartMasters, startMasters } from "../../cluster/members/index.js";
 import { containerNodes, getNodeView } from "../../cluster/processes/index.js";
-import type { Act } from "../../dashboard/server/feed/index.js";
+import type { MasterActionName } from "../../dashboard/server/feed/index.js";
 import { killNode, restartNode, startNode } from "../../node/lifecycle/index.js";
 import { runDetachedCli } from "./command.js";
 import { ANSWER_LEAVES_MS } from "./limits.js";
@@ -12,7 +12,7 @@ export class ActRefused extends Error {
   override readonly name = "ActRefused";
 }
 export interface Asked {
-  readonly act: Act;
+  readonly act: MasterActionName;
   readonly name: string;
   /** The delay for `slow` and `slowDisk`. */
   readonly delayMs?: number;

@@ -34,10 +34,10 @@ export {
   deriveMasterSettings,
   hostOf,
   type ListedMaster,
-  readUnset,
+  readIntendedRemovals,
   resolveMachineSpec,
   settingsPath,
   toListedMasters,
   withSettingsFile,
 } from "./settings.js";
-export { isVoteChangePossible } from "./votes.js";
+export { isPromotionOrDemotionPossible } from "./votes.js";

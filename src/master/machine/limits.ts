@@ -27,9 +27,9 @@ export const CAUGHT_UP_LAG_MAX = 1_000;
  * How long an even number of voters is tolerated before one is demoted. The delay covers a member replacement, which
  * removes one voter just before adding another.
  */
-export const EVEN_VOTERS_MS_MAX = 3_000;
+export const DEMOTION_DELAY_MS = 3_000;
 /** This longer delay applies instead while there is a learner that is not ready yet. */
-export const EVEN_VOTERS_WITH_LEARNER_MS_MAX = 60_000;
+export const DEMOTION_DELAY_WITH_LEARNER_MS = 60_000;
 
 /** How often a master that cannot reach a peer queries the other masters for that peer's address. */
 export const ADDRESS_SEARCH_MS = 3_000;

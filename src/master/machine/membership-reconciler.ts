@@ -6,7 +6,7 @@ import { changeMembers, MemberApi, type StoreMember } from "../../store/etcd/mem
 import { httpsUrl } from "./address.js";
 import { ADDRESS_SEARCH_MS, CAUGHT_UP_LAG_MAX, MASTERS_MAX, MEMBERSHIP_RECONCILE_MS } from "./limits.js";
 import { nextPeerUrls } from "./peer-urls.js";
-import { isVoteChangePossible, nextVoteChange, type VoterState } from "./votes.js";
+import { isPromotionOrDemotionPossible, nextVoteChange, type VoterState } from "./votes.js";
 
 export interface MembershipReconcilerOptions {
   readonly member: StoreMember;
@@ -113,7 +113,7 @@ export class MembershipReconciler {
   async #reconcileVoterStatus(members: readonly Member[]): Promise<void> {
     const { member } = this.#options;
     const fetchVoterStates = (): Promise<VoterState[]> => Promise.all(members.map((listed) => this.#fetchVoterState(listed)));
-    const change = isVoteChangePossible(members) ? nextVoteChange(await fetchVoterStates()) : undefined;
+    const change = isPromotionOrDemotionPossible(members) ? nextVoteChange(await fetchVoterStates()) : undefined;
     if (change?.id !== member.id) {
       this.#pendingVoteChange = undefined;
       return;

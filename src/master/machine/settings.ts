@@ -55,7 +55,7 @@ export async function resolveMachineSpec(initialSettings: MasterSettings, file: 
 }
 
 /** Reads `unset`, the list of security settings that the file removes intentionally. */
-export async function readUnset(file: string): Promise<Pick<ClusterSpec, "unset">> {
+export async function readIntendedRemovals(file: string): Promise<Pick<ClusterSpec, "unset">> {
   return existsSync(file) ? omitUndefined({ unset: (await readSettingsFile(file)).cluster.unset }) : {};
 }
 

@@ -1,4 +1,4 @@
-import { EVEN_VOTERS_MS_MAX, EVEN_VOTERS_WITH_LEARNER_MS_MAX, VOTERS_MAX } from "./limits.js";
+import { DEMOTION_DELAY_MS, DEMOTION_DELAY_WITH_LEARNER_MS, VOTERS_MAX } from "./limits.js";
 
 // Each master (control-plane machine) runs one member of the store. The masters keep the number of Raft voters odd, and as large as
 // possible up to VOTERS_MAX, by promoting and demoting themselves. Every master evaluates the same pure rule, and acts only if the rule
@@ -25,7 +25,7 @@ function learnersNeededForPromotion(voters: number): number {
 }
 
 /** Returns false if the member list alone rules out a change, so that no member has to be queried. */
-export function isVoteChangePossible(members: readonly Pick<VoterState, "isLearner">[]): boolean {
+export function isPromotionOrDemotionPossible(members: readonly Pick<VoterState, "isLearner">[]): boolean {
   const learners = members.filter((m) => m.isLearner).length;
   const voters = members.length - learners;
   return voters % 2 === 0 || learners >= learnersNeededForPromotion(voters);
@@ -46,5 +46,5 @@ export function nextVoteChange(members: readonly VoterState[]): VoteChange | und
   const isLearnerCatchingUp = voters.length < VOTERS_MAX && learners.some((member) => member.isSelfManaging && member.state === "behind");
   const toDemote = voters.findLast((member) => member.isSelfManaging && !member.isLeader);
   if (isLearnerCatchingUp || toDemote === undefined) return undefined;
-  return { kind: "demote", id: toDemote.id, afterMs: learners.length > 0 ? EVEN_VOTERS_WITH_LEARNER_MS_MAX : EVEN_VOTERS_MS_MAX };
+  return { kind: "demote", id: toDemote.id, afterMs: learners.length > 0 ? DEMOTION_DELAY_WITH_LEARNER_MS : DEMOTION_DELAY_MS };
 }

@@ -49,7 +49,7 @@ export function startKeyMaintenance(
       log,
       memberId: hexId(member.id),
       etcd: api,
-      recordStamp: () => readRotationStamp(member),
+      readRecordStamp: () => readRotationStamp(member),
       reissue: () => prepareOwnCertificates(dataDir, cluster),
       reload: async () => thread?.reloadKeys(),
       onOldCasDropped: () => security.closeUntrusted?.(),

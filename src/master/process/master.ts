@@ -281,7 +281,7 @@ async function runMaster(options: StartOptions, spec: MasterSpec, resources: Sta
   const httpHandler = handleHttp({ member, api: storeApi, metrics });
   clientPorts = await openClientPorts(spec, security, { admit: localUserFilter, serving: rpcOptions, handle: httpHandler });
   metrics.traffic = () => sumTraffic(clientPorts.map((p) => p.traffic()));
-  const kubeApi = await thread?.begin(
+  const kubeApi = await thread?.startServer(
     { member, methods: etcdMethods(internalStoreApi), nowMs: () => host.clock.monotonicMs() },
     options.mayServe,
   );

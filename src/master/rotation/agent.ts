@@ -19,7 +19,7 @@ export interface KeyRotationAgentOptions {
    * Returns the version of the rotation record (the rotation's entries in the store) as the local member sees it. The value changes
    * whenever an entry changes, and is "" if there are no entries.
    */
-  readonly recordStamp: () => string;
+  readonly readRecordStamp: () => string;
   readonly clock: Clock;
   readonly log: Log;
   /** Reissues this master's certificates if their CA is no longer the signing one. */
@@ -70,7 +70,7 @@ export class KeyRotationAgent {
   }
 
   async #poll(): Promise<void> {
-    const { dataDir, recordStamp, reissue, reload } = this.#options;
+    const { dataDir, readRecordStamp: recordStamp, reissue, reload } = this.#options;
     // Files are replaced by renaming, so the directory's mtime reveals any change.
     const files = String(statSync(pkiDirectory(dataDir), { throwIfNoEntry: false })?.mtimeMs ?? "");
     const versions = { files, record: recordStamp() };

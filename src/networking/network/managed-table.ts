@@ -61,7 +61,7 @@ export class ManagedNftTable {
   async repair(): Promise<boolean> {
     if (this.#desired === undefined) return false;
     // Compare only after another program has changed the ruleset: with thousands of Services it takes seconds, and blocks their updates.
-    const externalCount = await this.#ruleset.foreignTransactions();
+    const externalCount = await this.#ruleset.countExternalTransactions();
     if (externalCount !== undefined && externalCount === this.#verifiedExternalCount && !this.#isMissing) return false;
     const snapshot = await this.#serial.run(async () => this.#desired && { desired: this.#desired, listing: await this.#list() });
     if (snapshot === undefined) return false;
@@ -95,7 +95,7 @@ export class ManagedNftTable {
     return normalizeListing((await this.#network.run(command, { ...LIST_OPTIONS, input: commands() })).stdout);
   }
   async #replace({ commands }: DesiredTable): Promise<void> {
-    const externalCount = await this.#ruleset.foreignTransactions();
+    const externalCount = await this.#ruleset.countExternalTransactions();
     try {
       await this.#ruleset.load(commands());
       this.#verifiedExternalCount = externalCount;

@@ -55,7 +55,7 @@ export class Ruleset {
    * Returns a counter that changes only when another program changes a rule. It is undefined if it cannot be read, as on
    * a machine without Perl.
    */
-  foreignTransactions(): Promise<number | undefined> {
+  countExternalTransactions(): Promise<number | undefined> {
     return this.#serial.run(async () => {
       const result = await this.#network.run(["perl", "-e", PRINT_GENERATION]).catch(() => undefined);
       return result && Number(result.stdout) - this.#ownTransactions;

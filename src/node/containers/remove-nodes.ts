@@ -10,7 +10,7 @@ import { hasLivePods } from "./held/index.js";
 import { imageSocket } from "./node-images.js";
 
 /** Arguments of `unshare` that make an ordinary user root over all of its own ids, as in a node's namespace. */
-export async function ownUserNamespace(): Promise<readonly string[]> {
+export async function userNamespaceArguments(): Promise<readonly string[]> {
   const alone = ["--user", "--map-root-user"];
   const withRange = [...alone, "--map-auto"];
   return (await tryProgram("unshare", [...withRange, "true"])).exitCode === 0 ? withRange : alone;
@@ -51,7 +51,7 @@ export async function removeNodes(root: string): Promise<boolean> {
     const own = (await readdir(node)).filter((name) => OWN.test(name)).map((name) => join(node, name));
     if (process.getuid?.() === 0) for (const path of own) await rm(path, { recursive: true, force: true });
     // Other users of images own some of the files.
-    else await runProgram("unshare", [...(await ownUserNamespace()), "rm", "-rf", "--", ...own], { timeoutMs: REMOVE_MS });
+    else await runProgram("unshare", [...(await userNamespaceArguments()), "rm", "-rf", "--", ...own], { timeoutMs: REMOVE_MS });
     await rmdir(node).catch(() => {});
   }
   // The folder may hold other files.

@@ -2,7 +2,7 @@ import { lstat, mkdtemp, open, rename, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { ProgramError, tryProgram } from "../../lib/host/programs/index.js";
-import { ownUserNamespace } from "./remove-nodes.js";
+import { userNamespaceArguments } from "./remove-nodes.js";
 
 /** First in the archive: which snapshot it belongs to. */
 const INDEX = "trimast-volumes.json";
@@ -133,5 +133,5 @@ const tar = (args: readonly string[], input = "") => runInUserNamespace("tar", a
 export async function runInUserNamespace(program: string, args: readonly string[], input = "") {
   const options = { input, timeoutMs: ARCHIVE_MS_MAX, env: { ...process.env, LC_ALL: "C" } };
   if (process.getuid?.() === 0) return tryProgram(program, args, options);
-  return tryProgram("unshare", [...(await ownUserNamespace()), program, ...args], options);
+  return tryProgram("unshare", [...(await userNamespaceArguments()), program, ...args], options);
 }

@@ -12,7 +12,7 @@ export type { RegistryCredentials } from "./registry/authorizer.js";
 export { type RegistryCode, RegistryError } from "./registry/errors.js";
 export type { RegistryClientOptions } from "./registry/registry-client.js";
 export { registryUrl } from "./registry/registry-url.js";
-export { type Mirror, openRepository, type PullOptions } from "./registry/repository.js";
+export { openRepository, type PullOptions, type RegistryEndpoint } from "./registry/repository.js";
 export { readBody } from "./registry/responses.js";
 export { seedImages } from "./seed-images.js";
 export { type HighestIds, readHighestIds, readUserIds, type UserIds } from "./user-ids.js";

@@ -1,11 +1,11 @@
 import type { HttpsOptions } from "../../kube/client/index.js";
-import type { Mirror } from "../images/index.js";
+import type { RegistryEndpoint } from "../images/index.js";
 
 /**
  * The masters serve the images that are named after any master's address. They also mirror other registries, for images that users pushed
  * under those names. A node authenticates with its certificate or token for the API.
  */
-export function clusterMirrors(access: HttpsOptions): (registry: string) => readonly Mirror[] {
+export function clusterMirrors(access: HttpsOptions): (registry: string) => readonly RegistryEndpoint[] {
   const { server, token } = access;
   // Each node's kubeconfig may name another master, and an image has one name for all nodes.
   const isMaster = (registry: string): boolean => (access.servers?.all ?? [server]).some((one) => new URL(one).host === registry);

@@ -92,7 +92,16 @@ export async function runNodes(args: NodesArguments, ready: () => void = () => {
     // The metrics server reloads the front proxy's CA by itself.
     metrics?.trust(ca).catch(() => {});
   };
-  new NodeKeyRotator({ client, clock, random: createNodeRandom(), log, access, kubeconfig: args.kubeconfig, names, onCaChanged });
+  new NodeKeyRotator({
+    client,
+    clock,
+    random: createNodeRandom(),
+    log,
+    access,
+    kubeconfig: args.kubeconfig,
+    nodeNames: names,
+    onCaChanged,
+  });
   ready();
   // After `ready`, because the process that started this one waits for the nodes.
   surroundings = await surroundHollow({ client, clock, random: createNodeRandom(), log }, (name) => nodes.has(name));
@@ -125,7 +134,7 @@ export { deleteFormerNodes } from "./former-nodes.js";
 export { isSavedCertificateRefused, loadNodeCredentials, renewIfDue, switchApiServer } from "./identity/credentials.js";
 export { enrollNode } from "./identity/enroll.js";
 export { findPlace, type Place } from "./identity/join.js";
-export { computeCaPin, isPinned, kubeconfigFor } from "./identity/short-token.js";
+export { computeCaPin, ensureBootstrapKubeconfig, isPinned } from "./identity/short-token.js";
 export { createBootstrapToken, kubeconfigText } from "./identity/token.js";
 export { type KubeletArguments, type RunningKubelet, type RuntimeChoice, runKubelet } from "./kubelet.js";
 export { endPodsOf, type OwnNodeArguments, type OwnNodePlace, runOwnNode } from "./own-node.js";

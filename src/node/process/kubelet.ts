@@ -25,7 +25,7 @@ import { claimNodeDirectory } from "./node-folder.js";
 import { startProcessAnnotations } from "./process-annotations.js";
 import { reservedMasterPorts } from "./reserved-ports.js";
 import { ServingCertificate } from "./serving.js";
-import type { TrafficOptions } from "./traffic/options.js";
+import type { NodeNetworkingOptions } from "./traffic/options.js";
 import type { Traffic } from "./traffic/traffic.js";
 
 /** Where tools expect a node that does not say otherwise. */
@@ -191,7 +191,7 @@ export async function runKubelet(args: KubeletArguments): Promise<RunningKubelet
   const onCaChanged = (): void => kubelet.setTls({ ...serving.used, ca: credentials.ca ?? ca });
   serving.start(onCaChanged);
   const realNode = { ...identity, serving, renewVolumes: kubelet.renewVolumes };
-  const trust = new NodeKeyRotator({ ...parts, ...identity, access: credentials, names: [name], onCaChanged, realNode });
+  const trust = new NodeKeyRotator({ ...parts, ...identity, access: credentials, nodeNames: [name], onCaChanged, realNode });
   const podDialSocket = runtime.kind === "own" && runtime.nodeNetwork !== undefined ? join(args.root, "pods.sock") : undefined;
   const addons = new NodeAddons({ ...parts, nodeName: name, addons: addonsOf(args) });
   const node = { address, nodeName: name, folder: root, addons, podDialSocket, dnsSearchPath: kubelet.searches, cloud: localCloud(args) };
@@ -242,14 +242,14 @@ const isOfRoot = (runtime: RuntimeChoice): boolean =>
   process.getuid?.() === 0 && !(runtime.kind === "own" && runtime.nodeNetwork !== undefined);
 
 /** The local cloud takes nodes for former ones of this machine if their folders are here. */
-const localCloud = ({ machineNodes, root }: KubeletArguments): TrafficOptions["cloud"] =>
+const localCloud = ({ machineNodes, root }: KubeletArguments): NodeNetworkingOptions["cloud"] =>
   machineNodes && { key: resolve(root), isFormer: (other) => !machineNodes().includes(other) && existsSync(join(root, other, "runtime")) };
 
 /** undefined: the services of an engine's pods are another program's. */
 async function engineTraffic(
   cri: EngineCri,
   { runtime, root, kubeconfig, carriesServices = true }: KubeletArguments,
-  place: Omit<TrafficOptions, "runtime">,
+  place: Omit<NodeNetworkingOptions, "runtime">,
 ): Promise<Traffic | undefined> {
   const network = machineNetwork(reservedMasterPorts({ root, kubeconfig }));
   const other = runtime.kind === "socket" && carriesServices ? await otherProxy(network, runtime.networks) : undefined;
@@ -270,7 +270,7 @@ async function engineTraffic(
 /** Loaded for those that use it. */
 const loadTraffic = () => import("./traffic/index.js");
 const loadServer = () => import("../cri/server/index.js");
-const carryTraffic = async (options: TrafficOptions): Promise<Traffic> => (await loadTraffic()).carryTraffic(options);
+const carryTraffic = async (options: NodeNetworkingOptions): Promise<Traffic> => (await loadTraffic()).carryTraffic(options);
 /** For `crictl`. */
 const serveRuntime = async (cri: CriApi, path: string): Promise<CriServer> => (await loadServer()).serveCri(cri, path);
 

@@ -18,7 +18,6 @@ import { OperationError, type Report, type Warning } from "../base/index.js";
 import {
   alreadySetUpError,
   bootstrapCluster,
-  checkSettings,
   chooseMachineSetup,
   type LaunchEvent,
   launchService,
@@ -28,9 +27,10 @@ import {
   throwIfSettingsUnusable,
   throwIfSetupDiffers,
   throwIfUninstalling,
+  validateMachineSettingsFile,
   virtualIpSettings,
 } from "../machine/index.js";
-import { checkNewSettings } from "../start/index.js";
+import { validateNewlyReferencedFiles } from "../start/index.js";
 import type { JoinCommand } from "../tokens/index.js";
 
 // A master is a control-plane machine. Its settings have two layers: the initial settings, which `init` stores in machine.json, and the
@@ -104,7 +104,7 @@ async function createMachineFile(options: InitOptions): Promise<MachineFile> {
   await runPreflightChecks(dataDir, setup, options.unit);
   await throwIfPortsInUse(master);
   // A new cluster has no previous settings, so the contents of all those files are validated.
-  await checkNewSettings({ ...effectiveSettings.cluster, masters: [master] }, undefined);
+  await validateNewlyReferencedFiles({ ...effectiveSettings.cluster, masters: [master] }, undefined);
   const machine = writeMachineFile(dataDir, {
     formatVersion: MACHINE_FORMAT,
     phase: { kind: "founding" },
@@ -155,6 +155,6 @@ async function checkRepeatedInit(machine: MachineFile, options: InitOptions, rep
   await runPreflightChecks(dataDir, machine, options.unit);
   // The interrupted run may have stored objects already, so check that no security setting, such as encryption at rest, has been
   // removed from settings.yaml since.
-  if (phase.kind === "founding") for (const text of await checkSettings(dataDir, machine)) report({ kind: "warning", text });
+  if (phase.kind === "founding") for (const text of await validateMachineSettingsFile(dataDir, machine)) report({ kind: "warning", text });
   return machine;
 }

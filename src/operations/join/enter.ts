@@ -23,7 +23,7 @@ import {
   throwIfSettingsUnusable,
 } from "../machine/index.js";
 import { joinKubeconfigPath, nodeRoot, stopService } from "../service/index.js";
-import { checkNewSettings } from "../start/index.js";
+import { validateNewlyReferencedFiles } from "../start/index.js";
 import { type JoinEndpoint, sendJoinRequest } from "./inviter.js";
 import { checkSecuritySettingsForJoin } from "./protections.js";
 
@@ -140,7 +140,7 @@ async function writeSettingsAndKeys(
   const { spec, master } = await readLocalMaster(dataDir, machine, masters);
   throwIfSettingsUnusable(spec);
   await throwIfPortsInUse(master);
-  await checkNewSettings({ ...spec, masters: [master] }, readLastSpec(dataDir));
+  await validateNewlyReferencedFiles({ ...spec, masters: [master] }, readLastSpec(dataDir));
   installSharedKeys(dataDir, keys);
   prepareCertificates(dataDir, spec, [master]);
   recordSpec(dataDir, spec);

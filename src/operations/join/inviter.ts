@@ -4,7 +4,7 @@ import { JOIN_PATH } from "../../cluster/directory/index.js";
 import { fromKubeconfig, type HttpsOptions, StatusError } from "../../kube/client/index.js";
 import { parseHostAndPort } from "../../lib/base/index.js";
 import { httpsUrl, type JoinRequest, type JoinToken, MACHINE_LIMITS } from "../../master/machine/index.js";
-import { kubeconfigFor, withClient } from "../../node/process/index.js";
+import { ensureBootstrapKubeconfig, withClient } from "../../node/process/index.js";
 import { OperationError } from "../base/index.js";
 import { inTemporaryDirectory } from "../machine/index.js";
 
@@ -43,7 +43,7 @@ export async function connectToJoinEndpoint(server: string, token: JoinToken): P
   return inTemporaryDirectory("trimast-join-", async (root) => {
     try {
       // This fetches the master's CA, throws unless it matches the hash in the token, and writes a kubeconfig that trusts it.
-      const kubeconfig = readFileSync(await kubeconfigFor({ server, token: token.nodeToken, root }), "utf8");
+      const kubeconfig = readFileSync(await ensureBootstrapKubeconfig({ server, token: token.nodeToken, root }), "utf8");
       return { access: fromKubeconfig(kubeconfig, { directory: root }), kubeconfig, localAddress };
     } catch (error) {
       throw new OperationError("cannotJoin", (error as Error).message, { cause: error });

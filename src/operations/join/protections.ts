@@ -1,6 +1,6 @@
 import { existsSync, writeFileSync } from "node:fs";
 import { type ClusterSpec, findWeakened } from "../../cluster/settings/index.js";
-import { type MasterJoinResponse, readUnset, resolveMachineSpec, settingsPath } from "../../master/machine/index.js";
+import { type MasterJoinResponse, readIntendedRemovals, resolveMachineSpec, settingsPath } from "../../master/machine/index.js";
 import { OperationError } from "../base/index.js";
 import { inTemporaryDirectory } from "../machine/index.js";
 
@@ -34,7 +34,7 @@ export function checkSecuritySettingsForJoin(
     const hasOwnFile = existsSync(ownFile);
     const file = hasOwnFile ? ownFile : clusterFile;
     const next = (await resolveMachineSpec(clusterSettings.settings, file)).spec;
-    const { unset = [] } = await readUnset(file);
+    const { unset = [] } = await readIntendedRemovals(file);
     const findWeakerThan = (baseline: ClusterSpec): readonly string[] => findWeakened({ previous: baseline, next, file: { unset } });
 
     // Older versions do not send `specInForce`, so it is then computed from the other two fields.

@@ -9,7 +9,7 @@ import { OperationError } from "../base/index.js";
 import { alreadySetUpError, throwIfSetupDiffers } from "../machine/index.js";
 import { requireClusterFile } from "../observe/index.js";
 import { createStatusFetcher } from "../observe/remote/index.js";
-import { joinKubeconfigPath, nodeRoot, readServiceProcesses, UNIT } from "../service/index.js";
+import { joinKubeconfigPath, nodeRoot, readServiceProcesses, SYSTEMD_UNIT_NAME } from "../service/index.js";
 import type { JoinOptions } from "./join.js";
 
 /** The timeout for each step. It is generous because Trimast may be restarting with a new address on both this machine and the other. */
@@ -58,7 +58,7 @@ async function reconnectMaster({ dataDir, name, server }: ReconnectTarget, { por
     await controlPost(socket, "/peer-address", request).catch((error: unknown) => {
       if (error instanceof ControlRefused)
         throw new OperationError("cannotJoin", `${name} rejected the address of ${peerStatus.name}: ${error.message}`, {
-          fix: `if Trimast was upgraded, run systemctl restart ${UNIT}; ${JOIN_WITH_TOKEN_HINT}`,
+          fix: `if Trimast was upgraded, run systemctl restart ${SYSTEMD_UNIT_NAME}; ${JOIN_WITH_TOKEN_HINT}`,
         });
     });
     const isConnected = (await statusOf({ socket }))?.peers.some((peer) => peer.name === peerStatus.name && peer.up);
@@ -67,10 +67,10 @@ async function reconnectMaster({ dataDir, name, server }: ReconnectTarget, { por
   if (await pollUntil(STEP_TIMEOUT_MS, tryConnect, POLL_MS)) return { kind: "master", peer: peerStatus.name, host };
   if ((await statusOf({ socket })) === undefined)
     throw new OperationError("cannotJoin", `the master ${name} is not running`, {
-      fix: `systemctl start ${UNIT}, then repeat the command; ${JOIN_WITH_TOKEN_HINT}`,
+      fix: `systemctl start ${SYSTEMD_UNIT_NAME}, then repeat the command; ${JOIN_WITH_TOKEN_HINT}`,
     });
   throw new OperationError("cannotJoin", `${name} cannot connect to ${peerStatus.name} at ${request.url}`, {
-    fix: `open that port, or check journalctl -u ${UNIT} for a rejected connection; ${JOIN_WITH_TOKEN_HINT}`,
+    fix: `open that port, or check journalctl -u ${SYSTEMD_UNIT_NAME} for a rejected connection; ${JOIN_WITH_TOKEN_HINT}`,
   });
 }
 

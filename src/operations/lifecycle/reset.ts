@@ -9,7 +9,7 @@ import {
   listUnrelatedFiles,
   localVolumes,
   readClusterFile,
-  readMarker,
+  readRestoreMarker,
   removeTrimastFiles,
   unregisterClusterName,
 } from "../../cluster/directory/index.js";
@@ -115,7 +115,7 @@ function readMasterNames(dataDir: string): readonly string[] | undefined {
  * yet.
  */
 function readRestoringMasterNames(dataDir: string): readonly string[] | undefined {
-  const marker = readMarker(dataDir);
+  const marker = readRestoreMarker(dataDir);
   // The entry "." means that the directory is that of a single member, and not of a cluster.
   return typeof marker === "object" && !marker.members.includes(".") ? marker.members : undefined;
 }

@@ -13,13 +13,13 @@ export {
 } from "./place.js";
 export {
   checkCanRestart,
-  checkSettings,
   type LocalMaster,
   readLastSpec,
   readLocalMaster,
   recordSpec,
   resolveCheckedSettings,
   throwIfSettingsUnusable,
+  validateMachineSettingsFile,
   virtualIpSettings,
 } from "./settings.js";
 export { waitForVoters } from "./settled.js";

@@ -6,7 +6,7 @@ import { type Node, RESOURCES } from "../../kube/api/index.js";
 import { type HttpsOptions, readKubeconfig } from "../../kube/client/index.js";
 import { withClient } from "../../node/process/index.js";
 import { OperationError, type Report } from "../base/index.js";
-import { hasSystemd, installUnit, readServiceProcesses, UNIT } from "../service/index.js";
+import { hasSystemd, installUnit, readServiceProcesses, SYSTEMD_UNIT_NAME } from "../service/index.js";
 import type { UnitCommand } from "./place.js";
 
 // This is the last step of `trimast init`, `join` and `recover`: it installs and starts the machine's systemd service.
@@ -33,7 +33,9 @@ export interface LaunchOptions {
 export async function launchService({ dataDir, machine, unit, access }: LaunchOptions, report: Report<LaunchEvent>): Promise<boolean> {
   if (unit !== undefined && hasSystemd()) {
     await installUnit({ dataDir, ...unit }).catch((error: Error) => {
-      throw new OperationError("startFailed", `the service cannot be started: ${error.message}`, { fix: `systemctl status ${UNIT}` });
+      throw new OperationError("startFailed", `the service cannot be started: ${error.message}`, {
+        fix: `systemctl status ${SYSTEMD_UNIT_NAME}`,
+      });
     });
     report({ kind: "unitStarted" });
   } else if (readServiceProcesses(dataDir).service === undefined) {
@@ -75,7 +77,8 @@ async function waitUntilReady(dataDir: string, subject: string, isReady: () => P
     POLL_MS,
   );
   const why = outcome === "unstable" ? "its service does not stay up" : "it may still be catching up";
-  if (outcome !== "ready") throw new OperationError("notReady", `${subject} is not ready: ${why}`, { fix: `journalctl -u ${UNIT}` });
+  if (outcome !== "ready")
+    throw new OperationError("notReady", `${subject} is not ready: ${why}`, { fix: `journalctl -u ${SYSTEMD_UNIT_NAME}` });
 }
 const POLL_MS = 200;
 

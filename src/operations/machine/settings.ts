@@ -15,7 +15,7 @@ import {
   withSettingsFile,
 } from "../../master/machine/index.js";
 import { OperationError } from "../base/index.js";
-import { checkNewSettings, readSchedulerWarnings, readStoredCluster } from "../start/index.js";
+import { readSchedulerWarnings, readStoredCluster, validateNewlyReferencedFiles } from "../start/index.js";
 
 // These functions read and validate the settings of a master (control-plane process) that was set up with `trimast init` or `join`:
 // those that the cluster was created with, overridden by the operator's settings.yaml. A `ClusterSpec` is the complete configuration
@@ -64,9 +64,9 @@ export async function resolveCheckedSettings(dataDir: string, { settings, name, 
 }
 
 /** Validates settings.yaml and any files that it newly refers to. Throws if they are invalid, and otherwise returns warnings. */
-export async function checkSettings(dataDir: string, machine: MachineFile): Promise<readonly string[]> {
+export async function validateMachineSettingsFile(dataDir: string, machine: MachineFile): Promise<readonly string[]> {
   const { spec, warnings } = await resolveCheckedSettings(dataDir, machine);
-  await checkNewSettings(spec, readLastSpec(dataDir));
+  await validateNewlyReferencedFiles(spec, readLastSpec(dataDir));
   return warnings;
 }
 
@@ -78,7 +78,7 @@ export async function checkCanRestart(dataDir: string, machine: MachineFile): Pr
   const { spec } = await resolveCheckedSettings(dataDir, machine);
   throwIfSettingsUnusable(spec);
   // Without previous settings to compare with, every file counts as new and is checked.
-  await checkNewSettings(spec, undefined);
+  await validateNewlyReferencedFiles(spec, undefined);
   if (spec.loops?.includes("scheduler")) await readSchedulerWarnings(spec.schedulerConfig);
 }
 

@@ -1,5 +1,5 @@
 import { type ClusterView, clusterMembers, pollUntil } from "../../cluster/members/index.js";
-import { isVoteChangePossible } from "../../master/machine/index.js";
+import { isPromotionOrDemotionPossible } from "../../master/machine/index.js";
 import { observeWholeCluster } from "../observe/index.js";
 
 /** Promotions and demotions take only seconds, unless something blocks them. */
@@ -27,6 +27,6 @@ function isVoterCountSettled({ members, quorum }: ClusterView): boolean {
   // Only masters that run under `trimast serve` promote and demote themselves.
   const adjustsVoters = members.some(({ status }) => status?.service === "serve");
   if (memberList === undefined || quorum.leader === null) return false;
-  const isChangePending = adjustsVoters && isVoteChangePossible(memberList);
+  const isChangePending = adjustsVoters && isPromotionOrDemotionPossible(memberList);
   return !isChangePending;
 }

@@ -35,7 +35,7 @@ export interface Rejoined {
 export async function rejoinMember(options: RejoinOptions): Promise<Rejoined> {
   const { dataDir } = options;
   return whileLocked(dataDir, async () => {
-    const { id, clusterId, replaced } = (await findUnusedEntry(options)) ?? (await replaceEntry(options));
+    const { id, clusterId, replaced } = (await findUnstartedMember(options)) ?? (await replaceMember(options));
     const setAsideDir = moveDataAside(dataDir);
     // `wantsVote` makes the new learner promote itself once it has caught up.
     await writeIdentity(await createNodeDisk(dataDir), { id, clusterId, wantsVote: true });
@@ -50,7 +50,7 @@ type MemberEntry = MemberAndClusterId & { readonly replaced?: Member | undefined
  * Finds a member that an interrupted call added but that never started. The read is not linearizable, because if that
  * member is the second voter, there is no quorum until it starts.
  */
-async function findUnusedEntry({ api, master, dataDir, timeoutMs }: RejoinOptions): Promise<MemberEntry | undefined> {
+async function findUnstartedMember({ api, master, dataDir, timeoutMs }: RejoinOptions): Promise<MemberEntry | undefined> {
   const { header, members } = await api.memberList({ deadlineMonotonicMs: performance.now() + timeoutMs }, { linearizable: false });
   const entry = members.find((m) => hasPeerUrl(m, master.advertisePeerUrls));
   // As in etcd, a member has no name until it has started. The start record holds the ID that last ran here.
@@ -69,7 +69,7 @@ async function mayHaveWalOf(dataDir: string, { id }: Member): Promise<boolean> {
  * Removes the old member and adds a new one. It is matched by address rather than name, because only the member at this
  * master's address is known to be stopped.
  */
-async function replaceEntry({ api, master, timeoutMs }: RejoinOptions): Promise<MemberEntry> {
+async function replaceMember({ api, master, timeoutMs }: RejoinOptions): Promise<MemberEntry> {
   const peerUrls = master.advertisePeerUrls;
   const { members } = await api.memberList({ deadlineMonotonicMs: performance.now() + timeoutMs }, { linearizable: true });
   const stoppedMember = members.find((m) => hasPeerUrl(m, peerUrls));

@@ -7,7 +7,7 @@ export {
   observeWholeCluster,
   requireClusterFile,
   requireLocalProcess,
-  runningKubeconfig,
+  requireRunningKubeconfigPath,
   throwIfOriginalIsRunning,
   withRemoteMembers,
 } from "./view.js";

@@ -42,7 +42,7 @@ const SUGGESTION_NAME_LENGTH_MIN = 4;
  * Returns the kubeconfig's path, and throws if the cluster is stopped. In a copied data directory, the kubeconfig would
  * otherwise silently reach the original cluster.
  */
-export function runningKubeconfig(dataDir: string): string {
+export function requireRunningKubeconfigPath(dataDir: string): string {
   const file = readClusterFile(dataDir);
   // `spec.front` is the address of the cluster's Kubernetes API. A cluster without it runs only the store. Such a cluster is not
   // checked, because a separate `trimast apiserver` may serve its API.

@@ -2,10 +2,9 @@ import { FrontRefused, MACHINE_FORMAT, type MachineFile, readMachineFile } from 
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
 import { assertNotWeakened, type ClusterSpec, SettingsRefused, shellQuote } from "../../cluster/settings/index.js";
 import { type ClusterBackup, readClusterBackup } from "../../master/backups/index.js";
-import { deriveMasterSettings, readUnset, settingsPath, toListedMasters } from "../../master/machine/index.js";
+import { deriveMasterSettings, readIntendedRemovals, settingsPath, toListedMasters } from "../../master/machine/index.js";
 import { OperationError, type Report, type Warning } from "../base/index.js";
 import {
-  checkSettings,
   chooseMachineSetup,
   type LocalMaster,
   type MachineSetupOptions,
@@ -15,6 +14,7 @@ import {
   throwIfSetupDiffers,
   throwIfUninstalling,
   type UnitCommand,
+  validateMachineSettingsFile,
   virtualIpSettings,
   withCurrentAddress,
 } from "../machine/index.js";
@@ -85,7 +85,7 @@ export async function prepareRecovery(options: RecoverOptions, report: Report<Wa
   const localMaster = await readLocalMaster(dataDir, machine, mastersFromBackup);
   validateRecoverySettings(options, machine, localMaster);
   const warnings = [
-    ...(await checkSettings(dataDir, machine)),
+    ...(await validateMachineSettingsFile(dataDir, machine)),
     ...(await compareSecurityWithBackup(dataDir, localMaster.spec, source?.cluster?.spec)),
   ];
   for (const text of warnings) report({ kind: "warning", text });
@@ -105,7 +105,7 @@ export async function compareSecurityWithBackup(
   if (backupSpec === undefined) return [];
   const path = settingsPath(dataDir);
   // In settings.yaml, the operator lists under `unset` the security settings that are dropped on purpose.
-  const intendedRemovals = await readUnset(path);
+  const intendedRemovals = await readIntendedRemovals(path);
   try {
     // This throws if a setting must not be weakened, and returns the other settings that are weaker.
     const weakenedKeys = assertNotWeakened({ previous: backupSpec, next: machineSpec, file: intendedRemovals });

@@ -23,7 +23,7 @@ import { type StartEvent, startCluster } from "../lifecycle/index.js";
 import type { Rejoined } from "../member-data/index.js";
 import { requireClusterFile, requireMasterName, StartedProcesses, throwIfOriginalIsRunning } from "../observe/index.js";
 import { isQuorumLost, toStoreOperationError } from "../observe/remote/index.js";
-import { checkNewSettings, syncSchedulerConfigCopy } from "../start/index.js";
+import { syncSchedulerConfigCopy, validateNewlyReferencedFiles } from "../start/index.js";
 import { type TlsFlags, tlsFor } from "../store-tls/index.js";
 
 export type RejoinEvent =
@@ -121,7 +121,7 @@ async function resolveTarget({ dataDir, name, configured, timeoutMs }: RejoinOpt
     });
   await throwIfRunningElsewhere(master);
   // Check that the master can start before its old membership is removed.
-  if (isLocal) await checkNewSettings({ ...spec, masters: [master] }, undefined);
+  if (isLocal) await validateNewlyReferencedFiles({ ...spec, masters: [master] }, undefined);
   return { dataDir, spec, master, isLocal, timeoutMs };
 }
 

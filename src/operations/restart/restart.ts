@@ -35,7 +35,7 @@ import {
   StartedProcesses,
   throwIfOriginalIsRunning,
 } from "../observe/index.js";
-import { checkNewSettings, storedSettingsWarnings } from "../start/index.js";
+import { storedSettingsWarnings, validateNewlyReferencedFiles } from "../start/index.js";
 import { tlsFor } from "../store-tls/index.js";
 import { type Restartable, type RestartedEvent, restartSequentially } from "./in-turn.js";
 import { findWorkers } from "./workers.js";
@@ -87,7 +87,8 @@ export async function restartCluster({ dataDir, names, rolling, report }: Restar
     const targets = selectLocalMembers(dataDir, file, parseMasterNames(file.spec, configuredNames), { named: hasExplicitNames });
     const { spec } = await readStartSettings(dataDir, file);
     // Validate the configuration files first. If one has broken since startup, the master would not come back.
-    if (targets.length > 0) await checkNewSettings({ ...spec, masters: spec.masters.filter((m) => targets.includes(m.name)) }, undefined);
+    if (targets.length > 0)
+      await validateNewlyReferencedFiles({ ...spec, masters: spec.masters.filter((m) => targets.includes(m.name)) }, undefined);
     for (const text of await storedSettingsWarnings({ ...file, spec })) report({ kind: "warning", text });
     const oneByOne = targets.map((name) =>
       asRestartable(dataDir, findMaster(view, name), () => restartLocalMasters(dataDir, [name], started)),

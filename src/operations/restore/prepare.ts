@@ -7,7 +7,7 @@ import {
   isRemoteMaster,
   listLiveMasters,
   readClusterFile,
-  readMarker,
+  readRestoreMarker,
 } from "../../cluster/directory/index.js";
 import { withFreePorts } from "../../cluster/processes/index.js";
 import { advise, buildProvenance, type ClusterSpec, type Provenance, shellQuote } from "../../cluster/settings/index.js";
@@ -22,7 +22,7 @@ import {
 } from "../../master/backups/index.js";
 import { OperationError } from "../base/index.js";
 import { requireMasterName } from "../observe/index.js";
-import { checkNewSettings, throwIfUnrelatedFiles } from "../start/index.js";
+import { throwIfUnrelatedFiles, validateNewlyReferencedFiles } from "../start/index.js";
 import { planRestore, type RequestedCluster } from "./plan.js";
 
 // This is the read-only first step of `trimast snapshot restore` and of an import from etcd. A snapshot contains only the
@@ -43,7 +43,7 @@ export interface RestoreDestination {
   /** Restores only this member. The others are on other machines. */
   readonly member?: string | undefined;
   /** True for `--ports auto`, which gives the restored cluster free ports. */
-  readonly wantsAuto: boolean;
+  readonly wantsAutoPorts: boolean;
   /** The command line of this restore. If the restore is interrupted, the next startup suggests rerunning it. */
   readonly command: string;
 }
@@ -71,7 +71,7 @@ export interface PreparedRestore {
 
 /** Reads the backup's and the directory's settings, and runs all checks without writing anything. */
 export async function prepareRestore(snapshotPath: string, destination: RestoreDestination): Promise<PreparedRestore> {
-  const { dataDir, cluster, member, wantsAuto: autoPorts } = destination;
+  const { dataDir, cluster, member, wantsAutoPorts: autoPorts } = destination;
   // `trimast init` and `trimast join` install a system service with its own data directory. Such a directory has a different
   // recovery procedure, and `advise` returns the instructions for it.
   if (isMachineDirectory(dataDir))
@@ -98,10 +98,10 @@ export async function prepareRestore(snapshotPath: string, destination: RestoreD
   // Skip the file checks for a single member: the restore does not save its settings, and the user copies its certificates later.
   if (isOneMember) return prepared;
   const localSpec = { ...spec, masters: spec.masters.filter((m) => !isRemoteMaster(dataDir, m)) };
-  // Settings may refer to files, such as an encryption configuration. `checkNewSettings` validates these files, unless its
+  // Settings may refer to files, such as an encryption configuration. `validateNewlyReferencedFiles` validates these files, unless its
   // second argument already refers to all of them. So the restore can fail here only if a file is new to the existing
   // cluster or, without one, to the backup. If all files are inherited from the backup, a problem is only a warning (below).
-  await checkNewSettings(localSpec, (existingCluster ?? backup)?.spec);
+  await validateNewlyReferencedFiles(localSpec, (existingCluster ?? backup)?.spec);
   return { ...prepared, warnings: [...plan.warnings, ...(await checkInheritedFiles(localSpec, existingCluster?.spec))] };
 }
 
@@ -112,7 +112,7 @@ export async function prepareRestore(snapshotPath: string, destination: RestoreD
 function checkInheritedFiles(spec: ClusterSpec, previous: ClusterSpec | undefined): Promise<readonly string[]> {
   const fix =
     "copy the file to this machine before starting the cluster, or start it with a --config file that lists the setting in spec.unset";
-  return checkNewSettings(spec, previous).then(
+  return validateNewlyReferencedFiles(spec, previous).then(
     () => [],
     (error: Error) => [`the cluster keeps the backup's settings, and cannot start yet: ${error.message}   fix: ${fix}`],
   );
@@ -134,7 +134,7 @@ function readKeysSource(snapshotPath: string, { from, dataDir }: RestoreDestinat
 
 function validateTargetDirectory(dataDir: string, { spec, memberNames, source }: PreparedRestore): void {
   // A restore keeps a marker file in the directory until it has finished. The marker lists the members being restored.
-  const marker = readMarker(dataDir);
+  const marker = readRestoreMarker(dataDir);
   const hasReadableMarker = marker !== "absent" && marker !== "unreadable";
   if (!hasReadableMarker) throwIfUnrelatedFiles(dataDir, spec);
   else {

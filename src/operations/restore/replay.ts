@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { isIgnoredFile, readClusterFile, readMarker, updateClusterFile, writeStartRecord } from "../../cluster/directory/index.js";
+import { isIgnoredFile, readClusterFile, readRestoreMarker, updateClusterFile, writeStartRecord } from "../../cluster/directory/index.js";
 import { withFreePorts } from "../../cluster/processes/index.js";
 import { type ClusterSpec, defaultClusterSpec } from "../../cluster/settings/index.js";
 import { SILENT } from "../../lib/host/index.js";
@@ -54,7 +54,7 @@ function isUnused(dataDir: string): boolean {
   if (!existsSync(dataDir)) return true;
   if (!statSync(dataDir).isDirectory()) return false;
   // The marker is a file that exists while a restore or a replay is unfinished.
-  const marker = readMarker(dataDir);
+  const marker = readRestoreMarker(dataDir);
   const hasRestoreMarker = marker !== "absent" && marker !== "unreadable";
   if (!hasRestoreMarker) return readdirSync(dataDir).every(isIgnoredFile);
   // The marker may belong to an interrupted restore of a real cluster, which must not be overwritten.

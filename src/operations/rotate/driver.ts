@@ -298,7 +298,7 @@ class RotationDriver {
   }
   #graceMs(): number {
     if (this.#options.graceMs !== undefined) return this.#options.graceMs;
-    if (this.#nodes?.hasReal) return LIMITS.PODS_GRACE_MS;
+    if (this.#nodes?.hasRealNodes) return LIMITS.PODS_GRACE_MS;
     return (this.#nodes?.count ?? 0) > 0 ? LIMITS.SIMULATED_NODES_GRACE_MS : 0;
   }
 

@@ -13,13 +13,13 @@ import type { PendingTarget, Rotation } from "../../master/rotation/index.js";
 // publishes the current phase in an annotation on the ConfigMap with the CA bundle, which all nodes watch. Each node confirms the
 // phase in an annotation on its Node. A simulated node, which runs no containers, is called a hollow node, as in Kubemark.
 
-const trustConfigMaps = (client: RestClient) => client.resource<ConfigMap>(RESOURCES.configMaps, CA_BUNDLE_CONFIG_MAP.namespace);
+const configMapClient = (client: RestClient) => client.resource<ConfigMap>(RESOURCES.configMaps, CA_BUNDLE_CONFIG_MAP.namespace);
 
 export interface NodeRotationStatus {
   readonly pending: readonly PendingTarget[];
   readonly count: number;
   /** True if any of the nodes is real rather than simulated. */
-  readonly hasReal: boolean;
+  readonly hasRealNodes: boolean;
 }
 interface NodeRotationOptions {
   readonly rotation: Rotation;
@@ -39,7 +39,7 @@ export async function requestNodeRotation(
   // key is rotated.
   const request: RotationRequest = { step: `${id}/${phase}`, phase, ...(next.ca === undefined ? {} : { authority: next.ca }) };
   const annotations = { [ROTATION_ANNOTATION]: JSON.stringify(request) };
-  const maps = trustConfigMaps(client);
+  const maps = configMapClient(client);
   const map = await maps.get(CA_BUNDLE_CONFIG_MAP.name).catch(ignoreNotFound);
   if (map === undefined) await maps.create({ metadata: { ...CA_BUNDLE_CONFIG_MAP, annotations }, data: { "ca.crt": ca } });
   else if (map.metadata.annotations?.[ROTATION_ANNOTATION] !== annotations[ROTATION_ANNOTATION])
@@ -49,11 +49,11 @@ export async function requestNodeRotation(
   const pending = nodes
     .filter(({ metadata }) => metadata.annotations?.[ROTATION_ANNOTATION] !== request.step)
     .map(({ metadata }) => ({ name: metadata.name, problem: metadata.annotations?.[ROTATION_PROBLEM_ANNOTATION] }));
-  return { pending, count: nodes.length, hasReal: nodes.some((node) => !isHollowNode(node)) };
+  return { pending, count: nodes.length, hasRealNodes: nodes.some((node) => !isHollowNode(node)) };
 }
 
 export async function clearNodeRotationRequest(client: RestClient): Promise<void> {
-  await trustConfigMaps(client)
+  await configMapClient(client)
     .patch(CA_BUNDLE_CONFIG_MAP.name, "merge", { metadata: { annotations: { [ROTATION_ANNOTATION]: null } } })
     .catch(ignoreNotFound);
 }

@@ -21,11 +21,11 @@ import { buildClusterSpec, MACHINE_LIMITS, MembershipReconciler } from "../../ma
 import { OperationError } from "../base/index.js";
 import {
   checkCanRestart,
-  checkSettings,
   type LocalMaster,
   MasterStartError,
   readLocalMaster,
   recordSpec,
+  validateMachineSettingsFile,
   withCurrentAddress,
 } from "../machine/index.js";
 import { requireClusterFile } from "../observe/index.js";
@@ -141,7 +141,7 @@ async function serveMaster(dataDir: string, storedMachine: MachineFile, log: Log
   throwIfCannotServe(dataDir, localMaster);
   if (!hasMemberData(directory) && (await storedIds(directory)) === undefined) throw lostDataError(dataDir, spec, name);
   await waitForClock({ dataDir, clock: createNodeClock(), log });
-  for (const warning of await checkSettings(dataDir, machine)) log.warn(warning);
+  for (const warning of await validateMachineSettingsFile(dataDir, machine)) log.warn(warning);
   prepareCertificates(dataDir, spec, [master]);
   recordSpec(dataDir, spec);
   const socket = controlSocketPath(dataDir, name);

@@ -8,8 +8,8 @@ import { SERVICE_STOP_MS_MAX } from "../../master/machine/index.js";
 // This module writes, starts and removes the systemd unit that runs `trimast serve` on a machine set up by `trimast
 // init` or `trimast join`.
 
-export const UNIT = "trimast.service";
-export const UNIT_PATH = `/etc/systemd/system/${UNIT}`;
+export const SYSTEMD_UNIT_NAME = "trimast.service";
+export const UNIT_PATH = `/etc/systemd/system/${SYSTEMD_UNIT_NAME}`;
 const UNIT_MODE = 0o644;
 
 /** This detects systemd as sd_booted(3) does. Only root can add a system unit. */
@@ -79,17 +79,17 @@ export async function installUnit(options: UnitOptions): Promise<void> {
   replaceFile(UNIT_PATH, renderUnit(options));
   chmodSync(UNIT_PATH, UNIT_MODE);
   await systemctl("daemon-reload");
-  await systemctl("enable", "--now", UNIT);
+  await systemctl("enable", "--now", SYSTEMD_UNIT_NAME);
 }
 
 export async function stopUnit(dataDir: string): Promise<void> {
-  if (hasSystemd() && unitOwnership(dataDir) === "own") await systemctl("stop", UNIT);
+  if (hasSystemd() && unitOwnership(dataDir) === "own") await systemctl("stop", SYSTEMD_UNIT_NAME);
 }
 
 /** Returns false if this directory has no unit. */
 export async function removeUnit(dataDir: string): Promise<boolean> {
   if (!hasSystemd() || unitOwnership(dataDir) !== "own") return false;
-  await systemctl("disable", "--now", UNIT);
+  await systemctl("disable", "--now", SYSTEMD_UNIT_NAME);
   rmSync(UNIT_PATH);
   await systemctl("daemon-reload");
   return true;

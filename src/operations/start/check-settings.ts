@@ -21,7 +21,7 @@ function referencedFiles(spec: ClusterSpec): readonly unknown[] {
  * settings: a saved security setting cannot simply be removed again, so a broken file would block every later startup.
  * `next` must list only the masters of this machine.
  */
-export async function checkNewSettings(next: ClusterSpec, previous: ClusterSpec | undefined): Promise<void> {
+export async function validateNewlyReferencedFiles(next: ClusterSpec, previous: ClusterSpec | undefined): Promise<void> {
   const previousFiles = previous === undefined ? [] : referencedFiles(previous);
   if (referencedFiles(next).every((file) => previousFiles.some((other) => isDeepStrictEqual(file, other)))) return;
   const { checkSettingFiles } = await import("../../master/process/index.js");

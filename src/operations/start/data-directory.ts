@@ -108,7 +108,7 @@ function foreignByContent(dataDir: string): readonly string[] {
 }
 
 /** The same for a member's own directory, as etcd's --data-dir names it. */
-export function refuseForeignMember(directory: string, spec: Pick<ClusterSpec, "masters">): void {
+export function throwIfForeignData(directory: string, spec: Pick<ClusterSpec, "masters">): void {
   if (!hasTrimastWal(directory)) refuse(directory, MEMBER_FOLDER, { foreign: [], named: namedFiles(spec) });
 }
 

@@ -1,11 +1,11 @@
 export { apiCertificateSource, validateApiDirectory } from "./api-directory.js";
-export { checkNewSettings } from "./check-settings.js";
+export { validateNewlyReferencedFiles } from "./check-settings.js";
 export {
   fullPlace,
   prepareUndo,
   readStoredCluster,
-  refuseForeignMember,
   throwIfDiskFull,
+  throwIfForeignData,
   throwIfUnrelatedFiles,
 } from "./data-directory.js";
 export { readSchedulerWarnings, syncSchedulerConfigCopy, writeSchedulerConfigCopy } from "./scheduler-config.js";

@@ -1,1 +1,1 @@
-export { createJoinCommand, createNodeToken, createToken, deleteToken, type JoinCommand, listTokens, removeTokens } from "./tokens.js";
+export { createJoinCommand, createNodeToken, createToken, deleteToken, deleteTokens, type JoinCommand, listTokens } from "./tokens.js";

@@ -140,7 +140,7 @@ export function deleteToken(clientOptions: HttpsOptions, id: string): Promise<bo
 }
 
 /** Deletes all of these tokens that exist, and then throws if some did not. */
-export async function removeTokens(
+export async function deleteTokens(
   dataDir: string,
   ids: readonly string[],
   report: Report<{ readonly kind: "removed"; readonly id: string }>,

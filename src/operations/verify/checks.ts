@@ -35,7 +35,12 @@ export const damagedFinding = (part: Check["part"], detail: string, fix?: string
   detail,
   ...(fix === undefined ? {} : { fix }),
 });
-export const unknownFinding = (part: Check["part"], detail: string, fix: string): Finding => ({ part, verdict: "unknown", detail, fix });
+export const inconclusiveFinding = (part: Check["part"], detail: string, fix: string): Finding => ({
+  part,
+  verdict: "unknown",
+  detail,
+  fix,
+});
 
 export const checksFor = (subject: string, ...findings: readonly Finding[]): readonly Check[] =>
   findings.map((finding) => ({ subject, ...finding }));
@@ -50,4 +55,8 @@ export const errorMessage = (error: unknown): string => (error instanceof Error 
 
 /** An I/O error proves nothing about the data, so the verdict is unknown. */
 export const unreadableFinding = (part: Check["part"], error: unknown): Finding =>
-  unknownFinding(part, `cannot be read: ${errorMessage(error)}`, "remove the cause, or run as the directory's owner; then verify again");
+  inconclusiveFinding(
+    part,
+    `cannot be read: ${errorMessage(error)}`,
+    "remove the cause, or run as the directory's owner; then verify again",
+  );

@@ -11,7 +11,7 @@ import {
   withoutOriginalProcesses,
 } from "../../cluster/directory/index.js";
 import { advise } from "../../cluster/settings/index.js";
-import { damagedFinding, errorMessage, type Finding, okFinding, unknownFinding, unreadableFinding } from "./checks.js";
+import { damagedFinding, errorMessage, type Finding, inconclusiveFinding, okFinding, unreadableFinding } from "./checks.js";
 
 // This is the part of `trimast verify` that checks a data directory's cluster.json, keys and certificates.
 
@@ -35,7 +35,7 @@ export function inspectClusterFile(dataDir: string): { readonly file?: ClusterFi
     return { file, finding: damagedFinding("configuration", `${path} is missing or damaged`, `${howToStart}; it is rewritten at startup`) };
   } catch (error) {
     if (error instanceof ClusterFileTooNew)
-      return { finding: unknownFinding("configuration", error.message, "use the Trimast version that wrote it") };
+      return { finding: inconclusiveFinding("configuration", error.message, "use the Trimast version that wrote it") };
     if ((error as NodeJS.ErrnoException).code !== undefined) return { finding: unreadableFinding("configuration", error) };
     return { finding: damagedFinding("configuration", errorMessage(error), advise("clusterFileLost", detectClusterKind(dataDir))) };
   }

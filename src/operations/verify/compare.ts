@@ -1,5 +1,14 @@
 import type { HashKvResult } from "../../store/etcd/api/index.js";
-import { type Check, CLUSTER_SUBJECT, checksFor, damagedFinding, errorMessage, type Finding, okFinding, unknownFinding } from "./checks.js";
+import {
+  type Check,
+  CLUSTER_SUBJECT,
+  checksFor,
+  damagedFinding,
+  errorMessage,
+  type Finding,
+  inconclusiveFinding,
+  okFinding,
+} from "./checks.js";
 
 // This is the part of `trimast verify` that compares the members' data by their MVCC hashes, like etcd's corruption
 // check. If members differ, the majority is taken to be right.
@@ -128,7 +137,7 @@ function agreementFinding(name: string, pairs: readonly ComparedPair[]): Finding
   const memberPairs = pairs.filter((pair) => includesMember(pair, name));
   const revisions = memberPairs.flatMap(({ outcome }) => (outcome.kind === "same" ? [outcome.revision] : []));
   const [why = "no other member's data is available"] = reasonsFor(memberPairs, "unknown");
-  if (revisions.length === 0) return unknownFinding("data", `not compared: ${why}`, COMPARE_FIX);
+  if (revisions.length === 0) return inconclusiveFinding("data", `not compared: ${why}`, COMPARE_FIX);
   const upTo = Math.max(...revisions);
   const newest = memberPairs.filter(({ outcome }) => outcome.kind === "same" && outcome.revision === upTo);
   return okFinding("data", `the same as on ${peersWithOutcome(newest, name, "same").join(", ")}, up to revision ${upTo}`);
@@ -143,7 +152,7 @@ export async function checkSingleReplica(replica: Replica): Promise<readonly Che
   } catch (error) {
     return checksFor(
       replica.name,
-      unknownFinding("data", errorMessage(hashError(replica, replica.compareRevision, error)), "remove the cause, and verify again"),
+      inconclusiveFinding("data", errorMessage(hashError(replica, replica.compareRevision, error)), "remove the cause, and verify again"),
     );
   }
 }

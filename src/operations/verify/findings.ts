@@ -1,5 +1,5 @@
 import { buildAdvice, type DiskContents, type MemberScan, planStartup, type StartupPlan } from "../../store/etcd/member/index.js";
-import { damagedFinding, type Finding, okFinding, unknownFinding } from "./checks.js";
+import { damagedFinding, type Finding, inconclusiveFinding, okFinding } from "./checks.js";
 
 // This is the part of `trimast verify` that reports on a stopped member's directory. Its input, a `MemberScan`, is the result of
 // reading the three components of that directory:
@@ -27,9 +27,9 @@ export interface DescribeOptions {
 export function describeMemberScan(scan: MemberScan, options: DescribeOptions): readonly Finding[] {
   const { member, isConfigured: areFlagsKnown, hasLogDisk: hasSeparateLogDir } = options;
   const { onDisk } = scan;
-  const plan = planStartup(areFlagsKnown ? onDisk : withFlags(onDisk, { hasConfiguredPeers: true }));
+  const plan = planStartup(areFlagsKnown ? onDisk : withAssumedFlags(onDisk, { hasConfiguredPeers: true }));
   if (plan.kind === "bootstrap") return [noDataFinding(member)];
-  const componentFindings = [termAndVoteFinding(scan), walFinding(onDisk, plan), backendFinding(scan, plan)];
+  const componentFindings = [promiseRecordFinding(scan), logFinding(onDisk, plan), stateFinding(scan, plan)];
   // The log's disk may simply not be mounted, so the member would not replace the missing log by itself.
   if (hasSeparateLogDir && onDisk.log.kind === "absent")
     return [
@@ -39,19 +39,23 @@ export function describeMemberScan(scan: MemberScan, options: DescribeOptions): 
   const start = nextStartupFinding(plan, member, componentFindings);
   if (areFlagsKnown) return [...componentFindings, start];
   // `start` assumed that --initial-cluster lists other members. Check whether the prediction changes if it does not.
-  const startWithoutPeers = nextStartupFinding(planStartup(withFlags(onDisk, { hasConfiguredPeers: false })), member, componentFindings);
+  const startWithoutPeers = nextStartupFinding(
+    planStartup(withAssumedFlags(onDisk, { hasConfiguredPeers: false })),
+    member,
+    componentFindings,
+  );
   if (startWithoutPeers.detail === start.detail) return [...componentFindings, start];
   const detail = `depends on the flags. If --initial-cluster lists other members, ${start.detail}. Otherwise, ${startWithoutPeers.detail}`;
   const noFix = "no action is needed";
   const fix = `if the cluster has other members: ${start.fix ?? noFix}. Otherwise: ${startWithoutPeers.fix ?? noFix}`;
-  return [...componentFindings, unknownFinding("start", detail, fix)];
+  return [...componentFindings, inconclusiveFinding("start", detail, fix)];
 }
 
 /**
  * Completes the input of `planStartup` when the member's flags are unknown. The caller chooses whether --initial-cluster lists other
  * members. If the cluster's initial members are not stored on disk, that flag is also assumed to list them correctly.
  */
-const withFlags = (onDisk: DiskContents, flags: Pick<DiskContents, "hasConfiguredPeers">): DiskContents => ({
+const withAssumedFlags = (onDisk: DiskContents, flags: Pick<DiskContents, "hasConfiguredPeers">): DiskContents => ({
   ...onDisk,
   ...flags,
   initialMembersSource: onDisk.initialMembersSource === "unknown" ? "configured" : onDisk.initialMembersSource,
@@ -64,7 +68,7 @@ const withFlags = (onDisk: DiskContents, flags: Pick<DiskContents, "hasConfigure
 export const noDataFinding = (member: AdviceTarget): Finding =>
   damagedFinding("directory", "holds no data", `if ${member.name} has never run, start it. Otherwise: ${buildAdvice("oldCopy", member)}`);
 
-function termAndVoteFinding({ hardStateCopies }: MemberScan): Finding {
+function promiseRecordFinding({ hardStateCopies }: MemberScan): Finding {
   const { record, unsound: badFiles } = hardStateCopies;
   if (record === "absent") return okFinding("record", "none yet, which is normal after a restore or with a version before 0.4.0");
   if (record === "damaged") return damagedFinding("record", "no copy of the promise record (term and vote) is readable");
@@ -72,7 +76,7 @@ function termAndVoteFinding({ hardStateCopies }: MemberScan): Finding {
   return okFinding("record", `both copies are intact, term ${record.term}`);
 }
 
-function walFinding({ log }: DiskContents, plan: StartupPlan): Finding {
+function logFinding({ log }: DiskContents, plan: StartupPlan): Finding {
   if (log.kind === "absent") return damagedFinding("log", "the log is missing");
   if (log.kind === "damaged") return damagedFinding("log", log.why);
   if (plan.kind === "refuse") {
@@ -87,7 +91,7 @@ function walFinding({ log }: DiskContents, plan: StartupPlan): Finding {
   if (plan.kind === "resume" && plan.floor?.isProven)
     return damagedFinding("log", `acknowledged entries are missing: ${describeLogLoss(plan)}`);
   if (plan.kind === "resume" && plan.floor !== undefined)
-    return unknownFinding(
+    return inconclusiveFinding(
       "log",
       `entries may be missing, as after a power cut: ${describeLogLoss(plan)}`,
       "start the member, and verify again",
@@ -99,7 +103,7 @@ function walFinding({ log }: DiskContents, plan: StartupPlan): Finding {
 const describeLogLoss = ({ logDamage }: ResumePlan): string =>
   logDamage ?? "this was detected during an earlier startup, and the member has not caught up since";
 
-function backendFinding({ onDisk: { state: stateStatus }, state }: MemberScan, plan: StartupPlan): Finding {
+function stateFinding({ onDisk: { state: stateStatus }, state }: MemberScan, plan: StartupPlan): Finding {
   if (stateStatus.kind === "damaged") return damagedFinding("state", stateStatus.why);
   if (stateStatus.kind === "empty" || state === undefined) return damagedFinding("state", "the stored state is missing");
   if (plan.kind === "resume" && plan.stateDamage !== undefined) return damagedFinding("state", plan.stateDamage);

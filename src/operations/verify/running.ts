@@ -9,7 +9,16 @@ import {
   type WithHeader,
 } from "../../store/etcd/api/index.js";
 import type { RemoteEtcd } from "../../store/etcd/rpc/client/index.js";
-import { type Check, CLUSTER_SUBJECT, checksFor, damagedFinding, errorMessage, type Finding, okFinding, unknownFinding } from "./checks.js";
+import {
+  type Check,
+  CLUSTER_SUBJECT,
+  checksFor,
+  damagedFinding,
+  errorMessage,
+  type Finding,
+  inconclusiveFinding,
+  okFinding,
+} from "./checks.js";
 import type { Replica } from "./compare.js";
 import { alarmFinding } from "./findings.js";
 import { memberNameById } from "./stopped.js";
@@ -96,7 +105,7 @@ export async function inspectRunning(
   const members = await listMembers(responding, connectOptions);
   if (members instanceof Error)
     return resultWithoutMembers(
-      ...checksFor(CLUSTER_SUBJECT, unknownFinding("status", `cannot list the members: ${members.message}`, adviceForError(members))),
+      ...checksFor(CLUSTER_SUBJECT, inconclusiveFinding("status", `cannot list the members: ${members.message}`, adviceForError(members))),
     );
   const inspected = await Promise.all(
     members
@@ -141,7 +150,7 @@ const adviceForError = (error: unknown): string =>
 /** grpc-js appends "Resolution note:" to its error messages even if the note is empty. */
 const withoutEmptyNote = (message: string): string => message.replace(/\. Resolution note: $/, "");
 const noResponseFinding = (urls: readonly string[], error: unknown): Finding =>
-  unknownFinding("status", `no status from ${urls.join(", ")}: ${withoutEmptyNote(errorMessage(error))}`, adviceForError(error));
+  inconclusiveFinding("status", `no status from ${urls.join(", ")}: ${withoutEmptyNote(errorMessage(error))}`, adviceForError(error));
 
 /** Reads the member list from the most up-to-date member. The read is not linearizable, so it works without a quorum. */
 async function listMembers(responding: readonly SuccessfulProbe[], { timeoutMs }: ConnectOptions): Promise<readonly Member[] | Error> {
@@ -168,7 +177,7 @@ async function inspectMember(
   // Prefer the endpoints that the user specified, because the advertised URLs may not be reachable from here.
   const probeById = initialProbes.find((entry) => isResponding(entry) && entry.status.header.memberId === member.id);
   if (probeById === undefined && member.clientUrls.length === 0)
-    return withSingleFinding(unknownFinding("status", "has published no client address", "start it, or remove it from the cluster"));
+    return withSingleFinding(inconclusiveFinding("status", "has published no client address", "start it, or remove it from the cluster"));
   const probeByUrl = initialProbes.find((entry) =>
     member.clientUrls.every((clientUrl) => entry.urls.some((url) => isSameUrl(clientUrl, url))),
   );
@@ -184,7 +193,7 @@ async function inspectMember(
 }
 
 const wrongMemberFinding = (urls: readonly string[], id: MemberId): Finding =>
-  unknownFinding(
+  inconclusiveFinding(
     "status",
     `member ${hexId(id)} responds at this member's address ${urls.join(", ")}`,
     "specify its real address with --endpoints",
@@ -207,7 +216,8 @@ async function alarmChecks(
     api.alarm(deadlineIn(connectOptions.timeoutMs), request).then(
       ({ alarms }) =>
         alarms.flatMap(({ alarm, memberId }) => checksFor(CLUSTER_SUBJECT, alarmFinding(alarm, memberNameById(members, memberId)))),
-      (error: unknown) => checksFor(name, unknownFinding("alarm", `cannot list the alarms: ${errorMessage(error)}`, adviceForError(error))),
+      (error: unknown) =>
+        checksFor(name, inconclusiveFinding("alarm", `cannot list the alarms: ${errorMessage(error)}`, adviceForError(error))),
     );
   const all = (await Promise.all(running.filter(({ status }) => !status.isLearner).map(fetchAlarms))).flat();
   // Every voter returns the alarms of the whole cluster, so remove the duplicates.

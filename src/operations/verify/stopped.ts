@@ -20,7 +20,7 @@ import type { HashKvResult, Member } from "../../store/etcd/api/index.js";
 import { MEMBER_LIMITS, type MemberScan, readMemberIdentity, scanMemberStorage, WrongDirectory } from "../../store/etcd/member/index.js";
 import { beginLoad, MVCC_FROM, MVCC_TO } from "../../store/mvcc/index.js";
 import { openWal, WalCorrupt, WalTooNew } from "../../store/wal/index.js";
-import { damagedFinding, type Finding, unknownFinding, unreadableFinding } from "./checks.js";
+import { damagedFinding, type Finding, inconclusiveFinding, unreadableFinding } from "./checks.js";
 import type { Replica } from "./compare.js";
 import { type AdviceTarget, alarmFinding, describeMemberScan, noDataFinding } from "./findings.js";
 import { type BackendCopies, modificationStamp, readOnlyDisk } from "./read-only.js";
@@ -65,7 +65,7 @@ export async function inspectStopped(memberDir: MemberDirectory, copies: Backend
   const inspected = await inspect(memberDir, copies).catch((error: unknown) => ({ name, findings: [failureFinding(error)] }));
   if ((await modificationStamp(directory)) === stampBefore) return inspected;
   const fix = "stop the member that uses this directory, or verify the running member: trimast verify --endpoints URL";
-  return { name, findings: [unknownFinding("directory", `${directory} changed while it was read`, fix)] };
+  return { name, findings: [inconclusiveFinding("directory", `${directory} changed while it was read`, fix)] };
 }
 
 /**
@@ -76,7 +76,7 @@ function failureFinding(error: unknown): Finding {
   if (error instanceof StartRefused) return damagedFinding("start", `the next startup will fail: ${error.refusal.what}`, error.refusal.fix);
   if (error instanceof WrongDirectory) return damagedFinding("start", `the next startup will fail: ${error.message}`);
   if (error instanceof WalTooNew || error instanceof BackendTooNew)
-    return unknownFinding("directory", error.message, "verify it with the Trimast version that wrote it");
+    return inconclusiveFinding("directory", error.message, "verify it with the Trimast version that wrote it");
   return unreadableFinding("directory", error);
 }
 

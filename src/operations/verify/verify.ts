@@ -1,6 +1,6 @@
 import { existsSync, readdirSync } from "node:fs";
 import { basename, resolve } from "node:path";
-import { detectClusterKind, isRemoteMaster, isRemovedMaster, masterDirectory, readMarker } from "../../cluster/directory/index.js";
+import { detectClusterKind, isRemoteMaster, isRemovedMaster, masterDirectory, readRestoreMarker } from "../../cluster/directory/index.js";
 import { advise, type ClusterSpec } from "../../cluster/settings/index.js";
 import { hexId } from "../../lib/base/index.js";
 import { isDirectoryLocked } from "../../lib/host/node/index.js";
@@ -10,9 +10,9 @@ import {
   CLUSTER_SUBJECT,
   checksFor,
   damagedFinding,
+  inconclusiveFinding,
   okFinding,
   overallVerdict,
-  unknownFinding,
   unreadableFinding,
   type Verdict,
 } from "./checks.js";
@@ -98,7 +98,7 @@ function discoverLayout(dataDir: string): Layout {
     const subdirectories = readdirSync(dataDir).map((name) => ({ name, directory: masterDirectory(dataDir, name) }));
     const directories = subdirectories.filter(({ directory }) => looksLikeMember(directory));
     // An interrupted restore of a single member may have left nothing but its marker file.
-    const isOneMember = looksLikeMember(dataDir) || (directories.length === 0 && readMarker(dataDir) !== "absent");
+    const isOneMember = looksLikeMember(dataDir) || (directories.length === 0 && readRestoreMarker(dataDir) !== "absent");
     if (isOneMember) return { ...EMPTY_LAYOUT, isOneMember, directories: [{ name: basename(resolve(dataDir)), directory: dataDir }] };
     if (finding !== undefined || directories.length === 0) return { ...EMPTY_LAYOUT, checks, directories };
     const missing = damagedFinding(
@@ -135,7 +135,7 @@ const configuredEndpoints = ({ name, configured }: MemberDirectory): readonly En
 const inUseChecks = ({ name, directory }: MemberDirectory): readonly Check[] =>
   checksFor(
     name,
-    unknownFinding(
+    inconclusiveFinding(
       "directory",
       `${directory} is in use, so it was not read`,
       "check the running member with trimast verify --endpoints URL, or stop it first",

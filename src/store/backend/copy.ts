@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { basename, join, resolve } from "node:path";
 import { SILENT } from "../../lib/host/index.js";
 import { createNodeDisk } from "../../lib/host/node/index.js";
-import { removeScratch } from "../disposal/index.js";
+import { removeDisposableFile } from "../disposal/index.js";
 import { ignoreMissingFile, retryOnceIfDamaged, withDiskErrors } from "./failures.js";
 import { CURRENT, generationName, parseCurrent } from "./files.js";
 import { inspectDatabase } from "./inspect/database.js";
@@ -32,7 +32,7 @@ export async function withBackendCopy<T>(backendDirectory: string, run: (backend
       await backend.close();
     }
   } finally {
-    await removeScratch(disk, basename(scratch));
+    await removeDisposableFile(disk, basename(scratch));
   }
 }
 

@@ -1,6 +1,6 @@
 import { type Bytes, fromLatin1, latin1 } from "../../lib/base/index.js";
 import type { Disk } from "../../lib/host/index.js";
-import { removeScratch } from "../disposal/index.js";
+import { removeDisposableFile } from "../disposal/index.js";
 
 // The backend keeps a marker file in its directory while it is open. The next start reads it to find out whether the
 // last shutdown was clean.
@@ -49,7 +49,9 @@ export class RunningMarker {
    */
   write(shutdown: ShutdownKind): Promise<void> {
     const run = (): Promise<void> =>
-      shutdown === "clean" ? removeScratch(this.#disk, this.#path) : this.#disk.replaceFile(this.#path, fromLatin1(MARKER_TEXT[shutdown]));
+      shutdown === "clean"
+        ? removeDisposableFile(this.#disk, this.#path)
+        : this.#disk.replaceFile(this.#path, fromLatin1(MARKER_TEXT[shutdown]));
     const written = this.#lastWrite.then(run, run);
     this.#lastWrite = written;
     return written;

@@ -7,7 +7,7 @@ const SCRATCH = /(^|\/)(blank-\d+\.tmp|rewrite\.tmp|RUNNING|rebuilding|disk-full
 const SET_ASIDE = /\.damaged-\d+$/;
 
 /** Removes a file that never held the only copy of any data. The file name must match SCRATCH. */
-export async function removeScratch(disk: Disk, path: string): Promise<void> {
+export async function removeDisposableFile(disk: Disk, path: string): Promise<void> {
   check(SCRATCH.test(path), `${path} is not a scratch file`);
   await disk.remove(path);
 }

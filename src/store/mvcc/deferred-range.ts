@@ -1,7 +1,7 @@
 import { runAll, type Steps, WorkMeter } from "../../lib/base/index.js";
 import type { KeyValue, OpResult, RangeRequest, RangeResult, TxnResult } from "../etcd/api/index.js";
-import { LONG_STEP_WORK } from "./limits.js";
-import { longRange } from "./long-range.js";
+import { LONG_RANGE_WORK_PER_STEP } from "./limits.js";
+import { readRangeInSteps } from "./long-range.js";
 import { revisionToRead } from "./range.js";
 import type { Store } from "./store.js";
 
@@ -19,9 +19,9 @@ export class DeferredRange implements RangeResult {
     const revision = revisionToRead(store, request);
     // A revision above the current one is the running transaction's own. The read then sees the writes that the transaction has
     // made so far, but not its later ones.
-    const visibleWrites = revision > store.current ? store.pendingSubs : undefined;
-    // `longRange` reads the keys incrementally, and yields whenever the `WorkMeter` has counted enough work for one step.
-    this.steps = () => longRange(store, request, revision, new WorkMeter(LONG_STEP_WORK), visibleWrites);
+    const visibleWrites = revision > store.current ? store.pendingWriteCount : undefined;
+    // `readRangeInSteps` reads the keys incrementally, and yields whenever the `WorkMeter` has counted enough work for one step.
+    this.steps = () => readRangeInSteps(store, request, revision, new WorkMeter(LONG_RANGE_WORK_PER_STEP), visibleWrites);
   }
   get #materialized(): RangeResult {
     this.#result ??= runAll(this.steps());

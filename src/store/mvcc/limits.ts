@@ -14,7 +14,7 @@ export const VALUE_CACHE_BYTES_MAX = 8 * 1024 * 1024;
 /** Work in one step of a read. A unit is a visit to a key in the index, or a comparison: a step takes a few milliseconds. */
 export const READ_STEP_WORK = 40_000;
 /** Steps of a range that is known to be long are shorter: a put needs about ten loop turns, and waits for a step in each. */
-export const LONG_STEP_WORK = READ_STEP_WORK / 4;
+export const LONG_RANGE_WORK_PER_STEP = READ_STEP_WORK / 4;
 /** The work of reading a record, and the number of bytes that add one unit. A page of 500 small values still fits in one step. */
 export const RECORD_WORK = 64;
 export const BYTES_PER_WORK = 128;

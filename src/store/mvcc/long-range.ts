@@ -17,7 +17,7 @@ const ALL_SUB_REVISIONS = Number.POSITIVE_INFINITY;
  * Reads a range at `revision`, seeing only the first `visibleSubRevisions` writes of that revision. Commands may be
  * applied between its steps, and it throws EtcdError "compacted" if one of them compacts that revision.
  */
-export function* longRange(
+export function* readRangeInSteps(
   store: Store,
   request: RangeRequest,
   revision: number,

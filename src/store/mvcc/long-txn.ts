@@ -11,7 +11,7 @@ import {
   type TxnResult,
 } from "../etcd/api/index.js";
 import { BYTES_PER_WORK, RECORD_WORK } from "./limits.js";
-import { longRange } from "./long-range.js";
+import { readRangeInSteps } from "./long-range.js";
 import { checkRangeRevision, revisionToRead } from "./range.js";
 import type { Store } from "./store.js";
 import { compareMissingKey, satisfiesComparison } from "./txn.js";
@@ -47,7 +47,7 @@ export class ReadOnlyTxn {
   *#range(request: RangeRequest): Steps<RangeResult> {
     const errorCode = checkRangeRevision(this.#store, request);
     if (errorCode !== undefined) throw new EtcdError(errorCode);
-    const result = yield* longRange(this.#store, request, revisionToRead(this.#store, request, this.#revision), this.#meter);
+    const result = yield* readRangeInSteps(this.#store, request, revisionToRead(this.#store, request, this.#revision), this.#meter);
     // Reading a single key does not use the meter, so charge it here: a transaction may read many large keys.
     if (this.#meter.spend(RECORD_WORK + (result.kvs[0]?.encoded?.length ?? 0) / BYTES_PER_WORK)) yield;
     return result;

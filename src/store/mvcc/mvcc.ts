@@ -13,9 +13,9 @@ import { type EtcdCode, EtcdError, type RangeRequest, type RangeResult, type Txn
 import { Compactor } from "./compaction.js";
 import { hashRevisions, KnownHashes } from "./hash.js";
 import type { LeaseChange } from "./leases.js";
-import { LEASE_TTL_SECONDS_MAX, LONG_STEP_WORK, READ_STEP_WORK } from "./limits.js";
+import { LEASE_TTL_SECONDS_MAX, LONG_RANGE_WORK_PER_STEP, READ_STEP_WORK } from "./limits.js";
 import { StateLoader } from "./load.js";
-import { longRange } from "./long-range.js";
+import { readRangeInSteps } from "./long-range.js";
 import { ReadOnlyTxn } from "./long-txn.js";
 import { range, revisionToRead, shortRange } from "./range.js";
 import { idBytes, META_ALARM } from "./space-keys.js";
@@ -234,7 +234,7 @@ class StateMachine implements Mvcc {
     return shortRange(this.#store, request);
   }
   rangeSteps(request: RangeRequest): Steps<RangeResult> {
-    return longRange(this.#store, request, revisionToRead(this.#store, request), new WorkMeter(LONG_STEP_WORK));
+    return readRangeInSteps(this.#store, request, revisionToRead(this.#store, request), new WorkMeter(LONG_RANGE_WORK_PER_STEP));
   }
   readTxn(request: TxnRequest): TxnResult {
     return runAll(this.readTxnSteps(request));

@@ -64,7 +64,7 @@ export class Store {
     return this.sizeBytes() - (this.log.freed - this.freedBefore);
   }
   /** Number of records written by the running command. */
-  get pendingSubs(): number {
+  get pendingWriteCount(): number {
     return this.#subs;
   }
   /** The revision that the running command reads: its own writes belong to the next one. */

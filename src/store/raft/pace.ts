@@ -30,25 +30,25 @@ export interface AcknowledgedMessage {
  */
 export class Pace {
   readonly #limits: PaceLimits;
-  #bytes: number;
+  #windowBytes: number;
   /** The estimated round-trip time without queueing. It is usually the time of the fastest acknowledgement so far. */
   #baselineDelay = Number.POSITIVE_INFINITY;
   #shrunkAt = Number.NEGATIVE_INFINITY;
 
   constructor(limits: PaceLimits) {
     this.#limits = limits;
-    this.#bytes = limits.bytesMin;
+    this.#windowBytes = limits.bytesMin;
   }
 
   /** The current size of the window. */
   get bytes(): number {
-    return this.#bytes;
+    return this.#windowBytes;
   }
 
   /** The size limit of one message. A high-latency link is only kept full by several messages in flight. */
   get messageBytes(): number {
     const isHighLatency = Number.isFinite(this.#baselineDelay) && this.#baselineDelay > this.#limits.queueingMax / 2;
-    return isHighLatency ? this.#bytes / MESSAGES_PER_WINDOW : this.#bytes;
+    return isHighLatency ? this.#windowBytes / MESSAGES_PER_WINDOW : this.#windowBytes;
   }
 
   /** Adjusts the window when the peer has acknowledged a message. */
@@ -63,8 +63,8 @@ export class Pace {
     // Ignore data that was sent before the window was last reduced.
     if (sentAt < this.#shrunkAt) return;
     if (delay > this.#baselineDelay + queueingMax) {
-      this.#bytes = Math.max(bytesMin, Math.min(this.#bytes, bytesInFlight) / 2);
+      this.#windowBytes = Math.max(bytesMin, Math.min(this.#windowBytes, bytesInFlight) / 2);
       this.#shrunkAt = now;
-    } else if (bytesInFlight * 2 >= this.#bytes) this.#bytes = Math.min(bytesMax, this.#bytes + bytes / 2);
+    } else if (bytesInFlight * 2 >= this.#windowBytes) this.#windowBytes = Math.min(bytesMax, this.#windowBytes + bytes / 2);
   }
 }

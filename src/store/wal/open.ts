@@ -1,6 +1,6 @@
 import { index, term } from "../../lib/base/index.js";
 import { type Disk, DiskError, type DiskFile } from "../../lib/host/index.js";
-import { eraseTornTail, removeScratch, retireSegment, setAside } from "../disposal/index.js";
+import { eraseTornTail, removeDisposableFile, retireSegment, setAside } from "../disposal/index.js";
 import { batchBytes } from "./batch-encoder.js";
 import { isBlank, REWRITE_DIRECTORY, saltOf, segmentName, segmentSequence } from "./format.js";
 import { SECTOR_BYTES, SEGMENT_HEADER_BYTES, walLimits } from "./limits.js";
@@ -14,7 +14,7 @@ export const createWal: CreateWal = async (options) => {
   const names = await disk.list(directory);
   if (names.some((name) => segmentSequence(name) !== undefined)) throw new DiskError("EEXIST", directory, "create log");
   await makeDurableDirectory(disk, directory);
-  for (const name of names.filter(isBlank)) await removeScratch(disk, `${directory}/${name}`);
+  for (const name of names.filter(isBlank)) await removeDisposableFile(disk, `${directory}/${name}`);
   const awaited = { sequence: 1, previousCrc: 0 };
   const wal = new SegmentedWal(parts(options, identity), { start, hardState, last: start, awaited, sealed: [], segment: 0 });
   await wal.beginChain({ afterDamage: false });
@@ -33,7 +33,7 @@ export async function rewriteWal(
   const { disk, directory, log } = options;
   const scratch = `${directory}/${REWRITE_DIRECTORY}`;
   await makeDurableDirectory(disk, directory);
-  await removeScratch(disk, scratch);
+  await removeDisposableFile(disk, scratch);
   await disk.makeDirectory(scratch);
   const bytes = Math.max(walLimits(options.limits).firstSegmentBytes, SEGMENT_HEADER_BYTES + batchBytes(entries) + SECTOR_BYTES);
   const limits = { ...options.limits, firstSegmentBytes: bytes, segmentBytes: bytes };
@@ -51,7 +51,7 @@ export async function rewriteWal(
   const name = segmentName(after.segment + 1);
   await disk.rename(`${scratch}/${name}`, `${directory}/${name}`);
   await disk.syncDirectory(directory);
-  await removeScratch(disk, scratch);
+  await removeDisposableFile(disk, scratch);
 }
 
 /** Reads the log back, repairs its torn tail, and continues writing after it. */
@@ -106,7 +106,7 @@ async function clearLeftovers(disk: Disk, directory: string, { leftovers, oldest
   for (const name of leftovers) {
     const path = `${directory}/${name}`;
     const sequence = segmentSequence(name);
-    if (sequence === undefined) await removeScratch(disk, path);
+    if (sequence === undefined) await removeDisposableFile(disk, path);
     else if (oldest.afterDamage) await setAside(disk, path);
     else await retireSegment(disk, { path, sequence, maxIndex: 0 }, { kind: "superseded", firstSequence: oldest.sequence });
   }

@@ -1,6 +1,6 @@
 import type { Bytes } from "../../lib/base/index.js";
 import { type Disk, DiskError, type DiskFile, type Log } from "../../lib/host/index.js";
-import { type LogSegment, removeScratch, retireSegment, type SegmentProof } from "../disposal/index.js";
+import { type LogSegment, removeDisposableFile, retireSegment, type SegmentProof } from "../disposal/index.js";
 import { blankName } from "./format.js";
 import { FILL_CHUNK_BYTES } from "./limits.js";
 
@@ -92,7 +92,7 @@ export class SegmentSupply {
     const blank = await this.#prepared?.blank;
     this.#prepared = undefined;
     if (blank !== undefined && !(blank instanceof DiskError)) await this.#discard(blank);
-    for (const file of this.#recycled.splice(0)) await removeScratch(this.#disk, file.path);
+    for (const file of this.#recycled.splice(0)) await removeDisposableFile(this.#disk, file.path);
   }
 
   async #make(sizeBytes: number): Promise<Blank> {
@@ -122,7 +122,7 @@ export class SegmentSupply {
 
   async #discard(blank: { readonly path: string; readonly file: DiskFile }): Promise<void> {
     await blank.file.close();
-    await removeScratch(this.#disk, blank.path);
+    await removeDisposableFile(this.#disk, blank.path);
   }
 
   #temporaryName(): string {

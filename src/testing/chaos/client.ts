@@ -1,7 +1,7 @@
 import { adminAccess, kubeconfigText, readPki } from "../../cluster/pki/index.js";
 import type { ClusterSpec } from "../../cluster/settings/index.js";
 import { type FaultRecord, faultsDuring, type Gap } from "../../faults/chaos/index.js";
-import { latestViolations, MisuseDetector, type Misconduct as Violation } from "../../faults/conduct/index.js";
+import { latestViolations, MisconductDetector, type Misconduct as Violation } from "../../faults/conduct/index.js";
 import type { JournalEntry } from "../../faults/journal/index.js";
 import type { ClientEvent, Response } from "../../faults/table/index.js";
 import { issue } from "../../lib/pki/index.js";
@@ -54,7 +54,7 @@ export const gapDurationMs = ({ startMs, endMs }: Gap): number => endMs - startM
 /** Summarizes the command's requests, which are all requests except those of masters and nodes. */
 export class ClientStats {
   readonly #faults: readonly FaultRecord[];
-  readonly #misuseDetector = new MisuseDetector();
+  readonly #misuseDetector = new MisconductDetector();
   readonly #watches: WatchStats;
   readonly #violations: Violation[] = [];
   readonly #counts = { requests: 0, serverErrors: 0, failedWrites: 0, writes: 0, lastServedMs: 0 };
@@ -82,7 +82,7 @@ export class ClientStats {
     if (entry.kind === "journal ended") {
       // The master that wrote this journal has stopped, which closed all watches that it served. Tell the misuse detector about each of
       // them. Otherwise it would mistake a reopened watch for the continuation of a different watch.
-      const closedWatches = tracker.endSource(entry);
+      const closedWatches = tracker.endWatchesOfDeadMaster(entry);
       for (const watch of closedWatches) this.#checkMisuse({ ...watch, kind: "watch ended", how: "reset" });
       return;
     }
@@ -101,7 +101,7 @@ export class ClientStats {
    * needs the store's history, which a later compaction may remove.
    */
   evaluateWatches(nowMs: number): Promise<void> {
-    return this.#watches.evaluate((tracker) => tracker.settle(nowMs));
+    return this.#watches.evaluate((tracker) => tracker.takeFinalResumptions(nowMs));
   }
   /** Checks all remaining watches, after the command has exited at `endMs`. */
   evaluateRemainingWatches(endMs: number): Promise<void> {

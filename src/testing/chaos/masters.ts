@@ -44,11 +44,11 @@ export class ClusterMasters implements Masters {
   /** Partitions the masters in `side` from the others. */
   async cut(side: readonly string[]): Promise<void> {
     const others = this.names.filter((name) => !side.includes(name));
-    for (const name of this.names) await this.#setLinks(name, { peers: side.includes(name) ? others : side, drop: true });
+    for (const name of this.names) await this.#setNetworkFaults(name, { peers: side.includes(name) ? others : side, drop: true });
   }
   /** Delays the traffic between this master and all others. */
   slow(name: string, delayMs: number): Promise<void> {
-    return this.#setLinks(name, { peers: "all", delayMs });
+    return this.#setNetworkFaults(name, { peers: "all", delayMs });
   }
   /** Reads one page of the store's changes in a range of revisions from this master. */
   history(name: string, range: RevisionRange): Promise<ChangesPage> {
@@ -94,7 +94,7 @@ export class ClusterMasters implements Masters {
   async #healOnce(file: ClusterFile): Promise<void> {
     const running = listLiveMasters(file);
     for (const master of running) signal(master, "SIGCONT");
-    await Promise.all(running.map(({ name }) => this.#setLinks(name, CLEAR_NETWORK_FAULTS)));
+    await Promise.all(running.map(({ name }) => this.#setNetworkFaults(name, CLEAR_NETWORK_FAULTS)));
     const down = this.names.filter((name) => !running.some((master) => master.name === name));
     for (const name of down) if (!this.#killed.has(name)) this.exitedUnexpectedly.add(name);
     this.#requireRunning();
@@ -119,7 +119,7 @@ export class ClusterMasters implements Masters {
   async #post<T>(name: string, path: string, body: object): Promise<T> {
     return controlPost<T>(this.#findProcess(name).socket, path, body, { timeoutMs: RESPONSE_MS_MAX });
   }
-  #setLinks(name: string, request: FaultRequest): Promise<void> {
+  #setNetworkFaults(name: string, request: FaultRequest): Promise<void> {
     return this.#post(name, "/faults", request);
   }
 }

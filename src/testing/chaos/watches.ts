@@ -36,7 +36,7 @@ export interface WatchFinding {
 }
 
 /** Counts the watches that one fault terminated, and how many of them were resumed. */
-export interface FaultWatches {
+export interface FaultWatchStats {
   readonly ended: number;
   readonly resumed: number;
   /** The longest time that a client took to reopen one of these watches. */
@@ -51,7 +51,7 @@ export interface WatchSummary {
   /** Lists the resumptions with any verdict other than "fine". */
   readonly findings: readonly WatchFinding[];
   /** The watch statistics for each fault, keyed by its index in the run's list of faults. */
-  readonly byFault: ReadonlyMap<number, FaultWatches>;
+  readonly byFault: ReadonlyMap<number, FaultWatchStats>;
   /** Maps each fault's index to the longest time from an event's commit to its delivery to a watcher. */
   readonly gapsMs: ReadonlyMap<number, number>;
   /** This is true once `WatchStats.finish` has evaluated the last resumptions. It stays false if the run is interrupted before that. */
@@ -80,7 +80,7 @@ export class WatchStats {
   readonly #countEvents: CountEvents;
   readonly #verdicts = { fine: 0, repeated: 0, "would skip": 0, skipped: 0, deaf: 0, "not judged": 0 };
   readonly #findings = new Map<string, WatchFinding>();
-  readonly #byFault = new Map<number, FaultWatches>();
+  readonly #byFault = new Map<number, FaultWatchStats>();
   #isComplete = false;
 
   constructor(faults: readonly FaultRecord[], countEvents: CountEvents) {

@@ -42,7 +42,7 @@ export interface StartedCluster {
   readonly masters: Masters;
   readonly injector: Injector;
   /** Takes a snapshot of the store, from which a clone can start. */
-  image(): Promise<ClusterSnapshot>;
+  takeSnapshot(): Promise<ClusterSnapshot>;
 }
 
 /** Starts a cluster that runs on the system clock. A clone passes the `pki` (CA and certificates) and a snapshot of its original. */
@@ -53,7 +53,7 @@ export async function startInRealTime(
 ): Promise<TestCluster> {
   checkOptions(options);
   const world = realWorld(pki);
-  const { cluster, image } = await startInWorld(world, options, sourceSnapshot);
+  const { cluster, takeSnapshot: image } = await startInWorld(world, options, sourceSnapshot);
   return {
     ...cluster,
     ...waitingMethods(realWaiting(world.clock)),
@@ -127,7 +127,7 @@ async function startComponents(
       return stopping;
     },
   };
-  return { cluster, masters, injector, image: () => advanceTimeUntilSettled(captureSnapshot(masters)) };
+  return { cluster, masters, injector, takeSnapshot: () => advanceTimeUntilSettled(captureSnapshot(masters)) };
 }
 
 const faultMethods = ({ during: advanceTimeUntilSettled }: World, masters: Masters, injector: Injector, ports: Ports) =>

@@ -20,7 +20,7 @@ import type { World } from "./world.js";
 // which their pods change state, and `World` supplies the clock, randomness and keys.
 
 /** Every node reports the standard kubelet port in its status. The real port is random, and is kept out of the stored objects. */
-const NODE_PORT = 10_250;
+const KUBELET_PORT = 10_250;
 const NODE_HOST = "127.0.0.1";
 const NODE_HOSTNAMES = [NODE_HOST, "localhost"];
 
@@ -28,7 +28,7 @@ const NODE_HOSTNAMES = [NODE_HOST, "localhost"];
 export const dialNodes =
   (running: () => RunningNodes | undefined, dialOthers = dialTcp): Dial =>
   (target, signal) => {
-    const isNode = NODE_HOSTNAMES.includes(target.host) && target.port === NODE_PORT;
+    const isNode = NODE_HOSTNAMES.includes(target.host) && target.port === KUBELET_PORT;
     return isNode ? dialTcp({ ...target, port: running()?.port ?? target.port }, signal) : dialOthers(target, signal);
   };
 
@@ -62,7 +62,7 @@ export async function startNodes(
     nodes: Array.from({ length: count }, (_, i) => hollowNode(`node-${i + 1}`, i)),
     stages,
     version: KUBERNETES_VERSION,
-    port: NODE_PORT,
+    port: KUBELET_PORT,
   });
   hollowNodes = nodes;
   let provisioner: { stop(): unknown } | undefined;

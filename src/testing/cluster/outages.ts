@@ -14,7 +14,7 @@ import { Relay } from "./relay.js";
 // - "endpoint-down": the open connections are reset, and the most recently used endpoint refuses new connections.
 
 /** The API server or the store, listening on a loopback port. */
-export interface Port {
+export interface LoopbackServer {
   readonly port: number;
   /** Sends GOAWAY on all open connections. */
   sendAway(): void;
@@ -29,17 +29,21 @@ export interface Endpoints {
 interface EndpointOptions extends Pick<RequestAttributes, "side" | "user"> {
   /** Holds the faults that the test has activated. */
   readonly injector: Injector;
-  readonly endpoints: number;
+  readonly endpointCount: number;
 }
 
 /**
  * Opens the relays for one client. `server` must have no other client, because GOAWAY is sent on all its connections. It is
  * closed when the endpoints are closed, or when opening them fails.
  */
-export const openEndpoints = (server: Port, options: EndpointOptions): Promise<Endpoints> =>
+export const openEndpoints = (server: LoopbackServer, options: EndpointOptions): Promise<Endpoints> =>
   startOrUnwind((disposers) => openRelays(server, options, disposers));
 
-async function openRelays(server: Port, { injector, side, user, endpoints }: EndpointOptions, disposers: Disposers): Promise<Endpoints> {
+async function openRelays(
+  server: LoopbackServer,
+  { injector, side, user, endpointCount: endpoints }: EndpointOptions,
+  disposers: Disposers,
+): Promise<Endpoints> {
   // The injector matches faults against requests, so the client's connections are represented by a placeholder request.
   const connectRequest: RequestAttributes = { side, user, verb: "connect", resource: "", subresource: "", name: "" };
   const relays: Relay[] = [];

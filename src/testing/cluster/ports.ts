@@ -10,7 +10,7 @@ import { assertDefined } from "../../lib/base/index.js";
 import { openLoopbackPort } from "../../master/process/index.js";
 import { type CallContext, type EtcdApi, EtcdError } from "../../store/etcd/api/index.js";
 import type { Masters } from "./masters.js";
-import { type Endpoints, openEndpoints, type Port } from "./outages.js";
+import { type Endpoints, type LoopbackServer, openEndpoints } from "./outages.js";
 import { HOST } from "./relay.js";
 import { toServerTls, type World } from "./world.js";
 
@@ -113,13 +113,13 @@ export class Ports {
     const open = async (): Promise<Endpoints> => {
       const server = await (side === "api" ? this.#openApi() : this.#openStore(user));
       if (relayCount === NO_RELAYS) return { ports: [server.port], close: () => server.close() };
-      return openEndpoints(server, { injector: this.#options.injector, side, user, endpoints: relayCount });
+      return openEndpoints(server, { injector: this.#options.injector, side, user, endpointCount: relayCount });
     };
     const opened = this.#opened.get(toEndpointsKey(side, user, relayCount)) ?? open();
     this.#opened.set(toEndpointsKey(side, user, relayCount), opened);
     return opened;
   }
-  async #openApi(): Promise<Port> {
+  async #openApi(): Promise<LoopbackServer> {
     const { world } = this.#options;
     // `withPasswords` accepts a bearer token as a basic authentication password, which is how image registry clients send it.
     const handle = withPasswords((request) => {
@@ -132,7 +132,7 @@ export class Ports {
     return { port, sendAway: () => connectionDrainer.sendAway(), close };
   }
   /** Opens a store port for one user. Fault injection attributes calls without credentials on this port to `portUser`. */
-  #openStore(portUser: string): Promise<Port> {
+  #openStore(portUser: string): Promise<LoopbackServer> {
     const { world, masters, injector, etcd } = this.#options;
     const getServingMember = () => {
       if (masters.serving === undefined) throw new EtcdError("stopped");

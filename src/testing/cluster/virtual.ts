@@ -69,7 +69,7 @@ async function startAt({ seed, startMs, from }: Beginning, options: ClusterOptio
     election: ELECTION,
     during,
   };
-  const { cluster, masters, image } = await time.during(startInWorld(world, options, from));
+  const { cluster, masters, takeSnapshot: image } = await time.during(startInWorld(world, options, from));
   time.watchElsewhere(() => masters.serving?.api?.requestsElsewhere() ?? 0);
   const member = () => masters.serving?.store.member;
   const trace = new Trace();

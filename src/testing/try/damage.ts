@@ -40,7 +40,7 @@ export async function damageChild(testbed: Testbed, action: DamageAction): Promi
 }
 
 /** Omits the damaged child: a failed or terminating object may linger, and must not count as its own replacement. */
-export function withoutVictim(state: Snapshot, { action, victim }: ChildDamage): Snapshot {
+export function withoutDamagedObject(state: Snapshot, { action, victim }: ChildDamage): Snapshot {
   // An edited child stays in the state, and so does a replacement, which has the same name but a new UID.
   const remaining = state.get(idOf(victim));
   if (action.do === "edit child" || remaining === undefined || parseBody(remaining).metadata?.uid !== parseBody(victim).metadata?.uid)

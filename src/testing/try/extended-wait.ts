@@ -40,7 +40,7 @@ export class ExtendedWait {
     if (this.#currentWait !== undefined || !this.#isWorthWaiting(finding)) return this.isRunning;
     this.#currentWait = { finding, untilMs: this.#testbed.nowMs + EXTENDED_WAIT_MS };
     this.totalExtensionMs += EXTENDED_WAIT_MS;
-    this.#testbed.isStoppable = false;
+    this.#testbed.obeysTimeLimit = false;
     // "alarm" is the label of failure reports in the run's log.
     this.#testbed.log.add("alarm", `${finding.text}\nwaiting longer to see whether the controller recovers`);
     return true;

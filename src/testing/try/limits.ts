@@ -25,7 +25,7 @@ export const STEP_LIMIT_MS = 60_000;
  */
 export const BLOCKED_STEP_FACTOR = 2;
 /** At the end of a run, the shell gets this long to run any EXIT traps that the steps have set. */
-export const SHELL_EXIT_MS_MAX = 2_000;
+export const SHELL_EXIT_TIMEOUT_MS = 2_000;
 export const POLL_MS = 20;
 /** One poll advances the run's timeouts by at most this much, so that a stall of this process is not mistaken for idleness. */
 export const POLL_ELAPSED_MS_MAX = 30;
@@ -50,7 +50,7 @@ export const IDLE_MS_MIN = 2;
  * The controller counts as idle after this long without a change, plus twice its longest pause between changes in the baseline
  * runs. The quiet period is the upper limit.
  */
-export const SETTLE_MS_MIN = 100;
+export const IDLE_THRESHOLD_MS_MIN = 100;
 /** After a fault or a failed write, the quiet period grows by this factor, because many clients retry after exactly one second. */
 export const AFTER_FAULT_FACTOR = 1.25;
 /**
@@ -75,7 +75,7 @@ export const BACKOFF_MS = 1_000;
  */
 export const TAKEOVER_MS_MAX = 60_000;
 /** After a restarted controller is served a stale list, its watch is delayed by this much, so that it acts on the stale data. */
-export const STALE_MS = 2_000;
+export const STALE_CACHE_LAG_MS = 2_000;
 /** Limits the events and changes of one run. A controller that exceeds it is reported as never becoming idle. */
 export const EVENTS_MAX = 200_000;
 /** Only the last this many characters of a process's output are kept. */
@@ -98,7 +98,7 @@ export const DEADLINE_FACTOR = 3;
  * Some plans break a watch a second time just after the controller has reopened it. This delay lets the client read the
  * response headers first.
  */
-export const SECOND_FAULT_MS = 200;
+export const SECOND_FAULT_DELAY_MS = 200;
 /** These limit the size of the baseline in a plan file, as written and before compression. A larger baseline is omitted. */
 export const PACKED_BASELINE_BYTES_MAX = 256 * 1024;
 export const BASELINE_JSON_BYTES_MAX = 16 * 1024 * 1024;

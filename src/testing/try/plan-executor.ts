@@ -12,7 +12,7 @@ import {
 import { getFaultDefinition, killsClient, LEASES } from "../../faults/table/index.js";
 import { onFirstHit } from "../cluster/inside/index.js";
 import { type ChildDamage, cordonNodes, damageChild } from "./damage.js";
-import { SECOND_FAULT_MS, STALE_MS, TAKEOVER_MS_MAX } from "./limits.js";
+import { SECOND_FAULT_DELAY_MS, STALE_CACHE_LAG_MS, TAKEOVER_MS_MAX } from "./limits.js";
 import { LostUpdateCheck } from "./lost-update-check.js";
 import { ControllerReplica } from "./replica.js";
 import { FIRST_REPLICA_USER, SECOND_REPLICA_USER, type Testbed } from "./testbed.js";
@@ -80,7 +80,7 @@ export class PlanExecutor {
     this.#replica = replica;
     this.#plan = plan;
     this.excusesExit = plan?.excusesExit === true;
-    testbed.hasOutages = plan?.actions.some(isConnectionFault) === true;
+    testbed.hasConnectionFaults = plan?.actions.some(isConnectionFault) === true;
   }
 
   get hasInjectedFault(): boolean {
@@ -107,7 +107,7 @@ export class PlanExecutor {
     return this.#testbed.injector.faults().some(({ leftMs }) => leftMs !== undefined);
   }
   /** Returns the progress of a plan that kills the store's Raft leader. While it is under way, a step may lose its connection too. */
-  get leaderKill(): "none" | "under way" | "over" {
+  get leaderKillProgress(): "none" | "under way" | "over" {
     if (this.#plan?.kind !== "kill-leader" || !this.hasInjectedFault) return "none";
     return this.#pendingTasks.size > 0 || this.#testbed.injector.faults().length > 0 ? "under way" : "over";
   }
@@ -117,7 +117,7 @@ export class PlanExecutor {
     return this.#plan?.actions.some((action) => isConnectionFault(action) && "before" in action && action.before === step) === true;
   }
   /** Counts the controller's reads that a fault made fail. Its webhook may then correctly reject a test step's request. */
-  get failedReads(): number {
+  get failedReadCount(): number {
     // `at` names the kind of request that a fault applies to.
     const readFaults = this.#activeFaults.filter(({ fault }) => ["read", "page", "discovery"].includes(getFaultDefinition(fault.kind).at));
     return readFaults.reduce((sum, { hits }) => sum + hits, 0);
@@ -228,7 +228,7 @@ export class PlanExecutor {
     const { nowMs, watches, injector } = this.#testbed;
     // `side` is the API that the watch uses (Kubernetes or etcd). A fault without a `target` applies to all resources.
     if (!hasReopened && watches.some((watch) => isSameWatch(watch, { side: fault.side, resource: fault.target ?? "*" })))
-      this.#secondFault = { silencingFault, fault, injectAtMs: nowMs + SECOND_FAULT_MS, hasReopened: true };
+      this.#secondFault = { silencingFault, fault, injectAtMs: nowMs + SECOND_FAULT_DELAY_MS, hasReopened: true };
     else if (nowMs >= injectAtMs) {
       this.#setFault(fault);
       injector.end(silencingFault.id);
@@ -356,10 +356,15 @@ export class PlanExecutor {
     this.#hasIntervened = true;
     const beforeStart = (): void => {
       const stale = this.#setFault({ kind: "stale-list", side: "api" }, revision - 1);
-      const watchDelay = this.#testbed.injector.set({ kind: "watch-late", side: "api", user: FIRST_REPLICA_USER, delayMs: STALE_MS });
+      const watchDelay = this.#testbed.injector.set({
+        kind: "watch-late",
+        side: "api",
+        user: FIRST_REPLICA_USER,
+        delayMs: STALE_CACHE_LAG_MS,
+      });
       // The simulated cache catches up a fixed time after the first list, however long the controller takes to start.
       const catchUp = (): Promise<unknown> =>
-        new Promise((resolve) => setTimeout(resolve, STALE_MS)).then(() => this.#testbed.injector.end(watchDelay.id));
+        new Promise((resolve) => setTimeout(resolve, STALE_CACHE_LAG_MS)).then(() => this.#testbed.injector.end(watchDelay.id));
       onFirstHit(this.#testbed.injector, stale, () => this.#track(catchUp()));
     };
     await this.#replica.restart(KILLED_LOG_TEXT, { beforeStart });

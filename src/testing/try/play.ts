@@ -35,13 +35,13 @@ export async function runPlanOnce(
 ): Promise<Outcome> {
   const { stop, isWorthWaiting, onEnded, onStopped } = options;
   const testbed = await Testbed.open(config, invariants);
-  testbed.stop = stop;
+  testbed.timeLimitSignal = stop;
   try {
     const outcome = await new Run(testbed, {
       plan,
       baseline,
       isWorthWaiting: (finding) => isWorthWaiting?.(testbed, finding) === true,
-    }).play();
+    }).execute();
     await onEnded?.(testbed, outcome);
     return outcome;
   } catch (error) {

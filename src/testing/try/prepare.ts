@@ -238,7 +238,7 @@ const HINTS: Partial<Record<Finding["kind"], string>> = {
 
 async function runWithoutFaults(testbed: Testbed, idleThresholdMs: number): Promise<Run> {
   const run = new Run(testbed, { idleThresholdMs });
-  const outcome = await run.play();
+  const outcome = await run.execute();
   if (outcome.kind !== "failed") return run;
   const { kind, text } = outcome.finding;
   const hint = "try it by itself: trimast run -- PROGRAM. It must read KUBECONFIG or ETCD_ENDPOINTS; CRDs that it needs belong in --setup";

@@ -154,13 +154,13 @@ export class ControllerReplica {
    * Returns the key groups (see `#keyGroupsByRevokedLease`) of the revoked leases that the controller probably meant to let
    * expire, because it never renewed a lease with the same TTL. If these keys are missing later, that need not be a bug.
    */
-  get unrenewedKeys(): readonly string[] {
+  get unrenewedKeyGroups(): readonly string[] {
     return this.#findLeases(this.#testbed.events).flatMap(({ id, isRenewed }) =>
       isRenewed ? [] : (this.#keyGroupsByRevokedLease.get(id) ?? []),
     );
   }
   /** Revokes the leases in `#orphanedLeases`, to simulate waiting until they expire. Returns undefined if there are none. */
-  expireLingeringLeases(): Promise<unknown> | undefined {
+  expireOrphanedLeases(): Promise<unknown> | undefined {
     const leases = this.#orphanedLeases.splice(0);
     if (leases.length === 0) return undefined;
     this.#testbed.recordDisruption(`the leases of ${this.user}'s earlier processes expire`);

@@ -21,15 +21,15 @@ import {
   selectReconcileWrites,
 } from "../../faults/search/index.js";
 import { formatShortDuration } from "../../faults/table/index.js";
-import { withoutVictim } from "./damage.js";
+import { withoutDamagedObject } from "./damage.js";
 import { ExtendedWait } from "./extended-wait.js";
 import { runBeforeEach, runCheck } from "./hooks.js";
 import {
   AFTER_FAULT_FACTOR,
   BLOCKED_STEP_FACTOR,
   DEADLINE_FACTOR,
+  IDLE_THRESHOLD_MS_MIN,
   RECOVERY_WAIT_FACTOR,
-  SETTLE_MS_MIN,
   START_MS_MAX,
   TAKEOVER_MS_MAX,
 } from "./limits.js";
@@ -139,7 +139,7 @@ export class Run {
     return this.#replica.hasFinishedStarting || this.#replica.restarts > 0;
   }
 
-  async play(): Promise<Outcome> {
+  async execute(): Promise<Outcome> {
     try {
       await runBeforeEach(this.#testbed);
       await this.#runSteps();
@@ -238,14 +238,14 @@ export class Run {
   async #runStep(step: string): Promise<void> {
     const executor = this.#executor;
     const [wasHolding, restartsBefore] = [executor.isHolding, this.#replica.restarts];
-    const { failedReads: failedReadsBefore, leaderKill: leaderKillBefore } = executor;
+    const { failedReadCount: failedReadsBefore, leaderKillProgress: leaderKillBefore } = executor;
     const firstAttempt = await this.#runCommand(step);
     if (firstAttempt.hasSucceeded) return;
     const text = `step ${this.#step} ${firstAttempt.exitDescription}: ${formatStepTitle(step)}`;
-    // `leaderKill` is the progress of a fault that kills the store's leader: "none", "under way" or "over". If that fault overlapped
+    // `leaderKillProgress` is the progress of a fault that kills the store's leader: "none", "under way" or "over". If that fault overlapped
     // the step, the step may have lost its own connection.
-    const hasLostMaster = leaderKillBefore !== "over" && executor.leaderKill !== "none";
-    const hasFailedReads = executor.failedReads > failedReadsBefore;
+    const hasLostMaster = leaderKillBefore !== "over" && executor.leaderKillProgress !== "none";
+    const hasFailedReads = executor.failedReadCount > failedReadsBefore;
     let mayBeCausedByPlan = wasHolding || hasLostMaster || hasFailedReads || executor.isPaused || executor.isDisconnectedAt(this.#step);
     if (this.#replica.isDown || this.#replica.restarts > restartsBefore || executor.isPaused) {
       await executor.releaseEarly();
@@ -336,7 +336,7 @@ export class Run {
     const areNodesCordoned = this.#executor.withheld === "nodes";
     if (areNodesCordoned) return quietMs;
     const pauseMs = this.#checkpoint?.longestPauseMs;
-    return pauseMs === undefined ? this.#defaultIdleThresholdMs : Math.min(quietMs, SETTLE_MS_MIN + 2 * pauseMs);
+    return pauseMs === undefined ? this.#defaultIdleThresholdMs : Math.min(quietMs, IDLE_THRESHOLD_MS_MIN + 2 * pauseMs);
   }
   #isQuietFor(ms: number): boolean {
     return !this.#replica.isStarting && this.#testbed.isQuietFor(ms);
@@ -401,7 +401,7 @@ export class Run {
   #checkHistory(): void {
     const [baseline, { events, history }] = [this.#baseline, this.#testbed];
     if (baseline === undefined) return;
-    const { alarm: harmfulDeletions, trace: harmlessDeletions } = findExtraDeletions(baseline, events, history.changes);
+    const { harmful: harmfulDeletions, harmless: harmlessDeletions } = findExtraDeletions(baseline, events, history.changes);
     if (harmfulDeletions !== undefined) this.#endWithFinding(harmfulDeletions);
     const expected = this.#checkpoint?.snapshot ?? history.currentState;
     const stateDifferences = [
@@ -447,7 +447,7 @@ export class Run {
     const { damage } = this.#executor;
     // If the plan has deleted or modified one of the controller's objects, check only that the controller has repaired it.
     if (damage !== undefined)
-      return findDifferences(expected, withoutVictim(currentState, damage), rules).filter(
+      return findDifferences(expected, withoutDamagedObject(currentState, damage), rules).filter(
         (difference) => isUnrepaired(damage.action, difference) && !isIgnored(difference),
       );
     const stateDifferences = [
@@ -563,8 +563,8 @@ export class Run {
   /** Ends the run with this finding, unless the controller is given more time to recover. */
   #reportOrKeepWaiting(finding: Finding): void {
     // The only problem may be a lock that a dead process holds. Revoking the lock's lease resets the recovery timeout.
-    if (this.#replica.expireLingeringLeases() !== undefined) return;
-    const { unrenewedKeys } = this.#replica;
+    if (this.#replica.expireOrphanedLeases() !== undefined) return;
+    const { unrenewedKeyGroups: unrenewedKeys } = this.#replica;
     const differences = finding.differences.filter(({ object, isMissing }) => !isMissing || !unrenewedKeys.includes(object));
     // All differences are missing keys whose leases this run has revoked. The controller never renewed such leases, so it may have
     // meant the keys to expire anyway.

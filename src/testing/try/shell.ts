@@ -1,9 +1,9 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { POLL_MS, SHELL_EXIT_MS_MAX } from "./limits.js";
+import { POLL_MS, SHELL_EXIT_TIMEOUT_MS } from "./limits.js";
 import { type Command, type GroupProcess, OutputTail, type RunLog } from "./process.js";
-import { extractLeadIn, extractSettings } from "./steps.js";
+import { extractLeadIn, extractShellStateCommands } from "./steps.js";
 import type { ShellName } from "./types.js";
 
 // Runs the user's test steps for `trimast try`. Each step is a shell command, and all steps of a test run share one shell, so
@@ -161,14 +161,14 @@ export class StepShell {
         : `export ETCDCTL_ENDPOINTS="\${ETCDCTL_ENDPOINTS-\${ETCD_ENDPOINTS-}}"`;
     if (this.#step?.status === SUBSHELL_ALIVE) this.#commandsToReplay = "";
     if (this.#step?.status === SUBSHELL_EXITED) this.#commandsToReplay += `${this.#step.shellStateCommands}\n`;
-    this.#step = new Step(name, extractSettings(step), this.#process);
+    this.#step = new Step(name, extractShellStateCommands(step), this.#process);
     this.#process.input?.write(quoteAsLine(`${etcdctlSetup}; ${this.#commandsToReplay}${step}`));
     return this.#step;
   }
   /** Kills the shell. If no step is running, the shell first gets some time to exit by itself and run its EXIT traps. */
   async kill(): Promise<void> {
     this.#process.input?.end();
-    for (let ms = 0; ms < SHELL_EXIT_MS_MAX && this.#step?.hasEnded && !this.#process.hasEnded; ms += POLL_MS) await sleep(POLL_MS);
+    for (let ms = 0; ms < SHELL_EXIT_TIMEOUT_MS && this.#step?.hasEnded && !this.#process.hasEnded; ms += POLL_MS) await sleep(POLL_MS);
     await this.#process.kill();
   }
 

@@ -104,7 +104,7 @@ export async function parseSteps(text: string, shell: ShellName | undefined): Pr
 export const extractLeadIn = (step: string): string => step.slice(0, Math.max(0, step.indexOf(MAIN_COMMAND_MARK)));
 
 /** Returns the part of a step's lead-in that can run again without starting a background job twice. */
-export function extractSettings(step: string): string {
+export function extractShellStateCommands(step: string): string {
   const lines = extractLeadIn(step).split("\n");
   return (lines.some((line) => line.endsWith("&")) ? lines.filter(onlyChangesShellState) : lines).join("\n");
 }

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Misconduct, MisuseDetector } from "../../faults/conduct/index.js";
+import { type Misconduct, MisconductDetector } from "../../faults/conduct/index.js";
 import type { Injector } from "../../faults/injector/index.js";
 import {
   type Finding,
@@ -16,8 +16,8 @@ import {
 } from "../../faults/search/index.js";
 import {
   type ClientEvent,
+  concernsLeaseOrEvent,
   formatFault,
-  isLeaseOrEvent,
   isOwnComponent,
   isResourceRequest,
   type ObjectVersion,
@@ -134,9 +134,9 @@ export class Testbed {
   /** The same instant as `lastDisruptionMs`, in real time. */
   lastDisruptionRealMs = 0;
   /** This signal is aborted when the search reaches its time limit. That ends this run if `obeysTimeLimit` is true. */
-  stop: AbortSignal | undefined;
+  timeLimitSignal: AbortSignal | undefined;
   /** This is cleared when the run has detected a failure and waits to see whether the controller corrects it. */
-  isStoppable = true;
+  obeysTimeLimit = true;
   /** A failure that the controller did not correct even when it was given extra time (see `ExtendedWait`). */
   persistentFinding: Finding | undefined;
   /** The verb and resource of the first request that a fault hit, such as "update pods status". */
@@ -144,14 +144,14 @@ export class Testbed {
   /** The longest time between two activities since `resetIdleTracking` was last called. */
   longestPauseMs = 0;
   /** True if the plan injects connection faults, for which each replica needs its own ports. Set it before the controller starts. */
-  hasOutages = false;
+  hasConnectionFaults = false;
   /** A rule of correct API usage that is not checked in this run, because the plan makes it impossible to follow. */
   waivedRule: Misconduct["rule"] | undefined;
   /** Counts all requests on the API server's socket, from any user. */
   requestCount = 0;
   readonly #startedCluster: StartedCluster & { readonly clock: SteadyClock };
   readonly #networks = new NetworkNamespaces();
-  readonly #misuseDetector = new MisuseDetector();
+  readonly #misuseDetector = new MisconductDetector();
   /**
    * The watches whose last attempt failed because of a fault that has already hit more than TIMEOUT_RESETS_MAX requests. The next
    * attempt to open such a watch does not count as activity.
@@ -229,14 +229,14 @@ export class Testbed {
 
   /** Takes a snapshot (an image) of the cluster's store, from which the clusters of later runs can start. */
   takeSnapshot(): Promise<ClusterSnapshot> {
-    return this.#startedCluster.image();
+    return this.#startedCluster.takeSnapshot();
   }
   /** Waits for one poll interval and advances the run's time. Rejects if the command was interrupted. */
   async tick(): Promise<void> {
     const before = { load: performance.eventLoopUtilization(), traffic: this.requestCount + this.events.length };
     await sleep(POLL_MS);
     this.config.signal.throwIfAborted();
-    if (this.isStoppable) this.stop?.throwIfAborted();
+    if (this.obeysTimeLimit) this.timeLimitSignal?.throwIfAborted();
     this.#podEmulator?.refreshFiles();
     const { idle, active } = performance.eventLoopUtilization(before.load);
     // Checking the child processes is expensive, so the result is reused for a few polls. A response or an event may have
@@ -359,7 +359,7 @@ export class Testbed {
   /** Returns the environment for that replica, or for the administrator if `user` is undefined. */
   async #buildEnv(user: string | undefined): Promise<NodeJS.ProcessEnv> {
     const credentials =
-      user === undefined ? {} : omitUndefined({ user, outages: this.hasOutages, endpoints: this.config.scenario.endpoints });
+      user === undefined ? {} : omitUndefined({ user, outages: this.hasConnectionFaults, endpoints: this.config.scenario.endpoints });
     const env = this.#envs.get(user) ?? this.cluster.env(credentials);
     this.#envs.set(user, env);
     // Keep kubectl's cache out of the cluster's directory. That directory is removed synchronously, and deleting so many files
@@ -419,7 +419,7 @@ export class Testbed {
       return item !== undefined && isBookkeeping(item);
     };
     // A "sent" event is a delivery on a watch, and `shown` lists the objects that were delivered.
-    return isLeaseOrEvent(event) || (event.kind === "sent" && event.shown.every(isLock));
+    return concernsLeaseOrEvent(event) || (event.kind === "sent" && event.shown.every(isLock));
   }
 
   #onOtherUserEvent(event: ClientEvent): void {

@@ -21,7 +21,7 @@ async function find(connections: readonly AddressPairs[], tables: { readonly tcp
     }
   }
   const found = [];
-  for await (const { index, user, inode } of findClients(connections, read)) found.push([index, user, inode]);
+  for await (const { index, uid: user, inode } of findClients(connections, read)) found.push([index, user, inode]);
   return { found, pieces };
 }
 

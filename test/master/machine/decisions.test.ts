@@ -4,7 +4,7 @@ import { chooseDefaultAddress, findReplacementAddress } from "../../../src/maste
 import { decideJoin } from "../../../src/master/machine/join/admission.js";
 import { parseJoinRequest, validateMachineName } from "../../../src/master/machine/join/protocol.js";
 import { checkRecoveryIsSafe } from "../../../src/master/machine/recovery.js";
-import { isVoteChangePossible, nextVoteChange, type VoterState } from "../../../src/master/machine/votes.js";
+import { isPromotionOrDemotionPossible, nextVoteChange, type VoterState } from "../../../src/master/machine/votes.js";
 import { renderUnit } from "../../../src/operations/service/systemd.js";
 import { IS_WINDOWS } from "../../kit/systems.js";
 
@@ -43,7 +43,7 @@ describe("votes", () => {
   ])("%s: %s", (text, expected) => {
     const change = nextVoteChange(seatsOf(text));
     expect(change === undefined ? "nothing" : `${change.kind} ${change.id}`).toBe(expected);
-    if (change !== undefined) expect(isVoteChangePossible(seatsOf(text))).toBe(true);
+    if (change !== undefined) expect(isPromotionOrDemotionPossible(seatsOf(text))).toBe(true);
   });
 
   test("healthy masters come to rest with the largest odd number of voters, from any start", () => {

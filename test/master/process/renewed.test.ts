@@ -20,7 +20,7 @@ test("an API has certificates that were renewed on disk for new connections, and
   const pki = ensurePki(clusterDir, WANTS);
   vi.useRealTimers();
   const used = new ActiveKeys(pki);
-  const { tls, nodeClient, frontProxy } = used;
+  const { tls, kubeletClient: nodeClient, frontProxy } = used;
   const clock = createNodeClock();
   const listeners = await listen({ tls, clock, limits: LIMITS, errors: ERRORS, handle: async () => textResponse(200, "here") }, [
     { host: "127.0.0.1", port: 0 },

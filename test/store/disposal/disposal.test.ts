@@ -4,9 +4,9 @@ import type { Disk } from "../../../src/lib/host/index.js";
 import { SimDisk } from "../../../src/lib/host/sim/index.js";
 import {
   eraseTornTail,
+  removeDisposableFile,
   removeGeneration,
   removeQuarantined,
-  removeScratch,
   retireSegment,
   setAside,
 } from "../../../src/store/disposal/index.js";
@@ -21,7 +21,7 @@ function withFiles(): SimDisk {
 }
 
 const WITHOUT_PROOF: Readonly<Record<string, (disk: Disk) => Promise<unknown>>> = {
-  "a segment as a scratch file": (disk) => removeScratch(disk, "wal/1.wal"),
+  "a segment as a scratch file": (disk) => removeDisposableFile(disk, "wal/1.wal"),
   "a segment with an entry beyond the checkpoint": (disk) => retireSegment(disk, SEGMENT, { kind: "checkpointed", startIndex: 9 }),
   "the segment that begins the log": (disk) => retireSegment(disk, SEGMENT, { kind: "superseded", firstSequence: 1 }),
   "bytes of a complete batch": async (disk) => eraseTornTail(await disk.open("wal/1.wal", "write"), { from: 0, to: 3 }, { wholeUpTo: 1 }),

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { brotliDecompressSync } from "node:zlib";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
-import { TRY_LEARNING_GRACE_MS } from "../../../src/cli/limits.js";
+import { TRY_BASELINE_GRACE_MS } from "../../../src/cli/limits.js";
 import { parseTryFlags } from "../../../src/cli/try/flags.js";
 import { TimeLimit } from "../../../src/cli/try/time-limit.js";
 import { buildBaseline, type Finding, findDifferences, type Item, idOf, type Plan } from "../../../src/faults/search/index.js";
@@ -9,7 +9,7 @@ import { assertDefined } from "../../../src/lib/base/index.js";
 import { packBaseline, type SetupState, unpackBaseline } from "../../../src/testing/try/ci/cached-baseline.js";
 import { listGroupingKeys } from "../../../src/testing/try/ci/causes.js";
 import { isIgnoredBy } from "../../../src/testing/try/ci/ignore.js";
-import { AcceptedFindings, listSymptoms, toAcceptanceLines, toCauseKey } from "../../../src/testing/try/ci/symptoms.js";
+import { AcceptedFindings, listSymptoms, toCauseKey, toKnownFailureLines } from "../../../src/testing/try/ci/symptoms.js";
 
 test.each([
   ["dbs:status.attempts", "status.attempts", true],
@@ -63,13 +63,13 @@ test.each([
 
 test("the time limit also ends the runs without faults, after a grace", async () => {
   const short = new TimeLimit(0, "a.log");
-  expect(await short.beforePlans(async () => short.signal.aborted)).toBe(false);
-  const limit = new TimeLimit(50 - TRY_LEARNING_GRACE_MS, "a.log");
+  expect(await short.enforceDuringBaseline(async () => short.graceExpiredSignal.aborted)).toBe(false);
+  const limit = new TimeLimit(50 - TRY_BASELINE_GRACE_MS, "a.log");
   const endless = async (): Promise<void> => {
-    if (!limit.signal.aborted) await once(limit.signal, "abort");
-    limit.signal.throwIfAborted();
+    if (!limit.graceExpiredSignal.aborted) await once(limit.graceExpiredSignal, "abort");
+    limit.graceExpiredSignal.throwIfAborted();
   };
-  await expect(limit.beforePlans(endless)).rejects.toThrow("within --time-limit");
+  await expect(limit.enforceDuringBaseline(endless)).rejects.toThrow("within --time-limit");
 });
 
 describe("alarms", () => {
@@ -80,7 +80,7 @@ describe("alarms", () => {
   });
   test("are accepted only under their fault, and without a new symptom", () => {
     const accepted = new AcceptedFindings(
-      ["# why", ...toAcceptanceLines({ kind: "kill", actions: [] }, about("x", "w")), "* state pods/a/b y\r", ""].join("\n"),
+      ["# why", ...toKnownFailureLines({ kind: "kill", actions: [] }, about("x", "w")), "* state pods/a/b y\r", ""].join("\n"),
     );
     expect([about("x"), about("x", "y"), about("x", "z")].map((one) => accepted.accept({ kind: "kill", actions: [] }, one))).toEqual([
       true,
@@ -111,7 +111,7 @@ describe("alarms", () => {
       text: "",
       actions: [{ before: 0, do: "set", fault: { kind: "kill", side: "api", target } }],
     });
-    const accepted = new AcceptedFindings(toAcceptanceLines(at("pods"), crash("a")).join("\n"));
+    const accepted = new AcceptedFindings(toKnownFailureLines(at("pods"), crash("a")).join("\n"));
     expect(["pods", "secrets"].map((target) => accepted.accept(at(target), crash("b")))).toEqual([true, false]);
   });
   test.each([

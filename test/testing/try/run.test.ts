@@ -100,13 +100,13 @@ async function onStage<T>(script: Script, use: (stage: Testbed) => Promise<T>): 
     await stage.close();
   }
 }
-const playAlone = (script: Script) => onStage(script, (stage) => new Run(stage, { idleThresholdMs: QUIET_MS }).play());
+const playAlone = (script: Script) => onStage(script, (stage) => new Run(stage, { idleThresholdMs: QUIET_MS }).execute());
 
 /** Of one run without faults. The scripts store nothing, so states are not compared. */
 const referenceOf = (script: Script): Promise<Baseline> =>
   onStage(script, async (stage) => {
     const run = new Run(stage, { idleThresholdMs: QUIET_MS });
-    expect(await run.play()).toEqual({ kind: "passed" });
+    expect(await run.execute()).toEqual({ kind: "passed" });
     const learned = buildBaseline([run.phases]);
     if (learned.kind !== "agreed") throw new Error("one run differs from itself");
     return { ...learned.baseline, rules: { isStableId: () => true, isMasked: () => true } };
@@ -122,7 +122,7 @@ beforeAll(async () => {
 async function play(actions: Plan["actions"], script: Script, withoutFaults: Script | Baseline = idle) {
   const reference = "runs" in withoutFaults ? withoutFaults : await referenceOf(withoutFaults);
   return onStage(script, async (stage) => {
-    const outcome = await new Run(stage, { plan: { kind: "kill", text: "", actions }, baseline: reference }).play();
+    const outcome = await new Run(stage, { plan: { kind: "kill", text: "", actions }, baseline: reference }).execute();
     return { outcome, endMs: stage.nowMs };
   });
 }
@@ -319,7 +319,7 @@ describe("an alarm that could heal", () => {
   });
   async function playWaiting(script: Script, reference: Baseline, isWorthWaiting = true) {
     return onStage(script, (stage) =>
-      new Run(stage, { plan: { kind: "restart", text: "", actions }, baseline: reference, isWorthWaiting: () => isWorthWaiting }).play(),
+      new Run(stage, { plan: { kind: "restart", text: "", actions }, baseline: reference, isWorthWaiting: () => isWorthWaiting }).execute(),
     );
   }
 
@@ -335,8 +335,8 @@ describe("an alarm that could heal", () => {
     const reference = await referenceOf(creating(0));
     const healingAfter = (ms: number | undefined) =>
       onStage(creating(ms), async (opened) => {
-        await new Run(opened, { plan: { kind: "restart", text: "", actions }, baseline: reference, isWorthWaiting: () => true }).play();
-        return [opened.isStoppable, opened.persistentFinding !== undefined];
+        await new Run(opened, { plan: { kind: "restart", text: "", actions }, baseline: reference, isWorthWaiting: () => true }).execute();
+        return [opened.obeysTimeLimit, opened.persistentFinding !== undefined];
       });
     expect([await healingAfter(2 * PATIENCE_MS), await healingAfter(undefined)]).toEqual([
       [false, false],

@@ -17,7 +17,7 @@ let prepared: PreparedSearch;
 beforeAll(async () => {
   const scenario = { setup: [], steps: [], invariants: [], nodes: 0, controllers: false, restarts: false, quietMs: 1, patienceMs: 2 };
   prepared = await prepareSearch(scenario, { command: [], tempDir: temporary, guard: () => {}, signal: new AbortController().signal });
-  vi.spyOn(Run.prototype, "play").mockResolvedValue({ kind: "passed" });
+  vi.spyOn(Run.prototype, "execute").mockResolvedValue({ kind: "passed" });
   await prepared.recordBaseline();
   await prepared.recordMoreBaselineRuns();
 });

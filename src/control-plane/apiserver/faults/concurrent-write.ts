@@ -7,7 +7,7 @@ import { type Api, type Exchange, targetOf } from "../verbs/index.js";
 
 // Fault injection that simulates a concurrent writer, which changes an object just before the client under test does. This provokes
 // conflicts, and reveals clients that overwrite the changes of others. The simulated writer has its own annotation key and field
-// manager name (`CONCURRENT_WRITER`). Each `exchange` is the client's request, which has been authorized but not yet executed.
+// manager name (`COMPETING_WRITER`). Each `exchange` is the client's request, which has been authorized but not yet executed.
 
 /** Gives the object that the request targets a new resourceVersion, without changing its content. */
 export const touchObject = (exchange: Exchange): Promise<void> => bumpResourceVersion(exchange.api, keyOf(targetOf(exchange)));

@@ -1,2 +1,2 @@
 export { FaultInterceptor } from "./interceptor.js";
-export { resolveResourceName, storedResources } from "./subjects.js";
+export { mapKeyPrefixesToResources, resolveResourceName } from "./subjects.js";

@@ -9,7 +9,7 @@ import type { Exchange, Interceptor } from "../verbs/index.js";
 import { includesConcurrentWrite, injectConcurrentWrite, touchObject, touchOwner } from "./concurrent-write.js";
 import { findOverwrittenVersion } from "./overwritten-version.js";
 import { injectDiscoveryFaults, injectReadFaults, isPaginatedList, SHORT_PAGE_ITEMS, withShortPage } from "./reads.js";
-import { describeRequiredRule, isFromCluster, objectNameFromKey, toScope, toSubject, toWatchSubject } from "./subjects.js";
+import { describeRequiredRule, isFromCluster, objectNameFromKey, toRequestAttributes, toScope, toWatchSubject } from "./subjects.js";
 import { FaultInjectingSink, tooOldMessage } from "./watch.js";
 
 // Applies injected faults to the requests of the Kubernetes API server, to test how controllers cope with failures. The injector holds
@@ -71,7 +71,7 @@ export class FaultInterceptor implements Interceptor {
     const isPersisted = resourceTypeOf(exchange).stored !== undefined;
     // The injector observes only the clients that are under test.
     if (!isPersisted || !this.#injector.observes(this.clientNameOf(exchange.user))) return serve(exchange);
-    const subject = toSubject(exchange);
+    const subject = toRequestAttributes(exchange);
     if (subject.verb === "watch") return this.#beginWatch(exchange, serve);
     if (isLongRunning(exchange.info)) return serve(exchange);
     if (subject.verb === "list" || subject.verb === "get") injectReadFaults(this.#injector, subject, exchange.info);

@@ -23,7 +23,7 @@ export const isFromCluster = (request: ApiRequest): boolean =>
   request.identity !== undefined || request.header(COMPONENT_HEADER) !== undefined;
 
 /** Returns the attributes against which faults are matched: who sent the request, and what it does to which object. */
-export function toSubject({ api, info, found: { row }, user, request }: Exchange): RequestAttributes {
+export function toRequestAttributes({ api, info, found: { row }, user, request }: Exchange): RequestAttributes {
   const { verb, subresource, namespace, name } = info;
   const isCollection = name === "" || verb === "list" || verb === "watch";
   const qualifiedName = namespace === "" ? name : `${namespace}/${name}`;
@@ -55,7 +55,7 @@ export function toWatchSubject(exchange: Exchange): WatchSubject {
   const namespaceAndSelectors = [namespace, query.get("labelSelector"), query.get("fieldSelector")].filter(Boolean).join(" ");
   const resourceVersion = Number(query.get("resourceVersion"));
   const resumesFromRevision = query.get("sendInitialEvents") !== "true" && resourceVersion > 0;
-  return { ...toSubject(exchange), selection: namespaceAndSelectors, ...(resumesFromRevision && { after: resourceVersion }) };
+  return { ...toRequestAttributes(exchange), selection: namespaceAndSelectors, ...(resumesFromRevision && { after: resourceVersion }) };
 }
 
 /** Returns the range of storage keys that a get, a list or a watch covers, and its label and field selectors. */
@@ -118,5 +118,5 @@ export function resolveResourceName({ rows }: ResourceTable, name: string, objec
  * Maps each storage key prefix to the name of its resource. If two resources are stored under the same prefix, the first
  * in the table is used. The entries are reversed because a Map keeps the last value for a key.
  */
-export const storedResources = ({ rows }: ResourceTable): ReadonlyMap<string, string> =>
+export const mapKeyPrefixesToResources = ({ rows }: ResourceTable): ReadonlyMap<string, string> =>
   new Map(rows.flatMap((row) => (row.stored === undefined ? [] : [[row.stored.prefix, groupResourceText(row)] as const])).toReversed());

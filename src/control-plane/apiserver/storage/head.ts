@@ -7,12 +7,12 @@ import { asBuffer, type Bytes } from "../../../lib/base/index.js";
 const PLAIN_STRING = String.raw`"[^"\\]*"`;
 const ESCAPED_STRING = String.raw`"[^"\\]*(?:\\.[^"\\]*)*"`;
 /** Matches a field whose value is a string, a number, a boolean or null. */
-const SCALAR_MEMBER = String.raw`${PLAIN_STRING}:(?:${ESCAPED_STRING}|[\w.-]+)`;
+const SCALAR_FIELD = String.raw`${PLAIN_STRING}:(?:${ESCAPED_STRING}|[\w.-]+)`;
 const UP_TO_METADATA = String.raw`\{(?:"(?:kind|apiVersion)":${PLAIN_STRING},)*"metadata":\{`;
 const METADATA_OPENING = '"metadata":{';
 const METADATA = new RegExp(UP_TO_METADATA, "y");
-const UID = new RegExp(`${UP_TO_METADATA}(?:${SCALAR_MEMBER},)*?"uid":${PLAIN_STRING}`, "y");
-const LABELS = new RegExp(String.raw`${UP_TO_METADATA}(?:${SCALAR_MEMBER},)*"labels":(\{(?:${PLAIN_STRING}:${PLAIN_STRING},?)*\})`, "y");
+const UID = new RegExp(`${UP_TO_METADATA}(?:${SCALAR_FIELD},)*?"uid":${PLAIN_STRING}`, "y");
+const LABELS = new RegExp(String.raw`${UP_TO_METADATA}(?:${SCALAR_FIELD},)*"labels":(\{(?:${PLAIN_STRING}:${PLAIN_STRING},?)*\})`, "y");
 /** This is enough for the names, the UID and typical labels. */
 const HEAD_BYTES_MAX = 2_048;
 

@@ -28,7 +28,7 @@ export class OwnerKinds {
   readonly #versions = new Map<string, readonly string[]>();
 
   /** Replaces the list of resources that the API server serves with the latest result of discovery. */
-  set(resources: readonly Discovered[]): void {
+  setServedResources(resources: readonly Discovered[]): void {
     const allSpellings = resources.flatMap((resource) =>
       spellingsOf(resource.kind).map((kind) => [groupKindKey(resource.group, kind), resource] as const),
     );

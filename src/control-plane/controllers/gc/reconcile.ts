@@ -82,7 +82,7 @@ class GarbageCollector implements RunningController {
       // Watches started now would never be stopped.
       if (this.#stopped) return false;
       const wanted = resources.filter((r) => ["list", "watch", "delete"].every((v) => r.verbs.has(v)) && !isIgnored(r));
-      this.#kinds.set(resources);
+      this.#kinds.setServedResources(resources);
       for (const resource of wanted) if (!this.#monitors.has(monitorKey(resource))) this.#monitor(resource);
       const known = new Set(wanted.map(monitorKey));
       for (const [key, { informer, resource }] of this.#monitors) {

@@ -6,9 +6,9 @@ export * as FEED_LIMITS from "./limits.js";
 export { FEED_PROTOCOL, type States, type ToMaster, type ToPage, type Topic, type Topics } from "./messages.js";
 export {
   ACTS,
-  type Act,
   isAct,
   type LinkFrame,
+  type MasterActionName,
   type MemberFrame,
   type MemberNow,
   type NodeAct,

@@ -15,7 +15,7 @@ export interface QuorumFrame {
 }
 /** An action that the page can offer instead of the command in `fix`. */
 export type Remedy =
-  | { readonly kind: "masters" | "nodes"; readonly act: Act; readonly name: string }
+  | { readonly kind: "masters" | "nodes"; readonly act: MasterActionName; readonly name: string }
   | { readonly kind: "client"; readonly id: string; readonly user: string };
 
 export interface NodeFrame {
@@ -74,6 +74,6 @@ export const ACTS = [
   "start",
   "restart",
 ] as const;
-export type Act = (typeof ACTS)[number];
-export type NodeAct = Extract<Act, "kill" | "start" | "restart">;
-export const isAct = (text: string): text is Act => (ACTS as readonly string[]).includes(text);
+export type MasterActionName = (typeof ACTS)[number];
+export type NodeAct = Extract<MasterActionName, "kill" | "start" | "restart">;
+export const isAct = (text: string): text is MasterActionName => (ACTS as readonly string[]).includes(text);

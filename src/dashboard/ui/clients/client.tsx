@@ -4,7 +4,7 @@ import type { ClientsFrame } from "../../server/feed/index.js";
 import { Icon } from "../parts/icon.jsx";
 import { showNotice } from "../parts/notices.jsx";
 import { sendFaultCommand } from "../parts/orders.js";
-import { age, count, pluralize } from "../parts/text.js";
+import { age, formatNumber, pluralize } from "../parts/text.js";
 
 // The dashboard's detail view of one client, which is identified by its user name. `frame` is the server's latest update.
 // Its numbers cover the time since the masters (the control-plane processes) began to monitor their clients.
@@ -26,11 +26,11 @@ export function Client({ client, frame, mayHealFaults }: ClientProps) {
   const { user, sides: apis, watches, faults, failedWrites, lastSeenMs } = client;
   const lagMs = maxWatchLagMs(client);
   const stats = [
-    ["Watches", count(watches.length), ""],
+    ["Watches", formatNumber(watches.length), ""],
     ["Lag", lagMs === 0 ? "none" : formatShortDuration(lagMs), lagMs === 0 ? "" : "warn"],
-    ["Reads", count(client.reads), ""],
-    ["Writes", count(client.writes), ""],
-    ["Failed writes", count(failedWrites), failedWrites === 0 ? "" : "bad"],
+    ["Reads", formatNumber(client.reads), ""],
+    ["Writes", formatNumber(client.writes), ""],
+    ["Failed writes", formatNumber(failedWrites), failedWrites === 0 ? "" : "bad"],
   ];
   return (
     <section class="client" aria-label={`Client ${user}`}>
@@ -107,7 +107,7 @@ function Violations({ client: { conduct: violations }, frame }: Omit<ClientProps
               <b class="tag bad">{rule}</b> It {text}.
             </span>
             <span class="faint">
-              {times > 1 && `${count(times)} times, last `}
+              {times > 1 && `${formatNumber(times)} times, last `}
               {age(frame.atMs - atMs)} ago
             </span>
           </li>
@@ -146,7 +146,7 @@ function Watches({ watches }: Pick<ClientView, "watches">) {
               <tr key={i}>
                 <th scope="row">{resource}</th>
                 <td class={lagMs === 0 ? "number faint" : "number warn"}>{lagMs === 0 ? "none" : formatShortDuration(lagMs)}</td>
-                <td class={heldEvents === 0 ? "number faint" : "number warn"}>{count(heldEvents)}</td>
+                <td class={heldEvents === 0 ? "number faint" : "number warn"}>{formatNumber(heldEvents)}</td>
                 <td>{selection.trim() || <span class="faint">all</span>}</td>
                 <td>{master}</td>
                 <td class="number">{age(openMs)}</td>

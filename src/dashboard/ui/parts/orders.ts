@@ -1,4 +1,4 @@
-import { type Act, CLIENT_FAULTS_PATH, type FaultCommand } from "../../server/feed/index.js";
+import { CLIENT_FAULTS_PATH, type FaultCommand, type MasterActionName } from "../../server/feed/index.js";
 import { fetchApi, fetchJson } from "../api.js";
 
 // Sends the dashboard's commands to the server: actions on a master (control-plane process) or a node, such as kill or
@@ -16,7 +16,7 @@ function rethrowWithExplanation(error: Error): never {
  * Sends a command for a master or node. `peer` is the other master if the action cuts a link between two. "resume" is
  * retried on timeout, because the browser may have connected to the paused master itself.
  */
-export async function sendCommand(path: `${"masters" | "nodes"}/${string}`, action: Act, peer?: string): Promise<void> {
+export async function sendCommand(path: `${"masters" | "nodes"}/${string}`, action: MasterActionName, peer?: string): Promise<void> {
   const request = { method: "POST", body: JSON.stringify({ act: action, peer }) } as const;
   for (let retriesLeft = RESUME_RETRIES_MAX; ; retriesLeft--) {
     try {

@@ -1,7 +1,7 @@
 const NUMBER = new Intl.NumberFormat("en");
-export const count = (n: number): string => NUMBER.format(n);
+export const formatNumber = (n: number): string => NUMBER.format(n);
 /** "1 key", "2 keys". */
-export const pluralize = (n: number, thing: string): string => `${count(n)} ${thing}${n === 1 ? "" : "s"}`;
+export const pluralize = (n: number, thing: string): string => `${formatNumber(n)} ${thing}${n === 1 ? "" : "s"}`;
 export const megabytes = (bytes: number): string => `${(bytes / 1024 ** 2).toFixed(bytes < 10 * 1024 ** 2 ? 1 : 0)} MB`;
 
 const UNITS = [

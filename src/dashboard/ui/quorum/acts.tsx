@@ -1,10 +1,10 @@
 import { useEffect, useState } from "preact/hooks";
-import type { Act, MemberFrame, QuorumFrame } from "../../server/feed/index.js";
+import type { MasterActionName, MemberFrame, QuorumFrame } from "../../server/feed/index.js";
 import { Icon } from "../parts/icon.jsx";
 import { sendCommand } from "../parts/orders.js";
 import { speedUpWriteProbe } from "./pulse.js";
 import { roleOf } from "./ring.jsx";
-import { markKill } from "./story.js";
+import { addKillMarkToChart } from "./story.js";
 
 // The dashboard's card with the buttons that disrupt or restore one master (control-plane process), to show how the
 // quorum reacts.
@@ -12,7 +12,7 @@ import { markKill } from "./story.js";
 /** Describes one button. */
 interface Action {
   /** The command that the button sends to the server, such as "kill". */
-  readonly act: Act;
+  readonly act: MasterActionName;
   readonly text: string;
   readonly tooltip: string;
   /** This text is shown after the master's name when the action has completed. */
@@ -56,19 +56,19 @@ const actionsWhileRunning = (peers: readonly string[]): ActionGroups => ({
     { act: "jumpClock", text: "Clock +5 min", tooltip: "its wall clock jumps ahead", successText: "is 5 minutes ahead" },
   ],
 });
-const QUORUM_BREAKING_ACTIONS: readonly Act[] = ["kill", "pause", "cut", "cutLink", "cutOneWay", "hangDisk"];
-const BUTTON_CLASSES: Readonly<Partial<Record<Act, string>>> = { kill: "danger", start: "main", resume: "main" };
+const QUORUM_BREAKING_ACTIONS: readonly MasterActionName[] = ["kill", "pause", "cut", "cutLink", "cutOneWay", "hangDisk"];
+const BUTTON_CLASSES: Readonly<Partial<Record<MasterActionName, string>>> = { kill: "danger", start: "main", resume: "main" };
 
 interface ActionResult {
   readonly text: string;
   /** The CSS class that colors the text. */
   readonly tone: string;
   /** The action that has succeeded. */
-  readonly act?: Act;
+  readonly act?: MasterActionName;
 }
 const NO_RESULT: ActionResult = { text: "", tone: "" };
 /** The state in which an action leaves the master. All other actions leave it "running". */
-const STATE_AFTER: Readonly<Partial<Record<Act, MemberFrame["state"]>>> = { kill: "down", pause: "paused", restart: "down" };
+const STATE_AFTER: Readonly<Partial<Record<MasterActionName, MemberFrame["state"]>>> = { kill: "down", pause: "paused", restart: "down" };
 
 /**
  * Whether the master's state no longer matches the last action. "unreachable" does not count, because a master is
@@ -110,7 +110,7 @@ export function MasterActions({ frame, member, pinSelection }: MasterActionsProp
     const atMs = Date.now();
     try {
       await sendCommand(`masters/${name}`, action.act, action.peer);
-      if (action.act === "kill") markKill(name, atMs);
+      if (action.act === "kill") addKillMarkToChart(name, atMs);
       setResult({ text: `${name} ${action.successText}`, tone: "", act: action.act });
     } catch (error) {
       setResult({ text: (error as Error).message, tone: "bad" });

@@ -1,5 +1,5 @@
 import { useRef } from "preact/hooks";
-import { count } from "../parts/text.js";
+import { formatNumber } from "../parts/text.js";
 import { useWidth } from "../parts/windowed.js";
 import { LABEL_PX, type LabelPosition, placeLabels } from "./labels.js";
 import { CHART_SPAN_MS, type LatencySample, samples } from "./pulse.js";
@@ -122,7 +122,7 @@ function Summary({ visibleSamples }: { readonly visibleSamples: readonly Latency
   const medianMs = latenciesMs[Math.floor(latenciesMs.length / 2)] ?? 0;
   return (
     <p class="faint">
-      median <b>{count(medianMs)} ms</b>, longest <b>{count(latenciesMs.at(-1) ?? 0)} ms</b>
+      median <b>{formatNumber(medianMs)} ms</b>, longest <b>{formatNumber(latenciesMs.at(-1) ?? 0)} ms</b>
     </p>
   );
 }

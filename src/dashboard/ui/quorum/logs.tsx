@@ -1,5 +1,5 @@
 import type { MemberFrame, QuorumFrame } from "../../server/feed/index.js";
-import { age, count, megabytes } from "../parts/text.js";
+import { age, formatNumber, megabytes } from "../parts/text.js";
 
 /** Entries that are drawn of each log: the newest ones. */
 const SHOWN = 24;
@@ -22,7 +22,7 @@ export function Logs({ frame }: { readonly frame: QuorumFrame }) {
             <tr>
               <th>Member</th>
               <th>Term</th>
-              <th>Newest entries, up to {count(last)}</th>
+              <th>Newest entries, up to {formatNumber(last)}</th>
               <th class="number">Behind</th>
               <th class="number">Memory</th>
               <th class="number">Up</th>
@@ -64,7 +64,7 @@ function Row({ member: { name, state, isElsewhere, now }, last }: { readonly mem
         </span>
         <span class="unseen">applied up to {now.appliedIndex}</span>
       </td>
-      <td class="number">{count(last - now.appliedIndex)}</td>
+      <td class="number">{formatNumber(last - now.appliedIndex)}</td>
       <td class="number">{megabytes(now.rssBytes)}</td>
       <td class="number">{age(now.upMs)}</td>
     </tr>

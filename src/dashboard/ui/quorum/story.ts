@@ -62,4 +62,4 @@ function addMark(text: string, tone: Mark["tone"], atMs: number): void {
     .sort((a, b) => a.atMs - b.atMs)
     .slice(-EVENTS_MAX);
 }
-export const markKill = (name: string, atMs: number): void => addMark(`${name} killed`, "bad", atMs);
+export const addKillMarkToChart = (name: string, atMs: number): void => addMark(`${name} killed`, "bad", atMs);

@@ -2,7 +2,7 @@ import { useRef, useState } from "preact/hooks";
 import { isOwnComponent } from "../../../faults/table/index.js";
 import type { RequestRow, RequestsFrame, SeenRequest } from "../../server/feed/index.js";
 import { useFrame } from "../parts/follow.js";
-import { count } from "../parts/text.js";
+import { formatNumber } from "../parts/text.js";
 import { linkTo, linkToClient } from "../route.js";
 import { curlOf, kubectlOf } from "./commands.js";
 import "./requests.css";
@@ -44,8 +44,8 @@ export function Page() {
                   <td>{row.verb}</td>
                   <th scope="row">{row.resource}</th>
                   <td class="number">{rates(row) === 0 ? "" : `${rates(row).toFixed(1)}/s`}</td>
-                  <td class="number">{count(row.count)}</td>
-                  <td class="number">{row.errors === 0 ? "" : count(row.errors)}</td>
+                  <td class="number">{formatNumber(row.count)}</td>
+                  <td class="number">{row.errors === 0 ? "" : formatNumber(row.errors)}</td>
                   <td class="number">{row.p50Ms.toFixed(1)} ms</td>
                   <td class="number">{row.p99Ms.toFixed(1)} ms</td>
                 </tr>

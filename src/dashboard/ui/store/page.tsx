@@ -2,7 +2,7 @@ import { useState } from "preact/hooks";
 import type { KeyHistory, KeyLevel, LeaseFrame, StoreFrame } from "../../server/feed/index.js";
 import { useFetchedJson } from "../parts/asked.js";
 import { useFrame } from "../parts/follow.js";
-import { age, count, megabytes, pluralize } from "../parts/text.js";
+import { age, formatNumber, megabytes, pluralize } from "../parts/text.js";
 import { query, setQuery } from "../route.js";
 import "./store.css";
 
@@ -34,15 +34,15 @@ function Numbers({ frame }: { readonly frame: StoreFrame }) {
   const facts: readonly (readonly [string, string, string])[] = [
     [
       "Revision",
-      count(frame.revision),
-      frame.compactedRevision > 1 ? `history back to ${count(frame.compactedRevision)}` : "with all history",
+      formatNumber(frame.revision),
+      frame.compactedRevision > 1 ? `history back to ${formatNumber(frame.compactedRevision)}` : "with all history",
     ],
-    ["Keys", count(frame.keys), pluralize(frame.leases, "lease")],
+    ["Keys", formatNumber(frame.keys), pluralize(frame.leases, "lease")],
     ["Size", megabytes(frame.bytes), `${megabytes(frame.liveBytes)} without history, of ${megabytes(frame.quotaBytes)}`],
     ["Log", megabytes(frame.walBytes), "on disk"],
     [
       "Watchers",
-      count(watches.watchers),
+      formatNumber(watches.watchers),
       watches.late === 0 ? "none is behind" : `${watches.late} behind by ${pluralize(watches.pendingEvents, "change")}`,
     ],
   ];
@@ -91,7 +91,7 @@ function Folder({ name, count: inside, below }: { readonly name: string; readonl
   return (
     <details onToggle={(event) => setOpen(event.currentTarget.open)}>
       <summary>
-        <span class="mono">{name.slice(below.length)}</span> <span class="faint">{count(inside)}</span>
+        <span class="mono">{name.slice(below.length)}</span> <span class="faint">{formatNumber(inside)}</span>
       </summary>
       {isOpen && <Level below={name} />}
     </details>

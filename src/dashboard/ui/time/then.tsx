@@ -1,7 +1,7 @@
 import { useEffect, useState } from "preact/hooks";
 import { fetchJson } from "../api.js";
 import { type Kind, knownKinds, pathOf } from "../parts/kinds.js";
-import { count } from "../parts/text.js";
+import { formatNumber } from "../parts/text.js";
 
 interface Table {
   readonly metadata?: { readonly continue?: string };
@@ -47,7 +47,7 @@ export function Then({ namespace, moment }: { readonly namespace: string; readon
   return (
     <section aria-label={`${title} at this moment`}>
       <h2>
-        {title} {moment === undefined ? "now" : `at revision ${count(moment)}`}
+        {title} {moment === undefined ? "now" : `at revision ${formatNumber(moment)}`}
       </h2>
       {lists === undefined && <progress aria-label="Loading" />}
       {lists?.length === 0 && <p class="faint">There was nothing in it.</p>}

@@ -1,5 +1,5 @@
 import type { Change } from "../../server/history/index.js";
-import { count } from "../parts/text.js";
+import { formatNumber } from "../parts/text.js";
 import { type LoadedHistory, timeOf } from "./history.js";
 
 const BARS = 96;
@@ -39,17 +39,18 @@ export function Timeline({ loadedHistory, visibleChanges, selectedRevision, onSe
       <p>
         {!isFullyLoaded && (
           <span role="status">
-            <progress aria-label="Loading" /> Reading the history, so far up to revision {count(newest)} …
+            <progress aria-label="Loading" /> Reading the history, so far up to revision {formatNumber(newest)} …
           </span>
         )}
         {isFullyLoaded && isNow && (
           <>
-            <b>Now</b>, revision {count(newest)}. Move the slider to see the cluster as it was, back to revision {count(oldest)}.
+            <b>Now</b>, revision {formatNumber(newest)}. Move the slider to see the cluster as it was, back to revision{" "}
+            {formatNumber(oldest)}.
           </>
         )}
         {isFullyLoaded && !isNow && (
           <>
-            <b>{atMs > 0 ? new Date(atMs).toLocaleTimeString() : "Unknown time"}</b>, revision {count(selectedRevision)}{" "}
+            <b>{atMs > 0 ? new Date(atMs).toLocaleTimeString() : "Unknown time"}</b>, revision {formatNumber(selectedRevision)}{" "}
             <button type="button" onClick={() => onSelect(undefined)}>
               Back to now
             </button>
@@ -78,7 +79,7 @@ function Histogram({ loadedHistory: { changes }, visibleChanges, selectedRevisio
   return (
     <figure>
       <figcaption>
-        Changes over time. Each bar covers {barMs / 1_000} s, and the tallest represents {count(maxCount)}.
+        Changes over time. Each bar covers {barMs / 1_000} s, and the tallest represents {formatNumber(maxCount)}.
       </figcaption>
       <svg viewBox={`0 0 ${bars.length} ${CHART_HEIGHT}`} preserveAspectRatio="none" aria-hidden="true">
         {bars.map(({ changeCount, isPast }, i) => {

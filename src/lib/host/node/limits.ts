@@ -25,4 +25,4 @@ export const ADMISSION_MS_MAX = 60_000;
 /** The size of one read from a connection table, which is about 3,500 rows. */
 export const TABLE_READ_BYTES = 512 * 1_024;
 /** The kernel formats at most a page for each piece of a `readv`, and stops at the first piece that it does not fill. */
-export const TABLE_PIECE_BYTES = 2_048;
+export const TABLE_SLICE_BYTES = 2_048;

@@ -92,7 +92,7 @@ export class SocketOwners {
     // client that closes in between would have no owner.
     const contained = await this.#readContained();
     const sockets = lookups.map(({ socket }) => socket);
-    for await (const { index, user, inode } of findClients(sockets, this.#readTable))
+    for await (const { index, uid: user, inode } of findClients(sockets, this.#readTable))
       lookups[index]?.resolve({ user, isContained: contained.has(inode) });
   }
   /** Accounts for the time of a scan, and returns how long the next one has to wait. */

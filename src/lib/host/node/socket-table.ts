@@ -4,7 +4,7 @@ import { open } from "node:fs/promises";
 import type { Socket } from "node:net";
 import { endianness } from "node:os";
 import { type Ip, parseIp, unmappedBytes } from "../../base/ip/index.js";
-import { TABLE_PIECE_BYTES, TABLE_READ_BYTES } from "./limits.js";
+import { TABLE_READ_BYTES, TABLE_SLICE_BYTES } from "./limits.js";
 
 const TABLES = ["/proc/net/tcp", "/proc/net/tcp6"] as const;
 /** Columns: number, the socket's own address, its peer's, state, queues, timer, retransmits, user, timeout, inode. */
@@ -24,8 +24,8 @@ export type ReadTable = (path: string) => AsyncIterable<string>;
  */
 export async function* readSocketTable(path: string): AsyncIterable<string> {
   const buffer = Buffer.allocUnsafeSlow(TABLE_READ_BYTES);
-  const sliceAt = (_: unknown, i: number): Buffer => buffer.subarray(i * TABLE_PIECE_BYTES, (i + 1) * TABLE_PIECE_BYTES);
-  const slices = Array.from({ length: TABLE_READ_BYTES / TABLE_PIECE_BYTES }, sliceAt);
+  const sliceAt = (_: unknown, i: number): Buffer => buffer.subarray(i * TABLE_SLICE_BYTES, (i + 1) * TABLE_SLICE_BYTES);
+  const slices = Array.from({ length: TABLE_READ_BYTES / TABLE_SLICE_BYTES }, sliceAt);
   const file = await open(path);
   try {
     for (let partialRow = ""; ; ) {
@@ -48,7 +48,7 @@ export interface ClientRow {
   /** The connection's index in the list that was searched for. */
   readonly index: number;
   /** The UID of the socket's owner. */
-  readonly user: number;
+  readonly uid: number;
   readonly inode: string;
 }
 
@@ -68,7 +68,7 @@ export async function* findClients(connections: readonly AddressPairs[], read: R
         ];
         if (index === undefined || inode === CLOSED_INODE) continue;
         for (const { client, server } of connections[index] ?? []) pendingByAddress.delete(`${client} ${server}`);
-        yield { index, user: Number(columns[USER_COLUMN]), inode };
+        yield { index, uid: Number(columns[USER_COLUMN]), inode };
       }
       if (pendingByAddress.size === 0) return;
     }

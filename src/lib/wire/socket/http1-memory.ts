@@ -1,7 +1,7 @@
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
-import { clearLastParser, ParserSlots } from "./http1-parser.js";
+import { clearLastReleasedParser, ParserSlots } from "./http1-parser.js";
 import { COUNTED_BYTES_MIN, ITEM_OVERHEAD_BYTES, PARSER_BYTES_MAX, REQUEST_OVERHEAD_BYTES, TRAILER_BYTES_MAX } from "./limits.js";
 import { type ConnectionMemoryBudget, type MemoryAccount, UNCOUNTED } from "./memory.js";
 
@@ -71,7 +71,7 @@ class Http1MemoryAccount implements MemoryAccount {
     if (this.#partialHeadBytes >= COUNTED_BYTES_MIN) this.budget.updateUsage(this);
   };
   readonly clearParser = (): void => {
-    if (this.#socket.bytesRead >= CLEAR_PARSER_BYTES_MIN) clearLastParser();
+    if (this.#socket.bytesRead >= CLEAR_PARSER_BYTES_MIN) clearLastReleasedParser();
   };
 
   beginRequest(request: IncomingMessage, response: ServerResponse): void {

@@ -28,7 +28,7 @@ let dummyServer: Server | undefined;
  * Frees the memory of the parser that Node has just returned to its pool. A dummy connection gets that parser next, and
  * overwrites its slots.
  */
-export function clearLastParser(): void {
+export function clearLastReleasedParser(): void {
   dummyServer ??= createServer();
   const connection = new Duplex({ read: () => {}, write: (_chunk, _encoding, done) => done() });
   dummyServer.emit("connection", connection);

@@ -10,7 +10,7 @@ type Api = Pick<RunningApiServer, "listeners" | "useKeys">;
 export class ActiveKeys {
   readonly tls: { key: string; cert: string; ca: readonly string[] };
   /** The client certificate with which the API server calls kubelets. */
-  readonly nodeClient: Pki["kubeletClient"] & { readonly ca: string };
+  readonly kubeletClient: Pki["kubeletClient"] & { readonly ca: string };
   /** The CA and client certificate of the aggregation layer (Kubernetes' "front proxy"). */
   readonly frontProxy: FrontProxy;
   #pki: Pki;
@@ -19,7 +19,7 @@ export class ActiveKeys {
   constructor(pki: Pki) {
     this.#pki = pki;
     this.frontProxy = { ...(pki.frontProxy ?? temporaryFrontProxy()) };
-    this.nodeClient = { ...pki.kubeletClient, ca: pki.ca };
+    this.kubeletClient = { ...pki.kubeletClient, ca: pki.ca };
     this.tls = { key: pki.serverKey, cert: pki.serverCert, ca: [pki.ca, this.frontProxy.ca] };
   }
   get ca(): string {
@@ -44,7 +44,7 @@ export class ActiveKeys {
     checkKeyPairs(pki);
     api.useKeys({ caPem: pki.ca, tokenKey: pki.serviceAccountKey, frontProxy: { ...this.frontProxy, ...pki.frontProxy } });
     this.#pki = pki;
-    Object.assign(this.nodeClient, pki.kubeletClient, { ca: pki.ca });
+    Object.assign(this.kubeletClient, pki.kubeletClient, { ca: pki.ca });
     Object.assign(this.frontProxy, pki.frontProxy);
     Object.assign(this.tls, { key: pki.serverKey, cert: pki.serverCert, ca: [pki.ca, this.frontProxy.ca] });
     for (const listener of api.listeners) listener.setTls(this.tls);

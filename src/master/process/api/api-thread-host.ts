@@ -46,7 +46,7 @@ export interface ApiThread {
    * If `startSignal` is given, this method resolves immediately instead. The API server then starts once `startSignal` resolves,
    * and a failure is reported to `onFatal`.
    */
-  begin(store: StoreServices, startSignal?: Promise<void>): Promise<RunningApi>;
+  startServer(store: StoreServices, startSignal?: Promise<void>): Promise<RunningApi>;
   /** Resolves when the API uses the keys and certificates that are currently in the data directory. */
   reloadKeys(): Promise<void>;
   /**
@@ -101,7 +101,7 @@ export function startApiThread({ args, log, onLoaded, onFatal }: ApiThreadOption
     stopped.resolve();
     if (!isStopping) listening.reject(new Error("the API thread exited before it started listening"));
   });
-  // Avoid an unhandled rejection if the thread exits before `begin` awaits this promise.
+  // Avoid an unhandled rejection if the thread exits before `startServer` awaits this promise.
   listening.promise.catch(() => {});
   const subscriptions: { stop(): void }[] = [];
   const listen = async ({ member, methods, nowMs }: StoreServices): Promise<void> => {
@@ -114,7 +114,7 @@ export function startApiThread({ args, log, onLoaded, onFatal }: ApiThreadOption
   };
   return {
     injector,
-    begin: async (services, startSignal) => {
+    startServer: async (services, startSignal) => {
       if (startSignal === undefined) await listen(services);
       else startSignal.then(() => (isStopping ? undefined : listen(services))).catch(onFatal);
       return { ready: ready.promise };

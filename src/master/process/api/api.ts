@@ -74,7 +74,7 @@ export function configureClusterApi({ settings, spec, host, clusterDir, auditLog
     clock: host.clock,
     log: host.log,
     tokenKey: activeKeys.serviceAccountKey,
-    kubeletClient: activeKeys.nodeClient,
+    kubeletClient: activeKeys.kubeletClient,
     frontProxy: activeKeys.frontProxy,
     caPem: activeKeys.ca,
     tls: activeKeys.tls,
@@ -129,7 +129,7 @@ export async function serveApi(options: ServeApiOptions, disposers: Disposers): 
     clock: host.clock,
     configuredUrls: spec.others ?? [],
     ownEndpointUrl,
-    tls: activeKeys.nodeClient,
+    tls: activeKeys.kubeletClient,
   });
   disposers.use(stepAsideWhenUnhealthy(options, { api, sharedListeners: [sharedListener, ...extraListeners], others, loops }));
   return { ...api, reloadKeys: () => activeKeys.apply(readPki(clusterDir), api) };
@@ -162,7 +162,7 @@ function startControlLoops(
     api,
     // The node add-ons (volumes, addresses and metrics) use the same API server.
     addons: api,
-    registry: { mirrorOf, etcd, url: spec.url, directory: join(clusterDir, name, "images"), tls: activeKeys.nodeClient },
+    registry: { mirrorOf, etcd, url: spec.url, directory: join(clusterDir, name, "images"), tls: activeKeys.kubeletClient },
     // Nodes do not automatically get certificates for the masters' names, with which they could impersonate a master.
     masters: () => listReservedMasterNames(clusterDir, activeKeys.tls.cert, (spec.others ?? []).map(urlHost)),
     get caPem() {

@@ -94,7 +94,7 @@ function buildMessageContext(context: MasterStartContext): MessageContext {
     pathOf: (file) => shellQuote(join(dataDir, file)),
     rejoinFix: suggestFixForMaster("memberLost", context),
     forceFix: suggestFixForMaster("majorityLost", context),
-    ranBefore: () => missingDataError(context),
+    createMissingDataError: () => missingDataError(context),
   };
 }
 

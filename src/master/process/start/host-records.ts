@@ -67,7 +67,7 @@ export function createHostRecords(context: MasterStartContext): HostRecords {
 
 /** Returns whether to believe a peer that claims that `trimast recover` has replaced this cluster with the peer's. */
 function canTrustRecoveryClaims(context: MasterStartContext): boolean {
-  if (!usesClusterKeys(context)) return false;
+  if (!peersUseClusterCa(context)) return false;
   if (context.clusterDir === undefined) return true;
   // In the phase "founding", `trimast init` or `trimast recover` is still creating this cluster. Its own recovery record
   // is not stored yet, so the guard could not tell which of the two clusters is the newer one.
@@ -109,7 +109,7 @@ async function readSibling(directory: string): Promise<readonly Sibling[]> {
  * Returns true if peer TLS uses the cluster's own CA. Only then does a peer connection prove that the other side
  * originates from this cluster.
  */
-export const usesClusterKeys = ({ spec }: MasterStartContext): boolean =>
+export const peersUseClusterCa = ({ spec }: MasterStartContext): boolean =>
   spec.tls?.peer?.kind === "cluster" && spec.peerUrls.every(isSecure);
 
 /**
@@ -117,7 +117,7 @@ export const usesClusterKeys = ({ spec }: MasterStartContext): boolean =>
  * member cannot serve reads.
  */
 export async function readOwnRecovery(context: MasterStartContext, member: StoreMember): Promise<RecoveryRecord | undefined> {
-  if (!usesClusterKeys(context) || !member.hasState) return undefined;
+  if (!peersUseClusterCa(context) || !member.hasState) return undefined;
   const record = await readRecovery(new MemberApi(member), { user: "root" });
   return record?.clusterId === hexId(member.parts.config.clusterId) ? record : undefined;
 }

@@ -5,7 +5,7 @@ import { isSuccessorOf } from "../../../store/etcd/decision/index.js";
 import type { StartGuard } from "../../../store/etcd/guard/index.js";
 import { MemberApi, type StoreMember } from "../../../store/etcd/member/index.js";
 import { excludeCurrentMembers, hostOf, type RecoveryRecord, toOldMasters, updateRecoveryRecord } from "../../machine/index.js";
-import { readOwnRecovery, usesClusterKeys } from "./host-records.js";
+import { peersUseClusterCa, readOwnRecovery } from "./host-records.js";
 import type { MasterStartContext } from "./start-context.js";
 
 /** The interval is short because old masters that come back keep serving until they are notified. */
@@ -40,7 +40,7 @@ export class OldMasterNotifier {
     this.#member = member;
     this.#guard = guard;
     // Without the cluster's own CA for peer TLS, an old master could not be authenticated, so none is contacted.
-    if (!usesClusterKeys(context)) this.#oldMasters = [];
+    if (!peersUseClusterCa(context)) this.#oldMasters = [];
   }
 
   /**

@@ -1,6 +1,6 @@
 import { type BearerChallenge, parseChallenge } from "./challenge.js";
 import { RegistryError } from "./errors.js";
-import { type Exchange, isDowngrade, parseHttpUrl, type RegistryRequest, sharesCredentials } from "./requests.js";
+import { isDowngrade, parseHttpUrl, type RegistryRequest, type RequestSender, sharesCredentials } from "./requests.js";
 import type { Reply } from "./responses.js";
 import { basicAuthorization, fetchToken, type Login, type Token, type TokenRequest } from "./tokens.js";
 
@@ -38,11 +38,11 @@ interface BearerSession {
  * and to the token service in that host's challenge.
  */
 export class Authorizer {
-  readonly #exchange: Exchange;
+  readonly #exchange: RequestSender;
   readonly #access: RepositoryAccess;
   readonly #sessions = new Map<string, Session>();
 
-  constructor(exchange: Exchange, access: RepositoryAccess) {
+  constructor(exchange: RequestSender, access: RepositoryAccess) {
     this.#exchange = exchange;
     this.#access = access;
   }

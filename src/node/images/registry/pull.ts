@@ -18,7 +18,14 @@ import {
 import type { NamedManifest } from "../image-store.js";
 import { resolveManifest } from "../platform-manifest.js";
 import { RegistryError } from "./errors.js";
-import { type Mirror, mirrorCredentials, openRepository, originRegistry, type PullOptions, type Repository } from "./repository.js";
+import {
+  mirrorCredentials,
+  openRepository,
+  originRegistry,
+  type PullOptions,
+  type RegistryEndpoint,
+  type Repository,
+} from "./repository.js";
 
 type PullContext = PullOptions & { readonly platform: Platform };
 
@@ -42,7 +49,10 @@ export async function pullImage(blobs: BlobStore, reference: Reference, context:
   throw failure;
 }
 
-async function pullFrom(place: Mirror, from: { blobs: BlobStore; reference: Reference; context: PullContext }): Promise<NamedManifest> {
+async function pullFrom(
+  place: RegistryEndpoint,
+  from: { blobs: BlobStore; reference: Reference; context: PullContext },
+): Promise<NamedManifest> {
   const { blobs, reference, context } = from;
   const { isRegistry = false } = place;
   // A mirror never gets the registry's credentials. As with containerd, it only gets the registry's name.

@@ -4,7 +4,7 @@ import type { Bytes } from "../../../lib/base/index.js";
 import { Authorizer, type RepositoryAccess } from "./authorizer.js";
 import { RegistryError, toNetworkError } from "./errors.js";
 import { ATTEMPTS_MAX, RETRY_DELAY_MS, RETRY_DELAY_MS_MAX } from "./limits.js";
-import { type ConnectionOptions, createExchange, followRedirects, type RegistryRequest } from "./requests.js";
+import { type ConnectionOptions, createRequestSender, followRedirects, type RegistryRequest } from "./requests.js";
 import { isSuccess, type Reply, readBody, readRegistryError } from "./responses.js";
 
 export interface RegistryClientOptions extends ConnectionOptions {
@@ -25,7 +25,7 @@ export class RegistryClient {
 
   constructor(options: RegistryClientOptions, access: RepositoryAccess) {
     this.#options = options;
-    this.#authorizer = new Authorizer(createExchange(options), access);
+    this.#authorizer = new Authorizer(createRequestSender(options), access);
     this.#action = access.action;
   }
 

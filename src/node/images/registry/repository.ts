@@ -11,10 +11,10 @@ export interface PullOptions extends RegistryClientOptions {
   /** The credentials for the registry in the image reference. */
   readonly credentials?: RegistryCredentials | undefined;
   /** Mirrors, which are tried before the registry itself. */
-  readonly mirrors?: (registry: string) => readonly Mirror[];
+  readonly mirrors?: (registry: string) => readonly RegistryEndpoint[];
 }
 /** An endpoint that serves a registry's images: a mirror or, with `isRegistry`, the registry itself. */
-export interface Mirror {
+export interface RegistryEndpoint {
   /** The endpoint's base URL, without a path. */
   readonly url: string;
   readonly tls?: ClientTls;
@@ -32,16 +32,20 @@ export interface Repository {
   readonly url: URL;
 }
 
-export const originRegistry = ({ registry }: Reference): Mirror => ({ url: registryUrl(registry), isRegistry: true });
+export const originRegistry = ({ registry }: Reference): RegistryEndpoint => ({ url: registryUrl(registry), isRegistry: true });
 
-export function mirrorCredentials({ token }: Mirror): RegistryCredentials | undefined {
+export function mirrorCredentials({ token }: RegistryEndpoint): RegistryCredentials | undefined {
   const registryToken = token?.();
   // `registryToken` is sent as the bearer token. `token` would be an OAuth refresh token, which mirrors do not use.
   return registryToken === undefined ? undefined : { username: "", password: "", token: "", registryToken };
 }
 
 /** Creates a client for pulls or pushes. It uses the machine's HTTP proxy variables and trusts the machine's CAs. */
-export function openRepository(endpoint: Mirror, access: Omit<RepositoryAccess, "url">, options: RegistryClientOptions): Repository {
+export function openRepository(
+  endpoint: RegistryEndpoint,
+  access: Omit<RepositoryAccess, "url">,
+  options: RegistryClientOptions,
+): Repository {
   const { tls = options.tls ?? { secureContext: machineTrust() }, isRegistry = false } = endpoint;
   // Mirrors run inside the cluster, so they are dialed without a proxy.
   const dial = options.dial ?? (isRegistry ? dialWithProxyFromEnv() : undefined);

@@ -32,9 +32,9 @@ export interface RegistryRequest {
  * Sends one request, without following redirects. The `Reply` holds the response together with its URL and status. Rejects
  * with RegistryError if there is no response.
  */
-export type Exchange = (request: RegistryRequest, authorization?: string) => Promise<Reply>;
+export type RequestSender = (request: RegistryRequest, authorization?: string) => Promise<Reply>;
 
-export function createExchange({ dial, tls = {}, signal, silenceMs }: ConnectionOptions): Exchange {
+export function createRequestSender({ dial, tls = {}, signal, silenceMs }: ConnectionOptions): RequestSender {
   const http = new HttpClient(dial === undefined ? {} : { dial });
   return async ({ method = "GET", url, headers, body }, authorization) => {
     const content = body?.();

@@ -1,7 +1,7 @@
 import { utf8 } from "../../../lib/base/index.js";
 import { RegistryError } from "./errors.js";
 import { TOKEN_BYTES_MAX } from "./limits.js";
-import { type Exchange, followRedirects, type RegistryRequest, sharesCredentials } from "./requests.js";
+import { followRedirects, type RegistryRequest, type RequestSender, sharesCredentials } from "./requests.js";
 import { isSuccess, parseJsonObject, type Reply, readBody, readTokenError } from "./responses.js";
 
 // This module fetches bearer tokens from an image registry's token service, as in Docker's token authentication
@@ -32,17 +32,17 @@ export const basicAuthorization = (username: string, password: string): string =
  * Fetches a token. Like containerd, it tries an OAuth POST first, and falls back to a GET with basic auth if the
  * service does not support that.
  */
-export async function fetchToken(exchange: Exchange, request: TokenRequest): Promise<Token> {
+export async function fetchToken(sendRequest: RequestSender, request: TokenRequest): Promise<Token> {
   const { login } = request;
   const startMs = performance.now();
-  if (login.kind === "anonymous") return readToken(await getToken(exchange, request, undefined), startMs);
+  if (login.kind === "anonymous") return readToken(await getToken(sendRequest, request, undefined), startMs);
   const [username, secret] = login.kind === "password" ? [login.username, login.password] : ["", login.token];
   if (secret !== "") {
-    const reply = await postToken(exchange, request, oauthGrant(login));
+    const reply = await postToken(sendRequest, request, oauthGrant(login));
     if (!isOAuthUnsupported(reply, login)) return readToken(reply, startMs);
     reply.response.destroy();
   }
-  return readToken(await getToken(exchange, request, basicAuthorization(username, secret)), startMs);
+  return readToken(await getToken(sendRequest, request, basicAuthorization(username, secret)), startMs);
 }
 
 const oauthGrant = (login: Exclude<Login, { kind: "anonymous" }>): Readonly<Record<string, string>> =>
@@ -54,20 +54,24 @@ const oauthGrant = (login: Exclude<Login, { kind: "anonymous" }>): Readonly<Reco
 const isOAuthUnsupported = ({ status }: Reply, login: Login): boolean =>
   (status >= 300 && status < 400) || [400, 401, 404].includes(status) || (status === 405 && login.kind === "password");
 
-function postToken(exchange: Exchange, { realm, service, scopes }: TokenRequest, grant: Readonly<Record<string, string>>): Promise<Reply> {
+function postToken(
+  sendRequest: RequestSender,
+  { realm, service, scopes }: TokenRequest,
+  grant: Readonly<Record<string, string>>,
+): Promise<Reply> {
   const scope = scopes.length === 0 ? {} : { scope: scopes.join(" ") };
   const form = utf8(new URLSearchParams({ ...grant, client_id: "trimast", service, ...scope }).toString());
   const headers = ["content-type", "application/x-www-form-urlencoded; charset=utf-8", "content-length", `${form.length}`];
   const request: RegistryRequest = { method: "POST", url: realm, headers, body: () => form };
   // The form holds the secret, so it must not follow a redirect to another host.
-  return followRedirects(request, exchange, (target) => sharesCredentials(realm, target));
+  return followRedirects(request, sendRequest, (target) => sharesCredentials(realm, target));
 }
 
-function getToken(exchange: Exchange, { realm, service, scopes }: TokenRequest, authorization: string | undefined): Promise<Reply> {
+function getToken(sendRequest: RequestSender, { realm, service, scopes }: TokenRequest, authorization: string | undefined): Promise<Reply> {
   const url = new URL(realm);
   if (service !== "") url.searchParams.append("service", service);
   for (const scope of scopes) url.searchParams.append("scope", scope);
-  return followRedirects({ url, headers: [] }, (hop) => exchange(hop, sharesCredentials(realm, hop.url) ? authorization : undefined));
+  return followRedirects({ url, headers: [] }, (hop) => sendRequest(hop, sharesCredentials(realm, hop.url) ? authorization : undefined));
 }
 
 async function readToken(reply: Reply, startMs: number): Promise<Token> {

@@ -1,5 +1,5 @@
 import type { PersistentVolume, PersistentVolumeClaim } from "../../../kube/api/index.js";
-import { bytesOf, getSelectedNode, isFolderVolume, type Place, volumeNameOf } from "./objects.js";
+import { getSelectedNode, isFolderVolume, type Place, storageBytesOf, volumeNameOf } from "./objects.js";
 import type { VolumeFolder } from "./volume-folder.js";
 
 // Trimast's built-in provisioner creates a local PersistentVolume for each PVC, like Rancher's local-path provisioner.
@@ -47,7 +47,7 @@ export function nodeDiskBackend(findFolder: (nodeName: string) => VolumeFolder |
       const nodeName = getSelectedNode(claim) ?? "";
       const request = {
         claim: `${metadata.namespace}/${metadata.name}`,
-        bytes: bytesOf(spec.resources?.requests),
+        bytes: storageBytesOf(spec.resources?.requests),
         // A block volume is stored as a disk image file, and any other volume as a directory.
         isDisk: spec.volumeMode === "Block",
       };

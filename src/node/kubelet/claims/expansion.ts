@@ -3,7 +3,7 @@ import { type CoreEventRecorder, isConflict, type RestClient, referenceTo } from
 import { secondsText } from "../../../kube/meta/index.js";
 import type { Clock } from "../../../lib/host/index.js";
 import type { VolumeBackend } from "./backends.js";
-import { bytesOf, resizedStatusPatch } from "./objects.js";
+import { resizedStatusPatch, storageBytesOf } from "./objects.js";
 
 // This module expands the local volumes that Trimast provisions, when a PVC's storage request is raised.
 
@@ -18,7 +18,7 @@ const RESIZE_ERROR = "ControllerResizeError";
 
 /** Returns whether a bound PVC requests more than its capacity. */
 export const needsExpansion = ({ spec, status }: PersistentVolumeClaim): boolean =>
-  status?.phase === "Bound" && Boolean(spec.volumeName) && bytesOf(spec.resources?.requests) > bytesOf(status.capacity);
+  status?.phase === "Bound" && Boolean(spec.volumeName) && storageBytesOf(spec.resources?.requests) > storageBytesOf(status.capacity);
 
 /**
  * Marks the PVC as resizing, enlarges the storage, and then updates the capacities of the PV and the PVC. Each step is
@@ -31,12 +31,12 @@ export async function expandVolume(context: ResizeContext, claim: PersistentVolu
   const volume = await volumes.get(claim.spec.volumeName ?? "");
   if (!context.backend.ownsVolume(volume) || volume.spec.claimRef?.uid !== claim.metadata.uid) return;
   // The request may have been lowered after the volume grew, and volumes never shrink.
-  const isVolumeTooSmall = bytesOf(volume.spec.capacity) < bytesOf(claim.spec.resources?.requests);
+  const isVolumeTooSmall = storageBytesOf(volume.spec.capacity) < storageBytesOf(claim.spec.resources?.requests);
   const storage = (isVolumeTooSmall ? claim.spec.resources?.requests : volume.spec.capacity)?.["storage"] ?? "0";
   const resizingClaim = await markResizing(context, claim, storage);
   if (resizingClaim === undefined) return;
   try {
-    await context.backend.grow(volume, bytesOf({ storage }));
+    await context.backend.grow(volume, storageBytesOf({ storage }));
   } catch (error) {
     const why = error instanceof Error ? error.message : String(error);
     await markFailed(
@@ -62,7 +62,8 @@ async function markResizing(
   storage: string,
 ): Promise<PersistentVolumeClaim | undefined> {
   const { allocatedResources, allocatedResourceStatuses } = claim.status ?? {};
-  if (allocatedResourceStatuses?.["storage"] === RESIZE_IN_PROGRESS && bytesOf(allocatedResources) === bytesOf({ storage })) return claim;
+  if (allocatedResourceStatuses?.["storage"] === RESIZE_IN_PROGRESS && storageBytesOf(allocatedResources) === storageBytesOf({ storage }))
+    return claim;
   const resizingClaim = await patchStatus(context, claim, {
     allocatedResources: { storage },
     allocatedResourceStatuses: { storage: RESIZE_IN_PROGRESS },

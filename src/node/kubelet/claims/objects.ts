@@ -22,7 +22,7 @@ export const HOLLOW_CLASS: ClassTemplate = { ...STANDARD_CLASS, volumeBindingMod
 export const isOwnClass = ({ metadata, provisioner }: StorageClass): boolean => metadata.name === "standard" && provisioner === PROVISIONER;
 export const isHollowClass = (found: StorageClass): boolean => isOwnClass(found) && found.volumeBindingMode === "Immediate";
 
-export const bytesOf = (amounts: Readonly<Record<string, string>> | undefined): bigint =>
+export const storageBytesOf = (amounts: Readonly<Record<string, string>> | undefined): bigint =>
   asWhole(parseQuantity(amounts?.["storage"] ?? "0"));
 /** Returns the strategic merge patch for the status of a resized PVC, like MarkFSResizeFinished in Kubernetes' pkg/volume/util. */
 export const resizedStatusPatch = (storage: string | undefined): object => ({

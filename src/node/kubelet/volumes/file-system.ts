@@ -2,7 +2,7 @@ import { mkdir, open } from "node:fs/promises";
 import { findProgram, runProgram, tryProgram } from "../../../lib/host/programs/index.js";
 import { ConfigError } from "../config/index.js";
 import { withDeviceLock } from "./block.js";
-import { FILE_SYSTEM_MS_MAX } from "./limits.js";
+import { FILE_SYSTEM_TIMEOUT_MS } from "./limits.js";
 import { isMounted } from "./mounts.js";
 import { findBackupSuperblock } from "./superblocks.js";
 
@@ -40,7 +40,7 @@ const TYPE_NAME = /^[a-z0-9]+$/;
 const BLKID_FOUND_NOTHING = 2;
 const FSCK_ERRORS_UNCORRECTED = 4;
 const PROBED_BYTES = 64 * 1024;
-const LONG_TIMEOUT = { timeoutMs: FILE_SYSTEM_MS_MAX };
+const LONG_TIMEOUT = { timeoutMs: FILE_SYSTEM_TIMEOUT_MS };
 
 /** Mounts a device's file system, and formats the device first if it is empty. Pod cleanup unmounts it. */
 export const mountDisk = (disk: Disk, options: DiskOptions): Promise<void> => withDeviceLock(() => mount(disk, options));

@@ -5,4 +5,4 @@ export const TOKEN_SHARE_MAX = 0.8;
 /** Files from which containers take variables. Source: KEP-3721. */
 export const KEY_FILE_BYTES_MAX = 64 * 1024;
 /** The timeout for creating, checking, mounting or growing the file system of a device, which may have terabytes. */
-export const FILE_SYSTEM_MS_MAX = 30 * 60_000;
+export const FILE_SYSTEM_TIMEOUT_MS = 30 * 60_000;

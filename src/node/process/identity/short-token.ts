@@ -21,7 +21,11 @@ export const isPinned = (authority: X509Certificate, pin: string): boolean =>
  * A kubeconfig for a server and a short token. The server sends its authority's certificate along, and the token says whether that is the right one;
  * it is not sent before that. Once written, the file is used again, so the node also comes back while no master answers.
  */
-export async function kubeconfigFor(at: { readonly server: string; readonly token: string; readonly root: string }): Promise<string> {
+export async function ensureBootstrapKubeconfig(at: {
+  readonly server: string;
+  readonly token: string;
+  readonly root: string;
+}): Promise<string> {
   const [, bearer = "", hash = ""] = SHORT.exec(at.token) ?? [];
   if (hash === "") throw new Error("the token is not whole: trimast node token --command prints it");
   const path = join(at.root, FILE);

@@ -20,7 +20,7 @@ export interface NodeKeyRotatorOptions extends InformerFactoryOptions {
   readonly access: HttpsOptions;
   readonly kubeconfig: string;
   /** The names of the Nodes for which this process confirms a rotation. There are several if the process simulates nodes. */
-  readonly names: readonly string[];
+  readonly nodeNames: readonly string[];
   /** Called when `access.ca` has changed. */
   readonly onCaChanged: (ca: string) => void;
   /** The state of a real node. It is absent for simulated (hollow) nodes, which persist nothing. */
@@ -75,7 +75,7 @@ export class NodeKeyRotator {
 
   /** Always resolves to true, so that the task does not repeat by itself. Retries are scheduled here, with backoff. */
   async #reconcile(): Promise<boolean> {
-    const { log, names } = this.#options;
+    const { log, nodeNames: names } = this.#options;
     const requested = this.#configMap?.metadata.annotations?.[ROTATION_ANNOTATION];
     try {
       await this.#syncCaBundle();
@@ -120,7 +120,7 @@ export class NodeKeyRotator {
    */
   async #applyAndConfirmPhase({ step: confirmationValue, phase, authority: newCaKeyHash }: RotationRequest): Promise<void> {
     // The errors below are printed by `trimast rotate` after this node's name, so "it" means this node.
-    const { access, names, realNode } = this.#options;
+    const { access, nodeNames: names, realNode } = this.#options;
     if (newCaKeyHash !== undefined) {
       const bundle = readBundle(access.ca ?? "");
       const newCas = bundle.filter((cert) => publicKeyHash(cert) === newCaKeyHash);

@@ -2,7 +2,7 @@ import { NodeBalancers } from "../../../control-plane/cloud/local/index.js";
 import { CoreEventRecorder, type RestClient } from "../../../kube/client/index.js";
 import { IngressController, type IngressOptions } from "../../../networking/ingress/index.js";
 import { retryUntilReachable } from "../api-wait.js";
-import type { TrafficOptions } from "./options.js";
+import type { NodeNetworkingOptions } from "./options.js";
 
 // Trimast's node has a built-in Ingress controller and serves Services of type LoadBalancer. This module starts both,
 // if they are enabled as add-ons.
@@ -25,7 +25,7 @@ export interface IngressAndBalancerContext extends Pick<IngressOptions, "ownServ
 const ACCESS_REVIEW_TIMEOUT_MS = 5 * 60_000;
 
 /** Opens the machine's ports for Ingresses and load balancers, and reports them on the Node object. */
-export async function openIngressAndBalancers(options: TrafficOptions, context: IngressAndBalancerContext): Promise<void> {
+export async function openIngressAndBalancers(options: NodeNetworkingOptions, context: IngressAndBalancerContext): Promise<void> {
   const { addons, nodeName, runtime } = options;
   const { address, ipv6Address, hasFilter, closeWithNode } = context;
   const addresses = (): readonly string[] => [options.address, ipv6Address()].filter((ip) => ip !== undefined);
@@ -45,7 +45,7 @@ export async function openIngressAndBalancers(options: TrafficOptions, context: 
 }
 
 async function openIngress(
-  options: TrafficOptions,
+  options: NodeNetworkingOptions,
   { gateway, closeWithNode, ownServices, nodeTopology }: IngressAndBalancerContext,
 ): Promise<void> {
   const { client, log, addons, runtime } = options;

@@ -6,7 +6,7 @@ import type { ContainerRuntime } from "../../containers/index.js";
 import type { NodeAddons } from "../addons.js";
 
 /** The dependencies of a node's networking: its Service proxy, cluster DNS, routes, Ingress and load balancers. */
-export interface TrafficOptions {
+export interface NodeNetworkingOptions {
   readonly client: RestClient;
   readonly clock: Clock;
   readonly random: Random;
@@ -14,7 +14,7 @@ export interface TrafficOptions {
   /** The caller must stop these informers before it shuts the networking down. */
   readonly informers: InformerFactory;
   /** The part of the container runtime that concerns the pods' network interfaces. */
-  readonly runtime: PodsNetwork;
+  readonly runtime: PodNetworkInterfaces;
   readonly nodeName: string;
   /** The path of the directory in which the node keeps its state. */
   readonly folder: string;
@@ -45,7 +45,7 @@ interface LocalCloudSettings extends Pick<LocalCloudOptions, "isFormer"> {
 }
 
 /** The host side of the pods' network interfaces, for any container runtime. */
-export interface PodsNetwork extends Pick<ContainerRuntime, "network" | "linkGroup" | "hasIpv6"> {
+export interface PodNetworkInterfaces extends Pick<ContainerRuntime, "network" | "linkGroup" | "hasIpv6"> {
   /**
    * True if an external container engine created the interfaces, so that they are not yet in the Linux interface group
    * `linkGroup`, by which the node's nftables rules recognize pod traffic.

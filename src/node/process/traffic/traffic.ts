@@ -35,7 +35,7 @@ import { recordGateways } from "./leftovers.js";
 import { LinkMarks } from "./link-marks.js";
 import { machineServers } from "./machine-servers.js";
 import { findNodeRange, type NodeRange, podRangesOf, rangeTest } from "./node-range.js";
-import type { TrafficOptions } from "./options.js";
+import type { NodeNetworkingOptions } from "./options.js";
 import { PodRoutes } from "./pod-routes.js";
 import { policiesTableName, tableName } from "./table-name.js";
 
@@ -49,7 +49,7 @@ const BYPASS_MS_MAX = 1_000;
 const PROXY_PORTS = { health: 10_256, status: 10_249 } as const;
 
 /** Resolves when pods reach services, or when that takes too long: it goes on then. */
-export async function carryTraffic(options: TrafficOptions): Promise<Traffic> {
+export async function carryTraffic(options: NodeNetworkingOptions): Promise<Traffic> {
   const traffic = new Traffic(options);
   await Promise.race([traffic.started, pause(options.clock, STARTED_MS_MAX)]);
   return traffic;
@@ -57,7 +57,7 @@ export async function carryTraffic(options: TrafficOptions): Promise<Traffic> {
 
 /** Carries services, names and the API to the pods of a node whose network is ours, from the moment at which it has a range for pods. */
 export class Traffic {
-  readonly #options: TrafficOptions;
+  readonly #options: NodeNetworkingOptions;
   readonly #informers: InformerFactory;
   /** What this process serves, and what it changed in the network, to be undone in reverse. */
   readonly #served: (() => unknown)[] = [];
@@ -73,7 +73,7 @@ export class Traffic {
   /** Resolves when all is carried, or cannot be: the log says why. */
   readonly started: Promise<void>;
 
-  constructor(options: TrafficOptions) {
+  constructor(options: NodeNetworkingOptions) {
     this.#options = options;
     this.#informers = options.informers;
     const keeper = startRepairLoop(() => this.#tables, options);

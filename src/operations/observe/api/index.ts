@@ -1,2 +1,2 @@
 export { findAdminClientOptions, getApiUrl, readAdminClientOptions } from "./admin.js";
-export { getNodeVersion, isReady, listNodeVersions, type NodeReleases, REAL_NODES_SELECTOR } from "./node-releases.js";
+export { getNodeVersion, isReady, listNodeVersions, type NodeVersions, REAL_NODES_SELECTOR } from "./node-releases.js";

@@ -10,7 +10,7 @@ import { getApiUrl, readAdminClientOptions } from "./admin.js";
  * The Trimast version of each node, as `trimast status` prints it in the field `release`. Simulated (hollow) nodes are only counted
  * for each version. Null means unknown. Readiness is unknown while the cluster has no quorum, because nodes cannot report it then.
  */
-export interface NodeReleases {
+export interface NodeVersions {
   readonly real: readonly { readonly name: string; readonly ready: boolean | null; readonly release: string | null }[];
   readonly hollow: readonly { readonly count: number; readonly release: string | null }[];
 }
@@ -34,7 +34,7 @@ export const isReady = ({ status }: Node): boolean => status?.conditions?.some((
  * Lists the nodes from one master's watch cache, which needs no quorum. It prefers a healthy master, and then a local
  * one. Rejects after a timeout.
  */
-export async function listNodeVersions(dataDir: string, { file, members }: ClusterView): Promise<NodeReleases> {
+export async function listNodeVersions(dataDir: string, { file, members }: ClusterView): Promise<NodeVersions> {
   const rank = ({ state, status }: MemberView): number => (isHealthy(status) ? 0 : 2) + (state === "running" ? 0 : 1);
   const [master] = members.filter((m) => m.status !== undefined && getApiUrl(file.spec, m) !== undefined).sort((a, b) => rank(a) - rank(b));
   if (master === undefined) throw new Error("no master with an API responds");

@@ -76,7 +76,7 @@ export interface MessageContext {
   /** Advice on how to force a new cluster from this member. */
   readonly forceFix: string;
   /** Creates the error for a data directory that is empty although the member has run on this host before. */
-  ranBefore(): StartRefused;
+  createMissingDataError(): StartRefused;
 }
 
 export interface GuardDeps {

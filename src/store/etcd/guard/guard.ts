@@ -1,6 +1,6 @@
 import { assertDefined, type Bytes, NO_MEMBER, utf8 } from "../../../lib/base/index.js";
 import { MemberListRequest, MemberListResponse } from "../../../lib/wire/gen/etcd-rpc.js";
-import { removeScratch } from "../../disposal/index.js";
+import { removeDisposableFile } from "../../disposal/index.js";
 import { type Identity, REMOVED_FILE, type StartDecision } from "../decision/index.js";
 import { MemberApi, type StoreMember } from "../member/index.js";
 import type { GuardDeps, GuardDepsWithIdentity } from "./dependencies.js";
@@ -76,8 +76,8 @@ export class StartGuard {
     // A marker file named `overruled-<id>` tells this member to ignore the successor with that ID and keep running.
     const replacementDetector = new ReplacementDetector(deps, {
       member,
-      asker: peerClient,
-      overruled: findMarkedIds(await deps.host.disk.list("."), "overruled"),
+      peerClient,
+      overruledSuccessorIds: findMarkedIds(await deps.host.disk.list("."), "overruled"),
     });
     const peerMonitor = new PeerMonitor(deps, { member, replacementDetector, peerClient, timers: this.#timers });
     // From here on `handlePeerRequest` responds, even on a learner. A peer may ask whether it has started before, and a
@@ -144,7 +144,7 @@ export class StartGuard {
   /** --force-new-cluster overrides any earlier record that this member was removed or that its cluster was replaced. */
   async #recordForceNewCluster(): Promise<void> {
     const { host, machine } = this.#deps;
-    await removeScratch(host.disk, REMOVED_FILE);
+    await removeDisposableFile(host.disk, REMOVED_FILE);
     // A marker file named `replaced-<id>` prevents the member from starting, unless `overruled-<id>` exists too.
     for (const id of findMarkedIds(await host.disk.list("."), "replaced"))
       await writeMarker(host, `overruled-${id}`, [`${FORCE_FLAG} was used here`]);

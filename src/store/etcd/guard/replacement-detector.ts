@@ -60,9 +60,9 @@ interface SuccessorCluster {
 
 interface ReplacementDetectorDeps {
   readonly member: StoreMember;
-  readonly asker: PeerQueryClient;
+  readonly peerClient: PeerQueryClient;
   /** The successors that this member had already overruled before it restarted. */
-  readonly overruled: readonly string[];
+  readonly overruledSuccessorIds: readonly string[];
 }
 
 /**
@@ -88,8 +88,8 @@ export class ReplacementDetector {
   constructor(guardDeps: GuardDepsWithIdentity, deps: ReplacementDetectorDeps) {
     this.#guardDeps = guardDeps;
     this.#member = deps.member;
-    this.#peerClient = deps.asker;
-    this.#overruledSuccessorIds = new Set(deps.overruled);
+    this.#peerClient = deps.peerClient;
+    this.#overruledSuccessorIds = new Set(deps.overruledSuccessorIds);
     this.replaced = new Promise((_, reject) => {
       this.#rejectReplaced = reject;
     });

@@ -103,7 +103,7 @@ const adviceContext = (id: MemberId, { flags, messageContext }: ErrorContext): A
  */
 function lostDataError({ id, says: evidenceSource }: RejectionByRule<"ranBefore">, context: ErrorContext): Error {
   const { name, dataDir, rejoinFix } = context.messageContext;
-  if (evidenceSource === "machine") return context.messageContext.ranBefore();
+  if (evidenceSource === "machine") return context.messageContext.createMissingDataError();
   if (evidenceSource === "directory") return createWipedDirectoryError(adviceContext(id, context));
   if (evidenceSource === "peer") {
     // The message starts like etcd's.

@@ -3,7 +3,7 @@ export * as MEMBER_LIMITS from "./limits.js";
 export { StoreMember } from "./member.js";
 export { changeMembers } from "./membership/cluster.js";
 export { UpgradeRefused } from "./membership/cluster-version.js";
-export { FORCED_FILE, hasForceTakenEffect, updateForcedMarker } from "./membership/force.js";
+export { FORCED_FILE, hasForceNewClusterMarker, updateForcedMarker } from "./membership/force.js";
 export type { Successor } from "./membership/incarnation.js";
 export { LINEAGE_FILES } from "./membership/lineage.js";
 export { ClusterMembers, listMembersInEntries, listRemovedMemberIds } from "./membership/membership.js";

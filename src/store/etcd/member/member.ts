@@ -235,8 +235,8 @@ export class StoreMember {
         },
         connected: () => {
           this.#loop.wake();
-          this.#spotCheck.linkCameUp();
-          this.denials.linkCameUp();
+          this.#spotCheck.onPeerConnected();
+          this.denials.onPeerConnected();
           void this.#distance.measure();
           this.#limits.check();
           this.#linkChanged(true);
@@ -323,7 +323,7 @@ export class StoreMember {
   }
   /** The reason why this member serves no clients, or undefined if it is in service. */
   get outOfService(): EtcdCode | undefined {
-    if (this.#spotCheck.differs) return "corrupt";
+    if (this.#spotCheck.hasDiverged) return "corrupt";
     return this.#store.condition === "lost" ? "unhealthy" : undefined;
   }
   /** The part that this member must fetch from its peers before it counts as a full replica again. */

@@ -76,7 +76,7 @@ const symptomsWithTarget = (plan: ExecutedPlan, finding: Finding): readonly stri
   );
 
 /** Returns the lines that the user must add to the file of known failures to accept this finding. */
-export const toAcceptanceLines = (plan: ExecutedPlan, finding: Finding): readonly string[] =>
+export const toKnownFailureLines = (plan: ExecutedPlan, finding: Finding): readonly string[] =>
   symptomsWithTarget(plan, finding).map((symptom) => `${plan.kind} ${symptom}`);
 
 /** The user's file of known failures, which do not fail the test. Each line is a fault kind (or `*` for any), followed by a symptom. */

@@ -38,7 +38,7 @@ interface Reference extends Partial<OwnerReference> {
 }
 function lookUp({ from = "ns", deleted, later = [TREES], ...reference }: Reference): string {
   const [kinds, graph] = [new OwnerKinds(), new OwnerGraph()];
-  for (const custom of [[TREES], later]) kinds.set([...BUILT_IN, ...custom]);
+  for (const custom of [[TREES], later]) kinds.setServedResources([...BUILT_IN, ...custom]);
   if (deleted !== undefined) graph.setAbsent(node("owner", { resource: deleted }));
   const found = kinds.lookUp(graph, node("dependent", { namespace: from }), ref(reference));
   return found.kind === "ask" ? `ask ${found.resource.resource} in ${found.namespace || "the cluster"}` : found.kind;

@@ -1,6 +1,6 @@
 import { useEffect, useMemo } from "preact/hooks";
 import { type Kind, pathOf } from "../../parts/kinds.js";
-import { count } from "../../parts/text.js";
+import { formatNumber } from "../../parts/text.js";
 import { linkToObject, linkToSelected } from "../address.js";
 import { Cell } from "../list/ages.jsx";
 import { sorted } from "../list/choose.js";
@@ -38,7 +38,7 @@ export function Related({ title, kind, namespace, selection, owner, without = []
   return (
     <section aria-label={name}>
       <h3>
-        {name} <span class="faint">{count(rows.length)}</span>
+        {name} <span class="faint">{formatNumber(rows.length)}</span>
       </h3>
       <div class={`scroll ${isEvents ? "wrapped" : ""}`}>
         <table>
@@ -72,7 +72,7 @@ export function Related({ title, kind, namespace, selection, owner, without = []
         </table>
       </div>
       {rows.length > SHOWN_ROWS && selection.labelSelector !== undefined && (
-        <a href={linkToSelected(kind.id, namespace, selection.labelSelector)}>All {count(rows.length)}</a>
+        <a href={linkToSelected(kind.id, namespace, selection.labelSelector)}>All {formatNumber(rows.length)}</a>
       )}
     </section>
   );

@@ -3,7 +3,7 @@ import { useEffect, useMemo } from "preact/hooks";
 import { HollowClusterNotice } from "../../parts/hollow.jsx";
 import { type Kind, pathOf } from "../../parts/kinds.js";
 import { useRights } from "../../parts/rights.js";
-import { count } from "../../parts/text.js";
+import { formatNumber } from "../../parts/text.js";
 import { query, setQuery } from "../../route.js";
 import { filters, linkToNew } from "../address.js";
 import { titleOf } from "../menu.js";
@@ -25,7 +25,7 @@ export function List({ kind, children }: { readonly kind: Kind; readonly childre
   const sort = query.value.get("sort") ?? (isEvents ? "Last Seen" : "");
   const ordered = useMemo(() => sorted(rows, columns, sortIn(sort)), [rows, columns, sort]);
   const shown = useMemo(() => filtered(ordered, text), [ordered, text]);
-  const amount = shown.length === rows.length ? count(rows.length) : `${count(shown.length)} of ${count(rows.length)}`;
+  const amount = shown.length === rows.length ? formatNumber(rows.length) : `${formatNumber(shown.length)} of ${formatNumber(rows.length)}`;
   return (
     <>
       <div class="bar">

@@ -1,7 +1,7 @@
 import { Component } from "preact";
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { look, runsIn } from "../../parts/ansi.js";
-import { count, pluralize } from "../../parts/text.js";
+import { formatNumber, pluralize } from "../../parts/text.js";
 import type { TabProps } from "../detail/pane.jsx";
 import { usePods } from "../pods.js";
 import { type Line, Logs, STREAMS_MAX } from "./lines.js";
@@ -58,7 +58,7 @@ export function LogsTab({ kind, object }: TabProps) {
       <Refusals logs={logs} />
       {streams > STREAMS_MAX && (
         <p class="faint">
-          The first {STREAMS_MAX} of {count(streams)} containers are followed.
+          The first {STREAMS_MAX} of {formatNumber(streams)} containers are followed.
         </p>
       )}
       <Lines
@@ -73,7 +73,7 @@ export function LogsTab({ kind, object }: TabProps) {
           ? pods?.length === 0
             ? "No pods."
             : "No lines yet."
-          : `${pluralize(matching.length, "line")}${matching.length > LINES_SHOWN_MAX ? `, the newest ${count(LINES_SHOWN_MAX)} are shown` : ""}`}
+          : `${pluralize(matching.length, "line")}${matching.length > LINES_SHOWN_MAX ? `, the newest ${formatNumber(LINES_SHOWN_MAX)} are shown` : ""}`}
       </p>
     </div>
   );

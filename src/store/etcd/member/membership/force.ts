@@ -1,6 +1,6 @@
 import { utf8 } from "../../../../lib/base/index.js";
 import type { Disk } from "../../../../lib/host/index.js";
-import { listQuarantined, removeScratch } from "../../../disposal/index.js";
+import { listQuarantined, removeDisposableFile } from "../../../disposal/index.js";
 import type { Entry, HardState, LogPosition } from "../../../raft/types.js";
 import type { Wal } from "../../../wal/types.js";
 import { applyEntriesOffline, type State } from "../applier.js";
@@ -24,7 +24,7 @@ export const FORCED_FILE = "forced";
  * Returns whether --force-new-cluster has already been applied. If so, the flag must be ignored: a flag that was forgotten in a
  * systemd unit would otherwise remove, at the next restart, all members that were added in the meantime.
  */
-export const hasForceTakenEffect = async (disk: Disk): Promise<boolean> => (await disk.readFile(FORCED_FILE)) !== undefined;
+export const hasForceNewClusterMarker = async (disk: Disk): Promise<boolean> => (await disk.readFile(FORCED_FILE)) !== undefined;
 
 /**
  * Creates the marker file if --force-new-cluster is set. Removes the file if the flag is not set, so that a later use of the flag
@@ -36,7 +36,7 @@ export async function updateForcedMarker(
 ): Promise<void> {
   if (isFlagSet === markerExists) return;
   if (isFlagSet) return disk.replaceFile(FORCED_FILE, utf8("--force-new-cluster has acted\n"));
-  await removeScratch(disk, FORCED_FILE);
+  await removeDisposableFile(disk, FORCED_FILE);
   await disk.syncDirectory(".");
 }
 

@@ -49,11 +49,11 @@ export class RequireLeaderInterceptor {
   /** Each function fails one pending call. */
   readonly #pendingCalls = new Set<() => void>();
   /** If true, a learner serves every method. It is set for calls from the control plane in the same process. */
-  readonly #servesAsLearner: boolean;
+  readonly #skipsLearnerCheck: boolean;
 
   constructor(member: InterceptorDeps, { servesAsLearner } = { servesAsLearner: false }) {
     this.#member = member;
-    this.#servesAsLearner = servesAsLearner;
+    this.#skipsLearnerCheck = servesAsLearner;
     member.whileLeftBehind(() => {
       const failCalls = [...this.#pendingCalls];
       this.#pendingCalls.clear();
@@ -88,7 +88,7 @@ export class RequireLeaderInterceptor {
       if (!context.requireLeader || shape === "stream") return method(context, firstArg, secondArg);
       if (shape === "chunks") return this.#interceptChunks(method(context, firstArg, secondArg) as AsyncGenerator<unknown>, errorCode);
       const caller = new FailableCaller(context);
-      return this.#rejectIfUnhealthy(method({ ...context, caller }, firstArg, secondArg), errorCode, caller);
+      return this.#rejectIfLeftBehind(method({ ...context, caller }, firstArg, secondArg), errorCode, caller);
     };
     return shape === undefined ? async (context, firstArg, secondArg) => checked(context, firstArg, secondArg) : checked;
   }
@@ -97,11 +97,11 @@ export class RequireLeaderInterceptor {
     const { isLearner, leaderless, health } = this.#member;
     const isAllowedOnLearner =
       learner === "servesSerializable" ? (request as { readonly serializable: boolean }).serializable : learner === "serves";
-    if (isLearner && !isAllowedOnLearner && !this.#servesAsLearner) throw new EtcdError("notForLearner");
+    if (isLearner && !isAllowedOnLearner && !this.#skipsLearnerCheck) throw new EtcdError("notForLearner");
     if (context.requireLeader && (leaderless || health.isLeftBehind)) throw new EtcdError("noLeader");
   }
 
-  #rejectIfUnhealthy<T>(result: T | PromiseLike<T>, code: EtcdCode, caller?: FailableCaller): Promise<T> {
+  #rejectIfLeftBehind<T>(result: T | PromiseLike<T>, code: EtcdCode, caller?: FailableCaller): Promise<T> {
     return new Promise((resolve, reject) => {
       const { stop } = this.monitor(() => {
         caller?.markFailed();
@@ -114,7 +114,7 @@ export class RequireLeaderInterceptor {
   async *#interceptChunks<T>(source: AsyncGenerator<T>, code: EtcdCode): AsyncGenerator<T> {
     try {
       for (;;) {
-        const next = await this.#rejectIfUnhealthy(source.next(), code);
+        const next = await this.#rejectIfLeftBehind(source.next(), code);
         if (next.done) return;
         yield next.value;
       }

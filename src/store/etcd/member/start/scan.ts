@@ -4,7 +4,7 @@ import { UNKNOWN_INDEX } from "../../../raft/index.js";
 import { readIdentity, salvageWal } from "../../../wal/index.js";
 import { type Wal, WalCorrupt, type WalIdentity, type WalOptions } from "../../../wal/types.js";
 import type { State } from "../applier.js";
-import { hasForceTakenEffect } from "../membership/force.js";
+import { hasForceNewClusterMarker } from "../membership/force.js";
 import { type LineageCopies, readLineage } from "../membership/lineage.js";
 import { ClusterMembers } from "../membership/membership.js";
 import type { MemberConfig, MemberDeps } from "../options.js";
@@ -65,7 +65,7 @@ export async function scanMemberStorage(deps: ScanDeps, options: ScanOptions): P
   if (typeof hardStateCopies.record !== "string") checkIdentity(config, hardStateCopies.record.identity);
   const storedInitialMembers = await readInitialMembers(host.disk, walDirectory);
   const legacyRebuildIndex = await readLegacyRebuildMarker(host.disk, walDirectory);
-  const [lineageCopies, wasForceNewClusterApplied] = await Promise.all([readLineage(host.disk), hasForceTakenEffect(host.disk)]);
+  const [lineageCopies, wasForceNewClusterApplied] = await Promise.all([readLineage(host.disk), hasForceNewClusterMarker(host.disk)]);
   const { log, wal } = await retryOnceIfDamaged(
     () => readLog(deps, options),
     ({ log }) => log.kind === "damaged",

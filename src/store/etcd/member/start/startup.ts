@@ -1,5 +1,5 @@
 import { check, NO_MEMBER } from "../../../../lib/base/index.js";
-import { removeFailedRepairs, removeScratch } from "../../../disposal/index.js";
+import { removeDisposableFile, removeFailedRepairs } from "../../../disposal/index.js";
 import { DEFAULT_RAFT_LIMITS } from "../../../raft/index.js";
 import type { Entry, HardState, LogPosition, Raft, RaftConfig, RaftStart } from "../../../raft/types.js";
 import { rewriteWal } from "../../../wal/index.js";
@@ -157,7 +157,7 @@ class Startup {
     // Persist the floor first, because repairing the log erases the evidence that entries were lost.
     if (floor !== undefined) await this.#hardStateFile.update({ term: hardState.term, vote: hardState.vote, floor, hasPeers });
     // Versions before 0.4.0 recorded an unfinished repair in a marker file. The floor now covers that case.
-    if (scan.onDisk.legacyRebuildIndex !== undefined) await removeScratch(host.disk, legacyRebuildMarkerPath(walDirectory));
+    if (scan.onDisk.legacyRebuildIndex !== undefined) await removeDisposableFile(host.disk, legacyRebuildMarkerPath(walDirectory));
     const wal = await this.#repairLog(plan, scan);
     const state = await this.#prepareState(plan, scan);
     await this.#recordBoot(wal, hardState, { floor, hasPeers });

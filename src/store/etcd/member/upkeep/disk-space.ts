@@ -1,6 +1,6 @@
 import { type MemberId, memberId } from "../../../../lib/base/index.js";
 import { CallKind } from "../../../../lib/wire/gen/trimast-peer.js";
-import { removeScratch } from "../../../disposal/index.js";
+import { removeDisposableFile } from "../../../disposal/index.js";
 import { EtcdError } from "../../api/index.js";
 import type { Peers } from "../../peer/index.js";
 import { FREE_DISK_BYTES_ENOUGH, FREE_DISK_BYTES_MIN } from "../limits.js";
@@ -107,7 +107,7 @@ export class DiskSpaceMonitor {
 
   async #forgetOwnAlarm(): Promise<void> {
     await this.#hardStateFile.update({ raisedNoSpace: false });
-    await removeScratch(this.#member.parts.host.disk, this.#legacyMarkerPath);
+    await removeDisposableFile(this.#member.parts.host.disk, this.#legacyMarkerPath);
   }
 
   /** Versions before 0.4.0 recorded the alarm in this file. */

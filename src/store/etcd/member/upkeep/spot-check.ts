@@ -48,12 +48,12 @@ export class SpotCheck {
   }
 
   /** True if this member's data differs from that of the majority. */
-  get differs(): boolean {
+  get hasDiverged(): boolean {
     return this.#hasDiverged;
   }
 
   /** Called when a peer connects. It may have been restarted with other data, so the comparison is repeated. */
-  linkCameUp(): void {
+  onPeerConnected(): void {
     this.#lastCompleteIndex = -1;
   }
 
