@@ -39,7 +39,7 @@ export async function recover(flags: RecoverFlags, out: Out): Promise<ExitCode> 
   const recovered = await recoverMachine(options, confirm, (event) => printEvent(event, options.dataDir, out)).catch(rethrowStartError);
   // There is no result if the user declined the confirmation.
   if (recovered === undefined) return EXIT.failed;
-  printJoinCommands(options.dataDir, recovered.invitations, out);
+  printJoinCommands(options.dataDir, recovered.joinCommands, out);
   printOldMasters(recovered, out);
   return EXIT.done;
 }

@@ -80,10 +80,13 @@ export async function waitForClock(
   for (const untilMs = clock.monotonicMs() + CLOCK_WAIT_MS_MAX; clock.monotonicMs() < untilMs; ) {
     await new Promise<void>((resolve) => clock.after(CLOCK_POLL_MS, resolve));
     if (signal?.aborted) return;
-    if (futureNotBefore(dataDir) === undefined) return log.info("the clock has reached the certificates");
+    if (futureNotBefore(dataDir) === undefined) return log.info("the clock has reached the start of the certificates' validity");
   }
-  // The caller reissues them with a validity that covers both the clock's current date and their original period.
-  log.warn("the clock was not set: reissuing the certificates for both dates", { validFrom, fix: SET_CLOCK_ADVICE });
+  // The caller does the reissuing.
+  log.warn("the clock was not set: reissuing the certificates to cover both the current date and their original validity", {
+    validFrom,
+    fix: SET_CLOCK_ADVICE,
+  });
 }
 
 export interface CertificateRenewalOptions {
@@ -102,7 +105,7 @@ export function startCertificateRenewal({ dataDir, cluster, clock, log }: Certif
     // If the CA's key is on another machine, an operator must renew the certificates. The error explains how.
     failed: (error) => log.warn("certificates expire soon and cannot be renewed", { why: error.message, fix: adviceFromError(error) }),
     againMs: CLOCK_POLL_MS,
-    // Returning false makes the task run again after `againMs`.
+    // The task always returns false, which means "not finished", so it runs again every CLOCK_POLL_MS.
     run: async () => {
       const jumpMs = Math.round(readOffsetMs() - lastCheck.offsetMs);
       if (Math.abs(jumpMs) > CLOCK_JUMP_MS) log.warn("the clock has jumped", { byMs: jumpMs });

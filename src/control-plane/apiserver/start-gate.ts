@@ -12,12 +12,12 @@ import {
 import { isHealthPath } from "./health.js";
 import { buildErrorResponse } from "./refused.js";
 
-/** A waiting request checks this often whether the local store member has become unhealthy. */
+/** A waiting request checks this often whether the local store member has become sick (unhealthy). */
 const HEALTH_POLL_MS = 100;
 /**
  * Startup can take arbitrarily long, for example while a KMS plugin is down. This limit is below the 32 s that kubectl
  * allows for discovery, so kubectl receives the error and retries. The built-in controllers and scheduler wait for
- * readiness first, and never hit it.
+ * readiness before they send requests, so this limit does not affect them.
  */
 export const GATE_WAIT_MS_MAX = 30_000;
 const NOT_LOADED_MESSAGE =
@@ -27,13 +27,13 @@ const TRIMAST_ROUTES = "/trimast/";
 
 export interface StartGateOptions {
   readonly clock: Clock;
-  /** Whether the store member in this process is unhealthy. It is absent if the store is remote. */
+  /** Returns true if the store member in this process is sick. This option is absent if the store is remote. */
   readonly isSick?: (() => boolean) | undefined;
 }
 
 /**
  * Delays requests while the API server starts, until the caches for authentication, authorization, admission and routing are
- * loaded. If the local store member is unhealthy, requests are rejected instead, because the caches may never fill. A
+ * loaded. If the local store member is sick, requests are rejected instead, because the caches may never fill. A
  * request that has waited too long is rejected too.
  */
 export class StartGate {
@@ -85,11 +85,11 @@ export class StartGate {
     });
   }
   #pollHealth(): void {
-    const { clock, isSick: isStoreUnhealthy } = this.#options;
-    if (isStoreUnhealthy === undefined || this.#waiting.size === 0) return;
+    const { clock, isSick } = this.#options;
+    if (isSick === undefined || this.#waiting.size === 0) return;
     this.#poll ??= clock.after(HEALTH_POLL_MS, () => {
       this.#poll = undefined;
-      if (isStoreUnhealthy()) this.#releaseWaiting();
+      if (isSick()) this.#releaseWaiting();
       else this.#pollHealth();
     });
   }

@@ -11,17 +11,18 @@ const CHUNK_BYTES = 1024 * 1024;
 const NEWLINE = 0x0a;
 
 interface Cursor {
+  /** Identifies the master process that writes the file, by its PID and start time. */
   readonly writer: ProcessRef;
   offset: number;
   /** Buffers an incomplete line. If the master died while writing it, the client got no response, so it can be dropped. */
   partial: Buffer;
   /** The latest time at which the writer is known to have been alive. */
-  aliveMs: number;
+  lastAliveAtMs: number;
 }
 
 /** Follows all journals in a directory, and deletes those of dead masters when it has read them. */
 export class JournalReader {
-  /** If set, this explains why events are missing. */
+  /** If set, this explains why entries are missing. */
   problem: string | undefined;
   readonly #folder: string;
   readonly #cursors = new Map<string, Cursor>();
@@ -32,20 +33,25 @@ export class JournalReader {
     this.#folder = folder;
   }
 
-  /** Returns new events in order. Those from `beforeMs` on are held for the next call, because another master may still write an earlier one. */
+  /**
+   * Returns the new entries that are older than the timestamp `beforeMs`, in time order. Later entries are held for the next call,
+   * because another master may still write an entry that precedes them.
+   */
   read(beforeMs: number): readonly JournalEntry[] {
     this.#catchProblem(() => {
       for (const name of readdirSync(this.#folder)) {
         // A master adds this suffix to its file after a failed write.
         if (name.endsWith(BROKEN_SUFFIX)) this.problem ??= "a master's journal, or its disk, was full";
-        else if (!this.#cursors.has(name))
-          this.#cursors.set(name, { writer: refOf(Number.parseInt(name, 10)), offset: 0, partial: Buffer.alloc(0), aliveMs: 0 });
+        else if (!this.#cursors.has(name)) {
+          const pid = Number.parseInt(name, 10);
+          this.#cursors.set(name, { writer: refOf(pid), offset: 0, partial: Buffer.alloc(0), lastAliveAtMs: 0 });
+        }
       }
     });
     for (const [name, cursor] of this.#cursors) this.#catchProblem(() => this.#readFile(name, cursor));
-    const events = this.#pending.sort((a, b) => a.atMs - b.atMs);
-    this.#pending = events.filter(({ atMs }) => atMs >= beforeMs);
-    return events.slice(0, events.length - this.#pending.length);
+    const entries = this.#pending.sort((a, b) => a.atMs - b.atMs);
+    this.#pending = entries.filter(({ atMs }) => atMs >= beforeMs);
+    return entries.slice(0, entries.length - this.#pending.length);
   }
 
   #catchProblem(work: () => void): void {
@@ -60,7 +66,7 @@ export class JournalReader {
     const path = join(this.#folder, name);
     const checkedMs = Date.now();
     const isWriterGone = stateOf(cursor.writer) === "gone";
-    if (!isWriterGone) cursor.aliveMs = checkedMs;
+    if (!isWriterGone) cursor.lastAliveAtMs = checkedMs;
     const file = openSync(path, "r");
     try {
       for (let bytes = CHUNK_BYTES; bytes === CHUNK_BYTES; ) {
@@ -71,7 +77,7 @@ export class JournalReader {
         cursor.partial = data.subarray(end);
         for (const line of data.toString("utf8", 0, end).split("\n").slice(0, -1)) {
           const entry = { ...(JSON.parse(line) as JournalLine), source: name };
-          cursor.aliveMs = Math.max(cursor.aliveMs, entry.atMs);
+          cursor.lastAliveAtMs = Math.max(cursor.lastAliveAtMs, entry.atMs);
           this.#pending.push(entry);
         }
       }
@@ -79,7 +85,7 @@ export class JournalReader {
       closeSync(file);
     }
     if (!isWriterGone) return;
-    this.#pending.push({ kind: "journal ended", source: name, atMs: cursor.aliveMs, noticedMs: Date.now() });
+    this.#pending.push({ kind: "journal ended", source: name, atMs: cursor.lastAliveAtMs, noticedMs: Date.now() });
     rmSync(path);
     this.#cursors.delete(name);
   }

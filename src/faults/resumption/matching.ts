@@ -20,7 +20,7 @@ export interface MatchingEvents {
   readonly all: EventCount;
   /** An object that stops matching the selectors counts as deleted for that watch. */
   readonly deletions: EventCount;
-  /** If set, this explains why the counts may be too low. */
+  /** If set, the exact counts are unknown and may be higher. The text gives the reason. */
   readonly unknown?: string;
 }
 
@@ -30,7 +30,10 @@ interface StoredEvent {
   readonly prevKv: { readonly value: Bytes } | undefined;
 }
 
-/** This exceeds the length of any scope's bounds, so that a truncated key compares like the whole key. */
+/**
+ * Event keys are truncated to this length before they are compared with a scope's key range. The start and end of a range are always
+ * shorter than this, so the truncation does not change the result.
+ */
 const COMPARED_BYTES_MAX = KEY_BYTES_MAX * 4;
 /**
  * A field selector treats these fields as empty strings if they are absent. That cannot be assumed for other fields,
@@ -60,12 +63,13 @@ export class EventCounter {
   }
 
   add({ type, kv, prevKv }: StoredEvent): void {
-    // `omits` lists the event types that the watch filters out.
-    if (!hasKey(this.#scope, latin1(kv.key.subarray(0, COMPARED_BYTES_MAX))) || this.#scope.omits?.includes(type)) return;
+    const isInRange = hasKey(this.#scope, latin1(kv.key.subarray(0, COMPARED_BYTES_MAX)));
+    const isTypeFilteredOut = this.#scope.omits?.includes(type);
+    if (!isInRange || isTypeFilteredOut) return;
     const isSelected = type === "put" && this.#matchesSelectors(kv.value);
     const wasSelected = (type === "delete" || kv.version > 1) && this.#matchesSelectors(prevKv?.value);
     if (isSelected === undefined || (!isSelected && wasSelected === undefined)) {
-      this.result = { ...this.result, unknown: "its selector cannot be applied to the stored objects" };
+      this.result = { ...this.result, unknown: "the watch's selector cannot be applied to the stored objects" };
       return;
     }
     if (!isSelected && !wasSelected) return;

@@ -2,18 +2,21 @@ import type { Server as Http1Server, IncomingMessage, ServerResponse } from "nod
 import type { Server, Socket } from "node:net";
 import type { HttpServerSession } from "../wire/http/index.js";
 
+// Moves HTTP clients away from a server that keeps running, for example because it is unhealthy. `ConnectionDrainer` closes the
+// existing connections gracefully, and `setAccepting` stops new connections from being accepted.
+
 /**
  * Drains the connections of one listener: it prompts their clients to reconnect, so that they may reach another server.
- * Requests in progress are completed.
+ * Requests in progress are completed. Call `sendAway` to drain the current connections once, and set `isLasting` to drain continuously.
  */
 export class ConnectionDrainer {
   readonly #http2 = new Set<HttpServerSession>();
   /** The latest response of each HTTP/1.1 connection; undefined once it is sent. */
   readonly #http1 = new Map<Socket, ServerResponse | undefined>();
-  /** Makes the draining last, unlike a single `sendAway`: while this is true, every connection is closed after its next request. */
+  /** Enables continuous draining: while this is true, every connection, including a new one, is closed after its next request. */
   isLasting = false;
 
-  /** Starts tracking the server's HTTP/1.1 connections. */
+  /** Starts tracking the server's HTTP/1.1 connections, so that they can be drained later. Upgraded connections are not drained. */
   followHttp1(server: Http1Server): void {
     server.on("connection", (socket: Socket) => socket.once("close", () => this.#http1.delete(socket)));
     server.prependListener("request", ({ socket }: IncomingMessage, response: ServerResponse) => {
@@ -27,18 +30,19 @@ export class ConnectionDrainer {
   }
 
   /**
-   * Tracks an HTTP/2 connection. It is called per request and not on connect, so that GOAWAY never rejects a
-   * connection's first request.
+   * Starts tracking an HTTP/2 connection, or drains it immediately during continuous draining. Call this for each request and not on
+   * connect, so that GOAWAY never rejects a connection's first request.
    */
   noteHttp2(session: HttpServerSession): void {
     if (this.isLasting) session.connection.drain();
     else this.#http2.add(session);
   }
+  /** Stops tracking an HTTP/2 connection that has closed. */
   forgetHttp2(session: HttpServerSession): void {
     this.#http2.delete(session);
   }
 
-  /** Sends GOAWAY on every HTTP/2 connection, and closes every HTTP/1.1 connection after its current response. */
+  /** Drains the tracked connections once: HTTP/2 connections get a GOAWAY, and HTTP/1.1 connections close after their current response. */
   sendAway(): void {
     for (const session of this.#http2) session.connection.drain();
     for (const [socket, response] of this.#http1) {

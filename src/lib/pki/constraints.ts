@@ -4,7 +4,10 @@ import { elementsIn, OBJECT_IDS, TAG } from "./codec/index.js";
 
 /** The constraints in a certificate's extensions that limit what it may sign. node:crypto does not expose them. */
 export interface Constraints {
-  /** An "old root" has no basic constraints extension. It may be the root of a chain, but not an intermediate. */
+  /**
+   * "old root" is a legacy certificate without a basic constraints extension, such as an X.509 v1 certificate. It may be the root of a
+   * chain, but not an intermediate.
+   */
   readonly role: "CA" | "old root" | "leaf";
   /** How many intermediates may be below it. */
   readonly pathLengthMax: number;
@@ -36,7 +39,7 @@ export function readConstraints(certificate: X509Certificate): Constraints {
     const isOldRoot = isVersion1(certificate) || findExtension(OBJECT_IDS.keyUsage) !== undefined;
     return { role: isOldRoot ? "old root" : "leaf", pathLengthMax: Number.POSITIVE_INFINITY, hasUnknownCritical };
   }
-  const length = elementsIn(basic.value).find(({ tag }) => tag === TAG.integer);
-  const pathLengthMax = length?.content.reduce((sum, byte) => sum * 256 + byte, 0) ?? Number.POSITIVE_INFINITY;
+  const pathLengthElement = elementsIn(basic.value).find(({ tag }) => tag === TAG.integer);
+  const pathLengthMax = pathLengthElement?.content.reduce((sum, byte) => sum * 256 + byte, 0) ?? Number.POSITIVE_INFINITY;
   return { role: certificate.ca ? "CA" : "leaf", pathLengthMax, hasUnknownCritical };
 }

@@ -5,7 +5,10 @@ import { createNodeClock } from "../../lib/host/node/index.js";
 import { readers } from "../../store/etcd/checked/index.js";
 
 export type * from "../../kube/api/index.js";
-/** All generated types as a namespace. It includes `DeleteOptions`, `Lease` and `ObjectReference`, which the client's own types hide below. */
+/**
+ * All generated API types as a namespace. The top-level exports `DeleteOptions`, `Lease` and `ObjectReference` are the client's own
+ * types, so the API types with those names are available only here, for example as `kinds.Lease`.
+ */
 export type * as kinds from "../../kube/api/index.js";
 // `UNSTORED` lists the built-in resources that the API server serves but never stores, such as SelfSubjectReviews.
 export { RESOURCES, resource, UNSTORED } from "../../kube/api/index.js";
@@ -23,8 +26,11 @@ export interface ConnectOptions {
 }
 
 /** Validates an optional string that must not be empty. */
-const name = readers.withDefault((value, path) => readers.text(value, path) || readers.throwTypeError(path, "a name", value), undefined);
-const readOptions = readers.optionsObject({ kubeconfig: name, context: name, userAgent: name });
+const readOptionalName = readers.withDefault(
+  (value, path) => readers.text(value, path) || readers.throwTypeError(path, "a name", value),
+  undefined,
+);
+const readOptions = readers.optionsObject({ kubeconfig: readOptionalName, context: readOptionalName, userAgent: readOptionalName });
 
 /** Creates a client from KUBECONFIG, ~/.kube/config or the pod's service account, without sending a request. Rejects with KubeconfigError. */
 export async function connectCluster(options?: ConnectOptions): Promise<RestClient> {

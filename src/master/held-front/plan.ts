@@ -47,8 +47,8 @@ export interface LeaseState {
   readonly changedAtMs: number;
   readonly noSpaceTerm: number | undefined;
   /**
-   * This master must not take the VIP before this time. It is set when the NOSPACE alarm or its term changes, because
-   * the previous owner may still have the VIP.
+   * This master must not take the VIP before this time. It is set when the NOSPACE alarm is raised or cleared, and when the Raft
+   * term changes during the alarm, because the previous holder may still have the VIP.
    */
   readonly blockedUntilMs: number;
   /** When this master last began a request to the store. */

@@ -29,11 +29,18 @@ import { checkSecuritySettingsForJoin } from "./protections.js";
 
 // These are the steps of `trimast join` that contact the cluster and change the data directory, for a worker and for a
 // master (a control-plane machine with a store member).
+//
+// machine.json records a machine's setup. Its `phase` is "joining" during these steps and "ready" afterwards, and Trimast's systemd
+// service starts only in the phase "ready". A machine that has joined before may join again, for example after it was removed.
 
 export interface JoinContext {
   readonly dataDir: string;
-  /** The new contents of machine.json, without the settings that the cluster will send. */
+  /**
+   * The new contents of machine.json, in the phase "joining" and without the settings that the cluster will send. Its `token` holds the
+   * ID of the join token, and `claim`, a random secret that lets this machine, and no other, use that token again for a retry.
+   */
   readonly machine: MachineFile & Required<Pick<MachineFile, "token">>;
+  /** The join token that the user passed to the command. */
   readonly token: JoinToken;
   readonly endpoint: JoinEndpoint;
 }
@@ -45,11 +52,11 @@ export type JoinStepEvent =
       readonly kind: "masterJoined";
       readonly machine: MachineFile;
       /**
-       * `member` means that the machine was still in the member list. `replacement` means that it joined as a learner
-       * in place of an unreachable master with the same name.
+       * How the master joined the store. "member" means that it was still in the member list. "learner" means that it was added as a
+       * new learner. "replacement" means that it was added as a learner in place of an unreachable master with the same name.
        */
       readonly as: "member" | "learner" | "replacement";
-      /** The directory to which the member's earlier data was moved. */
+      /** The directory to which the member's earlier data was moved, or undefined if nothing was moved. */
       readonly setAside: string | undefined;
     };
 
@@ -85,33 +92,36 @@ export async function joinAsMaster(
   const directory = masterDirectory(dataDir, name);
   const memberId = await findUsableMemberId(directory);
   const previous = readMachineFile(dataDir);
-  // Determine this machine's current settings, to check later that joining does not weaken them. Without a
-  // settings.yaml, use those of the last startup.
-  const current = previous?.settings && existsSync(settingsPath(dataDir)) ? await resolveCheckedSettings(dataDir, previous) : undefined;
-  const effectiveSpec = current?.spec ?? (previous?.settings && readLastSpec(dataDir));
+  // machine.json has `settings` only if a cluster has admitted this machine as a master before.
+  const wasMaster = previous?.settings !== undefined;
+  // Determine the configuration (spec) that such a master has used so far, to check later that joining does not weaken its security.
+  // It comes from settings.yaml or, if that file is missing, from the spec that was recorded at the last startup.
+  const configured = wasMaster && existsSync(settingsPath(dataDir)) ? await resolveCheckedSettings(dataDir, previous) : undefined;
+  const previousSpec = configured?.spec ?? (wasMaster ? readLastSpec(dataDir) : undefined);
 
-  // 1. Save `token.claim`, the random secret that lets this machine retry with the same token, before sending it. An
-  // existing master keeps its setup phase, so it keeps running until the cluster has responded. It also keeps its old
-  // token ID ("" if it never had one), so that a rerun does not mistake this join for a finished one.
-  writeMachineFile(
-    dataDir,
-    previous?.settings === undefined ? machine : { ...previous, token: { ...machine.token, id: previous.token?.id ?? "" } },
-  );
+  // 1. Save the claim secret before sending it, so that a retry after a crash can send the same one.
+  if (wasMaster) {
+    // Change nothing else, so that the master can keep running until the cluster has responded. In particular, keep the old token ID
+    // ("" if there is none): a rerun treats the join as finished if it finds the phase "ready" together with the new token's ID.
+    writeMachineFile(dataDir, { ...previous, token: { ...machine.token, id: previous.token?.id ?? "" } });
+  } else {
+    writeMachineFile(dataDir, machine);
+  }
   // `proof` is an HMAC in the token, which shows that the token was created on a master.
   const request = { role: "master", name, address, proof: token.proof ?? "", claim: machine.token.claim } as const;
   const response = await sendJoinRequest<MasterJoinResponse>(endpoint, { ...request, ...omitUndefined({ memberId }) });
-  const warnings = [...(current?.warnings ?? []), ...(await checkSecuritySettingsForJoin(dataDir, response, effectiveSpec))];
+  const warnings = [...(configured?.warnings ?? []), ...(await checkSecuritySettingsForJoin(dataDir, response, previousSpec))];
   for (const text of warnings) report({ kind: "warning", text });
 
-  // 2. Enter the phase "joining". The service cannot start in it, so settings, keys and data can be replaced safely.
-  const admitted = writeMachineFile(dataDir, { ...machine, settings: response.settings });
+  // 2. Save `machine`, whose phase is "joining". The service then cannot start, so settings, keys and data can be replaced safely.
+  const joining = writeMachineFile(dataDir, { ...machine, settings: response.settings });
   await stopService(dataDir);
-  await writeSettingsAndKeys(dataDir, admitted, response);
+  await writeSettingsAndKeys(dataDir, joining, response);
   // Unless the cluster still lists this member, move its old data aside and write the new member ID.
   const oldDataDir = response.isMember ? undefined : await becomeMember(directory, response);
 
   // 3. Mark the setup as complete, which allows the service to start.
-  const ready = writeMachineFile(dataDir, { ...admitted, phase: { kind: "ready" } });
+  const ready = writeMachineFile(dataDir, { ...joining, phase: { kind: "ready" } });
   const newMemberRole = response.hasReplaced ? "replacement" : "learner";
   report({ kind: "masterJoined", machine: ready, as: response.isMember ? "member" : newMemberRole, setAside: oldDataDir });
   return ready;
@@ -124,7 +134,8 @@ export async function joinAsMaster(
 async function findUsableMemberId(directory: string): Promise<string | undefined> {
   const ids = await (await import("../member-data/index.js")).storedIds(directory);
   if (ids === undefined) return undefined;
-  // The start record is kept outside the member's directory, and shows that a member with this ID once had a WAL.
+  // A member saves its ID in a "start record" when it starts. That file is outside the member's directory, so it still shows that the
+  // member once had a WAL after the WAL is lost.
   const hasLostWal = !hasTrimastWal(directory) && readStartRecord(directory)?.id === hexId(ids.id);
   return hasLostWal ? undefined : hexId(ids.id);
 }

@@ -16,14 +16,14 @@ export interface RecoveryPlan {
   readonly bump: number;
   /**
    * The source backup, or undefined if the master continues with its own data. `hasOtherKeys` is true if the backup's
-   * keys differ from this machine's.
+   * CAs or service account key differ from those on this machine.
    */
   readonly backup: { readonly revision: number; readonly savedAt: string | undefined; readonly hasOtherKeys: boolean } | undefined;
 }
 
 export interface RecoveryResult {
-  /** Join tokens for the next masters. */
-  readonly invitations: readonly JoinCommand[];
+  /** The `trimast join` commands with which further masters can join the new cluster. */
+  readonly joinCommands: readonly JoinCommand[];
   /** Masters of the replaced cluster. If they come back, they are notified and stop serving. */
   readonly oldMasters: readonly OldMaster[];
 }
@@ -41,15 +41,15 @@ export async function recoverMachine(
   report: Report<RecoverEvent>,
 ): Promise<RecoveryResult | undefined> {
   const recovery = await prepareRecovery(options, report);
-  const { dataDir, machine, unit } = recovery;
-  // In the phase "founding", an interrupted run has already replaced the data, and only the bootstrap remains. Reuse
-  // that data unless this run requests a different backup or revision bump.
+  const { dataDir, machine, unit: systemdUnit } = recovery;
+  // `machine` is the contents of machine.json. Its setup phase is "founding" if an earlier run replaced the store's data, but was
+  // interrupted before it had bootstrapped the new cluster. Reuse that data unless this run specifies a backup or a revision bump.
   const isReplaced = machine.phase.kind === "founding" && options.from === undefined && options.bump === undefined;
   const recoveredMachine = isReplaced ? writeMachineFile(dataDir, machine) : await confirmAndReplace(recovery, confirm, report);
   if (recoveredMachine === undefined) return undefined;
-  const invitations = await bootstrapCluster(dataDir, recoveredMachine);
-  await launchService({ dataDir, machine: recoveredMachine, unit }, report);
-  return { invitations, oldMasters: recoveredMachine.recovery?.oldMasters ?? [] };
+  const joinCommands = await bootstrapCluster(dataDir, recoveredMachine);
+  await launchService({ dataDir, machine: recoveredMachine, unit: systemdUnit }, report);
+  return { joinCommands, oldMasters: recoveredMachine.recovery?.oldMasters ?? [] };
 }
 
 async function confirmAndReplace(
@@ -60,7 +60,7 @@ async function confirmAndReplace(
   const { dataDir, existing, machine, localMaster, source } = recovery;
   const directory = masterDirectory(dataDir, machine.name);
   if (source === undefined && !hasMemberData(directory)) throw noDataError(recovery, `${directory} holds no data`);
-  // A new machine has no keys yet, so it uses the backup's to query the old masters.
+  // A new machine has no TLS keys yet, so it uses those in the backup to query the old masters.
   const keys = existing === undefined ? source?.cluster : undefined;
   const statuses = await checkRecoveryIsNeeded({ dataDir, localMaster, keys, usesOwnData: source === undefined });
   return (await confirm(describePlan(recovery))) ? replaceCluster(recovery, statuses, report) : undefined;

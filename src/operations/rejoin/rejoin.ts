@@ -63,6 +63,7 @@ export async function rejoinMaster(options: RejoinOptions): Promise<{ readonly i
   const { dataDir, name, timeoutMs, report } = options;
   const target = await resolveTarget(options);
   const { master, isLocal } = target;
+  // Track the masters that this command starts, so that the command fails if one of them exits early.
   const started = new StartedProcesses(dataDir);
   if (isLocal) await startOtherMasters(target, started, report);
   const { rejoinMember } = await import("../member-data/index.js");
@@ -95,7 +96,8 @@ async function promoteLearner(api: RemoteEtcd, id: string, report: Report<Rejoin
     if (learner !== undefined) await api.memberPromote(context, learner.id);
   }).catch((error: Error) => {
     if (error instanceof EtcdError && error.code === "notLearner") return;
-    report({ kind: "warning", text: `it has no vote yet: ${error.message}   fix: if that lasts, etcdctl member promote ${id}` });
+    const fix = `if it is not promoted automatically, run: etcdctl member promote ${id}`;
+    report({ kind: "warning", text: `the master is still a non-voting learner: ${error.message}   fix: ${fix}` });
   });
 }
 
@@ -177,6 +179,7 @@ function createClients(
   { endpoints: explicitEndpoints, tls, user }: RejoinOptions,
 ): readonly Client[] {
   const endpoints = explicitEndpoints ?? spec.masters.flatMap((m) => (m === master ? [] : m.advertiseClientUrls.slice(0, 1)));
+  // `tlsFor` takes a cluster file but reads only its spec, so the other fields are placeholders.
   const file: ClusterFile = { formatVersion: 1, spec, origin: "", masters: [] };
   const options = omitUndefined({ tls: tlsFor(tls, endpoints, { dataDir, file }), user, ignoreProxy: explicitEndpoints === undefined });
   return endpoints.map((endpoint) => ({ endpoint, options, api: new RemoteEtcd({ endpoints: [endpoint], ...options }) }));
@@ -199,7 +202,7 @@ async function chooseHealthyClient(target: RejoinTarget, clients: readonly Clien
       const descriptions = responses.map(
         ({ client, header, members }) => `${client.endpoint}: ${hexId(header.clusterId)} with ${members.length} members`,
       );
-      throw new OperationError("otherCluster", `the other masters are not one cluster (${descriptions.join("; ")})`, {
+      throw new OperationError("otherCluster", `the other masters do not all belong to the same cluster (${descriptions.join("; ")})`, {
         fix: "repeat the command with --endpoints and a master of the correct cluster",
       });
     }
@@ -213,12 +216,15 @@ async function chooseHealthyClient(target: RejoinTarget, clients: readonly Clien
 async function toRejoinError({ dataDir, master, timeoutMs }: RejoinTarget, clients: readonly Client[], error: unknown): Promise<unknown> {
   if (error instanceof DirectoryLocked)
     return new OperationError("locked", error.message, { fix: `stop ${master.name}, then repeat the command`, cause: error });
+  // This usually means that the cluster has a member with the same name at another address. The message then identifies that member.
   if (error instanceof JoinRejectedError)
     return new OperationError("wrongMasterState", error.message, {
-      fix: "if that one is gone for good: etcdctl member remove ID, then repeat the command",
+      fix: "if that member is permanently lost: etcdctl member remove ID, then repeat the command",
       cause: error,
     });
-  if (!(error instanceof OperationError && (error.reason === "notServed" || error.reason === "noEndpoint"))) return error;
+  if (!(error instanceof OperationError)) return error;
+  const isStoreUnavailable = error.reason === "notServed" || error.reason === "noEndpoint";
+  if (!isStoreUnavailable) return error;
   const endpoints = clients.map(({ endpoint }) => endpoint);
   // Suggest forcing a new cluster only if the loss of quorum is confirmed. After a mere timeout, the others may still
   // have one.
@@ -230,7 +236,7 @@ async function toRejoinError({ dataDir, master, timeoutMs }: RejoinTarget, clien
   // `advise` returns the advice for a situation, worded for the way in which this cluster was set up.
   const forceAdvice = advise("majorityLost", detectClusterKind(dataDir, "master"), { dataDir });
   return new OperationError("noQuorum", `the other masters have no quorum: ${error.message}`, {
-    fix: `start them. If a majority is lost for good, ${forceAdvice} for the one with the newest data, then ${advise("memberLost", "master", { name: master.name, dataDir })}`,
+    fix: `start them. If a majority is permanently lost, ${forceAdvice} for the one with the newest data, then ${advise("memberLost", "master", { name: master.name, dataDir })}`,
     cause: error,
   });
 }

@@ -9,12 +9,13 @@ import { SearchAbortedError } from "./types.js";
 type WaitUntil = (isDone: () => boolean) => Promise<void>;
 
 /** Returns undefined on success, and otherwise a description of the failure with the hook's last output. */
-async function runHook(testbed: Testbed, name: string, text: string, waitUntil: WaitUntil): Promise<string | undefined> {
+async function runHook(testbed: Testbed, name: string, commandLine: string, waitUntil: WaitUntil): Promise<string | undefined> {
   const deadlineMs = testbed.nowMs + resolveStepLimitMs(testbed.config.scenario);
-  const command = await testbed.startCommand(text, name);
+  const command = await testbed.startCommand(commandLine, name);
   await waitUntil(() => command.hasEnded || testbed.nowMs > deadlineMs);
   if (command.hasSucceeded) return undefined;
-  const summary = `--${name} ${command.hasEnded ? command.exitDescription : "does not end"}: ${formatStepTitle(text)}`;
+  // A command that is still running here has exceeded the time limit.
+  const summary = `--${name} ${command.hasEnded ? command.exitDescription : "does not end"}: ${formatStepTitle(commandLine)}`;
   await command.kill();
   return [summary, ...command.lastLines.map((line) => `| ${line}`)].join("\n");
 }
@@ -26,24 +27,25 @@ export async function runBeforeEach(testbed: Testbed): Promise<void> {
   const failure = await runHook(testbed, "before-each", beforeEach, async (isDone) => {
     while (!isDone()) await testbed.tick();
   });
-  if (failure !== undefined)
-    throw new SearchAbortedError("input", failure, "the command must succeed both on a clean machine and after a previous run");
+  if (failure === undefined) return;
+  // The category "input" attributes the error to the user's options. It aborts the search, which is the series of all test runs.
+  throw new SearchAbortedError("input", failure, "the command must succeed both on a clean machine and after a previous run");
 }
 
 /**
  * Runs the check until it succeeds, because the controller may still be working outside the cluster when the cluster is
- * idle. Once the recovery timeout (`patienceMs`) has passed, each failure is passed to `reportFailure`, which throws to
+ * idle. Once the recovery timeout has passed, each failure is passed to `reportFailure`, which throws to
  * stop the retries.
  */
 export async function runCheck(testbed: Testbed, waitUntil: WaitUntil, reportFailure: (finding: Finding) => void): Promise<void> {
-  const { check, quietMs, patienceMs } = testbed.config.scenario;
+  const { check, quietMs: retryIntervalMs, patienceMs: recoveryTimeoutMs } = testbed.config.scenario;
   if (check === undefined) return;
-  const deadlineMs = testbed.nowMs + patienceMs;
+  const deadlineMs = testbed.nowMs + recoveryTimeoutMs;
   for (;;) {
-    const text = await runHook(testbed, "check", check, waitUntil);
-    if (text === undefined) return;
-    if (testbed.nowMs >= deadlineMs) reportFailure({ kind: "check", text, differences: [] });
-    const retryAtMs = testbed.nowMs < deadlineMs ? Math.min(deadlineMs, testbed.nowMs + quietMs) : testbed.nowMs + quietMs;
+    const failure = await runHook(testbed, "check", check, waitUntil);
+    if (failure === undefined) return;
+    if (testbed.nowMs >= deadlineMs) reportFailure({ kind: "check", text: failure, differences: [] });
+    const retryAtMs = testbed.nowMs < deadlineMs ? Math.min(deadlineMs, testbed.nowMs + retryIntervalMs) : testbed.nowMs + retryIntervalMs;
     await waitUntil(() => testbed.nowMs >= retryAtMs);
   }
 }

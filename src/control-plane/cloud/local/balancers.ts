@@ -23,16 +23,16 @@ export async function openBalancer(network: NodeNetwork, service: Service): Prom
     for (const listener of listeners.values()) listener.close();
   };
   for (const servicePort of relayedPorts(service)) {
-    const listener = await openPort(network, service, servicePort).catch((error: NodeJS.ErrnoException) => error);
-    if (!(listener instanceof Error)) {
-      listeners.set(portKey(servicePort), listener);
+    const result = await openPort(network, service, servicePort).catch((error: NodeJS.ErrnoException) => error);
+    if (!(result instanceof Error)) {
+      listeners.set(portKey(servicePort), result);
       continue;
     }
     close();
-    // An error straight from `listen` concerns the Service's own port. Otherwise a privileged port (below 1024) was
-    // remapped to another one, and the original message is kept because it names that port.
-    const inUseReason = listener.syscall === "listen" ? "something else uses it" : listener.message;
-    const reason = listener.code === "EADDRINUSE" ? `${inUseReason}; free it, or give the service another port` : listener.message;
+    // If a privileged port needs root, `openPort` tries a higher port instead, such as 8080 for 80. An error from that second attempt
+    // has no `syscall`, and its message is kept because it names the higher port.
+    const inUseReason = result.syscall === "listen" ? "something else uses it" : result.message;
+    const reason = result.code === "EADDRINUSE" ? `${inUseReason}; free it, or give the service another port` : result.message;
     throw new Error(`port ${servicePort.port} of this machine cannot be opened: ${reason}`);
   }
   return { ports: Object.fromEntries([...listeners].map(([key, { port }]) => [key, port])), close };

@@ -5,17 +5,19 @@ import { linkToClient } from "../route.js";
 import { speedUpWriteProbe } from "./pulse.js";
 
 /**
- * The dashboard's list of everything that is broken now, such as stopped masters and injected faults. Each entry has a
- * button if the page can repair it (`remedy`), and otherwise shows the command or the advice in `fix`. A remedy either ends
- * a fault that was injected into a client's requests (kind "client"), or is an action on a master or a node.
+ * The dashboard's list of active faults, such as stopped masters and injected network faults. If the dashboard can repair a fault,
+ * the entry has a `remedy`, which is shown as a button. Otherwise the entry shows `fix`, a command or advice for a manual repair.
+ *
+ * A remedy of the kind "client" ends a fault that was injected into a client's requests. Any other remedy applies an action (`act`),
+ * such as "heal", to a master or a node.
  */
-export function ActiveFaults({ broken: problems }: Pick<QuorumFrame, "broken">) {
-  if (problems.length === 0) return null;
+export function ActiveFaults({ broken: faults }: Pick<QuorumFrame, "broken">) {
+  if (faults.length === 0) return null;
   return (
     <section class="alarm" aria-label="What is broken now">
       <h2>Broken now</h2>
       <ul class="rows">
-        {problems.map(({ what: description, fix, remedy }) => (
+        {faults.map(({ what: description, fix, remedy }) => (
           // Use the ID as the key for a client fault, because its text changes whenever it triggers, and the button would lose focus.
           <li key={remedy?.kind === "client" ? remedy.id : description}>
             {remedy?.kind === "client" ? <a href={linkToClient(remedy.user)}>{description}</a> : <span>{description}</span>}

@@ -12,8 +12,9 @@ export interface LabelPosition {
 }
 
 /**
- * Places the labels of marks, which are given oldest first, so that none overlaps another. Kills have priority, because the other marks
- * are their consequences, and then newer marks. A label that does not fit gets `undefined`.
+ * Places the labels so that they do not overlap. `marks` must be sorted oldest first. The marks of killed masters are placed first,
+ * because the other marks are their consequences. Within each of these two groups, newer marks are placed before older ones. The
+ * position of a label that does not fit is `undefined`.
  */
 export function placeLabels(
   marks: readonly { readonly x: number; readonly text: string; readonly isKill?: boolean }[],

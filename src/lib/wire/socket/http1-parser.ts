@@ -1,6 +1,6 @@
-// Measures and frees the memory that Node's HTTP parser retains. It copies a request head (request line and headers) that arrives in pieces
-// into slots: one for the URL, and a pair for each of 32 header lines. A slot is freed only when a later head overwrites it, and parsers
-// are pooled with their slots. Source: StringPtr in node_http_parser.cc.
+// Measures and frees the memory that Node's HTTP parser retains. If a request head (the request line and headers) arrives in
+// pieces, the parser copies it into slots: one for the URL, and a pair for each of 32 header lines. A slot is freed only when a later
+// head overwrites it, and parsers are pooled with their slots. Source: StringPtr in node_http_parser.cc.
 import { createServer, type Server } from "node:http";
 import { Duplex } from "node:stream";
 
@@ -8,16 +8,19 @@ const SLOTS = 32;
 
 /** Tracks an upper bound on the memory that one connection's parser retains. */
 export class ParserSlots {
-  /** Heads that have not been completely overwritten. Each has fewer lines than the one before. */
-  readonly #heads: { readonly lines: number; readonly bytesWithEarlier: number }[] = [];
+  /**
+   * The heads that have not been completely overwritten, oldest first. Each has fewer lines than the one before. `cumulativeBytes` is
+   * the size of a head plus the sizes of all earlier heads in this list.
+   */
+  readonly #heads: { readonly lines: number; readonly cumulativeBytes: number }[] = [];
 
   get bytes(): number {
-    return this.#heads.at(-1)?.bytesWithEarlier ?? 0;
+    return this.#heads.at(-1)?.cumulativeBytes ?? 0;
   }
   recordHead(headerLines: number, bytes: number): void {
     const lines = Math.min(headerLines, SLOTS);
     while ((this.#heads.at(-1)?.lines ?? Number.POSITIVE_INFINITY) <= lines) this.#heads.pop();
-    this.#heads.push({ lines, bytesWithEarlier: this.bytes + bytes });
+    this.#heads.push({ lines, cumulativeBytes: this.bytes + bytes });
   }
 }
 

@@ -38,22 +38,22 @@ interface BearerSession {
  * and to the token service in that host's challenge.
  */
 export class Authorizer {
-  readonly #exchange: RequestSender;
+  readonly #sendRequest: RequestSender;
   readonly #access: RepositoryAccess;
   readonly #sessions = new Map<string, Session>();
 
-  constructor(exchange: RequestSender, access: RepositoryAccess) {
-    this.#exchange = exchange;
+  constructor(sendRequest: RequestSender, access: RepositoryAccess) {
+    this.#sendRequest = sendRequest;
     this.#access = access;
   }
 
   /** Sends a request, and repeats it once if the response is a challenge that can be met. It does not follow redirects. */
   async send(request: RegistryRequest): Promise<Reply> {
     const authorization = await this.#authorize(request.url);
-    const reply = await this.#exchange(request, authorization);
+    const reply = await this.#sendRequest(request, authorization);
     if (reply.status !== 401 || !this.#acceptChallenge(reply, authorization)) return reply;
     reply.response.destroy();
-    return this.#exchange(request, await this.#authorize(request.url));
+    return this.#sendRequest(request, await this.#authorize(request.url));
   }
 
   async #authorize(url: URL): Promise<string | undefined> {
@@ -69,7 +69,7 @@ export class Authorizer {
   }
   async #renew(session: BearerSession): Promise<Token> {
     try {
-      session.token = await fetchToken(this.#exchange, session.request);
+      session.token = await fetchToken(this.#sendRequest, session.request);
       return session.token;
     } finally {
       session.pending = undefined;

@@ -7,8 +7,8 @@ import { EtcdError } from "../api/index.js";
 import type { MemberDeps } from "./options.js";
 
 /**
- * Whether an error shows that the stored state is corrupt. A missing LevelDB table fails no checksum, and shows up as
- * an inconsistent keyspace (`StoreContradiction`).
+ * Whether an error shows that the stored state is corrupt (damaged). The backend throws `BackendDamaged`, for example for a
+ * wrong checksum. The MVCC store throws `StoreContradiction` if the records are inconsistent, as when a LevelDB table is missing.
  */
 export const isCorruptionError = (error: unknown): error is Error => error instanceof BackendDamaged || error instanceof StoreContradiction;
 
@@ -19,8 +19,10 @@ export const toClientError = (error: unknown): unknown => (isCorruptionError(err
 const TRANSIENT_ERROR_CODES: ReadonlySet<string> = new Set(["EMFILE", "ENFILE", "ENOMEM"]);
 
 /**
- * "sound": the state is usable. "replacing": a snapshot is being installed. "lost": there is no state, and the member
- * waits for a snapshot.
+ * The condition of the member's key-value state:
+ * - "sound": the state is intact and usable.
+ * - "replacing": a snapshot is being installed.
+ * - "lost": there is no usable state, and the member waits for a snapshot.
  */
 export type StateCondition = "sound" | "replacing" | "lost";
 
@@ -36,12 +38,12 @@ export class StateStore implements Backend {
   #backend: Backend;
   #condition: StateCondition = "sound";
   #isDamaged = false;
-  /** True if the damaged files were renamed, but opening an empty backend has not succeeded yet. */
+  /** True if the damaged files were renamed, but opening an empty backend failed. The next attempt then skips the renaming. */
   #isQuarantined = false;
   #isClosed = false;
   /** Incremented whenever the contents are replaced or lost, so that an MVCC index that was built earlier cannot read the new contents. */
   #generation = 0;
-  /** Called for corrupt (damaged) data and for disk errors, before the caller sees the error. */
+  /** Called for corruption and for disk errors, before the caller sees the error. */
   onFailure: (error: Error) => void = () => {};
 
   constructor(deps: Pick<MemberDeps, "openBackend" | "discardBackend">, backend: Backend) {
@@ -101,8 +103,8 @@ export class StateStore implements Backend {
   }
 
   /**
-   * Returns the key-value view that the MVCC store uses. It reads only records that its index refers to, so a missing
-   * record is corruption.
+   * Returns the key-value interface (`Space`) through which the MVCC store reads and writes its records. The MVCC store reads only
+   * records that its index refers to, so a missing record is corruption.
    */
   recordSpace(): Space {
     const generation = this.#generation;

@@ -4,7 +4,12 @@ import type { MemberConfig } from "../options.js";
 import type { Refusal } from "./startup-plan.js";
 
 // The errors for a member that cannot start because its data directory is damaged or belongs to another member. Each
-// includes advice for the operator.
+// includes advice for the operator. A `Refusal` is the reason why the member must not start:
+// - "votesUnknown": its Raft term and vote are lost, so it could vote twice in one term.
+// - "oldCopy": a peer has seen it run with newer data than the directory now holds.
+// - "lineageUnknown": it cannot determine the history of --force-new-cluster, which the files lineage.1 and lineage.2 record.
+// - "logAbsent": its Raft log is missing but may come back, for example when a disk is mounted.
+// - "onlyLogLost", "onlyStateLost": the cluster's only copy of the log, or of the key-value state, is damaged.
 
 /** The settings that the advice is built from. `rejoinFix` and `forceFix` replace the default etcdctl instructions. */
 export type AdviceContext = Pick<MemberConfig, "id" | "name" | "advertisePeerUrls" | "rejoinFix" | "forceFix">;
@@ -40,7 +45,7 @@ function describeMemberReplacement({ id, name, advertisePeerUrls, rejoinFix }: A
   return rejoinFix ?? `replace the member (${commands}), move its directory away, and start it with the state "existing"`;
 }
 
-/** Returns the error for a member that started with an empty directory, and then met a peer that knows its previous one. */
+/** Returns the error for a member that started with an empty directory, although a peer has seen it run with data before. */
 export function createWipedDirectoryError(config: AdviceContext): StartRefused {
   return new StartRefused({
     reason: "lostData",
@@ -49,10 +54,6 @@ export function createWipedDirectoryError(config: AdviceContext): StartRefused {
   });
 }
 
-/**
- * Returns the advice for a refusal. "onlyLogLost" and "onlyStateLost" mean that the cluster's only copy of the log or the
- * state is damaged. The lineage files hold the history of --force-new-cluster.
- */
 export function buildAdvice(refusal: Refusal, config: AdviceContext): string {
   const replaceAdvice = describeMemberReplacement(config);
   const forceAdvice = config.forceFix ?? "start it once with --force-new-cluster";
@@ -64,7 +65,7 @@ export function buildAdvice(refusal: Refusal, config: AdviceContext): string {
     case "lineageUnknown":
       return `Nothing was changed: copy lineage.1 from another member, or ${replaceAdvice}. If there is no other member, delete lineage.1 and lineage.2`;
     case "logAbsent":
-      return `Nothing was changed: mount its disk or put its files back, and start again. If it is lost for good, and the other members have a leader: ${replaceAdvice}. Without them, restore a snapshot, or force a single-member cluster: ${forceAdvice}`;
+      return `Nothing was changed: mount its disk or put its files back, and start again. If the log is permanently lost, and the other members have a leader: ${replaceAdvice}. Without them, restore a snapshot, or force a single-member cluster: ${forceAdvice}`;
     case "onlyLogLost":
       return `Acknowledged writes may be missing, and no other member has them. Nothing was changed: repair the file, restore a snapshot, or continue with the readable entries: ${forceAdvice}`;
     case "onlyStateLost":

@@ -7,7 +7,13 @@ import type { LogWriter } from "../log-writer.js";
 import type { ClockPort, LeadershipPort, ReadPort, StatePort } from "../ports.js";
 import type { MemberTimeouts } from "../timeouts.js";
 
-/** The reason why a running member may serve worse than its peers. */
+// Decides whether a running member of the etcd-compatible store is healthy or sick. A sick member may serve clients worse than its
+// peers do. Two limits apply, and both are derived from the election timeout:
+// - `sickMs` is how long the leader may be silent, and how long a linearizable read may take.
+// - `diskStallMs` is how long a write to the Raft log may take.
+// A member that has recently exceeded half of either limit is "slow", which is an early warning.
+
+/** The reason why a member is sick. */
 export type Sickness =
   /** The member has not heard from a leader or, if it is the leader, from a majority. */
   | "noLeader"
@@ -22,17 +28,19 @@ export type Sickness =
 
 /** The single definition of health, used by readiness, the cluster's load balancer, `require-leader` and `status`. */
 export interface MemberHealth {
+  /** This is undefined while the member is healthy. */
   readonly sickness: Sickness | undefined;
-  /** True if a log write, a linearizable read or a stall of the process recently exceeded half of the limit for being unhealthy. */
+  /** True if a recent log write exceeded half of `diskStallMs`, or a recent read or pause of the process exceeded half of `sickMs`. */
   readonly isSlow?: boolean;
-  /** Called after each change of `sickness`, until `stop` is called. */
+  /** Calls `run` after each change of `sickness`, until `stop` is called. */
   onChange(run: () => void): { stop(): void };
 }
 
+/** The parts of the member that `Health` uses. */
 export interface HealthPort extends ClockPort, LeadershipPort, ReadPort, Pick<StatePort, "state"> {
   readonly times: MemberTimeouts;
   readonly raft: Pick<Raft, "status" | "membership" | "floor">;
-  /** The error with which the member refuses clients, or undefined while it serves them. */
+  /** The error with which the member rejects clients, or undefined while it serves them. */
   readonly outOfService: EtcdCode | undefined;
   /** True while requests are pending or a snapshot is arriving. */
   readonly isBusy: boolean;
@@ -41,37 +49,36 @@ export interface HealthPort extends ClockPort, LeadershipPort, ReadPort, Pick<St
 /** A member counts as slow for this many times `sickMs` after its last slow operation. */
 const SLOW_MEMORY_FACTOR = 2;
 
-/** An internal linearizable read. It tests the link to the leader in both directions, the leader's majority, the disk and apply. */
+/** An internal linearizable read. It completes only if the leader is reachable and has a majority, and this member keeps up. */
 interface Probe {
-  sinceMs: number;
+  /** The time from which the probe's duration is measured. An election can move it forward. */
+  startMs: number;
 }
 
-/**
- * Decides whether this member is healthy, from the messages of its peers, the duration of log writes, and probes.
- * `sickness` is the reason why it is unhealthy ("sick"), and `sickMs` is how long silence or a probe may last before that.
- */
+/** Derives this member's health from the arrival of Raft messages, the duration of log writes, and the duration of probes. */
 export class Health implements MemberHealth {
   readonly #member: HealthPort;
   readonly #writer: Pick<LogWriter, "writingMs">;
   readonly #log: Log;
   readonly #observers = new Set<() => void>();
-  readonly #heardMs = new Map<MemberId, number>();
+  readonly #lastMessageMs = new Map<MemberId, number>();
   #sickness: Sickness | undefined;
-  /** Time for which this process was stalled, which must not count as silence of its peers. */
-  #totalStallMs = 0;
-  #checkedMs: number;
+  /** The total time for which this process was paused, for example by a blocked event loop. It must not count as silence of its peers. */
+  #totalPauseMs = 0;
+  #lastCheckMs: number;
+  /** When this member last heard from the leader or, if it is the leader, from a majority. */
   #lastContactMs: number;
   #leader = NO_MEMBER;
   #appliedIndex = 0;
   /** Pending probes, oldest first. The request timeout bounds their number. */
   readonly #probes = new Set<Probe>();
-  /** Set when the member becomes unhealthy, and cleared when a probe completes in time. */
+  /** Set when the member loses contact with the leader or lags behind it, and cleared when a probe completes within `sickMs`. */
   #needsSuccessfulProbe = false;
-  #lastProbeMs = 0;
+  #lastProbeDurationMs = 0;
   #hasCaughtUp = false;
   #isSlow = false;
   #lastSlowWriteMs = Number.NEGATIVE_INFINITY;
-  #lastSlowReadMs = Number.NEGATIVE_INFINITY;
+  #lastSlowReadOrPauseMs = Number.NEGATIVE_INFINITY;
   #lastElectionMs = 0;
   readonly #slownessObservers = new Set<() => void>();
 
@@ -79,8 +86,8 @@ export class Health implements MemberHealth {
     this.#member = member;
     this.#writer = writer;
     this.#log = log;
-    this.#checkedMs = member.nowMs();
-    this.#lastContactMs = this.#checkedMs;
+    this.#lastCheckMs = member.nowMs();
+    this.#lastContactMs = this.#lastCheckMs;
   }
 
   get sickness(): Sickness | undefined {
@@ -102,15 +109,18 @@ export class Health implements MemberHealth {
   get isDiskStalled(): boolean {
     return this.#writer.writingMs() > this.#member.times.diskStallMs;
   }
-  /** The duration of the last probe, or the age of the oldest pending one if that is longer. */
+  /** The current read latency: the duration of the last probe, or the age of the oldest pending probe if that is longer. */
   get slowProbeMs(): number {
-    return Math.max(this.#lastProbeMs, this.#oldestProbeMs);
+    return Math.max(this.#lastProbeDurationMs, this.#oldestProbeAgeMs);
   }
-  get #oldestProbeMs(): number {
+  get #oldestProbeAgeMs(): number {
     const [oldest] = this.#probes;
-    return oldest === undefined ? 0 : this.#nowMs() - oldest.sinceMs;
+    return oldest === undefined ? 0 : this.#nowMs() - oldest.startMs;
   }
-  /** True if another member may serve better. A stalled disk alone does not show that, because all disks may be equally slow. */
+  /**
+   * True if clients may be served better by another member. That is the case for every sickness except "diskStalled": all disks may
+   * be equally slow, so a stalled disk counts only if this member has also lost contact with the leader or lags behind it.
+   */
   get isLeftBehind(): boolean {
     return this.#sickness === "diskStalled" ? this.#needsSuccessfulProbe : this.#sickness !== undefined;
   }
@@ -126,35 +136,36 @@ export class Health implements MemberHealth {
     return { stop: () => this.#slownessObservers.delete(run) };
   }
 
-  /** Called for each Raft message that arrives. */
+  /** Records that a Raft message has arrived from a peer. */
   heard(from: MemberId): void {
-    this.#heardMs.set(from, this.#nowMs());
+    this.#lastMessageMs.set(from, this.#nowMs());
   }
 
-  /** Called every SWEEP_MS. A call that comes much later shows that the process was stalled. */
+  /** Updates the health. The member's timer calls this every SWEEP_MS, so a much later call shows that the process was paused. */
   check(): void {
-    const stallMs = this.#member.nowMs() - this.#checkedMs - SWEEP_MS;
-    this.#checkedMs = this.#member.nowMs();
-    if (stallMs > SWEEP_MS) this.#totalStallMs += stallMs;
+    const pauseMs = this.#member.nowMs() - this.#lastCheckMs - SWEEP_MS;
+    this.#lastCheckMs = this.#member.nowMs();
+    const wasPaused = pauseMs > SWEEP_MS;
+    if (wasPaused) this.#totalPauseMs += pauseMs;
     this.#updateLeaderContact();
     this.#startProbe();
-    this.#updateSlowness(stallMs);
-    // Skip the diagnosis after a stall: messages and write completions from that time have not been processed yet.
-    if (stallMs <= SWEEP_MS) this.#setUnhealthyReason(this.#diagnose());
+    this.#updateSlowness(pauseMs);
+    // Skip the diagnosis after a pause: messages and write completions from that time have not been processed yet.
+    if (!wasPaused) this.#setSickness(this.#diagnose());
   }
 
-  /** A clock that stands still while the process is stalled. */
+  /** A clock that stands still while the process is paused. */
   #nowMs(): number {
-    return this.#member.nowMs() - this.#totalStallMs;
+    return this.#member.nowMs() - this.#totalPauseMs;
   }
 
-  #updateSlowness(stallMs: number): void {
+  #updateSlowness(pauseMs: number): void {
     const { sickMs, diskStallMs } = this.#member.times;
     if (this.#writer.writingMs() > diskStallMs / 2) this.#lastSlowWriteMs = this.#nowMs();
     // Reads that were slow under an earlier leader, or while there was none, say nothing about this member.
-    const readMs = Math.min(this.#oldestProbeMs, this.#nowMs() - this.#lastElectionMs);
-    if (Math.max(stallMs, readMs) > sickMs / 2) this.#lastSlowReadMs = this.#nowMs();
-    const isSlow = this.hasSlowDisk || (this.#lastSlowReadMs > this.#lastElectionMs && this.#isRecent(this.#lastSlowReadMs));
+    const readMs = Math.min(this.#oldestProbeAgeMs, this.#nowMs() - this.#lastElectionMs);
+    if (Math.max(pauseMs, readMs) > sickMs / 2) this.#lastSlowReadOrPauseMs = this.#nowMs();
+    const isSlow = this.hasSlowDisk || (this.#lastSlowReadOrPauseMs > this.#lastElectionMs && this.#isRecent(this.#lastSlowReadOrPauseMs));
     if (isSlow === this.#isSlow) return;
     this.#isSlow = isSlow;
     for (const run of [...this.#slownessObservers]) run();
@@ -168,23 +179,28 @@ export class Health implements MemberHealth {
   #updateLeaderContact(): void {
     const { status, isLeader } = this.#member;
     const now = this.#nowMs();
-    const heardMs = isLeader ? this.#majorityHeardMs() : (this.#heardMs.get(status.leader) ?? 0);
+    const heardMs = isLeader ? this.#majorityHeardMs() : (this.#lastMessageMs.get(status.leader) ?? 0);
     this.#lastContactMs = Math.min(now, Math.max(this.#lastContactMs, heardMs));
-    // An election is not this member's fault, so the next leader gets some time to respond.
     const isElection = status.leader !== this.#leader || status.leader === NO_MEMBER;
     const { sickMs, readRetryMs } = this.#member.times;
-    if (isElection) for (const probe of this.#probes) probe.sinceMs = Math.max(probe.sinceMs, now - sickMs + readRetryMs);
-    if (isElection) this.#lastElectionMs = now;
+    if (isElection) {
+      // A delay caused by an election must not make this member sick. Limit the age of each pending probe, so that it has at least
+      // `readRetryMs` left, the interval at which a read is resent to the leader, before it reaches `sickMs`.
+      const earliestStartMs = now - sickMs + readRetryMs;
+      for (const probe of this.#probes) probe.startMs = Math.max(probe.startMs, earliestStartMs);
+      this.#lastElectionMs = now;
+    }
     this.#leader = status.leader;
   }
 
+  /** Returns the latest time since which a majority of the voters, including this member, has been heard from. */
   #majorityHeardMs(): number {
     const { id, raft } = this.#member;
-    const times = raft.membership().voters.map((voter) => (voter === id ? this.#nowMs() : (this.#heardMs.get(voter) ?? 0)));
+    const times = raft.membership().voters.map((voter) => (voter === id ? this.#nowMs() : (this.#lastMessageMs.get(voter) ?? 0)));
     return times.sort((a, b) => b - a)[Math.floor(times.length / 2)] ?? 0;
   }
 
-  /** A healthy member sends no probes while it is idle, because its clients miss nothing then. */
+  /** A healthy member starts no probes while it has no requests and no entries to apply, so that an idle cluster does no extra work. */
   #startProbe(): void {
     const member = this.#member;
     const { appliedIndex } = member.state;
@@ -195,18 +211,19 @@ export class Health implements MemberHealth {
     const isLeaderSilent = this.#sickness === undefined && this.#leader !== NO_MEMBER && this.#nowMs() - this.#lastContactMs > SWEEP_MS;
     const isProbeNeeded = this.#probes.size > 0 ? isLeaderSilent : this.#needsSuccessfulProbe || member.isBusy;
     if (!isApplying && !isProbeNeeded) return;
-    const probe = { sinceMs: this.#nowMs() };
+    const probe = { startMs: this.#nowMs() };
     this.#probes.add(probe);
-    // `readable` starts the linearizable read, and `tell` registers its callbacks.
-    member.readable({}).tell({
+    const linearizableRead = member.readable({});
+    // `tell` registers callbacks for the outcome, like `then` on a promise.
+    linearizableRead.tell({
       done: () => {
         this.#probes.delete(probe);
         this.#hasCaughtUp = true;
-        this.#lastProbeMs = this.#nowMs() - probe.sinceMs;
-        if (!this.#needsSuccessfulProbe || this.#lastProbeMs > member.times.sickMs) return;
+        this.#lastProbeDurationMs = this.#nowMs() - probe.startMs;
+        if (!this.#needsSuccessfulProbe || this.#lastProbeDurationMs > member.times.sickMs) return;
         this.#needsSuccessfulProbe = false;
         this.#lastContactMs = this.#nowMs();
-        this.#setUnhealthyReason(this.#diagnose());
+        this.#setSickness(this.#diagnose());
       },
       failed: () => {
         this.#probes.delete(probe);
@@ -218,12 +235,15 @@ export class Health implements MemberHealth {
     const { outOfService, raft, state, times } = this.#member;
     const now = this.#nowMs();
     const isSilent = now - this.#lastContactMs >= times.sickMs;
-    const isLate = this.#oldestProbeMs >= times.sickMs;
+    const isLate = this.#oldestProbeAgeMs >= times.sickMs;
     const { isDiskStalled } = this;
     this.#needsSuccessfulProbe ||= isSilent || isLate || (isDiskStalled && raft.status().commit > state.appliedIndex);
     if (outOfService === "corrupt") return "dataDiffers";
-    // Raft sets a proven `floor` while this member lacks log entries that it is known to have lost.
-    if (outOfService !== undefined || raft.floor()?.isProven === true) return "repairing";
+    if (outOfService !== undefined) return "repairing";
+    // After a member has lost the end of its log, `floor` is the log position that it must reach again. `isProven` is false if the
+    // lost part may be only a torn write, which was never acknowledged.
+    const hasLostEntries = raft.floor()?.isProven === true;
+    if (hasLostEntries) return "repairing";
     if (isDiskStalled) return "diskStalled";
     if (isSilent) return "noLeader";
     if (!this.#needsSuccessfulProbe) return undefined;
@@ -231,7 +251,7 @@ export class Health implements MemberHealth {
     return isLate ? "behind" : (this.#sickness ?? "behind");
   }
 
-  #setUnhealthyReason(sickness: Sickness | undefined): void {
+  #setSickness(sickness: Sickness | undefined): void {
     if (sickness === this.#sickness) return;
     if (sickness === undefined) this.#log.info("member is healthy again", { was: this.#sickness ?? "" });
     else this.#log.warn("member is sick", { why: sickness });

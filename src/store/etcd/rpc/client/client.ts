@@ -40,8 +40,8 @@ export class RemoteEtcd extends EtcdStub {
 
   /** With several endpoints, the stream resumes at another one if its endpoint is lost, unresponsive or unhealthy. */
   override watch(context: CallContext, sink: WatchSink): WatchStream {
-    // `resumesMax` is how often a broken stream may be reopened, which is 0 if there is only one endpoint.
-    if (this.#connection.resumesMax === 0 && !this.#retriesWatchesForever) return super.watch(context, sink);
+    // A broken stream cannot be reopened elsewhere if there is only one endpoint.
+    if (this.#connection.maxStreamReopens === 0 && !this.#retriesWatchesForever) return super.watch(context, sink);
     return new ResumingWatch(sink, {
       clock: CLOCK,
       open: (streamSink) => super.watch(context, streamSink),
@@ -53,21 +53,21 @@ export class RemoteEtcd extends EtcdStub {
     const isLeaderless = error instanceof EtcdError && error.code === "noLeader";
     return this.#retriesWatchesForever && !isLeaderless && !this.#connection.isClosed
       ? Number.POSITIVE_INFINITY
-      : this.#connection.resumesMax;
+      : this.#connection.maxStreamReopens;
   }
 
-  /** Renewals are idempotent, so they can be retried as often as a stream may be reopened. */
+  /** Renewals are idempotent, so they can be retried as many times as a broken stream may be reopened. */
   override async leaseKeepAlive(context: CallContext, id: LeaseId): Promise<WithHeader<LeaseKeepAliveResult>> {
     for (let retries = 0; ; retries++) {
       try {
         return await super.leaseKeepAlive(context, id);
       } catch (error) {
-        if (retries >= this.#connection.resumesMax || !isUnavailable(error)) throw error;
+        if (retries >= this.#connection.maxStreamReopens || !isUnavailable(error)) throw error;
       }
     }
   }
 
-  /** Replaces the endpoints. Returns false if they are unchanged. */
+  /** Switches the client to a new list of endpoints. Returns false if the list is unchanged. */
   moveTo(endpoints: readonly string[]): boolean {
     return this.#connection.moveTo(endpoints);
   }

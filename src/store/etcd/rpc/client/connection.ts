@@ -61,7 +61,7 @@ export class Connection implements Calls {
     return this.#endpoints.isClosed;
   }
   /** How many times a broken stream is reopened. It is 0 if there is no other endpoint. */
-  get resumesMax(): number {
+  get maxStreamReopens(): number {
     const { count, isClosed } = this.#endpoints;
     return count === 1 || isClosed ? 0 : count * ATTEMPTS_PER_ENDPOINT;
   }
