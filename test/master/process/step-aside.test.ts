@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import { getOwnEndpoint } from "../../../src/master/process/api/api.js";
 import {
   ACCEPT_SLOW_MASTER_AFTER_MS,
+  ACCEPT_SLOW_MASTER_MS_MAX,
   DISK_GRACE_MS,
   NO_QUORUM_WATCH_LIFETIME_MS,
   OTHERS_UNKNOWN_WATCH_LIFETIME_MS,
@@ -64,6 +65,17 @@ test.each([
   expect(acts).toEqual(expected);
   await clock.advance(2_000);
   expect(acts.at(-1)).toBe(`aside ${sickness}`);
+});
+
+test("a master whose reason keeps changing does not wait longer for a fast master", async () => {
+  const { acts, world, become } = master("ready");
+  world.areSlow = true;
+  for (let elapsedMs = 0; elapsedMs <= ACCEPT_SLOW_MASTER_MS_MAX; elapsedMs += 4_000) {
+    expect(acts).toEqual([]);
+    await become("diskStalled", 3_000);
+    await become("behind", 1_000);
+  }
+  expect(acts).toEqual(["aside diskStalled"]);
 });
 
 test("it serves again when the last ready master fails", async () => {

@@ -15,6 +15,9 @@ export const OTHERS_UNKNOWN_WATCH_LIFETIME_MS = 5_000;
  */
 export const NO_QUORUM_WATCH_LIFETIME_MS = 30_000;
 
+/** A master that has been unhealthy for this long accepts any ready master, even if the reason has changed in between. */
+export const ACCEPT_SLOW_MASTER_MS_MAX = 30_000;
+
 /**
  * How long an unhealthy master insists that the master which takes over its clients has not been slow recently. After this time, it accepts
  * any ready master.
@@ -22,7 +25,10 @@ export const NO_QUORUM_WATCH_LIFETIME_MS = 30_000;
  * The keys are the reasons for being unhealthy (`Sickness`): the member lags behind the leader, or its disk has stalled. For all other
  * reasons, any ready master is accepted immediately. The time is shorter for the disk, because a long stall means that a write is hanging.
  */
-export const ACCEPT_SLOW_MASTER_AFTER_MS: Readonly<Partial<Record<Sickness, number>>> = { behind: 30_000, diskStalled: 4_000 };
+export const ACCEPT_SLOW_MASTER_AFTER_MS: Readonly<Partial<Record<Sickness, number>>> = {
+  behind: ACCEPT_SLOW_MASTER_MS_MAX,
+  diskStalled: 4_000,
+};
 
 /** The state of the other masters. `none` means that each is down or not ready, and `alone` that there are no others. */
 export type OtherMastersState = "ready" | "none" | "unknown" | "alone";
@@ -48,7 +54,7 @@ export class StepAside {
   readonly #probeTask: DelayedTask;
   readonly #observer: { stop(): void };
   /** The state of the current period of bad health, or undefined while the member is healthy. */
-  #outage: { watchesEndedMs: number; goaway: Timer | undefined } | undefined;
+  #outage: { readonly beganMs: number; watchesEndedMs: number; goaway: Timer | undefined } | undefined;
   #healthChangedMs = 0;
   #isAside = false;
 
@@ -75,7 +81,7 @@ export class StepAside {
       return;
     }
     this.#healthChangedMs = host.clock.monotonicMs();
-    this.#outage ??= { watchesEndedMs: this.#healthChangedMs, goaway: undefined };
+    this.#outage ??= { beganMs: this.#healthChangedMs, watchesEndedMs: this.#healthChangedMs, goaway: undefined };
     this.#probeTask.after(health.sickness === "diskStalled" ? DISK_GRACE_MS : 0);
   }
   #endOutage(): void {
@@ -90,7 +96,7 @@ export class StepAside {
     if (outage === undefined) return true;
     outage.goaway ??= host.clock.after(GOAWAY_DELAY_MS, () => promptReconnect({ endsWatches: false }));
     // With `unlessSlow`, a master reports that it is ready only if it has not been slow recently.
-    const others = await probeOtherMasters(this.#needsFastMaster() ? "/readyz?unlessSlow" : "/readyz");
+    const others = await probeOtherMasters(this.#needsFastMaster(outage.beganMs) ? "/readyz?unlessSlow" : "/readyz");
     if (outage !== this.#outage || health.sickness === undefined) return true;
     if (others !== "unknown") outage.goaway.cancel();
     if (others === "alone") return true;
@@ -112,10 +118,11 @@ export class StepAside {
    * Returns true if only a master that has not been slow recently may take over. When all masters are overloaded, one of them
    * often happens to be ready, but moving clients to it would only add work.
    */
-  #needsFastMaster(): boolean {
+  #needsFastMaster(unhealthySinceMs: number): boolean {
     const { health, host } = this.#options;
     const acceptSlowAfterMs = (health.sickness && ACCEPT_SLOW_MASTER_AFTER_MS[health.sickness]) ?? 0;
-    return !this.#isAside && host.clock.monotonicMs() - this.#healthChangedMs < acceptSlowAfterMs;
+    const deadlineMs = Math.min(this.#healthChangedMs + acceptSlowAfterMs, unhealthySinceMs + ACCEPT_SLOW_MASTER_MS_MAX);
+    return !this.#isAside && host.clock.monotonicMs() < deadlineMs;
   }
 
   #stepAside(why: Sickness): void {
