@@ -1,6 +1,7 @@
 import { connect, isIPv4, type Socket } from "node:net";
 import { isLoopback } from "../../../cluster/settings/index.js";
-import type { ApiServers } from "../../../kube/client/index.js";
+import type { EndpointSlice } from "../../../kube/api/index.js";
+import { type ApiServers, serversOf } from "../../../kube/client/index.js";
 import { parseHostAndPort } from "../../../lib/base/index.js";
 import { type Listener, type NodeNetwork, openRelay, relayTo } from "../../../networking/network/index.js";
 import type { Backend } from "../../../networking/proxy/index.js";
@@ -59,10 +60,19 @@ export async function openApiRelay({ network, address, servers }: ApiRelayOption
 
 /**
  * Returns an API server that pods can reach without the proxy, and that does not stop together with this machine's service.
- * The one that the node uses is preferred.
+ * The one that the node uses is preferred. `slice` is the EndpointSlice of the `kubernetes` Service. Only its servers qualify, because
+ * `servers` also remembers masters that are gone, or that belong to the cluster from before a recovery.
  */
-export function findRemoteApiServer(servers: Pick<ApiServers, "all">, machineAddress: string): Backend | undefined {
-  const server = servers.all.map(addressOf).find(({ host }) => isIPv4(host) && !isLoopback(host) && host !== machineAddress);
+export function findRemoteApiServer(
+  servers: Pick<ApiServers, "all">,
+  slice: EndpointSlice | undefined,
+  machineAddress: string,
+): Backend | undefined {
+  const liveServers = slice === undefined ? [] : serversOf(slice);
+  const server = servers.all
+    .filter((url) => liveServers.includes(url))
+    .map(addressOf)
+    .find(({ host }) => isIPv4(host) && !isLoopback(host) && host !== machineAddress);
   return server && { address: server.host, port: server.port };
 }
 

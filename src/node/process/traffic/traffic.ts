@@ -97,8 +97,10 @@ export class Traffic {
   /** The API proxy stops with this process, so the `kubernetes` Service leads directly to a master until the next process starts. */
   async #bypassApiRelay(): Promise<void> {
     const { clock, servers, address } = this.#options;
-    const server = findRemoteApiServer(servers, address);
-    if (server === undefined || this.#redirectableServices === undefined) return;
+    if (this.#redirectableServices === undefined) return;
+    const slice = this.#informers.of<EndpointSlice>(RESOURCES.endpointSlices).lister.get(API_SERVICE);
+    const server = findRemoteApiServer(servers, slice, address);
+    if (server === undefined) return;
     const services = new Map(this.#redirectableServices).set(API_SERVICE, new Map([["https", server]]));
     await Promise.race([this.#proxy?.replaceOwn(services), pause(clock, BYPASS_MS_MAX)]);
   }
