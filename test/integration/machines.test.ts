@@ -178,7 +178,11 @@ describe.skipIf(lacks(missingForMachines() ?? missingUnless(has("perl", ["-v"]),
       (await fleet.exec("c", fleet.command("status"))).text.includes("gone for good: trimast recover"),
     );
     expect(await fleet.refusal("c", "recover")).toMatch(/are lost[\s\S]*TE0205/);
-    lines = joinLines(await fleet.trimast("c", "recover", "--yes"));
+    const recovered = await fleet.trimast("c", "recover", "--yes");
+    const { committedRevision } = JSON.parse(readFileSync(`${/saved a snapshot of c's data: (\S+)/.exec(recovered)?.[1]}.cluster`, "utf8"));
+    expect(committedRevision).toBeGreaterThan(1);
+    expect(recovered).toContain(`with all writes up to revision ${committedRevision}`);
+    lines = joinLines(recovered);
     fleet.powerOn("c");
     expect(await keysOn("c"), LOST).toEqual(["k/1", "k/2", "k/3"]);
     for (const name of ["a", "b"]) fleet.powerOn(name);

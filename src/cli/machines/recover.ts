@@ -79,18 +79,18 @@ function printEvent(event: RecoverEvent, dataDir: string, out: Out): void {
   if (event.kind === "ownDataSaved") return print(`saved a snapshot of ${event.name}'s data: ${event.path}`);
   // "replaced" means that the new cluster's data has taken the place of this master's old data.
   if (event.kind !== "replaced") return printSetupEvent(event, dataDir, out);
-  const hasUncommitted = event.keptRevision > event.committedRevision;
-  print(
-    `${event.name} continues as the only master of cluster ${event.clusterId}, ` +
-      `with all writes up to revision ${event.committedRevision}; later ones ${hasUncommitted ? "may be" : "are"} lost`,
-  );
-  if (hasUncommitted)
-    print(
-      `it also keeps its revisions up to ${event.keptRevision}, which it did not know to be committed: the old cluster may have used them for other writes`,
-    );
+  print(`${event.name} continues as the only master of cluster ${event.clusterId}, ${describeKeptWrites(event)}`);
   const oldDataPath = event.setAside;
   if (oldDataPath !== undefined) print(`its earlier data is kept in ${oldDataPath}`);
   print(`the revision is raised to ${event.newRevision}; the highest revision known to this machine was ${event.highestKnownRevision}`);
+}
+
+function describeKeptWrites({ committedRevision, keptRevision }: Extract<RecoverEvent, { readonly kind: "replaced" }>): string {
+  if (committedRevision === keptRevision) return `with all writes up to revision ${keptRevision}; later ones are lost`;
+  const caveat = "the old cluster may have given those revisions to other writes, which are lost like all later ones";
+  if (committedRevision === undefined)
+    return `with the backup's data at revision ${keptRevision}. It is unknown whether its last revisions were committed: ${caveat}`;
+  return `with all writes up to revision ${committedRevision}. It also keeps its unconfirmed writes until revision ${keptRevision}: ${caveat}`;
 }
 
 function printOldMasters({ oldMasters }: RecoveryResult, out: Out): void {

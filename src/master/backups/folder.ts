@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { mkdir, readdir, rename, rm, stat, statfs } from "node:fs/promises";
-import { join, resolve } from "node:path";
+import { basename, dirname, join, resolve } from "node:path";
 import { BACKUP_FILE, replaceFile } from "../../cluster/directory/index.js";
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
 import type { ClusterSpec } from "../../cluster/settings/index.js";
@@ -65,6 +65,8 @@ function parseBackup(folder: string, file: string): Backup | undefined {
   if (name === undefined || suffix !== "" || Number.isNaN(time.getTime())) return undefined;
   return { path: join(folder, file), name, time, reason: reason as BackupReason, release };
 }
+/** Returns the reason for a backup according to its file name, or undefined if Trimast did not choose that name. */
+export const readBackupReason = (path: string): BackupReason | undefined => parseBackup(dirname(path), basename(path))?.reason;
 const parseBackups = (folder: string, files: readonly string[]): Backup[] => files.flatMap((file) => parseBackup(folder, file) ?? []);
 const newestFirst = (a: Backup, b: Backup): number => b.time.getTime() - a.time.getTime();
 

@@ -13,7 +13,7 @@ export {
   volumesBackupPath,
 } from "./cluster-backup.js";
 export { BackupFailed } from "./failure.js";
-export { listBackups } from "./folder.js";
+export { listBackups, readBackupReason } from "./folder.js";
 export type { Backup, BackupReason } from "./plan.js";
 export { type SaveBackupOptions, saveBackup } from "./save.js";
 export { BackupScheduler, type BackupSource } from "./scheduler.js";

@@ -69,7 +69,7 @@ async function confirmAndReplace(
 function describePlan({ dataDir, machine: { name }, localMaster, source, bump }: RecoveryContext): RecoveryPlan {
   const others = localMaster.spec.masters.map((master) => master.name).filter((other) => other !== name);
   const backup = source && {
-    revision: source.cluster?.committedRevision ?? source.revision,
+    revision: source.revision,
     savedAt: source.cluster?.savedAt,
     hasOtherKeys: source.cluster !== undefined && hasOtherKeys(dataDir, source.cluster),
   };

@@ -17,6 +17,7 @@ import { OperationError, type Report, type Warning } from "../base/index.js";
 import { recordSpec } from "../machine/index.js";
 import { readBackupInfo, recoverMember, type StoppedMaster, snapshotAlone, storedIds } from "../member-data/index.js";
 import { stopService } from "../service/index.js";
+import { findCommittedRevision } from "./committed-revision.js";
 import { collectRecoveryInfoFromBackups } from "./inheritance.js";
 import type { RecoveryContext } from "./prepare.js";
 
@@ -39,8 +40,8 @@ export type ReplaceEvent =
       readonly kind: "replaced";
       readonly name: string;
       readonly clusterId: string;
-      /** All of the old cluster's writes up to this revision were kept. */
-      readonly committedRevision: number;
+      /** All of the old cluster's writes up to this revision were kept. It is undefined if the backup does not tell. */
+      readonly committedRevision: number | undefined;
       /** The last revision of the kept data. Revisions after `committedRevision` come from uncommitted entries. */
       readonly keptRevision: number;
       /** The highest revision that the old cluster is known to have reached. */
@@ -75,7 +76,7 @@ export async function replaceCluster(
   if (source?.cluster !== undefined) installBackupKeys(dataDir, source.cluster);
   const backupPath = await backUpLocalData(context, report);
   const backupInfo = await readBackupInfo(backupPath);
-  const committedRevision = readClusterBackup(backupPath)?.committedRevision ?? backupInfo.revision;
+  const committedRevision = findCommittedRevision({ path: backupPath, revision: backupInfo.revision }, readClusterBackup(backupPath));
   // The backups on this machine may reveal a higher revision and further old masters. `facts` is the `RecoveryInfo` to extend.
   const { revision: highestBackupRevision, facts: recoveryInfo } = await collectRecoveryInfoFromBackups(
     { dataDir, localMaster, facts: knownState.recovery, source: backupInfo },
