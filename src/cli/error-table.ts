@@ -3,18 +3,18 @@ import { advise, type Fix, fixFor } from "../cluster/settings/index.js";
 // Lists every error code of the CLI with its exit code, title, explanation and suggested fix. A master is one instance of the control
 // plane, with a member of the etcd-compatible store.
 //
-// Some fixes depend on how the cluster was started, which is passed as `kind`. For example, a cluster is stopped with `trimast down` if
-// it was started with `trimast up`, but with systemctl if it was set up with `trimast init`. `advise(problem, kind)` returns the right
-// command for a named problem: for "running" it stops the cluster, and for "stopped" it starts it. `fixFor(problem)` defers that lookup
-// until the error is printed.
+// Some fixes depend on how the cluster was started, which is passed as `clusterKind`. For example, a cluster is stopped with
+// `trimast down` if it was started with `trimast up`, but with systemctl if it was set up with `trimast init`.
+// `advise(problem, clusterKind)` returns the text of the advice for a named problem. For the problem "running", that is the command that
+// stops the cluster, and for "stopped", the command that starts it. `fixFor(problem)` defers the lookup until the error is printed.
 
 /** `stayDown` (EX_CONFIG) tells systemd not to restart the service. */
 export const EXIT = { done: 0, failed: 1, usage: 2, notReady: 3, quorumLost: 4, locked: 5, stayDown: 78, interrupted: 130 } as const;
 export type ExitCode = (typeof EXIT)[keyof typeof EXIT];
 
 /** Advises replacing a master that lost its data if other masters exist, and restoring a backup otherwise. */
-const replaceOrRestore: Fix = (kind, name) =>
-  `with other masters: ${advise("memberLost", kind, { name })}; without: ${advise("allDataLost", kind)}`;
+const replaceOrRestore: Fix = (clusterKind, name) =>
+  `if there are other masters: ${advise("memberLost", clusterKind, { name })}; otherwise: ${advise("allDataLost", clusterKind)}`;
 
 interface ErrorDefinition {
   readonly title: string;
@@ -31,7 +31,7 @@ export const ERRORS = {
   TE0003: defineError(
     EXIT.failed,
     "unexpected error",
-    "An error without a code of its own: a bug, or a failed system call.",
+    "The error has no specific code. It was caused by a bug or by a failed system call.",
     "trimast doctor",
   ),
   TE0101: defineError(
@@ -50,9 +50,15 @@ export const ERRORS = {
     EXIT.usage,
     "the data directory belongs to another set of masters",
     "A data directory records the masters that it was created with: names and peer addresses are part of the cluster's identity.",
+    // The problem "otherMasters" means that the configured masters differ from those in the data directory.
     fixFor("otherMasters"),
   ),
-  TE0104: defineError(EXIT.failed, "a master could not start", "The master's error is above; its log has more.", "trimast doctor"),
+  TE0104: defineError(
+    EXIT.failed,
+    "a master could not start",
+    "The master's error is shown above. See its log for details.",
+    "trimast doctor",
+  ),
   TE0105: defineError(
     EXIT.failed,
     "the data directory belongs to another cluster or member",
@@ -69,7 +75,7 @@ export const ERRORS = {
   TE0108: defineError(
     EXIT.failed,
     "the master cannot repair its data",
-    "Its Raft vote is lost, its directory is an outdated copy, or no other member has the lost entries. It does not start, because that could lose acknowledged writes. Nothing was deleted; `trimast verify` shows what is damaged.",
+    "The master's saved Raft term and vote are lost, its directory is an outdated copy, or no other member has the lost entries. The master does not start, because starting could lose acknowledged writes. Nothing was deleted; `trimast verify` shows what is damaged.",
     replaceOrRestore,
   ),
   TE0109: defineError(
@@ -105,13 +111,13 @@ export const ERRORS = {
   TE0114: defineError(
     EXIT.failed,
     "certificates of the cluster are missing",
-    "Masters on several machines trust each other through shared CAs. The others would reject a master that created its own, so it does not start.",
+    "Masters on several machines trust each other through shared CAs. This master does not start, because the others would reject it if it created its own CAs.",
     "trimast certs --config FILE --out DIR, once and on one machine; then copy DIR/NAME to the data directory of each master",
   ),
   TE0115: defineError(
     EXIT.failed,
     "the disk is full",
-    "The file system has no room left, or your quota of it is used up. Nothing that was acknowledged is lost.",
+    "The file system has no free space, or your disk quota is used up. Nothing that was acknowledged is lost.",
     fixFor("diskFull"),
   ),
   TE0116: defineError(
@@ -124,6 +130,7 @@ export const ERRORS = {
     EXIT.failed,
     "the file system is not supported",
     "Masters need locks and Unix sockets in their data directory. Network file systems and shared folders may not support them.",
+    // The problem "unfitDisk" means that the data directory is on an unsupported file system.
     fixFor("unfitDisk"),
   ),
   TE0118: defineError(
@@ -186,13 +193,13 @@ export const ERRORS = {
     EXIT.failed,
     "a cluster is running in this directory",
     "The command would remove files that running masters use.",
-    (kind) => `${advise("running", kind)}, then repeat the command`,
+    (clusterKind) => `${advise("running", clusterKind)}, then repeat the command`,
   ),
   TE0207: defineError(
     EXIT.failed,
-    "the masters belong to another release",
+    "the masters run a different release",
     "A `trimast up` that runs in the foreground starts masters from its own installation of Trimast. They keep running that version until the command exits.",
-    (kind) => `stop the foreground command with ctrl-c, and run it again with the new release: ${advise("stopped", kind)}`,
+    (clusterKind) => `stop the foreground command with ctrl-c, and run it again with the new release: ${advise("stopped", clusterKind)}`,
   ),
   TE0208: defineError(
     EXIT.failed,
@@ -209,14 +216,14 @@ export const ERRORS = {
   TE0252: defineError(
     EXIT.notReady,
     "a rotation is not finished",
-    "A phase begins only when all masters and nodes have confirmed the one before. The cluster keeps working in the meantime, however long that takes.",
+    "Each phase of a key rotation begins only when all masters and nodes have confirmed the previous phase. The cluster keeps working in the meantime, however long that takes.",
     "start or remove the masters or nodes listed in the message, and repeat the command",
   ),
   TE0301: defineError(
     EXIT.locked,
     "the data directory is locked",
     "Another running process has the directory open. Two masters on one directory would destroy it. The lock is released when that process exits.",
-    (kind) => `${advise("running", kind)}, or end that process`,
+    (clusterKind) => `${advise("running", clusterKind)}, or end that process`,
   ),
   TE0302: defineError(
     EXIT.failed,
@@ -228,8 +235,8 @@ export const ERRORS = {
     EXIT.quorumLost,
     "no quorum",
     "Fewer than a majority of the masters run, reach each other and have all their data. Writes and linearizable reads wait, and continue as soon as a majority is back, so start the unreachable masters first. If they are permanently lost, or all respond but none can be elected, restore a backup or continue with the master that has the newest log. Writes that it has not received are then lost.",
-    (kind) =>
-      `${advise("mastersDown", kind)}; only if they are permanently lost, continue with a surviving master: ${advise("majorityLost", kind)}`,
+    (clusterKind) =>
+      `${advise("mastersDown", clusterKind)}; only if they are permanently lost, continue with a surviving master: ${advise("majorityLost", clusterKind)}`,
   ),
   TE0402: defineError(EXIT.notReady, "not ready in time", "The command timed out while waiting for a condition.", "trimast status"),
   TE0403: defineError(
@@ -273,7 +280,7 @@ export const ERRORS = {
   TE0602: defineError(
     EXIT.failed,
     "the directory is not empty",
-    "A restore writes a new member's directory and touches nothing that exists.",
+    "A restore creates a new member's directory, and never overwrites existing files.",
     "choose another --data-dir",
   ),
   TE0603: defineError(
@@ -304,7 +311,7 @@ export const ERRORS = {
   TE0703: defineError(
     EXIT.usage,
     "flag and environment disagree",
-    "The same setting comes from a flag and from an ETCD_ variable; etcd refuses that too.",
+    "The same setting comes from a flag and from an ETCD_ variable; etcd also rejects this.",
     "unset the environment variable or remove the flag",
   ),
   TE0801: defineError(
@@ -336,7 +343,7 @@ export const ERRORS = {
   TE1001: defineError(
     EXIT.failed,
     "the machine is in the wrong state",
-    "`init` creates a cluster, `join` adds the machine to one, and its service runs it from then on. This command conflicts with the contents of the data directory. Nothing was changed.",
+    "`init` creates a cluster and `join` adds the machine to a cluster. After that, the systemd service runs Trimast on the machine. This command conflicts with the contents of the data directory. Nothing was changed.",
     "trimast status; to start over: trimast uninstall",
   ),
   TE1002: defineError(
@@ -348,7 +355,7 @@ export const ERRORS = {
   TE1003: defineError(
     EXIT.failed,
     "the cluster still needs this machine",
-    "Without it fewer than a majority of the voting masters would be healthy, or its pods could not be moved to another node.",
+    "Without this machine, fewer than a majority of the voting masters would be healthy, or the machine's pods could not be moved to another node.",
     "trimast status",
   ),
   TE1004: defineError(

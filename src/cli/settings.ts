@@ -56,23 +56,22 @@ export type SettingFlags = ClusterFlags & Readonly<Partial<Record<FlagKey, strin
 export const flagName = (key: string): string => key.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
 
 /**
- * Parses the flags named in `keys`, or their environment variables. The result is a `Layer`, a partial set of settings that overrides
- * the configuration file.
+ * Parses the flags named in `keys`, or their environment variables. The result has only the settings that were given, which override
+ * those of the configuration file.
  */
 export function readSettingFlags(flags: SettingFlags, keys = ALL_FLAGS, env = process.env): Layer {
   const entries = keys.flatMap((key) => {
     const name = flagName(key);
     const variable = flags[key] !== undefined || FLAGS_WITHOUT_ENV_VARIABLE.includes(key) ? undefined : readFlagOrEnv(undefined, name, env);
     const rawValue = flags[key] ?? variable?.value;
-    // `CLUSTER_WIDE` has the value types of the settings that all masters share. `grpcServer` is set per master, so it is not listed.
+    // `grpcServer` is set per master, so its value type is not in the table of cluster-wide settings.
     const type = key === "grpcServer" ? oneOf(...GRPC_ADAPTERS) : CLUSTER_WIDE[key].type;
-    // `type.read` parses a value. The check for it excludes nested sections of the configuration file, which have no such method.
+    // A type either describes a single value, which its `read` method parses, or a nested section of the configuration file.
     if (rawValue === undefined || !("read" in type)) return [];
     // `read` expects the path of the configuration file, and resolves relative paths against that file's directory. A path in a flag is
     // relative to the working directory, so pass any path in that directory. It does not have to exist.
     const pathInWorkingDirectory = resolve(name);
     const value = type.read(rawValue, pathInWorkingDirectory);
-    // For an invalid value, `read` returns a Refusal with the reason in `why`.
     if (value instanceof Refusal)
       throw new CliError("TE0002", `${variable?.from ?? `--${name}`} ${value.why}`, {
         fix: `leave it out, or --${name} ${SETTING_FLAG_EXAMPLES[key]}`,
@@ -99,7 +98,7 @@ export function isAutoPorts(ports: Pick<Resolved<string>, "value" | "from"> | un
 export const hasConfigOrMastersOption = (flags: ClusterFlags): boolean =>
   (readFlagOrEnv(flags.config, "config", process.env) ?? readFlagOrEnv(flags.masters, "masters", process.env)) !== undefined;
 
-/** `requested` is the spec before flags are applied. `isFromFile` is true if it came from the user's configuration file. */
+/** `requested` is the spec before flags are applied. `isFromFile` is true if it was read from the file given by --config. */
 interface RequestedCluster extends Pick<SpecSources, "requested" | "isFromFile"> {
   /** The path of the configuration, for error messages. */
   readonly origin: string;
@@ -138,6 +137,7 @@ export async function resolveUpSettings(
 ): Promise<ResolvedSettings> {
   const { origin, ...cluster } = await readRequestedCluster(flags, stored);
   const useAutoPorts = isAutoPorts(readFlagOrEnv(flags.ports, "ports", process.env));
+  // The `wantsAuto` option makes `resolveSpec` choose free ports instead of the configured ones.
   return { origin, ...resolveSpec({ command: "up", ...cluster, flags: readSettingFlags(flags), wantsAuto: useAutoPorts, stored }) };
 }
 
@@ -158,12 +158,13 @@ export async function resolveMasterSettings(flags: SettingFlags, stored?: Stored
   const useStoredSpec =
     stored !== undefined && (stored.startedBy === "up" || formatPeerAddresses(stored.spec) !== formatPeerAddresses(defaultClusterSpec(3)));
   const { origin, requested: spec, isFromFile: isFromUserFile } = await readRequestedCluster(flags, useStoredSpec ? stored : undefined);
-  // `resolveSpec` applies all settings of `requested` only if `isFromFile` is true. `trimast master` needs that for the shipped default
-  // file as well as for the user's file. `isShipped` tells the two apart, because only the user's file may weaken a security setting.
   const isFromUserOrShippedFile = spec !== stored?.spec;
   const sources = {
     requested: spec,
+    // If this is false, `resolveSpec` takes only the list of masters from `requested`. `trimast master` must apply all settings of the
+    // shipped default file too, so here that file counts like a file given by --config.
     isFromFile: isFromUserOrShippedFile,
+    // Unlike the user's file, the shipped default file is not allowed to weaken a security setting.
     isShipped: !isFromUserFile,
     flags: readSettingFlags(flags, MASTER_FLAGS),
     stored,

@@ -45,7 +45,7 @@ test
 
     for (const machine of site.machines) machine.flags = [...machine.flags, "--force-new-cluster"];
     await site.start([first]);
-    expect(await startRefused()).toContain("goes on without m2");
+    expect(await startRefused()).toContain("is running without m2");
     await first.stop();
     second.start();
     const { members } = await until("it answers", () => second.call("cluster/member/list"));

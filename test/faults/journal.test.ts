@@ -15,7 +15,7 @@ import { ClientStats } from "../../src/testing/chaos/client.js";
 
 const SUBJECT = { side: "store", user: "app", verb: "put", resource: "a", subresource: "", name: "" } as const;
 const READ = { kind: "read", shown: [] } as const;
-const REPORT = { seed: 1, startMs: 0, endMs: 5_000, faults: [], troubles: [], audit: { lost: 0, examples: [], unknown: [] } };
+const REPORT = { seed: 1, startMs: 0, endMs: 5_000, faults: [], masterProblems: [], audit: { lost: 0, examples: [], unknown: [] } };
 
 const newTally = (faults: readonly FaultRecord[] = []) => new ClientStats(faults, () => Promise.reject(new Error("no master")));
 const response = (atMs: number, more = {}) => ({ kind: "response", isWrite: false, isError: false, atMs, source: "m1", ...more }) as const;

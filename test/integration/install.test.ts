@@ -151,7 +151,7 @@ describe("the packed package", () => {
     const commands = readFileSync(join(ROOT, "examples/README.md"), "utf8").match(/^npx trimast .*/gm) ?? [];
     const OUTPUTS = [
       [1, /watch of jobs\/\*: skipped [1-9]/],
-      [0, /watches: \d+ terminated by faults; \d+ resumed without a skip\n.*no broken rule/],
+      [0, /watches: \d+ terminated by faults; \d+ resumed without skipping events\n.*no broken rule/],
       [1, /with the fault +rolebindings.*shop\/deployer +\(absent\)/],
       [0, /2 of 2 plans passed/],
     ] as const;

@@ -230,7 +230,7 @@ describe.skipIf(lacks(missingForMachines() ?? missingUnless(has("perl", ["-v"]),
     expect(await until("d takes a write", revision), violation("a revision is used twice")).toBeGreaterThan(before + 5000);
     fleet.powerOn(old);
     await until("the old master stays down", () => fleet.staysDown(old));
-    expect(fleet.log(old)).toContain(`TE0120 the cluster was recovered without ${old}, and goes on at d`);
+    expect(fleet.log(old)).toContain(`TE0120 the cluster was recovered without ${old}, and now runs on d`);
     await until("only d has the front", async () => (await hasFront("d")) && !(await hasFront(old)));
   });
 

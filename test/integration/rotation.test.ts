@@ -150,7 +150,7 @@ test("the key of tokens changes, and a master that is down holds the phase", { t
   await kill("m3");
   const held = await until("the others have confirmed", async () => {
     const ended = await rotate("tokens", "--timeout", "2s");
-    return ended.stderr.includes("phase trust still waits for master m3") && ended;
+    return ended.stderr.includes("timed out in phase trust, waiting for master m3") && ended;
   });
   expect([held.code, held.stderr]).toEqual([3, expect.stringContaining("trimast remove --data-dir m1 m3")]);
   expect((await rotate("authority")).stderr).toContain("another rotation (tokens) is unfinished, in phase trust");

@@ -33,7 +33,7 @@ describe.skipIf(lacks(missingLinux())).each(["store", "api"] as const)("the verd
   });
 
   test("blame no client for its conduct", () => {
-    expect(calibration.report).toMatch(/watches: \d+ terminated by faults; \d+ resumed without a skip/);
+    expect(calibration.report).toMatch(/watches: \d+ terminated by faults; \d+ resumed without skipping events/);
     expect(conductFindings(calibration.report)).toEqual([]);
   });
 });

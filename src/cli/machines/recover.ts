@@ -9,11 +9,12 @@ import { ok, warn } from "../style.js";
 import { type MachineSetupFlags, readMachineSetupFlags } from "./flags.js";
 import { printJoinCommands, printSetupEvent, rethrowStartError } from "./print.js";
 
-// Implements `trimast recover`, the disaster recovery after a majority of the masters is permanently lost. Like etcd's
-// --force-new-cluster, it makes this machine the only master of a new cluster, from its own data or from a backup. The
+// Implements `trimast recover`, the disaster recovery after a majority of the masters (control-plane machines) is permanently lost. Like
+// etcd's --force-new-cluster, it makes this machine the only master of a new cluster, from its own data or from a backup. The
 // revision is bumped, so that clients never see it go back.
 
 export interface RecoverFlags extends MachineSetupFlags {
+  /** The backup to restore. Without it, this machine's own data is used. */
   readonly from?: string;
   /**
    * The value of `--front`: a virtual IP address for clients, which is held by one healthy master at a time. `--no-front` sets it to
@@ -51,17 +52,19 @@ function parseBump(flag: string | undefined): number | undefined {
   if (flag === undefined) return undefined;
   const bump = wholeNumber(flag, "--bump-revision");
   if (bump >= 1 && bump <= BUMP_MAX) return bump;
+  // TE0002 is the error code for an invalid value.
   throw new CliError("TE0002", `--bump-revision ${flag}: must be between 1 and ${BUMP_MAX}`, {
     fix: "leave it out, or give more than the number of writes that this machine may have missed",
   });
 }
 
+/** Returns the warnings that are shown before the confirmation prompt. */
 function describeLosses({ name, others, backup, bump }: RecoveryPlan): readonly string[] {
-  const removedMastersNote = `, without ${others.join(", ")}. If they can be started, do that instead; if not, make sure that they are stopped, not merely cut off`;
+  const removedMastersNote = `, without ${others.join(", ")}. If those masters can be started, start them instead of recovering. Otherwise, make sure that they are stopped and not just unreachable`;
   return [
     `${name} becomes the only master of a new cluster${others.length > 0 ? removedMastersNote : ""}`,
     backup === undefined
-      ? `writes that ${name} has not received are lost: those made while it was down or cut off, and the very last ones`
+      ? `writes that ${name} has not received are lost: those made while it was down or disconnected, and the latest ones if they had not been replicated to it yet`
       : `all writes after revision ${backup.revision} are lost; the backup was saved at ${backup.savedAt ?? "an unknown time"}`,
     ...(backup?.hasOtherKeys
       ? [
@@ -69,7 +72,7 @@ function describeLosses({ name, others, backup, bump }: RecoveryPlan): readonly 
             "run trimast rotate tokens afterwards, to renew the tokens in Secrets",
         ]
       : []),
-    `the revision is raised to ${bump} above the highest revision on this machine. Clients may have seen higher revisions elsewhere: ` +
+    `the new revision will be the highest revision on this machine plus ${bump}. Clients may have seen higher revisions elsewhere: ` +
       "after a recovery or restore on another machine, give a larger --bump-revision",
   ];
 }
@@ -77,7 +80,7 @@ function describeLosses({ name, others, backup, bump }: RecoveryPlan): readonly 
 function printEvent(event: RecoverEvent, dataDir: string, out: Out): void {
   const print = (line: string): void => out.print(ok(out.style, line));
   if (event.kind === "ownDataSaved") return print(`saved a snapshot of ${event.name}'s data: ${event.path}`);
-  // "replaced" means that the new cluster's data has taken the place of this master's old data.
+  // The event "replaced" reports that the new cluster's data has replaced this master's old data. All other events are setup steps.
   if (event.kind !== "replaced") return printSetupEvent(event, dataDir, out);
   print(`${event.name} continues as the only master of cluster ${event.clusterId}, ${describeKeptWrites(event)}`);
   const oldDataPath = event.setAside;
@@ -97,7 +100,7 @@ function printOldMasters({ oldMasters }: RecoveryResult, out: Out): void {
   const masters = oldMasters.map(({ name, peerUrl }) => `${name} (${hostOf(peerUrl)})`).join(", ");
   if (masters === "") return;
   out.print(
-    `  If these old masters come back, they are stopped and must rejoin: ${masters}. If one is permanently lost: trimast remove NAME`,
+    `  If these old masters come back, the new cluster tells them to stop, and they must rejoin: ${masters}. If one is permanently lost: trimast remove NAME`,
   );
   out.print(
     warn(

@@ -4,7 +4,7 @@ import type { Out } from "../out.js";
 import { addClusterSelectionFlags } from "../which-cluster.js";
 
 type SetExitCode = (code: ExitCode) => void;
-const output = (): Option => new Option("-o, --output <format>", "text or json").choices(["text", "json"]);
+const outputFormatOption = (): Option => new Option("-o, --output <format>", "text or json").choices(["text", "json"]);
 
 /**
  * Registers the commands with which users test their own controllers and clients: `run`, `try`, `fault` and `clients`.
@@ -20,48 +20,48 @@ export function addTestingCommands(
   addClusterFlags(program.command("run <command...>").usage("[options] -- COMMAND [ARGS...]"))
     .option("--chaos [seed]", "kill, pause, partition and slow a minority of the masters during the run; exit code 1 if a write is lost")
     .option("--strict", "with --chaos: also exit with 1 if a watch skips events or is never reopened, or a client misuses the API")
-    .option("--recording <file>", "where the recording goes if the command fails (default: trimast-TIME.recording.gz)")
+    .option("--recording <file>", "where to save the recording of the run if the command fails (default: trimast-TIME.recording.gz)")
     .option("--no-recording", "do not write a recording")
     .passThroughOptions()
     .action(async (command, flags) => setExitCode(await (await import("../try/run.js")).run(command, flags, out)));
   addTryCommand(program, out, setExitCode);
   addClusterSelectionFlags(program.command("fault [args...]").usage("--user NAME [options] FAULT [RESOURCE or KEY] [DELAY]"))
-    .option("--user <name>", "the client, as trimast clients lists it; system:anonymous has no credentials")
-    .option("--store", "target its etcd gRPC calls instead of its API requests; the target is then a key prefix")
-    .option("--for <duration>", "heal after this time, such as 10s")
+    .option("--user <name>", "the client's user name, as listed by trimast clients; use system:anonymous for clients without credentials")
+    .option("--store", "affect the client's etcd gRPC calls instead of its API requests; give a KEY prefix instead of a RESOURCE")
+    .option("--for <duration>", "remove the fault after this time, such as 10s")
     .option("--times <n>", "stop after affecting this many requests (default: 1 for faults that kill a process or end a watch or lease)")
-    .option("--verb <verb>", "only these requests: create, update, patch, delete, get, list; in the store put, delete, txn")
+    .option("--verb <verb>", "only these requests: create, update, patch, delete, get, list; with --store: put, delete, txn")
     .option("--object <namespace/name>", "only requests for this object")
     .option("--skip <n>", "let this many matching writes succeed first")
-    .option("--revision <n>", "for stale-list, watch-expire and watch-gone (default: the current revision)")
-    .option("--pid <pid>", "for kill: the client's process on this machine")
+    .option("--revision <n>", "the revision for the faults stale-list, watch-expire and watch-gone (default: the current one)")
+    .option("--pid <pid>", "for the kill fault: the ID of the client's process on this machine")
     .action(async (args, flags) => setExitCode(await (await import("../verbs/fault.js")).fault(args, flags, out)));
   addClusterSelectionFlags(program.command("clients"))
-    .addOption(output())
+    .addOption(outputFormatOption())
     .action(async (flags) => setExitCode(await (await import("../verbs/clients.js")).clients(flags, out)));
 }
 
 /** `trimast try` runs the user's test steps once for each fault scenario (a plan), and reports the failures that it detects. */
 function addTryCommand(program: Command, out: Out, setExitCode: SetExitCode): void {
-  const collect = (value: string, before: readonly string[] = []): readonly string[] => [...before, value];
+  const collect = (value: string, previous: readonly string[] = []): readonly string[] => [...previous, value];
   program
     .command("try <program...>")
     .usage("[options] -- PROGRAM [ARGS...]")
     .option("--steps <file>", "the test: a shell script in which each command is one step")
     .option("--setup <file>", "commands that run once before the program starts, such as those that apply its CRDs")
     .option("--before-each <command>", "resets state outside the cluster before each run; $TRIMAST_TRY_DIR is the run's own folder")
-    .option("--check <command>", "verifies the result of each run; the plan fails if this keeps failing")
+    .option("--check <command>", "verifies the result of each run; the run fails if this command keeps failing")
     .option(
       "--for <deployment/name>",
       "give the program the account, environment, volumes and webhooks of a Deployment that --setup installs",
     )
     .option("--as-pod", "with --for: append the container's arguments, and restart the program whenever it exits")
     .option("--as <account>", "run the program as this service account, NAME or NAMESPACE/NAME (default: full permissions)")
-    .option("--plan <file>", "rerun one plan, with the steps and settings in its file")
+    .option("--plan <file>", "rerun one plan (a fault scenario), with the steps and settings that are saved in its file")
     .option("--invariant <cel>", "must hold at every revision, such as 'pods.size() <= 3'; may be repeated", collect)
     .option(
       "--time-limit <duration>",
-      "stop after this time; the most promising plans run first, and detected failures are still confirmed",
+      "stop after this time; the plans most likely to find a bug run first, and a failed plan is still rerun to confirm the failure",
     )
     .option("--fail-fast", "start no more plans after the first failure")
     .option("--only <faults>", "only plans with these faults, separated by commas")
@@ -69,7 +69,7 @@ function addTryCommand(program: Command, out: Out, setExitCode: SetExitCode): vo
     .option("--jobs <n>", "number of parallel plans, or auto; instances of the program must share no port or file (default: 1)")
     .option(
       "--isolate",
-      "give each run a network namespace that reaches only its cluster, so that fixed ports do not matter; with --for, volumes and the token have their real paths (Linux)",
+      "give each run a network namespace that reaches only its cluster, so that fixed ports do not matter; with --for, volumes and the service account token have the same paths as in the pod (Linux)",
     )
     .option("--shard <i/n>", "run one of n shards of the plans, such as 1/4")
     .option("--ignore <resource:path>", "do not compare this field, such as databases:status.attempts; may be repeated", collect)
@@ -78,16 +78,15 @@ function addTryCommand(program: Command, out: Out, setExitCode: SetExitCode): vo
     .option("--quiet <duration>", "the program counts as idle after this long without a change (default: 1s)")
     .option(
       "--patience <duration>",
-      "how long an incorrect state may last before the plan fails (default: 90s; a recovery that takes over 20s is reported as late)",
+      "how long an incorrect state may last before the plan fails; by default, the plan is reported as late after 20s and fails after 90s",
     )
     .option("--step-limit <duration>", "how long a step may run while nothing changes (default: 1m, or --patience if longer)")
-    // As in Kubemark, hollow nodes simulate pods without running containers.
-    .option("--nodes <n>", "hollow nodes (default: 3)")
-    .option("--endpoints <n>", "URLs in the program's ETCD_ENDPOINTS: 1, or 3 to try its failover (default: 1)")
+    .option("--nodes <n>", "number of hollow nodes, which simulate pods without running containers (default: 3)")
+    .option("--endpoints <n>", "URLs in the program's ETCD_ENDPOINTS: 1, or 3 to test its failover (default: 1)")
     .option("--no-controllers", "do not run the built-in scheduler and controllers")
     .option("--out <dir>", "where the files of failed plans go (default: try)")
     .option("--junit <file>", "also write a JUnit report")
-    .addOption(output())
+    .addOption(outputFormatOption())
     .passThroughOptions()
     .action(async (command, flags) => setExitCode(await (await import("../try/try.js")).runTryCommand(command, flags, out)));
 }

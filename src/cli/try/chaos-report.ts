@@ -4,7 +4,7 @@ import { bad, ok, type Style, table, warn } from "../style.js";
 
 // Formats the report of `trimast run --chaos`, which injects faults into the masters (control-plane processes) while the user's command
 // runs. The report lists the faults, the errors and outages that the command saw, and any acknowledged write that was lost. It also lists
-// the command's violations of the rules for API clients, which the data and the output call its "conduct".
+// the command's misuses of the API, such as repeating a failed write without a backoff. The output shows these violations under "conduct".
 //
 // What the command did is known from the masters' request logs (journals). If those are incomplete, `journalProblem` says why.
 //
@@ -17,15 +17,15 @@ import { bad, ok, type Style, table, warn } from "../style.js";
 // - "not judged": the evidence is inconclusive.
 // A `WatchFinding` groups similar resumptions whose verdict is not "fine".
 
-const FINDINGS_SHOWN = 30;
-const NONE = "-";
+const MAX_FINDINGS_SHOWN = 30;
+const EMPTY_CELL = "-";
 
 const pluralize = (count: number, one: string, many = `${one}s`): string => `${count} ${count === 1 ? one : many}`;
 const formatSpan = (fromMs: number, toMs: number): string =>
   Number.isFinite(toMs) ? formatShortDuration(Math.max(0, toMs - fromMs)) : "unknown";
 
 /**
- * Returns whether the command violated a rule for API clients or missed watch events, which fails the run under `--strict`. Incomplete
+ * Returns whether the command misused the API or missed watch events, which fails the run under `--strict`. Incomplete
  * journals cannot prove a violation.
  */
 export function hasClientViolation({ client: { conduct: violations, watches }, journalProblem }: ChaosReport): boolean {
@@ -39,8 +39,9 @@ export function formatChaosReport(style: Style, report: ChaosReport): string {
 }
 
 /**
- * Formats a table with one row for each fault. `fault.who` names the affected masters. The fault was removed at `endMs`, and all masters
- * accepted writes again at `healedMs`.
+ * Formats a table with one row for each fault. AT is the time since the command started, and FOR is the fault's duration. RECOVERY is the
+ * time from the removal of the fault (`endMs`) until all masters accepted writes again (`healedMs`). `fault.who` lists the affected
+ * masters.
  */
 function faultLines(style: Style, report: ChaosReport): readonly string[] {
   const { faults, seed, startMs, endMs } = report;
@@ -58,7 +59,7 @@ function faultLines(style: Style, report: ChaosReport): readonly string[] {
     table([["UTC", "AT", "FAULT", "MASTERS", "FOR", "RECOVERY", "REQUEST GAP", "WATCH GAP", "WATCHES RESUMED"], ...rows], "    "),
     ok(
       style,
-      `${pluralize(faults.length, "fault")} in ${formatSpan(startMs, endMs)}; --chaos ${seed} repeats the faults, not their interleaving with requests`,
+      `${pluralize(faults.length, "fault")} in ${formatSpan(startMs, endMs)}; --chaos ${seed} injects the same faults again, but their timing relative to requests may differ`,
     ),
   ];
 }
@@ -68,11 +69,12 @@ function clientCells({ client: { requestGaps, watches }, faults, journalProblem 
   if (journalProblem !== undefined) return ["unknown", "unknown", "unknown"];
   const fault = faults[index];
   const [requestGap, watchGapMs] = [fault && requestGaps.get(fault), watches.gapsMs.get(index)];
+  // `ended` counts the watches that this fault terminated, and `resumed` counts those that the command reopened.
   const { ended = 0, resumed = 0, resumedAfterMs = 0 } = watches.byFault.get(index) ?? {};
   return [
-    requestGap === undefined ? NONE : formatShortDuration(gapDurationMs(requestGap)),
-    watchGapMs === undefined ? NONE : formatShortDuration(watchGapMs),
-    ended === 0 ? NONE : `${resumed} of ${ended}${resumed > 0 ? ` after ${formatShortDuration(resumedAfterMs)}` : ""}`,
+    requestGap === undefined ? EMPTY_CELL : formatShortDuration(gapDurationMs(requestGap)),
+    watchGapMs === undefined ? EMPTY_CELL : formatShortDuration(watchGapMs),
+    ended === 0 ? EMPTY_CELL : `${resumed} of ${ended}${resumed > 0 ? ` after ${formatShortDuration(resumedAfterMs)}` : ""}`,
   ];
 }
 
@@ -91,7 +93,7 @@ function clientLines(style: Style, report: ChaosReport): readonly string[] {
   const isClean = !hasClientViolation(report) && watches.isComplete && watches.verdicts["not judged"] === 0;
   return [
     (serverErrors < requests ? ok : warn)(style, `${pluralize(requests, "request")}, ${errors}`),
-    ...silenceLines(style, report),
+    ...possibleHangLines(style, report),
     ...watchLines(style, report),
     ...violations.map(({ user, text, count }) => bad(style, `conduct: ${user} ${text}${count > 1 ? ` (${count} times)` : ""}`)),
     ...(isClean ? [ok(style, "conduct: no broken rule was seen")] : []),
@@ -102,7 +104,7 @@ function clientLines(style: Style, report: ChaosReport): readonly string[] {
  * Warns about faults that came after the command's last response, because it may have hung. A fault is left out if the cluster
  * had not yet recovered from it when the command exited.
  */
-function silenceLines(style: Style, { client: { lastServedMs }, faults, startMs, endMs }: ChaosReport): readonly string[] {
+function possibleHangLines(style: Style, { client: { lastServedMs }, faults, startMs, endMs }: ChaosReport): readonly string[] {
   const faultsAfterLastResponse = faults.filter((fault) => fault.startMs > lastServedMs && fault.healedMs < endMs).length;
   const since = `+${formatSpan(startMs, lastServedMs)}`;
   const laterFaults = pluralize(faultsAfterLastResponse, "later fault");
@@ -112,34 +114,38 @@ function silenceLines(style: Style, { client: { lastServedMs }, faults, startMs,
 
 function watchLines(style: Style, report: ChaosReport): readonly string[] {
   const { opened, verdicts, findings, isComplete } = report.client.watches;
-  const ended = Object.values(verdicts).reduce((sum, count) => sum + count, 0);
-  const interrupted = isComplete ? [] : [warn(style, "watches: the last resumptions were not judged, because the check was interrupted")];
+  const terminatedCount = Object.values(verdicts).reduce((sum, count) => sum + count, 0);
+  const interruptionWarning = isComplete
+    ? []
+    : [warn(style, "watches: the last resumptions were not judged, because the check was interrupted")];
   if (opened === 0) return [];
-  if (ended === 0)
-    return isComplete ? [warn(style, "watches: no watch was terminated by a fault, so there was no resumption to check")] : interrupted;
+  if (terminatedCount === 0)
+    return isComplete
+      ? [warn(style, "watches: no watch was terminated by a fault, so there was no resumption to check")]
+      : interruptionWarning;
   const parts = [
-    [verdicts.fine + verdicts.repeated, "resumed without a skip"],
+    [verdicts.fine + verdicts.repeated, "resumed without skipping events"],
     [verdicts.skipped, "resumed with skipped events"],
     [verdicts.deaf, "never reopened"],
     [verdicts["would skip"], "resumed in a way that can skip events"],
     [verdicts["not judged"], "not judged"],
   ] as const;
   const counts = parts.filter(([count]) => count > 0).map(([count, label]) => `${count} ${label}`);
-  const allResumedSafely = verdicts.fine + verdicts.repeated === ended && isComplete;
+  const allResumedSafely = verdicts.fine + verdicts.repeated === terminatedCount && isComplete;
   let formatHeadline = allResumedSafely ? ok : warn;
   if (verdicts.skipped + verdicts.deaf > 0) formatHeadline = bad;
-  const shown = findings.toSorted((a, b) => rankFinding(a) - rankFinding(b)).slice(0, FINDINGS_SHOWN);
+  const shown = findings.toSorted((a, b) => rankFinding(a) - rankFinding(b)).slice(0, MAX_FINDINGS_SHOWN);
   return [
-    formatHeadline(style, `watches: ${ended} terminated by faults; ${counts.join(", ")}`),
+    formatHeadline(style, `watches: ${terminatedCount} terminated by faults; ${counts.join(", ")}`),
     ...shown.map((finding) => `      ${formatFinding(finding, report)}`),
     ...(findings.length > shown.length ? [`      and ${findings.length - shown.length} more`] : []),
-    ...interrupted,
+    ...interruptionWarning,
   ];
 }
 
 /** Findings are shown in this order, so that the most serious ones remain if the list is truncated. */
-const RANKS = { skipped: 0, deaf: 0, "would skip": 1, "not judged": 2, repeated: 3, fine: 4 } as const;
-const rankFinding = ({ first: { verdict } }: WatchFinding): number => RANKS[verdict.kind];
+const VERDICT_ORDER = { skipped: 0, deaf: 0, "would skip": 1, "not judged": 2, repeated: 3, fine: 4 } as const;
+const rankFinding = ({ first: { verdict } }: WatchFinding): number => VERDICT_ORDER[verdict.kind];
 
 /** Describes a finding by its first resumption. `times` is the number of its resumptions, and `events` counts the affected events. */
 function formatFinding(
@@ -147,8 +153,8 @@ function formatFinding(
   { faults, startMs }: ChaosReport,
 ): string {
   const subject = `${watch.user}, watch of ${watch.resource}${watch.selection && ` (${watch.selection})`}`;
-  // `fault` is an index into `faults`. It is undefined if the watch was terminated because its master died between two faults.
-  const { name = "a master's death", startMs: faultMs = endedMs } = faults[fault ?? -1] ?? {};
+  // `fault` is an index into `faults`. It is undefined if the watch was terminated because its master failed outside of any injected fault.
+  const { name = "master failure", startMs: faultMs = endedMs } = faults[fault ?? -1] ?? {};
   const cause = `"${name}" at +${formatSpan(startMs, faultMs)}`;
   const [resumptions, eventsText] = [pluralize(times, "resumption"), pluralize(events, "event")];
   const firstEvent =

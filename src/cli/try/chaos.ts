@@ -13,8 +13,9 @@ const SEED_MAX = 2 ** 32 - 1;
 const RANDOM_SEED_LIMIT = 1_000_000;
 const MASTERS_MIN = 3;
 /**
- * After the user's command has exited, a final check looks for lost writes, and a signal skips that check. Signals do not skip it
- * during this initial period, because npx delivers a signal twice.
+ * After the user's command has exited, a final check looks for lost writes. The user can skip that check with Ctrl-C, but only once
+ * this much time has passed since the exit. npx delivers each signal twice, so without the delay, the Ctrl-C that stopped the command
+ * would skip the check as well.
  */
 const DUPLICATE_SIGNAL_WINDOW_MS = 5_000;
 
@@ -26,18 +27,18 @@ export interface ChaosFindings {
 }
 
 /**
- * Adds `--chaos` to `trimast run`: while the user's command runs, a minority of the masters is killed, paused or
- * partitioned, and a report follows. The methods are listed in the order in which they are called.
+ * Adds `--chaos` to `trimast run`: while the user's command runs, a minority of the masters (control-plane processes) is killed,
+ * paused or partitioned. A report is printed afterwards. The public methods are listed in the order in which they are called.
  */
 export class ChaosRun {
   readonly #seed: number;
-  /** All output goes through `complain`, which prints to stderr. `ok` and `warn` only format a line. */
   readonly #out: Out;
 
   /** `seed` is the value of --chaos, or true if the flag has no value, in which case a random seed is used. */
   constructor(seed: string | true, out: Out) {
     this.#seed = seed === true ? randomInt(RANDOM_SEED_LIMIT) : Number(seed);
     this.#out = out;
+    // TE0002 is the error code for a flag or an argument with an invalid value.
     if (seed === "" || !Number.isInteger(this.#seed) || this.#seed < 0 || this.#seed > SEED_MAX)
       throw new CliError("TE0002", `--chaos ${seed} is not a seed from 0 to ${SEED_MAX}`, {
         fix: "put -- before the command: trimast run --chaos -- ./e2e.sh",
@@ -51,14 +52,14 @@ export class ChaosRun {
     return prepareJournals(tempDir);
   }
 
-  /** Returns extra environment variables for the user's command. */
+  /** Writes a kubeconfig for the user's command, and returns the extra environment variables with which the command runs. */
   prepareCommand(spec: ClusterSpec, dataDir: string, tempDir: string): NodeJS.ProcessEnv {
     if (spec.masters.length < MASTERS_MIN)
       throw new CliError("TE0002", `--chaos needs at least ${MASTERS_MIN} masters, because it disrupts only a minority of them`, {
         fix: "--masters 3",
       });
     // The seed is printed now, because a run that is killed prints no report.
-    this.#out.complain(ok(this.#out.errorStyle, `chaos with seed ${this.#seed}`));
+    this.#printToStderr(ok(this.#out.errorStyle, `chaos with seed ${this.#seed}`));
     return writeCommandKubeconfig(spec, dataDir, tempDir);
   }
 
@@ -68,14 +69,18 @@ export class ChaosRun {
     const interrupted = commandEnded.then(() => this.#waitForUserInterrupt(finished.signal)).catch(() => {});
     const report = await runChaos({ dataDir, journals: journalsPath(tempDir), seed: this.#seed, commandExited: commandEnded, interrupted });
     finished.abort();
-    this.#out.complain(formatChaosReport(this.#out.errorStyle, report));
+    this.#printToStderr(formatChaosReport(this.#out.errorStyle, report));
     return { hasLoss: report.audit.lost > 0, hasBrokenRule: hasClientViolation(report) };
   }
 
-  /** Waiting for masters that do not recover can take minutes, so the user may interrupt it. */
+  #printToStderr(text: string): void {
+    this.#out.complain(text);
+  }
+
+  /** The final check waits for the masters to recover, which can take minutes. This resolves when the user interrupts that wait. */
   async #waitForUserInterrupt(signal: AbortSignal): Promise<void> {
     await sleep(DUPLICATE_SIGNAL_WINDOW_MS, undefined, { signal });
-    this.#out.complain(
+    this.#printToStderr(
       warn(this.#out.errorStyle, "waiting for the masters to recover, in order to check the last writes; Ctrl-C skips that"),
     );
     await Promise.race(["SIGINT", "SIGTERM", "SIGHUP"].map((name) => once(process, name, { signal })));

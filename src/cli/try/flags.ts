@@ -30,9 +30,11 @@ export interface TryFlags {
   readonly plan?: string;
   readonly invariant?: readonly string[];
   readonly nodes?: string;
-  /** The number of URLs in the controller's ETCD_ENDPOINTS. */
+  /** The number of URLs in the controller's ETCD_ENDPOINTS environment variable: 1 or 3. */
   readonly endpoints?: string;
+  /** If false, the scheduler and Kubernetes' built-in controllers do not run alongside the controller under test. */
   readonly controllers?: boolean;
+  /** Restarts the controller under test whenever it exits. */
   readonly restart?: boolean;
   /** How long nothing must change before the controller counts as idle. */
   readonly quiet?: string;
@@ -61,13 +63,13 @@ export interface TryFlags {
 
 export interface TryRequest {
   readonly scenario: Scenario;
-  /** Removes the plans for faults that run only on request, unless `--only` lists them. */
+  /** Removes the plans for opt-in faults, which are tested only if `--only` lists them. */
   readonly dropOptInPlans: (plans: readonly Plan[]) => readonly Plan[];
   /** Applies `--only`, `--except` and `--shard`. */
   readonly selectPlans: (plans: readonly Plan[]) => readonly Plan[];
   /**
-   * True if the recovery timeout (`--patience`) is a hard deadline. That is the case if the user set it, or replays a
-   * saved plan.
+   * True if the recovery timeout (`--patience`) is a hard deadline. That is the case if the user set it, or replays a saved plan.
+   * Otherwise a run may wait longer, to tell a slow recovery from none.
    */
   readonly hasDeadline: boolean;
   readonly warnings: readonly string[];
@@ -85,6 +87,8 @@ export interface TryRequest {
   /** The content of the `--plan` file, if one was given. */
   readonly savedPlan: PlanFile | undefined;
 }
+
+// In the errors below, TE0001 is the code for an invalid combination of flags, and TE0002 is the code for an invalid value.
 
 async function parseFlagFile<T>(file: string | undefined, flag: string, parse: (text: string) => T | Promise<T>): Promise<T | undefined> {
   try {
@@ -107,7 +111,7 @@ async function readScript(file: string | undefined, flag: string, warnings: stri
     const [shell, unsupportedInterpreter] = [shellFor(text), findUnsupportedInterpreter(text)];
     if (shell !== undefined && unsupportedInterpreter !== undefined)
       warnings.push(`${flag} ${file} names ${unsupportedInterpreter} in its shebang line, but is run by ${shell}`);
-    // The shell gets the script's path as `$0`. On Windows, `shell` is undefined and the path is not needed.
+    // `file` is passed to the shell as `$0`. On Windows, `shell` is undefined and `file` is not needed.
     return { shell, steps: await parseSteps(text, shell), file: shell === undefined ? undefined : relative(".", file ?? "") };
   });
 }
@@ -160,14 +164,14 @@ async function buildScenario(flags: TryFlags, savedScenario: Scenario | undefine
   const invalid = flags.ignore?.find((rule) => !isIgnoreRule(rule));
   if (invalid !== undefined)
     throw new CliError("TE0002", `--ignore ${invalid} is not RESOURCE:PATH`, {
-      fix: "--ignore databases:status.attempts   a path includes its nested fields, and * is only valid as the whole path",
+      fix: "use a rule such as --ignore databases:status.attempts, which also ignores nested fields. * is only valid as the whole path",
     });
   if (scenario.asPod && scenario.deployment === undefined)
     throw new CliError("TE0001", "--as-pod requires --for, because it uses that Deployment's arguments", {
       fix: "add --for deployment/NAME",
     });
   if (scenario.isolates && process.platform !== "linux")
-    throw new CliError("TE0002", "--isolate needs Linux", { fix: `leave it out, or remove "isolates" from the plan's file` });
+    throw new CliError("TE0002", "--isolate needs Linux", { fix: `omit --isolate, or remove "isolates" from the --plan file` });
   return scenario;
 }
 

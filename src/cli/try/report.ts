@@ -7,14 +7,14 @@ import { formatAge } from "../printers.js";
 import { bad, ok, paint, type Style, warn } from "../style.js";
 
 // Formats the results of `trimast try` as text, JSON and JUnit XML. That command tests a controller (the "program" in
-// messages). It first records a baseline from runs without faults. It then runs ("plays") many plans, each of which
-// injects faults, and compares the cluster's state with the baseline. Each plan gets one of these verdicts:
+// messages). It first records a baseline from runs without faults. It then runs many plans. A plan is a fault scenario: the test is
+// repeated with injected faults, and the cluster's state is compared with the baseline. Each plan gets one of these verdicts:
 //
 // - "passed" or "failed". A failure only counts if a rerun confirms it.
 // - "unconfirmed": the plan failed once, but no rerun reproduced the failure.
 // - "accepted": the plan failed in a way that the user has listed in the `--accept` file.
-// - "late": the controller recovered, but only after the recovery timeout (`--patience`).
-// - "another trace": the controller reached the right state, but in a different way than in the baseline.
+// - "late": the controller missed the default recovery timeout, but recovered in the extra time that it then gets (EXTENDED_WAIT_MS).
+// - "another trace": the controller reached the right states, but through a different sequence of changes than in the baseline.
 // - "race": a field differed from the baseline, but that field also varies without faults.
 // - "not reached": the controller never sent the request that the fault was meant to affect.
 // - "inconclusive": the run could not continue, for a reason other than the controller.
@@ -27,8 +27,8 @@ export interface TryReport {
   /** The number of plans that run in parallel. */
   readonly jobs: number;
   /**
-   * True if `--patience` or `--plan` was given. A controller that misses the recovery timeout then fails instead of being
-   * "late", so a plan may have failed only because the controller was slow.
+   * True if the recovery timeout was set with `--patience`, or comes from a `--plan` file. The controller then gets no extra time, so
+   * no plan is "late", and a plan may have failed only because the controller was slow.
    */
   readonly hasDeadline: boolean;
   /** The baseline, which is the behavior on which the runs without faults agreed. Plan files and the JSON output call it "reference". */
@@ -41,7 +41,7 @@ export interface TryReport {
   readonly findingsFile: string;
   /** The lines of the `--accept` file that matched no failure. */
   readonly unusedAccepted: readonly string[];
-  /** The number of plans that were selected to run, including those that were not run because the search stopped early. */
+  /** The number of plans that were selected to run, including those that were not run because the command stopped early. */
   readonly plans: number;
   /** The number of plans before flags such as `--only` and `--shard` selected some of them. */
   readonly allPlans: number;
@@ -95,30 +95,34 @@ function differenceLines({ object, path, expected, actual }: Difference): readon
   return [`without faults  ${location}${truncate(expected)}`, `with the fault  ${location}${truncate(actual)}`];
 }
 
-/** Describes what went wrong in a plan, without the plan's own line. */
-function findingLines({ outcome }: PlanResult, shown: number): readonly string[] {
+/** Returns the lines below a plan's heading, which describe what went wrong (the "finding"), with at most `maxDifferences` differences. */
+function findingLines({ outcome }: PlanResult, maxDifferences: number): readonly string[] {
   if (!("finding" in outcome)) return outcome.kind === "inconclusive" ? [outcome.why] : [];
   const { text, differences } = outcome.finding;
-  const more = differences.length > shown ? [`and ${pluralize(differences.length - shown, "more difference")}`] : [];
-  return [...text.split("\n"), ...differences.slice(0, shown).flatMap(differenceLines), ...more];
+  const more = differences.length > maxDifferences ? [`and ${pluralize(differences.length - maxDifferences, "more difference")}`] : [];
+  return [...text.split("\n"), ...differences.slice(0, maxDifferences).flatMap(differenceLines), ...more];
 }
 
-/**
- * Returns whether the controller might have recovered from this failure, given more time. That applies if the state was
- * wrong, the controller stopped reacting ("deaf"), --check failed, or the controller never became idle ("restless").
- */
-const mayBeLate = ({ outcome }: PlanResult): boolean =>
-  "finding" in outcome && ["state", "deaf", "check", "restless"].includes(outcome.finding.kind);
+/** The kinds of failure from which the controller might have recovered, given more time. */
+const RECOVERABLE_FAILURE_KINDS: readonly string[] = [
+  "state", // The cluster's state was wrong.
+  "deaf", // The controller stopped reacting to changes.
+  "check", // The --check command failed.
+  "restless", // The controller never became idle.
+];
+const mightRecoverWithMoreTime = ({ outcome }: PlanResult): boolean =>
+  "finding" in outcome && RECOVERABLE_FAILURE_KINDS.includes(outcome.finding.kind);
 
 /**
  * Returns the suffix for a plan's description, or undefined if the plan needs no report. Races are reported in the summary
- * instead. A failed plan is labeled "wrong", unless a hard deadline may have cut off the controller's recovery.
+ * instead. A failed plan gets an empty suffix if a hard deadline may have cut off the controller's recovery, because the controller may
+ * then be slow rather than incorrect.
  */
 function verdictText(result: PlanResult, hasDeadline: boolean): string | undefined {
   const { verdict, outcome, isCutShort } = result;
-  if (verdict === "failed") return hasDeadline && mayBeLate(result) ? "" : ": wrong";
+  if (verdict === "failed") return hasDeadline && mightRecoverWithMoreTime(result) ? "" : ": wrong behavior";
   if (verdict === "unconfirmed")
-    return `: failed once, and ${isCutShort ? "the search ended before a rerun could confirm it" : "a rerun did not confirm it"}`;
+    return `: failed once, and ${isCutShort ? "testing stopped before a rerun could confirm it" : "a rerun did not confirm it"}`;
   if (verdict === "late" && outcome.kind === "late") return `: late, recovered after ${Math.round(outcome.healedMs / 1_000)} s`;
   if (verdict === "another trace") return ": another trace";
   return verdict === "inconclusive" ? ": no verdict" : undefined;
@@ -144,7 +148,7 @@ export function resultText(
   return [(verdict === "failed" ? bad : warn)(style, head), ...lines.map((line) => `      ${line}`)].join("\n");
 }
 
-/** A plan is cut short if it failed once and the search ended before a second run could confirm that. */
+/** A plan is cut short if it failed once and testing stopped before a second run could confirm that. */
 const countCompletedPlans = ({ results }: TryReport): number => results.filter(({ isCutShort }) => !isCutShort).length;
 const isPartial = (report: TryReport): boolean => countCompletedPlans(report) < report.allPlans;
 function partialRunText(report: TryReport): string {
@@ -167,7 +171,7 @@ function partialLines(style: Style, report: TryReport): readonly string[] {
 const DUPLICATE_LABELS: Partial<Record<PlanResult["verdict"], string>> = {
   failed: "the failure",
   late: "the late recovery",
-  "another trace": "the different trace",
+  "another trace": "the different sequence of changes",
   unconfirmed: "the unconfirmed failure",
 };
 
@@ -182,10 +186,10 @@ function duplicateLines(style: Style, { results }: TryReport): readonly string[]
 
 /** Returns the races from the runs without faults and from the plans, with each field only once. */
 function collectRaces(report: TryReport): readonly Race[] {
-  const shown = withVerdict(report, "race")
+  const racesFromPlans = withVerdict(report, "race")
     .flatMap(({ outcome }) => ("finding" in outcome ? outcome.finding.differences : []))
     .map(({ object, path, expected, actual }) => ({ object, path, values: [expected, actual].sort() }));
-  return [...new Map([...shown, ...report.reference.races].map((race) => [`${race.object} ${race.path}`, race])).values()];
+  return [...new Map([...racesFromPlans, ...report.reference.races].map((race) => [`${race.object} ${race.path}`, race])).values()];
 }
 function raceLines(style: Style, report: TryReport): readonly string[] {
   const races = collectRaces(report);
@@ -203,7 +207,7 @@ function noteLines(report: TryReport): readonly string[] {
     ...(withVerdict(report, "failed").length > 0
       ? [`to accept a known failure, copy its lines from ${findingsFile} to a file for --accept`]
       : []),
-    ...(report.hasDeadline && withVerdict(report, "failed").some(mayBeLate)
+    ...(report.hasDeadline && withVerdict(report, "failed").some(mightRecoverWithMoreTime)
       ? [
           "the recovery timeout was a hard deadline; without --patience and --plan, the program gets another " +
             `${formatShortDuration(EXTENDED_WAIT_MS)}, and a recovery in that time counts as late instead of failed`,

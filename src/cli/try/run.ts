@@ -18,7 +18,7 @@ import { startCleanup } from "./cleanup.js";
 // recording for `trimast replay`. As in Kubemark, hollow nodes simulate pods without running containers.
 
 export interface RunFlags extends UpFlags {
-  /** With false, no recording is made. */
+  /** The file to which the recording is saved if the command fails, or false to save none. By default, the name is generated. */
   readonly recording?: string | false;
   /** Injects faults while the command runs. The value is the seed, or true for a random seed. */
   readonly chaos?: string | true;
@@ -44,7 +44,7 @@ export async function run(
     // `complain` prints to standard error, which leaves standard output to the user's command.
     out.complain(ok(out.errorStyle, readyText(spec)));
     const env = { ...buildCommandEnv(spec, dataDir, cleanup.directory), ...chaos?.prepareCommand(spec, dataDir, cleanup.directory) };
-    // The cluster stays until the command has exited, also after a signal, so that the command can clean up.
+    // Even after a signal such as SIGINT, the cluster keeps running until the command has exited, so that the command can clean up.
     const options: Parameters<typeof startCommand>[0] = { command, env, cleanup, signals: process, hasTerminal: isatty(0) };
     const { ended } = await startCommand(options).catch(throwStartError);
     const { hasLoss = false, hasBrokenRule = false } = (await chaos?.injectFaultsUntil(ended, dataDir, cleanup.directory)) ?? {};
@@ -62,7 +62,8 @@ export async function run(
 }
 
 function readyText({ masters, nodes = 0, runtime }: ClusterSpec): string {
-  const hollowNodesText = `${nodes} hollow ${nodes === 1 ? "node, whose pods succeed" : "nodes, whose pods succeed"} without running (real ones: --runtime containers)`;
+  const nodeCount = `${nodes} hollow ${nodes === 1 ? "node" : "nodes"}`;
+  const hollowNodesText = `${nodeCount}, whose pods succeed without running (to run real containers, use --runtime containers)`;
   const parts = [
     `${masters.length} ${masters.length === 1 ? "master" : "masters"}`,
     runtime !== undefined && "containers",
@@ -79,7 +80,7 @@ function buildCommandEnv({ masters }: ClusterSpec, dataDir: string, tempDir: str
 function throwStartError(error: unknown): never {
   if (!(error instanceof CommandNotStarted)) throw error;
   const exit = error.exitCode as ExitCode;
-  throw new CliError("TE0901", error.message, { exit, fix: "name a program on the PATH, or a file that is executable, such as ./e2e.sh" });
+  throw new CliError("TE0901", error.message, { exit, fix: "specify a program on the PATH, or an executable file such as ./e2e.sh" });
 }
 
 async function saveRecording(
@@ -90,6 +91,6 @@ async function saveRecording(
     await recordExistingHistory(dataDir, file);
     out.complain(bad(out.errorStyle, `${failureReason}. To inspect the cluster's history, run: trimast replay ${shellQuote(file)}`));
   } catch (error) {
-    out.complain(warn(out.errorStyle, `${failureReason}, and there is no recording: ${toCliError(error).message}`));
+    out.complain(warn(out.errorStyle, `${failureReason}, and the recording could not be saved: ${toCliError(error).message}`));
   }
 }

@@ -34,6 +34,7 @@ import { TimeLimit } from "./time-limit.js";
 // 1. It runs the steps several times without faults, and records the controller's behavior as the baseline.
 // 2. It derives plans from the baseline. A plan says which fault to inject, and when.
 // 3. It runs the steps again for each plan, and compares the outcome with the baseline.
+// Reports, options and error categories call the baseline the "reference", because outcomes are compared with it.
 
 /**
  * The CLI error code for each reason to abort the search: the controller did not start ("start"), no usable baseline could be
@@ -65,8 +66,10 @@ export async function runTryCommand(command: readonly string[], flags: TryFlags,
     if (flags.output === "json") out.print(JSON.stringify(json, undefined, 2));
     if (json.verdict === "failed") return EXIT.failed;
     if (interrupted.aborted) return EXIT.interrupted;
-    // The remaining verdict, "none", means that the search was inconclusive. It shares its exit code with timeouts.
-    return json.verdict === "passed" ? EXIT.done : EXIT.notReady;
+    if (json.verdict === "passed") return EXIT.done;
+    // The remaining verdict, "none", means that the search was inconclusive. It uses the exit code with which other commands
+    // report a timeout while waiting for readiness.
+    return EXIT.notReady;
   } catch (error) {
     if (interrupted.aborted) return EXIT.interrupted;
     if (!(error instanceof SearchAbortedError)) throw error;
@@ -99,7 +102,7 @@ function choosePlans(all: readonly Plan[], { request, flags }: SearchContext): r
   if (all.length === 0)
     throw new SearchAbortedError(
       "reference",
-      "the program neither writes nor watches, so no fault can hit it",
+      "the program neither writes nor watches, so no fault can affect it",
       "use --steps to create objects for it to act on",
     );
   const faultKindsHint = `the plans for this program use these faults: ${[...new Set(all.map(({ kind }) => kind))].join(",")}`;
@@ -115,7 +118,7 @@ function setUpSearch({ command, request, cleanup, printer, signal }: SearchConte
     prepareSearch(scenario, {
       command,
       tempDir: cleanup.directory,
-      // The cleanup process kills the child's process group if this process exits first.
+      // Register each child process with the cleanup process, which kills the child's process group if this process exits first.
       guard: (child) => cleanup.guard(child, /* isGroup */ true),
       signal: AbortSignal.any([signal, limit.graceExpiredSignal]),
       // A baseline run that fails saves its log and recording at this path.
@@ -155,16 +158,16 @@ async function search(context: SearchContext): Promise<TryReport> {
   const options: SearchOptions = {
     jobs,
     failuresMax,
-    // If true, a controller that has not recovered from a fault within --patience fails, and gets no extra time.
+    // If true, --patience (the time that a controller has to recover from a fault) is a hard deadline, and is never extended.
     hasDeadline,
-    // `limit.stop` aborts at --time-limit. `limit.signal` aborts only after an additional grace period.
+    // At --time-limit, this signal stops the running plans and prevents new ones from starting.
     stop: limit.limitReachedSignal,
+    // Returns the path, without an extension, at which a plan's files are saved.
     basePathFor,
     accepted: acceptedFailures,
     onFinished,
     onStopped,
   };
-  // In a report, the baseline is named `reference`.
   const report = (outcome: Pick<TryReport, "reference" | "results" | "isReferenceCached">): TryReport => {
     // Report the --accept entries that matched no failure, unless only a single plan was replayed.
     const unusedAccepted = planFile === undefined ? acceptedFailures.unused : [];
@@ -215,15 +218,17 @@ class ProgressPrinter {
   }
   warn(text: string): void {
     this.progress("");
-    // `complain` prints a line to standard error.
-    this.#out.complain(warn(this.#out.errorStyle, text));
+    this.#printToStderr(warn(this.#out.errorStyle, text));
   }
   /** Replaces the progress line. An empty text clears it. */
   progress(text: string): void {
     if (process.stderr.isTTY) process.stderr.write(`\r\u001b[K${text}`);
     else if (text !== "" && performance.now() - this.#lastProgressMs > TRY_PROGRESS_MS) {
       this.#lastProgressMs = performance.now();
-      this.#out.complain(text);
+      this.#printToStderr(text);
     }
+  }
+  #printToStderr(line: string): void {
+    this.#out.complain(line);
   }
 }

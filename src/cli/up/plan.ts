@@ -23,6 +23,8 @@ import { flagName, isAutoPorts, type ResolvedSettings, readSettingFlags, resolve
 // Works out the cluster that `trimast up` will start on this machine, and checks its flags and ports before any process
 // starts. A cluster consists of masters (control-plane processes), each with a member of the etcd-compatible store and
 // usually a Kubernetes API server. `previous` is the cluster that the data directory already holds, if any.
+//
+// Clients reach the API servers through a load balancer. Its URL is `spec.front`, which is unset if the cluster has no Kubernetes API.
 
 export interface UpFlags extends SettingFlags {
   readonly dataDir?: string;
@@ -45,23 +47,23 @@ export interface UpPlan extends ResolvedSettings {
 /** Resolves the settings of `up`, and completes them with this machine's free ports and addresses. */
 export async function planUp(dataDir: string, previous: ClusterFile | undefined, flags: UpFlags): Promise<UpPlan> {
   const resolved = await resolveUpSettings(flags, previous);
-  const { origin: configPath, origins: settingSources } = resolved;
-  const useAutoPorts = isAutoPorts(readFlagOrEnv(flags.ports, "ports", process.env));
+  const isAutoPortsRequested = isAutoPorts(readFlagOrEnv(flags.ports, "ports", process.env));
+  // `resolved.ports` is the cluster's port mode, which an earlier `up` may have stored: "auto" if Trimast picks the ports, or "fixed".
+  const shouldPickPorts = isAutoPortsRequested || resolved.ports === "auto";
   // Ports are picked only once, and are then stored in the data directory. A new cluster needs all of its ports. An existing
-  // cluster that has run without API servers needs ports only for those. `resolved.ports` says how the cluster gets its ports:
-  // "auto" if they are picked, and "fixed" if they are configured.
+  // cluster that has so far run without API servers needs ports only for the API servers.
   const hasStoredApiPorts = previous?.spec.masters[0]?.apiUrl !== undefined;
-  const needsFreePorts = !hasStoredApiPorts && (useAutoPorts || resolved.ports === "auto");
+  const needsFreePorts = !hasStoredApiPorts && shouldPickPorts;
   const assignFreePorts = previous === undefined ? withFreePorts : withFreeApiPorts;
   const specWithPorts = needsFreePorts ? await assignFreePorts(resolved.spec) : resolved.spec;
   const specWithListenAddress = withListenAddress(specWithPorts, flags);
   // For an existing cluster, `--ports auto` replaces only the client and API ports that another process is now using.
-  const spec = previous !== undefined && useAutoPorts ? await replaceTakenPorts(specWithListenAddress) : specWithListenAddress;
+  const spec = previous !== undefined && isAutoPortsRequested ? await replaceTakenPorts(specWithListenAddress) : specWithListenAddress;
   // Reject newly added addresses that would be reachable from the network without TLS.
   const nonLoopbackUrl = findExposedUrls(spec.masters).find((url) => !findExposedUrls(previous?.spec.masters ?? []).includes(url));
+  const configPath = resolved.origin;
   if (nonLoopbackUrl !== undefined)
     throw new OperationError("notLoopback", `${stripHttpScheme(nonLoopbackUrl)} in ${configPath} is not a loopback address`);
-  // `spec.front` is the URL of the load balancer in front of the API servers, so it is set only if the cluster has an API.
   const hasKubernetesApi = spec.front !== undefined;
   // Throw if nodes that run containers are requested without a runtime, or if lowering their number would drop a node that has volumes.
   if (hasKubernetesApi) validateContainerNodes(dataDir, spec);
@@ -72,7 +74,7 @@ export async function planUp(dataDir: string, previous: ClusterFile | undefined,
   if (spec.schedulerConfig !== previous?.spec.schedulerConfig) await readSchedulerWarnings(spec.schedulerConfig);
   await validateNewlyReferencedFiles(spec, previous?.spec);
   const hasReplacedPorts = spec !== specWithListenAddress;
-  const autoPortsHadNoEffect = useAutoPorts && resolved.ports === "fixed" && !needsFreePorts && !hasReplacedPorts;
+  const autoPortsHadNoEffect = isAutoPortsRequested && resolved.ports === "fixed" && !needsFreePorts && !hasReplacedPorts;
   const warnings = [
     ...resolved.warnings,
     ...(autoPortsHadNoEffect ? ["--ports auto: keeping the ports stored in the data directory, because they are free"] : []),
@@ -83,8 +85,8 @@ export async function planUp(dataDir: string, previous: ClusterFile | undefined,
     dataDir,
     spec,
     warnings,
-    // `origins` records where each setting came from. With --listen, the load balancer's URL (`front`) comes from a flag.
-    origins: { ...settingSources, ...(hasListenAddress && { front: "flag" }) },
+    // Record where each setting came from. With --listen, the load balancer's URL comes from a flag.
+    origins: { ...resolved.origins, ...(hasListenAddress && { front: "flag" }) },
   };
 }
 
@@ -96,7 +98,9 @@ export async function planUp(dataDir: string, previous: ClusterFile | undefined,
 export async function findPendingSettings(running: ClusterFile, flags: UpFlags): Promise<readonly string[]> {
   try {
     const { spec, origins } = await resolveUpSettings(flags, running);
+    // Default `nodes` to 0 on both sides, so that an unset count and an explicit 0 are equal.
     const changed = changedKeys({ nodes: 0, ...running.spec }, { nodes: 0, ...withListenAddress(spec, flags) }).map(({ key }) => key);
+    // The `grpcServer` setting is stored with each master, so the first master's value is compared.
     if (spec.masters[0]?.serving?.grpcServer !== running.spec.masters[0]?.serving?.grpcServer) changed.push("grpcServer");
     // --container-nodes is omitted because the caller handles a change of it while the cluster is running.
     return changed
@@ -127,7 +131,7 @@ export function checkFlags(flags: UpFlags): void {
 }
 
 /**
- * Applies `--listen`: the API's load balancer (`spec.front`) gets an address that other machines can reach, while the masters
+ * Applies `--listen`: the load balancer gets an address that other machines can reach, while the masters
  * stay on loopback. Returns `spec` itself if the flag is not set or the cluster has no API.
  */
 function withListenAddress(spec: ClusterSpec, flags: UpFlags): ClusterSpec {

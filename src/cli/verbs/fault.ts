@@ -26,10 +26,14 @@ import { kill } from "./kill.js";
 
 export interface ClientFaultFlags extends FaultFlags {
   readonly user?: string;
+  /** Injects the fault into requests to the store instead of requests to the Kubernetes API. */
   readonly store?: boolean;
   readonly verb?: string;
+  /** Limits the fault to the object with this name. */
   readonly object?: string;
+  /** The number of matching writes to let pass before the first hit. */
   readonly skip?: string;
+  /** The maximum number of hits. */
   readonly times?: string;
   readonly revision?: string;
   readonly pid?: string;
@@ -37,21 +41,23 @@ export interface ClientFaultFlags extends FaultFlags {
 
 /** These flags configure a fault, so they are an error if no fault is given. */
 const FAULT_FLAGS = ["user", "store", "for", "times", "verb", "object", "skip", "revision", "pid"] as const;
-/** The user of the cluster's kubeconfig, which the simulated (hollow) nodes of `trimast up` use too. */
+/** The user in the cluster's kubeconfig, which the simulated (hollow) nodes of `trimast up` use too. */
 const ADMINISTRATOR = "kubernetes-admin";
+const LIST_FAULTS_ADVICE = "to list the faults, run trimast fault";
 
-/** Sets the fault on all running masters. Without arguments, it lists the faults. */
+/** Sets the fault on all running masters. Without arguments, it lists the available kinds of fault. */
 export async function fault(args: readonly string[], flags: ClientFaultFlags, out: Out): Promise<ExitCode> {
   if (args.length === 0) return listFaults(flags, out);
   const requestedFault = parseFault(args, flags);
   const victim = findProcessToKill(requestedFault.kind, flags.pid);
+  // `view` describes the cluster: `members` has the current state of each master, and `file` is the cluster's configuration file.
   const { view, dataDir } = await observeRunningCluster(flags);
   // A fault that kills must be removed when this command is interrupted, so listen for Ctrl-C before setting it.
   const killsProcess = killsClient(requestedFault.kind) || requestedFault.kind === "kill-leader";
   const signal = killsProcess ? listenForInterrupt() : undefined;
   const activeFault = await setClientFault(view, requestedFault).catch((error: unknown) => {
     // TE0001 and TE0002 are the CLI's error codes for wrong usage and for an invalid value. `fix` is printed as advice.
-    throw error instanceof ClientFaultError ? new CliError("TE0002", error.message, { fix: "trimast fault   lists the faults" }) : error;
+    throw error instanceof ClientFaultError ? new CliError("TE0002", error.message, { fix: LIST_FAULTS_ADVICE }) : error;
   });
   const durationNote = flags.for === undefined ? "" : `, for ${flags.for}`;
   const effectOnClient = getFaultDefinition(activeFault.kind)[activeFault.side];
@@ -74,24 +80,24 @@ export async function fault(args: readonly string[], flags: ClientFaultFlags, ou
     );
   if (signal !== undefined) return killOnFirstHit({ view, dataDir, fault: activeFault, victim, signal }, out);
   const hitNote = activeFault.hits > 0 ? "the fault has already affected open watches. " : "";
-  // The hint suggests two commands: `clients` shows how the clients behave, and `heal` removes the faults.
-  out.print(addDataDirToHint(`    ${hitNote}next: trimast clients      trimast heal`, dataDir));
+  // `trimast clients` shows how the clients behave, and `trimast heal` removes the faults.
+  out.print(addDataDirToHint(`    ${hitNote}next: trimast clients, or trimast heal`, dataDir));
   return EXIT.done;
 }
 
 function listFaults(flags: ClientFaultFlags, out: Out): ExitCode {
   const setFlag = FAULT_FLAGS.find((flag) => flags[flag] !== undefined);
-  if (setFlag !== undefined)
-    throw new CliError("TE0001", `--${setFlag} requires a fault as an argument`, { fix: "trimast fault   lists the faults" });
+  if (setFlag !== undefined) throw new CliError("TE0001", `--${setFlag} requires a fault as an argument`, { fix: LIST_FAULTS_ADVICE });
   const rows = FAULT_KINDS.map((kind) => {
     // An effect is undefined if the fault does not exist on that side.
     const { api: apiEffect, store: storeEffect, needs: extraParameter, at: injectionPoint } = getFaultDefinition(kind);
     const sides = [apiEffect && "API", storeEffect && "store"].filter(Boolean).join(", ");
+    // This command cannot set a fault that acts on a whole connection. `trimast try` can, because it starts a test cluster of its own.
     const restriction = injectionPoint === "connection" ? " (only in trimast try and in test clusters)" : "";
     return [extraParameter === "delay" ? `${kind} DELAY` : kind, sides, `${apiEffect ?? storeEffect}${restriction}`];
   });
-  out.print(table([["FAULT", "FOR", "WHAT THE CLIENT SEES"], ...rows]));
-  out.print("\n    next: trimast clients      trimast fault --user NAME watch-late secrets 3s");
+  out.print(table([["FAULT", "SERVER", "WHAT THE CLIENT SEES"], ...rows]));
+  out.print("\n    next: trimast clients, or trimast fault --user NAME watch-late secrets 3s");
   return EXIT.done;
 }
 

@@ -46,8 +46,10 @@ export async function kubeconfig(flags: KubeconfigFlags, out: Out): Promise<Exit
   const expiresMs = Date.now() + parseTtl(flags.ttl);
   if (flags.server !== undefined && !(URL.canParse(flags.server) && /^https:\/\/\S+$/.test(flags.server)))
     throw new CliError("TE0002", `--server ${flags.server}: must be a URL such as https://192.0.2.10:6443`);
+  // `access` holds the API server's URL, the CA certificate and the administrator's client certificate.
   const access = adminAccess(dataDir, requireClusterFile(dataDir).spec);
-  if (access === undefined) throw new CliError("TE0001", `no API is served in ${dataDir}`, { fix: fixFor("noApi") });
+  if (access === undefined)
+    throw new CliError("TE0001", `the cluster in ${dataDir} does not serve the Kubernetes API`, { fix: fixFor("noApi") });
   if (flags.server !== undefined) checkServer(dataDir, flags.server);
   const authority = readCa(dataDir, expiresMs);
   // Bind the role to a group that is unique to this kubeconfig. Binding it to the user name would also restore access
@@ -65,8 +67,8 @@ export async function kubeconfig(flags: KubeconfigFlags, out: Out): Promise<Exit
   );
   const { role, namespace } = flags;
   const bindingRef = namespace === undefined ? `clusterrolebinding ${binding}` : `rolebinding -n ${namespace} ${binding}`;
-  // `out.complain` writes to standard error.
-  out.complain(ok(out.errorStyle, `${user} is ${role} in ${namespace ?? "all namespaces"} until ${expiresAt}`));
+  // `out.complain` writes any message to standard error, and `ok` formats this one as a success.
+  out.complain(ok(out.errorStyle, `${user} has the role ${role} in ${namespace ?? "all namespaces"} until ${expiresAt}`));
   out.complain(`    to revoke it: kubectl delete ${bindingRef}`);
   // During a rotation, ca.key holds both the old and the new key.
   if (privateKeyPems(authority.keyPem).length > 1)
@@ -80,7 +82,7 @@ function checkServer(dataDir: string, server: string): void {
   const names = new Set(apiNames(dataDir, requireClusterFile(dataDir).spec));
   if (names.has(host) || isValidForHost(new X509Certificate(readPki(dataDir).serverCert), host)) return;
   throw new CliError("TE0002", `--server ${server}: the API's certificates are for ${[...names].join(", ")}`, {
-    fix: `name one of these; or add ${host} to spec.tlsSan in the cluster's settings, and restart the masters`,
+    fix: `use one of these hosts in --server, or add ${host} to spec.tlsSan in the cluster's settings and restart the masters`,
   });
 }
 
@@ -105,7 +107,9 @@ function parseTtl(text: string): number {
 function readCa(dataDir: string, expiresMs: number): { readonly certPem: string; readonly keyPem: string } {
   const { ca, caKey } = readPki(dataDir);
   if (caKey === undefined)
-    throw new CliError("TE0112", `${pkiDirectory(dataDir)} has no ca.key to sign with`, { fix: "run it on a master that has the key" });
+    throw new CliError("TE0112", `${pkiDirectory(dataDir)} has no ca.key to sign with`, {
+      fix: "run this command on a control-plane machine that has ca.key",
+    });
   const endMs = Date.parse(new X509Certificate(ca).validTo);
   if (expiresMs > endMs)
     throw new CliError("TE0002", `--ttl: the cluster's CA expires before that, on ${new Date(endMs).toISOString()}`, {

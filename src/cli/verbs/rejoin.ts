@@ -26,7 +26,7 @@ export async function rejoin(name: string, flags: RejoinFlags, out: Out): Promis
   const { isStarted } = await rejoinMaster({
     dataDir,
     name,
-    // `configured` is the cluster spec from the --config file. Resolve it as the master will at startup, so that a file that would drop
+    // This is the cluster spec from the --config file. Resolve it as the master will at startup, so that a file that would drop
     // a security setting is rejected before the member is replaced.
     configured: hasConfigFile ? (await resolveMasterSettings(flags, readClusterFile(dataDir))).spec : undefined,
     endpoints: readFlagOrEnv(flags.endpoints, "endpoints", process.env)

@@ -13,7 +13,7 @@ import { parseDurationFlag } from "./faults.js";
 
 // Implements two commands that replace keys while the cluster runs. `trimast rotate tokens` replaces the key that signs service account
 // tokens, and `trimast rotate authority` replaces the certificate authorities (CAs). A rotation has three phases: all components first
-// "trust" the new keys, then "sign" with them, and finally "drop" the old ones.
+// "trust" the new keys, then "sign" with them, and finally "drop" the old ones. A master is a control-plane process.
 
 export interface RotateFlags extends Pick<KvFlags, "dataDir" | "user" | "passwordFile"> {
   readonly until?: Phase;
@@ -26,14 +26,14 @@ const NAMES_SHOWN_MAX = 5;
 /** Describes what has been achieved when a phase is complete. */
 const PHASE_RESULTS: Readonly<Record<RotationKind, Readonly<Record<Phase, string>>>> = {
   tokens: {
-    trust: "all masters accept the new key, and publish it",
-    sign: "all masters sign with it, and pods and Secrets have new tokens",
-    drop: "all masters refuse the old key",
+    trust: "all masters accept the new key, and publish it at /openid/v1/jwks",
+    sign: "all masters sign with the new key, and pods and Secrets have new tokens",
+    drop: "all masters reject the old key",
   },
   authority: {
     trust: "all masters, nodes and pods trust both the new and the old CAs",
     sign: "all masters and nodes use certificates of the new CAs",
-    drop: "all masters and nodes refuse the old CAs",
+    drop: "all masters and nodes reject the old CAs",
   },
 };
 
@@ -56,8 +56,11 @@ export async function rotate(kind: RotationKind, flags: RotateFlags, out: Out): 
     report: (event) => out.print(describeEvent(event, kind, out)),
   });
   if (outcome.kind === "timedOut") {
+    // TE0252 is the CLI's error code for an unfinished rotation.
     const { what, fix } = describeWait(outcome.wait);
-    throw new CliError("TE0252", `phase ${outcome.phase} still waits for ${what}`, { fix: `${fix}; then: trimast rotate ${kind}` });
+    throw new CliError("TE0252", `timed out in phase ${outcome.phase}, waiting for ${what}`, {
+      fix: `${fix}; then: trimast rotate ${kind}`,
+    });
   }
   if (outcome.kind === "paused" && kind === "authority" && outcome.phase === "trust")
     out.print("    now restart pods that read ca.crt only once, as client-go does: they then trust both CAs");
@@ -97,11 +100,11 @@ function describeWait(wait: WaitReason): { readonly what: string; readonly fix: 
   if (waitingFor === "masters")
     return {
       what: `master${plural} ${names}`,
-      fix: `start it with this Trimast version, or if it is permanently lost: trimast remove ${nameArg}`,
+      fix: `start the master with this Trimast version, or if it is permanently lost: trimast remove ${nameArg}`,
     };
   return {
     what: `node${plural} ${names}`,
-    fix: `start it with this Trimast version, or continue without it: --skip-node ${nameArg}, or kubectl delete node ${nameArg}`,
+    fix: `start the node with this Trimast version, or continue without it: --skip-node ${nameArg}, or kubectl delete node ${nameArg}`,
   };
 }
 
@@ -118,15 +121,15 @@ function listFollowUps(rotated: readonly RingName[], dataDir: string): readonly 
     ],
     ca: [
       `Replace all kubeconfigs: copy ${kubeconfigPath(dataDir)} again, or run trimast kubeconfig --for NAME.`,
-      "Create new join tokens: all earlier ones are invalid. Skipped nodes need one too.",
+      "Create new join tokens: all earlier ones are invalid. Nodes skipped with --skip-node need a new token too.",
       "Restart pods that read ca.crt only once, as client-go does: they cannot open new connections to the API.",
       "To lock out a former master, also run: trimast rotate tokens",
     ],
     "front-proxy-ca": [],
-    "etcd-ca": ["Delete the output of trimast certs, and run it again here: the store's clients need new certificates."],
+    "etcd-ca": ["Issue new certificates for etcd clients: delete the files that trimast certs wrote, and run it again on this master."],
   };
   return [
     ...rotated.flatMap((name) => followUps[name]),
-    "Save a backup: earlier ones contain the old keys. Masters with automatic backups save one now.",
+    "Save a backup: earlier ones contain the old keys. If automatic backups are enabled, the masters save a new one now.",
   ];
 }

@@ -7,18 +7,20 @@ import type { ClusterProcess, DirectoryRef } from "./process-state.js";
 // directory it belongs to.
 
 /**
- * Returns the content of cluster.json with the data directory's path and inode added, for writing. They are also added to each process
- * entry, because an older version may start processes in a copy without updating the top-level `directory` field. In a copy, that
- * field keeps pointing to the original until a master (control-plane process) has been started there. `copiedFrom` is not stored:
- * `withoutOriginalProcesses` derives it.
+ * Prepares the content of cluster.json for writing, by recording the path and inode of `dataDir` in it. The field `copiedFrom` is left
+ * out, because `withoutOriginalProcesses` computes it whenever the file is read.
  */
 export function withDirectory({ copiedFrom, ...file }: ClusterFile, dataDir: string): ClusterFile {
   const directory = { path: realpathSync(dataDir), inode: readInode(dataDir) };
+  // Each process entry records the directory too. An older Trimast version may start processes in a copy without updating the top-level
+  // `directory` field, and those processes must not be mistaken for the original's.
   const addDirectory = <P extends ClusterProcess>(entry: P): P => ({ ...entry, directory });
   const { supervisor, masters, nodes } = file;
+  // In a copy, the top-level `directory` field keeps pointing to the original until a master (control-plane process) is started there.
+  const isUnusedCopy = copiedFrom !== undefined && masters.length === 0;
   return {
     ...file,
-    ...((copiedFrom === undefined || masters.length > 0) && { directory }),
+    ...(!isUnusedCopy && { directory }),
     masters: masters.map(addDirectory),
     ...(nodes && { nodes: nodes.map(addDirectory) }),
     ...(supervisor && { supervisor: addDirectory(supervisor) }),

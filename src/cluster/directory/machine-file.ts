@@ -8,7 +8,7 @@ import { replaceFile } from "./durable-file.js";
 
 // This module reads and writes machine.json, which describes a machine that was set up with `trimast init` or `trimast join`
 // (like kubeadm's commands): its role, its address, and the progress of the setup. A master is a control-plane machine with
-// a store member.
+// a member of the etcd-compatible store. The property names are stored in that file, so they cannot change.
 
 /** The default data directory of `trimast init` and `trimast join`. */
 export const MACHINE_DIRECTORY = "/var/lib/trimast";
@@ -48,33 +48,40 @@ export type MachinePhase =
 export interface OldMaster {
   readonly name: string;
   readonly peerUrl: string;
-  /** True if this master has reported that an operator told it to ignore the recovery, so that the old cluster keeps serving. */
+  /**
+   * True if this master goes on serving as part of the old cluster. The master reports this after an operator has told it to ignore
+   * the recovery.
+   */
   readonly goesOn?: boolean;
 }
 /** The information that `trimast recover` keeps about the clusters that it replaced. */
 export interface RecoveryInfo {
+  /** The Unix time, in milliseconds, at which the recovery began. */
   readonly beganWallMs: number;
   /** The known IDs of the replaced clusters, newest first. */
   readonly ancestors: readonly string[];
   readonly oldMasters: readonly OldMaster[];
 }
 
-/** The contents of machine.json, which `init`, `join` and `recover` write. It has everything that `serve` needs to run the machine. */
+/** The contents of machine.json, which `init`, `join` and `recover` write. It has everything that the service needs to start. */
 export interface MachineFile {
   readonly formatVersion: typeof MACHINE_FORMAT;
   readonly phase: MachinePhase;
   readonly role: "master" | "worker";
   readonly name: string;
   readonly address: string;
-  /** The network interface that has `address`. If the interface gets another address, the machine switches to it. */
+  /**
+   * The name of the network interface (a "link" in `ip link`) that has `address`, such as "eth0". If the interface gets another address,
+   * the machine switches to the new address.
+   */
   readonly link: string;
   /** This is absent if the machine runs no pods. `images` holds the paths of the image archives that were passed with --images. */
   readonly node?: NodeSettings & { readonly images: readonly string[] };
   /** Set on masters only, once they have reached the phase `ready`. */
   readonly settings?: MasterSettings;
   /**
-   * The ID of the bootstrap token that was used for the last join. `claim` is a random secret that is sent with the join request. It
-   * lets this machine, and no other, retry an interrupted join with the same token.
+   * `id` identifies the bootstrap token that was used for the last join. `claim` is a random secret with which this machine claims the
+   * token in its join request. The secret lets this machine, and no other, retry an interrupted join with the same token.
    */
   readonly token?: { readonly id: string; readonly claim: string };
   /** Kept here from the start of `trimast recover` until the new cluster has saved it in its store. */
@@ -114,9 +121,10 @@ export function findUnfinishedSetup(dataDir: string): { readonly what: string; r
   if (machine === undefined || machine.phase.kind === "ready") return undefined;
   // `trimast recover` also passes through the phase "founding", while it bootstraps the new cluster.
   const phase = machine.phase.kind === "founding" && machine.recovery !== undefined ? "recovering" : machine.phase.kind;
+  const command = `trimast ${COMMAND_BY_PHASE[phase]}`;
   return {
     what: `${machine.name} is ${phase}`,
-    fix: `wait for that command; if it was interrupted, repeat trimast ${COMMAND_BY_PHASE[phase]}`,
+    fix: `wait for ${command} to finish; if it was interrupted, repeat ${command}`,
   };
 }
 

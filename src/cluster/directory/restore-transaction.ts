@@ -29,16 +29,16 @@ const NON_DATA_FILES = new RegExp(`^(LOCK|control\\.sock|${RESTORE_MARKER_FILE}(
  * place. Each step is durable before the next begins:
  *
  *   begin     write the marker; discard what an interrupted attempt left
- *   (caller)  write each member's data, and the volumes, into staging folders
- *   publish   record the staged files in the marker, then move them out of the staging folders
- *   (caller)  put volumes, keys and cluster.json into place
+ *   (caller)  write the data of each store member, and of the persistent volumes, into staging folders
+ *   publish   record a fingerprint of each staged WAL in the marker, then move the staged files into place
+ *   (caller)  put the persistent volumes, the PKI and the settings (cluster.json) into place
  *   finish    remove the marker
  *
- * The marker records the staged files in `logs`, which maps each member to a fingerprint of its WAL (file names, sizes and
- * modification times).
+ * A fingerprint consists of the names, sizes and modification times of the WAL's files. The marker's `logs` field maps each member to
+ * its fingerprint. A retry or a rollback uses it to recognize restored data that is unchanged, and therefore safe to delete.
  *
- * No member starts from a marked directory. The staging folder is inside the member's directory because that may be a mount point, which
- * cannot be renamed over.
+ * No member starts while the marker exists. A member's staging folder is inside the member's directory, because that directory may be a
+ * mount point, which cannot be replaced by a rename.
  */
 export class RestoreTransaction {
   readonly #root: string;
@@ -54,7 +54,10 @@ export class RestoreTransaction {
     this.#isRetry = previousMarker !== undefined;
   }
 
-  /** `members` are directories below `root`, where "." is `root` itself. Throws DirectoryNotEmpty before it changes anything. */
+  /**
+   * `members` lists the members' directories relative to `root`, where "." is `root` itself. `command` is the command line with which
+   * the user can retry the restore. Throws DirectoryNotEmpty, without changing anything, if a member's directory already holds data.
+   */
   static begin(root: string, { command, members }: Pick<RestoreMarker, "command" | "members">): RestoreTransaction {
     const previousMarker = readInterruptedMarker(root);
     for (const member of new Set([...members, ...(previousMarker?.members ?? [])]))
@@ -87,12 +90,13 @@ export class RestoreTransaction {
   }
 
   /**
-   * The persistent volumes that this attempt or an interrupted one has moved into place. The caller is responsible for
-   * removing them.
+   * The persistent volumes that this attempt or an interrupted one has moved into place. If the restore fails or is retried,
+   * the caller must delete them and then call `recordVolumes({})`, because this class deletes only the members' data.
    */
   get volumes(): RestoreMarker["volumes"] {
     return this.#marker.volumes;
   }
+  /** Replaces the list of volumes in the marker. The write is skipped if both the old and the new list are empty. */
   recordVolumes(volumes: RestoreMarker["volumes"]): void {
     if (Object.keys({ ...volumes, ...this.#marker.volumes }).length > 0) this.#saveMarker({ ...this.#marker, volumes });
   }
@@ -123,6 +127,8 @@ export class RestoreTransaction {
   rollBack(): void {
     try {
       this.#discardMembers();
+      // The marker must stay if the directory was already incomplete before this attempt, or if restored volumes remain to be deleted.
+      // It is saved without its owner, so that the restore no longer appears to be running.
       const { owner: _owner, ...marker } = this.#marker;
       if (this.#isRetry || Object.keys(marker.volumes).length > 0) return this.#saveMarker({ ...marker, logs: {} });
       rmSync(markerPath(this.#root), { force: true });
@@ -132,7 +138,7 @@ export class RestoreTransaction {
     }
   }
 
-  /** Deletes the restored files of each member. The marker's `logs` has a WAL fingerprint once `publish` has begun. */
+  /** Deletes the restored files of each member. If the marker has a member's WAL fingerprint, `publish` has begun to move them. */
   #discardMembers(): void {
     for (const member of this.#marker.members) {
       const directory = join(this.#root, member);
@@ -154,7 +160,7 @@ export class RestoreTransaction {
     const directory = resolve(path);
     if (existsSync(directory)) return;
     this.#createDirectory(dirname(directory));
-    // This is recursive only because a concurrent restore may create a common parent.
+    // The parent exists by now. `recursive` only prevents an EEXIST error if a concurrent restore has just created this directory.
     mkdirSync(directory, { recursive: true, mode: DIRECTORY_MODE });
     this.#created.push(directory);
     syncDirectory(dirname(directory));
@@ -169,6 +175,7 @@ function readInterruptedMarker(root: string): RestoreMarker | undefined {
   return marker;
 }
 
+/** The entries that a restore writes into a member's directory: its database, its IDs and its WAL. */
 const MEMBER_FILES = ["backend", "identity.json", WAL_DIRECTORY];
 
 /** `walFingerprint` is set if an interrupted attempt had begun to move this member's files into place. */
@@ -181,7 +188,7 @@ function throwIfHoldsData(directory: string, walFingerprint: string | undefined)
 
 /**
  * Restored files may be deleted only if no member has written to the WAL since the restore. A member may have done so
- * despite the marker, because versions before 0.4.0 ignore it.
+ * despite the marker, because Trimast versions before 0.4.0 ignore it.
  */
 const isWalUnchanged = (directory: string, walFingerprint: string): boolean =>
   !existsSync(join(directory, WAL_DIRECTORY)) || fingerprintWal(directory) === walFingerprint;
@@ -208,6 +215,7 @@ function unpublish(directory: string, walFingerprint: string): void {
   syncDirectory(directory);
 }
 
+/** Removes a directory that is empty or contains only a lock file. */
 function removeIfUnused(directory: string): void {
   if (!existsSync(directory) || readdirSync(directory).some((name) => name !== "LOCK")) return;
   rmSync(join(directory, "LOCK"), { force: true });

@@ -83,7 +83,10 @@ export function hasLostData(dataDir: string, name: string): boolean {
   return record !== undefined && record.removed !== true && isEmptyMemberDirectory(directory);
 }
 
-/** Fails early, before a command spawns the given masters. Each master runs a more thorough check when it starts. */
+/**
+ * Throws if one of the named masters has lost its data, so that a command can fail before it spawns them. Each master runs a more
+ * thorough check when it starts.
+ */
 export function throwIfDataLost(dataDir: string, spec: ClusterSpec, names: readonly string[]): void {
   const lost = names.find((name) => hasLostData(dataDir, name));
   if (lost !== undefined) throw lostDataError(dataDir, spec, lost);
@@ -91,21 +94,24 @@ export function throwIfDataLost(dataDir: string, spec: ClusterSpec, names: reado
 
 /**
  * Builds the error for a master whose data is missing. It suggests rejoining if other members have the data, and a
- * restore otherwise.
+ * restore otherwise. `configPath` is the value of `trimast master --config`, for use in the suggested command.
  */
-export function lostDataError(dataDir: string, spec: ClusterSpec, name: string, config?: string): StartRefused {
+export function lostDataError(dataDir: string, spec: ClusterSpec, name: string, configPath?: string): StartRefused {
   const directory = masterDirectory(dataDir, name);
   const master = spec.masters.find((m) => m.name === name);
   const hasOtherCopies =
     (master !== undefined && hasRemoteMasters(spec, master)) || spec.masters.some((m) => hasTrimastWal(masterDirectory(dataDir, m.name)));
-  // `kind` names the command that started the cluster, such as "up" or "init". "master" is the fallback if the directory has no cluster.
-  // The recovery instructions differ between these commands, so `advise` looks them up by the problem and by `kind`.
-  const kind = detectClusterKind(dataDir, "master");
+  // The recovery instructions depend on which command started the cluster, such as `trimast up` or `trimast init`. A cluster's
+  // kind is the name of that command. If the directory contains no cluster, assume `trimast master`.
+  const fallbackKind = "master";
+  const kind = detectClusterKind(dataDir, fallbackKind);
   const newClusterAdvice = kind === "init" ? "" : `; for a new, empty cluster delete ${shellQuote(dirname(startRecordPath(directory)))}`;
+  // `advise` returns the recovery instructions for a given problem and kind of cluster.
   const restoreAdvice = `${advise("allDataLost", kind, { dataDir })}${newClusterAdvice}`;
+  const advice = hasOtherCopies ? advise("memberLost", kind, { name, dataDir, config: configPath }) : restoreAdvice;
   return new StartRefused({
     reason: "lostData",
     what: `${name} has run before, but ${directory} holds no data`,
-    fix: `put the directory back, or: ${hasOtherCopies ? advise("memberLost", kind, { name, dataDir, config }) : restoreAdvice}`,
+    fix: `put the directory back, or: ${advice}`,
   });
 }

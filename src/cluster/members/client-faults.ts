@@ -30,7 +30,7 @@ export class ClientFaultError extends Error {
 const REASON_USER_UNKNOWN = "the user is not yet known when a connection is accepted";
 const REASON_USER_UNTRACKED = "users are tracked per request, not per connection";
 /** Connection-level faults cannot target a single user. Each entry gives the reason and the closest alternative. */
-const CONNECTION_ADVICE: Partial<Record<FaultKind, string>> = {
+const CONNECTION_FAULT_ALTERNATIVES: Partial<Record<FaultKind, string>> = {
   "server-away": `${REASON_USER_UNKNOWN}. For all clients: trimast kill NAME for each master, then trimast start --all`,
   "endpoint-down": `${REASON_USER_UNKNOWN}. For all clients: trimast kill NAME`,
   "connection-dead": `${REASON_USER_UNTRACKED}. For all clients of a master: trimast pause NAME`,
@@ -60,10 +60,10 @@ export async function setClientFault(view: ClusterView, requested: ClientFault):
   const isFutureRevision = (fault.revision ?? 0) > currentRevision;
   const problem = validateFault(fault) ?? (isFutureRevision ? `the store is only at revision ${currentRevision}` : undefined);
   if (problem !== undefined) throw new ClientFaultError(problem);
-  const { at: injectionPoint } = getFaultDefinition(fault.kind);
-  if (injectionPoint === "connection")
+  const isConnectionLevelFault = getFaultDefinition(fault.kind).at === "connection";
+  if (isConnectionLevelFault)
     throw new ClientFaultError(
-      `${fault.kind} is only available in trimast try and the trimast/testing library: ${CONNECTION_ADVICE[fault.kind]}`,
+      `${fault.kind} is only available in trimast try and the trimast/testing library: ${CONNECTION_FAULT_ALTERNATIVES[fault.kind]}`,
     );
   // A fault's `side` says whether it targets clients of the store or of the Kubernetes API, which not every master serves.
   const servesFaultTarget = ({ name }: MemberView): boolean =>
@@ -75,13 +75,14 @@ export async function setClientFault(view: ClusterView, requested: ClientFault):
     );
   // The ID is derived from the fault's fields, so that setting the same fault again replaces the earlier one.
   const id = [fault.kind, fault.side, fault.user, fault.target, fault.verb, fault.name].filter(Boolean).join(" ");
-  // A fault can be limited to a number of hits in the whole cluster, so the masters count their hits in a shared file. The request's
-  // `tally` field gives each master the file's path and its own index in that file (`seat`).
+  // A fault can be limited to a number of hits in the whole cluster, so the masters count their hits in a shared file. Each master
+  // is told the file's path and the index of its own counter in that file.
   const counterFile = masters.length > 1 && view.dataDir !== undefined ? resolve(view.dataDir, `fault-${randomUUID()}.tally`) : undefined;
   const responses = await Promise.allSettled(
-    masters.map((master, seat) =>
-      sendToInjector(master, { kind: "set", id, fault, ...(counterFile !== undefined && { tally: { file: counterFile, seat } }) }),
-    ),
+    masters.map((master, counterIndex) => {
+      const sharedCounterField = counterFile !== undefined && { tally: { file: counterFile, seat: counterIndex } };
+      return sendToInjector(master, { kind: "set", id, fault, ...sharedCounterField });
+    }),
   );
   // The masters keep the deleted file open until the fault ends.
   if (counterFile !== undefined) await rm(counterFile, { force: true });
@@ -94,17 +95,17 @@ export async function setClientFault(view: ClusterView, requested: ClientFault):
       describeInjectorError(masters[failedIndex]?.name ?? "", (responses[failedIndex] as PromiseRejectedResult).reason),
     );
   }
-  // A fault can use up its hits immediately, on watches that are already open. End it in that case: masters of older versions count hits
-  // separately, so another master would inject it again when the client reconnects. The exception is a fault that withholds a response
-  // or watch events for as long as it is active.
-  const { holds: withholdsResponses } = getFaultDefinition(activeFault.kind);
-  if (activeFault.hits >= maxHits(activeFault) && !withholdsResponses) await endClientFault(view, id);
+  // A fault can use up its hits immediately, on watches that are already open. End it in that case: masters that run older Trimast
+  // versions count hits separately, so another master would inject it again when the client reconnects. The exception is a fault that
+  // holds back a response or watch events for as long as it is active, because ending it would release them.
+  const holdsBackResponses = getFaultDefinition(activeFault.kind).holds === true;
+  if (activeFault.hits >= maxHits(activeFault) && !holdsBackResponses) await endClientFault(view, id);
   return activeFault;
 }
 
 function describeInjectorError(master: string, error: unknown): string {
   const { message } = error as Error;
-  if (!(error instanceof ControlRefused)) return `${master} does not answer: ${message}`;
+  if (!(error instanceof ControlRefused)) return `${master} did not respond: ${message}`;
   // The control socket responds with "no POST ..." if it does not know the path.
   return message.startsWith("no POST") ? `${master} runs an older version that does not support this fault` : message;
 }

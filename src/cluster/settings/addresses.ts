@@ -7,11 +7,13 @@ import type { ClusterSpec, MasterSpec } from "./spec.js";
 
 // When `trimast up` restarts an existing cluster, the requested configuration may differ from the stored one. This module decides which
 // addresses the masters (control-plane processes) get. Each master runs a Raft member, which is identified by its name and peer URLs,
-// so changes to these are rejected with a `SettingsRefused` error whose reason is "identity".
+// so a change to either is rejected. The error is a `SettingsRefused` with the reason "identity", which means that the requested
+// configuration describes different members than the stored one.
 
 /**
  * Says how the masters' ports were chosen when the cluster was created: "auto" if Trimast picked free ports, and "fixed" if it used
- * the configured or default ports. It is undefined if that is unknown.
+ * the configured or default ports. It is undefined if that is unknown. The mode is saved in the field `ports` of `Provenance`, the
+ * record of where the cluster's settings came from.
  */
 type PortMode = Provenance["ports"];
 
@@ -26,7 +28,9 @@ export interface ResolvedAddresses extends Pick<Provenance, "ports"> {
 interface RestartRequest {
   /** The port mode that was stored with the cluster, if any. */
   readonly ports?: PortMode;
+  /** The configuration with which the cluster last ran. */
   readonly stored: ClusterSpec;
+  /** The configuration that was requested for this restart. */
   readonly requested: ClusterSpec;
   /** True if the requested spec comes from a configuration file. */
   readonly isFromFile: boolean;

@@ -4,9 +4,15 @@ import { shellQuote } from "./shell-quote.js";
 // the advice for each problem and each kind of cluster.
 
 /**
- * How a cluster was started, which determines the commands that apply to it. Most kinds are named after a subcommand.
- * `init` is a master set up by `init` or `join`, `worker` a joined worker, `apiserver` an API server without a store,
- * `kv` a store embedded as a library, and `run` a temporary test cluster.
+ * How a cluster was started, which determines the commands that apply to it:
+ * - "up": a cluster on one machine, started by `trimast up`.
+ * - "run": a temporary test cluster.
+ * - "master": a master (a control-plane process) started by `trimast master`.
+ * - "init": a master that `trimast init` or `trimast join` installed as a systemd service.
+ * - "worker": a worker machine that `trimast join` installed as a systemd service.
+ * - "etcd": a store member started by `trimast etcd`.
+ * - "apiserver": an API server without its own store.
+ * - "kv": a store that is embedded in a program as a library.
  */
 export const CLUSTER_KINDS = ["up", "run", "master", "init", "worker", "etcd", "apiserver", "kv", "unknown"] as const;
 export type ClusterKind = (typeof CLUSTER_KINDS)[number];
@@ -14,7 +20,7 @@ export type ClusterKind = (typeof CLUSTER_KINDS)[number];
 export interface AdviceContext {
   /** The master or node that has the problem. */
   readonly name?: string | undefined;
-  /** Set this only for text that goes to a log. The command line adds the directory to commands when it prints them. */
+  /** The data directory. Set it only for advice that goes to a log, because the CLI adds --data-dir to the commands that it prints. */
   readonly dataDir?: string | undefined;
   /** The `--config` of `trimast master`, which a new machine needs because it has no cluster.json yet. */
   readonly config?: string | undefined;
@@ -28,11 +34,13 @@ const forSystemdMachines = (advice: string) => ({ init: advice, worker: advice }
 const START_AGAIN = "start its service, or repeat the command that starts it";
 const ON_A_MASTER = "repeat the command on a master; for this machine: systemctl status trimast";
 
-/** Each key is a problem, such as "the cluster is stopped" or "the cluster is running, but must be stopped first". */
+/** Maps each problem to a function that returns the advice for each kind of cluster. */
 const ADVICE = {
+  /** The whole cluster is stopped, but the command needs it to be running. */
   stopped: () => ({ up: "trimast up", ...forSystemdMachines("systemctl start trimast"), other: START_AGAIN }),
+  /** The cluster is running, but the command needs it to be stopped. */
   running: () => ({ up: "trimast down", ...forSystemdMachines("systemctl stop trimast"), other: "stop its service or process" }),
-  /** One master or node is down. */
+  /** A single master or node, given by `name`, is down. */
   down: ({ name = "NAME" }) => ({
     up: `trimast start ${name}`,
     ...forSystemdMachines("systemctl start trimast; journalctl -u trimast shows the cause"),
@@ -48,6 +56,7 @@ const ADVICE = {
     ...forSystemdMachines("systemctl restart trimast"),
     other: "restart its service or process",
   }),
+  /** The command needs a Kubernetes API server, and none is running for this data directory. */
   noApi: () => ({
     up: "trimast up",
     init: "systemctl start trimast",
@@ -75,18 +84,18 @@ const ADVICE = {
     ...forSystemdMachines("stop the other process"),
     other: "stop the other process, or configure another port",
   }),
-  /** The data directory's file system does not support locks or Unix sockets, like some network file systems. */
+  /** The disk is unfit for a data directory, because its file system does not support locks or Unix sockets. */
   unfitDisk: () => ({
     up: "use a directory on a local disk: trimast up --data-dir /var/tmp/$(id -un)/trimast",
-    run: "set TMPDIR to a folder on a disk of this machine",
-    other: "move the data directory to a disk of this machine",
+    run: "set TMPDIR to a directory on a local disk",
+    other: "move the data directory to a local disk",
   }),
-  /** The data directory was created with other master names or peer addresses. */
+  /** The data directory belongs to other masters: it was created with different master names or peer addresses. */
   otherMasters: () => ({
     up: "trimast up --data-dir OTHER, or trimast reset to start afresh",
-    other: "use the configuration that it was made with, or another --data-dir",
+    other: "use the configuration that the data directory was created with, or another --data-dir",
   }),
-  /** cluster.json, which holds the cluster's settings, cannot be read. */
+  /** cluster.json, which holds the cluster's settings, is missing or unreadable. */
   clusterFileLost: () => ({
     up: "trimast up --config FILE, with the configuration that the cluster was made with: it writes the file again",
     ...forSystemdMachines("systemctl restart trimast; the service writes the file again"),
@@ -98,8 +107,8 @@ const ADVICE = {
     other: "repeat the command on a machine that runs pods, or specify its node's --root-dir",
   }),
   /**
-   * The member must be replaced by a new one, which replicates from the others. For the kind `etcd`, `dataDir` is the
-   * member's directory.
+   * A Raft member has lost its data or its membership. It must be replaced by a new member, which replicates the data from the others.
+   * For the kind "etcd", `dataDir` is the member's own directory.
    */
   memberLost: ({ name = "NAME", dataDir, config, peerUrls = ["URL"] }) => {
     const rejoin = `trimast rejoin ${shellQuote(name)}${optionalFlag("config", config)}${optionalFlag("data-dir", dataDir)}`;
@@ -113,6 +122,7 @@ const ADVICE = {
       other: "remove the member from its cluster, and add it again",
     };
   },
+  /** A majority of the Raft members is permanently lost, so a new cluster must be forced from a surviving member. */
   majorityLost: ({ name = "NAME", dataDir, config }) => {
     const force = `trimast master --name ${shellQuote(name)}${optionalFlag("config", config)}${optionalFlag("data-dir", dataDir)} --force-new-cluster`;
     return {
@@ -124,6 +134,7 @@ const ADVICE = {
       other: "stop all members, and force a new cluster from one (see docs/operations.md)",
     };
   },
+  /** No member has the data any more, so it must be restored from a backup. */
   allDataLost: ({ dataDir }) => {
     const restore = `trimast snapshot restore FILE${optionalFlag("data-dir", dataDir)}`;
     return { up: restore, master: restore, init: "trimast recover --from BACKUP", other: "restore a snapshot of the store" };
@@ -138,10 +149,11 @@ export function advise(problem: Problem, kind: ClusterKind, context: AdviceConte
   return byKind[kind] ?? byKind.other;
 }
 
-/** A fix is a function if it depends on the kind of cluster, which is looked up when the error is printed. */
+/** The advice in an error. It is a function if it depends on the kind of cluster, because the kind is looked up only when printing. */
 export type Fix = string | ((kind: ClusterKind, name?: string) => string);
+/** Returns a `Fix` that calls `advise` later. `defaultName` is the affected master or node, unless the fix is called with a name. */
 export const fixFor =
-  (problem: Problem, subject?: string): Fix =>
-  (kind, name = subject) =>
+  (problem: Problem, defaultName?: string): Fix =>
+  (kind, name = defaultName) =>
     advise(problem, kind, { name });
 export const resolveFix = (fix: Fix, kind: ClusterKind, name?: string): string => (typeof fix === "string" ? fix : fix(kind, name));

@@ -6,7 +6,7 @@ import type { ClusterSpec, GrpcAdapter, ServingSettings } from "./spec.js";
 import { deriveRoles } from "./spec.js";
 
 // A cluster's settings are merged from several sources. In order of precedence, they are the flags, the configuration file, the
-// settings that were saved when the cluster last started, and the defaults. The settings from one source form a layer. This
+// settings that were stored when the cluster last started, and the defaults. The settings from one source form a layer. This
 // module converts between layers and the merged `ClusterSpec`, and tracks which source set each value.
 //
 // The two forms describe differently which components the masters (control-plane processes) run:
@@ -43,7 +43,7 @@ export function specToLayer({ name: _name, loops: _loops, unset: _unset, masters
   };
 }
 
-/** Converts the spec that was saved when the cluster last started to a layer, and reconstructs `roles` from it. */
+/** Converts the spec that was stored when the cluster last started to a layer, and reconstructs `roles` from it. */
 export function storedLayer(spec: ClusterSpec): Layer {
   const roles = deriveRoles(spec);
   // Version 0.1.0 dropped `loops` when it restored a backup. If such a cluster has API servers, its other roles are unknown.
@@ -54,7 +54,8 @@ export function storedLayer(spec: ClusterSpec): Layer {
 /** Builds a spec from the cluster's name, its masters, and the layer that results from merging all sources. */
 export function layerToSpec({ name, masters }: Pick<ClusterSpec, "name" | "masters">, layer: Layer): ClusterSpec {
   const { roles = [], front, apiUrls = [], serving, grpcServer, store = DEFAULT_STORE, ...settings } = layer;
-  // The shared API address (`front`) and the control loops apply only if the masters run API servers.
+  // `front` is the API address that all masters share, such as a load balancer's. Both it and the control loops apply only if the
+  // masters run API servers.
   const hasApi = roles.includes("apiserver");
   return {
     name,
@@ -73,28 +74,28 @@ export function layerToSpec({ name, masters }: Pick<ClusterSpec, "name" | "maste
  * Where the value of a setting came from:
  * - "flag": a flag of the current command.
  * - "file": the configuration file.
- * - "chosen": an earlier command, which took the value from a flag or a default and saved it. It is kept on later starts.
+ * - "chosen": an earlier command chose the value, from its flags or the defaults, and stored it so that it survives restarts.
  * - "default": the built-in default.
- * - "unknown": the value was saved, but there is no matching record of its source.
+ * - "unknown": the value was stored, but there is no matching record of its source.
  */
 export type Origin = "flag" | "file" | "chosen" | "default" | "unknown";
 export type Origins = Readonly<Partial<Record<LayerKey, Origin>>>;
 
 /**
- * Records where each saved setting came from. A setting that came from the configuration file must be dropped when it is removed
+ * Records where each stored setting came from. A setting that came from the configuration file must be dropped when it is removed
  * from that file, whereas the others are kept. The record includes the values, to detect when an older version of Trimast has
  * changed the spec without updating the record.
  */
 export interface Provenance {
   /** The settings that came from the configuration file. */
   readonly file: Layer;
-  /** The settings that came from flags or defaults. At the next start, their origin is "chosen". */
+  /** The settings that a command chose from its flags or the defaults. When the cluster restarts, their origin is "chosen". */
   readonly chosen: Layer;
   /** Whether Trimast picked free ports ("auto") or the ports are fixed. It is absent if that was not recorded. */
   readonly ports?: "auto" | "fixed" | undefined;
 }
 
-/** Builds the record that is saved together with `spec`. A setting without an entry in `origins` counts as "chosen". */
+/** Builds the record that is stored together with `spec`. A setting without an entry in `origins` counts as "chosen". */
 export function buildProvenance(
   spec: ClusterSpec,
   { origins, ports }: Pick<Provenance, "ports"> & { readonly origins: Origins },
@@ -104,13 +105,13 @@ export function buildProvenance(
   return { file: settingsFrom("file"), chosen: settingsFrom("flag", "chosen", "default"), ports };
 }
 
-/** Returns the origin of one setting in `saved`, which is the result of `storedLayer`. */
-export function findStoredOrigin(key: LayerKey, saved: Layer, provenance: Provenance | undefined): Origin {
+/** Returns the origin of one setting in `stored`, which is the result of `storedLayer`. */
+export function findStoredOrigin(key: LayerKey, stored: Layer, provenance: Provenance | undefined): Origin {
   // The etcd store's settings and the listener settings can only come from the configuration file. They may grant access, which
-  // must be revoked when they are removed from the file.
+  // must be revoked when they are removed from the file. So they count as "file" even if there is no record of their source.
   if (key === "store" || key === "serving") return "file";
   // This setting comes from the --grpc-server flag, not from the configuration file.
   if (key === "grpcServer") return "chosen";
-  // The record counts only if it still has the same value as the saved spec.
-  return (["chosen", "file"] as const).find((origin) => isDeepStrictEqual(provenance?.[origin][key], saved[key])) ?? "unknown";
+  // The record counts only if it still has the same value as the stored spec.
+  return (["chosen", "file"] as const).find((origin) => isDeepStrictEqual(provenance?.[origin][key], stored[key])) ?? "unknown";
 }

@@ -4,7 +4,7 @@ import type { ClusterSpec, MasterSpec, ServingSettings } from "./spec.js";
 
 // A protection is a security setting, such as TLS, encryption at rest or the audit log. A restart or restore with other
 // settings could drop one by accident, so this module compares the previous settings with the next ones, and refuses or
-// reports each weakening.
+// reports each weakening. A `ClusterSpec` holds all settings of a cluster, and its `masters` are the control-plane processes.
 
 interface Protection {
   /** Returns true if `next` is less secure than `previous`. */
@@ -12,8 +12,8 @@ interface Protection {
   /** The consequence of losing the protection. It completes the sentence "The cluster ...". */
   readonly consequence: string;
   /**
-   * True if exposure would be irreversible. Deleting the setting is then not enough: the file must also list it in
-   * `spec.unset`.
+   * True if losing the protection would expose data, which cannot be undone. It is then not enough to delete the setting from the
+   * user's configuration file. The user must confirm the removal by listing the setting in that file's `spec.unset`.
    */
   readonly needsUnset?: true;
 }
@@ -38,15 +38,18 @@ const isPeerTlsRemoved = weakenedIfRemoved(({ masters }) => masters.some((m) => 
 export const PROTECTIONS: Readonly<Record<string, Protection>> = {
   encryptionConfig: {
     isWeakened: weakenedIfRemoved((s) => s.encryptionConfig),
-    consequence: "would use plain text without it",
+    consequence: "would store Secrets and other encrypted resources in plain text without it",
     needsUnset: true,
   },
   tls: {
     isWeakened: (previous, next) => isClientTlsRemoved(previous, next) || isPeerTlsRemoved(previous, next),
-    consequence: "would use plain text without it",
+    consequence: "would send its traffic in plain text without it",
     needsUnset: true,
   },
-  admissionConfig: { isWeakened: weakenedIfRemoved((s) => s.admissionConfig), consequence: "would admit objects that it refuses now" },
+  admissionConfig: {
+    isWeakened: weakenedIfRemoved((s) => s.admissionConfig),
+    consequence: "would admit objects that it currently rejects",
+  },
   enableAdmissionPlugins: {
     isWeakened: (previous, next) => hasExtraItems(previous.enableAdmissionPlugins, next.enableAdmissionPlugins),
     consequence: "would run fewer admission plugins",
@@ -63,7 +66,8 @@ export const PROTECTIONS: Readonly<Record<string, Protection>> = {
   },
   authorizationConfig: { isWeakened: weakenedIfRemoved((s) => s.authorizationConfig), consequence: "would stop calling its authorizers" },
   seccompDefault: {
-    // `trimast up` enables this even if a cluster runs no containers. For such a cluster, only an explicit false is a weakening.
+    // `trimast up` enables seccompDefault even if the cluster has no container runtime. For such a cluster, omitting the setting is
+    // harmless, and only an explicit false counts as a weakening.
     isWeakened: (previous, next) => {
       const runsContainers = (previous.runtime ?? next.runtime) !== undefined;
       return previous.seccompDefault === true && (runsContainers ? !next.seccompDefault : next.seccompDefault === false);
@@ -76,10 +80,13 @@ export const PROTECTIONS: Readonly<Record<string, Protection>> = {
 };
 
 export interface SettingsChange {
-  /** The settings of the previous start. */
+  /** The settings with which the cluster last started. */
   readonly previous: ClusterSpec;
   readonly next: ClusterSpec;
-  /** The user's own file that `next` comes from. Absent if it comes from a backup, from another machine or from the defaults. */
+  /**
+   * The user's configuration file, if `next` was read from it. This is absent if `next` comes from a backup, from another machine or
+   * from the defaults.
+   */
   readonly file?: Pick<ClusterSpec, "unset"> | undefined;
 }
 
@@ -92,12 +99,14 @@ const weakenedProtections = ({ previous, next, file }: SettingsChange): readonly
 export const findWeakened = (change: SettingsChange): readonly string[] => weakenedProtections(change).map(([key]) => key);
 
 /**
- * Called before every startup or operation that applies new settings. Only the user's own configuration file may weaken
- * a security setting. Returns the keys that this file weakens without listing them in `spec.unset`, so that the caller
- * can warn. If the weakening is not allowed, it throws SettingsRefused with the reason "file", which stands for conflicting settings.
+ * Checks new settings before a startup or an operation applies them. Only the user's own configuration file may weaken a protection,
+ * and if the protection has `needsUnset`, only by listing it in `spec.unset`. Any other weakening throws SettingsRefused.
+ *
+ * Returns the keys of the protections that the file weakens without listing them in `spec.unset`, so that the caller can warn.
  */
 export function assertNotWeakened({ previous, next, file }: SettingsChange): readonly string[] {
   const weakened = weakenedProtections({ previous, next, file });
+  // SettingsRefused takes a reason code, a message and a suggested fix. The code "file" is used for all conflicting settings.
   for (const [key, { consequence, needsUnset }] of weakened) {
     if (file === undefined)
       throw new SettingsRefused(
@@ -116,8 +125,8 @@ export function assertNotWeakened({ previous, next, file }: SettingsChange): rea
 }
 
 /**
- * Returns the cluster-wide protections of `spec`, to be carried over to a cluster that gets its other settings from
- * elsewhere. `disableAdmissionPlugins` is left out, because setting it weakens a cluster.
+ * Returns the cluster-wide protections of `spec`, so that they can be merged into another spec.
+ * `disableAdmissionPlugins` is left out, because setting it weakens a cluster.
  */
 export const pickSecuritySettings = (spec: ClusterSpec): Partial<ClusterSpec> =>
   Object.fromEntries(Object.entries(spec).filter(([key, value]) => key in PROTECTIONS && key !== "disableAdmissionPlugins" && value));
@@ -129,6 +138,7 @@ const ALLOW_LISTS = ["allowedUsers", "allowedHosts", "allowedOrigins"] as const;
  * least as strict as the stored settings, and keeps their ports.
  */
 export function mergeSecuritySettings(running: ClusterSpec, stored: ClusterSpec): ClusterSpec {
+  // Find the allow lists in which `stored` allows something that `running` does not. They are reduced to the items that both allow.
   const widenedLists = ALLOW_LISTS.filter((key) => weakenedIfAllowListGrows(key)(running, stored));
   const masters = stored.masters.map((master) => {
     const runningMaster = running.masters.find(({ name }) => name === master.name);

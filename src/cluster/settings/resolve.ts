@@ -24,7 +24,8 @@ import type { ClusterSpec } from "./spec.js";
 
 // This module computes the settings with which a cluster starts (its spec), and warns about settings that changed or have no effect.
 // It merges several layers, each of which is the flat set of settings from one source: the defaults, the values that were stored when
-// the cluster last started, the configuration file, and the flags.
+// the cluster last started, the configuration file, and the flags. A cluster can also have inherited settings (see `SpecSources`), which
+// override only the defaults.
 //
 // A master is one control-plane process. These settings get special treatment:
 // - `roles` lists the components that each master runs, such as "store", "apiserver" and "scheduler".
@@ -34,12 +35,14 @@ import type { ClusterSpec } from "./spec.js";
 
 export interface SpecSources {
   /**
-   * The command that starts the cluster. `trimast up` remembers earlier flags, and chooses addresses and nodes.
-   * `trimast master` uses only its configuration file, if it has one.
+   * The command that starts the cluster. `trimast up` starts a whole cluster. It remembers the flags of earlier runs, and has defaults
+   * for the API addresses and the number of simulated nodes. `trimast master` starts one master. It has no such defaults, and ignores
+   * the stored values if it is given a configuration file.
    */
   readonly command: "up" | "master";
   /** The requested spec. If `isFromFile` is false, only its list of masters is used. */
   readonly requested: ClusterSpec;
+  /** True if `requested` was read from a configuration file. */
   readonly isFromFile: boolean;
   /**
    * True if the configuration file is the default one that is shipped with the package, because the user specified none. That file
@@ -50,7 +53,7 @@ export interface SpecSources {
   readonly flags?: Layer;
   /** True if free ports are to be chosen automatically (`--ports auto`). */
   readonly wantsAuto?: boolean;
-  /** Settings from the cluster's creation, or from the backup that it was restored from. */
+  /** The settings with which the cluster was created, or those in the backup that it is restored from. They override only the defaults. */
   readonly inherited?: Layer;
   /** The settings that were stored in the data directory when the cluster last started. `provenance` records the source of each. */
   readonly stored?: { readonly spec: ClusterSpec; readonly provenance?: Provenance | undefined } | undefined;
@@ -73,10 +76,10 @@ const isApiAddressKey = (key: LayerKey): boolean => key === "front" || key === "
  */
 export function resolveSpec(input: SpecSources): Resolution {
   const sources: SpecSources = { ...input, requested: preserveLegacyToken(input) };
-  const { command, requested, isFromFile, flags = {}, wantsAuto: autoPorts = false, inherited = {}, stored } = sources;
+  const { command, requested, isFromFile, flags = {}, wantsAuto = false, inherited = {}, stored } = sources;
   const { masters, ports } = resolveAddresses(sources);
   // The file's API addresses apply only if the cluster has fixed ports.
-  const ignoresAddresses = autoPorts || ports !== "fixed";
+  const ignoresAddresses = wantsAuto || ports !== "fixed";
   const file = isFromFile ? filterLayer(specToLayer(requested), (key) => !(ignoresAddresses && isApiAddressKey(key))) : {};
   const previousLayer = stored ? storedLayer(stored.spec) : {};
   const previousOrigin = (key: LayerKey): Origin => findStoredOrigin(key, previousLayer, stored?.provenance);
@@ -93,6 +96,7 @@ export function resolveSpec(input: SpecSources): Resolution {
   const retained = filterLayer(previousLayer, keepsStoredValue);
   // These are the values from all sources except the defaults.
   const configured = { ...filterLayer(inherited, (key) => !isUnset(key)), ...retained, ...file, ...flags };
+  // Dual-stack networking cannot be turned off again, because Services may already have IPv6 addresses.
   const undoesDualStack = previousLayer.dualStack === true && configured.dualStack === false;
   if (undoesDualStack) configured.dualStack = true;
   const defaults = defaultsFor(sources, configured, previousLayer);
@@ -112,7 +116,8 @@ export function resolveSpec(input: SpecSources): Resolution {
     // Any other configured value is inherited. Its origin is "chosen", which means that an earlier command chose it.
     return key in configured ? "chosen" : "default";
   };
-  // If the source of a stored value was not recorded, the user may have deleted it from the file and expect the default.
+  // A stored value whose source was not recorded is kept. But it may have come from the file, and the user may have deleted it there to
+  // get the default back. So a warning is printed if such a value differs from the default.
   const hasUnknownOrigin = (key: LayerKey): boolean =>
     isFromFile &&
     originOf(key) === "unknown" &&
@@ -133,8 +138,8 @@ export function resolveSpec(input: SpecSources): Resolution {
 /**
  * `store.token` is the equivalent of etcd's --initial-cluster-token.
  *
- * Versions before 0.6.0 parsed `token: 0010` as "10". A cluster that was created that way must keep the token, because
- * its member IDs are derived from it.
+ * Trimast versions before 0.6.0 parsed a token that looks like a number as a number, and so stored `token: 0010` as "10". A cluster that
+ * was created that way must keep its stored token, because its member IDs are derived from it.
  */
 function preserveLegacyToken({ requested, stored }: SpecSources): ClusterSpec {
   const token = stored?.spec.store.token;
@@ -143,9 +148,9 @@ function preserveLegacyToken({ requested, stored }: SpecSources): ClusterSpec {
   return { ...requested, store: { ...requested.store, token } };
 }
 
-function resolveAddresses({ command, requested, isFromFile, wantsAuto: autoPorts = false, stored }: SpecSources): ResolvedAddresses {
-  if (command === "master" || stored === undefined) return { masters: requested.masters, ports: autoPorts ? "auto" : "fixed" };
-  return resolveRestartAddresses({ stored: stored.spec, requested, isFromFile, autoPorts, ports: stored.provenance?.ports });
+function resolveAddresses({ command, requested, isFromFile, wantsAuto = false, stored }: SpecSources): ResolvedAddresses {
+  if (command === "master" || stored === undefined) return { masters: requested.masters, ports: wantsAuto ? "auto" : "fixed" };
+  return resolveRestartAddresses({ stored: stored.spec, requested, isFromFile, autoPorts: wantsAuto, ports: stored.provenance?.ports });
 }
 
 /**
@@ -161,15 +166,17 @@ const newClusterDefaults = ({ requested }: SpecSources, { runtime }: Layer): Lay
 });
 
 /**
- * Returns the defaults that apply. An existing cluster gets a default only to replace a removed value, because a new
- * default could break it: its pods may need what seccomp forbids, for example.
+ * Returns the defaults that apply. For some settings, an existing cluster gets the default only if it already had a value for that
+ * setting. Introducing the setting could break the cluster: for example, its pods may need system calls that `seccompDefault` forbids.
  */
 function defaultsFor(sources: SpecSources, configured: Layer, previousLayer: Layer): Layer {
   const { command, requested, flags, stored, inherited } = sources;
   const allMastersHaveApiUrl = configured.apiUrls?.includes(null) === false;
   if (command === "master") return { roles: allMastersHaveApiUrl ? ROLES : ["store"] };
-  // A user who lists the roles gets simulated nodes only on request. If a stored node count exists, stored roles do not count as listed.
+  // The default number of simulated nodes applies only if the user has not specified `roles`. If the cluster has a stored node count,
+  // only the current flags and file are checked for `roles`. Otherwise, stored and inherited values are checked too.
   const usesDefaultNodeCount = "nodes" in previousLayer ? (flags?.roles ?? requested.roles) === undefined : configured.roles === undefined;
+  // The defaults of the settings that are not listed here always apply.
   const applies: Partial<Record<LayerKey, boolean>> = {
     // An existing cluster that has API servers but no shared address does not get one.
     front: "front" in previousLayer || !("apiUrls" in previousLayer),
@@ -190,16 +197,16 @@ const immutableWarning = (name: string): string =>
   `spec.unset: ${name} cannot be unset, because the cluster's addresses depend on it   fix: remove it from spec.unset`;
 
 /**
- * Returns warnings for the keys that the file weakens or resets to their defaults. Throws if a security setting would
- * be weakened without permission.
+ * Returns warnings for the settings that the file makes less secure or resets to their defaults. Throws if a security setting would be
+ * weakened in a way that is not allowed, for example by the default file that is shipped with the package.
  */
 function changeWarnings(
-  { requested, isFromFile, isShipped: isBuiltInFile = false, stored }: SpecSources,
+  { requested, isFromFile, isShipped = false, stored }: SpecSources,
   spec: ClusterSpec,
   removed: readonly LayerKey[],
 ): readonly string[] {
   if (stored === undefined) return [];
-  const weakened = assertNotWeakened({ previous: stored.spec, next: spec, file: isFromFile && !isBuiltInFile ? requested : undefined });
+  const weakened = assertNotWeakened({ previous: stored.spec, next: spec, file: isFromFile && !isShipped ? requested : undefined });
   if (!isFromFile) return [];
   const reset = changedKeys(stored.spec, spec)
     .filter(({ key, isDefault }) => isDefault || removed.map(nameInFile).includes(key))
@@ -210,11 +217,12 @@ function changeWarnings(
   ];
 }
 
-/** Warns about settings that have no effect. They are not errors, because older versions accepted them. */
+/** Warns about settings that have no effect. They are not errors, because older Trimast versions accepted them. */
 function unusedWarnings(command: "up" | "master", configured: Layer, { roles = [] }: Layer): readonly string[] {
   return COMPONENTS.flatMap((component) => {
     // `component.config` lists the settings that a component uses. Components outside the masters, such as nodes, need the API.
     const role = component.runsOn === "master" ? component.name : "apiserver";
+    // A setting is unused if the masters do not have that role, or if only `trimast up` reads it. `front` is exempt from this warning.
     const unused = component.config.filter(
       (key) => key !== "front" && configured[key] && (!roles.includes(role) || (command !== "up" && UP_ONLY_KEYS.includes(key))),
     );
@@ -222,7 +230,7 @@ function unusedWarnings(command: "up" | "master", configured: Layer, { roles = [
     return unused.length === 0 ? [] : [`these settings have no effect, because ${why}: ${unused.map(nameInFile).join(", ")}`];
   });
 }
-/** These set the number of simulated nodes, the container runtime, and the number of nodes that run real containers. */
+/** Only `trimast up` reads these: the number of simulated nodes, the container runtime, and the number of nodes with real containers. */
 const UP_ONLY_KEYS: readonly LayerKey[] = ["nodes", "runtime", "containerNodes"];
 
 /** Warns about addresses and TLS settings in the file that do not take effect, and about an even number of masters. */

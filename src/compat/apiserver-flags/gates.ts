@@ -65,14 +65,17 @@ const splitNames = (text: string): readonly string[] =>
     .split(" ")
     .filter((name) => name !== "");
 
-/** The outcome of a flag that sets a feature gate or an API. */
+/** The outcome of one entry of `--feature-gates`, or of `--runtime-config`, which enables and disables API versions. */
 export type ToggleResult =
   | { readonly kind: "unchanged" }
   /** The flag enables a feature (`what`) that is missing from Trimast. Requests that use it fail, and everything else works. */
   | { readonly kind: "missing"; readonly what: string }
   | { readonly kind: "refused"; readonly why: string };
 
-/** These gates restrict access, and Trimast does not implement them. Ignoring one would allow more than the operator intended. */
+/**
+ * These gates restrict access, and Trimast does not implement them. Enabling such a gate is an error, because ignoring it would allow
+ * more than the operator intended. Each value describes what would happen if the gate were ignored.
+ */
 export const SECURITY_GATES: ReadonlyMap<string, string> = new Map([
   ["ManifestBasedAdmissionControlConfig", "policies and webhooks from files would not be enforced"],
 ]);
@@ -93,11 +96,11 @@ export function evaluateGate(gate: string, isOn: boolean | undefined): ToggleRes
   if (!isOnByDefault && !GATE_GROUPS.has(name) && !splitNames(OFF_BY_DEFAULT).includes(name))
     return refused(`unrecognized feature gate: ${name}`);
   if (isOn === undefined) return refused(`write ${name}=true or ${name}=false`);
-  if (name === "AllBeta" && !isOn) return refused("gates cannot be switched off, and most beta gates are on");
+  if (name === "AllBeta" && !isOn) return refused("feature gates cannot be disabled, and most beta gates are on");
   if (isOn === isOnByDefault) return { kind: "unchanged" };
-  if (!isOn) return refused(`gates cannot be switched off, and ${name} is on, as by default in 1.36`);
+  if (!isOn) return refused(`${name} is enabled by default in Kubernetes 1.36, and feature gates cannot be disabled`);
   const consequence = SECURITY_GATES.get(name);
   return consequence === undefined
     ? { kind: "missing", what: GATE_GROUPS.get(name) ?? name }
-    : refused(`${name} is off, so ${consequence}`);
+    : refused(`${name} is not implemented, so ${consequence}`);
 }

@@ -10,12 +10,13 @@ import { FLAGS, type FlagDefinition, type FlagType } from "./table.js";
 // - "accepted": the flag is ignored, and `text` says what Trimast does instead.
 // - "refused": the flag is rejected with `text` as the reason, unless its value is listed in `except`.
 
-/** Only flags that have an effect can be read. */
+/** The names of the supported flags. Ignored and rejected flags cannot be read through `Flags`. */
 export type FlagName = { [K in keyof typeof FLAGS]: (typeof FLAGS)[K]["fate"] extends "effect" ? K : never }[keyof typeof FLAGS];
 
 /** A parsed command line. Flags that it does not set have kube-apiserver's defaults. */
 export interface Flags {
   has(name: FlagName): boolean;
+  /** Returns the flag's value. If the flag was repeated, the last value wins. */
   text(name: FlagName): string;
   list(name: FlagName): readonly string[];
   /** A duration is returned in milliseconds. */
@@ -62,7 +63,7 @@ const TYPES: Readonly<Record<FlagType, readonly [expected: string, isValid: (tex
   float: ["a number", (text) => Number.isFinite(toNumber(text))],
   duration: ["a duration such as 30s or 1h30m", (text) => !Number.isNaN(parseGoDuration(text))],
   ip: ["an IP address", (text) => text === "" || parseIp(text) !== undefined],
-  strings: ["a list with commas and closed quotes", (text) => splitCsv(text) !== undefined],
+  strings: ["a comma-separated list with balanced quotes", (text) => splitCsv(text) !== undefined],
   string: ["", () => true],
   stringArray: ["", () => true],
 };
@@ -96,17 +97,19 @@ function collectValues(args: readonly string[]): ReadonlyMap<string, readonly st
       values.set(name, [...(values.get(name) ?? []), value]);
     }
   }
-  // envtest's templates leave empty arguments, which kube-apiserver allows.
-  if (positionals.some((other) => other !== ""))
+  // The argument templates of controller-runtime's envtest can expand to empty arguments, which kube-apiserver allows.
+  if (positionals.some((positional) => positional !== ""))
     throw new FlagError(`"kube-apiserver" does not take any arguments, got ${JSON.stringify(positionals)}`, "usage");
   return values;
 }
 
 function checkFlag(name: string, definition: FlagDefinition, values: readonly string[]): void {
   const [expected, isValid] = TYPES[definition.type];
+  // --version is a boolean flag, but kube-apiserver also accepts --version=raw.
   const invalid = values.find((value) => !isValid(value) && !(name === "version" && value === "raw"));
   if (invalid !== undefined) throw new FlagError(`invalid argument ${JSON.stringify(invalid)} for "--${name}" flag: expected ${expected}`);
-  if (definition.fate !== "refused") return;
+  const isRejectedFlag = definition.fate === "refused";
+  if (!isRejectedFlag) return;
   // The values in `except` are allowed because they match what Trimast does anyway. For a flag that is not a list, only the last value
   // counts.
   for (const value of definition.type === "strings" || definition.type === "stringArray" ? values : values.slice(-1))
@@ -131,7 +134,7 @@ export function findUnsupported(
     });
   return [...new Set(missing)];
 }
-/** Returns the enabled gates that Trimast does not implement. */
+/** Returns the enabled feature gates that Trimast does not implement. */
 export function findUnsupportedGates(flags: Flags): readonly string[] {
   const entries = flags.list("feature-gates").flatMap((list) => list.split(","));
   return findUnsupported("feature-gates", entries, (name, value) => evaluateGate(name, readBoolean(value)));
@@ -140,8 +143,13 @@ export function findUnsupportedGates(flags: Flags): readonly string[] {
 /** Reads arguments as pflag does. Throws FlagError. */
 export function parseFlags(args: readonly string[]): Flags {
   const values = collectValues(args);
-  const givenFlags = [...values].map(([name, all]) => ({ name, all, definition: FLAG_DEFINITIONS.get(name) as FlagDefinition }));
-  for (const { name, definition, all } of givenFlags) checkFlag(name, definition, all);
+  const isIgnored = (definition: FlagDefinition): boolean => definition.fate === "accepted";
+  const givenFlags = [...values].map(([name, flagValues]) => ({
+    name,
+    flagValues,
+    definition: FLAG_DEFINITIONS.get(name) as FlagDefinition,
+  }));
+  for (const { name, definition, flagValues } of givenFlags) checkFlag(name, definition, flagValues);
   const getValues = (name: FlagName): readonly string[] =>
     values.get(name) ?? (FLAGS[name].byDefault === "" ? [] : [FLAGS[name].byDefault]);
   const text = (name: FlagName): string => getValues(name).at(-1) ?? "";
@@ -152,7 +160,7 @@ export function parseFlags(args: readonly string[]): Flags {
     number: (name) => (FLAGS[name].type === "duration" ? parseGoDuration(text(name)) : Number(text(name))),
     isOn: (name) => readBoolean(text(name)) === true,
     notes: givenFlags
-      .filter(({ definition }) => definition.fate === "accepted")
+      .filter(({ definition }) => isIgnored(definition))
       .map(({ name, definition }) => ({ flag: `--${name}`, instead: definition.text })),
   };
   // The result is not needed, but the call throws for a gate that is rejected.

@@ -5,22 +5,36 @@
 /** These are pflag's types. `strings` splits at commas and `stringArray` does not; both collect repeated flags. */
 export type FlagType = "bool" | "string" | "int" | "float" | "duration" | "ip" | "strings" | "stringArray";
 
-/** `fate` is the level of support. `text` is shown next to the flag in the help. */
-export type FlagDefinition = {
+interface BaseFlag {
   readonly type: FlagType;
+  /** The help shows this text next to the flag. */
   readonly text: string;
-} /** The flag is supported. `byDefault` is its default value, or "" if it has none. */ & (
-  | { readonly fate: "effect"; readonly byDefault: string }
-  /** The flag is ignored, and `text` is logged to say what the server does instead. */
-  | { readonly fate: "accepted" }
-  /** The flag makes startup fail with `text` as the reason, unless its value is listed in `except`. */
-  | { readonly fate: "refused"; readonly except: readonly string[] }
-);
+}
+
+/** A flag that takes effect. `text` describes that effect. */
+interface SupportedFlag extends BaseFlag {
+  readonly fate: "effect";
+  /** The default value, or "" if the flag has none. */
+  readonly byDefault: string;
+}
+
+/** A flag that is accepted but has no effect. If it is set, the server logs `text`, which says what the server does instead. */
+interface IgnoredFlag extends BaseFlag {
+  readonly fate: "accepted";
+}
+
+/** A flag that makes startup fail, with `text` as the reason. */
+interface RejectedFlag extends BaseFlag {
+  readonly fate: "refused";
+  /** These values do not make startup fail, because they match what Trimast does anyway. "" stands for an empty value, as in `--flag=`. */
+  readonly except: readonly string[];
+}
+
+export type FlagDefinition = SupportedFlag | IgnoredFlag | RejectedFlag;
 
 const supported = (type: FlagType, description: string, defaultValue = "") =>
   ({ fate: "effect", type, text: description, byDefault: defaultValue }) as const;
 const ignored = (type: FlagType, actualBehavior: string) => ({ fate: "accepted", type, text: actualBehavior }) as const;
-/** `allowedValues` are the values that match what Trimast does anyway. "" allows an empty value, as in `--flag=`. */
 const rejected = (type: FlagType, reason: string, ...allowedValues: readonly string[]) =>
   ({ fate: "refused", type, text: reason, except: allowedValues }) as const;
 

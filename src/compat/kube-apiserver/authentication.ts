@@ -17,15 +17,15 @@ import { readCertificates, readChoice, readFileFlag, readNumberInRange, withFlag
 
 type AuthenticationConfig = NonNullable<ApiServerOptions["authentication"]>;
 
-/** Builds the authenticators from the flags. `file` is the parsed --authentication-config. */
-export function buildAuthentication(flags: Flags, file: AuthenticationConfig | undefined) {
-  if (file?.anonymous !== undefined && flags.has("anonymous-auth"))
+/** Builds the authenticators from the flags. `configFromFile` is the parsed --authentication-config, if that flag is set. */
+export function buildAuthentication(flags: Flags, configFromFile: AuthenticationConfig | undefined) {
+  if (configFromFile?.anonymous !== undefined && flags.has("anonymous-auth"))
     throw new FlagError("--anonymous-auth cannot be set when --authentication-config has the field anonymous");
   const caPem = readFileFlag(flags, "client-ca-file", readCertificates) ?? "";
   const oidc = buildOidcConfig(flags);
-  if (oidc !== undefined && file !== undefined)
+  if (oidc !== undefined && configFromFile !== undefined)
     throw new FlagError("--authentication-config and the --oidc-* flags are mutually exclusive");
-  const authentication = file ?? oidc;
+  const authentication = configFromFile ?? oidc;
   const tokenSettings = readTokenSettings(flags);
   const conflictingIssuer = authentication?.issuers.find(({ url }) => tokenSettings.issuers.includes(url));
   if (conflictingIssuer !== undefined)
@@ -33,7 +33,7 @@ export function buildAuthentication(flags: Flags, file: AuthenticationConfig | u
   return {
     caPem,
     authentication,
-    // These two fields configure how service account tokens are issued and verified.
+    // `tokenTerms` holds the issuers, audiences, public keys and lifetimes of service account tokens. `tokenKey` signs those tokens.
     tokenTerms: tokenSettings,
     tokenKey: readSigningKey(flags),
     staticTokens: readFileFlag(flags, "token-auth-file", readStaticTokens),
@@ -59,7 +59,7 @@ function readSigningKey(flags: Flags): string {
 }
 
 const PEM_BEGIN = "-----BEGIN ";
-/** A file may have public keys, private keys and certificates, and blocks that are none of these. */
+/** Extracts a public key from each PEM block that holds a public key, a private key or a certificate. Other blocks are ignored. */
 function readPublicKeys(path: string): readonly KeyObject[] {
   const blocks = readText(path).split(PEM_BEGIN).slice(1);
   const keys = blocks.flatMap((block) => {
@@ -74,7 +74,7 @@ function readPublicKeys(path: string): readonly KeyObject[] {
   return usable;
 }
 
-/** These are Kubernetes' limits for a token's lifetime. */
+/** The range that kube-apiserver accepts for --service-account-max-token-expiration. */
 const [LIFETIME_SECONDS_MIN, LIFETIME_SECONDS_MAX] = [3_600, 2 ** 32];
 function readTokenSettings(flags: Flags): TokenSettings {
   const [first, ...others] = flags.list("service-account-issuer");
@@ -93,7 +93,7 @@ function readTokenSettings(flags: Flags): TokenSettings {
     publicKeys: withFlagErrorContext("service-account-key-file", () => flags.list("service-account-key-file").flatMap(readPublicKeys)),
     // A token request for a longer lifetime is shortened to this many seconds.
     secondsMax: hasMaxLifetime ? Math.floor(readMaxLifetimeMs() / 1_000) : undefined,
-    // If true, tokens that are injected into pods stay valid for a year.
+    // If true, the tokens that Kubernetes mounts into pods by default stay valid for a year, for clients that do not reload them.
     extendsInjected: flags.isOn("service-account-extend-token-expiration"),
   };
 }
@@ -112,7 +112,7 @@ function readStaticTokens(path: string): readonly StaticToken[] {
 
 const OIDC_FLAGS = (Object.keys(FLAGS) as FlagName[]).filter((name) => name.startsWith("oidc-"));
 const OIDC_ALGORITHMS = ["RS", "ES", "PS"].flatMap((kind) => ["256", "384", "512"].map((bits) => kind + bits));
-/** The --oidc-* flags stand for an AuthenticationConfiguration with one issuer, and are checked as one. */
+/** Converts the --oidc-* flags into an AuthenticationConfiguration with one issuer, which is then validated like a configuration file. */
 function buildOidcConfig(flags: Flags): AuthenticationConfig | undefined {
   if (!OIDC_FLAGS.some((name) => flags.has(name) && flags.text(name) !== "")) return undefined;
   const [url, audience] = [flags.text("oidc-issuer-url"), flags.text("oidc-client-id")];
@@ -121,13 +121,14 @@ function buildOidcConfig(flags: Flags): AuthenticationConfig | undefined {
   const algorithms = flags.list("oidc-signing-algs");
   if (algorithms.length === 0 || !algorithms.every((one) => OIDC_ALGORITHMS.includes(one)))
     throw new FlagError(`--oidc-signing-algs: choose from ${OIDC_ALGORITHMS.join(", ")}`);
-  const [claim, groups] = [flags.text("oidc-username-claim"), flags.text("oidc-groups-claim")];
+  const [claim, groupsClaim] = [flags.text("oidc-username-claim"), flags.text("oidc-groups-claim")];
+  // As in kube-apiserver, user names other than email addresses are prefixed with the issuer by default, and "-" disables the prefix.
   const prefix = flags.text("oidc-username-prefix") || (claim === "email" ? "" : `${url}#`);
   const jwt = {
     issuer: { url, audiences: [audience], certificateAuthority: readFileFlag(flags, "oidc-ca-file", readCertificates) },
     claimMappings: {
       username: { claim, prefix: prefix === "-" ? "" : prefix },
-      groups: groups === "" ? undefined : { claim: groups, prefix: flags.text("oidc-groups-prefix") },
+      groups: groupsClaim === "" ? undefined : { claim: groupsClaim, prefix: flags.text("oidc-groups-prefix") },
     },
     claimValidationRules: flags.list("oidc-required-claim").map((pair) => {
       const [name = "", ...value] = pair.split("=");
@@ -139,7 +140,10 @@ function buildOidcConfig(flags: Flags): AuthenticationConfig | undefined {
   return { ...config, issuers: config.issuers.map((issuer) => ({ ...issuer, algorithms })) };
 }
 
-/** The headers in which an authenticating proxy passes the user. Other names are rejected: only these are stripped before aggregation. */
+/**
+ * The headers in which an authenticating proxy passes the user's identity. The flags accept no other header names, because the API
+ * server removes only these headers from a client's request before it forwards the request to an aggregated API server.
+ */
 const PROXY_HEADERS = [
   { part: "user", flag: "requestheader-username-headers", header: "X-Remote-User" },
   { part: "uid", flag: "requestheader-uid-headers", header: "X-Remote-Uid" },

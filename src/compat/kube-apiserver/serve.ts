@@ -50,6 +50,7 @@ const RELEASE_MS_MAX = 2_000;
 function createLog(flags: Flags): Log {
   const level = flags.number("v") >= DEBUG_LEVEL ? "debug" : "info";
   const log = createNodeLog({ level, format: readChoice(flags, "logging-format", ["text", "json"]) });
+  // `flags.notes` lists the flags that were accepted but are ignored. The field `instead` of each entry says what applies in its place.
   for (const note of flags.notes) log.warn("flag has no effect", note);
   return log;
 }
@@ -68,7 +69,8 @@ function readEtcdPrefix(flags: Flags): string | undefined {
   const prefix = posix.resolve("/", flags.text("etcd-prefix"));
   if (prefix === "/registry") return undefined;
   if (prefix === "/") throw new FlagError("--etcd-prefix: must be a path below the root, such as /registry");
-  // Encryption authenticates each value with its key, and would use the key below /registry instead of the real one.
+  // Encryption uses a value's etcd key as authenticated data. The prefix is replaced only after encryption, so values would be bound
+  // to their keys below /registry, while kube-apiserver expects them to be bound to the keys under which they are stored.
   if (flags.text("encryption-provider-config") !== "")
     throw new FlagError(
       "--etcd-prefix other than /registry is not supported with --encryption-provider-config: kube-apiserver could not read the values",
@@ -76,6 +78,7 @@ function readEtcdPrefix(flags: Flags): string | undefined {
   return prefix;
 }
 
+/** Parses the three configuration files. Each is read separately, so that an error names the flag that refers to the file. */
 function readConfigFiles(flags: Flags): Files {
   const none = { authentication: undefined, authorization: undefined, encryption: undefined };
   const read = <K extends keyof typeof none>(kind: K, name: FlagName) =>
@@ -92,6 +95,7 @@ function configure(flags: Flags, host: ApiHost) {
   checkGatesAndApis(flags, host.log);
   const files = readConfigFiles(flags);
   const addresses = readAddresses(flags);
+  // `addresses.at` is the host and port to bind to, and `addresses.host` is the host name under which clients reach the server.
   const listenAddress = addresses.at;
   const authentication = buildAuthentication(flags, files.authentication?.value);
   const authorization = buildAuthorizers(flags, files.authorization?.value);
@@ -129,7 +133,8 @@ function configure(flags: Flags, host: ApiHost) {
   );
   const ca = [authentication.caPem, authentication.requestHeader?.ca ?? ""].filter((pem) => pem !== "");
   const tls = { ...readServingCert(), ca, protocol };
-  // Without a client CA, the serving certificate is used as the CA of nodes. It has signed nothing, so no node is trusted.
+  // Without a client CA, the serving certificate is used as the CA of nodes. It has signed no client certificate, so no node
+  // is trusted.
   return {
     readServingCert,
     listenAddress,
@@ -148,7 +153,7 @@ function watchCertificate(read: () => KeyPair, tls: ApiServerOptions["tls"], api
       const pair = read();
       if (pair.cert !== cert) for (const listener of api.listeners) listener.setTls({ ...tls, ...pair });
       cert = pair.cert;
-      // Returning false makes the task run again after `againMs`.
+      // Returning false tells the task that its work is not finished, so that it runs again after the interval `againMs`.
       return false;
     },
   });
@@ -186,14 +191,15 @@ async function start(flags: Flags, controllers: readonly string[], disposers: Di
   const delayMs = readNumberInRange(flags, "shutdown-delay-duration", 0);
   const { readServingCert, listenAddress, options } = configure(flags, host);
   const logWaiting = (why: string): void => log.warn("waiting for the store", { why });
+  // `connectStore` retries while the store is unreachable, and reports the reason to the `waits` callback.
   const remote = await connectStore(store, { clock, waits: logWaiting }, disposers);
   const etcd = prefix === undefined ? remote : prefixedStore(remote, prefix);
   let isStopping = false;
-  // `isSick` makes /readyz fail once the shutdown has begun.
+  // /readyz fails while `isSick` returns true. That lets load balancers drain this server during the shutdown delay.
   const api = await assembleApi({ ...options, etcd, clock, log, isSick: () => isStopping }, disposers);
   disposers.use(watchCertificate(readServingCert, options.tls, api, host));
-  const running = startControllers(api, host);
-  disposers.defer(() => Promise.race([running.stop(), pause(clock, RELEASE_MS_MAX, new AbortController().signal)]));
+  const runningControllers = startControllers(api, host);
+  disposers.defer(() => Promise.race([runningControllers.stop(), pause(clock, RELEASE_MS_MAX, new AbortController().signal)]));
   const ready = api.ready.then(async () => {
     await warnIfServiceCidrsDiffer(api, options.serviceCidrs, host);
     log.info("serving securely", { ...listenAddress, controllers: controllers.join() || "none" });

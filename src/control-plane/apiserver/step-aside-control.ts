@@ -11,18 +11,24 @@ export interface StepAsideControl {
   stepAside(reason: string): void;
   /** Undoes `stepAside`, so that the server serves clients again. */
   comeBack(): void;
-  /** Asks clients to reconnect (with GOAWAY on HTTP/2), but keeps serving. With `endsWatches`, it also ends the open watches. */
+  /**
+   * Sends the current clients away by asking them to reconnect (with GOAWAY on HTTP/2), but keeps serving. If `endsWatches` is true,
+   * it also ends the open watches.
+   */
   sendAway(options: { readonly endsWatches: boolean }): void;
 }
 
-/** While continuous draining is on, the listener closes every connection after its next request. */
-function setContinuousDraining({ leaving: connectionDrainer }: Listener, isOn: boolean): void {
-  connectionDrainer.isLasting = isOn;
+/** Returns the part of a listener that drains its connections, which means that it closes them once their requests have finished. */
+const getDrainer = (listener: Listener): Listener["leaving"] => listener.leaving;
+
+/** While draining is lasting rather than one-time, the listener closes every connection, even a new one, after its next request. */
+function setLastingDraining(listener: Listener, isLasting: boolean): void {
+  getDrainer(listener).isLasting = isLasting;
 }
 
 /** Keeps a network listener in `listeners` until it is closed, so that it steps aside together with the server's other listeners. */
 export function registerListener(listener: Listener, listeners: Listener[], gate: StepAsideGate): Listener {
-  setContinuousDraining(listener, gate.hasSteppedAside);
+  setLastingDraining(listener, gate.hasSteppedAside);
   listeners.push(listener);
   const close = (): Promise<void> => {
     if (listeners.includes(listener)) listeners.splice(listeners.indexOf(listener), 1);
@@ -37,13 +43,13 @@ export function registerListener(listener: Listener, listeners: Listener[], gate
  */
 export function createStepAsideControl(gate: StepAsideGate, listeners: readonly Listener[], addresses: ApiAddresses): StepAsideControl {
   const setSteppedAside = (hasSteppedAside: boolean): void => {
-    for (const listener of listeners) setContinuousDraining(listener, hasSteppedAside);
+    for (const listener of listeners) setLastingDraining(listener, hasSteppedAside);
     // Remove this server's address from the `kubernetes` Service's endpoints, or add it again.
     addresses.setAside(hasSteppedAside);
   };
-  // Send GOAWAY before ending a watch, or the client would resume on the same connection.
+  // Drains the current connections once. This must precede the ending of watches, or clients would resume them on the same connections.
   const askClientsToReconnect = (): void => {
-    for (const { leaving: connectionDrainer } of listeners) connectionDrainer.sendAway();
+    for (const listener of listeners) getDrainer(listener).sendAway();
   };
   return {
     stepAside: (reason) => {

@@ -22,7 +22,7 @@ const DISCARDING_SINK: ByteSink = { write: () => true, end: () => {}, queuedByte
 type Stream = Extract<ApiResponse, { readonly kind: "stream" }>;
 interface PendingRequest {
   readonly request: ApiRequest;
-  /** The request's cancellation context. `end` cancels the request, and `mayHaveStored` tells whether it may have written to the store. */
+  /** Tracks the server's work on the request. `end` cancels that work, and `mayHaveStored` is true if it may have written to the store. */
   readonly context: RequestWork;
   readonly resolve: (response: ApiResponse) => void;
   isRejected: boolean;
@@ -81,6 +81,7 @@ export class StepAsideGate {
     }
     return new Promise((resolve, reject) => {
       const context = new RequestContext(request);
+      // The handlers find the context in `request.work`, and check it to learn that the request has been cancelled.
       request.work = context;
       const pending: PendingRequest = { request, context, resolve, isRejected: false };
       const slot = this.#pending.add(pending);
@@ -88,7 +89,8 @@ export class StepAsideGate {
         (response) => {
           this.#pending.remove(slot);
           if (response.kind !== "stream") resolve(response);
-          // A stream releases its resources only when it is closed, so start it and close it at once.
+          // `stepAside` has already sent the client an error, so this stream is not needed. A stream releases its resources only
+          // when it is told that its client has gone, so start it and immediately call its `closed` callback.
           else if (pending.isRejected) response.start(DISCARDING_SINK).closed();
           else resolve(parseRequestInfo(request).verb === "watch" ? this.#trackWatch(request, response) : response);
         },
@@ -100,6 +102,7 @@ export class StepAsideGate {
     });
   }
 
+  /** Wraps a watch's response stream, so that `endWatches` can end it. The stream sends its events to the client through `sink`. */
   #trackWatch(request: ApiRequest, response: Stream): Stream {
     const start: Stream["start"] = (sink) => {
       const releaseWatch = (): boolean => {
@@ -118,6 +121,7 @@ export class StepAsideGate {
       };
       // `EndingSink` forwards writes to `sink`, but calls `onStreamEnd` in place of `sink.end`.
       const handlers = response.start(new EndingSink(sink, onStreamEnd));
+      // The HTTP server calls `drained` when the client can take more data, and `closed` when the client has disconnected.
       return { drained: () => handlers.drained(), closed: releaseWatch };
     };
     return { ...response, start };

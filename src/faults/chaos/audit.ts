@@ -9,23 +9,31 @@ const PAGE_REVISIONS_MAX = 10_000;
 /** At most this many writes can wait for their first check. */
 const PENDING_MAX = 1_000_000;
 const EXAMPLES_MAX = 10;
+/** Reported instead of a master's name if the evidence of a loss is a reused revision, rather than a gap in one history. */
+const NO_PARTICULAR_MASTER = "any master";
 
 interface AuditedWrite extends AcknowledgedChange {
   readonly resource: string;
 }
 export interface AuditResult {
+  /** The number of acknowledged writes that were lost. */
   readonly lost: number;
+  /** Some of the lost writes. `master` is the first master whose history did not have the write, or else `NO_PARTICULAR_MASTER`. */
   readonly examples: readonly (AuditedWrite & { readonly master: string })[];
-  /** The reasons why it is unknown whether further writes were lost. It is empty if every write was checked on every master. */
+  /** The reasons why some writes could not be checked, so that their fate is unknown. It is empty if the audit is complete. */
   readonly unknown: readonly string[];
 }
 
-/** `side` is "api" for a write through the Kubernetes API. Otherwise it was an etcd call, and `name` alone identifies the key. */
+/**
+ * Identifies a write by its revision and by what it changed. `side` is "api" for a write through the Kubernetes API, where `resource`
+ * and `name` identify the object. Otherwise the write was an etcd call, and `name` is the etcd key.
+ */
 const toWriteKey = ({ side, resource, name, revision }: AuditedWrite): string => `${revision} ${side === "api" ? resource : ""} ${name}`;
 
 /**
- * Finds writes that were acknowledged with the same revision and name as a later write. The earlier one was lost,
- * although the history has an entry that matches it.
+ * Finds lost writes whose revision was reused. A store that loses its newest writes assigns their revisions again. If a later write to
+ * the same key gets the same revision, its history entry also matches the lost write, so a lookup in the history cannot reveal the loss.
+ * The sign of this case is that two acknowledged writes have the same key and revision.
  */
 function* findOverwrittenRevisions(writes: readonly AuditedWrite[]): Generator<AuditedWrite> {
   const latest = new Map<string, AuditedWrite>();
@@ -64,7 +72,10 @@ export class WriteAudit {
   get result(): AuditResult {
     return { lost: this.#lostCount, examples: this.#examples, unknown: [...this.#uncheckedReasons] };
   }
-  /** Adds the changes of one request. Duplicates are dropped: long keys are recorded truncated, so several may have the same name. */
+  /**
+   * Adds the writes of one request. Long keys are recorded truncated, so different keys in one transaction may have the same name and
+   * revision. Only one write of each such group is kept, because the group would otherwise be mistaken for a reused revision.
+   */
   add(changes: readonly AuditedWrite[]): void {
     if (this.#pending.length < PENDING_MAX) this.#pending.push(...new Map(changes.map((write) => [toWriteKey(write), write])).values());
     else this.#uncheckedReasons.add(`more than ${PENDING_MAX} writes arrived between two checks`);
@@ -82,7 +93,7 @@ export class WriteAudit {
         this.#uncheckedReasons.add(`the history of ${master} could not be read: ${(error as Error).message}`);
       }
     }
-    for (const write of findOverwrittenRevisions(writes)) if (!lost.has(write)) lost.set(write, "any master");
+    for (const write of findOverwrittenRevisions(writes)) if (!lost.has(write)) lost.set(write, NO_PARTICULAR_MASTER);
     this.#lostCount += lost.size;
     for (const [write, master] of lost) if (this.#examples.length < EXAMPLES_MAX) this.#examples.push({ ...write, master });
     this.#lastVerified = new Set((newWrites.length > 0 ? newWrites : writes).filter((write) => !lost.has(write)));

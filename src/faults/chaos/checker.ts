@@ -13,7 +13,7 @@ import {
 
 // Checks the consistency of the store after a chaos test, in the style of Jepsen. The history holds what the test's
 // clients sent and received, and the log holds what the store committed. Every written value is unique, so each put can
-// be found in the log.
+// be found in the log. Throughout this file, a value of undefined stands for a deletion or an absent key.
 
 /**
  * Describes one violated guarantee. `invented` is a change that no client requested, `members` a disagreement between
@@ -63,21 +63,25 @@ export class CommittedLog {
     return (this.#byKey.get(key) ?? []).filter((change) => change.value === undefined).map((change) => change.revision);
   }
   /**
-   * Returns whether the log contains an acknowledged change at its revision. For a write through the Kubernetes API
-   * (`side` is "api"), `name` is the object's name. For an etcd call it is a key, or a prefix followed by "*" for a
-   * range deletion. `isGone` marks a deletion.
+   * Returns whether the log contains an acknowledged change at its revision. The change comes from a client's history, or from a
+   * master's own record of the requests that it acknowledged.
+   *
+   * For a write through the Kubernetes API (`side` is "api"), `name` is the object's name. For an etcd call (`side` is "store")
+   * it is the key. For a range deletion it is the common prefix of the range followed by "*", as in "jobs/*".
    */
-  has({ side, name, revision, isGone }: AcknowledgedChange): boolean {
-    // The common prefix of a range may end in the middle of a UTF-8 character.
-    const prefix = isGone && name.endsWith("*") ? name.slice(0, -1).split("\uFFFD")[0] : undefined;
-    // Masters record at most KEY_BYTES_MAX bytes of an acknowledged key, so a name of that length is only a prefix. Its last
+  has({ side, name, revision, isGone: isDeletion }: AcknowledgedChange): boolean {
+    // A prefix may end in the middle of a UTF-8 character. Decoding has turned those bytes into U+FFFD, so cut the prefix there.
+    const prefix = isDeletion && name.endsWith("*") ? name.slice(0, -1).split("\uFFFD")[0] : undefined;
+    // A master's record keeps at most KEY_BYTES_MAX bytes of a key, so a name of that length may be truncated. Its last
     // character is ignored, because the truncation may have split it.
     const isSameKey = (key: string): boolean => key === name || (utf8(name).length >= KEY_BYTES_MAX && key.startsWith(name.slice(0, -1)));
     const matchesName = (key: string): boolean => {
       if (side === "api") return key.endsWith(`/${name}`);
       return prefix === undefined ? isSameKey(key) : key.startsWith(prefix);
     };
-    return (this.#byRevision.get(revision) ?? []).some(({ key, value }) => (value === undefined) === (isGone === true) && matchesName(key));
+    return (this.#byRevision.get(revision) ?? []).some(
+      ({ key, value }) => (value === undefined) === (isDeletion === true) && matchesName(key),
+    );
   }
   keys(): Iterable<string> {
     return this.#byKey.keys();
@@ -96,6 +100,7 @@ export function checkHistory(history: History, log: CommittedLog): Finding[] {
     ...history.operations.flatMap((op) => (op.kind === "read" ? checkRead(op, log) : [])),
     ...checkRealTime(history.operations, log),
     ...history.watches.flatMap((watch) => checkWatch(watch, log)),
+    // Each loss is a read that found a leased key missing. That is a violation if the read ended before the lease could expire.
     ...history.leaseLosses.filter((loss) => loss.endMs < loss.aliveUntilMs).map(toLeaseFinding),
   ];
 }
@@ -211,7 +216,12 @@ function checkFailedCondition(
       { rule: "read", text: `${describeOperation(write)} found ${outcome.found} at ${outcome.revision}, the log says ${storedValue}` },
     ];
   return storedValue === write.condition.value
-    ? [{ rule: "read", text: `${describeOperation(write)} was refused at ${outcome.revision} though its condition held` }]
+    ? [
+        {
+          rule: "read",
+          text: `${describeOperation(write)} returned conditionFailed at revision ${outcome.revision} although its condition held`,
+        },
+      ]
     : [];
 }
 

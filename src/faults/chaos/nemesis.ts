@@ -4,7 +4,7 @@ import { type Attack, type Masters, shuffle } from "./attacks.js";
 // Schedules the faults of a chaos test. As in Jepsen, the nemesis is the part of the test that injects faults while
 // clients use the cluster.
 
-/** Records one fault. A time that has not been reached yet is infinite. */
+/** Records one fault. `endMs` and `healedMs` are Infinity until the fault reaches that stage. */
 export interface FaultRecord {
   readonly name: string;
   /** The names of the affected masters (control-plane processes). */
@@ -22,9 +22,9 @@ export interface NemesisOptions {
   /** The kinds of fault to choose from. An `Attack` selects the affected masters and injects one fault each time it is performed. */
   readonly attacks: readonly Attack[];
   readonly random: Random;
-  /** The longest duration of a fault, before it is multiplied by the attack's `durationFactor`. */
+  /** The base duration of a fault. A fault lasts between 50% and 100% of this value multiplied by the attack's `durationFactor`. */
   readonly harmMs: number;
-  /** The mean time between two faults. */
+  /** The mean duration of the calm period between two faults. Each period lasts between 50% and 150% of this value. */
   readonly calmMs: number;
   readonly nowMs: () => number;
   readonly wait: (ms: number) => Promise<void>;
@@ -45,10 +45,10 @@ export class Nemesis {
 
   /** Performs each attack once in random order, and then picks further attacks at random according to their weights. */
   async run(): Promise<void> {
-    const { attacks, random, calmMs: meanIntervalMs, wait, beforeFault } = this.#options;
+    const { attacks, random, calmMs, wait, beforeFault } = this.#options;
     const untried = shuffle(random, attacks);
     while (!this.#isStopped) {
-      await wait(meanIntervalMs / 2 + random.below(meanIntervalMs));
+      await wait(calmMs / 2 + random.below(calmMs));
       if (!this.#isStopped) await beforeFault?.();
       if (!this.#isStopped) await this.#attack(untried.pop() ?? drawAttack(random, attacks));
     }
@@ -59,7 +59,7 @@ export class Nemesis {
   }
 
   async #attack(attack: Attack): Promise<void> {
-    const { masters, random, harmMs: maxDurationMs, nowMs, wait } = this.#options;
+    const { masters, random, harmMs, nowMs, wait } = this.#options;
     const record: FaultRecord = {
       name: attack.name,
       who: [],
@@ -68,9 +68,10 @@ export class Nemesis {
       healedMs: Number.POSITIVE_INFINITY,
     };
     this.faults.push(record);
-    const halfMs = (maxDurationMs * attack.durationFactor) / 2;
+    const minDurationMs = (harmMs * attack.durationFactor) / 2;
     try {
-      record.who = await attack.perform({ masters, random, wait, durationMs: halfMs + random.below(halfMs) });
+      // `perform` injects the fault, and resolves with the names of the affected masters when it is time to heal them.
+      record.who = await attack.perform({ masters, random, wait, durationMs: minDurationMs + random.below(minDurationMs) });
       record.endMs = nowMs();
     } finally {
       await masters.heal();

@@ -1,14 +1,14 @@
 import type { ClientEvent, ClientsReport, FaultView, Side, WatchView } from "../table/index.js";
-import { MisconductDetector, type Misconduct as Violation } from "./conduct.js";
+import { type Misconduct, MisconductDetector } from "./conduct.js";
 
 // Merges the reports of the masters (control-plane processes) about client activity into one summary for each user, which
 // the CLI and the dashboard show. A summary includes the client's violations of the rules for correct API use, such as
-// retrying without backoff. `MisconductDetector` finds them.
+// retrying without backoff. `MisconductDetector` finds them, and returns one `Misconduct` record for each violation.
 
 /** Summarizes one user of the cluster across all masters. */
 export interface ClientView {
   readonly user: string;
-  /** Lists the APIs that the user called: the Kubernetes API, the store's etcd API, or both. */
+  /** Lists the APIs that the user called. A `Side` is "api" for the Kubernetes API, or "store" for the store's etcd API. */
   readonly sides: readonly Side[];
   readonly reads: number;
   readonly writes: number;
@@ -16,9 +16,10 @@ export interface ClientView {
   /** This is absent if the user only has open watches. */
   readonly lastSeenMs?: number;
   readonly watches: readonly (WatchView & { readonly master: string })[];
+  /** The faults that have been injected into this user's requests to test the client. */
   readonly faults: readonly FaultView[];
-  /** Holds the latest violation for each rule and resource. */
-  readonly conduct: readonly (Violation & { readonly count: number })[];
+  /** Holds the latest violation for each rule and resource. `count` is the number of violations of that rule for that resource. */
+  readonly conduct: readonly (Misconduct & { readonly count: number })[];
 }
 
 export interface ClientsView {
@@ -29,7 +30,7 @@ export interface ClientsView {
    * what each client has received is incomplete.
    */
   readonly unknown: readonly string[];
-  /** Counts the open watches that exceeded the size limit of a report. */
+  /** The number of open watches that are not listed, because a report has room for only a limited number of watches. */
   readonly watchesLeftOut: number;
   readonly clients: readonly ClientView[];
 }
@@ -42,7 +43,8 @@ export interface MasterReport {
 
 /**
  * Merges the copies of an injected fault that is set on several masters. Their hits (the requests that the fault
- * affected) are added up, except that a copy with `isTotal` already reports a total that the masters count together.
+ * affected) are added up. `isTotal` is set on a copy whose hits come from a counter that the masters share. Such a count already
+ * includes the hits on the other masters, so only the highest one is used.
  */
 export function mergeFaults(faults: readonly FaultView[]): readonly FaultView[] {
   return [...new Map(faults.map((fault) => [fault.id, fault])).values()].map(({ isTotal: _, ...fault }) => {
@@ -93,7 +95,7 @@ function summarizeClient(
   };
 }
 
-export function latestViolations(violations: readonly Violation[]): ClientView["conduct"] {
+export function latestViolations(violations: readonly Misconduct[]): ClientView["conduct"] {
   const latest = new Map<string, ClientView["conduct"][number]>();
   for (const item of violations) {
     const key = `${item.rule} ${item.resource}`;

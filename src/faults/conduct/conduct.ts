@@ -5,7 +5,7 @@ import { type ClientEvent, concernsLeaseOrEvent, isSameResource, LEASES, toReque
 // watch events sent to it. A client is identified by its user name. The `side` of an event is "api" for the Kubernetes API, and
 // "store" for etcd.
 
-/** The kinds of misconduct. */
+/** The rules that a client can break. Each is named after the misconduct that it forbids. */
 export type Rule =
   /** The client deleted an object that had been recreated since it last saw it. */
   | "deleted unseen"
@@ -50,13 +50,14 @@ class ClientState {
   readonly listRevisions = new Map<string, number>();
   /** Holds the watches that ended and have not been followed by a read or a resumption. */
   endedWatches: EventOf<"watch ended">[] = [];
-  /** Maps each write to the times of its latest failures. */
+  /** Maps each write, identified by its verb and target, to the times of its latest failures. */
   readonly failures = new Map<string, number[]>();
   /** Maps each Lease to the `holderIdentity` that the client last wrote into it. */
   readonly leases = new Map<string, string>();
   /**
-   * The writes that the client attempted while it held no Lease. A replica makes such writes whether or not it is the leader, for
-   * example to create its namespace. Repeating one after losing the Lease is therefore allowed, as long as it changes no data.
+   * The writes that the client attempted while it held no Lease, each identified by its verb and target (see `toRequestKey`).
+   * A replica makes such writes whether or not it is the leader, for example to create its namespace. It may therefore repeat such
+   * a write after losing the Lease, as long as the write changes no data.
    */
   readonly writesWithoutLease = new Set<string>();
 }
@@ -92,11 +93,11 @@ export class MisconductDetector {
    * they could have succeeded. A client with several Leases, one for each shard, may write as long as it holds any of
    * them.
    */
-  #checkLeaseHolder({ leases, writesWithoutLease: candidateWrites }: ClientState, event: EventOf<"write">): Violation {
+  #checkLeaseHolder({ leases, writesWithoutLease }: ClientState, event: EventOf<"write">): Violation {
     // A replica that is not the leader may still write Lease objects and Kubernetes Events.
     if (leases.size === 0 || concernsLeaseOrEvent(event) || event.isDryRun) return undefined;
     const isStored = event.outcome === "stored";
-    if (!isStored && candidateWrites.has(toRequestKey(event))) return undefined;
+    if (!isStored && writesWithoutLease.has(toRequestKey(event))) return undefined;
     const otherHolders = [...leases].map(([name, ownHolder]) => {
       const { holder = "", user = event.user, sinceMs = 0 } = this.#leaseHolders.get(name) ?? {};
       // A write that was sent before the takeover and stored nothing did no harm, however late its response is.
@@ -131,9 +132,9 @@ export class MisconductDetector {
     if (event.kind === "write") this.#updateLeases(client, event);
   }
 
-  #updateLeases({ leases, writesWithoutLease: candidateWrites }: ClientState, event: EventOf<"write">): void {
+  #updateLeases({ leases, writesWithoutLease }: ClientState, event: EventOf<"write">): void {
     const { resource, holder, user, atMs } = event;
-    if (leases.size === 0) candidateWrites.add(toRequestKey(event));
+    if (leases.size === 0) writesWithoutLease.add(toRequestKey(event));
     if (resource !== LEASES || holder === undefined) return;
     const name = event.changed[0]?.name ?? event.name;
     const existing = this.#leaseHolders.get(name);
@@ -189,6 +190,7 @@ function checkResumption(client: ClientState, event: EventOf<"watch opened">): V
   // `selection` holds the watch's namespace and selectors, or its event filters in etcd. `startsAfter` is undefined if the client
   // specified no revision.
   const { side, resource, selection, after: startsAfter } = event;
+  // The new watch may be the continuation of any ended watch that had the same parameters.
   const predecessors = client.endedWatches.filter((end) => end.side === side && end.resource === resource && end.selection === selection);
   const problems = predecessors.map(({ how: howItEnded, sent: lastSentRevision, unsent: firstUnsentRevision }): Violation => {
     if (startsAfter !== undefined && howItEnded === "cleanly" && lastSentRevision !== undefined && startsAfter < lastSentRevision)
@@ -200,6 +202,7 @@ function checkResumption(client: ClientState, event: EventOf<"watch opened">): V
     const skipsUnsentEvent =
       firstUnsentRevision !== undefined && (startsAfter === undefined ? side === "store" : startsAfter >= firstUnsentRevision);
     if (!skipsUnsentEvent) return undefined;
+    // The client would have noticed the change if it had listed the resource again before it opened the new watch.
     const from = startsAfter === undefined ? "at the present" : `after revision ${startsAfter}`;
     return [
       "resumed too late",

@@ -13,16 +13,16 @@ export class ActiveFault {
   readonly id: string;
   readonly fault: ClientFault;
   /**
-   * The fault's counters: `hits`, and `stored` for the matching writes that it let pass into the store. Several masters (control-plane
-   * processes) may share them, because a client may send its requests to any of them.
+   * The fault's counters. `tally.hits` counts its hits, and `tally.stored` counts the matching writes that it skipped, and that were
+   * therefore stored. Several masters (control-plane processes) may share the counters, because a client may send requests to any master.
    */
   readonly tally: FaultCounters;
   readonly #expiresAtMs: number | undefined;
-  /** This is undefined once the fault has ended. */
+  /** The set is replaced with undefined once the fault has ended. */
   #endListeners: Set<() => void> | undefined = new Set();
 
-  constructor(id: string, fault: ClientFault, nowMs: number, counters: FaultCounters) {
-    this.tally = counters;
+  constructor(id: string, fault: ClientFault, nowMs: number, tally: FaultCounters) {
+    this.tally = tally;
     this.id = id;
     this.fault = fault;
     this.#expiresAtMs = fault.forMs === undefined ? undefined : nowMs + fault.forMs;
@@ -59,15 +59,16 @@ export class ActiveFault {
     return this.hits >= maxHits(this.fault);
   }
   /**
-   * Returns whether the fault has no further effect and can be removed. Having no hits left is not enough for faults that withhold a
-   * response or watch events (`holds`), because they keep withholding them until they end.
+   * Returns whether the fault has no further effect and can be removed. A fault that withholds responses or watch events stays in
+   * effect even when it has no hits left, because it keeps withholding them until it ends.
    */
   get isUseless(): boolean {
-    return this.isSpent && !getFaultDefinition(this.fault.kind).holds;
+    const withholdsResponsesOrEvents = getFaultDefinition(this.fault.kind).holds;
+    return this.isSpent && !withholdsResponsesOrEvents;
   }
-  /** Returns whether the fault should now hit the request that `subject` describes. */
-  isDue(subject: RequestAttributes): boolean {
-    return matchesRequest(this.fault, subject) && !this.isSpent && !this.isSkipping;
+  /** Returns whether the fault should now hit this request. */
+  isDue(request: RequestAttributes): boolean {
+    return matchesRequest(this.fault, request) && !this.isSpent && !this.isSkipping;
   }
 
   /** Calls `run` when the fault ends, or immediately if it already has. Returns a function that cancels the callback. */

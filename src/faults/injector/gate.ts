@@ -5,7 +5,7 @@ import type { ActiveFault } from "./active-fault.js";
 import { BUFFERED_BYTES_MAX, OBJECTS_PER_EVENT_MAX } from "./limits.js";
 
 // Applies injected faults to watches. Both the API server and the etcd-compatible store pass all events of a watch
-// through a `WatchGate`, which also records them for the fault injector.
+// through a `WatchGate`, which also records what the client was sent, so that tests can check it afterwards.
 
 /** Both servers implement these controls. `end`, `reset` and `expire` also stop the source of the watch's events. */
 export interface WatchControls {
@@ -21,7 +21,7 @@ export interface WatchControls {
 
 /** A batch of complete events on its way to a client. */
 export interface EventBatch {
-  /** The object versions that these events show to the client. The list is empty for bookmarks and similar notifications. */
+  /** The objects that these events show to the client, with their revisions. It is empty for bookmarks and progress notifications. */
   readonly shown: readonly ObjectVersion[];
   /** Initial events show the state at the start of the watch, and are not ordered by revision. */
   readonly isInitial: boolean;
@@ -34,7 +34,9 @@ export interface EventBatch {
 /** The injector that owns the gates implements this interface. */
 export interface GateHost {
   readonly clock: Clock;
+  /** Adds an entry to the injector's log of client activity. `subject` identifies the client and its request. */
   record(subject: RequestAttributes, details: EventDetails): void;
+  /** Called once when the gate's watch has ended. */
   closed(gate: WatchGate): void;
 }
 
@@ -51,8 +53,8 @@ export class WatchGate {
   readonly #controls: WatchControls;
   readonly #host: GateHost;
   readonly #openedMs: number;
-  /** Maps each fault that delays this watch to the function that unsubscribes the gate from it. */
-  #delayingFaults: Map<ActiveFault, () => void> | undefined;
+  /** Maps each fault that currently affects this watch, such as a delay, to a function that stops listening for the fault's end. */
+  #ongoingFaults: Map<ActiveFault, () => void> | undefined;
   #buffered: BufferedBatch[] | undefined;
   #bufferedBytes = 0;
   #timer: Timer | undefined;
@@ -70,13 +72,13 @@ export class WatchGate {
   get isClosed(): boolean {
     return this.#isClosed;
   }
-  /** Whether any events are waiting in the buffer. */
+  /** True if the gate is holding back events in its buffer. */
   get isHolding(): boolean {
     return this.#buffered !== undefined;
   }
-  /** Returns whether a fault of this kind has hit the watch and is still active. */
+  /** Returns whether a fault of this kind is currently applied to the watch. Faults that end the watch immediately are never reported. */
   isHitBy(kind: ActiveFault["fault"]["kind"]): boolean {
-    return [...(this.#delayingFaults?.keys() ?? [])].some(({ fault }) => fault.kind === kind);
+    return [...(this.#ongoingFaults?.keys() ?? [])].some(({ fault }) => fault.kind === kind);
   }
 
   /** Sends a batch to the client, or buffers it while a fault delays the watch. */
@@ -99,27 +101,27 @@ export class WatchGate {
   apply(activeFault: ActiveFault): void {
     const { kind, revision = 0 } = activeFault.fault;
     if (this.#isClosed) return;
-    // "watch-gone" differs only later, when the client resumes the watch and gets HTTP 410.
+    // Both faults end the watch cleanly. With "watch-gone", the client also gets HTTP 410 later, when it tries to resume the watch.
     if (kind === "watch-end" || kind === "watch-gone") return this.#terminate("cleanly", () => this.#controls.end());
     if (kind === "watch-reset") return this.#terminate("reset", () => this.#controls.reset());
     if (kind === "watch-expire") return this.#terminate("expired", () => this.#controls.expire(revision));
     const onFaultEnded = (): void => {
-      this.#delayingFaults?.delete(activeFault);
+      this.#ongoingFaults?.delete(activeFault);
       this.#flushDue();
     };
-    this.#delayingFaults ??= new Map();
-    this.#delayingFaults.set(activeFault, activeFault.whenEnded(onFaultEnded));
+    this.#ongoingFaults ??= new Map();
+    this.#ongoingFaults.set(activeFault, activeFault.whenEnded(onFaultEnded));
   }
 
-  /** Ends the watch, and drops any buffered events. */
+  /** Records that the watch has ended, and drops any buffered events. This does not notify the client. */
   close(how: WatchEnd, { isTimeout = false } = {}): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
     this.#timer?.cancel();
-    for (const unsubscribe of this.#delayingFaults?.values() ?? []) unsubscribe();
+    for (const unsubscribe of this.#ongoingFaults?.values() ?? []) unsubscribe();
     const firstUnsentRevision = this.#buffered?.find(({ batch }) => !batch.isInitial && batch.shown.length > 0)?.batch.shown[0]?.revision;
     this.#buffered = undefined;
-    this.#delayingFaults = undefined;
+    this.#ongoingFaults = undefined;
     this.#host.closed(this);
     const { selection } = this.subject;
     this.#host.record(this.subject, {
@@ -154,12 +156,12 @@ export class WatchGate {
   }
 
   /**
-   * A silenced watch gets no events at all. Otherwise initial events are not delayed, because even a server with a lagging
-   * cache has an initial state to send.
+   * Returns how long to delay a batch. The faults "watch-silent" and "no-leader" hold back all events until the fault ends. Other
+   * faults do not delay initial events, because even a server with a lagging cache has an initial state to send.
    */
   #delayMsFor({ isInitial }: EventBatch): number {
     let delayMs = 0;
-    for (const { fault } of this.#delayingFaults?.keys() ?? []) {
+    for (const { fault } of this.#ongoingFaults?.keys() ?? []) {
       if (fault.kind === "watch-silent" || fault.kind === "no-leader") return Number.POSITIVE_INFINITY;
       if (!isInitial) delayMs = Math.max(delayMs, fault.delayMs ?? 0);
     }

@@ -26,6 +26,7 @@ import { FAULTS_MAX, REPORTED_WATCHES_MAX, SHARED_COUNTERS_POLL_MS } from "./lim
 // store each have one injector, which they consult at fixed injection points while they handle a request, for example before and after
 // a write. Both servers run in masters (control-plane processes).
 //
+// - A fault is "set" when it is activated, and stays active until it is ended. To "heal" is to end all faults.
 // - A fault "hits" a request when it affects it. A fault may be limited to a number of hits.
 // - A `subject` describes a request: its user, verb and resource, and which of the two servers (`side`) received it.
 // - A gate (`WatchGate`) filters the events of one open watch, so that a fault can delay them or end the watch.
@@ -81,7 +82,7 @@ export class Injector {
     const problem = this.#isStopped ? "the cluster is stopped" : validateFault(fault);
     if (problem !== undefined || isFull) {
       counters.close();
-      throw new FaultRefused(problem ?? `${FAULTS_MAX} faults are set already: heal them first`);
+      throw new FaultRefused(problem ?? `the maximum of ${FAULTS_MAX} faults is already set: heal them first`);
     }
     this.end(id);
     const activeFault = new ActiveFault(id, fault, this.#clock.monotonicMs(), counters);
@@ -113,7 +114,7 @@ export class Injector {
     this.heal();
     this.#journal.stop();
   }
-  /** Turns the journal on, or keeps it on. It turns itself off ten minutes after the last call. */
+  /** Makes the journal record the activity of clients. The journal stops recording ten minutes after the last call. */
   observe(): void {
     if (!this.#isStopped) this.#journal.observe();
   }
@@ -166,8 +167,8 @@ export class Injector {
     for (const listener of this.#listeners) listener(event);
   }
   /**
-   * Picks the fault that the server must apply to this request at the given injection point, if any, and takes one of its remaining
-   * hits. With `isApplicable`, the caller can exclude kinds of fault that would have no effect on the request.
+   * Picks the fault that the server must apply to this request at the given injection point, if any, and counts a hit
+   * for it. With `isApplicable`, the caller can exclude kinds of fault that would have no effect on the request.
    */
   take(at: InjectionPoint, subject: RequestAttributes, isApplicable: (kind: FaultKind) => boolean = () => true): ActiveFault | undefined {
     return this.#dueFaults(at, subject).find((activeFault) => isApplicable(activeFault.fault.kind) && this.hit(activeFault, subject));
@@ -182,7 +183,7 @@ export class Injector {
    */
   takeStored(subject: RequestAttributes): ActiveFault | undefined {
     const hitFault = this.take("stored write", subject);
-    // `tally` holds the fault's `FaultCounters`.
+    // A fault's `tally` holds its counters: the number of hits, and the number of stored writes that it has skipped.
     for (const activeFault of this.#activeFaults.values())
       if (matchesRequest(activeFault.fault, subject) && activeFault.isSkipping) activeFault.tally.countStored();
     return hitFault;
@@ -230,6 +231,7 @@ export class Injector {
   ): void {
     if (!this.isActive) return;
     const { subject } = gate;
+    // `selection` describes which objects or keys are watched, and `after` is the revision after which the watch starts.
     const { selection, after } = subject;
     this.record(subject, {
       kind: "watch opened",
@@ -272,6 +274,7 @@ export class Injector {
   #pollSharedCounter(activeFault: ActiveFault): void {
     let reportedHits = 0;
     const poll = (): void => {
+      // Other masters may have used up the fault's hits, so that it has no further effect here either.
       if (activeFault.isUseless) return this.end(activeFault.id);
       const { hits } = activeFault;
       if (hits !== reportedHits) this.#onChange();

@@ -27,21 +27,23 @@ export interface ResumptionPair {
 //   4, 5  It starts at a later revision, or requested none.
 //   6     It was opened by different client software, according to the request headers.
 //
-// The lower rank of each pair applies if the old watch had already ended when the new one was opened.
+// The even rank applies if the old watch had already ended when the new one was opened, and the odd rank if it was still open.
 const EXACT_REVISION_RANK = 0;
 const EARLIER_REVISION_RANK = 2;
 const LATER_REVISION_RANK = 4;
 const OTHER_SOFTWARE_RANK = 6;
 
 /**
- * Ranks a new watch that starts after revision `after`. `sent` is the revision of the old watch's last event, and
- * `position` that of its last event or bookmark. A client may correctly continue from either.
+ * Ranks a new watch by the revision after which it starts, which is undefined if the client requested none. The other two revisions
+ * describe the old watch: `caughtUpRevision` is like `lastEventRevision`, but bookmarks and progress notifications advance it too.
+ * A client may correctly continue from either.
  */
 function rankRevision(after: number | undefined, sent: number | undefined, position: number): number {
   if (after === undefined || after > position) return LATER_REVISION_RANK;
   return after === sent || after === position ? EXACT_REVISION_RANK : EARLIER_REVISION_RANK;
 }
 
+/** In a watch's `opening`, `client` identifies the client software, and `after` is the revision after which the watch starts. */
 function rankMatch(ended: EndedWatch, { opening: { after, atMs, client } }: Watch): number {
   if (ended.opening.client !== client) return OTHER_SOFTWARE_RANK;
   const { sent, position } = ended.progressAt(atMs);
@@ -70,19 +72,22 @@ export class WatchGroup {
   awaitingSuccessor: EndedWatch[] = [];
   /** Holds the latest reads of the group's keys. A client may catch up with a read instead of resuming at its last revision. */
   readonly reads: Read[] = [];
-  /** Reads up to this time were removed from `reads` to limit its size, so the check cannot tell whether the client read before then. */
+  /** Reads up to this time were removed from `reads` to limit its size, so it is unknown whether the client read before then. */
   readsDroppedUntilMs = Number.NEGATIVE_INFINITY;
   /**
    * The last time at which a watch was opened whose predecessor is absent or uncertain. Such a watch may replace an ended
-   * watch with overlapping keys, so the check does not report that one as abandoned.
+   * watch with overlapping keys, so that ended watch must not be reported as never resumed.
    */
   lastUnpairedOpeningMs = Number.NEGATIVE_INFINITY;
   /**
-   * The time of the latest read that looks like polling, because a watch was open and none was opened around that time.
-   * If a client polls, a read after a fault does not prove that it was catching up.
+   * The time of the latest read that looks like polling. A read counts as polling if the client already had an open watch, and did not
+   * open a watch shortly before or after the read. If a client polls, a read after a fault does not prove that it was catching up.
    */
   lastPollMs = Number.NEGATIVE_INFINITY;
-  /** True if the user has closed and reopened a watch without any fault. It may then also do so during a fault, by coincidence. */
+  /**
+   * True if the client has closed and reopened a watch while no fault was active. If such a client reopens a watch during a fault, the
+   * fault is not necessarily the cause.
+   */
   reopensWatchesRoutinely = false;
   /** New watches for which no predecessor has been searched yet. */
   #unmatched: Watch[] = [];
@@ -148,12 +153,13 @@ export class WatchGroup {
   #match(next: Watch): void {
     const { atMs } = next.opening;
     this.#dropAbandoned(atMs);
-    // `end.fromMs` is the earliest time at which the client may have given up the old watch.
+    // `end.fromMs` is the earliest time at which the client may have given up the old watch. It can be before `end.atMs`, because a
+    // paused server notices a disconnect only when it resumes.
     const candidates = this.awaitingSuccessor.filter((watch) => watch !== next && watch.end.fromMs <= atMs && watch.opening.atMs <= atMs);
     const ended = findBestPredecessor(candidates, next);
     if (ended === undefined) {
       this.lastUnpairedOpeningMs = atMs;
-      // This watch may be the real successor in a recent pair, unless that pair is an exact match.
+      // A recent pair may have been matched wrongly, and this watch may be the real successor. Only exact matches remain certain.
       for (const pair of this.#pairs) {
         const isRecent = pair.next.opening.atMs + SUCCESSOR_AMBIGUITY_MS >= atMs;
         if (isRecent && !isExactMatch(pair.ended, pair.next)) pair.isAmbiguous = true;

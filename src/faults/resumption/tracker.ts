@@ -15,7 +15,8 @@ import { type EndedWatch, type FaultSpan, isEndedByFault, Watch, type WatchOpeni
 // that a fault ended with the watch that resumes it (its successor), and reports whether the client skipped or repeated
 // events. It also measures delivery gaps: the time from an event's commit until the client received it.
 //
-// The scope of a watch or a read is the set of keys that it covers.
+// The scope of a watch or a read is the set of keys that it covers. A watch's scope is undefined if its keys are too long to be
+// logged in the journal. Such a watch is grouped by its resource and selectors instead, and is reported as not judged.
 
 /** The outcome for one watch that a fault ended. */
 export interface Resumption {
@@ -64,9 +65,10 @@ class UserGroups {
     const groups = [...this.all.values()];
     for (const watch of groups.flatMap(({ awaitingSuccessor }) => awaitingSuccessor)) {
       const { scope } = watch.opening;
+      // `fromMs` is the earliest time at which the client can have opened a successor (see `#close`).
       const { fromMs: earliestSuccessorMs } = watch.end;
-      const mayHoldReplacement = ({ lastUnpairedOpeningMs: unrelatedOpeningMs, firstOpening }: WatchGroup): boolean =>
-        unrelatedOpeningMs >= earliestSuccessorMs &&
+      const mayHoldReplacement = ({ lastUnpairedOpeningMs, firstOpening }: WatchGroup): boolean =>
+        lastUnpairedOpeningMs >= earliestSuccessorMs &&
         scope !== undefined &&
         firstOpening.scope !== undefined &&
         overlaps(firstOpening.scope, scope);
@@ -93,15 +95,18 @@ export class WatchResumptionTracker {
   readonly #faults: () => readonly FaultSpan[];
   readonly #commits = new CommitTimes();
   readonly #users = new Map<string, UserGroups>();
-  /** Indexes the open watches by the journal's name and the watch's ID in it. A watch has no group if there are too many groups. */
+  /**
+   * Indexes the open watches by the journal's name and the watch's ID in it. A watch has no group if its user already had
+   * `SCOPES_PER_USER_MAX` groups when it was opened.
+   */
   readonly #open = new Map<string, Map<number, readonly [Watch, WatchGroup | undefined]>>();
   /**
-   * Holds ended watches whose delivery gaps have not been added to `gapsMs` yet. A master that resumes after a pause may send
+   * Holds ended watches whose delivery gaps have not been added to `gapsMs` yet. A master that continues after a pause may send
    * events to a client that has already moved to another master. Those late deliveries must be ignored, and they can be
    * recognized only after the watch's successor has been found.
    */
   #ended: EndedWatch[] = [];
-  /** Holds the watches that a fault ended but that cannot be checked, because `USER_SCOPE_PAIRS_MAX` was reached. */
+  /** Holds the watches that a fault ended but that cannot be checked, because they have no group. */
   #untracked: EndedWatch[] = [];
 
   constructor(faults: () => readonly FaultSpan[]) {
@@ -126,9 +131,9 @@ export class WatchResumptionTracker {
     this.#open.get(journal)?.delete(event.watch);
     this.#close(watch, group, event);
   }
-  /** Ends and returns the watches of a master that died between `atMs` and `noticedMs`. */
+  /** Ends and returns the watches of a master that died between `atMs` and `noticedMs`. `source` is the name of its journal. */
   endWatchesOfDeadMaster({
-    source: journal,
+    source,
     atMs,
     noticedMs,
   }: {
@@ -136,8 +141,8 @@ export class WatchResumptionTracker {
     readonly atMs: number;
     readonly noticedMs: number;
   }): readonly WatchOpening[] {
-    const open = [...(this.#open.get(journal)?.values() ?? [])];
-    this.#open.delete(journal);
+    const open = [...(this.#open.get(source)?.values() ?? [])];
+    this.#open.delete(source);
     for (const [watch, group] of open) this.#close(watch, group, { how: "killed", atMs }, noticedMs);
     return open.map(([{ opening }]) => opening);
   }
@@ -198,11 +203,12 @@ export class WatchResumptionTracker {
       if (watched === undefined || !overlaps(scope, watched)) continue;
       // In a paginated read of the store, each page starts at a later key. Assume that the earlier pages covered the keys before
       // it, so that the last page, which is the only one that is not partial, stands for the whole read.
-      const isLaterPage = event.kind === "read" && event.isPaged === true && event.side === "store";
-      const isComplete = !isPartial && covers(isLaterPage ? { ...scope, start: watched.start } : scope, watched);
+      const isPagedStoreRead = event.kind === "read" && event.isPaged === true && event.side === "store";
+      const isComplete = !isPartial && covers(isPagedStoreRead ? { ...scope, start: watched.start } : scope, watched);
       group.recordRead({ atMs: event.atMs, revision, ...(!isComplete && { isPartial: true }) });
     }
   }
+  /** Records a delivery. The entry's `shown` field lists the events that were sent to the client, in order of revision. */
   #addDelivery(watch: Watch, { shown: sentEvents, atMs }: Extract<ClientEvent, { readonly kind: "sent" }>): void {
     const [firstRevision = 0, lastRevision = 0] = [sentEvents[0]?.revision, sentEvents.at(-1)?.revision];
     this.#commits.record(lastRevision, atMs);
@@ -212,7 +218,7 @@ export class WatchResumptionTracker {
     // `#evaluatePair` measures that time.
     this.#recordGap(watch.gapsMs, Math.max(this.#commits.estimateCommitMs(firstRevision), watch.opening.atMs), atMs);
   }
-  /** Records that a watch has ended, and decides which fault, if any, was the cause. */
+  /** Records that a watch has ended, and decides which fault, if any, was the cause. `isTimeout` means that the watch timed out. */
   #close(
     watch: Watch,
     group: WatchGroup | undefined,

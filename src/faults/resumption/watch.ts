@@ -9,37 +9,40 @@ import { DELIVERY_PAUSE_MS, DELIVERY_PAUSES_MAX, REOPEN_TIMEOUT_AFTER_BACKOFF_MS
 /** The log entry for a newly opened watch. */
 export type WatchOpening = Extract<ClientEvent, { readonly kind: "watch opened" }>;
 
-/** The period of a master fault, from its start until all masters accept writes again. */
+/** The period of a fault (a kill, pause or partition of a master), from its start until all masters accept writes again. */
 export interface FaultSpan {
   readonly startMs: number;
-  /** This is Infinity while the fault lasts, and is updated afterwards. */
+  /** The time at which all masters accepted writes again. It is Infinity until then. */
   readonly healedMs: number;
   /**
-   * True if the fault paused a master. When that master later ends a watch, it is unknown whether the client was still
-   * connected.
+   * True if the fault paused a master's process. A paused master cannot see a client disconnect, so its log does not show when the
+   * client gave up a watch.
    */
   readonly isPause: boolean;
 }
 
+/** Describes when and why a watch ended. */
 export interface WatchTermination {
+  /** The time at which the watch ended, as seen by its master. */
   readonly atMs: number;
   /** Says how the server or the client ended the watch. "killed" means that its master died. */
   readonly how: WatchEnd | "killed";
-  /** The fault that may have ended the watch, as an index into the run's list of faults. */
+  /** The index, in the run's list of faults, of the fault that may have ended the watch. Undefined if no fault is a possible cause. */
   readonly fault: number | undefined;
+  /** The start and end of that fault, if there is one. */
+  readonly span: FaultSpan | undefined;
   /**
    * The earliest time at which the client may have opened the successor. It can be long before `atMs`, because a paused master notices
    * only later that its client has disconnected.
    */
   readonly fromMs: number;
-  /** The period of the fault that `fault` refers to. */
-  readonly span: FaultSpan | undefined;
 }
 
+/** Describes how much of the store's history a watch has sent to its client. */
 interface Progress {
   /** The revision of the last event that was sent to the client, or 0 if there was none. */
   readonly sent: number;
-  /** The revision up to which the client has missed nothing. Unlike `sent`, it also advances with progress notifications. */
+  /** The revision up to which the client has missed nothing. Unlike `lastEventRevision`, progress notifications advance it too. */
   readonly position: number;
 }
 
@@ -61,11 +64,14 @@ export class Watch {
    * can be higher than `startRevision` if the watch was opened on a master that lags.
    */
   priorPosition = 0;
-  /** Maps each fault's index to the longest delivery gap during that fault: the time from an event's commit to its delivery. */
+  /** Maps each fault's index to the longest time that an event took from its commit to its delivery during that fault. */
   readonly gapsMs = new Map<number, number>();
   #progress: Progress;
   #lastDeliveryMs: number;
-  /** Recent periods in which the watch sent nothing, each with the progress that it had during that period. */
+  /**
+   * Recent periods of at least DELIVERY_PAUSE_MS in which the watch sent nothing, for any reason. Each has the watch's progress during
+   * that period, because the client may have disconnected then.
+   */
   readonly #deliveryPauses: (Progress & { readonly untilMs: number; readonly fromMs: number })[] = [];
 
   constructor(opening: WatchOpening) {
@@ -88,8 +94,8 @@ export class Watch {
   }
 
   /**
-   * Records that the master sent an event at this revision, or a progress notification if `isEvent` is false. If the watch had sent
-   * nothing for a long time, that period is saved for `progressAt`.
+   * Records that the master sent an event at this revision, or a progress notification if `isEvent` is false. If this ends an idle
+   * period, that period is saved for `progressAt`.
    */
   advance(revision: number, atMs: number, isEvent: boolean): void {
     if (atMs - this.#lastDeliveryMs >= DELIVERY_PAUSE_MS)
@@ -101,8 +107,9 @@ export class Watch {
   }
 
   /**
-   * Returns the watch's progress at the given time. A master that resumes after a pause may send events to a client
-   * that has already reconnected elsewhere, and those must not count as received.
+   * Returns how much a client that disconnected at `atMs` may have received. If that time is in a saved idle period, this is the progress
+   * during that period: a paused master may later send events to a client that has already reconnected elsewhere, and those must not
+   * count as received. For any other time, it is the latest progress.
    */
   progressAt(atMs: number): Progress {
     const { sent, position } = this.#deliveryPauses.find(({ fromMs, untilMs }) => fromMs <= atMs && atMs < untilMs) ?? this.#progress;

@@ -15,8 +15,8 @@ import { type Difference, idOf, type Phase, type Plan, type WatchTarget } from "
 export type Write = Extract<ClientEvent, { readonly kind: "write" }>;
 
 /**
- * The state that a run with a fault must reach at the end of one phase. `longestPauseMs` is the longest time for which the
- * controller was idle before it became active again.
+ * The state that a run with a fault must reach at the end of one phase. `longestPauseMs` is the longest gap between two
+ * activities of the controller in that phase.
  */
 export interface Checkpoint extends Pick<Phase, "snapshot" | "watches" | "longestPauseMs" | "hasExited"> {
   /** This is true if the controller wrote during this phase in every run. */
@@ -37,14 +37,14 @@ export interface Baseline {
   /** What can still be checked about random values, such as generated passwords: which are equal, and which never change. */
   readonly relations: Relations;
   /**
-   * The IDs of the objects that serve as leader locks (Leases, ConfigMaps or Endpoints), and of other bookkeeping objects
-   * such as Events. Writes to them do not count as the controller's work.
+   * The IDs of bookkeeping objects, such as Events and the Leases, ConfigMaps or Endpoints that are used for leader election. Writes to
+   * them do not count as the controller's work.
    */
   readonly locks: ReadonlySet<string>;
   /** Whether the controller exits when its work is done. It is then restarted after a failure, like a Job. */
   readonly isJob: boolean;
 }
-/** The result is `differ` if the runs do not even produce the same objects, so that there is no baseline. */
+/** The kind is "differ" if some objects exist in only some of the runs. No baseline can be built in that case. */
 export type BaselineResult =
   | { readonly kind: "agreed"; readonly baseline: Baseline }
   | { readonly kind: "differ"; readonly phase: number; readonly differences: readonly Difference[] };
@@ -55,14 +55,14 @@ export const isSameWatch = (one: WatchTarget, other: WatchTarget): boolean =>
 export const toSnapshotId = ({ side, resource }: Write, name: string): string => idOf({ resource: side === "api" ? resource : "", name });
 
 /** Returns the writes that changed something, except for leader election and Events. */
-export const selectReconcileWrites = (events: readonly ClientEvent[], locks: ReadonlySet<string>): readonly Write[] =>
+export const selectReconcileWrites = (events: readonly ClientEvent[], bookkeepingIds: ReadonlySet<string>): readonly Write[] =>
   events
     .filter((event) => event.kind === "write")
     .filter(
       (write) =>
         write.outcome === "stored" &&
         !concernsLeaseOrEvent(write) &&
-        !write.changed.some(({ name }) => locks.has(toSnapshotId(write, name))),
+        !write.changed.some(({ name }) => bookkeepingIds.has(toSnapshotId(write, name))),
     );
 
 export function buildBaseline(runs: readonly (readonly Phase[])[], isIgnored: Baseline["isIgnored"] = () => false): BaselineResult {
@@ -70,9 +70,10 @@ export function buildBaseline(runs: readonly (readonly Phase[])[], isIgnored: Ba
   const idsOf = (run: readonly Phase[]) =>
     new Set(run.flatMap(({ snapshot, changes }) => [...snapshot.keys(), ...changes.map(({ item }) => idOf(item))]));
   const ids = runs.map(idsOf);
-  // A field that varies between the runs is handled in one of two ways. If all its values are single words, like the values of
-  // an enum, only those values are tolerated, and they are looked up in `races`. Any other field is masked for all values, and
-  // is recorded here under its object's ID.
+  // A field that varies between the runs is handled in one of two ways:
+  // - If it looks like an enum, because every observed value is a single word such as "Pending", only the observed values are
+  //   tolerated. `races` holds those values, under the key "OBJECT-ID PATH".
+  // - Otherwise any value is tolerated, and the field's path is added to `maskedPathsByObject`.
   const maskedPathsByObject = new Map<string, Set<string>>();
   const races = new Map<string, Race>();
   const rules: ComparisonRules = {
@@ -106,14 +107,14 @@ export function buildBaseline(runs: readonly (readonly Phase[])[], isIgnored: Ba
         (maskedPathsByObject.get(difference.object) ?? new Set<string>()).add(choosePathToMask(difference)),
       );
   }
-  const locks = new Set(
+  const bookkeepingIds = new Set(
     runs.flat().flatMap(({ changes }) => changes.filter(({ item }) => isBookkeeping(item)).map(({ item }) => idOf(item))),
   );
   const checkpoints = first.map((phase, i) =>
     buildCheckpoint(
       { ...phase, watches: phase.watches.map((watch) => withStableResource(watch, rules)) },
       runs.flatMap((run) => run[i] ?? []),
-      locks,
+      bookkeepingIds,
     ),
   );
   const isJob = runs.some((run) => run.at(-1)?.hasExited);
@@ -127,7 +128,7 @@ export function buildBaseline(runs: readonly (readonly Phase[])[], isIgnored: Ba
       masked: listMaskedFields(maskedPathsByObject, races),
       races: [...races.values()],
       relations: learnRelations(runs, isIgnored),
-      locks,
+      locks: bookkeepingIds,
       isJob,
     },
   };
@@ -156,13 +157,17 @@ function choosePathToMask({ path, expected, actual }: Difference): string {
   return (expected === ABSENT || actual === ABSENT) && parentEnd > 0 ? path.slice(0, parentEnd) : path;
 }
 
-/** Combines the same phase of all runs (`all`) into a checkpoint. The snapshot is taken from the first run. */
-const buildCheckpoint = ({ snapshot, watches }: Phase, all: readonly Phase[], locks: ReadonlySet<string>): Checkpoint => ({
+/** Combines the same phase of all runs into a checkpoint. The snapshot is taken from the first run. */
+const buildCheckpoint = (
+  { snapshot, watches }: Phase,
+  phaseOfEachRun: readonly Phase[],
+  bookkeepingIds: ReadonlySet<string>,
+): Checkpoint => ({
   snapshot,
-  watches: watches.filter((watch) => all.every((phase) => phase.watches.some((other) => isSameWatch(watch, other)))),
-  longestPauseMs: Math.max(...all.map((phase) => phase.longestPauseMs)),
-  hasExited: all.every((phase) => phase.hasExited),
-  hasWritten: all.every((phase) => selectReconcileWrites(phase.events, locks).length > 0),
+  watches: watches.filter((watch) => phaseOfEachRun.every((phase) => phase.watches.some((other) => isSameWatch(watch, other)))),
+  longestPauseMs: Math.max(...phaseOfEachRun.map((phase) => phase.longestPauseMs)),
+  hasExited: phaseOfEachRun.every((phase) => phase.hasExited),
+  hasWritten: phaseOfEachRun.every((phase) => selectReconcileWrites(phase.events, bookkeepingIds).length > 0),
 });
 
 /**
@@ -174,14 +179,17 @@ const buildCheckpoint = ({ snapshot, watches }: Phase, all: readonly Phase[], lo
 export function createOmissionCheck({ runs: [run = []] }: Baseline, { actions }: Plan): (difference: Difference) => boolean {
   // Steps are hidden while a watch's events are withheld (`hold` to `release`) or the controller is down (`stop` to
   // `start`).
-  const [from = 0] = actions.flatMap((action) =>
+  const [firstHiddenStep = 0] = actions.flatMap((action) =>
     (action.do === "hold" || action.do === "stop") && "before" in action ? [action.before] : [],
   );
-  const [to = 0] = actions.flatMap((action) =>
+  const [lastHiddenStep = 0] = actions.flatMap((action) =>
     (action.do === "release" || action.do === "start") && "after" in action ? [action.after] : [],
   );
-  const snapshotBeforeHiddenSteps = run[from - 1]?.snapshot;
-  const created = run.slice(from, to).flatMap(({ snapshot }) => [...snapshot].filter(([id]) => !snapshotBeforeHiddenSteps?.has(id)));
+  const snapshotBeforeHiddenSteps = run[firstHiddenStep - 1]?.snapshot;
+  // Phase N belongs to step N. The last hidden step is excluded, because the controller does see the state after that step.
+  const created = run
+    .slice(firstHiddenStep, lastHiddenStep)
+    .flatMap(({ snapshot }) => [...snapshot].filter(([id]) => !snapshotBeforeHiddenSteps?.has(id)));
   // Names may be generated, so tolerate any missing object of the same resource, or any missing key with the same prefix.
   const prefixes = [...new Set(created.map(([, { resource, name }]) => (resource === "" ? keyPrefixOf(name) : `${resource}/`)))];
   return ({ object, isMissing }) => isMissing === true && prefixes.some((prefix) => object.startsWith(prefix));

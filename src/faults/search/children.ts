@@ -4,8 +4,8 @@ import { flattenFields, parseItem } from "./fields.js";
 import { type Action, type Difference, type Finding, type Item, idOf, type Phase, type Plan, type Snapshot } from "./types.js";
 
 // Generates the fault plans with which `trimast try` checks that a controller repairs its children (the objects and pods that it
-// creates). A plan either damages a child, by deleting, editing or failing it, or keeps new pods pending. In the texts of plans and
-// findings, "it" is the controller.
+// creates). A plan either damages a child, by deleting, editing or failing it, or keeps new pods pending. The `text` of a plan or
+// finding is shown in the report about that controller, so "its pods" means the controller's pods.
 //
 // Plans are derived from the `Baseline`, which records several runs of the user's test steps without faults. Only the first run is
 // used here. A run is an array with one `Phase` for each step, where step 0 is the controller's startup. A phase holds the controller's
@@ -38,7 +38,10 @@ const keepUid = (uid: string): string => uid;
 const findReadyField = (item: Item): readonly [string, string] | undefined =>
   [...flattenFields(item, keepUid)].find(([path, value]) => path.startsWith("status.") && READY_VALUES[path]?.includes(value));
 
-/** A controller need not recreate these: a volume's data is lost, and a Job has already run. Pods have their own plans. */
+/**
+ * A controller need not recreate deleted objects of these types: a new PVC would not bring the data back, and a Job has already run.
+ * Pods are tested separately, by `podPlans`.
+ */
 const RESOURCES_NOT_RECREATED = ["persistentvolumeclaims", "jobs.batch", "pods"];
 const OWNER_DEPTH_MAX = 5;
 
@@ -50,12 +53,13 @@ function findOwnerChain(item: Item, snapshot: Snapshot, depth = 0): readonly Ite
 }
 
 /**
- * Returns the IDs of the objects that the controller created. Server-side apply creates with a patch, so any write of a
- * whole owned object counts.
+ * Returns the IDs of the objects that the controller created. Server-side apply creates objects with a patch request, so a patch also
+ * counts as a creation if the object has an owner reference and is not a pod.
  */
 function idsCreatedBy(events: readonly ClientEvent[], snapshot: Snapshot): ReadonlySet<string> {
   const hasOwner = (item: Item | undefined): boolean => item !== undefined && parseBody(item).metadata?.ownerReferences !== undefined;
-  // `selectReconcileWrites` returns the successful writes, except those to Leases, Events and the given IDs.
+  // `selectReconcileWrites` returns the successful writes, except those to Leases, Events and the given IDs. Of these, keep the writes
+  // that went to the Kubernetes API (`side` is "api") rather than directly to etcd. `write.changed` lists the objects that were written.
   const noExcludedIds = new Set<string>();
   const writes = selectReconcileWrites(events, noExcludedIds).filter(({ side, subresource }) => side === "api" && subresource === "");
   return new Set(
@@ -142,7 +146,7 @@ const reportsAllPodsReady = (item: Item | undefined): boolean =>
  * Returns a plan that cordons the nodes during this step, so that the step's new pods stay pending. The plan checks that the owners
  * of those pods do not report readiness early. Returns undefined for step 0, and for a step that adds no pods.
  */
-function pendingPodsPlan({ runs: [run = []], rules, locks: leaderLockIds }: Baseline, step: number): Plan | undefined {
+function pendingPodsPlan({ runs: [run = []], rules, locks: bookkeepingIds }: Baseline, step: number): Plan | undefined {
   const podsAt = (stepIndex: number) => findRunningPods(eventsUntil(run, stepIndex), run[stepIndex]?.snapshot ?? new Map());
   const snapshot: Snapshot = run[step]?.snapshot ?? new Map();
   const previousSnapshot = run[step - 1]?.snapshot;
@@ -153,11 +157,13 @@ function pendingPodsPlan({ runs: [run = []], rules, locks: leaderLockIds }: Base
   const areFirstPods = podsAt(step - 1).length === 0;
   const isReady = (item: Item | undefined): boolean => item !== undefined && findReadyField(item) !== undefined;
   const createdIds = idsCreatedBy(events, snapshot);
-  const writtenIds = new Set(selectReconcileWrites(events, leaderLockIds).map((write) => toSnapshotId(write, write.name)));
+  // Writes to bookkeeping objects, such as leader election locks, are not part of reconciliation.
+  const writtenIds = new Set(selectReconcileWrites(events, bookkeepingIds).map((write) => toSnapshotId(write, write.name)));
   const ownerIds = addedPods.flatMap((pod) => findOwnerChain(pod, snapshot).map(idOf));
   const becameReady = (id: string): boolean => isReady(snapshot.get(id)) && !isReady(previousSnapshot.get(id));
-  // Find the objects on which the controller reports readiness, typically the user's custom resources. The controller writes to them
-  // but did not create them. They must become ready with the first pods or, if pods already ran, claim that all pods are ready.
+  // Find the objects on which the controller reports readiness, typically the user's custom resources: the controller writes to them
+  // but did not create them. If this step starts the first pods, select the objects that became ready during the step. If pods were
+  // already running, select the objects whose status says that all pods are ready.
   const readinessReporterIds = [...writtenIds].filter(
     (id) => rules.isStableId(id) && !createdIds.has(id) && (areFirstPods ? becameReady(id) : reportsAllPodsReady(snapshot.get(id))),
   );
@@ -168,7 +174,8 @@ function pendingPodsPlan({ runs: [run = []], rules, locks: leaderLockIds }: Base
     text: `its ${areFirstPods ? "" : "new "}pods stay pending during step ${step}`,
     actions: [
       { before: step, do: "cordon" },
-      // This action calls `checkEarlyReadiness` first. `pods` is the number of running pods that readiness requires, by default 1.
+      // Before it uncordons the nodes, this action calls `checkEarlyReadiness`. `pods` is the number of pods that must be running before
+      // the owners may report readiness. It defaults to 1.
       { after: step, do: "uncordon", owners, ...(!areFirstPods && { pods: runningPods.length }) },
     ],
   };
@@ -209,7 +216,8 @@ export function checkEarlyReadiness(
     const field = item && (runningCount === 0 || reportsAllPodsReady(item)) ? findReadyField(item) : undefined;
     if (field === undefined) return [];
     const [path, value] = field;
-    // `breaksRule` marks a difference that comes from a dedicated check, so that it is never dismissed as a race in the baseline.
+    // `object` is the owner's ID. `breaksRule` makes this count as a bug in the controller. Without it, a mere difference in field values
+    // could be attributed to a race that also occurs without faults.
     return [{ object, path, expected: `${value}, and its pods run`, actual: `${value}, and ${runningText}`, breaksRule: true as const }];
   });
   if (differences.length === 0 || runningCount >= requiredPodCount) return undefined;

@@ -4,11 +4,13 @@ import { type Difference, type Item, idOf, type Snapshot } from "./types.js";
 
 // Compares two snapshots of the cluster for `trimast try`, which tests a controller by injecting faults: the expected
 // state from a run without faults, and the actual state after a fault. Random names, UIDs and timestamps are normalized
-// first. An item is an API object or a plain etcd key.
+// first. An item is an API object or a plain etcd key. Items with random names cannot be matched one to one, so they are compared
+// in groups that have a normalized name, such as "pods/default/web-*". An item with a stable name is a group by itself.
+// In a `Difference`, `object` is the name of the group, and `path` is the field that differs, or "" if the number of items differs.
 
 /** Holds the comparison rules that were learned from the runs without faults. */
 export interface ComparisonRules {
-  /** Returns whether the ID is the same in every run. Other items are matched by resource, namespace, generateName and owner. */
+  /** Returns whether an item's ID is the same in every run. Other items are grouped by resource, namespace, generateName and owner. */
   readonly isStableId: (id: string) => boolean;
   /**
    * Returns whether a field is excluded because it varies even without faults. A field that varies between a few enum
@@ -20,12 +22,11 @@ export interface ComparisonRules {
 export const ABSENT = "(absent)";
 const LEASED_SUFFIX = " with a lease";
 
-/** Returns the label under which all leased keys with this prefix are counted together, such as "locks/* with a lease". */
+/** Returns the group name for all keys that have this prefix and an etcd lease, such as "locks/* with a lease". */
 export const formatLeasedKeysLabel = (keyPrefix: string): string => `${keyPrefix}*${LEASED_SUFFIX}`;
 /**
  * Returns whether a key prefix has more leased keys than in the runs without faults, which suggests that a lock has two
- * holders. In a `Difference`, `object` is the name or label of the items, and an empty `path` means that their number differs
- * rather than a field. A prefix that has no leased keys at all in the runs without faults does not count.
+ * holders. It returns false for a prefix that has no leased keys at all in the runs without faults.
  */
 export const isExtraLeasedKey = ({ object, path, expected, isMissing }: Difference): boolean =>
   object.endsWith(LEASED_SUFFIX) && path === "" && expected !== ABSENT && !isMissing;
@@ -70,10 +71,11 @@ class NormalizedSnapshot {
     }
     return groups;
   }
+  /** Returns the number of items that have this normalized name. */
   countOf(name: string): number {
     return [...this.#snapshot.values()].filter((item) => !isBookkeeping(item) && this.#stableName(item) === name).length;
   }
-  /** Maps each path to the sorted values of all these items. */
+  /** Maps each field path to the values that `items` have in that field, sorted and joined with commas. */
   fieldsOf(items: readonly Item[]): ReadonlyMap<string, string> {
     const values = new Map<string, string[]>();
     for (const item of items)
@@ -114,14 +116,15 @@ const countDifference = (object: string, expected: number, actual: number): Diff
   ...(actual < expected && { isMissing: true }),
 });
 
-/** Lists missing and surplus objects first, then fields. Data that only records how a state was reached is ignored. */
+/**
+ * Returns the differences between two snapshots: first missing and surplus objects, then differing fields. It ignores the rollout
+ * history, which a fault may change harmlessly: old pod templates (ControllerRevisions and a Deployment's empty ReplicaSets), and
+ * rollout counters such as the annotation deployment.kubernetes.io/revision.
+ */
 export const findDifferences = (expected: Snapshot, actual: Snapshot, rules: ComparisonRules): readonly Difference[] =>
   findAllDifferences(withoutFormerTemplates(expected), withoutFormerTemplates(actual), rules).filter(({ path }) => !isRolloutCounter(path));
 
-/**
- * Also compares the rollout counters and old templates that `findDifferences` ignores, which only show that the state
- * was reached in another way.
- */
+/** Works like `findDifferences`, but also compares the rollout history. */
 export function findAllDifferences(expected: Snapshot, actual: Snapshot, rules: ComparisonRules): readonly Difference[] {
   const [expectedView, actualView] = [new NormalizedSnapshot(expected, rules), new NormalizedSnapshot(actual, rules)];
   const [expectedGroups, actualGroups] = [expectedView.groupsDifferingFrom(actual), actualView.groupsDifferingFrom(expected)];
@@ -134,7 +137,7 @@ export function findAllDifferences(expected: Snapshot, actual: Snapshot, rules: 
       (path) =>
         expectedFields.get(path) !== actualFields.get(path) &&
         !rules.isMasked(object, path, actualFields.get(path) ?? ABSENT) &&
-        // An observedGeneration is compared only if it is up to date in the expected state.
+        // An observedGeneration is compared only if it equals metadata.generation in the expected state.
         !isGenerationUnchecked(path, expectedFields.get(path)),
     );
     return paths.map((path) => ({ object, path, expected: expectedFields.get(path) ?? ABSENT, actual: actualFields.get(path) ?? ABSENT }));

@@ -6,17 +6,19 @@ import type { Change, Difference, Finding } from "./types.js";
 // recreate it, so that the end state looks correct. This check therefore compares its deletions with those of the baseline runs, which had
 // no faults.
 //
-// A run consists of phases: the controller's startup, and one for each of the user's test steps. A phase records the controller's requests
-// (`events`), and the store's content at its end (`snapshot`). The `side` of a request is "api" for the Kubernetes API and "store" for the
-// etcd API. An ID names an object, such as "configmaps/default/app", or a plain etcd key.
+// A run consists of phases: the controller's startup, and then one phase for each of the user's test steps. Each phase records the
+// controller's requests, and a snapshot of all data at its end. An ID is either a Kubernetes object's path, such as
+// "configmaps/default/app", or a plain etcd key.
 
 /** Recreating a ConfigMap or Secret has no side effects. Any other object or key may trigger work, which would then be done twice. */
 const SAFE_TO_RECREATE_RESOURCES = ["configmaps", "secrets"];
 
-/** Counts the controller's deletions by ID. `locks` holds the IDs of bookkeeping objects such as leader locks, which are not counted. */
-function countDeletions(events: readonly ClientEvent[], locks: ReadonlySet<string>): ReadonlyMap<string, number> {
+/** Counts the controller's deletions by ID. Bookkeeping objects, such as Events and leader election Leases, are not counted. */
+function countDeletions(events: readonly ClientEvent[], bookkeepingIds: ReadonlySet<string>): ReadonlyMap<string, number> {
   const counts = new Map<string, number>();
-  for (const write of selectReconcileWrites(events, locks)) {
+  for (const write of selectReconcileWrites(events, bookkeepingIds)) {
+    // A write goes either to the Kubernetes API ("api") or directly to etcd ("store"). An etcd transaction can mix puts and deletes, so
+    // each changed key has a flag, `isGone`, which is true if the key was deleted.
     const isDeletion = write.side === "api" ? write.verb.startsWith("delete") : write.changed.some(({ isGone }) => isGone);
     for (const id of isDeletion ? new Set(write.changed.map(({ name }) => toSnapshotId(write, name))) : [])
       counts.set(id, (counts.get(id) ?? 0) + 1);
@@ -35,7 +37,7 @@ function formatDeletionCount(count: number): string {
  */
 function isOwnLock(id: string, events: readonly ClientEvent[], changes: readonly Change[]): boolean {
   const ownRevisions = new Set(
-    selectReconcileWrites(events, new Set()).flatMap(({ side, changed }) =>
+    selectReconcileWrites(events, /* bookkeepingIds */ new Set()).flatMap(({ side, changed }) =>
       side === "store" ? changed.map(({ revision }) => revision) : [],
     ),
   );
@@ -54,7 +56,7 @@ const isTemporaryObject = (id: string, { runs }: Baseline): boolean =>
 interface ExtraDeletions {
   /** The finding that fails the test, or undefined if no extra deletion was harmful. */
   readonly harmful: Finding | undefined;
-  /** The deletions in which a retry only released the controller's lock, or removed a temporary object, once more. */
+  /** The extra deletions that lose no data, because they affect only the controller's own etcd lock or a temporary object. */
   readonly harmless: readonly Difference[];
 }
 
@@ -80,7 +82,7 @@ export function findExtraDeletions(baseline: Baseline, events: readonly ClientEv
   });
   const harmless = extraDeletions.filter(({ object }) => isOwnLock(object, events, changes) || isTemporaryObject(object, baseline));
   const differences = extraDeletions.filter((deletion) => !harmless.includes(deletion));
-  // This text is shown in the report, where "it" is the controller under test.
+  // The report shows this text, in which "it" is the controller: it deleted an object more often than in any run without faults.
   const text = "it deleted what it does not delete without faults";
   return { harmful: differences.length === 0 ? undefined : { kind: "deleted", text, differences }, harmless };
 }

@@ -5,7 +5,10 @@ import type { Item } from "./types.js";
 // the states of two test runs. Values that differ between any two runs, such as timestamps, UIDs and IP addresses, are
 // replaced or omitted.
 
-/** The cluster assigns or counts these fields, at any depth. Runs may agree on them by chance, and a fault may change them harmlessly. */
+/**
+ * Fields with these names are omitted at any depth, because Kubernetes chooses or increments their values. They may be equal in the
+ * runs without faults by chance, and a fault may change them harmlessly. Only whether an observedGeneration is up to date is compared.
+ */
 const CLUSTER_ASSIGNED_FIELDS = new Set([
   "resourceVersion",
   "generation",
@@ -22,24 +25,24 @@ const CLUSTER_ASSIGNED_FIELDS = new Set([
   "healthCheckNodePort",
   "containerID",
   "volume.kubernetes.io/selected-node",
-  // Admission copies them from a pod's node.
+  // An admission plugin copies the following two labels to a pod from the node that it is scheduled on.
   "topology.kubernetes.io/zone",
   "topology.kubernetes.io/region",
 ]);
-/** These resources consist of assigned values, so only the number of objects is compared. */
+/** Objects of these resources consist mostly of values that Kubernetes chooses, so only the number of objects is compared. */
 const COUNT_ONLY_RESOURCES = new Set(["endpoints", "endpointslices.discovery.k8s.io", "persistentvolumes", "nodes"]);
 const IGNORED_RESOURCES = new Set(["events", "leases.coordination.k8s.io", "ipaddresses.networking.k8s.io"]);
-/** Marks a ConfigMap or Endpoints object that is a leader lock, as before there were Leases. */
+/** Marks a ConfigMap or Endpoints object as a leader election lock. Older versions of client-go use these instead of Leases. */
 export const LEADER_ANNOTATION = "control-plane.alpha.kubernetes.io/leader";
 
-/** Returns whether the item only records leadership or progress, and so is not part of the compared state. */
+/** Returns whether the item is excluded from the comparison: an Event, a Lease, an IPAddress or a leader election lock. */
 export const isBookkeeping = ({ resource, text }: Item): boolean =>
   IGNORED_RESOURCES.has(resource) || ((resource === "configmaps" || resource === "endpoints") && text.includes(`"${LEADER_ANNOTATION}"`));
 
 const TIME = /\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d{1,9})?(?:Z|[+-]\d\d:\d\d)?/g;
 const UUID = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/g;
 
-/** Admission gives each pod's token a volume with a random name. */
+/** Matches the name of a pod's service account token volume, which has a random suffix. */
 const TOKEN_VOLUME = /kube-api-access-[a-z0-9]{5}/g;
 
 /** Parses the item's value as JSON, or returns it as a string if it is not valid JSON. */
@@ -51,7 +54,10 @@ export function parseItem({ text }: Pick<Item, "text">): unknown {
   }
 }
 
-/** Sorts the keys of JSON that frameworks keep in annotations, because their order depends on a map or a response. */
+/**
+ * Sorts the keys if the text is a JSON object, and otherwise returns it unchanged. Some controller frameworks store JSON in
+ * annotations, and do not write its keys in the same order in every run.
+ */
 function withSortedKeys(text: string): string {
   const value = text.startsWith("{") ? parseItem({ text }) : undefined;
   const sorted = (_: string, inner: unknown) =>
@@ -69,7 +75,11 @@ const GENERATION_UP_TO_DATE = "equal to metadata.generation";
 export const isGenerationUnchecked = (path: string, expected: string | undefined): boolean =>
   path.endsWith(`.${OBSERVED_GENERATION}`) && expected !== GENERATION_UP_TO_DATE;
 
-/** Maps each path of an item to its value. `nameOfUid` replaces a UID with its object's name, which exposes references to deleted objects. */
+/**
+ * Maps each field path of an item, such as "spec.containers[app].image", to its value. Each UID in a value is replaced with the result
+ * of `nameOfUid`, which is the name of the object that has this UID, or a placeholder if no object has it. A reference to a deleted
+ * object therefore differs from a valid reference.
+ */
 export function flattenFields(item: Item, nameOfUid: (uid: string) => string): ReadonlyMap<string, string> {
   const fields = new Map<string, string>();
   const body = parseItem({ text: item.text.replace(TOKEN_VOLUME, "kube-api-access") });
@@ -77,8 +87,8 @@ export function flattenFields(item: Item, nameOfUid: (uid: string) => string): R
   const visit = (value: unknown, path: string): void => {
     if (Array.isArray(value)) for (const [key, inner] of withElementKeys(value, path)) visit(inner, `${path}[${key}]`);
     else if (isRecord(value)) {
-      // An observedGeneration refers to this object only at the top of its status or in a condition. The first letter
-      // of "conditions" is omitted here and below, so that names such as `nodeConditions` match too.
+      // Check observedGeneration only directly in `status` and in conditions. Elsewhere it may describe another object.
+      // Searching for "onditions" matches both `conditions` and names such as `nodeConditions`.
       const isOwnStatus = path === "status" || (path.startsWith("status.") && path.includes("onditions["));
       if (isOwnStatus && generation !== undefined && OBSERVED_GENERATION in value)
         fields.set(
@@ -89,7 +99,7 @@ export function flattenFields(item: Item, nameOfUid: (uid: string) => string): R
         if (!CLUSTER_ASSIGNED_FIELDS.has(key)) visit(inner, path === "" ? key : `${path}.${key}`);
     } else fields.set(path || "value", withSortedKeys(String(value)).replace(TIME, "<time>").replace(UUID, nameOfUid));
   };
-  // The value of a leased key is not compared, because after a fault any of several candidates may hold it.
+  // A key with an etcd lease is typically a lock. Its value is not compared, because another replica may hold the lock after a fault.
   if (!item.isLeased && !COUNT_ONLY_RESOURCES.has(item.resource)) visit(body, "");
   // API objects (items with a resource) are matched by name beforehand, and their names and UIDs may be random.
   if (item.resource !== "") for (const identityField of ["metadata.name", "metadata.uid"]) fields.delete(identityField);
@@ -102,6 +112,7 @@ export function flattenFields(item: Item, nameOfUid: (uid: string) => string): R
  */
 function withElementKeys(list: readonly unknown[], path: string): readonly (readonly [string, unknown])[] {
   if (path.endsWith("finalizers")) return list.map((name) => [String(name), "present"]);
+  // "onditions" matches both `conditions` and names such as `nodeConditions`.
   const keys = list.map((element) => (isRecord(element) ? element[path.endsWith("onditions") ? "type" : "name"] : undefined));
   const isKeyed = keys.every((key) => typeof key === "string") && new Set(keys).size === list.length;
   return list.map((element, i) => [String(isKeyed ? keys[i] : i), element]);

@@ -1,9 +1,15 @@
 import type { FaultKind } from "../table/index.js";
 
 // Lists the kinds of plans that `trimast try` runs against the controller under test. A plan is one fault scenario, such
-// as killing the controller after its third write. Kinds are grouped into families, and users can select plans by either
-// name. The "life" family kills or restarts the controller, "rival" adds a competing writer, and "children" damages
-// objects that the controller created. "recovery" injects a second fault while the controller is recovering from the first.
+// as killing the controller after its third write. Kinds are grouped into families, and users can select plans by the
+// name of a kind or of a family. The families are:
+// - "life": the controller's process is killed, restarted or suspended.
+// - "watches", "writes", "reads": the controller's requests of that type fail, are delayed, or return stale data.
+// - "rival": a competing writer changes an object just before the controller writes it.
+// - "leases": the controller loses an etcd lease or a Kubernetes Lease.
+// - "recovery": a second fault occurs while the controller is recovering from the first.
+// - "children": objects that the controller created are changed or deleted, or its pods fail.
+// - "outages": the server is unavailable to the controller, or stops accepting its connections or its auth token.
 
 export const FAMILIES = ["life", "watches", "writes", "rival", "leases", "reads", "recovery", "children", "outages"] as const;
 export type Family = (typeof FAMILIES)[number];
@@ -11,21 +17,26 @@ export type Family = (typeof FAMILIES)[number];
 /**
  * `spacing` sets how often a kind gets a turn: its n-th plan gets the rank n * spacing, and low ranks run first. For example, a kind
  * with spacing 1 gets four turns for each turn of a kind with spacing 4. The kinds that found the most bugs in published studies have
- * the lowest values, so that a short search favors them.
+ * the lowest values, so that they are favored when there is time for only a few plans.
  */
 const defineKind = (family: Family, spacing: number) => ({ family, spacing });
 
 /** The API server or the store injects these faults. `../table/kinds.ts` describes each of them. */
 const SERVER_FAULT_KINDS = {
+  // The controller is killed after a write is stored, before it gets the response.
   kill: defineKind("life", 1),
+  // The controller is killed during a write, before the write is stored.
   "kill-before": defineKind("life", 2),
   "watch-expire": defineKind("watches", 1),
   "stale-list": defineKind("reads", 1),
+  // An etcd lease is revoked at its next keep-alive.
   "lease-end": defineKind("leases", 1),
+  // The watch event for the controller's own write is delayed.
   "echo-late": defineKind("watches", 2),
   "watch-end": defineKind("watches", 2),
   "write-timeout": defineKind("writes", 2),
   "write-error": defineKind("writes", 2),
+  // A watch stays open but delivers no events.
   "watch-silent": defineKind("watches", 3),
   "write-conflict": defineKind("rival", 3),
   "watch-gone": defineKind("watches", 3),
@@ -35,18 +46,22 @@ const SERVER_FAULT_KINDS = {
   "watch-fragments": defineKind("watches", 4),
   // This fault kills the Raft leader during one of the controller's writes.
   "kill-leader": defineKind("writes", 6),
+  // A write is stored, but the request's stream is reset.
   "write-cut": defineKind("writes", 8),
   "write-throttle": defineKind("writes", 8),
+  // The competing writer adds an annotation, which the controller must not overwrite.
   "write-rival": defineKind("rival", 2),
   "read-error": defineKind("reads", 2),
   "discovery-error": defineKind("reads", 4),
   "page-error": defineKind("reads", 6),
   "page-expire": defineKind("reads", 6),
+  // The controller's connections are reset, and new connections are refused.
   "server-away": defineKind("outages", 4),
   "endpoint-down": defineKind("outages", 4),
   "token-expire": defineKind("outages", 6),
   goaway: defineKind("outages", 8),
   "connection-dead": defineKind("outages", 12),
+  // Lease renewals have no effect and get no response.
   "renewals-withheld": defineKind("leases", 10),
 } satisfies Record<FaultKind, unknown>;
 

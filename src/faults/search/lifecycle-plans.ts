@@ -54,10 +54,10 @@ function pausePlans(baseline: Baseline): readonly Plan[] {
     .filter(({ step, isIntermediate }) => leaderStep >= 0 && step > leaderStep && isIntermediate)
     .map(({ step, trigger, text }) => ({
       kind: "pause",
+      // In reports, the second replica is called a "second copy".
       text: `it is paused at its ${text}, until a second copy has taken over and acted`,
       actions: [
-        // The `kill` fault only selects the write. The `pause` action then sends SIGSTOP instead of killing the
-        // process.
+        // The "pause" action uses the "kill" fault only to select the write. At that write it sends SIGSTOP, and kills nothing.
         { before: 0, do: "pause", fault: { kind: "kill", ...trigger, times: 1 } },
         { before: Math.min(step + 2, run.length), do: "resume" },
       ],
@@ -83,7 +83,7 @@ function quickRestartPlans({ runs: [run = []], checkpoints }: Baseline): readonl
   const leaseNames = new Set(writtenLeases.map(({ name }) => name));
   const finalLeases = [...leaseNames].flatMap((name) => run.at(-1)?.snapshot.get(`${LEASES}/${name}`) ?? []);
   const ttlsSeconds = [...findGrantedLeases(events).map(({ ttlSeconds }) => ttlSeconds), ...finalLeases.map(readLeaseDurationSeconds)];
-  // The plan gives the old locks this much extra time to expire (`graceMs`), so it cannot be used if a lock lasts longer.
+  // The plan waits up to ASSUMED_DOWNTIME_SECONDS for the old locks to expire, so it cannot be used if a lock has a longer TTL.
   if (firstStepWithLock < 0 || ttlsSeconds.some((seconds) => seconds > ASSUMED_DOWNTIME_SECONDS)) return [];
   const nextStepWithWrites = checkpoints.findIndex(({ hasWritten }, step) => hasWritten && step > firstStepWithLock);
   const restartStep = nextStepWithWrites < 0 ? firstStepWithLock + 1 : nextStepWithWrites;
@@ -91,6 +91,7 @@ function quickRestartPlans({ runs: [run = []], checkpoints }: Baseline): readonl
   return [{ kind: "restart", text: "it is restarted while its old locks still exist", actions, graceMs: ASSUMED_DOWNTIME_SECONDS * 1_000 }];
 }
 
+/** Returns the plans that stop, restart or pause the controller. */
 export function lifecyclePlans(baseline: Baseline): readonly Plan[] {
   const {
     runs: [run = []],
@@ -134,9 +135,10 @@ export function recoveryPlans(baseline: Baseline): readonly Plan[] {
             kind: "second-fault",
             text: `its watch of ${watch.resource} misses step ${step} and ${firstFault === "watch-end" ? "ends" : "expires"}; the next one ends before its first event`,
             actions: [
+              // Keep the watch open during the step, but do not deliver its events.
               { before: step, do: "hold", watch },
-              // `hold` has withheld the watch's events. `release` drops them and terminates the watch with `fault`. The watch
-              // that the controller opens next is terminated with `again`.
+              // Then discard the undelivered events, and terminate the watch with the first fault. The field `again` holds the second
+              // fault, which terminates the watch that the controller opens next.
               { after: step, do: "release", fault: createWatchFault(firstFault, watch), again: createWatchFault("watch-end", watch) },
             ],
           }),
@@ -148,8 +150,9 @@ export function recoveryPlans(baseline: Baseline): readonly Plan[] {
     return (["write-error", "kill"] as const).map(
       (kind): Plan => ({
         kind: "second-fault",
+        // For example: it is down during step 2; then its write 3, "update configmaps/app", fails
         text: `${down.text}; then ${kind === "kill" ? `it is killed after its ${text}` : `its ${text}, fails`}`,
-        // `set` activates the fault, which affects only the first matching write.
+        // The "set" action injects the fault. With `skip: 0` and `times: 1`, it affects only the first matching write.
         actions: [...down.actions, { before: step, do: "set", fault: { kind, ...trigger, skip: 0, times: 1 } }],
       }),
     );

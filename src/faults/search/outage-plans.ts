@@ -5,7 +5,7 @@ import type { Plan } from "./types.js";
 // Generates the fault plans with which `trimast try` makes a server unreachable or breaks its connections. `side`
 // selects the server: the Kubernetes API or the etcd store. Plans are derived from the baseline, which records the
 // user's test steps without faults. Step 0 is the controller's startup. In a plan's description, "its" refers to the controller
-// under test, and a server that is "away" refuses connections.
+// under test.
 
 /** Models a server restart. `graceMs` is extra recovery time, because a client's backoff has grown to a few seconds by then. */
 const SHORT_OUTAGE = { forMs: 3_000, graceMs: 10_000 };
@@ -21,8 +21,8 @@ const DEAD_CONNECTION_GRACE_MS = 75_000;
  */
 function firstActiveStep(side: Side, { runs: [run = []], checkpoints }: Baseline): number | undefined {
   const steps = [...run.keys()].filter((step) => step > 0 && run[step]?.events.some((event) => event.side === side));
-  const end = checkpoints.at(-1)?.watches.some((watch) => watch.side === side) ? run.length : undefined;
-  return steps.find((step) => checkpoints[step]?.hasWritten) ?? steps[0] ?? end;
+  const stepAfterLast = checkpoints.at(-1)?.watches.some((watch) => watch.side === side) ? run.length : undefined;
+  return steps.find((step) => checkpoints[step]?.hasWritten) ?? steps[0] ?? stepAfterLast;
 }
 
 function plansForServer(side: Side, baseline: Baseline, endpointCount: number): readonly Plan[] {
@@ -35,16 +35,22 @@ function plansForServer(side: Side, baseline: Baseline, endpointCount: number): 
     let when = `at step ${beforeStep}`;
     if (beforeStep === 0) when = "at its start";
     else if (beforeStep === run.length) when = "at the end";
-    // A duration can be given in two ways. The fault's `forMs` counts from the injection, and the action's `lastsMs` counts from the
-    // first connection that the fault affects. Startup needs the latter, or a controller that starts slowly would miss the fault.
-    const duration = forMs !== undefined && (beforeStep === 0 ? { lastsMs: forMs } : { fault: { kind, side, forMs } });
+    // The "set" action injects the fault.
+    const inject = { before: beforeStep, do: "set", fault: { kind, side } } as const;
+    let action: Plan["actions"][number];
+    if (forMs === undefined) action = inject;
+    // `lastsMs` counts from the first connection that the fault affects, so a controller that starts slowly cannot miss the fault.
+    else if (beforeStep === 0) action = { ...inject, lastsMs: forMs };
+    // The fault's own `forMs` counts from the moment of injection.
+    else action = { ...inject, fault: { kind, side, forMs } };
     return {
       kind,
       text: `${description} ${when}`,
-      actions: [{ before: beforeStep, do: "set", fault: { kind, side }, ...duration }],
+      actions: [action],
       graceMs: SHORT_OUTAGE.graceMs,
     };
   };
+  // The "server-away" fault makes the server refuse connections, as if it were down.
   const serverDownPlan = (beforeStep: number, { forMs, graceMs }: typeof SHORT_OUTAGE): Plan => ({
     ...createPlan("server-away", beforeStep, `${server} is away for ${formatShortDuration(forMs)}`, forMs),
     graceMs,
@@ -68,6 +74,7 @@ function plansForServer(side: Side, baseline: Baseline, endpointCount: number): 
       graceMs: DEAD_CONNECTION_GRACE_MS,
       excusesExit: true,
     },
+    // A token can expire only if the controller obtained one during the baseline.
     ...(events.some(({ kind }) => kind === "new token") ? [createPlan("token-expire", step, "its token expires")] : []),
   ];
 }

@@ -12,6 +12,11 @@ import { createWritePlans } from "./write-plans.js";
 
 // Generates and orders the fault plans of `trimast try`, which tests a controller by injecting faults. A plan is a list
 // of actions, each of which runs `before` the user's test step with the given number. Step 0 is the controller's startup.
+// An action's `do` field says what happens:
+// - "set" injects the action's `fault`.
+// - "time travel" restarts the controller and serves it stale lists.
+// - "second copy" starts a second replica of the controller, and blocks the first replica's Lease renewals.
+// - "end lease" terminates one of the controller's etcd leases.
 //
 // Plans are derived from the baseline, which records several runs without faults. Each run is an array with one record
 // per step, and the functions here read the first run. The `side` of an event or a fault says whether it concerns the
@@ -32,14 +37,15 @@ function staleListPlans(baseline: Baseline): readonly Plan[] {
   const run = getFirstRun(baseline);
   const events = run.flatMap((step) => step.events);
   if (!events.some((event) => event.kind === "read" && event.acceptsStale)) return [];
-  // `baseline.locks` holds the leader-election locks and other bookkeeping objects, whose writes are filtered out.
-  const deletions = selectReconcileWrites(events, baseline.locks).filter(({ side, verb }) => side === "api" && verb === "delete");
+  // Writes to bookkeeping objects, such as leader-election locks and Events, do not count as the controller's work.
+  const bookkeepingObjects = baseline.locks;
+  const deletions = selectReconcileWrites(events, bookkeepingObjects).filter(({ side, verb }) => side === "api" && verb === "delete");
   return deletions.map(({ resource, name }, i) => ({
     kind: "stale-list",
     text: `it restarts at the end, and its lists show the moment before it deleted ${resource}/${name}`,
     actions: [
-      // The "time travel" action restarts the controller and serves it lists from before its `nth` deletion of this
-      // resource, counted from 0. The step number `run.length` is one past the last step, so the action runs at the end.
+      // The stale lists show the state before the controller's `nth` deletion of this resource, counted from 0. The step
+      // number `run.length` is one past the last step, so the action runs at the end.
       { before: run.length, do: "time travel", resource, nth: deletions.slice(0, i).filter((one) => one.resource === resource).length },
     ],
   }));
@@ -53,8 +59,8 @@ function secondReplicaPlans(baseline: Baseline): readonly Plan[] {
     events.some((event) => event.kind === "write" && event.resource === LEASES && event.holder),
   );
   if (leaderStep < 0) return [];
-  // Start the second replica (the "second copy" action) before the next step in which the controller has work to do, or
-  // else at the end. There is one checkpoint per step, and `hasWritten` is true if the controller wrote in it in every run.
+  // Start the second replica before the next step in which the controller has work to do, or else at the end. `checkpoints`
+  // has one summary per step, whose `hasWritten` is true if the controller wrote during that step in every run.
   const step = baseline.checkpoints.findIndex(({ hasWritten }, i) => hasWritten && i > leaderStep);
   const text = "the renewals of its Lease are withheld, and a second copy takes over";
   return [{ kind: "renewals-withheld", text, actions: [{ before: step < 0 ? run.length : step, do: "second copy" }] }];
@@ -68,6 +74,7 @@ function storePlans(baseline: Baseline): readonly Plan[] {
     .flatMap((lease, nth): readonly Plan[] => {
       // Terminate the lease after the step in which it was granted.
       const actions = [{ before: (stepOfEachGrant[nth] ?? 0) + 1, do: "end lease", nth }] as const;
+      // For example, the text "its lease 2 of 3 ends" refers to the second of three leases that the controller was granted.
       // Test only leases that a realistic outage would let expire: those that the controller renews, or that have a short TTL.
       return expiresDuringDowntime(lease)
         ? [{ kind: "lease-end", text: `its lease ${nth + 1} of ${stepOfEachGrant.length} ends`, actions }]
@@ -81,11 +88,14 @@ function storePlans(baseline: Baseline): readonly Plan[] {
   const noLeaderPlans = activeSteps.map((step): Plan => {
     const text = `its member has no leader for ${formatShortDuration(NO_LEADER_MS)} ${step === 0 ? "at its start" : `during step ${step}`}`;
     const fault = { kind: "no-leader", side: "store" } as const;
-    // The "set" action injects the fault. A fault's `forMs` counts from the injection, so a controller that starts slowly
-    // could miss it. During startup, use the action's `lastsMs` instead, which counts from the first affected request.
-    const faultWithDuration = step === 0 ? { fault, lastsMs: NO_LEADER_MS } : { fault: { ...fault, forMs: NO_LEADER_MS } };
+    const timedFromInjection = { fault: { ...fault, forMs: NO_LEADER_MS } };
+    const timedFromFirstRequest = { fault, lastsMs: NO_LEADER_MS };
+    // A controller that starts slowly could miss a fault that is timed from its injection. During startup, the time therefore
+    // counts from the first request that the fault affects.
+    const faultWithDuration = step === 0 ? timedFromFirstRequest : timedFromInjection;
     return { kind: fault.kind, text, actions: [{ before: step, do: "set", ...faultWithDuration }] };
   });
+  // This fault splits watch responses into fragments. It applies only to watches that set etcd's `fragment` option.
   const fault = { kind: "watch-fragments", side: "store" } as const;
   const fragmentsPlan: Plan = { kind: fault.kind, text: "its watches get fragments", actions: [{ before: 0, do: "set", fault }] };
   const acceptsFragments = run.some(({ events }) => events.some((event) => event.kind === "watch opened" && event.acceptsFragments));
@@ -112,7 +122,8 @@ export function generatePlans(baseline: Baseline, endpointCount = 1): readonly P
   // Without any plan so far, the controller neither writes nor watches, so failed reads and outages would have no visible effect.
   if (all.length > 0) all.push(...readPlans(baseline), ...createOutagePlans(baseline, endpointCount));
   const distinct = [...new Map(all.map((plan) => [JSON.stringify(plan.actions), plan])).values()];
-  // Interleave the kinds of plans. The n-th plan of a kind gets the rank n * `spacing`, and low ranks run first.
+  // Interleave the kinds of plans. The n-th plan of a kind gets the rank n * `spacing`, and low ranks run first. A kind
+  // with a small `spacing` is therefore tried more often.
   const counts = new Map<PlanKind, number>();
   const ranked = distinct.map((plan) => {
     counts.set(plan.kind, (counts.get(plan.kind) ?? 0) + 1);

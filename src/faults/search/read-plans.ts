@@ -15,8 +15,9 @@ import { idOf, type Plan, type PlannedFault } from "./types.js";
 const FAILING_MS = 2_000;
 /** The extra time that the controller gets to recover, because controller-runtime retries a failed discovery only after 10 s. */
 const RETRY_GRACE_MS = 10_000;
-/** If a controller reads many objects in a step, or discovers every group, only a few of those requests are tested. */
+/** At most this many different reads are tested per step, because each plan repeats the whole test. */
 const READS_MAX = 6;
+/** At most this many discovery documents are tested, because a controller may request one for every API group. */
 const DISCOVERY_DOCUMENTS_MAX = 4;
 /** A list can have a second page only if it has at least this many objects. */
 const PAGED_OBJECTS_MIN = 2;
@@ -37,13 +38,13 @@ function uniqueBy<T>(all: readonly T[], keyOf: (one: T) => string): readonly T[]
   return [...firsts.values()];
 }
 const formatStep = (step: number): string => (step === 0 ? "at its start" : `in step ${step}`);
-/** Returns whether the read found anything. `shown` lists the objects in the response, and `isGone` marks one as not found. */
-const hasResults = ({ event }: Read): boolean => event.shown.some(({ isGone }) => !isGone);
+/** Returns whether the response contained at least one existing object. */
+const hasResults = ({ event: { shown: returnedObjects } }: Read): boolean => returnedObjects.some(({ isGone }) => !isGone);
 
 function describeRead(event: ReadEvent, step: number, { rules }: Baseline): Read {
   const { side, verb, resource } = event;
-  // For the etcd API, `resource` is a key, or a prefix that ends in "*". An ID is stable if it occurs in every baseline run. A
-  // key or name that is not stable cannot be targeted, so the fault then selects the key's prefix or the whole resource.
+  // For the etcd API, `resource` is a key, or a prefix that ends in "*". A key or an object name is stable if it occurs in every
+  // baseline run. Other keys and names may differ in the next run, so the fault selects the key's prefix or the whole resource instead.
   const target = side === "api" || resource.endsWith("*") || rules.isStableId(resource) ? resource : keyPrefixOf(resource);
   const name = side === "api" && rules.isStableId(idOf(event)) ? event.name : undefined;
   const selector = omitUndefined({ target: target || undefined, verb: side === "api" ? verb : undefined, name });
@@ -52,7 +53,7 @@ function describeRead(event: ReadEvent, step: number, { rules }: Baseline): Read
 
 /**
  * Returns the reads that every baseline run made in the same step. It omits etcd transactions, and reads of Events, Leases and
- * other leader election locks (`baseline.locks`).
+ * other leader election locks (`baseline.bookkeepingIds`).
  */
 function findCommonReads(baseline: Baseline): readonly Read[] {
   const [first = [], ...others] = baseline.runs.map((run) =>
@@ -72,8 +73,8 @@ function findCommonReads(baseline: Baseline): readonly Read[] {
 }
 
 /**
- * Returns a plan that fails one request in `step`. If that is the startup, the controller is allowed to exit on the error
- * (`excusesExit`), and gets extra time to recover (`graceMs`).
+ * Returns a plan that fails one request in `step`: its "set" action injects the fault just before the step begins. If the step is the
+ * startup, the controller is allowed to exit on the error (`excusesExit`), and gets extra time to recover (`graceMs`).
  */
 const failOnce = (fault: PlannedFault, step: number, description: string): Plan => ({
   kind: fault.kind,
@@ -123,9 +124,10 @@ function pagePlans(reads: readonly Read[], baseline: Baseline): readonly Plan[] 
         const fault = { kind, side, ...omitUndefined({ target }) };
         const description = `a later page of its ${label} ${kind === "page-error" ? "fails" : "has expired"}`;
         const afterRestart = step === 0 ? failAfterRestart(fault, description, PAGED_OBJECTS_MIN, baseline) : [];
-        // A paged etcd read is itself a request for a later page. For an API list, the fault forces a second page by shortening
-        // the first one, which works only if the response has enough objects.
-        const canHaveLaterPage = side === "store" || event.shown.length >= PAGED_OBJECTS_MIN;
+        // For etcd, `isPaged` is set only from the second page on, so a later page is known to exist. For the Kubernetes API, the
+        // fault forces a second page by shortening the first one, which works only if the response has enough objects.
+        const returnedObjectCount = event.shown.length;
+        const canHaveLaterPage = side === "store" || returnedObjectCount >= PAGED_OBJECTS_MIN;
         const withoutRestart = canHaveLaterPage ? [failOnce(fault, step, description)] : [];
         return [...afterRestart, ...withoutRestart].map((plan) => ({ plan, description }));
       }),
@@ -135,7 +137,7 @@ function pagePlans(reads: readonly Read[], baseline: Baseline): readonly Plan[] 
 
 /**
  * Returns the plans in which API discovery fails. The documents that the controller requested last are preferred, because
- * they describe its own kinds.
+ * they usually describe the kinds that it reconciles.
  */
 function discoveryPlans({ runs: [run = []] }: Baseline): readonly Plan[] {
   const all = run.flatMap(({ events }, step) =>

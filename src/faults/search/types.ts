@@ -20,10 +20,11 @@ export interface Item {
 export type Snapshot = ReadonlyMap<string, Item>;
 export const idOf = ({ resource, name }: Pick<Item, "resource" | "name">): string => (resource === "" ? name : `${resource}/${name}`);
 
-/** One write to an item. `isGone` is true if the write deleted it. */
+/** One write to an item. */
 export interface Change {
   readonly revision: number;
   readonly item: Item;
+  /** True if the write deleted the item. */
   readonly isGone: boolean;
 }
 
@@ -42,7 +43,7 @@ export interface Phase {
   readonly changes: readonly Change[];
   /** Lists the watches that were open at the end of the phase. */
   readonly watches: readonly WatchTarget[];
-  /** The longest idle time that was followed by more activity. */
+  /** The longest time for which the controller was idle in this phase before it became active again. */
   readonly longestPauseMs: number;
   /** The duration of the whole phase. */
   readonly tookMs?: number;
@@ -54,8 +55,9 @@ export interface Phase {
 export type PlannedFault = Omit<ClientFault, "user" | "revision">;
 
 /**
- * One operation of a plan. The names are stored in plan files. The state is not compared with the baseline between "hold" and
- * "release", between "stop" and "start", or between "cordon" and "uncordon".
+ * One operation of a plan. The values of `do` are stored in plan files, so they must not change. The controller cannot be expected to
+ * converge between "hold" and "release", "stop" and "start", or "cordon" and "uncordon". During those periods, the cluster's state is
+ * not compared with the baseline.
  */
 export type Action = FaultAction | ProcessAction | SchedulingAction | ChildAction;
 
@@ -96,8 +98,8 @@ type SchedulingAction =
   /** Cordons all nodes. */
   | { readonly do: "cordon" }
   /**
-   * Performs the check, and then uncordons the nodes. `owners` holds the IDs of the objects that own the pods. It is a failure if one
-   * of them reports that it is ready while fewer than `pods` pods (by default 1) are running.
+   * Checks that no object reports readiness too early, and then uncordons the nodes. `owners` holds the IDs of the objects that own
+   * the pods. The test fails if an owner reports that it is ready while fewer than `pods` pods (by default 1) are running.
    */
   | { readonly do: "uncordon"; readonly owners: readonly string[]; readonly pods?: number };
 
@@ -111,7 +113,7 @@ type ChildAction =
 
 /**
  * Says whether an action runs before a step, or after the step's command has exited. Steps are numbered from 1, and step 0 is the
- * controller's start. In a test with two steps, `before: 3` means at the end of the run.
+ * controller's start. The number after the last step stands for the end of the run: in a test with two steps, that is `before: 3`.
  */
 export type ActionTiming = { readonly before: number } | { readonly after: number };
 
@@ -126,7 +128,10 @@ export interface Plan {
   readonly excusesExit?: boolean;
 }
 
-/** A killed controller is assumed to stay down this long, so leases with a longer TTL survive. */
+/**
+ * The downtime that `trimast try` simulates when it kills a controller. A lease whose TTL is at most this long is treated as expiring
+ * while the controller is down.
+ */
 export const ASSUMED_DOWNTIME_SECONDS = 60;
 
 /** A field or an object that is not as expected. */
@@ -140,12 +145,13 @@ export interface Difference {
   /** Set if the object is missing, or if there are fewer objects like it than expected. */
   readonly isMissing?: true;
   /**
-   * Set if the difference comes from a dedicated check instead of the comparison with the baseline's values. Examples are an object
-   * that reports readiness too early, and two copies of a generated password that no longer match.
+   * Set if the difference violates one of the built-in correctness rules, which are checked separately from the comparison with the
+   * baseline's values. For example, an object must not report readiness too early, and two copies of a generated password must match.
    */
   readonly breaksRule?: true;
 }
 
+/** The codes that classify a finding. */
 export type FindingKind =
   /** The cluster's state is wrong. */
   | "state"
@@ -170,12 +176,12 @@ export interface Finding {
   readonly text: string;
   readonly differences: readonly Difference[];
 }
-/** Returns whether the same objects exist and only their values differ. */
+/** Returns whether the finding concerns only field values, so that no object is missing or unexpected. */
 export const hasOnlyFieldDifferences = ({ differences }: Finding): boolean =>
   differences.length > 0 && differences.every(({ path }) => path !== "");
 /**
  * Returns whether the finding could also come from a race that occurs without faults: only values differ, and none of the
- * differences comes from a dedicated check.
+ * differences violates a built-in correctness rule.
  */
 export const mayBeRace = (finding: Finding): boolean =>
   hasOnlyFieldDifferences(finding) && !finding.differences.some(({ breaksRule }) => breaksRule);

@@ -6,8 +6,10 @@ import type { Phase, Plan, PlannedFault, WatchTarget } from "./types.js";
 // plan's description, "its watch" is that controller's.
 //
 // The plans are derived from the baseline, which records several runs of the user's test steps without faults. Step 0 is the
-// controller's startup. `run[n]` (a `Phase`) records what happened during step n of one run, and `checkpoints[n]` is the state at
-// the end of step n on which all runs agree. A watch's `side` is the server that it uses: the Kubernetes API ("api") or etcd.
+// controller's startup. A run is an array with the record of each step (the type `Phase`), and `checkpoints[n]` is the state at the
+// end of step n on which all runs agree. A watch's `side` is the server that it uses: the Kubernetes API ("api") or etcd.
+//
+// A plan is a list of actions. For example, `{ before: 2, do: "set", fault }` injects the fault before step 2.
 
 /** This delay gives the controller time to act on events of other resources first. */
 const WATCH_DELAY_MS = 1_500;
@@ -31,13 +33,13 @@ export const createWatchFault = (kind: FaultKind, { side, resource }: WatchTarge
   side,
   ...(resource !== "*" && { target: resource }),
 });
-/** Returns the object versions that this watch delivered during one step. Each "sent" event lists them in `shown`. */
-const findDeliveredObjects = (phase: Phase | undefined, watch: WatchTarget): readonly ObjectVersion[] =>
-  (phase?.events ?? []).flatMap((event) => (event.kind === "sent" && isSameWatch(event, watch) ? event.shown : []));
+/** Returns the object versions that this watch delivered during one step. They are the `shown` lists of its "sent" records. */
+const findDeliveredObjects = (stepRecord: Phase | undefined, watch: WatchTarget): readonly ObjectVersion[] =>
+  (stepRecord?.events ?? []).flatMap((event) => (event.kind === "sent" && isSameWatch(event, watch) ? event.shown : []));
 
 /**
  * Returns plans that disconnect the watch before the step, either once or twice in a row (`times`). The second disconnection
- * tests a client that has just reconnected.
+ * tests a client that has just reconnected. For step 0, the watch is disconnected while the controller starts.
  */
 function createDisconnectPlans(watch: WatchTarget, step: number): readonly Plan[] {
   const when = step === 0 ? "at its start" : `before step ${step}`;
@@ -51,12 +53,12 @@ function createDisconnectPlans(watch: WatchTarget, step: number): readonly Plan[
 }
 
 /**
- * Returns a plan that withholds the watch's events during these steps ("hold"), and then terminates the watch with `ending`,
- * without delivering them ("release").
+ * Returns a plan in which the watch delivers nothing during steps `from` to `to`, and is then terminated. The "hold" action starts to
+ * withhold the watch's events. The "release" action discards them, and terminates the watch with the fault `ending`.
  */
 function createSilencePlan(watch: WatchTarget, [from, to]: readonly [number, number], ending: Ending): Plan {
   const steps = from === to ? `step ${from}` : `steps ${from} to ${to}`;
-  // If the watch can be resumed, the plan mainly tests the silence, so it is classified under that kind.
+  // If the watch can be resumed, the plan mainly tests the silence, so its kind is "watch-silent".
   const isResumable = ending === "watch-end" || ending === "watch-reset";
   return {
     kind: isResumable ? "watch-silent" : ending,
@@ -77,8 +79,8 @@ export function findCreateDeletePairs(run: readonly Phase[], watch: WatchTarget)
   // The step that last created or deleted each object, by name.
   const lastTransitions = new Map<string, { readonly step: number; readonly isDeleted: boolean }>();
   const pairs = new Map<string, readonly [number, number]>();
-  for (const [step, phase] of run.entries()) {
-    for (const { name, isGone: isDeleted = false } of findDeliveredObjects(phase, watch)) {
+  for (const [step, stepRecord] of run.entries()) {
+    for (const { name, isGone: isDeleted = false } of findDeliveredObjects(stepRecord, watch)) {
       const previous = lastTransitions.get(name);
       if (previous?.isDeleted === isDeleted) continue;
       if (previous !== undefined && previous.step > 0 && previous.step < step) pairs.set(`${previous.step} ${step}`, [previous.step, step]);
@@ -95,15 +97,14 @@ export const findStepsWithEvents = (watch: WatchTarget, { runs: [run = []], chec
   );
 
 function createPlansForWatch(watch: WatchTarget, baseline: Baseline): readonly Plan[] {
-  const {
-    runs: [run = []],
-    checkpoints,
-  } = baseline;
+  const { runs, checkpoints } = baseline;
+  const firstRun = runs[0] ?? [];
   const steps = findStepsWithEvents(watch, baseline);
-  const pairs = findCreateDeletePairs(run, watch).filter(([from]) => steps.includes(from));
+  const pairs = findCreateDeletePairs(firstRun, watch).filter(([from]) => steps.includes(from));
   const createDelayPlan = (step: number): Plan => ({
     kind: "watch-late",
     text: `its watch of ${watch.resource} is ${formatShortDuration(WATCH_DELAY_MS)} late during step ${step}`,
+    // Events are delayed by `delayMs`, and the fault expires after `forMs`.
     actions: [
       { before: step, do: "set", fault: { ...createWatchFault("watch-late", watch), delayMs: WATCH_DELAY_MS, forMs: WATCH_DELAY_MS } },
     ],
@@ -114,7 +115,8 @@ function createPlansForWatch(watch: WatchTarget, baseline: Baseline): readonly P
   const stepsWithOtherWatches = steps.filter((step) => (checkpoints[step - 1]?.watches.length ?? 0) > 1);
   return [
     ...pairs.flatMap((pair) => [createSilencePlan(watch, pair, "watch-expire"), createSilencePlan(watch, pair, "watch-gone")]),
-    // Test later steps first, because a client that resumes from too old a revision then receives more events a second time.
+    // Test later steps first. A client that wrongly resumes from an old revision receives all events since then again, and the more
+    // steps have run, the more such events there are.
     ...steps
       .toReversed()
       .flatMap((step) => [
@@ -138,7 +140,7 @@ export function listWatches({ checkpoints }: Baseline): readonly WatchTarget[] {
 /** Returns the plans for all watches. Those for the watches that delivered the most events after startup come first. */
 export function createWatchPlans(baseline: Baseline): readonly Plan[] {
   const countEvents = (watch: WatchTarget): number =>
-    (baseline.runs[0] ?? []).slice(1).flatMap((phase) => findDeliveredObjects(phase, watch)).length;
+    (baseline.runs[0] ?? []).slice(1).flatMap((stepRecord) => findDeliveredObjects(stepRecord, watch)).length;
   return listWatches(baseline)
     .toSorted((a, b) => countEvents(b) - countEvents(a))
     .flatMap((watch) => createPlansForWatch(watch, baseline));

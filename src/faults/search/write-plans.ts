@@ -3,16 +3,15 @@ import { type FaultKind, formatShortDuration, getFaultDefinition, matchesRequest
 import { type Baseline, isSameWatch, keyPrefixOf, selectReconcileWrites, toSnapshotId, type Write } from "./baseline.js";
 import type { Plan, PlannedFault } from "./types.js";
 
-// Generates the fault plans with which `trimast try` injects a fault at one write of the controller under test. The
-// writes are taken from the baseline, which records several runs of the user's test steps without faults. A run has one phase for
-// the controller's startup and one for each step.
+// Generates the fault plans with which `trimast try` injects a fault at one write of the controller under test. The writes are taken
+// from the baseline, which records several runs of the user's test steps without faults. Step 0 of a run is the controller's startup.
 
 /**
  * How long the watch event for the controller's own write is delayed. It is long enough that frameworks assume their
  * cache has caught up, but shorter than their cache timeouts.
  */
 export const OWN_EVENT_DELAY_MS = 3_000;
-/** This is long enough to distinguish a tight retry loop from one that backs off. */
+/** How long a write keeps failing in an outage plan. It is long enough to distinguish a tight retry loop from one that backs off. */
 const OUTAGE_MS = 1_000;
 
 type Trigger = Omit<PlannedFault, "kind">;
@@ -28,7 +27,9 @@ export interface WriteTarget {
 
 /**
  * Builds the description of a plan for each kind of fault. "Its" refers to the controller, and "a rival" is a simulated competing
- * writer. `write` is a WriteTarget's `text`, so a result reads: its write 2, "create pods/default/a", fails
+ * writer. `write` is a WriteTarget's `text`, which contains a comma, so a second comma closes it when the sentence continues:
+ *   its write 2, "create pods/default/a", fails
+ * These descriptions are stored in users' plan files.
  */
 const PLAN_TEXTS: Partial<Record<FaultKind, (write: string) => string>> = {
   kill: (write) => `killed after its ${write}`,
@@ -46,8 +47,9 @@ const PLAN_TEXTS: Partial<Record<FaultKind, (write: string) => string>> = {
 };
 
 /**
- * Returns the filters with which a fault selects this write to the Kubernetes API or the etcd store (its `side`). A
- * name or key that differs between runs is not stable, and is left out or reduced to its prefix.
+ * Returns the filters with which a fault selects this write. `write.side` is the server that received it: the Kubernetes API ("api")
+ * or etcd, in which case `resource` is the key. An object name that differs between runs, such as a generated one, is left out of
+ * the filters. A key that differs between runs is reduced to its prefix.
  */
 function createTrigger(write: Write, { rules }: Baseline): Trigger {
   const { side, verb, resource, subresource, name } = write;
@@ -66,40 +68,44 @@ function createTrigger(write: Write, { rules }: Baseline): Trigger {
 /** Returns the writes of the first run that the other runs made too. */
 export function findWriteTargets(baseline: Baseline): readonly WriteTarget[] {
   const { runs, locks } = baseline;
-  const stored = runs.map((run) =>
+  const storedWritesByRun = runs.map((run) =>
     run.flatMap(({ events }) => events).filter((event) => event.kind === "write" && event.outcome === "stored"),
   );
-  // Writes for leader election and other bookkeeping (to the objects in `locks`) are not targeted.
-  const phases = (runs[0] ?? []).map(({ events }) => selectReconcileWrites(events, locks));
-  return phases.flat().flatMap((write, i) => {
+  // Writes to bookkeeping objects, such as Events and leader election Leases, are not targeted.
+  const writesByStep = (runs[0] ?? []).map(({ events }) => selectReconcileWrites(events, locks));
+  return writesByStep.flat().flatMap((write, i) => {
     const trigger = createTrigger(write, baseline);
     // `matchesRequest` needs a complete fault, but ignores its kind.
-    const matching = stored.map((events) =>
+    const matchesByRun = storedWritesByRun.map((events) =>
       events.filter((event) => matchesRequest({ ...trigger, kind: "kill", user: event.user }, event)),
     );
     // The fault has to let this many matching writes pass before it reaches this one.
-    const skip = matching[0]?.indexOf(write) ?? 0;
-    if (matching.some((events) => events.length <= skip)) return [];
+    const skip = matchesByRun[0]?.indexOf(write) ?? 0;
+    if (matchesByRun.some((events) => events.length <= skip)) return [];
     const object =
       write.side === "api"
         ? [write.resource, write.name || write.changed[0]?.name, write.subresource].filter(Boolean).join("/")
         : write.resource;
     const text = `write ${i + 1}, "${write.verb} ${object}"`;
-    return [{ write, trigger: { ...trigger, skip }, text, isIntermediate: !phases.some((writes) => writes.at(-1) === write) }];
+    return [{ write, trigger: { ...trigger, skip }, text, isIntermediate: !writesByStep.some((writes) => writes.at(-1) === write) }];
   });
 }
 
 /** Returns whether this kind of fault applies to the write. */
 function appliesToWrite(kind: FaultKind, { write }: WriteTarget, { checkpoints }: Baseline): boolean {
+  // Some kinds of fault exist only for the Kubernetes API, or only for etcd.
   if (getFaultDefinition(kind)[write.side] === undefined) return false;
   if (kind === "write-rival") return write.verb === "update" && write.subresource === "";
   if (kind === "write-conflict") return write.verb === "update" || write.verb === "patch" || write.comparesVersion === true;
   // `echo-late` delays the watch event for the controller's own write, so the controller must watch what it wrote.
-  // Each checkpoint lists the watches that were open at the end of one phase.
+  // Each checkpoint lists the watches that were open at the end of one step.
   return kind !== "echo-late" || checkpoints.some(({ watches }) => watches.some((watch) => isSameWatch(watch, write)));
 }
 
-/** Ranks deletions and creations first, because they cannot simply be repeated, and then writes that have more to follow. */
+/**
+ * Writes with a higher priority are tested first. Deletions and creations rank highest, because they cannot simply be repeated. Next
+ * are writes that leave an intermediate state.
+ */
 function priorityOfWrite({ write, isIntermediate }: WriteTarget): number {
   let priority = 0;
   if (write.verb.startsWith("delete")) priority += 4;

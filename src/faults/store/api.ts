@@ -15,19 +15,22 @@ export function withClientFaults(deps: StoreFaultDependencies): EtcdApi {
   const calls = new FaultInjectingCalls(deps, tokens);
   // The outcome of each observed call is reported to the injector, to measure errors and outages as clients see them.
   const responses = new ResponseReporter(injector);
-  const trackRead = <T>(context: CallContext, call: Promise<T>): Promise<T> => responses.track(context, false, call);
-  const trackWrite = <T>(context: CallContext, call: Promise<T>): Promise<T> => responses.track(context, true, call);
+  const trackRead = <T>(context: CallContext, call: Promise<T>): Promise<T> => responses.track(context, /* isWrite */ false, call);
+  const trackWrite = <T>(context: CallContext, call: Promise<T>): Promise<T> => responses.track(context, /* isWrite */ true, call);
   /**
-   * Returns the caller's name if its calls are recorded or targeted by a fault. Otherwise the call goes straight to the
-   * store.
+   * Returns the caller's name if its calls are recorded or targeted by a fault. Otherwise returns undefined, and the call goes
+   * straight to the store.
    */
   const findObservedUser = (context: CallContext): string | undefined => {
     if (!injector.isActive) return undefined;
     const user = identifyUser(deps, context);
     return injector.observes(user) ? user : undefined;
   };
-  const write: FaultInjectingCalls["write"] = (user, context, request, execute) =>
-    responses.track(context, findFirstWrittenRange(request) !== undefined, calls.write(user, context, request, execute));
+  const write: FaultInjectingCalls["write"] = (user, context, request, execute) => {
+    // A transaction without a put or a delete is reported as a read.
+    const isWrite = findFirstWrittenRange(request) !== undefined;
+    return responses.track(context, isWrite, calls.write(user, context, request, execute));
+  };
   return {
     ...passThroughMethods(api),
     range: (context, request) => {
@@ -65,7 +68,7 @@ export function withClientFaults(deps: StoreFaultDependencies): EtcdApi {
     },
     watch: (context, sink) => {
       const user = findObservedUser(context);
-      // With an invalid token, the store itself rejects each watcher of the stream with its usual error.
+      // To simulate an expired auth token, pass an invalid token to the store, which then rejects each watcher with its usual error.
       const isTokenRejected = user !== undefined && tokens.shouldReject(user, context);
       return responses.openStream(
         () => new FaultInjectingWatchStream(deps, isTokenRejected ? { ...context, token: "expired" } : context, sink),
@@ -80,7 +83,8 @@ function openKeepAlive(deps: StoreFaultDependencies, context: CallContext, end: 
   const { api, injector } = deps;
   if (!context.requireLeader) return api.openKeepAlive?.(context, end);
   const user = identifyUser(deps, context);
-  // `take` returns the `no-leader` fault that applies to this call, if any, and counts it as used.
+  // `take` returns a matching fault, if any, and counts this call against the fault's limit. Its first argument selects the faults that
+  // can affect any store call, which are the `no-leader` faults. "renew" is the verb by which faults match keep-alive calls.
   if (injector.isActive && injector.take("call", describeStoreCall(user, "renew"))) throw new EtcdError("noLeader");
   const storeStream = api.openKeepAlive?.(context, end);
   const stopListening = onNoLeader(deps, user, () => end(new EtcdError("noLeader")));

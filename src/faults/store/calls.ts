@@ -55,7 +55,9 @@ export interface StoreFaultDependencies {
   readonly portUser?: string;
 }
 
-/** Returns the user of a call's token or certificate, or "" if that cannot be determined yet. The call itself then waits, or is rejected. */
+/**
+ * Returns the user of a call's token or certificate, or "" if that cannot be determined yet. The call itself then waits, or is rejected.
+ */
 export function identifyUser({ gate, portUser = ANONYMOUS_USER }: StoreFaultDependencies, context: CallContext): string {
   if (!gate.on) return context.commonName || portUser;
   try {

@@ -33,6 +33,7 @@ interface Watcher {
 
 /** Estimates the size of an event without its key and values. */
 const EVENT_BYTES = 64;
+/** Returns the key and revision of an event for the journal. `isGone` marks a key that was deleted. */
 const toEventVersion = (event: WatchEvent): ObjectVersion => ({
   ...toObjectVersion(event.kv),
   ...(event.type === "delete" && { isGone: true }),
@@ -75,14 +76,15 @@ export class FaultInjectingWatchStream implements WatchStream {
     this.#user = identifyUser(deps, context);
     this.#sink = sink;
     const subject = describeStoreCall(this.#user, "watch");
-    // A `no-leader` fault simulates a member without a leader, which rejects streams that require one. `take` looks for a fault that
-    // applies to every kind of call, as `no-leader` does, and counts a hit if it finds one.
+    // A `no-leader` fault simulates a member without a leader, which rejects streams that require one. `injector.take` returns a
+    // matching fault, if there is one, and counts a hit. "call" selects the faults that apply to any call, such as `no-leader`.
     if (context.requireLeader && injector.isActive && injector.take("call", subject)) throw new EtcdError("noLeader");
     this.#source = api.watch(context, {
       deliver: (response) => this.#deliver(response),
       // `deliverAlike` is an optional fast path that sends one response to many watchers.
       ...(sink.deliverAlike && { deliverAlike: (response, ids) => this.#deliverToMany(response, ids) }),
       closed: (error) => {
+        // The journal uses the reason "reset" for a watch that ended abruptly.
         const wasOpen = this.#markClosed("reset");
         if (wasOpen) sink.closed(error);
       },
@@ -94,7 +96,7 @@ export class FaultInjectingWatchStream implements WatchStream {
   create(request: WatchCreateRequest): void {
     const subject = {
       ...describeStoreCall(this.#user, "watch", formatRange(request)),
-      // `selection` distinguishes watches of the same keys that have different event filters.
+      // `selection` holds the event filters, such as "noPut", so that the journal can tell apart watches of the same keys.
       selection: request.filters.join(),
       // `after` is the revision after which the watch starts. Without it, the watch starts at the current revision.
       ...(request.startRevision > 0 && { after: request.startRevision - 1 }),
@@ -156,7 +158,7 @@ export class FaultInjectingWatchStream implements WatchStream {
       unreadBytes: () => 0,
     });
     this.#watchers.set(response.watchId, { gate, acceptsFragments: pending.request.fragment });
-    // `begin` records the watch in the journal, and applies the faults that are already set to it.
+    // `begin` records the watch in the journal, and applies any matching faults that were set before the watch was opened.
     if (injector.isActive) injector.begin(gate, describeWatchStart(pending.request, response.header.revision));
   }
   #onCanceled(response: WatchResponse): void {

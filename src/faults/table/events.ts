@@ -2,8 +2,8 @@ import type { ClientFault, RequestAttributes } from "./fault.js";
 import type { Side } from "./kinds.js";
 
 // Defines the events and reports in which the fault injector records client activity. An event consists of a request's
-// attributes (user, verb and resource) and the details of what occurred. Each master keeps the events in a request log
-// (its journal), from which tests and `trimast try` check the client's behavior.
+// attributes (user, verb and resource) and the details of what occurred. Each master (control-plane process) keeps the events in a log
+// (its journal). Tests and the fault-testing command `trimast try` read the journal to check the client's behavior.
 //
 // A fault "hits" a request when it affects that request. The `side` of a request or watch says which server it went to: the
 // Kubernetes API ("api") or the etcd store ("store").
@@ -28,7 +28,7 @@ export type Outcome = "stored" | "unchanged" | "refused" | "failed";
 /** How a watch ended. The server closed it "cleanly", "reset" it, or reported its revision as "expired"; or the client closed it. */
 export type WatchEnd = "cleanly" | "reset" | "expired" | "by the client";
 
-/** The keys that a watch or a read covers. For API objects, these are their storage keys. Each character is one byte. */
+/** The keys that a watch or a read covers. For API objects, these are their etcd keys. Keys are Latin-1 strings of bytes. */
 export interface Scope {
   readonly start: string;
   /** The first key after the range. It is absent if the range has no end. */
@@ -54,9 +54,12 @@ export interface WatchStart {
   readonly scope?: Scope;
   /** Identifies the client software by the request's headers. Different values mean different clients, even for the same user. */
   readonly client?: string;
-  /** The revision at which the master's store was when the watch was opened. */
+  /** The store's current (present) revision at the time when the watch was opened. */
   readonly present?: number;
-  /** If set, the watch first sends the existing objects. A bookmark event follows them if it is "marked", but not if "unmarked". */
+  /**
+   * If set, the watch first sends the existing objects. The value is "marked" if a bookmark event marks the end of those objects,
+   * and "unmarked" if there is no such bookmark.
+   */
   readonly initial?: "marked" | "unmarked";
   /** The client allows a large watch response to be split into several messages (etcd's `fragment` option). */
   readonly acceptsFragments?: true;
@@ -84,7 +87,7 @@ export interface WatchSubject extends RequestAttributes {
 export type EventDetails =
   | {
       readonly kind: "read";
-      /** The object versions that the client received. */
+      /** The object versions that the response showed to the client. */
       readonly shown: readonly ObjectVersion[];
       /** For a list, this is the revision at which the objects were read. */
       readonly revision?: number;
@@ -97,6 +100,7 @@ export type EventDetails =
        * fail. The shortened page itself does not count as a hit.
        */
       readonly isShortened?: true;
+      /** The range of keys that was read, and the revision at which it was read. */
       readonly covers?: ReadCoverage;
     }
   /**
@@ -113,14 +117,15 @@ export type EventDetails =
       readonly replaced?: {
         /** The revision of the object's last change. For an update, changes to only its status or metadata do not count. */
         readonly revision: number;
-        /** The revision (not the time) at which the object was created. */
+        /** The revision at which the object was created, like etcd's `create_revision`. */
         readonly createdAt: number;
       };
       /** The write is an etcd transaction that compares a key's version or mod revision, so a concurrent write would make it fail. */
       readonly comparesVersion?: true;
       /**
-       * The `write-rival` fault simulates another client (the rival) that modifies the same object. This field is true if the body
-       * of an update includes the rival's change, judging by its managedFields. It is absent if the body has no managedFields.
+       * The `write-rival` fault simulates another client (the rival) that modifies the same object. This field is true if the
+       * client knew of the rival's change when it sent its update, which is the case if the managedFields in the request body
+       * include that change. It is absent if the body has no managedFields.
        */
       readonly knowsRival?: boolean;
       /** For a successful write of a Kubernetes Lease, this is the Lease's holder after the write. */
@@ -138,13 +143,14 @@ export type EventDetails =
   | { readonly kind: "sent"; readonly watch?: number; readonly shown: readonly ObjectVersion[]; readonly isInitial?: true }
   /** A bookmark or a progress notification: the watch has sent all its events up to this revision. */
   | { readonly kind: "progress"; readonly watch: number; readonly revision: number }
-  /** `sent` is the revision of the last change that the watch sent. `unsent` is the revision of the first change that it did not send. */
   | {
       readonly kind: "watch ended";
       readonly watch?: number;
       readonly selection: string;
       readonly how: WatchEnd;
+      /** The revision of the last change that the watch sent. */
       readonly sent?: number;
+      /** The revision of the first change that the watch did not send. */
       readonly unsent?: number;
       /** The watch reached the timeout that the client had requested. */
       readonly isTimeout?: true;
@@ -194,7 +200,10 @@ export interface ClientsReport {
   readonly sinceMs?: number;
 }
 
-/** Recognizes the cluster's own masters, nodes and controllers. There are many, so they are observed only if a fault targets them. */
+/**
+ * Returns whether the user is one of the cluster's own components: a master, a node or a built-in controller. There are many of
+ * them, so their requests are recorded only if a fault targets them.
+ */
 export function isOwnComponent(user: string): boolean {
   if (user.startsWith("system:serviceaccount:")) return user.startsWith("system:serviceaccount:kube-system:");
   return user.startsWith("system:") && user !== "system:anonymous";
@@ -204,7 +213,10 @@ export function isOwnComponent(user: string): boolean {
 export const toRequestKey = ({ verb, resource, name, subresource }: RequestAttributes): string =>
   [verb, resource, name, subresource].join(" ");
 
-/** Returns whether the client requested objects or keys, or hit a fault. Watch traffic, renewals, discovery and logins do not count. */
+/**
+ * Returns whether the event shows that the client made a request for objects or keys, including a request that a fault hit. Events
+ * on an already open watch, lease renewals, discovery requests and changes of the auth token do not count.
+ */
 export const isResourceRequest = ({ kind }: EventDetails): boolean =>
   !["sent", "progress", "lease renewal", "watch ended", "discovered", "new token"].includes(kind);
 

@@ -20,7 +20,7 @@ export interface RequestAttributes {
   readonly subresource: string;
   /** "namespace/name" or "name"; "" for collections, creations and the store. */
   readonly name: string;
-  /** True if the caller is one of the cluster's own components (a control-plane process or a node), whichever user it acts as. */
+  /** True if the cluster itself made the call (a control-plane process or a node, acting as any user), rather than an outside client. */
   readonly isOwn?: true;
 }
 
@@ -47,7 +47,10 @@ export interface ClientFault {
 }
 
 const withoutStar = (key: string): string => (key.endsWith("*") ? key.slice(0, -1) : key);
-/** Returns whether two resources are the same, or two key ranges overlap. */
+/**
+ * Returns whether two values of `RequestAttributes.resource` refer to the same data. In the API, they must be equal. In the store, it
+ * is enough that they overlap: "/locks/*" matches both "/locks/a" and "/locks/a/*".
+ */
 export function isSameResource(side: Side, one: string, other: string): boolean {
   if (one === other || side === "api") return one === other;
   const covers = (range: string, key: string): boolean => range.endsWith("*") && key.startsWith(withoutStar(range));
@@ -67,8 +70,8 @@ export function matchesRequest(fault: ClientFault, request: RequestAttributes): 
 }
 
 /**
- * Returns how many times the fault may hit. Kinds with `isOnce` hit once by default, but without limit if a duration is given.
- * `token-expire` still hits once, because no real server would keep rejecting newly issued tokens.
+ * Returns how many times the fault may hit. An explicit `times` always applies. Otherwise, kinds with `isOnce` hit once, unless the
+ * fault has a duration. `token-expire` hits once even with a duration, because no real server would keep rejecting newly issued tokens.
  */
 export function maxHits({ kind, times, forMs }: ClientFault): number {
   const hitsOnce = getFaultDefinition(kind).isOnce && (forMs === undefined || kind === "token-expire");
@@ -116,10 +119,11 @@ function validateFilters({ kind, side, target, verb, subresource, name, skip }: 
   // A fault at "write" hits before the write is executed, and a fault at "stored write" after the write has been stored.
   const isWrite = injectionPoint === "write" || injectionPoint === "stored write";
   const isApiRead = injectionPoint === "read" && side === "api";
-  // Faults for writes accept all filters, faults for API reads accept all but `skip`, and other faults accept none of these.
+  // Faults for writes accept `verb`, `subresource`, `name` and `skip`. Faults for API reads accept all of them except `skip`. The
+  // remaining faults accept none of them.
   if (isApiRead && skip !== undefined) return `${kind} does not affect writes, so it cannot skip any`;
   if (!isWrite && !isApiRead && (verb ?? subresource ?? name ?? skip) !== undefined)
-    return `${kind} does not affect writes, so it does not accept a verb, a name or a number of writes to skip`;
+    return `${kind} does not affect writes or API reads, so it does not accept a verb, a name or a number of writes to skip`;
   if (side === "store" && (subresource ?? name) !== undefined) return "a store fault takes a key, not an object name";
   const [operation, verbs] = isWrite ? ["write", WRITE_VERBS[side]] : ["read", ["get", "list"]];
   if (verb !== undefined && !verbs.includes(verb)) return `${verb} is not a ${operation} verb; must be one of ${verbs.join(", ")}`;

@@ -9,8 +9,8 @@ import { ApiServers, type SuspicionReason } from "./servers.js";
 import { type Transport, TransportError, type TransportRequest, type TransportResponse } from "./transport.js";
 
 /**
- * An unhealthy API server that knows of a ready one "steps aside": it rejects requests, and adds this header to tell clients to retry on
- * another server.
+ * If an API server is unhealthy and knows that another server is ready, it rejects requests, and adds this header to tell clients to
+ * retry on another server.
  */
 const RETRY_ELSEWHERE_HEADER = "trimast-aside";
 
@@ -18,13 +18,17 @@ interface ServerConnections {
   readonly http1: Transport;
   /** Undefined without TLS. */
   readonly http2: Http2Connections | undefined;
-  /** Detects HTTP/2 connections that have stopped responding. It closes them, or all connections after a switch to another server. */
+  /**
+   * Detects HTTP/2 connections that have stopped responding, and starts a search for a ready server. If the search chooses this server
+   * again, the monitor closes the unresponsive connections. If it chooses another server, the monitor closes all connections to this one.
+   */
   readonly monitor: ConnectionMonitor;
 }
 
 /**
  * A transport that fails over between API servers. A request is retried on another server only if it was never sent, if
- * it is a GET, or if the server asked for that.
+ * it is a GET, or if the server asked for that. When the server in use seems to be unavailable, the transport starts a search: it
+ * probes the known servers, and switches to a server that is ready.
  */
 export class FailoverTransport implements Transport {
   readonly #options: HttpsOptions;
@@ -72,9 +76,12 @@ export class FailoverTransport implements Transport {
   }
 
   /**
-   * Reports that `server` seems to be unavailable. If it is the server in use, `ApiServers.doubt` calls the callback to find a ready
-   * server, and switches to that. The reason is "aside" if the server sent RETRY_ELSEWHERE_HEADER, and "unreachable" if a request could not
-   * be sent. The monitor reports "silent" if an open connection stopped responding, and "leaving" if it accepts no new streams.
+   * Reports that `server` seems to be unavailable. If it is the server in use, `ApiServers` runs the callback below as its search,
+   * and switches to the server that the callback finds. The reasons are:
+   * - "aside": the server sent RETRY_ELSEWHERE_HEADER.
+   * - "unreachable": a request could not be sent.
+   * - "silent": the monitor found that an open connection has stopped responding.
+   * - "leaving": the monitor found that the server may be shutting down, for example because it sent GOAWAY.
    */
   #suspectServer(server: string, reason: SuspicionReason): Promise<void> {
     return this.#servers.doubt(server, reason, async (servers) => {

@@ -8,7 +8,7 @@ const HTTPS_PORT = 443;
  * Why an API server is suspect:
  * - "silent": it has stopped responding on an open connection.
  * - "unreachable": a request could not be sent to it.
- * - "aside": it is unhealthy and has stepped aside, by telling the client in a response header to use another server.
+ * - "aside": it is unhealthy, and has sent the response header trimast-aside, which tells the client to use another server.
  * - "leaving": it sent GOAWAY or 503, so it may be shutting down. A healthy server may send these too.
  */
 export type SuspicionReason = "silent" | "unreachable" | "aside" | "leaving";
@@ -22,14 +22,16 @@ export const serversOf = ({ endpoints, ports }: EndpointSlice): readonly string[
     .map((ip) => `https://${ip.includes(":") ? `[${ip}]` : ip}:${ports?.[0]?.port ?? HTTPS_PORT}`);
 
 /**
- * Tracks the addresses of one cluster's API servers, and which one is in use. Clients switch only if that server is suspect and another
- * one is ready, so no connection is dropped when all servers are slow. All clients of a process may share one instance.
+ * Tracks the addresses of one cluster's API servers, and which one is in use. Clients normally switch only if that server is suspect
+ * and another one is ready, so no connection is dropped when all servers are slow.
+ *
+ * All clients of a process may share one instance.
  */
 export class ApiServers {
   /** The address with which the clients started. It is never dropped from the list. */
   readonly #initial: string;
   readonly #listeners = new Set<(chosen: string) => void>();
-  #learned: readonly string[] = [];
+  #alternatives: readonly string[] = [];
   #current: string;
   #search: Promise<void> | undefined;
   #retryTimer: NodeJS.Timeout | undefined;
@@ -45,18 +47,18 @@ export class ApiServers {
   }
   /** All addresses, with the one in use first. */
   get all(): readonly string[] {
-    return [...new Set([this.#current, this.#initial, ...this.#learned])];
+    return [...new Set([this.#current, this.#initial, ...this.#alternatives])];
   }
   /** The alternatives to the initial address that were passed to the constructor or to `learn`, most recent first. */
   get others(): readonly string[] {
-    return this.#learned;
+    return this.#alternatives;
   }
   /**
-   * Adds addresses. Older ones are kept at the end of the list, because after an outage a server that was dropped may
-   * be the first to return.
+   * Adds addresses at the front of the list. Addresses that are missing from `servers` are kept at the end, because a server that was
+   * removed from the EndpointSlice during an outage may be the first to come back.
    */
   learn(servers: readonly string[]): void {
-    this.#learned = [...new Set([...servers, ...this.#learned])].slice(0, SERVERS_MAX);
+    this.#alternatives = [...new Set([...servers, ...this.#alternatives])].slice(0, SERVERS_MAX);
   }
 
   /** Calls `listener` whenever a server is chosen, even the same one again, until `stop` is called. */
@@ -66,8 +68,8 @@ export class ApiServers {
   }
 
   /**
-   * Reports `server` as suspect, and searches for a ready one if it is the server in use. Concurrent calls share one
-   * search. Never rejects.
+   * Call this when `server` seems to be unavailable. If it is the server in use, this method searches for a ready server and switches
+   * to it. Concurrent calls share one search. The promise resolves when the search is over, and never rejects.
    */
   doubt(server: string, reason: SuspicionReason, findReady: FindReady, attempt = 1): Promise<void> {
     // With a single address, reconnecting only helps if the server is unresponsive: the address may be a load balancer
@@ -84,9 +86,10 @@ export class ApiServers {
   }
 
   async #chooseServer(reason: SuspicionReason, findReady: FindReady): Promise<boolean> {
+    // A healthy server may send GOAWAY or 503 too, so keep using the current server if it is still ready.
     if (reason === "leaving" && (await findReady([this.#current])).ready !== undefined) return true;
     const { ready, unready } = await findReady(this.all);
-    // Without a quorum no server is ready, but a running one still serves from its cache.
+    // Without a quorum no server is ready, but a running server still answers from its cache, which is better than an unreachable one.
     const chosen = ready ?? (reason === "unreachable" ? unready[0] : undefined);
     if (chosen === undefined) return false;
     this.#current = chosen;

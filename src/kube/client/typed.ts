@@ -21,7 +21,10 @@ export type Input<T> = Json extends T
         ? { readonly [Field in keyof T]?: Input<T[Field]> | undefined }
         : T;
 type Named = { readonly metadata: Pick<Meta, "name"> };
-/** `Input` is included because, if T is a type parameter, the compiler cannot tell that it is narrower than `Sendable`. */
+/**
+ * The argument of `create`. Every `Input<T>` is also a `Sendable<T>`, but the compiler cannot prove that in generic code, where `T` is
+ * not known yet. The union therefore lists both.
+ */
 type NewObject<T> = (Input<T> | Sendable<T>) & ObjectToSend;
 type NamedObject<T> = Input<T> & Named;
 
@@ -38,15 +41,18 @@ type CheckedAgainst<Actual, Expected> = unknown extends Actual | Expected
       : Actual extends object
         ? CheckedFields<Actual, Exclude<Extract<Expected, object>, readonly unknown[] | Date>>
         : Expected;
+/** Checks the items of an array. The result is `never` if `Expected` is not an array. */
 type CheckedItems<Item, Expected> = Expected extends readonly (infer ExpectedItem)[]
   ? readonly CheckedAgainst<Item, ExpectedItem>[]
   : never;
+/** Checks the fields of an object. `Expected` is `never` if no object is allowed in this position. */
 type CheckedFields<Actual, Expected> = [Expected] extends [never]
   ? never
   : {
       readonly [Field in keyof Actual]: Field extends keyof Expected
         ? CheckedAgainst<Actual[Field], Expected[Field]>
-        : string extends Field
+        : // An index signature is accepted only if its values are `unknown`, because its keys cannot be checked.
+          string extends Field
           ? CheckedAgainst<Actual[Field], never>
           : never;
     };
@@ -57,8 +63,8 @@ type PartlyTyped<O, T> = O & NoInfer<CheckedAgainst<O, Sendable<T>>>;
  *
  * In a call, the compiler infers `O` from the argument, and the argument may be anything that the server accepts.
  *
- * In code that implements the method or reads its parameter type, `O` is not inferred. The type is then no wider than `Input`, so that such
- * code need not handle `null` or numeric quantities.
+ * In code that implements the method or reads its parameter type, there is no argument to infer `O` from, so `O` is just its constraint,
+ * `Named`. The parameter is then no wider than `Input<T>`, so that such code need not handle `null` or numeric quantities.
  */
 type UpdateArgument<O extends Named, T> = O &
   NoInfer<O extends unknown ? (IsOnlyNamed<O> extends true ? NamedObject<T> : CheckedAgainst<O, Sendable<T>>) : never>;
@@ -79,9 +85,9 @@ export interface TypedResourceClient<T extends ApiObject> extends ResourceClient
 }
 
 /**
- * The type of the objects that a client or informer for the resource `R` returns. It is the type that `R` declares if that is at least as
- * specific as the caller's type argument `T`, and otherwise `T`. `R` declares its type in `~type`, a property that exists only for the
- * compiler.
+ * The type of the objects that a client or informer returns for the resource `R`. A resource declares the type of its objects in `~type`,
+ * a property that exists only for the compiler. That declared type is used if it is assignable to `T`, the type argument that the caller
+ * gave. Otherwise, `T` is used.
  */
 export type Declared<R extends TypedResource<ApiObject>, T extends ApiObject> = R["~type"] extends T ? R["~type"] : T;
 
@@ -106,7 +112,7 @@ function pluralize(kind: string): string {
   return name.endsWith("y") && !"aeiou".includes(name.at(-2) ?? "") ? `${name.slice(0, -1)}ies` : `${name}s`;
 }
 
-/** Describes a custom resource, for `client.resource` and `informers.of`. Throws TypeError for wrong fields. */
+/** Describes a custom resource, for `client.resource` and `informers.of`. Throws a TypeError if a field is unknown or invalid. */
 export function defineResource<Spec, Status = unknown>(definition: ResourceDefinition): TypedResource<CustomObject<Spec, Status>> {
   const unknownField = Object.keys(definition ?? {}).find((field) => !DEFINITION_FIELDS.includes(field));
   if (unknownField !== undefined)
@@ -123,7 +129,7 @@ export function defineResource<Spec, Status = unknown>(definition: ResourceDefin
   return { group, version, resource, kind, namespaced } as TypedResource<CustomObject<Spec, Status>>;
 }
 
-/** Builds a CRD for a resource, with a status subresource. Without an OpenAPI `schema` it keeps any fields. */
+/** Builds a CRD for a resource, with a status subresource. Without an OpenAPI `schema`, its objects may have any fields. */
 export function definitionOf(
   resource: TypedResource<ApiObject>,
   schema: object = ANY_FIELDS,

@@ -1,15 +1,18 @@
 import { isObject, type Json } from "./json.js";
 
-/**
- * The services that a Trimast node provides besides running pods. The node does the work on its machine, and
- * controllers write the API objects.
- */
+// Add-ons are the optional services that a Trimast node provides in addition to running pods. This file defines the labels and
+// annotations with which a node advertises its add-ons and open ports, and the functions with which controllers read them. For example,
+// a node opens the port of a LoadBalancer Service and reports it, and a controller then writes the node's address to the Service's status.
+
 export const ADDONS = ["volumes", "load-balancer", "ingress", "metrics"] as const;
 export type Addon = (typeof ADDONS)[number];
 
-/** As a Node label, "true" means that the node runs add-ons. As an annotation, it lists the add-ons that the node was started with. */
+/**
+ * This key is used for both a label and an annotation of a Node. The label is "true" if the node runs add-ons. The annotation lists the
+ * add-ons that the node was started with, such as "volumes,ingress".
+ */
 export const ADDONS_KEY = "trimast.dev/addons";
-/** An annotation of a Node: its `PortReport` as JSON. */
+/** The key of the Node annotation that holds the node's `PortReport` as JSON. */
 export const OPEN_PORTS_KEY = "trimast.dev/open-ports";
 export const INGRESS_CLASS = "trimast";
 
@@ -17,7 +20,10 @@ export const INGRESS_CLASS = "trimast";
 export interface PortReport {
   /** The machine's addresses, IPv4 first. */
   readonly addresses: readonly string[];
-  /** True if the kernel's packet filter (nftables) handles load balancer traffic, which preserves the clients' source addresses. */
+  /**
+   * True if the kernel's packet filter (nftables) forwards load balancer traffic, which preserves the clients' source addresses.
+   * False if a userspace proxy relays the traffic.
+   */
   readonly hasFilter: boolean;
   /**
    * The ports that are open for LoadBalancer Services, by Service UID and then by `portKey`, such as "TCP/80". On a rootless
@@ -26,7 +32,7 @@ export interface PortReport {
   readonly balancers: Readonly<Record<string, Readonly<Record<string, number>>>>;
   /** The ports on which Ingresses are served over HTTP and HTTPS; empty while they are closed. */
   readonly ingress: readonly number[];
-  /** Ports of Gateways' listeners; absent if the node may not read the Gateway API. */
+  /** The ports that are open for Gateway listeners. The field is absent if the node has no permission to read Gateway API objects. */
   readonly gateways?: readonly number[] | undefined;
 }
 export const portKey = ({ port, protocol = "TCP" }: { readonly port: number; readonly protocol?: string }): string => `${protocol}/${port}`;
@@ -40,7 +46,7 @@ interface NodeView {
   };
 }
 
-/** True if an administrator has disabled the add-on with a label, which takes effect while the node runs. */
+/** True if an administrator has disabled the add-on with a label such as `trimast.dev/ingress=false`. No restart is needed. */
 export const isAddonDisabled = (node: NodeView | undefined, addon: Addon): boolean =>
   node?.metadata.labels?.[`trimast.dev/${addon}`] === "false";
 /** True if the node has published its list of add-ons, even an empty one. */
@@ -69,7 +75,10 @@ export function readPortReport(node: NodeView, addon: Addon): PortReport | undef
     gateways: gateways === undefined ? undefined : asArray(gateways).filter(isPort),
   };
 }
-/** Returns everything that `readPortReport` and `hasAddon` depend on. Nodes update their status far more often than this changes. */
+/**
+ * Returns a string that changes whenever the result of `readPortReport` or `hasAddon` may change. Callers can compare it to skip the
+ * frequent Node status updates that do not affect add-ons.
+ */
 export function addonFingerprint(node: NodeView): string {
   const report = node.metadata.annotations?.[OPEN_PORTS_KEY];
   return JSON.stringify([isNodeReady(node), ADDONS.map((addon) => hasAddon(node, addon)), report, node.status?.addresses]);

@@ -7,13 +7,15 @@ import type { HttpServerSession } from "../wire/http/index.js";
 
 /**
  * Drains the connections of one listener: it prompts their clients to reconnect, so that they may reach another server.
- * Requests in progress are completed. Call `sendAway` to drain the current connections once, and set `isLasting` to drain continuously.
+ * Requests in progress are completed. There are two modes:
+ * - One-time draining: `sendAway()` drains the connections that are open now. Later connections are served normally.
+ * - Lasting draining: while `isLasting` is true, every connection is drained when its next request arrives.
  */
 export class ConnectionDrainer {
   readonly #http2 = new Set<HttpServerSession>();
-  /** The latest response of each HTTP/1.1 connection; undefined once it is sent. */
+  /** Maps each HTTP/1.1 connection to its response in progress, or to undefined while the connection is idle. */
   readonly #http1 = new Map<Socket, ServerResponse | undefined>();
-  /** Enables continuous draining: while this is true, every connection, including a new one, is closed after its next request. */
+  /** Enables lasting draining: while this is true, every connection, including a new one, is closed after its next request. */
   isLasting = false;
 
   /** Starts tracking the server's HTTP/1.1 connections, so that they can be drained later. Upgraded connections are not drained. */
@@ -30,7 +32,7 @@ export class ConnectionDrainer {
   }
 
   /**
-   * Starts tracking an HTTP/2 connection, or drains it immediately during continuous draining. Call this for each request and not on
+   * Starts tracking an HTTP/2 connection, or drains it immediately if `isLasting` is true. Call this for each request, not on
    * connect, so that GOAWAY never rejects a connection's first request.
    */
   noteHttp2(session: HttpServerSession): void {
@@ -63,10 +65,12 @@ interface ListeningHandle {
   listen(backlog: number): number;
 }
 /**
- * Pauses or resumes accepting on a listening socket that is shared with other processes, which then get its
- * connections. Closing it would lose the descriptor, and Node can neither duplicate one nor pause a server. So this
- * uses libuv directly: `readStart` followed by `readStop` stops polling the socket, and `listen` resumes it. Returns
- * false if libuv reports an error.
+ * Pauses or resumes accepting connections on a listening socket that is shared with other processes. While this process is paused,
+ * the other processes accept all new connections. Returns false if the server is not listening or libuv reports an error.
+ *
+ * Node.js has no API to pause a server. Closing the server is no alternative, because that closes the file descriptor, which Node.js
+ * cannot duplicate beforehand. So this function calls the libuv handle directly: `readStart` followed by `readStop` makes libuv stop
+ * polling the socket, and `listen` makes it poll again.
  */
 export function setAccepting(server: Server, isAccepting: boolean): boolean {
   const handle = Reflect.get(server, "_handle") as ListeningHandle | null;

@@ -48,7 +48,8 @@ export function verifyChains(
   const extend = (chainSoFar: Chain, last: X509Certificate): void => {
     const chain = [...chainSoFar, last];
     if (trusted.includes(last)) chains.push(chain);
-    // An issuer's role is "CA" or "old root". An old root has no basic constraints, and may end a chain but not be an intermediate.
+    // Only a certificate whose basic constraints mark it as a CA may be an intermediate. A legacy issuer without that extension, such as
+    // an X.509 v1 root, is accepted only at the end of a chain.
     if (chain.length >= CHAIN_LENGTH_MAX || (chainSoFar.length > 0 && readConstraints(last).role !== "CA")) return;
     for (const issuer of candidates) {
       if (!last.checkIssued(issuer)) continue;
@@ -65,7 +66,10 @@ export function verifyChains(
 export const verifyChain = (presented: readonly X509Certificate[], trusted: readonly X509Certificate[]): Chain =>
   verifyChains(presented, trusted, {}).toSorted((a, b) => b.length - a.length)[0] ?? [];
 
-/** A CA's extended key usages restrict those of all certificates below it. */
+/**
+ * Returns whether the certificate is not revoked, is within its validity period, allows the requested usage, and has no unknown critical
+ * extension. CAs are checked for the usage too, because a CA's extended key usages restrict those of all certificates below it.
+ */
 function meetsRequirements(certificate: X509Certificate, { nowMs, usage, isRevoked }: ChainRequirements): boolean {
   if (isRevoked?.(certificate)) return false;
   // Do not invert the condition: an invalid date is NaN, and must be refused.
@@ -76,14 +80,17 @@ function meetsRequirements(certificate: X509Certificate, { nowMs, usage, isRevok
   return isCurrent && hasPurpose && !readConstraints(certificate).hasUnknownCritical;
 }
 
-/** `checkIssued` has checked the key usage. As in RFC 5280 and OpenSSL, but not in Go, a self-issued certificate does not add to the path length. */
+/**
+ * Returns whether the issuer's basic constraints allow it to extend the chain. As in RFC 5280 and OpenSSL, but not in Go, a self-issued
+ * certificate does not add to the path length. The caller has already checked the issuer's key usage, with Node's `checkIssued`.
+ */
 function constraintsAllowSigning(issuer: X509Certificate, chainSoFar: Chain): boolean {
   const { role, pathLengthMax } = readConstraints(issuer);
   const intermediates = chainSoFar.slice(1).filter((cert) => cert.subject !== cert.issuer);
   return role !== "leaf" && intermediates.length <= pathLengthMax;
 }
 
-/** Also returns false for a CA that is already in the chain, because cross-certificates can form a loop. */
+/** Returns whether `issuer` has signed `last` and is not in the chain yet. CAs that have signed each other would otherwise form a loop. */
 function isValidIssuer(issuer: X509Certificate, chain: Chain, last: X509Certificate): boolean {
   try {
     const isSame = (cert: X509Certificate): boolean =>

@@ -12,13 +12,15 @@ import { optional, readName, readSignal } from "../kv/index.js";
 
 export interface OpenOptions {
   readonly dataDir: string;
-  /** host:port (port 0: any) where etcd clients may connect. Without it, only this process can use the store. */
+  /**
+   * The host:port at which etcd clients may connect. Port 0 picks a free port. Without this option, only this process can use the store.
+   */
   readonly listen?: string;
   /** The name of this member, which must be a key of `peers`. */
   readonly name?: string;
   /**
-   * Name and host:port of every member, including this one. It must be the same in each process at the first start; later the stored list
-   * applies.
+   * Maps the name of every member, including this one, to its host:port. All members must be given the same map when they first start.
+   * After that, they use the member list in their data directories.
    */
   readonly peers?: Readonly<Record<string, string>>;
   /** PEM files. Peers, and clients of `listen`, must present a certificate that the CA has signed. */
@@ -42,18 +44,17 @@ export interface ResolvedOpenOptions {
 
 export const SINGLE_MEMBER_NAME = "embedded";
 const OPTIONS_PATH = "open: options";
-// `flag` validates a boolean, `text` a string, and `record` and `optionsObject` an object with the given fields.
-const { requireObject, flag, optionsObject, withDefault, record, throwTypeError, text } = readers;
+const { requireObject, flag: readBoolean, text: readString, optionsObject, withDefault, throwTypeError } = readers;
 
 const readPath: readers.Validator<string> = (value, path) =>
-  resolve(text(value, path) || throwTypeError(path, "the path of a file", value));
+  resolve(readString(value, path) || throwTypeError(path, "the path of a file", value));
 
 function readPeers(value: unknown, path: string): ReadonlyMap<string, string> {
   const peers = new Map<string, string>();
   for (const [name, address] of Object.entries(requireObject(value, path))) {
     const peerPath = `${path}.${readName(name, `${path}: a key`)}`;
     // Use a scheme without a default port, because URL would drop such a port.
-    const url = URL.canParse(`tcp://${text(address, peerPath)}`) ? new URL(`tcp://${address}`) : undefined;
+    const url = URL.canParse(`tcp://${readString(address, peerPath)}`) ? new URL(`tcp://${address}`) : undefined;
     if (url === undefined || url.host !== address || !(Number(url.port) > 0)) return throwTypeError(peerPath, "host:port", address);
     if (url.hostname === "0.0.0.0" || url.hostname === "[::]")
       throwTypeError(peerPath, "an address at which the others reach that member", address);
@@ -65,27 +66,29 @@ function readPeers(value: unknown, path: string): ReadonlyMap<string, string> {
 
 /** The first releases of `trimast/kv` had only these options. */
 const ORIGINAL_FIELDS = {
-  dataDir: (value: unknown, path: string) => text(value, path) || throwTypeError(path, "the path of a directory", value),
+  dataDir: (value: unknown, path: string) => readString(value, path) || throwTypeError(path, "the path of a directory", value),
   listen: optional((value, path) =>
-    /:\d{1,5}\/?$/.test(text(value, path)) ? text(value, path) : throwTypeError(path, "host:port", value),
+    /:\d{1,5}\/?$/.test(readString(value, path)) ? readString(value, path) : throwTypeError(path, "host:port", value),
   ),
 };
 const NEWER_FIELDS = {
   name: optional(readName),
   peers: optional(readPeers),
   tls: optional(optionsObject({ certFile: readPath, keyFile: readPath, trustedCaFile: readPath })),
-  join: withDefault(flag, false),
-  history: optional((value, path) => parseDuration(text(value, path)) || throwTypeError(path, 'a duration such as "1h"', value)),
+  join: withDefault(readBoolean, false),
+  history: optional((value, path) => parseDuration(readString(value, path)) || throwTypeError(path, 'a duration such as "1h"', value)),
   signal: readSignal,
 };
+/** Rejects unknown fields. */
 const readAllFields = optionsObject({ ...ORIGINAL_FIELDS, ...NEWER_FIELDS });
+/** Emits a process warning for each unknown field, and leaves it out of the result. */
+const readOriginalFields = readers.record(ORIGINAL_FIELDS);
 type Options = ReturnType<typeof readAllFields>;
 
 /** If only `dataDir` and `listen` are used, an unknown field causes just a warning, as in earlier versions. */
 function readOptions(options: unknown): Options {
   const usesOnlyOriginalFields = Object.keys(requireObject(options, OPTIONS_PATH)).every((field) => !Object.hasOwn(NEWER_FIELDS, field));
-  // `record` tolerates unknown fields, whereas `optionsObject` rejects them.
-  return readAllFields(usesOnlyOriginalFields ? record(ORIGINAL_FIELDS)(options, OPTIONS_PATH) : options, OPTIONS_PATH);
+  return readAllFields(usesOnlyOriginalFields ? readOriginalFields(options, OPTIONS_PATH) : options, OPTIONS_PATH);
 }
 
 const insecureUrlMessage = (url: string): string =>
@@ -96,16 +99,16 @@ function buildMasterSpecs({ name, peers, listen, tls, join }: Options): readonly
   const scheme = tls === undefined ? "http" : "https";
   const clientUrls = listen === undefined ? [] : [`${scheme}://${listen}`];
   const files: TlsFiles | undefined = tls && { kind: "files", ...tls, clientCertAuth: true };
-  const tlsSettings = omitUndefined({
-    tls: files && omitUndefined({ peer: peers && files, client: listen === undefined ? undefined : files }),
-  });
+  const peerTls = peers === undefined ? undefined : files;
+  const clientTls = listen === undefined ? undefined : files;
+  const tlsSettings = files === undefined ? {} : { tls: omitUndefined({ peer: peerTls, client: clientTls }) };
   if (peers === undefined) {
     if (name !== undefined || join) throw new TypeError(`${OPTIONS_PATH}.${join ? "join" : "name"} is for a replicated store: add peers`);
     if (tls !== undefined && listen === undefined) throw new TypeError(`${OPTIONS_PATH}.tls has nothing to protect: add peers or listen`);
     // A single member does not listen for peers, so it only advertises a placeholder, which is etcd's default peer URL.
     const peerUrlFields = { peerUrls: [], advertisePeerUrls: ["http://localhost:2380"] };
     const singleMaster = [{ name: SINGLE_MEMBER_NAME, clientUrls, advertiseClientUrls: clientUrls, ...peerUrlFields, ...tlsSettings }];
-    // Only warn, because earlier versions accepted this.
+    // A non-loopback address without TLS causes only a warning here, because earlier versions of Trimast accepted it.
     for (const url of findExposedUrls(singleMaster)) process.emitWarning(insecureUrlMessage(url), "TrimastWarning");
     return singleMaster;
   }
@@ -124,7 +127,7 @@ function buildMasterSpecs({ name, peers, listen, tls, join }: Options): readonly
   return masters;
 }
 
-/** Throws TypeError for wrong options. */
+/** Throws a TypeError if the options are invalid. */
 export function parseOpenOptions(input: unknown): ResolvedOpenOptions {
   const options = readOptions(input);
   const { history, name = SINGLE_MEMBER_NAME, signal } = options;

@@ -29,7 +29,7 @@ import { type OpenOptions, parseOpenOptions, type ResolvedOpenOptions } from "./
 // listeners is called a "master". `config.cluster.masters` therefore lists the members that the `peers` option names.
 
 export { DirectoryLocked, StartRefused } from "../../cluster/directory/index.js";
-// These are exported only as types, because the declarations of the API refer to them. That includes constants and functions.
+// The type declarations of the API refer to these names. They are exported only as types, even those that are constants or functions.
 export type {
   AuthApi,
   AuthStatusResult,
@@ -81,7 +81,7 @@ export interface EmbeddedStore {
   close(): Promise<void>;
 }
 
-// These helpers validate arguments that may come from untyped JavaScript.
+// Each of these readers takes an argument that may come from untyped JavaScript, and returns it with its type or throws a TypeError.
 const { bytes, callback, flag, listOf, record, throwTypeError, text } = readers;
 /** A starting member logs a warning if it has not reached a majority of its peers after this time. */
 const WAIT_WARNING_MS = 10_000;
@@ -112,6 +112,7 @@ export async function open(options?: OpenOptions): Promise<EmbeddedStore & Kv> {
   const onFatalError = (cause: unknown): void => {
     const why = cause instanceof Error ? cause.message : String(cause);
     log.error("the embedded store failed", { dataDir: config.dataDir, why });
+    // `more` adds detail to the standard message of the error.
     lifetime.end(new etcd.EtcdError("stopped", { more: `the store failed: ${why}`, cause }));
   };
   // A member that has failed must not go on waiting for a majority.
@@ -163,7 +164,8 @@ async function start(
   // This makes error messages suggest fixes that suit a user of `trimast/kv`, rather than a user of the command line.
   const advice = { kind: "kv" } as const;
   const peers = config.cluster.masters.flatMap((master) => master.peerUrls).join();
-  // `startMaster` calls `inspect` once it has loaded the member's data, and fails if that callback rejects.
+  // `startMaster` calls `inspect` once it has loaded the member's data, and fails if that callback rejects. It calls `fatal` if the
+  // member fails with an error from which it cannot recover.
   if (peers === "")
     return startMaster({
       ...config,
@@ -191,7 +193,6 @@ async function start(
     else signal?.addEventListener("abort", stopMember);
   };
   try {
-    // `dataDecides: true` makes the member list in the data directory take precedence over the `peers` option.
     const master = await startMaster({
       ...config,
       advice,
@@ -200,6 +201,7 @@ async function start(
       waiting: onWaitingForState,
       removed: onRemoved,
       inspect,
+      // If the member list in the data directory differs from the `peers` option, the data directory takes precedence.
       dataDecides: true,
     });
     disposers.defer(() => master.stop({ transfer: false }));
@@ -219,7 +221,7 @@ type MemberConfig = Omit<ResolvedOpenOptions, "signal">;
 
 /**
  * Compares the `name` and `peers` options with the stored member list. The result is "fits" if they match, "moved" if only the address
- * of a single-member store has changed, and "refused" if they do not match.
+ * of a single-member store has changed, and "refused" for any other mismatch.
  *
  * Any result other than "fits" is returned only after the member has applied its Raft log, because after a crash the latest membership
  * change may exist only in the log. The member applies the log up to the commit index. The only member of a store applies all of it,
@@ -237,8 +239,8 @@ async function checkPeersAfterReplay(config: MemberConfig, member: StoreMember):
 
 /** Throws WrongDirectory if the options do not describe the member in the data directory, unless that mismatch is tolerated. */
 async function checkMemberIdentity(config: MemberConfig, member: StoreMember): Promise<PeersCheck> {
-  // Earlier versions accepted a mismatch in the following two cases, so it is still tolerated. In both, the options may simply be
-  // outdated, because members can have been added or removed since.
+  // Earlier Trimast versions accepted a mismatch in the following two cases, so it is still tolerated. In both, the options may simply
+  // be outdated, because members can have been added or removed since this member first started.
   const hasJoinOption = config.initialState === "existing";
   const hasBootstrapPeers = member.parts.config.initialMembers.length > 0; // `peers` is the list with which the store was created.
   const toleratesMismatch = hasJoinOption || hasBootstrapPeers;

@@ -1,6 +1,7 @@
-// Version 0.4.0 exported the class `MasterFaults`, and with it the type of the whole fault injector. These types freeze
-// the members that were public then, so that later changes to the injector do not change the package's API. Nothing
-// here exists at run time. "Released" means as published in that version.
+// Trimast 0.4.0 exported the class `MasterFaults`, and with it the type of the whole fault injector, which tests use to make
+// clients' requests fail or stall. These types freeze the members that were public then, so that later changes to the injector
+// do not change the package's API. "Released" means as published in that version, which is why none of the members can be
+// renamed. Nothing here exists at run time.
 import type { ActiveFault, Injector, WatchControls, WatchGate } from "../../faults/injector/index.js";
 import type * as table from "../../faults/table/index.js";
 import type { MasterFaults } from "../../master/faults/index.js";
@@ -22,9 +23,10 @@ interface Report extends Omit<table.ClientsReport, "faults" | "events"> {
 /**
  * A fault that is currently set. A fault "hits" a request when it affects it.
  *
- * - `hits` counts the requests that it has hit, and `skipped` the writes that it let pass before its first hit.
- * - `isSpent` is true once it has reached its limit of hits. `isUseless` is true if, in addition, its kind does not
- *   withhold responses or events, so that it can be removed.
+ * - `hits` counts the requests that it has hit.
+ * - `skipped` counts the writes that it let pass before its first hit.
+ * - `isSpent` is true once it has reached its maximum number of hits.
+ * - `isUseless` is true if it is spent and can be removed. A fault that withholds responses or events stays set even when it is spent.
  * - `isDue` returns whether it should hit a given request now.
  * - `end` ends the fault, `whenEnded` registers a callback for that, and `ended` returns a promise for it.
  */
@@ -35,8 +37,9 @@ interface ReleasedActiveFault
   view(nowMs: number): FaultView;
 }
 
-/** The filter through which a fault delays or ends one watch. */
+/** A gate sits between the server and the client of one watch, so that a fault can hold back its events or end it. */
 interface Gate extends Omit<WatchGate, "apply" | "id" | "noteProgress"> {
+  /** Makes the fault affect this watch. */
   apply(activeFault: ReleasedActiveFault): void;
 }
 
@@ -49,29 +52,29 @@ interface Gate extends Omit<WatchGate, "apply" | "id" | "noteProgress"> {
  * - `observes` returns whether a given user's requests are recorded or targeted by a fault.
  * - `openWatches` lists the watches that are open.
  */
-type UnchangedMethods = "isActive" | "end" | "heal" | "stop" | "observe" | "openWatches" | "observes" | "record";
+type UnchangedMembers = "isActive" | "end" | "heal" | "stop" | "observe" | "openWatches" | "observes" | "record";
 /** Injects faults into the requests of the store's clients. A `subject` describes a request by its user, verb and keys. */
-interface StoreInjector extends Pick<Injector, UnchangedMethods> {
+interface StoreInjector extends Pick<Injector, UnchangedMembers> {
   set(fault: Fault, id?: string): ReleasedActiveFault;
   listen(listener: (event: Event) => void): { stop(): void };
   faults(): readonly FaultView[];
   viewOf(activeFault: ReleasedActiveFault): FaultView;
   report(): Report;
-  /** Returns the fault that hits this request, if any, and counts the hit. `can` selects the kinds of fault to consider. */
+  /** Returns the fault that hits this request, if any, and counts the hit. `isEligible` selects the kinds of fault to consider. */
   take(
     at: ReleasedInjectionPoint,
     subject: table.RequestAttributes,
-    can?: (kind: Fault["kind"]) => boolean,
+    isEligible?: (kind: Fault["kind"]) => boolean,
   ): ReleasedActiveFault | undefined;
-  /** Like `take`, for a write that has just changed a key. */
+  /** Returns the fault that hits a write which has just changed a key, if any, and counts the hit. */
   takeStored(subject: table.RequestAttributes): ReleasedActiveFault | undefined;
   /** Counts a hit of the fault on this request. */
   hit(activeFault: ReleasedActiveFault, subject: table.RequestAttributes): void;
-  /** Returns the fault that simulates a compaction of the watch's start revision, if any. `present` is the current revision. */
-  expiredFor(subject: table.WatchSubject, present?: number): ReleasedActiveFault | undefined;
+  /** Returns the fault that simulates a compaction of the watch's start revision, if any. */
+  expiredFor(subject: table.WatchSubject, currentRevision?: number): ReleasedActiveFault | undefined;
   /** Calls the listener whenever a fault is set. Returns a function that removes the listener. */
   onSet(listener: (activeFault: ReleasedActiveFault) => void): () => void;
-  /** Creates the filter for a new watch. `controls` lets a fault end the watch. */
+  /** Creates the gate for a new watch. `controls` lets a fault end the watch. */
   openWatch(subject: table.WatchSubject, controls: WatchControls): Gate;
   /** Records that the watch has started, and applies the existing faults to it. `present` is the current revision. */
   begin(gate: Gate, start: { readonly acceptsFragments?: boolean; readonly present?: number }): void;
@@ -94,18 +97,22 @@ interface InjectorResult {
 interface ClientFaults {
   /** The injector for etcd clients. */
   readonly store: StoreInjector;
-  /** The injector for Kubernetes clients, if there is an API server. `ask` sends it a request. */
+  /** The injector for Kubernetes clients, if there is an API server. `ask` sends it a `Request` and resolves with the result. */
   api: { ask(request: Request): Promise<InjectorResult>; faults(): readonly FaultView[] } | undefined;
   /** The faults that are set in either injector. */
   readonly all: readonly FaultView[];
-  /** Passes a "set" request to the injector that the fault is meant for, and any other request to both. */
+  /** Handles a `Request`. A "set" request goes to the injector that the fault is meant for, and any other goes to both injectors. */
   answer(request: Request): Promise<InjectorResult>;
 }
 
 /**
- * The faults of one master (an instance of the control plane). `setDisk` slows down or hangs its disk, through the disk
- * wrapper `brake`. `setClock` shifts its clock by `clockOffsetMs`, and `setLink` disrupts its connection to another master.
- * `heal` ends all three kinds of fault. `own` describes the current disk and clock faults.
+ * The faults of one master (an instance of the control plane).
+ *
+ * - `setDisk` slows down or hangs the master's disk. `brake` is the wrapper around the disk that delays its operations.
+ * - `setClock` shifts the master's clock. `clockOffsetMs` is the current shift.
+ * - `setLink` disrupts the connection to another master.
+ * - `heal` ends the disk, clock and link faults.
+ * - `own` describes the faults of the master itself (disk and clock), as opposed to those of its links and clients.
  */
 export interface ReleasedMasterFaults
   extends Pick<MasterFaults, "brake" | "clockOffsetMs" | "own" | "setDisk" | "setClock" | "setLink" | "heal"> {

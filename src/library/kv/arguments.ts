@@ -4,8 +4,9 @@ import { readers } from "../../store/etcd/checked/index.js";
 import { LOCK_TTL_SECONDS, TTL_SECONDS_MAX } from "./limits.js";
 
 // Validates the arguments of the `trimast/kv` handle's methods, which may come from untyped JavaScript. A `Validator<T>` takes a value
-// and its path for error messages, such as "options.ttl", and returns the parsed value or throws a TypeError. The namespace `readers`
-// provides the basic validators, and the validators in this file are named `read...`.
+// and its path for error messages, such as "options.ttl", and returns the parsed value or throws a TypeError. A validator is also called
+// a reader, because it parses the value. The basic ones come from the namespace `readers`: `flag` accepts a boolean, `text` a string, and
+// `bytes` a string or a byte array. `throwTypeError` takes the path, a description of the expected value, and the actual value.
 
 const { bytes, requireObject, flag, optionsObject, withDefault, throwTypeError, text } = readers;
 type Validator<T> = readers.Validator<T>;
@@ -29,16 +30,21 @@ const atLeast =
       ? value
       : throwTypeError(path, `a whole number of at least ${minimum}`, value);
 
+/** Parses a duration string, such as "30s", and returns it in seconds. */
 export const readTtl: Validator<number> = (value, path) => {
   const seconds = (typeof value === "string" ? (parseDuration(value) ?? 0) : 0) / 1000;
   const isValid = Number.isInteger(seconds) && seconds >= 1 && seconds <= TTL_SECONDS_MAX;
   return isValid ? seconds : throwTypeError(path, `whole seconds from "1s" to "${TTL_SECONDS_MAX / 3600}h"`, value);
 };
 
+// Each of the following constants validates the option of the same name.
 const signal = readSignal;
 const prefix = withDefault(flag, false);
 const ifRevision = optional(atLeast(0));
-/** `ifHeld` makes a write conditional on a lock or a leadership. `fence` is its fencing token: the create revision of its key. */
+/**
+ * `ifHeld` makes a write succeed only while the caller still holds a lock, or is still the leader of an election. `key` is the key of that
+ * lock or leadership, and `fence` is its fencing token, which is the key's create revision.
+ */
 const ifHeld = optional((value, path) => {
   const { key, fence } = requireObject(value, path);
   return { key: readName(key, `${path}.key`), fence: atLeast(1)(fence, `${path}.fence`) };
@@ -65,5 +71,6 @@ export const readListOptions = optionsObject({ limit: optional(atLeast(1)), sign
 export const readPutOptions = rejectingUndefinedConditions(optionsObject({ ifRevision, ifHeld, lease, signal }));
 export const readUpdateOptions = rejectingUndefinedConditions(optionsObject({ ifHeld, lease, signal }));
 export const readDeleteOptions = rejectingUndefinedConditions(optionsObject({ prefix, ifRevision, ifHeld, signal }));
+/** `initial` makes the watch report the existing keys first. `after` is the revision after which the watch starts. */
 export const readWatchOptions = optionsObject({ prefix, initial: withDefault(flag, false), after: optional(atLeast(0)), signal });
 export const readLockOptions = optionsObject({ ttl: withDefault(readTtl, LOCK_TTL_SECONDS), signal });

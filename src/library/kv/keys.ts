@@ -18,14 +18,14 @@ import { sleep } from "./scope.js";
 import type { Session } from "./session.js";
 import type { Entry, Hold } from "./types.js";
 
-// Implements the reads and writes of the `trimast/kv` handle on top of etcd's range and txn calls. The `Session` sends
-// the calls and retries them.
+// Implements the reads and writes of `trimast/kv`, the key-value client library, on top of etcd's range and txn calls. The `Session`
+// sends the calls and retries them.
 
-const ZERO = Uint8Array.of(0);
-/** Bytes that are not UTF-8 become U+FFFD. */
+const ZERO_BYTE = Uint8Array.of(0);
+/** Decodes UTF-8. Invalid bytes become U+FFFD. */
 export const toText = (bytes: Bytes): string => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString();
 
-/** Copies the bytes, because an embedded store returns its own buffers. */
+/** Converts an etcd key-value pair to an `Entry`. It copies the bytes, because a store in this process returns its internal buffers. */
 export function toEntry(kv: Pick<KeyValue, "key" | "value" | "modRevision" | "createRevision" | "lease">): Entry {
   const [key, text] = [toText(kv.key), toText(kv.value)];
   const json = <T>(): T => {
@@ -41,7 +41,7 @@ export function toEntry(kv: Pick<KeyValue, "key" | "value" | "modRevision" | "cr
 }
 
 export const oneKey = (key: Bytes): KeyRange => ({ key, rangeEnd: NO_BYTES });
-export const withPrefix = (prefix: Bytes): KeyRange => ({ key: prefix.length === 0 ? ZERO : prefix, rangeEnd: prefixEnd(prefix) });
+export const withPrefix = (prefix: Bytes): KeyRange => ({ key: prefix.length === 0 ? ZERO_BYTE : prefix, rangeEnd: prefixEnd(prefix) });
 export const compareRevision = (key: Bytes, kind: "create" | "mod", number: number): Compare => ({
   ...oneKey(key),
   result: "equal",
@@ -55,7 +55,7 @@ interface ReadOptions {
   readonly signal: AbortSignal | undefined;
   /** The maximum number of keys to return. */
   readonly limit?: number | undefined;
-  /** The time limit for reading one page, including retries. It is unrelated to `limit`. */
+  /** The timeout for reading one page, including retries. */
   readonly limitMs?: number;
 }
 export interface Snapshot {
@@ -76,7 +76,7 @@ export async function readRange(session: Session, range: KeyRange, readOptions: 
       if (revision === 0) revision = page.header.revision;
       entries.push(...page.kvs.map(toEntry));
       if (!page.more || entries.length >= limit) return { entries, revision };
-      key = Buffer.concat([assertDefined(page.kvs.at(-1), "a key of a page that has a successor").key, ZERO]);
+      key = Buffer.concat([assertDefined(page.kvs.at(-1), "the last key of a page that is not the final page").key, ZERO_BYTE]);
     } catch (error) {
       if (!hasCode(error, "compacted")) throw error;
       key = range.key;
@@ -87,15 +87,16 @@ export async function readRange(session: Session, range: KeyRange, readOptions: 
 }
 
 interface Conditions {
+  /** The write succeeds only if the key has this mod revision. 0 means that the key must not exist. */
   readonly ifRevision?: number | undefined;
-  /** The write succeeds only if this acquired lock (a `Hold`) is still held. `fence` is the create revision of the lock's key. */
+  /** The write succeeds only if the caller still holds this lock. `fence` is its fencing token: the create revision of the lock's key. */
   readonly ifHeld?: Pick<Hold, "key" | "fence"> | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
 /**
  * Runs one write as a transaction with its conditions. If a condition fails, the transaction's failure branch reads the
- * compared keys, to report which one.
+ * compared keys, so that the error can say which condition failed.
  */
 export async function write(
   session: Session,

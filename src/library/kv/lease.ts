@@ -49,6 +49,7 @@ export class RenewingLease {
   readonly #session: Session;
   readonly #scope = new AbortScope();
   readonly signal: AbortSignal = this.#scope.signal;
+  /** Marks the lease as lost unless a renewal succeeds first. */
   #expiry: Timer | undefined;
   #releasing: Promise<void> | undefined;
 
@@ -82,28 +83,32 @@ export class RenewingLease {
     this.#markLost("expired or was revoked");
   }
 
+  /** Stops the renewals, and tells the holder that it can no longer rely on the lease. Only the first reason is reported. */
   #markLost(why: string, options?: ErrorOptions): void {
     this.#scope.abort(new LeaseLost(`lease ${this.id.toString(16)} ${why}`, options));
   }
 
   /** Revokes the lease. If it is already lost, this does not wait for the store, which may be unreachable. */
   async release(): Promise<void> {
-    const isLost = this.#releasing === undefined && this.signal.reason instanceof LeaseLost;
+    // A release also aborts `signal` with LeaseLost, so that error indicates a real loss only if this is the first call.
+    const isFirstCall = this.#releasing === undefined;
+    const wasAlreadyLost = isFirstCall && this.signal.reason instanceof LeaseLost;
     this.#markLost("was released");
     this.#releasing ??= this.#revoke();
-    if (!isLost) await this.#releasing;
+    if (!wasAlreadyLost) await this.#releasing;
   }
 
   #revoke(): Promise<void> {
     const session = this.#session;
-    // Give up after the TTL, because the lease has expired by then anyway.
+    // Give up after the TTL at the latest, because the lease has expired by then anyway. `isCleanup` lets the call continue while
+    // the session closes, which aborts ordinary calls.
     const call = { what: "revoking a lease", signal: undefined, limitMs: Math.min(this.ttlSeconds * 1000, CALL_MS_MAX), isCleanup: true };
     const revoking = session.retry(call, (context) => session.api.leaseRevoke(context, this.id));
     session.delayCloseUntil(revoking);
     return revoking.then(ignore, ignore);
   }
 
-  /** Releases the lease when the session closes. Otherwise that is left to the lease's owner. */
+  /** Arranges for the lease to be released when the session closes. Without this call, closing only stops the renewals. */
   releaseOnClose(): void {
     const release = (): void => {
       if (this.#session.closing.aborted) void this.release();
@@ -115,6 +120,7 @@ export class RenewingLease {
 
 const ignore = (): void => {};
 
+/** Wraps a lease in the public `Lease` interface. The lease is released when the session closes, in case the user has not done so. */
 export function toLease(lease: RenewingLease): Lease {
   const release = (): Promise<void> => lease.release();
   lease.releaseOnClose();

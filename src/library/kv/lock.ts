@@ -12,6 +12,9 @@ import { followChanges } from "./watch.js";
 // Implements the locks and elections of `trimast/kv` with the same recipe as etcd's concurrency package. Each contender
 // creates the key NAME/LEASE_ID under its own lease, and the oldest key holds the lock. A key's create revision is its
 // fencing token (`fence`).
+//
+// An `AbortScope` is an AbortController that also aborts when one of its parent signals does. The parents are passed to its
+// constructor or added with `follow`, and `detach` removes them.
 
 /**
  * A contender's key in the queue of a lock or an election, with the lease that keeps it alive. `Hold` contributes the key,
@@ -23,6 +26,7 @@ export interface LockEntry extends Hold {
 export interface LockRequest {
   readonly name: string;
   readonly value: Bytes;
+  /** The TTL of the contender's lease, in seconds. */
   readonly ttl: number;
   readonly signal: AbortSignal | undefined;
 }
@@ -31,7 +35,7 @@ export const lockQueueKeyRange = (name: string) => withPrefix(utf8(`${name}/`));
 export const oldestKeyRequest = (name: string): RangeRequest =>
   rangeRequest({ ...lockQueueKeyRange(name), sortTarget: "create", sortOrder: "ascend", limit: 1 });
 
-/** A key without a lease is ordinary data. If it were treated as a holder, it would block the queue forever. */
+/** Throws if a key in the queue has no lease. Such a key is ordinary data, and as a holder it would block the queue forever. */
 export function requireLease(name: string, entry: Entry): Entry {
   if (entry.lease !== undefined) return entry;
   throw new Error(
@@ -41,8 +45,8 @@ export function requireLease(name: string, entry: Entry): Entry {
 }
 
 /**
- * Resolves when the key that was created at `createRevision` is gone, watching from the revision `after`. A "reset" is a new
- * listing, which the watch delivers in place of changes that it has missed.
+ * Resolves when the key that was created at `createRevision` is gone, watching the changes after the revision `after`. If the
+ * watch has missed changes, it delivers a "reset" with the key's current state instead.
  */
 async function awaitDeletion(session: Session, key: Bytes, position: { createRevision: number; after: number }, signal: AbortSignal) {
   for await (const batch of followChanges(session, oneKey(key), position.after, signal))
@@ -73,15 +77,17 @@ async function enqueue(
     ? result.header.revision
     : assertDefined(getFirstKey(result.responses[0]), "a key that exists").createRevision;
   const oldest = requireLease(name, toEntry(assertDefined(getFirstKey(result.responses[1]), "a key in the queue")));
-  const held = new AbortScope();
+  // This scope aborts when the key is lost, either with its lease or because it was deleted.
+  const keyScope = new AbortScope();
+  const isClientClosedError = (cause: unknown): boolean => cause === session.closing.reason;
   const toLockLost = (cause: unknown): unknown =>
-    cause === session.closing.reason ? cause : new LockLost(`"${name}" is not held any more: ${messageOf(cause)}`, { cause });
-  held.follow(lease.signal, toLockLost);
-  awaitDeletion(session, keyBytes, { createRevision: fence, after: result.header.revision }, held.signal).then(
-    () => held.abort(new LockLost(`"${name}" is not held any more: its key was deleted`)),
-    (error: unknown) => held.abort(toLockLost(error)),
+    isClientClosedError(cause) ? cause : new LockLost(`"${name}" is not held any more: ${messageOf(cause)}`, { cause });
+  keyScope.follow(lease.signal, toLockLost);
+  awaitDeletion(session, keyBytes, { createRevision: fence, after: result.header.revision }, keyScope.signal).then(
+    () => keyScope.abort(new LockLost(`"${name}" is not held any more: its key was deleted`)),
+    (error: unknown) => keyScope.abort(toLockLost(error)),
   );
-  const lockEntry: LockEntry = { key, fence, signal: held.signal, lease };
+  const lockEntry: LockEntry = { key, fence, signal: keyScope.signal, lease };
   return { lockEntry, isFirst: oldest.createRevision === fence };
 }
 
@@ -95,7 +101,7 @@ async function awaitTurn(session: Session, name: string, { key, fence }: LockEnt
   const call = { what: `lock "${name}"`, signal, limitMs: Number.POSITIVE_INFINITY };
   for (;;) {
     const { succeeded, responses, header } = await session.retry(call, (context) => session.api.txn(context, request));
-    if (!succeeded) throw new LockLost(`"${key}" was deleted while it waited`);
+    if (!succeeded) throw new LockLost(`"${key}" was deleted while waiting for the lock`);
     const predecessor = getFirstKey(responses[0]);
     if (predecessor === undefined) return;
     requireLease(name, toEntry(predecessor));
@@ -104,7 +110,11 @@ async function awaitTurn(session: Session, name: string, { key, fence }: LockEnt
 }
 
 /** Resolves with undefined if the contender's key was lost while it waited, or if there is a holder and `shouldWait` is false. */
-async function acquireOnce(session: Session, lockRequest: LockRequest, shouldWait: boolean): Promise<LockEntry | undefined> {
+async function acquireOnce(
+  session: Session,
+  lockRequest: LockRequest,
+  { shouldWait }: { shouldWait: boolean },
+): Promise<LockEntry | undefined> {
   // A caller that waits for the lock retries its requests indefinitely. Otherwise the usual timeout for a store call applies.
   const totalTimeoutMs = shouldWait ? Number.POSITIVE_INFINITY : CALL_MS_MAX;
   const lease = await grantLease(session, { ttl: lockRequest.ttl, signal: lockRequest.signal, limitMs: totalTimeoutMs });
@@ -121,7 +131,8 @@ async function acquireOnce(session: Session, lockRequest: LockRequest, shouldWai
     // This is not awaited, because the caller may have given up on an unresponsive store.
     void lease.release();
     const isEntryLost = error instanceof LeaseLost || error instanceof LockLost || hasCode(error, "leaseNotFound");
-    // If the store refused a request, such as a watch that is not permitted, queueing again would not help.
+    // A LockLost error with a cause other than the loss of the lease means that the store rejected a request, such as a watch that is
+    // not permitted. Queueing again would not help then.
     const isRejectedByStore = error instanceof LockLost && error.cause !== undefined && !(error.cause instanceof LeaseLost);
     const shouldQueueAgain = shouldWait && isEntryLost && !isRejectedByStore && !lockRequest.signal?.aborted;
     if (!shouldQueueAgain) throw error;
@@ -132,12 +143,12 @@ async function acquireOnce(session: Session, lockRequest: LockRequest, shouldWai
 }
 
 export const tryAcquire = (session: Session, lockRequest: LockRequest): Promise<LockEntry | undefined> =>
-  acquireOnce(session, lockRequest, false);
+  acquireOnce(session, lockRequest, { shouldWait: false });
 
 /** Resolves when the lock is held, waiting through outages. If a waiter's key is lost before it gets the lock, it safely queues again. */
 export async function acquire(session: Session, lockRequest: LockRequest): Promise<LockEntry> {
   for (;;) {
-    const lockEntry = await acquireOnce(session, lockRequest, true);
+    const lockEntry = await acquireOnce(session, lockRequest, { shouldWait: true });
     if (lockEntry !== undefined) return lockEntry;
   }
 }
@@ -171,6 +182,7 @@ export function runWhileHeld<T>(
       // `work` can make a write conditional on holding the lock (the `ifHeld` option). Such a write may fail with LockLost
       // before the watch reports the loss.
       if (error instanceof LockLost && !(await isHeld(session, lockEntry))) return { kind: "lost", error };
+      // Replace a generic AbortError from `work` with the reason for which its signal was aborted.
       throw error instanceof Error && error.name === "AbortError" && scope.signal.aborted ? scope.signal.reason : error;
     } finally {
       await lockEntry.lease.release();

@@ -4,8 +4,11 @@ import type { Caller } from "./callers.js";
 // registry. A master is a control-plane machine.
 //
 // As in Kubernetes, a request must first be authorized for its non-resource URL. That is not enough for paths that expose objects,
-// because a rule for `nonResourceURLs: ["*"]` is not meant to grant access to objects. For those paths the caller must also satisfy one
-// of `requiredPermissions`, `orRuleFor` and `orGroup`.
+// because a rule for `nonResourceURLs: ["*"]` is not meant to grant access to objects. For those paths the caller must also meet one of
+// these conditions:
+// - It has the RBAC permissions for the objects themselves (`requiredPermissions`).
+// - Its RBAC rule names Trimast's URLs explicitly, instead of using "*" (`orRuleFor`).
+// - It belongs to an exempt group (`orGroup`).
 
 /** A permission that applies in all namespaces. */
 interface Permission {
@@ -31,8 +34,9 @@ export interface Route {
   /** Members of this group do not need `requiredPermissions`. */
   readonly orGroup?: string;
   /**
-   * The example callers that the rules above admit. This is used only for documentation and tests, and is not enforced. Cluster admins
-   * are not listed, because they have access to everything.
+   * The typical kinds of caller, such as "node", that are expected to have access to these paths. The list has no effect on
+   * authorization: it is printed in docs/security.md, and tests compare it with the real behavior. Cluster admins are not listed,
+   * because they have access to everything.
    */
   readonly allowedCallers: readonly Caller[];
 }
@@ -41,7 +45,7 @@ const onAllResources = (verb: string): Permission => ({ verb, group: "*", resour
 const onCoreResource = (verb: string, resource: string): Permission => ({ verb, group: "", resource });
 const TRIMAST_PREFIX = "/trimast/";
 const REGISTRY_PREFIX = "/v2";
-// The example callers in this table are:
+// The kinds of caller in `allowedCallers` are:
 // - "wildcard URLs": a user with an RBAC rule for `nonResourceURLs: ["*"]`.
 // - "named URLs": a user with an RBAC rule for /trimast/*, /v2 and /v2/*.
 // - "former master": a master that was removed from the cluster. It still has the cluster's CA keys, so it can act as an admin until

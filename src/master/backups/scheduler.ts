@@ -23,6 +23,7 @@ export interface BackupSource {
 export interface BackupSchedulerOptions {
   /** The data directory that contains cluster.json. */
   readonly dataDir: string;
+  /** The name of the master (control-plane process) whose data is backed up. */
   readonly name: string;
   /** The cluster's spec as it was when the master started. */
   readonly cluster: ClusterSpec;
@@ -41,8 +42,9 @@ export class BackupScheduler {
   readonly #startedAtMonotonicMs: number;
   /** The backups found by the last scan of the folder, newest first. */
   #backups: readonly SizedBackup[] = [];
+  /** The most recent failure to scan the folder or to save a backup, until it is resolved. */
   #failure: BackupFailed | undefined;
-  /** The last failure to read the folder. A successful read clears it, whereas other failures are cleared only by the next backup. */
+  /** The last failure to scan the folder. It is remembered so that a successful scan can tell whether it resolves `#failure`. */
   #folderReadFailure: BackupFailed | undefined;
   #failureCount = 0;
   /** Serializes access to the folder. */
@@ -55,7 +57,7 @@ export class BackupScheduler {
     this.#options = options;
     const { clock } = options.host;
     this.#startedAtMonotonicMs = clock.monotonicMs();
-    // The failure has already been logged and recorded in the status.
+    // When a run of the task fails, `#enqueue` has already logged the failure and recorded it in the status.
     const ignoreFailure = (): void => {};
     // If a run fails, the task repeats it after `againMs`.
     this.#task = new DelayedTask({
@@ -105,7 +107,7 @@ export class BackupScheduler {
           bytes: last.bytes,
         },
         failure: this.#failure && { why: this.#failure.message, fix: this.#failure.fix },
-        // If `doubt` is set, it says why no backups are being saved at the moment.
+        // `doubt` is set while backups are paused because the member's data is suspect, and holds the reason.
         doubt: this.#options.source.suspectDataReason(),
       }),
     };
@@ -115,6 +117,7 @@ export class BackupScheduler {
     const { host, settings } = this.#options;
     const nowMs = host.clock.wallMs();
     const startedMs = nowMs - (host.clock.monotonicMs() - this.#startedAtMonotonicMs);
+    // If the latest backup was saved by another release of Trimast, the master was upgraded and a backup is due immediately.
     return planNextBackup({ backups: this.#backups, release: VERSION, intervalMs: settings.intervalMs, startedMs, nowMs });
   }
 
@@ -125,6 +128,7 @@ export class BackupScheduler {
       this.#folderReadFailure = failure;
       throw failure;
     });
+    // A successful scan resolves a failed scan. A failure to save remains in the status until a backup succeeds.
     if (this.#failure === this.#folderReadFailure) this.#failure = undefined;
     const { reason, atMs } = this.#planNext();
     const waitMs = atMs - host.clock.wallMs();
@@ -156,12 +160,14 @@ export class BackupScheduler {
   async #save(reason: BackupReason): Promise<{ readonly path: string }> {
     const { dataDir, name, cluster: specAtStartup, settings, host } = this.#options;
     this.#throwIfCannotSave();
-    // Read the cluster file again, because it includes the masters and nodes that were added since the start.
+    // Each backup includes a copy of cluster.json. Read that file again, because masters and nodes may have been added since startup.
     const { spec, addedNodes = [] } = readClusterFile(dataDir) ?? { spec: specAtStartup };
-    // If backups are configured, use the settings that this master runs with, even if the file has changed since.
-    const configuredBackups = specAtStartup.backups ?? spec.backups;
-    const file = { spec: { ...spec, ...(configuredBackups && { backups: settings }) }, addedNodes };
-    const saved = await saveBackup({ dataDir, name, reason, file, chunks: this.#readChunks(), time: new Date(host.clock.wallMs()) });
+    // `saveBackup` takes its settings from the spec's `backups` section. They must be the settings that this master runs with, even
+    // if cluster.json was edited after startup. If the section was absent then and is still absent, it is not added.
+    const hasBackupsSection = Boolean(specAtStartup.backups ?? spec.backups);
+    const clusterFile = { spec: { ...spec, ...(hasBackupsSection && { backups: settings }) }, addedNodes };
+    const time = new Date(host.clock.wallMs());
+    const saved = await saveBackup({ dataDir, name, reason, file: clusterFile, chunks: this.#readChunks(), time });
     await this.#readFolder();
     this.#failure = undefined;
     host.log.info("backup saved", { path: saved.path, reason });

@@ -16,16 +16,17 @@ export class SnapshotDamaged extends Error {
   override readonly name = "SnapshotDamaged";
 }
 
+/** A file has this suffix until it has been completely written and verified. */
 export const PART_SUFFIX = ".part";
 
 export interface WriteBackupOptions {
   readonly path: string;
   readonly chunks: SnapshotChunks;
-  /** The contents of the `.cluster` file. If this is absent, no such file is written. */
+  /** The cluster's settings and keys, which are written to the `.cluster` file. If this is absent, only the snapshot is written. */
   readonly cluster?: ClusterBackup | undefined;
   /**
-   * Checks the free disk space, before the first byte and then at intervals. `bytes` is the snapshot's total size, of which
-   * `writtenBytes` are on disk already. A rejection aborts the backup.
+   * Checks that the disk has room for the snapshot. It is called before the first write and then at intervals. `bytes` is the
+   * snapshot's total size, of which `writtenBytes` are on disk already. If the promise rejects, the backup is aborted.
    */
   readonly checkRoom?: (size: { readonly bytes: number; readonly writtenBytes: number }) => Promise<void>;
 }
@@ -44,7 +45,7 @@ export async function writeBackup(backup: WriteBackupOptions): Promise<number> {
       const text = clusterBackupText(cluster, checksum.toString("hex"));
       await createFile(clusterTempPath, (handle) => handle.writeFile(text));
       if ((await readFile(clusterTempPath, "utf8")) !== text)
-        throw new SnapshotDamaged(`${clusterTempPath} does not read back as it was written`);
+        throw new SnapshotDamaged(`${clusterTempPath} does not read back correctly: its contents differ from the data that was written`);
       await rename(clusterTempPath, clusterBackupPath(path));
       await syncFolder(dirname(path));
     }
@@ -109,7 +110,7 @@ async function verifySnapshot(path: string, { bytes, checksum }: WrittenSnapshot
     offset += piece.length;
   }
   if (!hash.digest().equals(checksum) || !Buffer.concat(tail).equals(checksum))
-    throw new SnapshotDamaged(`${path} does not read back as it was written`);
+    throw new SnapshotDamaged(`${path} does not read back correctly: its contents differ from the data that was written`);
 }
 
 async function syncFolder(folder: string): Promise<void> {

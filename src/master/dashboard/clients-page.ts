@@ -15,26 +15,28 @@ import { COMMAND_START_MS_MAX } from "./limits.js";
 import { observeCluster } from "./quorum.js";
 
 // This is the server side of the dashboard's Clients page, which shows the requests of the cluster's clients and lets the
-// user inject faults into them. `ActRefused` is the error that the page shows for a rejected action.
+// user inject faults into them. The dashboard is served by one of the cluster's masters (control-plane processes).
 
 /**
- * Returns the page's current data (one "frame" of its live updates). Each call makes the masters (control-plane processes) record their
- * clients' requests for a few more minutes.
+ * Returns the data for one live update of the page. The masters track their clients' requests only on demand, and each call makes them
+ * continue for a few more minutes.
  */
 export async function buildClientsFrame(dataDir: string, nowMs: () => number): Promise<ClientsFrame> {
   const view = await observeCluster(dataDir);
-  // `file.recording` is set if the cluster replays a history that was saved with `trimast record`.
+  // `view.file` is the content of cluster.json. Its `recording` is set if the cluster replays a history saved by `trimast record`.
   return { ...(await observeClients(view)), atMs: nowMs(), isReplay: view.file.recording !== undefined };
 }
 
 /** The fields of a fault that the page may set. The command line has more. */
 const FAULT_FIELD_TYPES: Readonly<Record<string, string>> = {
   kind: "string",
-  // `side` selects the clients of the store or those of the Kubernetes API.
+  // Selects the server whose clients are affected: etcd or the Kubernetes API.
   side: "string",
   user: "string",
+  // The Kubernetes resource or etcd key prefix whose requests are affected.
   target: "string",
   delayMs: "number",
+  // How long the fault lasts.
   forMs: "number",
 };
 const FAULT_FIELDS = Object.entries(FAULT_FIELD_TYPES).map(([name, type]) => `${name} (${type})`);
@@ -77,9 +79,8 @@ const hasPendingKillLeader = (view: ClusterView): boolean => listClientFaults(vi
 let isKillLeaderStarting = false;
 
 /**
- * Starts the fault `kill-leader`, which kills the Raft leader during the client's next write. A separate process
- * carries it out, because this master may be the leader by then, and the write, which the fault holds back, must be
- * released after the kill.
+ * Starts the fault `kill-leader`, which pauses the client's next write, kills the Raft leader, and then lets the write continue.
+ * A separate `trimast fault` process does this, because this master may itself be the leader that is killed.
  */
 async function killLeaderAtWrite(dataDir: string, view: ClusterView, fault: ClientFault): Promise<void> {
   const problem = validateFault(fault);
@@ -93,11 +94,15 @@ async function killLeaderAtWrite(dataDir: string, view: ClusterView, fault: Clie
     void runDetachedCli(["fault", ...toFaultCliArguments(fault, [`--data-dir=${dataDir}`])]).then((result) => {
       hasProcessSucceeded = result;
     });
-    // Poll until the fault is listed or the process has exited. `pollUntil` continues while the callback returns undefined.
-    const isSet = await pollUntil(COMMAND_START_MS_MAX, async () =>
-      hasPendingKillLeader(await observeCluster(dataDir)) ? true : hasProcessSucceeded,
-    );
-    if (isSet !== true) throw new ActRefused("kill-leader was not set; trimast fault --user NAME kill-leader shows the cause");
+    // `pollUntil` calls this until it returns true or false, or the timeout expires. The fault is set if it is listed, or if the
+    // process has already finished successfully.
+    const checkIfFaultIsSet = async (): Promise<boolean | undefined> => {
+      if (hasPendingKillLeader(await observeCluster(dataDir))) return true;
+      return hasProcessSucceeded;
+    };
+    const isFaultSet = await pollUntil(COMMAND_START_MS_MAX, checkIfFaultIsSet);
+    if (isFaultSet !== true)
+      throw new ActRefused("could not set the kill-leader fault; to see the cause, run: trimast fault --user NAME kill-leader");
   } finally {
     isKillLeaderStarting = false;
   }

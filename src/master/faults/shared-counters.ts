@@ -1,8 +1,8 @@
 import { closeSync, openSync, readSync, writeSync } from "node:fs";
 import type { FaultCounters, SharedCountersLocation } from "../../faults/injector/index.js";
 
-// An injected client fault may be limited to a number of hits (affected requests) across all masters on a machine. The masters count
-// them in a shared file, in which each byte is one of the following markers.
+// An injected client fault may be limited to a number of hits (affected requests) across all masters (control-plane processes) on a
+// machine. The masters count the hits in a shared file, in which each byte is one of the following markers.
 
 /** A write that matches the fault was committed. This count is used by faults that trigger only after a number of writes. */
 const COMMITTED_WRITE_MARKER = 0;
@@ -32,6 +32,7 @@ class FileCounters implements FaultCounters {
   /** The position of this master's latest claim among the claims of all masters. */
   #lastClaimPosition = 0;
 
+  /** `file` is the path of the shared file, and `seat` is this master's zero-based index among the masters that share it. */
   constructor({ file, seat: masterIndex }: SharedCountersLocation) {
     this.#fd = openSync(file, "a+", OWNER_ONLY);
     this.#ownMarker = FIRST_MASTER_MARKER + masterIndex;
@@ -41,7 +42,7 @@ class FileCounters implements FaultCounters {
     this.#readNewMarkers();
     return this.#hits;
   }
-  /** The number of committed writes that matched the fault. */
+  /** The number of client writes that matched the fault and were committed to the cluster's store. */
   get stored(): number {
     this.#readNewMarkers();
     return this.#committedWrites;
@@ -52,10 +53,11 @@ class FileCounters implements FaultCounters {
     this.#append(this.#ownMarker);
     return this.#lastClaimPosition <= max;
   }
+  /** Records that the fault hit the watches that were open when it was injected. */
   countOpenWatches(): void {
     this.#append(OPEN_WATCHES_MARKER);
   }
-  /** Counts a committed write that matches the fault. */
+  /** Increments `stored`, the number of committed writes that matched the fault. */
   countStored(): void {
     this.#append(COMMITTED_WRITE_MARKER);
   }
@@ -65,6 +67,7 @@ class FileCounters implements FaultCounters {
   }
 
   #append(marker: number): void {
+    // After `close`, this master counts locally.
     if (this.#fd === undefined) return this.#count(marker);
     try {
       writeSync(this.#fd, Uint8Array.of(marker));

@@ -7,10 +7,10 @@ import type { NetworkInterface } from "./check.js";
 // has no netlink or raw sockets, so a small Perl helper process makes the system calls.
 
 /**
- * Each request is a line with a verb ("hold" adds the address, "announce" or "remove"), the interface, its MAC address and a
- * lifetime in seconds. The response is an empty line or an error message.
- * The helper removes the address when its parent exits. It also removes it when the lifetime expires, because the kernel's timer may be
- * a second late.
+ * The helper's argument is the IP address in hexadecimal. Each request is a line with a verb ("assign", "announce" or "remove"), the
+ * interface, its MAC address and a lifetime in seconds, such as "assign eth0 0242ac110002 5". The response is an empty line or an error
+ * message. The helper removes the address when its parent exits. It also removes it when the lifetime expires, because the kernel's
+ * timer may be a second late.
  * Sources: rtnetlink(7), packet(7), RFC 5227 section 2.3 (ARP announcement), RFC 4861 section 7.2.6 (unsolicited advertisement).
  */
 const PERL_HELPER = String.raw`use strict;
@@ -22,7 +22,9 @@ my ($REQUEST_WITH_ACK, $CREATE_OR_REPLACE, $IFA_LOCAL, $IFA_CACHEINFO, $IFA_F_NO
 my ($ETH_P_ARP, $ICMPV6, $IPPROTO_IPV6, $IPV6_MULTICAST_HOPS) = (0x806, 58, 41, 18);
 my $ip = pack('H*', $ARGV[0]);
 my $is_v6 = length $ip == 16;
-my $held;
+# The index of the interface to which the address is currently assigned.
+my $assigned_index;
+# The process title that ps shows. The CLI and the logs call the virtual IP the front address.
 $0 = 'trimast front address';
 $| = 1;
 $SIG{$_} = 'IGNORE' for qw(INT TERM HUP PIPE);
@@ -34,7 +36,8 @@ sub index_of {
   return unpack('x16 i', $request);
 }
 sub attribute { pack('S S', 4 + length $_[1], $_[0]) . $_[1] }
-sub change {
+# Sends a netlink request (nlmsghdr, ifaddrmsg, attributes). Returns the errno of the response, or 0, and also stores it in $!.
+sub change_address {
   my ($type, $flags, $index, $extra_attributes) = @_;
   my $body = pack('C4 L', $is_v6 ? AF_INET6 : AF_INET, 8 * length $ip, $is_v6 ? $IFA_F_NODAD : 0, 0, $index) . attribute($IFA_LOCAL, $ip)
     . $extra_attributes;
@@ -43,15 +46,16 @@ sub change {
   return $! = -unpack('x16 l', $answer);
 }
 sub remove {
-  my $errno = change($RTM_DELADDR, 0, $_[0], '');
+  my $errno = change_address($RTM_DELADDR, 0, $_[0], '');
   die "$!\n" if $errno != 0 && $errno != EADDRNOTAVAIL && $errno != ENODEV;
 }
-sub remove_held { remove($held) if defined $held; undef $held }
-sub hold {
+sub remove_assigned { remove($assigned_index) if defined $assigned_index; undef $assigned_index }
+sub assign {
   my ($index, $seconds) = @_;
-  remove_held() if defined $held && $held != $index;
-  change($RTM_NEWADDR, $CREATE_OR_REPLACE, $index, attribute($IFA_CACHEINFO, pack('L L x8', 0, $seconds))) == 0 or die "$!\n";
-  $held = $index;
+  remove_assigned() if defined $assigned_index && $assigned_index != $index;
+  # struct ifa_cacheinfo begins with the preferred lifetime and the valid lifetime.
+  change_address($RTM_NEWADDR, $CREATE_OR_REPLACE, $index, attribute($IFA_CACHEINFO, pack('L L x8', 0, $seconds))) == 0 or die "$!\n";
+  $assigned_index = $index;
 }
 sub announce {
   my ($index, $mac) = @_;
@@ -59,27 +63,30 @@ sub announce {
     socket(my $socket, AF_INET6, SOCK_RAW, $ICMPV6) or die "$!\n";
     setsockopt($socket, $IPPROTO_IPV6, $IPV6_MULTICAST_HOPS, 255) or die "$!\n";
     my $all_nodes = pack('S x6 n x12 n L', AF_INET6, 0xff02, 1, $index);
+    # A Neighbor Advertisement (type 136) with the Override flag (0x20) and a target link-layer address option (type 2, length 1).
     send($socket, pack('C x3 C x3 a16 C C a6', 136, 0x20, $ip, 2, 1, $mac), 0, $all_nodes) or die "$!\n";
   } else {
     socket(my $socket, $AF_PACKET, SOCK_DGRAM, 0) or die "$!\n";
     my $broadcast = pack('S n i x3 C a8', $AF_PACKET, $ETH_P_ARP, $index, 6, "\xff" x 6);
+    # An ARP request for Ethernet and IPv4, in which the virtual IP is both the sender and the target.
     send($socket, pack('n n C C n a6 a4 x6 a4', 1, 0x800, 6, 4, 1, $mac, $ip, $ip), 0, $broadcast) or die "$!\n";
   }
 }
 
-$SIG{ALRM} = sub { local ($@, $!); eval { remove_held() } };
+$SIG{ALRM} = sub { local ($@, $!); eval { remove_assigned() } };
 while (my $line = <STDIN>) {
   my ($verb, $link, $mac, $seconds) = split(' ', $line);
   eval {
     if ($verb eq 'announce') { announce(index_of($link), pack('H*', $mac)) }
-    elsif ($verb eq 'hold') { alarm $seconds; hold(index_of($link), $seconds) }
-    else { alarm 0; defined $held ? remove_held() : remove(index_of($link)) }
+    elsif ($verb eq 'assign') { alarm $seconds; assign(index_of($link), $seconds) }
+    else { alarm 0; defined $assigned_index ? remove_assigned() : remove(index_of($link)) }
   };
   print $@ || "\n";
 }
-# The connections of a killed master are closed by the kernel, which needs the address to notify their clients.
-select(undef, undef, undef, 0.1) if defined $held;
-remove_held();
+# The parent has exited or closed the pipe. If it was killed, the kernel is closing its TCP connections, and needs the address to
+# notify the clients. Wait 0.1 seconds for that.
+select(undef, undef, undef, 0.1) if defined $assigned_index;
+remove_assigned();
 `;
 
 /** The helper normally responds within a millisecond. After this timeout it is killed, and the next call starts a new one. */
@@ -99,9 +106,9 @@ export class InterfaceAddress {
     this.#ip = ip;
   }
 
-  /** Adds the address, or renews its lifetime if it is already present. The helper calls this request "hold". */
+  /** Adds the address, or renews its lifetime if it is already present. */
   assign(link: NetworkInterface, lifetimeSeconds: number): Promise<void> {
-    return this.#sendCommand("hold", link, lifetimeSeconds);
+    return this.#sendCommand("assign", link, lifetimeSeconds);
   }
   announce(link: NetworkInterface): Promise<void> {
     return this.#sendCommand("announce", link);
@@ -115,7 +122,7 @@ export class InterfaceAddress {
     this.#helper = undefined;
   }
 
-  async #sendCommand(verb: "hold" | "announce" | "remove", { name, mac }: NetworkInterface, lifetimeSeconds = 0): Promise<void> {
+  async #sendCommand(verb: "assign" | "announce" | "remove", { name, mac }: NetworkInterface, lifetimeSeconds = 0): Promise<void> {
     if (this.#helper === undefined || hasEnded(this.#helper.child)) this.#helper = await this.#start();
     const { child, responses } = this.#helper;
     const killTimer = setTimeout(() => signalChild(child, "SIGKILL"), RESPONSE_TIMEOUT_MS);

@@ -1,10 +1,13 @@
-// At most one master at a time may have the cluster's virtual API address (VIP). These pure functions decide what a master
-// does next, and `VipManager` carries it out. Normally the VIP belongs to the holder of a lease in the store. While the
-// NOSPACE alarm prevents writing the lease, it belongs to the Raft leader.
+// Decides which master (control-plane process) holds the virtual IP address (VIP) through which clients reach the API servers. At most
+// one master at a time may have this address on its network interface. These pure functions decide what a master does next, and
+// `VipManager` carries it out. Each master contains one member of the etcd-compatible store, and is identified by that member's ID.
+//
+// Normally the VIP belongs to the holder of a lease, which is a key in the store that the holder keeps rewriting. While the NOSPACE
+// alarm prevents those writes, the VIP belongs to the Raft leader.
 
 /** The VIP's lease, as read from the store. */
 export interface Lease {
-  /** The member's ID, in hexadecimal. */
+  /** The member ID of the master that holds the lease, in hexadecimal. */
   readonly holder: string;
   /** The holder's own lease duration, because masters may be configured differently. */
   readonly leaseMs: number;
@@ -12,17 +15,21 @@ export interface Lease {
 }
 
 export interface LeaseTimings {
+  /** The interval at which the holder renews the lease. */
   readonly renewMs: number;
-  /** The address may be held for this long after the start of a renewal. */
+  /** The holder may keep the VIP for this long after it began a successful renewal. */
   readonly holdMs: number;
-  /** Other masters claim a lease that they have not seen change for this long. The margin allows for timers that run late. */
+  /**
+   * Other masters claim a lease that they have not seen change for this long. It is longer than `holdMs`, so that the previous holder
+   * has removed the VIP by then even if its timers run late.
+   */
   readonly leaseMs: number;
 }
-/** The kernel counts an address's lifetime in whole seconds, so this is the smallest unit for the timings. */
+/** The kernel removes the VIP when its lifetime expires. The lifetime is in whole seconds, so this is the smallest unit for timings. */
 export const SECOND_MS = 1_000;
 
 /**
- * Derives the timings from the election timeout, so that a holder keeps the address through most elections, which take
+ * Derives the timings from the election timeout, so that a holder keeps the VIP through most elections, which take
  * one to two timeouts.
  */
 export function leaseTimings(electionMs: number): LeaseTimings {
@@ -30,10 +37,10 @@ export function leaseTimings(electionMs: number): LeaseTimings {
   return { renewMs: unit / 2, holdMs: 2.2 * unit, leaseMs: 2.5 * unit };
 }
 
-/** The current state according to the local store member. */
+/** The current state according to this master's own store member, whose ID is `id`. */
 export interface MemberLeaseView {
   readonly id: string;
-  /** True for a healthy voter whose API responds. */
+  /** Whether this master may hold the VIP: its store member is a healthy Raft voter, and its API server responds. */
   readonly isEligible: boolean;
   readonly isLeader: boolean;
   readonly lease: Lease | undefined;
@@ -43,7 +50,9 @@ export interface MemberLeaseView {
 
 /** The state that a master keeps between steps. All times are from the monotonic clock. */
 export interface LeaseState {
+  /** The lease's revision at the last reading, or 0 if there was no lease. */
   readonly modRevision: number;
+  /** When this master last saw `modRevision` change. */
   readonly changedAtMs: number;
   readonly noSpaceTerm: number | undefined;
   /**
@@ -80,15 +89,15 @@ export function updateLeaseState(
 }
 
 export type Step =
-  /** Leave the address as it is. */
+  /** Leave the VIP as it is. */
   | "wait"
-  /** Remove the address, if this master has it. */
+  /** Remove the VIP, if this master has it. */
   | "drop"
-  /** Remove the address and then delete the lease, so that another master need not wait for it to expire. */
+  /** Remove the VIP and then delete the lease, so that another master need not wait for it to expire. */
   | "release"
-  /** Write the lease unless it has changed, and then hold the address. */
+  /** Acquire or renew the lease with a compare-and-swap on its `modRevision`, and hold the VIP if that succeeds. */
   | "claim"
-  /** Confirm with a linearizable read that this member is still the leader (during NOSPACE), and then hold the address. */
+  /** Confirm with a linearizable read that this member is still the leader (during NOSPACE), and then hold the VIP. */
   | "confirm";
 
 export function planStep(state: LeaseState, view: MemberLeaseView, { nowMs, renewMs }: LeaseTimings & { readonly nowMs: number }): Step {
@@ -106,24 +115,24 @@ export function planStep(state: LeaseState, view: MemberLeaseView, { nowMs, rene
   return isFree && isDue ? "claim" : "drop";
 }
 
-/** Returns the whole seconds for which the address may be held after a request that took `elapsedMs`, or 0 if the response came too late. */
+/** Returns the whole seconds for which the VIP may be held after a request that took `elapsedMs`, or 0 if the response came too late. */
 export const addressLifetimeSeconds = ({ holdMs }: LeaseTimings, elapsedMs: number): number =>
   Math.max(0, Math.floor((holdMs - elapsedMs) / SECOND_MS));
 
 /**
- * ARP announcements are sent frequently during this initial period, because one may be lost, and because a previous holder
- * that resumes after a pause may answer one more ARP request for the address.
+ * After a master has taken the VIP, it sends ARP announcements frequently for this long. An announcement may be lost, and a previous
+ * holder that resumes after a pause may answer one more ARP request for the VIP.
  */
 const INITIAL_ANNOUNCE_PHASE_MS = 3_000;
 const INITIAL_ANNOUNCE_INTERVAL_MS = 500;
 const ANNOUNCE_INTERVAL_MS = 10_000;
 /**
- * How long to wait for the API server to bind the VIP before announcing it anyway. A server on a wildcard address never
- * reports a bind.
+ * How long to wait for the API server to bind the VIP before announcing it anyway. The timeout is needed because a server that
+ * listens on a wildcard address such as 0.0.0.0 never binds the VIP itself.
  */
 const LISTEN_WAIT_MS_MAX = 300;
 
-/** The period for which this master has the address, and when it last announced it by ARP. */
+/** The period for which this master has the VIP, and when it last announced it by ARP. */
 export interface HeldAddress {
   readonly sinceMs: number;
   readonly untilMs: number;

@@ -23,7 +23,7 @@ import {
 
 // The cluster's Kubernetes API can have a virtual IP address (VIP) that moves between the masters, as with kube-vip. A master is a
 // control-plane process with a store member. The VIP belongs to the master that holds a lease, which is an ordinary key in the store.
-// Settings, status and log messages call the VIP the "front address".
+// The VIP is the single address in front of all API servers, so settings, log messages and `FrontStatus` call it the "front address".
 
 /** Interval at which the member's local copy of the lease is polled. */
 const POLL_MS = 50;
@@ -39,10 +39,11 @@ export interface VipManagerOptions {
   readonly member: Pick<StoreMember, "id" | "isLeader" | "isLearner" | "health" | "status" | "mvcc" | "hasState" | "observe" | "peers">;
   readonly store: LeaseStore;
   readonly host: Pick<Host, "clock" | "log">;
+  /** The Raft election timeout, from which the lease's timings are derived. */
   readonly electionMs: number;
   /** Returns true if the API server has bound a socket to the VIP. */
   readonly isListening: () => boolean;
-  /** Returns true if a second cluster (after a disaster recovery) may be using the same VIP. */
+  /** Returns true if a second cluster (after a disaster recovery) may be using the same VIP. This master then must not hold it. */
   readonly isContested: () => boolean;
 }
 
@@ -54,8 +55,8 @@ export interface VipManagerOptions {
 export class VipManager {
   readonly #options: VipManagerOptions;
   /**
-   * A master may keep the VIP for `holdMs` after it sent a successful request. The other masters wait for the longer `leaseMs` before
-   * they take over.
+   * A master may keep the VIP for `holdMs` after it sent the last request that acquired or renewed the lease. The other masters wait
+   * for the longer `leaseMs` before they take over, so that two masters never have the VIP at the same time.
    */
   readonly #timings: LeaseTimings;
   /** Adds the VIP to a network interface, removes it, and announces it. */
@@ -100,8 +101,8 @@ export class VipManager {
     if (wasHeld && hasConnectedPeer()) await this.#waitForTakeover();
   }
   /**
-   * Keeps the member running until another master takes the lease. If it is the Raft leader, stopping it first would delay the
-   * takeover by an election.
+   * Keeps this master's store member running until another master takes the lease. If the member is the Raft leader, stopping it
+   * first would delay the takeover by an election.
    */
   async #waitForTakeover(): Promise<void> {
     const untilMs = this.#nowMs() + TAKEOVER_TIMEOUT_MS;
@@ -199,14 +200,15 @@ export class VipManager {
     const lastRequestMs = this.#nowMs();
     const { leader } = member.status;
     const abort = new AbortController();
-    const watch = member.observe((status) => {
+    const subscription = member.observe((status) => {
+      // The leader ID is 0 while there is no leader.
       const hasNewLeader = status.leader !== leader && status.leader !== 0n;
       if (hasNewLeader) abort.abort();
     });
     // The VIP's lifetime is what remains of `holdMs`, rounded down to whole seconds. After this deadline, that would be zero.
     const deadlineMonotonicMs = lastRequestMs + this.#timings.holdMs - SECOND_MS;
     const hasSucceeded = await request({ ...AS_ROOT, deadlineMonotonicMs, signal: abort.signal }).catch(() => false);
-    watch.stop();
+    subscription.stop();
     if (!abort.signal.aborted) this.#leaseState = { ...this.#leaseState, lastRequestMs };
     return hasSucceeded;
   }
@@ -215,9 +217,9 @@ export class VipManager {
     const { place, host } = this.#options;
     if (this.#heldAddress === undefined) {
       // Look the interface up again, because it may have been renamed, replaced or readdressed since startup.
-      const link = findInterface(listInterfaces(), place.ip);
-      if (link === undefined) throw new Error("no network interface of this machine is up in the subnet of the front address");
-      this.#networkInterface = link;
+      const networkInterface = findInterface(listInterfaces(), place.ip);
+      if (networkInterface === undefined) throw new Error("no network interface of this machine is up in the subnet of the front address");
+      this.#networkInterface = networkInterface;
     }
     const nowMs = this.#nowMs();
     const seconds = addressLifetimeSeconds(this.#timings, nowMs - requestedAtMs);

@@ -19,9 +19,10 @@ export interface MembershipReconcilerOptions {
 const AS_ROOT = { user: "root" } as const;
 
 /**
- * A background loop that runs on each master set up by `trimast init` or `trimast join`, and reconciles that master's
- * own entry in the Raft member list. It updates the peer URL after an IP address change, and promotes or demotes the
- * member so that the number of voters stays odd. It also discovers the new addresses of peers whose IP has changed.
+ * A background loop that runs on each master (control-plane process) set up by `trimast init` or `trimast join`. Such a
+ * master runs as `trimast serve`. The loop reconciles the master's own entry in the Raft member list: it updates the peer URL
+ * after an IP address change, and promotes or demotes the member so that the number of voters stays odd. It also discovers
+ * the new addresses of peers whose IP has changed.
  */
 export class MembershipReconciler {
   readonly #options: MembershipReconcilerOptions;
@@ -31,11 +32,8 @@ export class MembershipReconciler {
   readonly #addressSearchTask: DelayedTask;
   #lastMembersJson = "";
   #lastErrorMessage = "";
-  /**
-   * A vote change is a promotion to voter or a demotion to learner. This is the one that this master is waiting to make, with the
-   * time at which `nextVoteChange` first returned it.
-   */
-  #pendingVoteChange: { readonly kind: string; readonly sinceMs: number } | undefined;
+  /** The promotion to voter or demotion to learner that this master is waiting to make, and the time at which the wait began. */
+  #pendingRoleChange: { readonly kind: string; readonly sinceMs: number } | undefined;
 
   constructor(options: MembershipReconcilerOptions) {
     // `parts` holds the dependencies with which the member was created, such as its configuration, clock and log.
@@ -113,15 +111,17 @@ export class MembershipReconciler {
   async #reconcileVoterStatus(members: readonly Member[]): Promise<void> {
     const { member } = this.#options;
     const fetchVoterStates = (): Promise<VoterState[]> => Promise.all(members.map((listed) => this.#fetchVoterState(listed)));
+    // Every master works out which member should be promoted or demoted next, but only that member makes the change.
     const change = isPromotionOrDemotionPossible(members) ? nextVoteChange(await fetchVoterStates()) : undefined;
     if (change?.id !== member.id) {
-      this.#pendingVoteChange = undefined;
+      this.#pendingRoleChange = undefined;
       return;
     }
-    if (this.#pendingVoteChange?.kind !== change.kind) this.#pendingVoteChange = { kind: change.kind, sinceMs: member.nowMs() };
-    // Make the change only after `nextVoteChange` has kept returning it for `afterMs`.
-    if (member.nowMs() - this.#pendingVoteChange.sinceMs < change.afterMs) return;
-    // The decision may be based on a stale member list, so check it again. `readable` waits until local reads are linearizable.
+    if (this.#pendingRoleChange?.kind !== change.kind) this.#pendingRoleChange = { kind: change.kind, sinceMs: member.nowMs() };
+    // Make the change only after it has been needed continuously for `afterMs`.
+    if (member.nowMs() - this.#pendingRoleChange.sinceMs < change.afterMs) return;
+    // The decision may be based on a stale member list. Wait until this member has applied all committed entries, as for a
+    // linearizable read (`readable`, here with default options), and check that the list is still the same.
     await member.readable({});
     if (votersFingerprint(member.state.members.list()) !== votersFingerprint(members)) return;
     if (change.kind === "promote") await this.#api.memberPromote(AS_ROOT, member.id);
@@ -134,10 +134,11 @@ export class MembershipReconciler {
     const { commit, leader } = member.status;
     const status = url === undefined ? undefined : await fetchStatus(url);
     const identity = { id, isLearner, isLeader: id === leader };
-    // A member counts as "silent" if it did not respond, or if another master responded at its address.
-    if (status?.name !== name) return { ...identity, state: "silent", isSelfManaging: false };
+    // The names differ if the member did not respond, or if another master responded at its address.
+    const isUnreachable = status === undefined || status.name !== name;
+    if (isUnreachable) return { ...identity, state: "silent", isSelfManaging: false };
     const isReady = isHealthy(status) && status.appliedIndex >= commit - CAUGHT_UP_LAG_MAX;
-    // Only masters that run as `trimast serve` have this reconciler, and so promote or demote themselves.
+    // `service` is the command that runs the master. Only `trimast serve` starts this reconciler.
     return { ...identity, state: isReady ? "ready" : "behind", isSelfManaging: status.service === "serve" };
   }
 

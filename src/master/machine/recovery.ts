@@ -2,7 +2,7 @@ import type { MasterStatus } from "../../cluster/control/index.js";
 
 // `trimast recover` forces a new cluster from one master's data or from a backup, like etcd's --force-new-cluster, and
 // may lose writes. This module queries the surviving masters first, and rejects a recovery that is unnecessary or would
-// use the wrong master.
+// use the wrong master. A master is a control-plane process, and each master runs one member of the store.
 
 type SurvivorStatus = Pick<
   MasterStatus,
@@ -65,19 +65,20 @@ export function checkRecoveryIsSafe({
       const voters = members.filter((m) => !m.isLearner);
       return voters.filter((m) => memberNames.includes(m.name)).length > voters.length / 2;
     });
-  // `sickness` is set if a member reports itself as unhealthy.
-  const memberWithLeader = statuses.find(({ leader, sickness }) => leader !== "" && sickness === undefined);
+  const reportsHealthy = (status: SurvivorStatus): boolean => status.sickness === undefined;
+  const memberWithLeader = statuses.find((status) => status.leader !== "" && reportsHealthy(status));
+  // The cluster still has a quorum, so it does not need a recovery.
   if (isMajority(names) || memberWithLeader !== undefined) {
     const why = isMajority(names)
       ? `a majority of the masters is responding: ${names.join(", ")}`
       : `${memberWithLeader?.name} has a leader: ${memberWithLeader?.leader}`;
-    return { why, fix: usesOwnData ? "trimast status" : "to go back to the backup, stop the service on all masters first" };
+    return { why, fix: usesOwnData ? "trimast status" : "to restore the backup, stop the service on all masters first" };
   }
   if (!usesOwnData) return undefined;
   // This master is not running, but starting it would restore the quorum.
   if (isMajority([...names, name]) && !statuses.some((survivor) => survivor.name === name))
     return {
-      why: `${name} and ${names.join(", ")} are a majority`,
+      why: `${name} and ${names.join(", ")} are a majority, so starting ${name} would restore the quorum`,
       fix: `systemctl start trimast; if ${name} cannot start, recover on ${names[0]}`,
     };
   const localStatus = statuses.find((survivor) => survivor.name === name);
@@ -88,6 +89,6 @@ export function checkRecoveryIsSafe({
     return { why: `${mostUpToDate.name} has a more recent log than ${name}`, fix: `run trimast recover on ${mostUpToDate.name}` };
   return {
     why: `${mostUpToDate.name} is running, and may have a more recent log than ${name}`,
-    fix: `start this master's service to compare them, or recover on ${mostUpToDate.name}`,
+    fix: `start this master's service to compare the logs, or recover on ${mostUpToDate.name}`,
   };
 }

@@ -12,9 +12,9 @@ import {
 import { omitUndefined, parseHostAndPort } from "../../lib/base/index.js";
 import { httpsUrl } from "./address.js";
 
-// A master set up by `trimast init` or `trimast join` has no configuration file that lists all masters. This module
-// builds its `ClusterSpec` from the settings that all masters share, the operator's settings.yaml, and the store's
-// member list.
+// A master (control-plane machine) set up by `trimast init` or `trimast join` has no configuration file that lists all masters.
+// This module builds its `ClusterSpec`, the complete description of the cluster, from the settings that all masters share, the
+// operator's settings.yaml, and the store's member list.
 
 /**
  * The settings file that operators edit. It is read on every startup. Omitted settings keep the values that the cluster
@@ -29,8 +29,9 @@ interface MachineSources {
   /** The cluster's current masters. */
   readonly masters?: readonly MasterSpec[];
   /**
-   * The settings of the previous startup. If they are given, the file must list any security setting that it weakens under
-   * `unset`. Otherwise that is an error if the exposure would be irreversible, and a warning in all other cases.
+   * The spec with which this master last started. If it is given, the new settings are checked for weakened security. A settings
+   * file confirms that it weakens a setting on purpose by listing it under `unset`. Without that confirmation, removing TLS or
+   * encryption at rest is an error, and weakening any other security setting causes a warning.
    */
   readonly last?: ClusterSpec | undefined;
 }
@@ -38,19 +39,21 @@ interface MachineSources {
 /** Computes the `ClusterSpec` for the master on this machine, by applying a settings file on top of the cluster's initial settings. */
 export async function resolveMachineSpec(initialSettings: MasterSettings, file: string, sources: MachineSources = {}): Promise<Resolution> {
   // By default, use a placeholder master, so that the settings can be validated without a member list.
-  const { masters = [buildMasterSpec(initialSettings, "", "127.0.0.1")], last: previousSpec } = sources;
+  const placeholderMaster = buildMasterSpec(initialSettings, /* name */ "", "127.0.0.1");
+  const { masters = [placeholderMaster], last } = sources;
   // `serving` holds each master's options for serving clients, such as the allowed hosts and origins.
   const { cluster, serving = initialSettings.serving ?? {} } = existsSync(file) ? await readSettingsFile(file) : { cluster: {} };
   const { name, store } = initialSettings.cluster;
-  // Settings are merged in layers, and `storedLayer` converts a spec to a layer.
-  const initialLayer = storedLayer({ ...initialSettings.cluster, masters: [buildMasterSpec(initialSettings, "", "127.0.0.1")] });
-  // `requested` overrides `inherited`, and the result is checked against `stored`.
+  // `resolveSpec` merges partial sets of settings, which are called layers. The initial settings form the bottom layer.
+  const initialLayer = storedLayer({ ...initialSettings.cluster, masters: [placeholderMaster] });
+  // The file's settings (`requested`) override the initial ones (`inherited`). The result is then compared with the spec of the
+  // last startup (`stored`), to detect changes that are not allowed.
   return resolveSpec({
     command: "master",
     isFromFile: true,
     requested: { name, store, ...cluster, masters: masters.map((master) => ({ ...master, serving })) },
     inherited: initialLayer,
-    stored: previousSpec && { spec: previousSpec },
+    stored: last && { spec: last },
   });
 }
 

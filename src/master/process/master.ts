@@ -60,10 +60,13 @@ import { capRequestSize, checkPublishLimits, publishWhenPossible } from "./start
 //
 // The "front" is the Kubernetes API address that all masters share. With the setting `holdFront`, it is a virtual IP (VIP),
 // which one master at a time assigns to its machine.
+//
+// `MasterFaults` holds the faults that can be injected into a master for testing: `brake` slows down or hangs its storage,
+// `clockOffsetMs` shifts its clock, and `clients` has the injectors that disturb requests to the Kubernetes API and to the store.
 
 /**
- * Builds the error for a locked data directory. `heldBy` is the owner's pid (0 if unknown), and `doubtful` is set if
- * the pid may have been reused.
+ * Builds the error for a locked data directory. `heldBy` is the pid of the process that holds the lock, or 0 if it is unknown.
+ * `doubtful` is set if that process may have exited, and an unrelated process may now have its pid.
  */
 export function directoryLockedError(directory: string, { heldBy, doubtful }: DiskLockHeld): DirectoryLocked {
   if (heldBy === 0) return new DirectoryLocked(`${directory} is in use by another process`);
@@ -133,7 +136,6 @@ export async function startMaster(masterOptions: MasterOptions): Promise<Running
   throwIfRestoreUnfinished(options.dataDir);
   checkPublishLimits(spec, options.cluster.store);
   const vip = options.cluster.holdFront ? checkVip(options.cluster) : undefined;
-  // `faults.brake` wraps the disk, so that fault injection can slow it down or hang it.
   const disk = options.faults.brake.disk(await createNodeDisk(options.dataDir));
   const lock = await disk.lock(".");
   if ("heldBy" in lock) throw directoryLockedError(options.dataDir, lock);
@@ -142,9 +144,9 @@ export async function startMaster(masterOptions: MasterOptions): Promise<Running
     const thread = disposers.use(startApiThreadIfNeeded(options, spec));
     faults.clients.api = thread?.injector;
     const master = await runMaster(options, spec, { disk, disposers, thread, vip });
-    // The parent may have passed a second descriptor of the API server's socket (`spareFd`). Close it, because it would
-    // keep the port open after the API server closes the socket. Do so only on success: on a retry, the descriptor number
-    // might already have been reused.
+    // The parent process may have passed a second descriptor of the API server's socket (`spareFd`). Close it, because it would
+    // keep the port open after the API server closes the socket. Do so only on success. Otherwise a retry would close the same
+    // descriptor number again, which might by then belong to another file.
     if (masterOptions.spareFd !== undefined && masterOptions.spareFd !== masterOptions.apiFd) closeSync(masterOptions.spareFd);
     return master;
   });
@@ -154,15 +156,16 @@ export async function startMaster(masterOptions: MasterOptions): Promise<Running
 function startApiThreadIfNeeded(options: StartOptions, spec: MasterSpec): ApiThread | undefined {
   const { log, fatal, loaded = () => {} } = options;
   const args = apiArguments(options, spec);
-  if (args === undefined) {
-    loaded(true);
+  const isStoreOnly = args === undefined;
+  if (isStoreOnly) {
+    loaded(isStoreOnly);
     return undefined;
   }
   const { clockOffsetMs } = options.faults;
   return startApiThread({
     args: { ...args, clockOffsetMs },
     log: log.with({ member: spec.name }),
-    onLoaded: () => loaded(false),
+    onLoaded: () => loaded(isStoreOnly),
     onFatal: fatal,
   });
 }
@@ -197,23 +200,24 @@ async function prepareMember(options: StartOptions, spec: MasterSpec, disk: Host
   const log = options.log.with({ member: spec.name });
   const security = await loadTlsConfig(options.cluster, spec, { dataDir, clusterDir: launchMode.clusterDir ?? dataDir, log });
   const handleGuardRequest = (path: string, request: Bytes): Promise<Bytes> | undefined => guard?.handlePeerRequest(path, request);
-  // `spec.serving` holds the master's server settings. The filter accepts or rejects local connections by their Unix user.
+  // `spec.serving` holds the settings for serving clients. The filter admits or rejects a local connection based on its Unix user.
   const localUserFilter = createLocalUserFilter(spec.serving?.allowedUsers ?? []);
   const limits = { ...PEER_LIMITS, silenceMs: deriveTimeouts(options.cluster.store).linkSilenceMs };
   const net = await createPeerNetwork({
     limits,
-    // Peers send one-off requests, such as for the member list, during their own startup checks.
+    // This handles the RPCs that peers send during their own startup checks, such as a request for the member list.
     calls: handleGuardRequest,
     security: security.peer,
     admit: localUserFilter,
     // This is called when a real etcd member tries to connect. It is rejected, because the peer protocols differ.
     etcdRefused: createEtcdPeerWarning(log, spec.name),
   });
+  // `Host` bundles the operating system services that the member uses, so that simulation tests can replace them.
   const host: Host = { clock, net, log, disk, random: createNodeRandom() };
   const startContext = { ...options, clusterDir: launchMode.clusterDir, spec, log };
   const guardDependencies = buildGuardDependencies(startContext, options, { ...host, security: security.peer });
   guard = await StartGuard.check(guardDependencies);
-  // Error messages include this advice on how to rejoin the cluster, or how to force a new one.
+  // These texts are the fixes that error messages suggest: how to rejoin the cluster, and how to force a new cluster.
   const { rejoinFix, forceFix } = guardDependencies.messageContext;
   return {
     host,
@@ -243,9 +247,11 @@ async function runMaster(options: StartOptions, spec: MasterSpec, resources: Sta
   disposers.defer(() => member.stop(stopOptions));
   disposers.use(guard);
   await guard.onMemberOpened(member);
-  // After a disaster recovery, this notifies the replaced cluster's masters, to prevent a split brain.
+  // A disaster recovery replaces a cluster with a new one. This tells the old cluster's masters that they were replaced, to prevent a
+  // split brain.
   const oldMasterNotifier = new OldMasterNotifier(startContext, member, guard);
   await options.inspect?.(member);
+  // As with etcd's initial corruption check, compare this member's data with that of its peers.
   if (options.cluster.store.initialCorruptCheck && member.state.appliedIndex > 0) await member.compareData();
   const storeApi = new MasterApi(member);
   // The master's own components use this instance. It also works on a learner, and ignores the configured limit on learners.
@@ -257,11 +263,13 @@ async function runMaster(options: StartOptions, spec: MasterSpec, resources: Sta
   // Stop the API thread before the member, because it needs the store to release its Leases.
   disposers.defer(() => Promise.all([thread?.stop().then(() => vipManager?.stop()), backups?.stop()]));
   disposers.use(faults.clients.store);
+  // Clear any injected disk fault first, because a hung disk would block the shutdown.
   disposers.defer(() => faults.setDisk(undefined));
   const serviceCommand = getServiceCommand(launchMode);
   const peerProber = disposers.use(new PeerProber(member));
   const components = { name: spec.name, member, metrics, backups, faults, service: serviceCommand };
-  // `trimast status` reads conflicting clusters from `guard`, the virtual IP from `front`, and peer connectivity from `links`.
+  // `trimast status` reports on these components. The field `guard` supplies the masters of a conflicting cluster (it is not the
+  // `StartGuard`), `front` supplies the state of the virtual IP, and `links` supplies the state of the connections to peers.
   const statusSources = { ...components, guard: oldMasterNotifier, front: vipManager, links: peerProber };
   options.opened?.(statusSources);
   const admin = adminMethods(member, storeApi, {
@@ -314,8 +322,9 @@ interface RpcDependencies {
 
 /** Returns the RPC methods and the limits of the client ports. */
 function buildRpcOptions(spec: MasterSpec, { member, storeApi, metrics, faults, admin }: RpcDependencies) {
+  // `member.parts` exposes the dependencies and the configuration with which the member was opened.
   const { clock, log } = member.parts.host;
-  // Faults target clients by user name, which the member's authenticator (`gate`) determines.
+  // An injected fault applies to one user's requests. `member.gate` authenticates each request, and so determines its user.
   const withFaults = withClientFaults({ api: storeApi, gate: member.gate, clock, injector: faults.clients.store });
   const methods = [...metrics.counted(etcdMethods(withFaults, new ResponseQueue(getMemoryBudget()), () => member.isLearner)), ...admin];
   return {
@@ -342,7 +351,7 @@ export async function openMember(
   const { log, disk } = host;
   const backendPaths = { directory: "backend", nativeDirectory: join(options.dataDir, "backend") };
   let member: StoreMember | undefined;
-  // The member reports several times a second by how much the event loop has delayed its timer.
+  // The member calls this several times a second, with the time by which the event loop has delayed its timer.
   const onLateTick = (ms: number): void => {
     metrics.loopLag.observe(ms);
     if (ms <= config.heartbeatMs || member?.isLeader !== true || member.peers.views().length === 0) return;
@@ -354,7 +363,7 @@ export async function openMember(
     config,
     walDirectory: WAL_DIRECTORY,
     openBackend: async () => metrics.timedBackend(options.faults.brake.backend(await openLevelBackend({ log, disk, ...backendPaths }))),
-    // A damaged backend is renamed, not deleted.
+    // `setAside` renames the damaged backend's directory, so that its data is not lost.
     discardBackend: async () => {
       await setAside(disk, backendPaths.directory);
     },
@@ -383,7 +392,7 @@ export async function openMember(
 const defaultDashboardUrl = ({ dashboard = DASHBOARD_URL }: ClusterSpec): string | undefined =>
   dashboard === "off" ? undefined : dashboard;
 
-/** Returns the URL at which other machines reach this master's API server, and the URLs of the other masters' API servers. */
+/** Returns the API server URLs that other machines can connect to: this master's in `reachedAt`, and the other masters' in `others`. */
 function apiAddresses({ masters }: ClusterSpec, name: string): Pick<ApiArguments["spec"], "reachedAt" | "others"> {
   const apiUrlsFor = (selected: readonly MasterSpec[]): readonly string[] => selected.flatMap((master) => apiAddress({}, master) ?? []);
   const [reachedAt] = apiUrlsFor(masters.filter((master) => master.name === name));
@@ -401,7 +410,7 @@ function apiArguments(options: StartOptions, { apiUrl, serving }: MasterSpec): A
       url: apiUrl,
       ...omitUndefined({ front: cluster.front }),
       ...apiAddresses(cluster, name),
-      // Under `trimast serve`, further masters may join while this one runs.
+      // Under `trimast serve`, the cluster may grow: more masters may join while this master is running.
       mayGrow: getServiceCommand(launchMode) === "serve",
     },
     clusterDir: launchMode.clusterDir ?? dataDir,
@@ -431,7 +440,8 @@ export function memberConfig(
     forceNewCluster: options.forceNewCluster ?? false,
     // Under `trimast serve` the seeds' IDs are unknown, so a member without data waits for its peers to dial it.
     waitsForPeers: getServiceCommand(options.start) === "serve",
-    // In a service, a peer that connects from a new address is dialed there, even before the Raft log records that address.
+    // If the master runs as a service, it follows a peer that has moved to a new address: once the peer connects from that address, the
+    // member dials it there, even before the Raft log records the change.
     followsMoves: options.start.kind === "service",
   };
 }

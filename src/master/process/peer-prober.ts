@@ -29,7 +29,10 @@ function describeProblem({ cannotConnect, isSilent, isSlow }: LinkState): string
   return isSlow ? "slow" : undefined;
 }
 
-/** Returns how far a peer's clock is ahead, if that exceeds the limit. If the round trip was too slow to measure it, returns `previousMs`. */
+/**
+ * Returns how far a peer's clock is ahead (negative if it is behind), if the drift exceeds the limit. If the round trip was too
+ * slow to measure the drift, returns `previousMs`.
+ */
 export function estimateClockDrift({ roundTripMs, wallMs }: Ping, ownWallMs: number, previousMs: number | undefined): number | undefined {
   if (wallMs === undefined) return undefined;
   const errorMs = roundTripMs / 2;

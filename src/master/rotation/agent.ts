@@ -22,7 +22,7 @@ export interface KeyRotationAgentOptions {
   readonly readRecordStamp: () => string;
   readonly clock: Clock;
   readonly log: Log;
-  /** Reissues this master's certificates if their CA is no longer the signing one. */
+  /** Reissues this master's certificates if they were issued by a CA other than the one that now signs. */
   readonly reissue: () => void;
   /** Makes the running master reload its key and certificate files. */
   readonly reload: () => Promise<void>;
@@ -35,7 +35,8 @@ export interface KeyRotationAgentOptions {
 /**
  * Carries out a key rotation on one master. `trimast rotate` writes the current phase (trust the new key, sign with it, drop
  * the old one) to the store. Each master polls that record, updates its key files, reloads them, and reports back. A
- * `KeyRing` manages the files of one CA or signing key. When idle, a poll costs one stat and one lookup.
+ * `KeyRing` manages the files of one CA or signing key. When nothing has changed, a poll only reads the mtime of the key
+ * directory and the version of the record.
  */
 export class KeyRotationAgent {
   readonly #options: KeyRotationAgentOptions;
@@ -61,8 +62,9 @@ export class KeyRotationAgent {
       if (!isUnavailable(error) && message !== this.#lastFailure) log.warn("cannot apply the cluster's key changes", { why: message });
       this.#lastFailure = message;
     };
-    // A `DelayedTask` runs again after `againMs` as long as `run` resolves to false or fails.
-    this.#task = new DelayedTask({ clock, failed: logFailure, againMs: POLL_MS, run: () => this.#poll().then(() => false) });
+    // A `DelayedTask` repeats until `run` reports that the work is done. Polling is never done, so it continues until `stop`.
+    const isDone = false;
+    this.#task = new DelayedTask({ clock, failed: logFailure, againMs: POLL_MS, run: () => this.#poll().then(() => isDone) });
     this.#task.after(POLL_MS);
   }
   stop(): void {
@@ -70,11 +72,13 @@ export class KeyRotationAgent {
   }
 
   async #poll(): Promise<void> {
-    const { dataDir, readRecordStamp: recordStamp, reissue, reload } = this.#options;
+    const { dataDir, reissue, reload } = this.#options;
     // Files are replaced by renaming, so the directory's mtime reveals any change.
     const files = String(statSync(pkiDirectory(dataDir), { throwIfNoEntry: false })?.mtimeMs ?? "");
-    const versions = { files, record: recordStamp() };
+    const versions = { files, record: this.#options.readRecordStamp() };
     if (versions.files === this.#lastVersions.files && versions.record === this.#lastVersions.record) return;
+    // Independently of rotations, a master renews a CA certificate that expires soon, and keeps its key. `syncRenewedCas` publishes such
+    // certificates in the rotation record, and installs those of other masters. It returns true if it has changed a local file.
     const hasNothingToSync = versions.record === "" && !hasRenewedCa(dataDir);
     const state = hasNothingToSync ? undefined : await this.#rotationStore.read();
     if (state !== undefined && (await syncRenewedCas(dataDir, this.#rotationStore, state))) reissue();
@@ -95,7 +99,7 @@ export class KeyRotationAgent {
     const sendIfChanged = async (report: Report): Promise<boolean> =>
       !isReported(report) && this.#rotationStore.report(state, memberId, report);
     // Do not apply a confirmed phase again. Applying creates a lock file, which changes the directory's mtime and would
-    // trigger this forever.
+    // make every poll apply the phase once more.
     if (isReported({ phase, kind: "confirmed" }) && this.#appliedPhase === `${rotation.id}/${phase}`) return reload();
     const report = await this.#apply(state, rotation).catch(async (error: Error) => {
       await sendIfChanged({ phase, kind: "failed", problem: error.message });

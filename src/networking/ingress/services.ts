@@ -25,7 +25,7 @@ export interface BackendSelectorOptions {
  * - "empty": the Service has no usable endpoint.
  */
 export type BackendLookup = { readonly kind: "place"; readonly backend: Backend } | { readonly kind: "missing" | "empty" };
-/** The parts of an incoming HTTP request that affect the choice. `address` is the client's IP address. */
+/** The parts of an incoming HTTP request (`Received`) that affect the choice. `address` is the client's IP address. */
 type Request = Pick<Received, "method" | "headers" | "address">;
 
 interface CachedRule {
@@ -34,6 +34,7 @@ interface CachedRule {
   readonly topology: NodeTopology;
   readonly rule: ServiceRule;
 }
+/** The name of the informer index that finds the EndpointSlices of a Service by "namespace/name". */
 const BY_SERVICE = "ingress/service";
 const SERVICE_LABEL = "kubernetes.io/service-name";
 
@@ -80,6 +81,7 @@ export class BackendSelector {
     const endpoint = this.#chooseEndpoint(this.#ruleFor(service, port), request.address, failed);
     if (endpoint === undefined) return { kind: "empty" };
     const { isSecure, isHttp2 } = protocolOf(port.appProtocol, request);
+    // The ingress proxy calls `reselect` to retry the request on another endpoint.
     const reselect = (avoided: readonly AddressAndPort[]): Backend | undefined => {
       const next = this.find(route, request, avoided);
       return next.kind === "place" ? next.backend : undefined;
@@ -88,8 +90,8 @@ export class BackendSelector {
   }
 
   #chooseEndpoint(rule: ServiceRule, client: string, failed: readonly AddressAndPort[]): AddressAndPort | undefined {
-    // `inside` says what the Service proxy does with a connection to the cluster IP: it forwards it "to" one of the `backends`, or it
-    // rejects or drops it.
+    // `rule.inside` is the Service proxy's action for connections to the cluster IP. The kind "to" forwards a connection to one of the
+    // endpoints in `backends`. The other kinds reject or drop it, because there is no usable endpoint.
     if (rule.inside.kind !== "to") return undefined;
     const candidates = withoutFailed(rule.inside.backends, failed);
     const randomEndpoint = candidates[this.#options.random.below(candidates.length)];
@@ -105,6 +107,7 @@ export class BackendSelector {
     const cached = this.#rules.get(port);
     if (cached?.service === service && cached.topology === topology && haveSameElements(cached.slices, slices)) return cached.rule;
     const family = spec.ipFamilies?.[0] === "IPv6" ? "IPv6" : "IPv4";
+    // `here` is the topology of this node, which topology-aware routing uses to prefer nearby endpoints. `own` lists the built-in Services.
     const rule = ruleFor(service, port, { slices, here: topology, own: this.#options.ownServices, family });
     this.#rules.set(port, { service, slices, topology, rule });
     return rule;

@@ -16,8 +16,8 @@ import {
 // real containers, unlike a simulated node. Each node is one process, and its containers keep running if only that process dies.
 // The supervisor is the `trimast up` process, which may restart processes that exit.
 //
-// `file` is the content of cluster.json. Despite its name, `file.nodes` lists not only the nodes' processes, but all of the cluster's
-// processes except the control plane members (the masters).
+// `file` is the content of cluster.json. It records the cluster's processes in two lists: `masters` has the control-plane members,
+// and `nodes` has all other processes, including those of the container nodes.
 
 /** Returns the launch settings of the node's process. */
 function findProcessPlan(file: ClusterFile, node: ContainerNode): ProcessPlan {
@@ -33,6 +33,7 @@ export async function startNode(dataDir: string, file: ClusterFile, node: Contai
   await nodeProcess.ready.finally(() => nodeProcess.release());
 }
 
+/** Describes the state in which `killNode` has left the node. */
 export type KillResult =
   /** The node's process and its containers are gone. */
   | "killed"
@@ -86,17 +87,18 @@ export async function stopProcesses(dataDir: string): Promise<void> {
     const plan = plans.find(({ name }) => name === node.processName);
     // A process that did not exit cleanly leaves packet filter rules behind, even if it had no pods.
     const hasCrashed = [...deadProcesses, ...forceKilled].some(({ name }) => name === node.processName);
+    // `removeLeftoverPods` removes those rules too. A failure is ignored, so that the remaining nodes are still cleaned up.
     if (plan !== undefined && (hasCrashed || (await hasLeftoverPods(dataDir, node))))
       await removeLeftoverPods(dataDir, plan).catch(() => {});
   }
 }
 
 /**
- * Returns whether a stopped node has left pods behind. Only the container runtime's state shows that, because
- * cluster.json does not list dead processes.
+ * Returns whether a stopped node has left pods behind. This reads the container runtime's state. cluster.json cannot tell, because
+ * the entry of a dead process may already have been removed from it.
  */
 export async function hasLeftoverPods(dataDir: string, { name }: ContainerNode): Promise<boolean> {
-  // The runtime's code is loaded only for clusters that have such nodes.
+  // Import the container runtime lazily, so that clusters without container nodes do not load its code.
   const { hasAbandonedPods } = await import("../containers/index.js");
   return hasAbandonedPods(resolve(dataDir, NODES_FOLDER, name));
 }

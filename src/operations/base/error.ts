@@ -1,8 +1,10 @@
 import type { Fix } from "../../cluster/settings/index.js";
 
 /**
- * The reason why an operation failed. The CLI maps each reason to an error code, an explanation and a default suggested fix. A
- * master is a control plane process, which runs a member of the etcd-compatible store and usually an API server.
+ * The reason why an operation failed. The CLI maps each reason to an error code, an explanation and a default suggested fix.
+ *
+ * A master is a control plane process, which runs a member of the etcd-compatible store and usually an API server. In the names below,
+ * the prefix "other" means a mismatch with the expected value, and "unfit" means that a requirement is not met.
  */
 export type Reason =
   /** The command was invoked incorrectly. */
@@ -13,7 +15,7 @@ export type Reason =
   | "wrongSettings"
   /** A listen address is not a loopback address, which is allowed only with TLS. */
   | "notLoopback"
-  /** The data directory was created with different master names or peer addresses. */
+  /** The configured master names or peer addresses do not match those with which the data directory was created. */
   | "otherMasters"
   /** A master or another component could not start. */
   | "startFailed"
@@ -39,12 +41,13 @@ export type Reason =
   | "notWritable"
   /** The file system does not support locks or Unix sockets, which masters need in their data directory. */
   | "unfitDisk"
+  /** A restore into the data directory was interrupted or is still running. */
   | "unfinishedRestore"
   /** A master has run before, but its data directory is empty now. */
   | "lostData"
   /** The masters do not all belong to the same cluster. */
   | "otherCluster"
-  /** This machine cannot assign the virtual IP of the API endpoint that all masters share, which the configuration calls `front`. */
+  /** This machine cannot add the virtual IP to its network interface. Clients reach the API of all masters at that IP (setting `front`). */
   | "cannotHoldFront"
   /** No cluster is running in the data directory. */
   | "notRunning"
@@ -70,7 +73,7 @@ export type Reason =
   | "noQuorum"
   /** The command timed out while waiting for a condition. */
   | "notReady"
-  /** The store or the API server did not serve a request in time. */
+  /** A request to the store or the API server timed out, or the server was unavailable. */
   | "notServed"
   /** A master or a node that this command started has exited. */
   | "processEnded"
@@ -101,13 +104,13 @@ export type Reason =
   | "buildFailed"
   /** The user's program under test did not start. */
   | "programFailed"
-  /** The helper process that manages the temporary directory and cluster of `trimast run` or `trimast try` has exited. */
+  /** The keeper has exited. It is the helper process that manages the temporary cluster of `trimast run` or `trimast try`. */
   | "keeperEnded"
   /** The command conflicts with what `trimast init`, `join` or `recover` has already set up on this machine. */
   | "wrongMachineState"
   /** This machine could not join the cluster. */
   | "cannotJoin"
-  /** Stopping or removing the machine would lose the quorum, or leave its pods with no node to move to. */
+  /** The cluster still needs this machine: without it, the quorum would be lost, or its pods would have no node to move to. */
   | "machineNeeded"
   /** `trimast recover` was rejected, because it is only for a cluster that has permanently lost a majority of its masters. */
   | "recoveryNotNeeded"

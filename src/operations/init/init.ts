@@ -48,7 +48,7 @@ export interface InitOptions extends MachineSetupOptions {
   readonly tlsSan?: ClusterSpec["tlsSan"] | undefined;
 }
 
-/** `founded` means that this run created the cluster, and `foundedEarlier` that it already existed. */
+/** The event is "founded" if this run has created the cluster, and "foundedEarlier" if the cluster already existed. */
 export type InitEvent = Warning | LaunchEvent | { readonly kind: "founded" | "foundedEarlier"; readonly machine: MachineFile };
 
 const NEW_CLUSTER_SETTINGS: MasterSettings = {
@@ -60,22 +60,22 @@ const NEW_CLUSTER_SETTINGS: MasterSettings = {
 };
 
 /**
- * Implements `trimast init`, like `kubeadm init`: it creates a cluster with this machine as its only master
- * (control-plane node), starts the service, and returns join tokens. It is idempotent: running it again completes an
- * interrupted run, and returns undefined if the cluster was already set up.
+ * Implements `trimast init`, like `kubeadm init`: it creates a cluster with this machine as its only master, and starts the systemd
+ * service. Returns the `trimast join` commands with which other machines can join, or undefined if the cluster was already set up.
+ * Running it again completes an interrupted run.
  */
 export async function initMachine(options: InitOptions, report: Report<InitEvent>): Promise<readonly JoinCommand[] | undefined> {
   const { dataDir, unit: systemdUnit } = options;
   const existing = readMachineFile(dataDir);
-  // A machine stays in the phase "founding" until the cluster's bootstrap has completed. If an interrupted bootstrap has written no
-  // store data yet, start over.
+  // machine.json records how far the setup has got. The phase is "founding" while the new cluster is being bootstrapped. If an earlier
+  // run was interrupted in that phase before it had written any etcd data, start over.
   const keepsExistingSetup =
     existing !== undefined && (existing.phase.kind !== "founding" || hasMemberData(masterDirectory(dataDir, existing.name)));
   const machine = keepsExistingSetup ? await checkRepeatedInit(existing, options, report) : await createMachineFile(options);
-  const joinTokens = machine.phase.kind === "founding" ? await bootstrapCluster(dataDir, machine) : undefined;
-  report({ kind: joinTokens ? "founded" : "foundedEarlier", machine });
+  const joinCommands = machine.phase.kind === "founding" ? await bootstrapCluster(dataDir, machine) : undefined;
+  report({ kind: joinCommands ? "founded" : "foundedEarlier", machine });
   await launchService({ dataDir, machine, unit: systemdUnit }, report);
-  return joinTokens;
+  return joinCommands;
 }
 
 /** Validates the options, runs the preflight checks, and writes machine.json and settings.yaml for a new cluster. */
@@ -95,7 +95,9 @@ async function createMachineFile(options: InitOptions): Promise<MachineFile> {
     options.front !== undefined &&
     (effectiveSettings.cluster.front !== initialSettings.cluster.front || !effectiveSettings.cluster.holdFront)
   )
-    throw new OperationError("wrongValue", `--front and ${options.config} both set the shared address`, { fix: "leave one of them out" });
+    throw new OperationError("wrongValue", `--front and ${options.config} both set the shared API address`, {
+      fix: "leave one of them out",
+    });
   if (options.tlsSan !== undefined && !isDeepStrictEqual(effectiveSettings.cluster.tlsSan, initialSettings.cluster.tlsSan))
     throw new OperationError("wrongValue", `--tls-san and ${options.config} both set tlsSan`, { fix: "leave one of them out" });
   const master = buildMasterSpec(effectiveSettings, setup.name, setup.address);
@@ -103,8 +105,8 @@ async function createMachineFile(options: InitOptions): Promise<MachineFile> {
   throwIfSettingsUnusable({ ...effectiveSettings.cluster, masters: [master] });
   await runPreflightChecks(dataDir, setup, options.unit);
   await throwIfPortsInUse(master);
-  // A new cluster has no previous settings, so the contents of all those files are validated.
-  await validateNewlyReferencedFiles({ ...effectiveSettings.cluster, masters: [master] }, undefined);
+  // A new cluster has no previous settings, so every file that the settings refer to counts as new, and is validated.
+  await validateNewlyReferencedFiles({ ...effectiveSettings.cluster, masters: [master] }, /* previous */ undefined);
   const machine = writeMachineFile(dataDir, {
     formatVersion: MACHINE_FORMAT,
     phase: { kind: "founding" },
@@ -135,8 +137,8 @@ async function checkRepeatedInit(machine: MachineFile, options: InitOptions, rep
   if (phase.kind === "recovering")
     throw new OperationError("wrongMachineState", `the recovery of ${name} has not finished`, { fix: "trimast recover" });
   throwIfUninstalling(machine);
-  // `trimast join` records its token in machine.json. If it is run on the machine that created the cluster, it records an empty token
-  // ID until the join is accepted, so an empty ID means that the machine has never joined.
+  // A machine that was added with `trimast join` has a token in machine.json, and must not run `init`. A token with an empty ID does
+  // not count. It is a placeholder that `trimast join` writes on the machine that created the cluster, until the join is accepted.
   const hasUsedJoinToken = token !== undefined && token.id !== "";
   if (hasUsedJoinToken && phase.kind !== "founding")
     throw new OperationError(

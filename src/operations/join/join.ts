@@ -46,15 +46,15 @@ export type JoinEvent =
  */
 export async function joinMachine(options: JoinOptions, report: Report<JoinEvent>): Promise<void> {
   const { dataDir, token, unit: systemdUnit } = options;
-  const existing = readEstablishedMachine(options);
+  const existing = readJoinedMachineFile(options);
   const hasAlreadyJoined = existing?.phase.kind === "ready" && existing.token?.id === token.id && !(await isRemoved(dataDir, existing));
   const joinInRole = options.role === "master" ? joinAsMaster : joinAsWorker;
   const machine = hasAlreadyJoined ? existing : await joinInRole(await prepareJoin(options, existing), report);
   if (hasAlreadyJoined) report({ kind: "joinedEarlier", name: machine.name });
   if (machine.role === "master") await deleteUsedToken(options, report);
-  // `enrollWorker` returns the credentials of the worker's node, and first requests a certificate if necessary.
-  const access = machine.role === "worker" ? await enrollWorker(dataDir, machine) : undefined;
-  const isServiceUp = await launchService({ dataDir, machine, unit: systemdUnit, ...omitUndefined({ access }) }, report);
+  // A worker requests its node certificate here, unless it already has one.
+  const nodeCredentials = machine.role === "worker" ? await enrollWorker(dataDir, machine) : undefined;
+  const isServiceUp = await launchService({ dataDir, machine, unit: systemdUnit, ...omitUndefined({ access: nodeCredentials }) }, report);
   if (isServiceUp && machine.role === "master") report({ kind: "votersSettled", view: await waitForVoters(dataDir) });
 }
 
@@ -68,7 +68,7 @@ const isRemoved = async (dataDir: string, { role, name }: MachineFile): Promise<
  * Reads machine.json, and checks that the options match it. Returns undefined if the machine has never joined
  * successfully, in which case any options are accepted.
  */
-function readEstablishedMachine(options: JoinOptions): MachineFile | undefined {
+function readJoinedMachineFile(options: JoinOptions): MachineFile | undefined {
   const machine = readMachineFile(options.dataDir);
   // A master has `settings` once a cluster has admitted it, and keeps them if it later joins again.
   if (machine === undefined || (machine.phase.kind === "joining" && machine.settings === undefined)) return undefined;
@@ -85,8 +85,8 @@ async function prepareJoin(options: JoinOptions, existing: MachineFile | undefin
   const endpoint = await connectToJoinEndpoint(server, token);
   if (existing !== undefined) throwIfOtherCluster(dataDir, existing, endpoint);
   const existingSetup = existing && { name: existing.name, hasNode: existing.node !== undefined };
-  const hasOldAddress = listLocalAddresses().some(({ address }) => address === existing?.address);
-  const setup = chooseMachineSetup({ ...options, ...existingSetup }, hasOldAddress ? existing?.address : endpoint.localAddress);
+  const stillHasPreviousAddress = listLocalAddresses().some(({ address }) => address === existing?.address);
+  const setup = chooseMachineSetup({ ...options, ...existingSetup }, stillHasPreviousAddress ? existing?.address : endpoint.localAddress);
   await runPreflightChecks(dataDir, setup, options.unit);
   const previousToken = readMachineFile(dataDir)?.token;
   const machine = {
@@ -109,25 +109,26 @@ async function prepareJoin(options: JoinOptions, existing: MachineFile | undefin
 function throwIfOtherCluster(dataDir: string, { role, name, phase }: MachineFile, { access }: JoinEndpoint): void {
   const kubeconfig = role === "master" ? kubeconfigPath(dataDir) : joinKubeconfigPath(dataDir);
   if (!existsSync(kubeconfig) || phase.kind === "joining" || isRemovedMaster(dataDir, name)) return;
+  // A CA pin is a hash that identifies the CA. `access` holds the URL and the CA of the server that is being joined.
   if (computeCaPin(readKubeconfig(kubeconfig).ca ?? "") === computeCaPin(access.ca ?? "")) return;
   const isKnownMaster = readClusterFile(dataDir)?.spec.masters.some((m) => m.name !== name && m.apiUrl === access.server) === true;
   const mayAcceptNewCa = role === "master" ? isKnownMaster : readServiceProcesses(dataDir).service === undefined;
   if (mayAcceptNewCa) return;
   throw new OperationError(
     "wrongMachineState",
-    `this machine is the ${role} ${name}, and its cluster CA differs from that of ${access.server}`,
+    `this machine is already set up as ${role} "${name}", and its cluster CA differs from that of ${access.server}`,
     {
       fix:
         role === "master"
           ? "after a CA rotation, join through a master that this machine knows; to change clusters, run trimast uninstall and retry"
-          : "if that is intended: systemctl stop trimast, then repeat the command",
+          : "to accept the new CA, run systemctl stop trimast, and then repeat this command",
     },
   );
 }
 
 async function deleteUsedToken({ dataDir, server, token }: JoinOptions, report: Report<Warning>): Promise<void> {
-  const admin = { ...readKubeconfig(kubeconfigPath(dataDir)), server };
-  await deleteToken(admin, token.id).catch(({ message }: Error) =>
-    report({ kind: "warning", text: `the token is used up, but still listed: ${message}   fix: trimast token rm ${token.id}` }),
+  const adminConfig = { ...readKubeconfig(kubeconfigPath(dataDir)), server };
+  await deleteToken(adminConfig, token.id).catch(({ message }: Error) =>
+    report({ kind: "warning", text: `could not delete the used join token: ${message}   fix: trimast token rm ${token.id}` }),
   );
 }

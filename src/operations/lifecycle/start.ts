@@ -21,7 +21,9 @@ export type StartEvent =
   | Warning
   | NodeEvent
   | { readonly kind: "masterStarted"; readonly name: string; readonly tookMs: number }
+  /** The command is waiting for the masters to connect to each other. */
   | { readonly kind: "connecting" }
+  /** A component that runs in its own process, such as a node, is ready. */
   | { readonly kind: "componentReady"; readonly text: string }
   /**
    * Everything has been started, and `view` is the resulting cluster state. It is reported as an event rather than returned, so that
@@ -33,13 +35,14 @@ export interface StartOptions {
   readonly dataDir: string;
   /** The names of masters and nodes. */
   readonly names: readonly string[];
+  /** The --all flag, which starts every stopped process of the cluster on this machine. */
   readonly all: boolean;
   readonly report: Report<StartEvent>;
 }
 
 /**
  * Implements `trimast start`: it starts the stopped masters (control-plane processes) and nodes of a local cluster with
- * the recorded settings. If `trimast up` is running in the foreground, it becomes their parent; otherwise they run as
+ * the settings in its cluster.json. If `trimast up` is running in the foreground, it becomes their parent; otherwise they run as
  * daemons.
  */
 export async function startCluster({ dataDir, names, all, report }: StartOptions): Promise<void> {
@@ -53,11 +56,13 @@ export async function startCluster({ dataDir, names, all, report }: StartOptions
   if (requested.length + nodes.length === 0)
     throw new OperationError("usage", "start needs the name of a master or node, or --all", { fix: "trimast start --all" });
   for (const name of requested) if (runningNames.has(name)) report({ kind: "alreadyRunning", name });
-  const stoppedNames = selectLocalMembers(dataDir, file, requested, { named: !all }).filter((n) => !runningNames.has(n));
+  const stoppedNames = selectLocalMembers(dataDir, file, requested, { hasExplicitNames: !all }).filter((n) => !runningNames.has(n));
   const beganMs = performance.now();
+  // A master that has lost its data must not keep the others from starting. Skip it now, and fail for it once the others are running.
   const startableNames = stoppedNames.filter((name) => !hasLostData(dataDir, name));
   const startSettings = await readStartSettings(dataDir, file);
   for (const text of await storedSettingsWarnings({ ...file, spec: startSettings.spec })) report({ kind: "warning", text });
+  // Track the processes that this command starts, so that it can fail if one of them exits.
   const started = new StartedProcesses(dataDir);
   await wrapMasterError(dataDir, startMasters(dataDir, startSettings, startableNames));
   started.add(...startableNames);
@@ -78,6 +83,7 @@ const CONNECT_POLL_MS = 500;
  * on a busy machine.
  */
 async function hasQuorumOnceConnected(dataDir: string, report: Report<StartEvent>): Promise<boolean> {
+  // Returns undefined while the answer is not known yet, which makes `pollUntil` try again.
   const checkQuorum = async (): Promise<{ readonly hasQuorum: boolean } | undefined> => {
     const { quorum, members } = await observeLocalCluster(dataDir);
     const isConnecting = !hasQuorum(quorum) && findLinkProblems(members).some(({ kind }) => kind === "noConnection");
@@ -89,21 +95,21 @@ async function hasQuorumOnceConnected(dataDir: string, report: Report<StartEvent
 }
 
 /**
- * Filters out masters that were removed or run on other machines. If the user listed the names explicitly (`named`), it
- * throws instead.
+ * Filters out masters that were removed or run on other machines. If the user listed the names explicitly, such a master
+ * causes an error instead.
  */
 export function selectLocalMembers(
   dataDir: string,
   { spec }: ClusterFile,
   names: readonly string[],
-  { named }: { readonly named: boolean },
+  { hasExplicitNames }: { readonly hasExplicitNames: boolean },
 ): readonly string[] {
   const remoteNames = new Set(spec.masters.filter((m) => isRemoteMaster(dataDir, m)).map((m) => m.name));
   const remoteName = names.find((name) => remoteNames.has(name));
-  if (named && remoteName !== undefined)
+  if (hasExplicitNames && remoteName !== undefined)
     throw new OperationError("wrongMasterState", `${remoteName} runs on another machine`, { fix: "repeat the command there" });
   const removed = names.find((name) => isRemovedMaster(dataDir, name));
-  if (named && removed !== undefined)
+  if (hasExplicitNames && removed !== undefined)
     throw new OperationError("wrongMasterState", `${removed} was removed from the cluster, and cannot be started`, {
       fix: "trimast status",
     });
@@ -113,17 +119,19 @@ export function selectLocalMembers(
 /** Starts the stopped components that run in separate processes. A foreground `trimast up` does that itself. */
 export async function startStoppedComponents(dataDir: string, started: StartedProcesses, report: Report<StartEvent>): Promise<void> {
   const file = requireClusterFile(dataDir);
-  if (findLiveSupervisor(file) !== undefined) return;
+  const isUpInForeground = findLiveSupervisor(file) !== undefined;
+  if (isUpInForeground) return;
   const running = new Set(listLiveProcesses(file).map(({ name }) => name));
-  // A plan describes how to launch one such process, and `plan.ready` is the text to show once it is up.
+  // Each plan describes how to launch the process of one component.
   for (const plan of processPlans(file).filter(({ name }) => !running.has(name))) {
+    const { ready: readyMessage } = plan;
     const component = startProcess({ dataDir, plan, attached: false });
     started.add(plan.name);
     await component.ready.then(
-      () => report({ kind: "componentReady", text: plan.ready }),
+      () => report({ kind: "componentReady", text: readyMessage }),
       (error: Error) => {
         report({ kind: "warning", text: `${plan.component}: ${error.message}` });
-        // ProcessLate means that the process was not ready in time. It is still running, so it does not count as failed.
+        // A process that was not ready in time is still running, so it does not count as failed.
         if (!(error instanceof ProcessLate)) started.addFailed(plan.name);
       },
     );
@@ -133,8 +141,8 @@ export async function startStoppedComponents(dataDir: string, started: StartedPr
 }
 
 /**
- * Returns the cluster file and the spec to start masters with, after copying the scheduler's configuration into the
- * data directory.
+ * Returns the cluster file and the spec to start masters with, after copying the scheduler's configuration file into
+ * the data directory.
  */
 export const readStartSettings = async (dataDir: string, file: ClusterFile) => ({
   file,

@@ -15,7 +15,7 @@ const API_READY_TIMEOUT_MS = 120_000;
 const INITIAL_TOKEN_COUNT = 2;
 
 /**
- * Bootstraps a new cluster for `trimast init` and `trimast recover`, and then marks the machine as ready in machine.json.
+ * Founds (bootstraps) a new cluster for `trimast init` and `trimast recover`, and then marks the machine as ready in machine.json.
  *
  * The cluster's first master (control-plane process) runs inside this process, just long enough to create join tokens for the next
  * machines. Afterwards the systemd service runs it. Only this function may create a new Raft log. The service must not, or it would
@@ -29,8 +29,8 @@ export async function bootstrapCluster(dataDir: string, { recovery, ...machine }
   recordSpec(dataDir, spec);
   const { startMaster } = await import("../../master/process/index.js");
   let onFatalError: (error: unknown) => void = () => {};
-  // This short run needs neither the API address that the masters share (`front`, and `holdFront` for a virtual IP) nor scheduled
-  // backups.
+  // This short run does not need these settings: `front` is the API address that all masters share, `holdFront` makes the masters
+  // hold that address as a virtual IP, and `backups` schedules backups.
   const { front: _front, holdFront: _holdFront, backups: _backups, ...bootstrapSpec } = spec;
   const runningMaster = await startMaster({
     // Run no control loops (controllers and scheduler).
@@ -39,23 +39,23 @@ export async function bootstrapCluster(dataDir: string, { recovery, ...machine }
     dataDir: masterDirectory(dataDir, name),
     clusterDir: dataDir,
     initialState: "new",
-    // If the data directory already holds a member, for example from an interrupted run, keep its member ID and cluster ID.
+    // Let existing data decide the member ID and the cluster ID. The directory may already hold a member, from an interrupted run.
     dataDecides: true,
     log: SILENT,
     fatal: (error) => onFatalError(error),
   }).catch((error: unknown) => Promise.reject(new MasterStartError(name, error)));
   const joinTokens: JoinCommand[] = [];
   try {
-    // Wait until the API server is ready.
+    // Wait for the `serving` promise, which resolves when the API server is ready. A fatal error or the timeout ends the wait early.
     await new Promise((resolve, reject) => {
       onFatalError = reject;
       setTimeout(reject, API_READY_TIMEOUT_MS, new OperationError("notReady", `the API of ${name} did not become ready`)).unref();
       runningMaster.serving?.then(resolve, reject);
     });
     // `recovery` is set by `trimast recover`, and lists the IDs and masters of the clusters that the new cluster replaces. Save it in
-    // the store, so that an old master that comes back can be told that its cluster was replaced. The write is not a membership change,
-    // but it needs the same retries while the store is unavailable.
+    // the store, so that an old master that comes back can be told that its cluster was replaced.
     const record = recovery && { ...recovery, clusterId: hexId(runningMaster.member.parts.config.clusterId) };
+    // Despite its name, `retryMembershipChange` can retry any store request while the store is temporarily unavailable.
     if (record !== undefined)
       await retryMembershipChange((context) => updateRecoveryRecord(runningMaster.api, { ...context, user: "root" }, () => record));
     const clientOptions = { ...readKubeconfig(kubeconfigPath(dataDir)), server };

@@ -17,14 +17,18 @@ import {
 import { OperationError } from "../base/index.js";
 import { readSchedulerWarnings, readStoredCluster, validateNewlyReferencedFiles } from "../start/index.js";
 
-// These functions read and validate the settings of a master (control-plane process) that was set up with `trimast init` or `join`:
-// those that the cluster was created with, overridden by the operator's settings.yaml. A `ClusterSpec` is the complete configuration
-// that results from them. The spec of the last startup is kept in cluster.json.
+// This module reads and validates the settings of a master (control-plane process) that was set up with `trimast init` or `join`.
+// Three files in the data directory are involved:
+// - machine.json (`MachineFile`) holds the settings that the cluster was created with.
+// - settings.yaml holds the operator's overrides. Applying them yields the complete configuration, a `ClusterSpec`.
+// - cluster.json holds the `ClusterSpec` of the last startup.
+//
+// The setting `front` is the URL at which clients reach the Kubernetes API. If the setting `holdFront` is true, the URL's host is a
+// virtual IP, which the masters assign to one of their own machines, as kube-vip does.
 
 /** Throws if this machine cannot assign the cluster's virtual IP, or if a file that the settings refer to is missing. */
 export function throwIfSettingsUnusable(spec: ClusterSpec): void {
-  const usesVirtualIp = spec.holdFront;
-  if (usesVirtualIp) checkVip(spec);
+  if (spec.holdFront) checkVip(spec);
   const missing = listReferencedFiles(spec).find((file) => !existsSync(file));
   if (missing !== undefined)
     throw new OperationError("wrongSettings", `the cluster's settings refer to ${missing}, which is missing on this machine`, {
@@ -52,8 +56,9 @@ export async function readLocalMaster(dataDir: string, machine: MachineFile, mem
 }
 
 /**
- * Resolves settings.yaml, and throws if it drops a security setting that was in effect at the last startup. The result
- * lists only this machine's master.
+ * Applies settings.yaml to the initial settings, and returns the resulting spec with any warnings. The spec lists only this machine's
+ * master. Throws if TLS or encryption at rest was in effect at the last startup, and settings.yaml drops it without confirming that
+ * in `spec.unset`.
  */
 export async function resolveCheckedSettings(dataDir: string, { settings, name, address }: MachineFile): Promise<Resolution> {
   const initialSettings = assertDefined(settings, "a master's settings");
@@ -78,7 +83,9 @@ export async function checkCanRestart(dataDir: string, machine: MachineFile): Pr
   const { spec } = await resolveCheckedSettings(dataDir, machine);
   throwIfSettingsUnusable(spec);
   // Without previous settings to compare with, every file counts as new and is checked.
-  await validateNewlyReferencedFiles(spec, undefined);
+  await validateNewlyReferencedFiles(spec, /* previous */ undefined);
+  // `loops` lists the control loops that the master runs. This call throws if the scheduler's configuration file is invalid. Its
+  // warnings do not prevent a restart, so they are discarded.
   if (spec.loops?.includes("scheduler")) await readSchedulerWarnings(spec.schedulerConfig);
 }
 
@@ -93,13 +100,11 @@ export function readLastSpec(dataDir: string): ClusterSpec | undefined {
  * security setting.
  */
 export function recordSpec(dataDir: string, spec: ClusterSpec): void {
+  // `origin` records where the spec came from, for use in messages.
   updateClusterFile(dataDir, (file) => ({ formatVersion: 1, masters: [], ...file, spec, origin: machineFilePath(dataDir) }));
 }
 
-/**
- * Returns the settings that make `ip` the API's virtual IP. `front` is the URL at which clients reach the API, and `holdFront` makes
- * the masters assign its IP address themselves.
- */
+/** Returns the settings that make `ip`, the value of the --front flag, the virtual IP of the Kubernetes API. */
 export function virtualIpSettings(ip: string, ports: MasterSettings["ports"]): Pick<MasterSettings["cluster"], "front" | "holdFront"> {
   if (isIP(ip) === 0)
     throw new OperationError("wrongValue", `--front ${ip}: must be an IP address`, {

@@ -10,20 +10,25 @@ import { readMemberIdentity } from "../../store/etcd/member/index.js";
 import { whileLocked } from "./new-member.js";
 import { moveDataAside } from "./replacement.js";
 
+// A master is a control-plane process. Each master runs one member of the etcd-compatible store.
+
 export interface RejoinOptions {
   /** A client of another member of the cluster. */
   readonly api: Pick<EtcdApi, "memberList" | "memberAdd" | "memberRemove">;
   readonly master: MasterSpec;
-  /** The master's own directory. */
+  /** The data directory of this master. */
   readonly dataDir: string;
   /** This timeout applies to each request. */
   readonly timeoutMs: number;
 }
+/** The result of a rejoin. All IDs are hexadecimal. */
 export interface Rejoined {
+  /** The master's new member ID. */
   readonly id: string;
   readonly clusterId: string;
+  /** The master's previous member ID, if this call removed that member. */
   readonly removedId: string | undefined;
-  /** The folder to which the master's old data was moved. */
+  /** The directory to which the master's old data was moved, if it had any. */
   readonly setAside: string | undefined;
 }
 
@@ -37,7 +42,7 @@ export async function rejoinMember(options: RejoinOptions): Promise<Rejoined> {
   return whileLocked(dataDir, async () => {
     const { id, clusterId, replaced } = (await findUnstartedMember(options)) ?? (await replaceMember(options));
     const setAsideDir = moveDataAside(dataDir);
-    // `wantsVote` makes the new learner promote itself once it has caught up.
+    // The new member is normally added as a learner. `wantsVote` makes it promote itself to a voter once it has caught up.
     await writeIdentity(await createNodeDisk(dataDir), { id, clusterId, wantsVote: true });
     return { id: hexId(id), clusterId: hexId(clusterId), removedId: replaced && hexId(replaced.id), setAside: setAsideDir };
   });
@@ -47,17 +52,19 @@ export async function rejoinMember(options: RejoinOptions): Promise<Rejoined> {
 type MemberEntry = MemberAndClusterId & { readonly replaced?: Member | undefined };
 
 /**
- * Finds a member that an interrupted call added but that never started. The read is not linearizable, because if that
- * member is the second voter, there is no quorum until it starts.
+ * Finds a member that an interrupted call added but that never started. The read is not linearizable, because the cluster may have no
+ * quorum: if the learner limit was reached, the member was added as a voter, and a cluster of two voters needs both of them.
  */
 async function findUnstartedMember({ api, master, dataDir, timeoutMs }: RejoinOptions): Promise<MemberEntry | undefined> {
   const { header, members } = await api.memberList({ deadlineMonotonicMs: performance.now() + timeoutMs }, { linearizable: false });
   const entry = members.find((m) => hasPeerUrl(m, master.advertisePeerUrls));
-  // As in etcd, a member has no name until it has started. The start record holds the ID that last ran here.
+  // As in etcd, a member has no name until it has started. The start record is a file outside the data directory that holds the ID of
+  // the member that last ran in that directory. If it has this entry's ID, the member has started, even if the list does not show it yet.
   if (entry?.name !== "" || readStartRecord(dataDir)?.id === hexId(entry.id)) return undefined;
   return (await mayHaveWalOf(dataDir, entry)) ? undefined : { id: entry.id, clusterId: header.clusterId };
 }
 
+/** Returns false if the directory has no member data, or if its WAL is known to belong to a different member. */
 async function mayHaveWalOf(dataDir: string, { id }: Member): Promise<boolean> {
   if (!hasMemberData(dataDir)) return false;
   // If the WAL is unreadable, assume that it belongs to this member.
@@ -66,7 +73,7 @@ async function mayHaveWalOf(dataDir: string, { id }: Member): Promise<boolean> {
 }
 
 /**
- * Removes the old member and adds a new one. It is matched by address rather than name, because only the member at this
+ * Removes the old member and adds a new one. The old member is found by peer URL rather than by name, because only the member at this
  * master's address is known to be stopped.
  */
 async function replaceMember({ api, master, timeoutMs }: RejoinOptions): Promise<MemberEntry> {
@@ -78,7 +85,8 @@ async function replaceMember({ api, master, timeoutMs }: RejoinOptions): Promise
     throw new JoinRejectedError(
       `the cluster already has a member named ${master.name} at ${sameNameMember.peerUrls.join()} (ID ${hexId(sameNameMember.id)})`,
     );
-  // `addJoiningMember` only replaces a member that is reported as disconnected. This master is stopped, so its old member qualifies.
+  // `addJoiningMember` replaces a member only if `isDisconnected` is true for it. The old member qualifies, because this master is
+  // stopped.
   const isDisconnected = (name: string): boolean => name === stoppedMember?.name;
   return addJoiningMember({ name: stoppedMember?.name || master.name, peerUrls }, { etcd: api, isDisconnected, attemptMs: timeoutMs });
 }

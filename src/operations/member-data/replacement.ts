@@ -6,6 +6,7 @@ import {
   isIgnoredFile,
   MEMBER_FOLDER,
   masterDirectory,
+  type OwnedFolder,
   removeTrimastFiles,
   syncDirectory,
   writeStartRecord,
@@ -24,8 +25,8 @@ import { MemberApi, readMemberIdentity } from "../../store/etcd/member/index.js"
 import { type Restored, whileLocked } from "./new-member.js";
 import { restoreBackup } from "./restore.js";
 
-// `trimast join` and `trimast recover` replace the store data of a stopped master. These functions do that on disk. Old
-// data is moved aside into a subfolder, and never deleted.
+// `trimast join` and `trimast recover` replace the data of a stopped master. A master is a control-plane process, which runs one member
+// of the etcd-compatible store. These functions replace that member's data on disk. Old data is moved into a subfolder, and never deleted.
 
 /** A stopped master whose data is to be replaced. */
 export interface StoppedMaster {
@@ -40,8 +41,8 @@ export interface StoppedMaster {
 const FILES_NOT_SET_ASIDE = /^(LOCK|control\.sock|images|fixtures|audit\.log.*|before-rejoin-\d+)$/;
 
 /**
- * Moves a member's data into a new subfolder, and returns its path. The directory itself may be a mount point, so it
- * cannot be renamed.
+ * Moves a member's data into a new subfolder, and returns its path, or undefined if there is no data. The directory itself may be a
+ * mount point, so it cannot be renamed.
  */
 export function moveDataAside(memberDirectory: string): string | undefined {
   const names = readdirSync(memberDirectory).filter((name) => !FILES_NOT_SET_ASIDE.test(name) && !isIgnoredFile(name));
@@ -68,8 +69,8 @@ export async function storedIds(memberDirectory: string): Promise<MemberAndClust
 }
 
 /**
- * Prepares the directory for a member that the cluster has just added. Resolves with the folder to which any old data
- * was moved.
+ * Prepares the directory for a member that the cluster has just added, by writing its hexadecimal IDs to identity.json. Resolves with
+ * the folder to which any old data was moved.
  */
 export function becomeMember(
   directory: string,
@@ -85,27 +86,31 @@ export function becomeMember(
   });
 }
 
-/** Runs `work` in a scratch folder, which holds only copies and is cleared before and after. */
+/**
+ * Runs `work` in a scratch folder: "old" for a copy of the member's current data, or "new" for data that is being restored. The folder
+ * never holds the only copy of anything, so it is cleared before and after.
+ */
 async function inScratchDirectory<T>(dataDir: string, name: "old" | "new", work: (directory: string) => Promise<T>): Promise<T> {
   const parent = join(dataDir, "recovering");
+  // Only known member files in the two scratch folders are deleted. `files: /^$/` matches none of the files in `parent` itself.
+  const scratchFiles: OwnedFolder = { files: /^$/, folders: [[/^(old|new)$/, MEMBER_FOLDER]] };
+  const fileToDeleteLast = "LOCK";
   const clear = (): void => {
-    // This deletes only the known member files in the subfolders "old" and "new". `files: /^$/` matches no file in `parent` itself.
-    // The last argument names a file that is deleted after all others.
-    removeTrimastFiles(parent, { files: /^$/, folders: [[/^(old|new)$/, MEMBER_FOLDER]] }, "LOCK");
+    removeTrimastFiles(parent, scratchFiles, fileToDeleteLast);
   };
   clear();
   mkdirSync(join(parent, name), { recursive: true, mode: CLUSTER_LIMITS.DIRECTORY_MODE });
   return work(join(parent, name)).finally(clear);
 }
 
-/** The files `promise.1` and `promise.2` hold the Raft term and vote. */
+/** `backend` holds the key-value data. The files `promise.1` and `promise.2` hold the Raft term and vote. */
 const MEMBER_FILES = [WAL_DIRECTORY, "backend", "promise.1", "promise.2"];
 
 /**
  * Takes a snapshot of one stopped member without a quorum, and passes it to `save`. The snapshot includes every entry in the member's
  * WAL, committed or not, because any of them may have been acknowledged to a client. The entries are applied by forcing a
  * single-member cluster on a copy of the data, so the original stays usable. `save` also gets the last revision that the member
- * knew to be committed. The rest of the cluster may have given later revisions to other writes.
+ * knew to be committed. Revisions after that one are uncertain, because the other members may have used them for different writes.
  */
 export function snapshotAlone<T>(
   stoppedMaster: StoppedMaster,
@@ -122,15 +127,16 @@ export function snapshotAlone<T>(
     const host = { clock: createNodeClock(), random: createNodeRandom(), disk: await createNodeDisk(copy), net: NO_NET, log };
     const standaloneOptions = { cluster, forceNewCluster: true, start: { kind: "standalone", identityFromData: true } } as const;
     const config = memberConfig(standaloneOptions, master, { ...ids, members: [], isInitialMember: false, isRestored: false });
-    let fail: (error: unknown) => void = () => {};
-    const options = { cluster, dataDir: copy, faults: new MasterFaults(), fatal: (error: unknown) => fail(error) };
+    // A fatal error in the member must reject the promise `saved`, which can only be created once the member is open.
+    let rejectSaved: (error: unknown) => void = () => {};
+    const options = { cluster, dataDir: copy, faults: new MasterFaults(), fatal: (error: unknown) => rejectSaved(error) };
     let committedRevision = 0;
     const onForceNewCluster = (state: { readonly committedRevision: number }): void => {
       committedRevision = state.committedRevision;
     };
     const member = await openMember(options, { host, config, onForceNewCluster, metrics: new Metrics() });
     const saved = new Promise<T>((resolve, reject) => {
-      fail = reject;
+      rejectSaved = reject;
       save(new MemberApi(member).snapshot({ user: "root" }), committedRevision).then(resolve, reject);
     });
     // There is no other member to transfer the leadership to.

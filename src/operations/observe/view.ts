@@ -44,8 +44,8 @@ const SUGGESTION_NAME_LENGTH_MIN = 4;
  */
 export function requireRunningKubeconfigPath(dataDir: string): string {
   const file = readClusterFile(dataDir);
-  // `spec.front` is the address of the cluster's Kubernetes API. A cluster without it runs only the store. Such a cluster is not
-  // checked, because a separate `trimast apiserver` may serve its API.
+  // `spec.front` is the address of the cluster's Kubernetes API. A cluster without that address runs only the store. Its
+  // kubeconfig is returned even if it is stopped, because a separate `trimast apiserver` may serve its API.
   if (file?.spec.front !== undefined && isStopped(dataDir, file)) throw new OperationError("notRunning", `no master runs in ${dataDir}`);
   return kubeconfigPath(dataDir);
 }
@@ -53,11 +53,11 @@ export function requireRunningKubeconfigPath(dataDir: string): string {
 /** Builds the error for a data directory that is a copy of another. `problem` describes what went wrong. */
 export const copiedDirectoryError = (reason: Reason, problem: string, original: string): OperationError =>
   new OperationError(reason, `${problem}. This directory is a copy of ${original}, with the same ports`, {
-    fix: `trimast reset --yes, for a new cluster here; or stop the original: trimast down --data-dir ${shellQuote(original)}`,
+    fix: `create a new cluster here: trimast reset --yes; or stop the original: trimast down --data-dir ${shellQuote(original)}`,
   });
 
 /**
- * Throws if the directory is a copy of a running cluster's. A copy has the original's addresses and keys, so its
+ * Throws if the directory is a copy of a running cluster's data directory. A copy has the original's addresses and keys, so its
  * requests would reach the original cluster, and its masters would join it.
  */
 export function throwIfOriginalIsRunning(dataDir: string): void {
@@ -83,7 +83,6 @@ export const observeLocalCluster = async (dataDir: string): Promise<ClusterView>
 
 /** Adds the reports of members on other machines. gRPC is loaded only if there is such a member. */
 export async function withRemoteMembers(dataDir: string, localView: ClusterView): Promise<ClusterView> {
-  // These are the URLs whose certificate is expired or not yet valid by the local clock.
   const urlsWithInvalidCertificate: string[] = [];
   const onCertTimeError = (url: string): void => {
     urlsWithInvalidCertificate.push(url);
@@ -91,6 +90,7 @@ export async function withRemoteMembers(dataDir: string, localView: ClusterView)
   const view = await addRemoteStatuses(localView, async (url) =>
     (await import("./remote/index.js")).createStatusFetcher(dataDir, localView.file, onCertTimeError)(url),
   );
+  // `untimelyUrls` lists the members whose TLS certificate has expired or is not yet valid, according to the local clock.
   return { ...view, untimelyUrls: urlsWithInvalidCertificate };
 }
 
@@ -100,9 +100,10 @@ export const observeWholeCluster = async (dataDir: string): Promise<ClusterView>
 /** Returns the process of a member that runs on this machine, or throws an error that explains why there is none. */
 export const requireLocalProcess = (m: MemberView): ProcessRef & { readonly socket: string } => {
   if (m.state === "removed") throw new OperationError("wrongMasterState", `${m.name} was removed from the cluster`);
-  // Only a member on another machine has the state "connected".
-  if (m.state === "connected" || (m.state === "unreachable" && m.process === undefined))
-    throw new OperationError("wrongMasterState", `${m.name} runs on another machine`, { fix: "repeat the command there" });
+  // A member on another machine has no local process. Its state is "connected" or "unreachable", whereas a working local member is
+  // "running".
+  const isRemote = m.state === "connected" || (m.state === "unreachable" && m.process === undefined);
+  if (isRemote) throw new OperationError("wrongMasterState", `${m.name} runs on another machine`, { fix: "repeat the command there" });
   if (!m.process) throw new OperationError("wrongMasterState", `${m.name} is down`, { fix: fixFor("down", m.name) });
   return m.process;
 };

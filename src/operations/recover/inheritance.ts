@@ -22,7 +22,7 @@ interface BackupScanInput {
 }
 
 /**
- * Reads the backup being restored and this machine's other backups. Returns the highest revision in any of them, and `facts` extended
+ * Reads the backup being restored and this machine's other backups. Returns the highest revision in any of them, and `knownInfo` extended
  * with the masters and cluster IDs that they record.
  */
 export async function collectRecoveryInfoFromBackups(

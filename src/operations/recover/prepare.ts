@@ -26,13 +26,16 @@ import { unitOwnership } from "../service/index.js";
 //
 // A master's settings come from two files. machine.json (`MachineFile`) has the settings that the cluster was created with, and the
 // operator can override them in settings.yaml.
+//
+// The "front" is the API address that all masters share. If the setting `holdFront` is true, the masters provide that address themselves,
+// as a virtual IP that one of them assigns to its network interface.
 
 export interface RecoverOptions extends MachineSetupOptions {
   /** The absolute path of a backup. Without it, the cluster continues with this master's own data. */
   readonly from?: string | undefined;
   /**
-   * The "front" is the API address that all masters share. This is the value of --front, which sets it to a new virtual IP, or false
-   * for --no-front, which removes it. If it is undefined, the existing setting is kept.
+   * The value of --front, which sets the front address to a new virtual IP, or false for --no-front, which removes the address. If this
+   * is undefined, the existing setting is kept.
    */
   readonly front?: string | false | undefined;
   /** How far the revision is raised above the highest known one, like etcdutl's --bump-revision. */
@@ -57,6 +60,7 @@ export interface RecoveryContext {
   readonly localMaster: LocalMaster;
   /** The backup to restore, or undefined if the master's own data is used. */
   readonly source: SourceBackup | undefined;
+  /** How far the revision is raised. This is `RecoverOptions.bump` or its default. */
   readonly bump: number;
   /** The command for the systemd unit that is to be installed, or undefined to install none. */
   readonly unit: UnitCommand | undefined;
@@ -72,7 +76,7 @@ export async function prepareRecovery(options: RecoverOptions, report: Report<Wa
   // If an earlier recovery was interrupted, continue with the backup that it used.
   const from = options.from ?? (existing?.phase.kind === "recovering" ? existing.phase.backup : undefined);
   const source = from === undefined ? undefined : await readSourceBackup(from);
-  const machine = withVirtualIp(
+  const machine = applyFrontFlag(
     existing === undefined ? prepareNewMachine(options, source) : prepareExistingMachine(existing, options),
     options,
   );
@@ -94,8 +98,8 @@ export async function prepareRecovery(options: RecoverOptions, report: Report<Wa
 
 /**
  * Compares the machine's security settings with the backup's, and returns a warning for each setting that is weaker on the machine.
- * The machine's values are used in any case. Throws if the machine would drop encryption or TLS without saying so explicitly. Without
- * encryption, for example, the backup's Secrets would be unreadable.
+ * The machine's values are used in any case. Throws if the backup has encryption or TLS and the machine does not, unless the operator has
+ * confirmed the removal in settings.yaml. Without encryption, for example, the backup's Secrets would be unreadable.
  */
 export async function compareSecurityWithBackup(
   dataDir: string,
@@ -105,10 +109,10 @@ export async function compareSecurityWithBackup(
   if (backupSpec === undefined) return [];
   const path = settingsPath(dataDir);
   // In settings.yaml, the operator lists under `unset` the security settings that are dropped on purpose.
-  const intendedRemovals = await readIntendedRemovals(path);
+  const removalsInSettingsFile = await readIntendedRemovals(path);
   try {
     // This throws if a setting must not be weakened, and returns the other settings that are weaker.
-    const weakenedKeys = assertNotWeakened({ previous: backupSpec, next: machineSpec, file: intendedRemovals });
+    const weakenedKeys = assertNotWeakened({ previous: backupSpec, next: machineSpec, file: removalsInSettingsFile });
     return weakenedKeys.map((key) => `${key} is stricter in the backup, but this machine's value is used   fix: set it in ${path}`);
   } catch (error) {
     if (!(error instanceof SettingsRefused)) throw error;
@@ -162,10 +166,10 @@ function prepareNewMachine(options: RecoverOptions, source: SourceBackup | undef
 }
 
 /** Applies --front or --no-front to the machine's settings. */
-function withVirtualIp(machine: MachineFile, { front }: RecoverOptions): MachineFile {
+function applyFrontFlag(machine: MachineFile, { front }: RecoverOptions): MachineFile {
   const { settings } = machine;
   if (front === undefined || settings === undefined) return machine;
-  // Remove the old shared address, and `holdFront`, which tells the masters to assign that address to themselves as a virtual IP.
+  // Both flags discard the old front settings.
   const { front: _front, holdFront: _holdFront, ...others } = settings.cluster;
   const cluster = front === false ? others : { ...others, ...virtualIpSettings(front, settings.ports) };
   return { ...machine, settings: { ...settings, cluster } };

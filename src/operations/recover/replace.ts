@@ -25,12 +25,8 @@ import type { RecoveryContext } from "./prepare.js";
 // step that replaces the data of that master's store member with the data of a new single-member cluster. The new data is restored from
 // a backup: either the one that the user passed with --from, or one that is first taken of the member's own data.
 //
-// The functions use these fields of `RecoveryContext`:
-// - `source` is the backup to restore, if one was passed with --from or was recorded by an interrupted run. `source.cluster` holds
-//   the settings and keys that were saved with it.
-// - `machine` is the content of the state file machine.json with this command's options applied, and `existing` is its earlier content.
-// - `localMaster` holds the cluster's settings (`spec`) and this master's entry in them (`master`).
-// - `bump` is added to the highest known revision, like etcdutl's --bump-revision, so that clients never see the revision go backwards.
+// The new cluster starts `revisionBump` revisions above the highest known revision, as with etcdutl's --bump-revision, so that clients
+// never see the revision go backwards. The step records its progress as a phase in machine.json, the machine's state file.
 
 /** The progress events that the CLI prints. `name` is the name of this master. */
 export type ReplaceEvent =
@@ -61,23 +57,25 @@ export async function replaceCluster(
   statuses: readonly MasterStatus[],
   report: Report<ReplaceEvent>,
 ): Promise<MachineFile> {
+  // `sourceBackup` is set if a backup was passed with --from, or was recorded by an interrupted run.
   const { dataDir, machine, localMaster, source, bump } = context;
   const oldClusterId = await findOldClusterId(context);
   const knownState = collectKnownState(context, statuses, oldClusterId);
 
   // 1. Enter the phase "recovering". The system service cannot start in this phase, so the data does not change while it is backed
-  // up. `replaces` saves the old cluster's ID for a rerun.
+  // up. The phase also records the ID of the cluster that is being replaced, because a rerun needs it.
   writeMachineFile(dataDir, {
     ...machine,
     ...knownState,
     phase: { kind: "recovering", ...omitUndefined({ backup: source?.path, replaces: oldClusterId }) },
   });
   await stopService(dataDir);
+  // A backup may include the cluster's settings, certificates and private keys (`cluster`), in addition to the store's data.
   if (source?.cluster !== undefined) installBackupKeys(dataDir, source.cluster);
   const backupPath = await backUpLocalData(context, report);
   const backupInfo = await readBackupInfo(backupPath);
   const committedRevision = findCommittedRevision({ path: backupPath, revision: backupInfo.revision }, readClusterBackup(backupPath));
-  // The backups on this machine may reveal a higher revision and further old masters. `facts` is the `RecoveryInfo` to extend.
+  // The backups on this machine may contain a higher revision, and may list more masters of the old cluster.
   const { revision: highestBackupRevision, facts: recoveryInfo } = await collectRecoveryInfoFromBackups(
     { dataDir, localMaster, facts: knownState.recovery, source: backupInfo },
     report,
@@ -141,7 +139,7 @@ function collectKnownState(
     knownRevision: Math.max(machine.knownRevision ?? 0, ...statuses.map(({ revision }) => revision)),
     recovery: {
       beganWallMs: Date.now(),
-      // These are the IDs of all replaced clusters, newest first.
+      // `ancestors` lists the IDs of all clusters that this and earlier recoveries have replaced, newest first.
       ancestors: oldClusterId === undefined ? ancestors : [oldClusterId, ...ancestors],
       oldMasters: [...toOldMasters(listedMasters), ...oldMasters],
     },
@@ -149,8 +147,9 @@ function collectKnownState(
 }
 
 /**
- * Backs up the master's own data, and returns the path of the backup to restore. That is `source` if it is set, and otherwise
- * the backup that was just taken. No backup is taken if `source` is set and the member's data is missing or may be partly overwritten.
+ * Backs up the master's own data, and returns the path of the backup to restore. That is `sourceBackup` if it is set, and
+ * otherwise the backup that was just taken. No backup is taken if `sourceBackup` is set and the member's data is missing or may have
+ * been partly overwritten by an interrupted run.
  */
 async function backUpLocalData(context: RecoveryContext, report: Report<ReplaceEvent>): Promise<string> {
   const { dataDir, existing, machine, localMaster, source } = context;
@@ -158,7 +157,7 @@ async function backUpLocalData(context: RecoveryContext, report: Report<ReplaceE
   const isPartlyReplaced = phase.kind === "recovering" && phase.backup !== undefined;
   if (source !== undefined && (isPartlyReplaced || !hasMemberData(masterDirectory(dataDir, name)))) return source.path;
   try {
-    // `snapshotAlone` needs no quorum: it starts a single-member cluster on a copy of the data. The snapshot therefore includes Raft
+    // Take the snapshot without a quorum, by starting a single-member cluster on a copy of the data. It therefore includes Raft
     // entries that the member did not know to be committed.
     const { path } = await snapshotAlone(toStoppedMaster(context), (chunks, committedRevision) =>
       saveBackup({ dataDir, name, reason: "recovery", chunks, committedRevision, file: { spec: localMaster.spec } }),

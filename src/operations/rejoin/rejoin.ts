@@ -55,9 +55,9 @@ interface RejoinTarget {
 }
 
 /**
- * Implements `trimast rejoin`, for a master whose data is lost or damaged. Like `etcdctl member remove` and `member
- * add`, it makes the stopped master a new member, which gets its data from the others. If `isStarted` is false, the
- * user must start the master's service.
+ * Implements `trimast rejoin`, for a master (a control-plane process with a store member) whose data is lost or damaged.
+ * Like `etcdctl member remove` and `member add`, it makes the stopped master a new member, which gets its data from the others. If
+ * `isStarted` is false, the user must start the master's service.
  */
 export async function rejoinMaster(options: RejoinOptions): Promise<{ readonly isStarted: boolean }> {
   const { dataDir, name, timeoutMs, report } = options;
@@ -87,8 +87,8 @@ export async function rejoinMaster(options: RejoinOptions): Promise<{ readonly i
 }
 
 /**
- * Promotes the new learner. A master normally promotes itself, but a foreground `trimast up` may have launched an older
- * version that does not.
+ * Promotes the new learner. A master normally promotes itself, but older versions of Trimast do not. The master may run
+ * such a version if it was launched by a `trimast up` process that has been running in the foreground since before an upgrade.
  */
 async function promoteLearner(api: RemoteEtcd, id: string, report: Report<RejoinEvent>): Promise<void> {
   await retryMembershipChange(async (context) => {
@@ -122,7 +122,8 @@ async function resolveTarget({ dataDir, name, configured, timeoutMs }: RejoinOpt
       fix: isLocal ? `trimast kill ${name}, then repeat the command` : "stop its service, then repeat the command",
     });
   await throwIfRunningElsewhere(master);
-  // Check that the master can start before its old membership is removed.
+  // Before the old membership is removed, check the files that the master's settings refer to, so that the master can start
+  // afterwards. No previous spec is passed, so every file counts as new and is checked.
   if (isLocal) await validateNewlyReferencedFiles({ ...spec, masters: [master] }, undefined);
   return { dataDir, spec, master, isLocal, timeoutMs };
 }
@@ -158,7 +159,9 @@ async function startOtherMasters(
     if (!canStart) continue;
     started.add(name);
     try {
-      await startMasters(dataDir, { file, spec: await syncSchedulerConfigCopy(dataDir, file.spec) }, [name]);
+      // The data directory keeps a copy of the scheduler's configuration file. The returned spec uses it if the original is missing.
+      const startSpec = await syncSchedulerConfigCopy(dataDir, file.spec);
+      await startMasters(dataDir, { file, spec: startSpec }, [name]);
       report({ kind: "otherStarted", name });
     } catch (error) {
       if (!(error instanceof MasterFailed || error instanceof MasterStuck)) throw error;
@@ -223,20 +226,23 @@ async function toRejoinError({ dataDir, master, timeoutMs }: RejoinTarget, clien
       cause: error,
     });
   if (!(error instanceof OperationError)) return error;
+  // "notServed" means that the store did not complete the request in time, and "noEndpoint" that no member could be reached.
   const isStoreUnavailable = error.reason === "notServed" || error.reason === "noEndpoint";
   if (!isStoreUnavailable) return error;
   const endpoints = clients.map(({ endpoint }) => endpoint);
-  // Suggest forcing a new cluster only if the loss of quorum is confirmed. After a mere timeout, the others may still
-  // have one.
+  // Suggest forcing a new cluster only if the loss of quorum is confirmed. After a mere timeout, the other masters may still
+  // have a quorum.
   if (!(await isQuorumLost(endpoints, (urls) => ({ ...clients[0]?.options, endpoints: urls }), timeoutMs)))
     return new OperationError(error.reason, `${error.message}: whether the other masters have a quorum is unknown from here`, {
       fix: "start them, or run trimast status on their machines; then repeat the command",
       cause: error,
     });
-  // `advise` returns the advice for a situation, worded for the way in which this cluster was set up.
-  const forceAdvice = advise("majorityLost", detectClusterKind(dataDir, "master"), { dataDir });
+  // `advise` returns the commands that fix a problem. They depend on the cluster's kind, which says how it was set up. The kind
+  // "master" stands for masters started with `trimast master`, and is also the fallback if the kind cannot be detected.
+  const forceNewClusterAdvice = advise("majorityLost", detectClusterKind(dataDir, "master"), { dataDir });
+  const rejoinAdvice = advise("memberLost", "master", { name: master.name, dataDir });
   return new OperationError("noQuorum", `the other masters have no quorum: ${error.message}`, {
-    fix: `start them. If a majority is permanently lost, ${forceAdvice} for the one with the newest data, then ${advise("memberLost", "master", { name: master.name, dataDir })}`,
+    fix: `start them. If a majority is permanently lost, ${forceNewClusterAdvice} for the master with the newest data, then ${rejoinAdvice}`,
     cause: error,
   });
 }

@@ -4,7 +4,7 @@ import type { StartedProcesses } from "../observe/index.js";
 import { observeWholeCluster } from "../observe/index.js";
 
 // This is the loop of a rolling restart: it restarts one process at a time, and stops a store member only if the others
-// keep a quorum.
+// keep a quorum. A process is either a master (a control-plane process, which contains a store member) or a worker (which runs a Node).
 
 /** How long a restarted process may stay unresponsive. A large store takes a long time to load. */
 const NO_RESPONSE_TIMEOUT_MS = 120_000;
@@ -22,7 +22,10 @@ export interface RestartedEvent {
   readonly tookMs: number;
 }
 
-/** The process is back with this Trimast version or, for a worker, its Node was deleted during the restart. */
+/**
+ * Normally the process is ready again, and `release` is the Trimast version that it runs. The outcome is "deleted" if the process is a
+ * worker whose Node object was deleted during the restart.
+ */
 type RestartOutcome = "deleted" | { readonly release: string | null };
 
 /** A process that can be restarted, by this command or by the service that runs it. */
@@ -31,7 +34,8 @@ export interface Restartable {
   readonly restart: () => Promise<unknown>;
   /**
    * Polled after `restart` until it returns an outcome. "silent" means that the new process has not responded yet, and
-   * "starting" that it responds but is not ready. If this is absent, `restart` itself waits for readiness.
+   * "starting" that it responds but is not ready. If this function is absent, `restart` itself waits for readiness. `beganMs` is the
+   * value of `performance.now()` just before the restart.
    */
   readonly progress?: (beganMs: number) => Promise<"silent" | "starting" | RestartOutcome>;
 }
@@ -62,11 +66,13 @@ async function waitUntilSafeToStop(name: string, { dataDir, started, report }: R
   const checkStop = async () => {
     const safety = checkSafeToStop((await observeWholeCluster(dataDir)).members, name);
     started.throwIfAnyExited();
+    // Returning undefined makes `pollUntil` try again.
     return safety === "notYet" ? undefined : safety;
   };
   const safety = await pollUntil(SAFE_TO_STOP_TIMEOUT_MS, checkStop, POLL_MS);
   if (safety === "onlyVoter") report({ kind: "warning", text: `${name} is the only voter: writes wait while it restarts` });
   else if (safety !== "safe")
+    // The error code says that the cluster still needs this master's machine, in this case for its quorum.
     throw new OperationError("machineNeeded", `${name} was not restarted: the quorum would be lost`, {
       fix: "trimast status shows what to fix first. If a pause in writes is acceptable, restart one master by its name, without --rolling",
     });

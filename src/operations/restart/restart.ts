@@ -84,11 +84,15 @@ export async function restartCluster({ dataDir, names, rolling, report }: Restar
     const configuredNames = candidates
       .map((m) => m.name)
       .filter((name) => hasExplicitNames || file.spec.masters.some((m) => m.name === name));
-    const targets = selectLocalMembers(dataDir, file, parseMasterNames(file.spec, configuredNames), { named: hasExplicitNames });
+    const targets = selectLocalMembers(dataDir, file, parseMasterNames(file.spec, configuredNames), { hasExplicitNames });
     const { spec } = await readStartSettings(dataDir, file);
-    // Validate the configuration files first. If one has broken since startup, the master would not come back.
+    // Validate the files that the settings refer to, because a master would not come back if one of them has become invalid since
+    // startup. No previous settings are passed, so every file counts as new and is checked.
     if (targets.length > 0)
-      await validateNewlyReferencedFiles({ ...spec, masters: spec.masters.filter((m) => targets.includes(m.name)) }, undefined);
+      await validateNewlyReferencedFiles(
+        { ...spec, masters: spec.masters.filter((m) => targets.includes(m.name)) },
+        /* previous */ undefined,
+      );
     for (const text of await storedSettingsWarnings({ ...file, spec })) report({ kind: "warning", text });
     const oneByOne = targets.map((name) =>
       asRestartable(dataDir, findMaster(view, name), () => restartLocalMasters(dataDir, [name], started)),
@@ -129,8 +133,8 @@ function restartPriority({ status }: MemberView): number {
  * processes for one master.
  */
 function isRunByServices(dataDir: string, { file, members }: ClusterView): boolean {
-  // Versions before 0.4.0 do not report their service. They are recognized by the absence of the file in which the CLI saves the arguments
-  // of each master that it launches.
+  // Trimast versions before 0.4.0 do not report whether a service runs them. However, the CLI saves an arguments file for each master
+  // that it launches, so a running master without that file is assumed to be run by a service.
   const isRunByService = ({ name, state, status }: MemberView): boolean =>
     state === "running" && (status?.service !== undefined || !existsSync(argumentsPath(dataDir, name)));
   // A machine directory is a data directory that `trimast init` or `trimast join` has set up. A networked cluster has peer addresses other
@@ -139,8 +143,10 @@ function isRunByServices(dataDir: string, { file, members }: ClusterView): boole
 }
 
 /**
- * Combines `restart` with a `progress` function, which is polled afterwards. That returns "silent" until the new process responds,
- * "starting" until it is ready, and then its Trimast version (`release`).
+ * Pairs the `restart` function of a master with a `progress` function, which is polled after the restart. `progress` returns:
+ * - "silent" while the new process has not responded yet.
+ * - "starting" while it responds but is not ready.
+ * - `{ release }` once it is ready. This is the Trimast version that it runs, or null if it does not report one.
  *
  * A master is ready when it is healthy and serves the API. Without a quorum it cannot become healthy, so a response is then enough.
  */
@@ -169,7 +175,8 @@ const LEGACY_UNIT_HINT = ". If you use the systemd unit from the 0.3.0 manual, r
  * be restarted that way, this throws immediately, before any other master has been stopped.
  */
 function prepareServiceRestart(dataDir: string, { name, status, clientUrl }: MemberView): () => Promise<void> {
-  // `advise` returns the fix for a problem, worded for the kind of cluster. A kind is named after the command that set the cluster up.
+  // `advise` returns the suggested fix for a problem. The advice depends on the cluster's kind, which is the name of the command that
+  // set it up: for example, "init" for `trimast init`, and "master" for `trimast master`.
   if (status === undefined)
     throw new OperationError("wrongMasterState", `${name} does not answer: nothing was restarted`, {
       fix: `${advise("mastersDown", detectClusterKind(dataDir))}. If a master is permanently lost, trimast status shows what to do`,
@@ -222,7 +229,7 @@ async function throwIfVersionDiffers(dataDir: string, names: readonly string[], 
   const versionText = version === undefined ? "an older release" : `release ${version}`;
   throw new OperationError(
     "otherRelease",
-    `${other.name} runs ${versionText} again: trimast up (pid ${supervisorPid}) started it. This is release ${VERSION}`,
+    `trimast up (pid ${supervisorPid}) restarted ${other.name} with ${versionText}, but this command is from release ${VERSION}`,
   );
 }
 

@@ -48,7 +48,7 @@ export interface PlanInput {
   readonly mayBeOtherCluster?: boolean;
   /** The settings that were saved with the backup, if any. */
   readonly backup?: RecordedSettings | undefined;
-  /** The settings that the user requested, if any. */
+  /** The cluster that the user requested, with `--config` or by choosing a number of masters. It is undefined without a request. */
   readonly cluster?: RequestedCluster | undefined;
   /**
    * True if only one member is restored. It will be started by `trimast master`, which takes its settings only from its
@@ -65,28 +65,29 @@ export interface RestorePlan extends Resolution {
 }
 
 const DEFAULT_MASTER_COUNT = 3;
-/** The `reason` of a SettingsRefused error that a different configuration file would resolve. */
+/** The `reason` code of a SettingsRefused error for conflicting settings, which the user can resolve with a configuration file. */
 const CONFLICTING_SETTINGS = "file";
 
 /** Returns the spec in the user's own configuration file, or undefined if the user gave no file. */
-const specFromUserFile = (request: RequestedCluster | undefined): ClusterSpec | undefined =>
-  request?.isFromFile ? request.requested : undefined;
+const specFromUserFile = (cluster: RequestedCluster | undefined): ClusterSpec | undefined =>
+  cluster?.isFromFile ? cluster.requested : undefined;
 
 /**
  * Determines the settings of the restored cluster. Has no side effects. Throws SettingsRefused if a security setting
  * would be lost.
  */
 export function planRestore(input: PlanInput): RestorePlan {
-  const { directory, backup, cluster: request } = input;
+  const { directory, backup, cluster } = input;
   // The result is compared with these settings: those of the existing cluster, or else those of the backup.
   const previous = directory === undefined ? backup : withSettingsRequiredByData(directory, input);
   const plan = resolveSettings(input, previous);
   if (previous === undefined) return { ...plan, warnings: [] };
-  // This throws unless the user's file permits the weakening. It returns the weakened keys that still deserve a warning.
+  // This throws if a security setting is weakened, unless the user's file permits that. It returns the keys that the file weakens
+  // without listing them in `spec.unset`, which is how a file declares that a setting is removed on purpose.
   const weakened = assertNotWeakened({
     previous: previous.spec,
     next: plan.spec,
-    file: specFromUserFile(request),
+    file: specFromUserFile(cluster),
   });
   // A setting that has changed back to its default was not carried over.
   const droppedKeys = changedKeys(previous.spec, plan.spec).flatMap(({ key, isDefault }) => (isDefault ? [key] : []));
@@ -112,9 +113,9 @@ export function planRestore(input: PlanInput): RestorePlan {
  * allowed, because the operator may have relaxed them since the backup. If the directory may hold an unrelated cluster, this
  * throws unless the user's file chooses the weaker settings.
  */
-function compareWithBackup({ directory, backup, cluster: request, mayBeOtherCluster }: PlanInput, next: ClusterSpec): readonly string[] {
+function compareWithBackup({ directory, backup, cluster, mayBeOtherCluster }: PlanInput, next: ClusterSpec): readonly string[] {
   if (directory === undefined || backup === undefined) return [];
-  const userSpec = specFromUserFile(request);
+  const userSpec = specFromUserFile(cluster);
   const weakened = findWeakened({ previous: backup.spec, next, file: userSpec }).join(", ");
   if (weakened === "") return [];
   if (mayBeOtherCluster && userSpec === undefined)
@@ -131,11 +132,11 @@ function compareWithBackup({ directory, backup, cluster: request, mayBeOtherClus
  * Returns the directory's settings plus those that the backup's data depends on: its Secrets may be encrypted, and its Services
  * may have IPv6 addresses.
  */
-function withSettingsRequiredByData(directory: RecordedSettings, { backup, cluster: request }: PlanInput): RecordedSettings {
+function withSettingsRequiredByData(directory: RecordedSettings, { backup, cluster }: PlanInput): RecordedSettings {
   const directoryEncryption = directory.spec.encryptionConfig;
   const backupEncryption = backup?.spec.encryptionConfig;
   const isChosenByUser =
-    request?.requested.encryptionConfig !== undefined || request?.requested.unset?.includes("encryptionConfig") === true;
+    cluster?.requested.encryptionConfig !== undefined || cluster?.requested.unset?.includes("encryptionConfig") === true;
   if (directoryEncryption !== undefined && backupEncryption !== undefined && directoryEncryption !== backupEncryption && !isChosenByUser)
     throw new SettingsRefused(
       CONFLICTING_SETTINGS,
@@ -156,7 +157,7 @@ function withSettingsRequiredByData(directory: RecordedSettings, { backup, clust
  * - `inherited` only supplies values for the settings that the request does not specify.
  */
 function resolveSettings(
-  { directory, cluster: request, isOneMember, wantsAuto: autoPorts = false }: PlanInput,
+  { directory, cluster, isOneMember, wantsAuto: wantsAutoPorts = false }: PlanInput,
   previous: RecordedSettings | undefined,
 ): RestorePlan {
   const builtInDefault: RequestedCluster = {
@@ -164,28 +165,36 @@ function resolveSettings(
     isFromFile: false,
     origin: defaultConfigPath(DEFAULT_MASTER_COUNT),
   };
-  const { requested: requestedSpec, isFromFile, origin } = request ?? builtInDefault;
+  const { requested: requestedSpec, isFromFile, origin } = cluster ?? builtInDefault;
   if (isOneMember) {
     // Without a request, a single member keeps the settings in its directory. It never uses the backup's.
-    const stored = request === undefined ? directory : undefined;
+    const stored = cluster === undefined ? directory : undefined;
     if (stored !== undefined)
       return { ...resolveSpec({ command: "master", requested: stored.spec, isFromFile: false, stored }), origin: stored.origin };
+    // `trimast master` reads all its settings from a file, so even the built-in default is passed as a file. With `isFromFile: false`,
+    // `resolveSpec` would use only its list of masters.
     return { ...resolveSpec({ command: "master", requested: requestedSpec, isFromFile: true }), origin };
   }
   // There are no earlier settings, so only the request or the built-in default applies.
   if (previous === undefined)
-    return { ...resolveSpec({ command: "up", requested: requestedSpec, isFromFile, wantsAuto: autoPorts, inherited: {} }), origin };
+    return { ...resolveSpec({ command: "up", requested: requestedSpec, isFromFile, wantsAuto: wantsAutoPorts, inherited: {} }), origin };
   // The user requested nothing, so the earlier settings are kept.
-  if (request === undefined)
+  if (cluster === undefined)
     return {
-      ...resolveSpec({ command: "up", requested: previous.spec, isFromFile: false, wantsAuto: autoPorts, stored: previous }),
+      ...resolveSpec({ command: "up", requested: previous.spec, isFromFile: false, wantsAuto: wantsAutoPorts, stored: previous }),
       origin: previous.origin,
     };
   // There are both earlier settings and a request. The request may change the masters, their addresses and TLS, so the earlier
   // settings are passed as `inherited`.
   const targetSpec = isFromFile ? requestedSpec : withInheritedTls(previous.spec, requestedSpec);
   return {
-    ...resolveSpec({ command: "up", requested: targetSpec, isFromFile, wantsAuto: autoPorts, inherited: inheritedSettings(previous.spec) }),
+    ...resolveSpec({
+      command: "up",
+      requested: targetSpec,
+      isFromFile,
+      wantsAuto: wantsAutoPorts,
+      inherited: inheritedSettings(previous.spec),
+    }),
     origin,
   };
 }
@@ -195,8 +204,9 @@ function resolveSettings(
  * `spec.unset`. A `Layer` is a flat, partial set of settings.
  */
 const inheritedSettings = (spec: ClusterSpec): Layer => ({
+  // The roles select the components that the masters run.
   roles: deriveRoles(spec),
-  // Start no simulated nodes, unless the earlier settings below specify a number.
+  // The number of simulated nodes defaults to 0. `componentSettings` overrides it if `spec` has a number.
   nodes: 0,
   ...componentSettings(spec),
   ...pickSecuritySettings(spec),

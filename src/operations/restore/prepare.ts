@@ -27,7 +27,8 @@ import { planRestore, type RequestedCluster } from "./plan.js";
 
 // This is the read-only first step of `trimast snapshot restore` and of an import from etcd. A snapshot contains only the
 // store's data, so this step finds the cluster's settings and its keys (CA certificates and private keys), and checks the
-// target directory. Trimast saves the settings and keys in a `.cluster` file next to each snapshot. A master is a
+// target directory. Trimast saves the settings and keys in a `.cluster` file next to each snapshot, whose content is a
+// `ClusterBackup`. A `ClusterFile` is a different file: it describes the cluster that exists in a data directory. A master is a
 // control-plane process. Each master runs one store member, which has the master's name.
 
 /** The target directory and the requested shape of the restored cluster. */
@@ -69,11 +70,11 @@ export interface PreparedRestore {
   readonly existingCluster: ClusterFile | undefined;
 }
 
-/** Reads the backup's and the directory's settings, and runs all checks without writing anything. */
+/** Reads the settings that were saved with the snapshot and those in the target directory, and runs all checks. It writes nothing. */
 export async function prepareRestore(snapshotPath: string, destination: RestoreDestination): Promise<PreparedRestore> {
-  const { dataDir, cluster, member, wantsAutoPorts: autoPorts } = destination;
+  const { dataDir, cluster: requestedCluster, member, wantsAutoPorts } = destination;
   // `trimast init` and `trimast join` install a system service with its own data directory. Such a directory has a different
-  // recovery procedure, and `advise` returns the instructions for it.
+  // recovery procedure, and `advise` returns the instructions for that procedure.
   if (isMachineDirectory(dataDir))
     throw new OperationError("wrongMachineState", `${dataDir} belongs to the service that trimast init or trimast join installed`, {
       fix: `${advise("allDataLost", detectClusterKind(dataDir))}; to restore into a second cluster, specify another --data-dir`,
@@ -85,24 +86,33 @@ export async function prepareRestore(snapshotPath: string, destination: RestoreD
   const backup = source && { ...source.backup, origin: source.path };
   const isOneMember = member !== undefined;
   const caFile = ["ca.crt", "etcd-ca.crt"].find((name) => backup?.keys[name] !== undefined);
-  // If the backup has a CA and the directory has none, nothing shows that a cluster in the directory is the one that was
-  // backed up. (A directory with a different CA is rejected by `validateTargetDirectory`.)
+  // A matching CA proves that the directory belongs to the cluster that was backed up, and `validateTargetDirectory` rejects a
+  // different CA. If the directory has no CA to compare, it may belong to an unrelated cluster.
   const mayBeOtherCluster = caFile !== undefined && !existsSync(join(dataDir, "pki", caFile));
   // Merge the settings of the directory's existing cluster, of the backup and of the user's request.
-  const plan = planRestore({ directory: existingCluster, mayBeOtherCluster, backup, cluster, isOneMember, wantsAuto: autoPorts });
-  const spec = autoPorts && !isOneMember ? await withFreePorts(plan.spec) : plan.spec;
+  const plan = planRestore({
+    directory: existingCluster,
+    mayBeOtherCluster,
+    backup,
+    cluster: requestedCluster,
+    isOneMember,
+    wantsAuto: wantsAutoPorts,
+  });
+  const spec = wantsAutoPorts && !isOneMember ? await withFreePorts(plan.spec) : plan.spec;
   const memberNames = isOneMember ? [requireMasterName(spec, member)] : spec.masters.map(({ name }) => name);
-  const provenance = buildProvenance(spec, { ...plan, ...(autoPorts && { ports: "auto" }) });
+  const provenance = buildProvenance(spec, { ...plan, ...(wantsAutoPorts && { ports: "auto" }) });
   const prepared = { spec, origin: plan.origin, provenance, warnings: plan.warnings, memberNames, source, existingCluster };
   validateTargetDirectory(dataDir, prepared);
   // Skip the file checks for a single member: the restore does not save its settings, and the user copies its certificates later.
   if (isOneMember) return prepared;
   const localSpec = { ...spec, masters: spec.masters.filter((m) => !isRemoteMaster(dataDir, m)) };
-  // Settings may refer to files, such as an encryption configuration. `validateNewlyReferencedFiles` validates these files, unless its
-  // second argument already refers to all of them. So the restore can fail here only if a file is new to the existing
-  // cluster or, without one, to the backup. If all files are inherited from the backup, a problem is only a warning (below).
-  await validateNewlyReferencedFiles(localSpec, (existingCluster ?? backup)?.spec);
-  return { ...prepared, warnings: [...plan.warnings, ...(await checkInheritedFiles(localSpec, existingCluster?.spec))] };
+  // Settings may refer to files, such as an encryption configuration. If this restore adds a file that the previous settings did not
+  // refer to, all files are validated, and a missing or invalid file is an error.
+  const previousSpec = (existingCluster ?? backup)?.spec;
+  await validateNewlyReferencedFiles(localSpec, previousSpec);
+  // Files that are only inherited from the backup may not have been copied to this machine yet, so they cause only a warning.
+  const fileWarnings = await checkInheritedFiles(localSpec, existingCluster?.spec);
+  return { ...prepared, warnings: [...plan.warnings, ...fileWarnings] };
 }
 
 /**
@@ -121,8 +131,8 @@ function checkInheritedFiles(spec: ClusterSpec, previous: ClusterSpec | undefine
 function readKeysSource(snapshotPath: string, { from, dataDir }: RestoreDestination): KeysSource | undefined {
   try {
     if (from !== undefined) return { path: from, backup: clusterBackupFrom(from) };
-    const clusterFileBackup = readClusterBackup(snapshotPath);
-    if (clusterFileBackup !== undefined) return { path: clusterBackupPath(snapshotPath), backup: clusterFileBackup };
+    const savedWithSnapshot = readClusterBackup(snapshotPath);
+    if (savedWithSnapshot !== undefined) return { path: clusterBackupPath(snapshotPath), backup: savedWithSnapshot };
     // The target directory may still have the cluster's keys, if only the members' data was removed.
     if (readClusterFile(dataDir) !== undefined) return { path: dataDir, backup: clusterBackupFrom(dataDir) };
     return undefined;

@@ -95,7 +95,7 @@ const memberLabel = ({ name, id }: Member): string => name || hexId(id);
 class RotationDriver {
   readonly #options: DriverOptions;
   #endpoints: readonly string[];
-  /** The result of the latest check of the nodes' confirmations. */
+  /** The result of the latest check of the nodes' confirmations. It is undefined if they have not been checked in this phase. */
   #nodes: NodeRotationStatus | undefined;
   /** When the current phase was confirmed. */
   #confirmedAtMs: number | undefined;
@@ -210,15 +210,15 @@ class RotationDriver {
       throw new RotationRejectedError(`no member of the cluster has its data in ${dataDir}`, "run the command on a master");
     if (keyRings.length === 0)
       throw new RotationRejectedError(
-        `the cluster has no ${kind === "tokens" ? "API, and so no tokens" : "CA of its own"}`,
-        "trimast config print",
+        `the cluster has no ${kind === "tokens" ? "API server, so it has no tokens to rotate" : "CA that Trimast manages"}`,
+        "check the configuration: trimast config print",
       );
     // An operator may deliberately keep a CA's private key on another machine. A rotation would silently undo that.
     const ringWithoutKey = keyRings.find((ring) => !ring.canSign);
     if (ringWithoutKey !== undefined)
       throw new RotationRejectedError(
         `${ringWithoutKey.keyFile} is missing, and a rotation would write the new private key to that file`,
-        "copy it to every master first",
+        "copy the missing file to every master first",
       );
   }
   /**
@@ -277,7 +277,10 @@ class RotationDriver {
     if (decision.kind === "pause") return { kind: "paused", phase: rotation.phase };
     // The phase is confirmed. The decision is to wait for the "grace" period, to "begin" the next phase, or to "finish" the rotation.
     const isCaRotation = rotation.kind === "authority";
-    if (decision.kind === "begin" && this.#hasWaited(isCaRotation ? LIMITS.PHASE_PAUSE_MS : 0)) {
+    // Local processes reload the master's kubeconfig without confirming it, so a CA rotation gives them time before the next phase.
+    const kubeconfigReloadMs = isCaRotation ? LIMITS.PHASE_PAUSE_MS : 0;
+    if (decision.kind === "begin" && this.#hasWaited(kubeconfigReloadMs)) {
+      // Join tokens are deleted because a removed machine could use one to obtain a node certificate from the new CA.
       if (isCaRotation && decision.phase === "sign") await this.#withApi(deleteJoinTokens);
       await rotationStore.advance(state, { ...rotation, phase: decision.phase });
     }
@@ -311,17 +314,18 @@ class RotationDriver {
   async #evaluatePhase(store: StoreSession, rotation: Rotation): Promise<Exclude<NextAction, { readonly kind: "rewrite" | "ask" }>> {
     const { dataDir, until, skippedNodes: skipped } = this.#options;
     const bundle = (name: RingName): string => writeBundle(new KeyRing(dataDir, name).certificates());
-    const masters = await this.#deliverKeys(store, rotation);
-    let progress: RotationProgress = { ...rotation, until, masters, isGraceOver: this.#hasWaited(this.#graceMs()) };
+    const pendingMasters = await this.#deliverKeys(store, rotation);
+    // In `progress`, the fields `masters`, `objects` and `nodes` list those for which the phase is still waiting.
+    let progress: RotationProgress = { ...rotation, until, masters: pendingMasters, isGraceOver: this.#hasWaited(this.#graceMs()) };
     for (;;) {
       const decision = decideNextAction(progress);
       if (decision.kind === "rewrite") {
-        const objects = await this.#withApi((client) =>
+        const pendingObjects = await this.#withApi((client) =>
           decision.objects === "bundles"
             ? publishBundles(client, rotation, { ca: bundle("ca"), frontProxyCa: bundle("front-proxy-ca") })
             : renewTokenSecrets(client, rotation),
         );
-        progress = { ...progress, objects: objects ?? [] };
+        progress = { ...progress, objects: pendingObjects ?? [] };
       } else if (decision.kind === "ask") {
         this.#nodes = await this.#withApi((client) =>
           requestNodeRotation(client, { rotation, nodeScope: decision.nodes, skipped, ca: bundle("ca") }),
@@ -344,7 +348,8 @@ class RotationDriver {
       if (report?.kind === "confirmed") continue;
       pending.push({ name: memberLabel(member), problem: report?.kind === "failed" ? report.problem : undefined });
       if (report?.kind !== "needsKeys") continue;
-      const isAlreadyDelivered = state.deliveries.get(id)?.to === report.publicKey;
+      const lastRecipientPublicKey = state.deliveries.get(id)?.to;
+      const isAlreadyDelivered = lastRecipientPublicKey === report.publicKey;
       if (isAlreadyDelivered) continue;
       const keys = this.#readKeys(rotation);
       if (keys === undefined) throw new Error(`the new keys are no longer in ${this.#options.dataDir}`);

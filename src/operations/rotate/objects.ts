@@ -7,7 +7,7 @@ import type { PendingTarget, Rotation } from "../../master/rotation/index.js";
 import { ignoreNotFound } from "./nodes.js";
 
 // During `trimast rotate`, these functions update the API objects that contain a service account token or the CA
-// bundle. Each returns the objects that the rotation must still wait for.
+// bundle. `renewTokenSecrets` and `publishBundles` return the objects that the rotation must still wait for.
 
 const SYSTEM_NAMESPACE = "kube-system";
 const CA_KEY = "ca.crt";
@@ -15,7 +15,7 @@ const toBase64 = (text: string): string => Buffer.from(text).toString("base64");
 const fromBase64 = (text: string | undefined): string => Buffer.from(text ?? "", "base64").toString();
 
 const secretsIn = (client: RestClient, namespace?: string) => client.resource<Secret>(RESOURCES.secrets, namespace);
-const mapsIn = (client: RestClient, namespace?: string) => client.resource<ConfigMap>(RESOURCES.configMaps, namespace);
+const configMapsIn = (client: RestClient, namespace?: string) => client.resource<ConfigMap>(RESOURCES.configMaps, namespace);
 async function listTokenSecrets(client: RestClient): Promise<readonly Secret[]> {
   const { items } = await secretsIn(client, "").listAll({ fieldSelector: "type=kubernetes.io/service-account-token" });
   return items.filter(({ data }) => data?.["token"]);
@@ -28,7 +28,7 @@ const immutableSecretProblem = ({ metadata }: Secret): PendingTarget => ({
 
 /**
  * Annotates each token Secret that is not signed by the new key. The token controller then replaces the token, and API
- * servers accept both until the old key is dropped.
+ * servers accept tokens signed by either key until the old key is dropped.
  */
 export async function renewTokenSecrets(client: RestClient, { next: newKeyHashes }: Rotation): Promise<readonly PendingTarget[]> {
   // `sa` is the key that signs service account tokens. The hash of its public key is the key ID in a token's header.
@@ -48,7 +48,7 @@ export async function renewTokenSecrets(client: RestClient, { next: newKeyHashes
   return pending;
 }
 
-/** The CA bundles of this master, as PEM. */
+/** The CA bundles, as PEM, from the data directory in which `trimast rotate` runs. */
 export interface Bundles {
   readonly ca: string;
   readonly frontProxyCa: string;
@@ -56,7 +56,7 @@ export interface Bundles {
 
 /**
  * Writes the CA bundles into every object that publishes them. Controllers and API servers also update most of these,
- * but do not report when they are done.
+ * but do not report when they are done, so the rotation updates them itself.
  */
 export async function publishBundles(
   client: RestClient,
@@ -68,34 +68,37 @@ export async function publishBundles(
     const hashes = readBundle(pem ?? "").map(publicKeyHash);
     return hashes.some((hash) => hash === newCaHash) && (phase !== "drop" || hashes.every((hash) => hash === newCaHash));
   };
+  // The master (control-plane process) that uses the data directory updates the bundles there as the rotation advances.
   if (!isCurrent(bundles.ca))
-    throw new Error("the keys in the data directory are not up to date with the rotation: its master is not running");
+    throw new Error("the data directory does not have the rotation's current keys, because the master that uses it is not running");
   const rewrite = ({ metadata }: ConfigMap, data: object): Promise<unknown> =>
-    mapsIn(client, metadata.namespace).patch(metadata.name, "merge", { data }).catch(ignoreNotFound);
+    configMapsIn(client, metadata.namespace).patch(metadata.name, "merge", { data }).catch(ignoreNotFound);
   // Update the ConfigMap kube-root-ca.crt, which exists in every namespace.
-  const { items: rootCaMaps } = await mapsIn(client, "").listAll({ fieldSelector: `metadata.name=${CA_BUNDLE_CONFIG_MAP.name}` });
+  const { items: rootCaMaps } = await configMapsIn(client, "").listAll({ fieldSelector: `metadata.name=${CA_BUNDLE_CONFIG_MAP.name}` });
   for (const map of rootCaMaps) if (!isCurrent(map.data?.[CA_KEY])) await rewrite(map, { [CA_KEY]: bundles.ca });
 
   const [clientCa, proxyCa] = ["client-ca-file", "requestheader-client-ca-file"];
-  const authenticationMap = await mapsIn(client, SYSTEM_NAMESPACE).get("extension-apiserver-authentication").catch(ignoreNotFound);
+  const authenticationMap = await configMapsIn(client, SYSTEM_NAMESPACE).get("extension-apiserver-authentication").catch(ignoreNotFound);
   if (
     authenticationMap &&
     !(isCurrent(authenticationMap.data?.[clientCa]) && isCurrent(authenticationMap.data?.[proxyCa], newKeyHashes["front-proxy-ca"]))
   )
     await rewrite(authenticationMap, { [clientCa]: bundles.ca, [proxyCa]: bundles.frontProxyCa });
 
-  const clusterInfo = await mapsIn(client, "kube-public").get("cluster-info").catch(ignoreNotFound);
+  const clusterInfo = await configMapsIn(client, "kube-public").get("cluster-info").catch(ignoreNotFound);
   const kubeconfig = clusterInfo?.data?.["kubeconfig"] ?? "";
   const embedded = /certificate-authority-data: (\S+)/.exec(kubeconfig)?.[1];
   if (clusterInfo !== undefined && embedded !== undefined && !isCurrent(fromBase64(embedded)))
     await rewrite(clusterInfo, { kubeconfig: kubeconfig.replace(embedded, toBase64(bundles.ca)) });
 
+  // Each token Secret also contains a copy of the CA bundle.
   const outdated = (await listTokenSecrets(client)).filter(({ data }) => !isCurrent(fromBase64(data?.[CA_KEY])));
   for (const { metadata } of outdated.filter(({ immutable }) => !immutable))
     await secretsIn(client, metadata.namespace)
       .patch(metadata.name, "merge", { data: { [CA_KEY]: toBase64(bundles.ca) } })
       .catch(ignoreNotFound);
-  // A Secret that was recreated during the rotation contains both CAs, which is sufficient.
+  // An immutable Secret that the user recreated earlier in the rotation contains both the old and the new CA. It is accepted even
+  // in the "drop" phase, so that the user does not have to recreate it a second time.
   const isMissingNewCa = ({ data }: Secret): boolean =>
     !readBundle(fromBase64(data?.[CA_KEY])).some((entry) => publicKeyHash(entry) === newKeyHashes.ca);
   return outdated.filter((secret) => secret.immutable && isMissingNewCa(secret)).map(immutableSecretProblem);

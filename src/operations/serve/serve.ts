@@ -43,7 +43,7 @@ export async function serveMachine(dataDir: string, log: Log): Promise<never> {
   const machine = readReadyMachine(dataDir);
   recordProcess(dataDir, "service", process.pid);
   if (machine.node !== undefined && isDiskFull(dataDir) && !(await isMasterNeeded(dataDir, machine)))
-    await runNodeUntilDiskHasSpace(dataDir, machine, log, 0);
+    await runNodeUntilDiskHasSpace(dataDir, machine, log, /* minWaitMs */ 0);
   if (machine.role === "master")
     await serveMaster(dataDir, machine, log).catch(async (error: unknown) => {
       const isOutOfSpace = error instanceof OperationError ? error.reason === "diskFull" : classifyWriteFailure(error) === "noRoom";
@@ -90,7 +90,7 @@ async function runNodeUntilDiskHasSpace(dataDir: string, storedMachine: MachineF
     fix: "delete the pod and the PVC that filled it, or other files",
   });
   for (const name of ["SIGTERM", "SIGINT"]) process.on(name, () => process.exit(0));
-  // `spec.front` is the cluster's virtual IP, which must not be mistaken for the machine's own address.
+  // `spec.front` is the URL of the cluster's virtual IP, which must not be mistaken for the machine's own address.
   void superviseNode(dataDir, () => buildNodeArguments(dataDir, withCurrentAddress(storedMachine, spec?.front), spec), log);
   await waitForDiskSpace(dataDir, minWaitMs);
   log.info("disk space is available again, exiting to restart", { dataDir });
@@ -102,25 +102,25 @@ function readReadyMachine(dataDir: string): MachineFile {
   const machine = readMachineFile(dataDir);
   if (machine?.phase.kind === "ready") return machine;
   // `advise("memberLost", "init")` returns the instructions for replacing a lost member of a cluster created with `trimast init`.
-  const { what, fix } = findUnfinishedSetup(dataDir) ?? {
+  const { what: message, fix } = findUnfinishedSetup(dataDir) ?? {
     what: `${dataDir} is not the data directory of trimast init or join`,
     fix: `trimast init, or ${advise("memberLost", "init")}`,
   };
-  throw new OperationError("wrongMachineState", what, { fix });
+  throw new OperationError("wrongMachineState", message, { fix });
 }
 
 /**
  * Saves and returns the machine's current IP address. If the address changes later, the process exits so that it
- * restarts with the new one. `front` is the URL of the cluster's virtual IP, which never counts as the machine's address.
+ * restarts with the new one. The cluster's virtual IP, which a master may hold, never counts as the machine's address.
  */
-function watchMachineAddress(dataDir: string, storedMachine: MachineFile, log: Log, front?: string): MachineFile {
-  const machine = withCurrentAddress(storedMachine, front);
+function watchMachineAddress(dataDir: string, storedMachine: MachineFile, log: Log, virtualIpUrl?: string): MachineFile {
+  const machine = withCurrentAddress(storedMachine, virtualIpUrl);
   if (machine !== storedMachine) {
     writeMachineFile(dataDir, machine);
     log.warn("the machine's address has changed since the last start", { from: storedMachine.address, to: machine.address });
   }
   const addressTimer = setInterval(() => {
-    if (withCurrentAddress(machine, front) === machine) return;
+    if (withCurrentAddress(machine, virtualIpUrl) === machine) return;
     clearInterval(addressTimer);
     log.warn("the machine's address has changed: exiting to restart", { from: machine.address });
     process.kill(process.pid, "SIGTERM");
@@ -129,9 +129,8 @@ function watchMachineAddress(dataDir: string, storedMachine: MachineFile, log: L
 }
 
 async function serveMaster(dataDir: string, storedMachine: MachineFile, log: Log): Promise<void> {
-  // `front` is the URL of the cluster's virtual IP, if it has one.
-  const { front } = (await readLocalMaster(dataDir, storedMachine)).spec;
-  const machine = watchMachineAddress(dataDir, storedMachine, log, front);
+  const virtualIpUrl = (await readLocalMaster(dataDir, storedMachine)).spec.front;
+  const machine = watchMachineAddress(dataDir, storedMachine, log, virtualIpUrl);
   const localMaster = await readLocalMaster(dataDir, machine);
   const { spec, master, settings } = localMaster;
   const { name } = master;
@@ -139,14 +138,17 @@ async function serveMaster(dataDir: string, storedMachine: MachineFile, log: Log
   const { storedIds } = await import("../member-data/index.js");
   const directory = masterDirectory(dataDir, name);
   throwIfCannotServe(dataDir, localMaster);
+  // A master that has just joined has no data yet, but `storedIds` finds its member and cluster IDs. If both the data and the IDs are
+  // missing, the data was lost.
   if (!hasMemberData(directory) && (await storedIds(directory)) === undefined) throw lostDataError(dataDir, spec, name);
+  // TLS fails if the system clock is behind the certificates' validity period, as it can be just after boot.
   await waitForClock({ dataDir, clock: createNodeClock(), log });
   for (const warning of await validateMachineSettingsFile(dataDir, machine)) log.warn(warning);
   prepareCertificates(dataDir, spec, [master]);
   recordSpec(dataDir, spec);
   const socket = controlSocketPath(dataDir, name);
   const onControlSocketReady = (): void => {
-    // Record this master's process in cluster.json. `refOf` adds the start time to the pid, because pids are reused.
+    // Record this master's process in cluster.json. The record has the start time as well as the pid, because pids are reused.
     updateClusterFile(dataDir, (file) => file && withMaster(file, { ...refOf(process.pid), name, socket }));
     if (machine.node !== undefined) void superviseNode(dataDir, () => buildNodeArguments(dataDir, machine, spec), log);
   };
@@ -159,7 +161,9 @@ async function serveMaster(dataDir: string, storedMachine: MachineFile, log: Log
       initialState: "existing",
       // Take the member ID and the cluster ID from the data directory, instead of deriving them from the configuration.
       dataDecides: true,
+      // Tell the master that a service manager restarts it, by running `trimast serve`.
       service: "serve",
+      // The master calls this before a requested restart, and keeps running if it could not start with the current settings.
       checkNextStart: () => checkCanRestart(dataDir, machine),
     },
     log,

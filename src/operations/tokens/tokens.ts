@@ -39,11 +39,12 @@ export async function createJoinCommand(
   const defaultTtlMs = role === "master" ? MASTER_TOKEN_TTL_MS : WORKER_TOKEN_TTL_MS;
   const expiration = new Date(Date.now() + (ttlMs ?? defaultTtlMs)).toISOString();
   const bearer = await createBootstrapToken(clientOptions, { expiration, [TOKEN_KEYS.role]: role });
-  // A master token also carries an HMAC that proves that it was created on a master.
+  // A join token has the form BOOTSTRAP_TOKEN:CA_HASH. A token for joining as a master (control-plane machine) has a third part,
+  // an HMAC that proves that it was created on a master.
   const proof = role === "master" ? [computeMasterProof(dataDir, { bearer, expiration })] : [];
   const token = [bearer, computeCaPin(clientOptions.ca ?? ""), ...proof].join(":");
   const { host, hostname, port } = new URL(clientOptions.server);
-  // The default port is omitted, except after an IPv6 address, whose brackets must also be quoted for the shell.
+  // The default port is omitted, except after an IPv6 address. An IPv6 address has brackets, so it is quoted for the shell.
   const address = Number(port) === PORTS.api && !hostname.startsWith("[") ? hostname : host;
   const quotedAddress = address.startsWith("[") ? `'${address}'` : address;
   return {
@@ -61,7 +62,10 @@ export interface TokenOptions {
   readonly ttlMs: number | undefined;
 }
 
-/** Creates a token for `trimast join`. In the result, `invitation` has the token and the join command, and `server` is the API's URL. */
+/**
+ * Creates a token for `trimast join`. Returns the token with its join command (`invitation`), and the URL of the API server that
+ * the new machine will contact (`server`).
+ */
 export async function createToken(
   { dataDir, ttlMs }: TokenOptions,
   role: JoinCommand["role"],
@@ -69,8 +73,9 @@ export async function createToken(
   const { spec } = requireClusterFile(dataDir);
   if (role === "master") checkMastersCanJoin(dataDir, deriveMasterSettings(spec));
   const clientOptions = await findAdminClientOptions(dataDir);
-  // If the API server listens on loopback, other machines must use the URL of the load balancer in front of it (`spec.front`).
-  const server = (isLoopback(hostOf(clientOptions.server)) ? spec.front : undefined) ?? clientOptions.server;
+  // If the API server listens on loopback, other machines must use the URL of the load balancer in front of it, if there is one.
+  const loadBalancerUrl = spec.front;
+  const server = (isLoopback(hostOf(clientOptions.server)) ? loadBalancerUrl : undefined) ?? clientOptions.server;
   return { invitation: await createJoinCommand(dataDir, { ...clientOptions, server }, role, ttlMs), server };
 }
 
@@ -79,10 +84,14 @@ export interface NodeToken {
   readonly token: string;
   /** A kubelet's bootstrap kubeconfig with the token. */
   readonly kubeconfig: string;
+  /** True if the cluster applies the default seccomp profile to containers, so the node should be started with --seccomp-default. */
   readonly seccompDefault: boolean;
 }
 
-/** Creates a token for a kubelet. A kubelet uses a single address, so it gets the one in the administrator's kubeconfig. */
+/**
+ * Creates a token for a kubelet. A kubelet keeps using the one API URL that it is given. So unlike `createToken`, this does not
+ * pick a master that happens to be ready now, but uses the URL in the administrator's kubeconfig.
+ */
 export async function createNodeToken({ dataDir, ttlMs }: TokenOptions): Promise<NodeToken> {
   const clientOptions = readAdminClientOptions(dataDir);
   const { server, ca = "" } = clientOptions;

@@ -2,8 +2,8 @@
 // their types and constructors.
 
 /**
- * The result of a check, as it appears in the JSON output: "sound" if the data is OK, "unsound" if it is damaged, and "unknown" if the
- * check was inconclusive.
+ * The result of a check, as it appears in the JSON output: "sound" if the check found no problem, "unsound" if it found one,
+ * and "unknown" if it was inconclusive.
  */
 export type Verdict = "sound" | "unsound" | "unknown";
 
@@ -12,15 +12,23 @@ export interface Check {
   /** A member's name, an endpoint, or "cluster". */
   readonly subject: string;
   /**
-   * The component that was checked. These values need an explanation:
-   * - "record": the stored Raft term and vote.
+   * What was checked:
+   * - "directory": the member's data directory as a whole.
+   * - "record": the record on disk that holds the Raft term and vote (etcd's HardState).
    * - "log": the WAL.
-   * - "state": the backend, which holds the applied key-value data.
+   * - "state": the backend's files, which hold the applied key-value data.
+   * - "repair": whether damaged files remain from a repair that has not finished.
    * - "start": a prediction of whether the member's next startup will succeed.
+   * - "status": whether a running member responds and belongs to this cluster.
+   * - "alarm": etcd alarms, such as NOSPACE.
+   * - "data": whether the members have the same key-value data.
+   * - "configuration": the cluster's configuration file.
+   * - "keys": the private keys and certificates.
    */
   readonly part: "directory" | "record" | "log" | "state" | "repair" | "start" | "status" | "alarm" | "data" | "configuration" | "keys";
   readonly verdict: Verdict;
   readonly detail: string;
+  /** Tells the operator what to do about the problem. */
   readonly fix?: string;
 }
 /** A check that has not been assigned to a subject yet. `checksFor` does that. */

@@ -4,13 +4,16 @@ import { damagedFinding, type Finding, inconclusiveFinding, okFinding } from "./
 // This is the part of `trimast verify` that reports on a stopped member's directory. Its input, a `MemberScan`, is the result of
 // reading the three components of that directory:
 //
-//   "record"  The promise record, which holds the Raft hard state (term and vote). It is stored in two copies.
+//   "record"  The Raft hard state (term and vote), stored in two copies. Messages call it the promise record, because a vote is a promise
+//             that the member must not forget.
 //   "log"     The Raft log, which is stored in the WAL.
 //   "state"   The state machine's key-value data.
 //
 // There is one finding for each component, under the name above. A fourth finding, "start", says whether the next startup would
 // load the data, repair it or fail, as predicted by `planStartup`. Its plan is to "bootstrap" an empty directory, to "resume"
 // from the existing data, or to "refuse" to start, with a reason code in `refusal`.
+//
+// A finding's verdict is "sound" (no damage), "unsound" (damaged) or "unknown".
 
 /** The member that a suggested fix refers to: its name, its ID and its peer URLs. */
 export type AdviceTarget = Parameters<typeof buildAdvice>[1];
@@ -25,19 +28,20 @@ export interface DescribeOptions {
 }
 
 export function describeMemberScan(scan: MemberScan, options: DescribeOptions): readonly Finding[] {
-  const { member, isConfigured: areFlagsKnown, hasLogDisk: hasSeparateLogDir } = options;
+  const { member, isConfigured, hasLogDisk } = options;
   const { onDisk } = scan;
-  const plan = planStartup(areFlagsKnown ? onDisk : withAssumedFlags(onDisk, { hasConfiguredPeers: true }));
+  const plan = planStartup(isConfigured ? onDisk : withAssumedFlags(onDisk, { hasConfiguredPeers: true }));
   if (plan.kind === "bootstrap") return [noDataFinding(member)];
-  const componentFindings = [promiseRecordFinding(scan), logFinding(onDisk, plan), stateFinding(scan, plan)];
-  // The log's disk may simply not be mounted, so the member would not replace the missing log by itself.
-  if (hasSeparateLogDir && onDisk.log.kind === "absent")
+  const componentFindings = [hardStateFinding(scan), logFinding(onDisk, plan), stateFinding(scan, plan)];
+  // If the log is missing from a separate disk, that disk may simply not be mounted. The member then fails to start instead of
+  // creating a new log, whatever `planStartup` predicts.
+  if (hasLogDisk && onDisk.log.kind === "absent")
     return [
       ...componentFindings,
       nextStartupFinding({ kind: "refuse", refusal: "logAbsent", why: "the log is missing" }, member, componentFindings),
     ];
   const start = nextStartupFinding(plan, member, componentFindings);
-  if (areFlagsKnown) return [...componentFindings, start];
+  if (isConfigured) return [...componentFindings, start];
   // `start` assumed that --initial-cluster lists other members. Check whether the prediction changes if it does not.
   const startWithoutPeers = nextStartupFinding(
     planStartup(withAssumedFlags(onDisk, { hasConfiguredPeers: false })),
@@ -68,7 +72,7 @@ const withAssumedFlags = (onDisk: DiskContents, flags: Pick<DiskContents, "hasCo
 export const noDataFinding = (member: AdviceTarget): Finding =>
   damagedFinding("directory", "holds no data", `if ${member.name} has never run, start it. Otherwise: ${buildAdvice("oldCopy", member)}`);
 
-function promiseRecordFinding({ hardStateCopies }: MemberScan): Finding {
+function hardStateFinding({ hardStateCopies }: MemberScan): Finding {
   const { record, unsound: badFiles } = hardStateCopies;
   if (record === "absent") return okFinding("record", "none yet, which is normal after a restore or with a version before 0.4.0");
   if (record === "damaged") return damagedFinding("record", "no copy of the promise record (term and vote) is readable");
@@ -82,12 +86,12 @@ function logFinding({ log }: DiskContents, plan: StartupPlan): Finding {
   if (plan.kind === "refuse") {
     // "onlyLogLost" means that the cluster's only copy of some entries is lost. "votesUnknown" means that the member could vote
     // twice in a term, because either its log or its promise record is damaged.
-    const isMissingEntries = plan.refusal === "onlyLogLost" || plan.refusal === "votesUnknown";
+    const mayBeCausedByLog = plan.refusal === "onlyLogLost" || plan.refusal === "votesUnknown";
     // If startup would fail because of the promise record, the "record" finding reports that instead.
-    if (isMissingEntries && !plan.why.includes("promise record")) return damagedFinding("log", plan.why);
+    if (mayBeCausedByLog && !plan.why.includes("promise record")) return damagedFinding("log", plan.why);
   }
-  // `floor` is the log position that the member must reach again. It is set only if the end of the log may have been lost.
-  // `isProven` means that the lost entries are known to have been acknowledged.
+  // `floor` is set only if the end of the log may have been lost. It is the log position up to which the member must then catch up.
+  // `isProven` means that the member is known to have acknowledged the lost entries.
   if (plan.kind === "resume" && plan.floor?.isProven)
     return damagedFinding("log", `acknowledged entries are missing: ${describeLogLoss(plan)}`);
   if (plan.kind === "resume" && plan.floor !== undefined)
@@ -116,7 +120,6 @@ function stateFinding({ onDisk: { state: stateStatus }, state }: MemberScan, pla
 function nextStartupFinding(plan: StartupPlan, member: AdviceTarget, componentFindings: readonly Finding[]): Finding {
   if (plan.kind === "bootstrap") return noDataFinding(member);
   if (plan.kind === "refuse") return damagedFinding("start", `the next startup will fail: ${plan.why}`, buildAdvice(plan.refusal, member));
-  // A finding's verdict is "sound" (from `okFinding`), "unsound" (from `damagedFinding`) or "unknown".
   const isRecordRewritten = componentFindings.some(({ part, verdict }) => part === "record" && verdict !== "sound");
   const repairs = [...(isRecordRewritten ? ["rewrites the promise record"] : []), ...describeRepairs(plan)];
   if (repairs.length === 0) return okFinding("start", "the next startup loads this data without repairs");
@@ -134,14 +137,15 @@ const STATE_REPAIRS = {
 } as const satisfies Record<ResumePlan["state"], readonly string[]>;
 
 function describeRepairs({ state, log, floor, hasPeers }: ResumePlan): readonly string[] {
-  const missing = hasPeers ? "fetches missing entries from the other members" : "continues without the incomplete end of the log";
+  const lostEntriesRepair = hasPeers ? "fetches missing entries from the other members" : "continues without the incomplete end of the log";
   return [
     ...(log === "rewrite" ? ["rewrites the log from what is readable"] : []),
-    ...(floor === undefined ? [] : [missing]),
+    ...(floor === undefined ? [] : [lostEntriesRepair]),
     ...STATE_REPAIRS[state],
   ];
 }
 
+/** Reports an active etcd alarm, which is either "corrupt" or "nospace". */
 export function alarmFinding(alarm: string, memberName: string): Finding {
   const fix =
     alarm === "corrupt"

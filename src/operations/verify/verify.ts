@@ -41,7 +41,7 @@ export interface VerifyReport {
 interface Layout {
   readonly checks: readonly Check[];
   readonly directories: readonly MemberDirectory[];
-  /** Masters on other machines. */
+  /** The client URLs of the masters (control-plane processes, each with one store member) that run on other machines. */
   readonly remoteEndpoints: readonly Endpoint[];
   /** True if the directory belongs to a single member, so that the others are not expected in it. */
   readonly isOneMember: boolean;
@@ -72,6 +72,7 @@ export async function verifyStore(options: VerifyOptions): Promise<VerifyReport>
       ...inUse.flatMap(configuredEndpoints),
       ...layout.remoteEndpoints,
     ];
+    // Match by member ID, or by name if the IDs could not be read from the stopped member's directory.
     const isStopped = (member: Member): boolean => stopped.some(({ ids, name }) => (ids ? ids.id === member.id : name === member.name));
     const running = await inspectRunning(endpoints, options, isStopped);
     const checks = [
@@ -91,6 +92,7 @@ export async function verifyStore(options: VerifyOptions): Promise<VerifyReport>
 
 function discoverLayout(dataDir: string): Layout {
   try {
+    // `file` is the parsed cluster.json, and `finding` is the result of checking it. Both are undefined if the directory has no such file.
     const { file, finding } = inspectClusterFile(dataDir);
     const checks = finding === undefined ? [] : checksFor(CLUSTER_SUBJECT, finding, ...inspectKeys(dataDir));
     if (file !== undefined) return clusterLayout(dataDir, file.spec, checks);
@@ -101,11 +103,10 @@ function discoverLayout(dataDir: string): Layout {
     const isOneMember = looksLikeMember(dataDir) || (directories.length === 0 && readRestoreMarker(dataDir) !== "absent");
     if (isOneMember) return { ...EMPTY_LAYOUT, isOneMember, directories: [{ name: basename(resolve(dataDir)), directory: dataDir }] };
     if (finding !== undefined || directories.length === 0) return { ...EMPTY_LAYOUT, checks, directories };
-    const missing = damagedFinding(
-      "configuration",
-      `${dataDir} has no cluster.json`,
-      advise("clusterFileLost", detectClusterKind(dataDir, "unknown")),
-    );
+    // There are member directories but no cluster.json. How to repair that depends on which command created the cluster.
+    const fallbackKind = "unknown";
+    const repairAdvice = advise("clusterFileLost", detectClusterKind(dataDir, fallbackKind));
+    const missing = damagedFinding("configuration", `${dataDir} has no cluster.json`, repairAdvice);
     return { ...EMPTY_LAYOUT, checks: checksFor(CLUSTER_SUBJECT, missing), directories };
   } catch (error) {
     return { ...EMPTY_LAYOUT, checks: checksFor(CLUSTER_SUBJECT, unreadableFinding("directory", error)) };
@@ -129,6 +130,7 @@ function clusterLayout(dataDir: string, cluster: ClusterSpec, checks: readonly C
   };
 }
 
+/** Returns the member's first client URL. `configured` holds its settings from cluster.json, and is undefined without that file. */
 const configuredEndpoints = ({ name, configured }: MemberDirectory): readonly Endpoint[] =>
   configured?.master.advertiseClientUrls.slice(0, 1).map((url) => ({ name, url })) ?? [];
 

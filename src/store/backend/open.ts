@@ -15,8 +15,11 @@ import { BackendDamaged, type BackendOptions } from "./types.js";
 // that points to the active one. Installing a snapshot creates a new generation. A backend in an older format is
 // migrated to the packed format, which stores several records in each LevelDB value (a "pack").
 //
-// A checkpoint is the member's applied state, as it was last written to the database. `directory` is the backend's path within
-// the `Disk` abstraction, and `nativeDirectory` is the same directory as a path for the native LevelDB library.
+// A checkpoint is the member's applied state, as it was last written to the database. The `used` flag in CURRENT is set once the active
+// generation has held a checkpoint.
+//
+// `directory` is the backend's path within the `Disk` abstraction, and `nativeDirectory` is the same directory as a path for the native
+// LevelDB library.
 
 /**
  * Opens the backend in `directory`, creating it when there is none. The files are inspected before anything is written.
@@ -37,7 +40,7 @@ export async function openLevelBackend(backendOptions: BackendOptions): Promise<
   // process dies while it opens the database. Writing the marker also syncs the directory, which makes CURRENT durable before the
   // other generations are deleted.
   await marker.write("suspect");
-  // `used` is false until the backend has a checkpoint. Before that it is empty, so it needs no migration.
+  // A backend that has never held a checkpoint is empty, so it needs no migration.
   const needsMigration = current.format < FORMAT.packs && current.used;
   let opened: { close(): Promise<void> } | undefined;
   try {
@@ -47,6 +50,7 @@ export async function openLevelBackend(backendOptions: BackendOptions): Promise<
       unpacked: needsMigration,
     });
     opened = generation;
+    // `generation.meta` is the metadata of the checkpoint that was found in the database, such as its applied index.
     if (current.used && generation.meta === undefined) throw new BackendDamaged(`${location} has lost its checkpoint`);
     const backend = new LevelBackend(options, { marker, current, generation });
     opened = backend;
@@ -67,8 +71,9 @@ export async function openLevelBackend(backendOptions: BackendOptions): Promise<
 
 /** Decides how thoroughly the files are checked, and what must exist on disk: "nothing" yet, a "database", or also a "checkpoint" in it. */
 export function chooseInspection(current: Current, lastShutdown: ShutdownKind): InspectOptions {
-  // FORMAT.barring has the same layout as FORMAT.packs, but its higher number keeps older versions from opening the backend. It is
-  // only written while a database is open, so with that format the database must exist even if it has no checkpoint yet.
+  // FORMAT.barring has the same layout as FORMAT.packs, but its higher number bars older Trimast releases, which would misread the
+  // member's state, from opening the backend. That number is only written to CURRENT while a database is open, so the database must
+  // then exist even if it has no checkpoint yet.
   const expectedIfUnused = current.format >= FORMAT.barring ? "database" : "nothing";
   return {
     expects: current.used ? "checkpoint" : expectedIfUnused,
@@ -112,6 +117,7 @@ async function removeStaleGenerations(disk: Disk, directory: string, current: Cu
 
 /** Converts the backend to packs by replacing it with a copy of itself, so that a crash leaves the old one intact. */
 async function migrateToPacks(backend: LevelBackend, log: BackendOptions["log"]): Promise<void> {
+  // The copy is committed with the metadata of the latest durable checkpoint.
   const meta = backend.checkpointed;
   check(meta !== undefined, "a used backend has a checkpoint");
   log.info("migrating the backend to this version's format", {});

@@ -7,9 +7,11 @@ import { type Ordering, sortedIndexes } from "./sort.js";
 import type { Store } from "./store.js";
 import { hasRevisionFilters, isDefaultOrder, isSorted, keySpan } from "./validate.js";
 
-// Reads a key range as a generator that yields whenever its WorkMeter runs out, so that a large read does not block the
-// member. In the in-memory index, a "slot" identifies a key, and a position (`pos`) identifies one record of the
-// revision log. As in etcd, a revision has a main number, and a sub number for each write of its transaction.
+// Reads a key range in steps, so that a large read does not block the member's event loop. The read is a generator (`Steps`), and a
+// WorkMeter holds the budget of one step: `meter.spend(cost)` returns true when that budget is used up, and the generator then yields.
+//
+// In the in-memory index, a "slot" is a number that identifies a key. The revision log has one record for each write, and a position
+// (`pos`) identifies such a record. As in etcd, a revision has a main number, and a sub number for each write of its transaction.
 
 const ALL_SUB_REVISIONS = Number.POSITIVE_INFINITY;
 
@@ -37,7 +39,10 @@ export function* readRangeInSteps(
   }
 }
 
-/** Up to this many records are read in key order. More are first sorted into the order in which they were written. */
+/**
+ * Up to this many records are read in key order. A larger number of records is read in the order in which they were written, which
+ * needs a sort but saves backend reads.
+ */
 const KEY_ORDER_READS_MAX = 32;
 
 /** The point in the store's history that a read sees. */
@@ -100,15 +105,16 @@ class RangeReader {
   /** Visits the keys that exist at the revision until `visit` returns false. If it was stopped, returns the key at which to continue. */
   *#scan(start: string, to: string | undefined, visit: (slot: number) => boolean): Steps<string | undefined> {
     const store = this.#store;
-    const state = { wantsMore: true, next: start as string | undefined };
-    for (let from = start; ; from = state.next) {
-      state.next = undefined as string | undefined;
+    const state = { wantsMore: true, resumeKey: start as string | undefined };
+    for (let from = start; ; from = state.resumeKey) {
+      state.resumeKey = undefined as string | undefined;
       store.tree.scan(from, to, (slot) => {
         if (this.#visiblePosition(slot) !== NONE) state.wantsMore = visit(slot);
-        if (this.#meter.spend(1) || !state.wantsMore) state.next = `${store.table.keys[slot]}\0`;
-        return state.next === undefined;
+        // Appending a zero byte gives the smallest key that sorts after this one.
+        if (this.#meter.spend(1) || !state.wantsMore) state.resumeKey = `${store.table.keys[slot]}\0`;
+        return state.resumeKey === undefined;
       });
-      if (state.next === undefined || !state.wantsMore) return state.next;
+      if (state.resumeKey === undefined || !state.wantsMore) return state.resumeKey;
       yield;
     }
   }
@@ -163,12 +169,13 @@ class RangeReader {
     const sign = sortOrder === "descend" ? -1 : 1;
     if (sortTarget === "value") {
       let bytes = 0;
-      const values = yield* this.#readEach(slots, true, (pos) => {
+      const values = yield* this.#readEach(slots, /* readsRecords */ true, (pos) => {
         bytes += store.log.bytes(pos);
         return store.keyValueAt(pos).value;
       });
-      const work = COMPARE_BYTES_WORK + bytes / Math.max(1, slots.length) / BYTES_PER_WORK;
-      return { work, compare: (a, b) => sign * Buffer.compare(values[a] as Bytes, values[b] as Bytes) };
+      const comparisonCost = COMPARE_BYTES_WORK + bytes / Math.max(1, slots.length) / BYTES_PER_WORK;
+      // `work` is the cost of one comparison, which is charged to the meter during the sort.
+      return { work: comparisonCost, compare: (a, b) => sign * Buffer.compare(values[a] as Bytes, values[b] as Bytes) };
     }
     const revisionField = sortTarget === "create" ? "createRevision" : "modRevision";
     const field = sortTarget === "version" ? "version" : revisionField;
@@ -177,8 +184,9 @@ class RangeReader {
   }
 
   /**
-   * Calls `read` for each slot. Records are read in write order, because the backend stores them in checksummed groups
-   * in that order. In key order, each record could cost a read of its whole group.
+   * Calls `read` for each slot, and returns the results in the order of `slots`. `readsRecords` says whether `read` loads records from
+   * the backend, rather than using only the index. Records are loaded in write order, because the backend stores them in checksummed
+   * groups in that order. In key order, each record could cost a read of its whole group.
    */
   *#readEach<T>(slots: readonly number[], readsRecords: boolean, read: (pos: number) => T): Steps<T[]> {
     const store = this.#store;
@@ -196,7 +204,7 @@ class RangeReader {
   *#sortByWriteOrder(slots: readonly number[]): Steps<Uint32Array> {
     // Sorting by position approximates the write order. The in-memory revision log is allocated in blocks of thousands of records,
     // and within each block, positions increase with the revision.
-    const positions = yield* this.#readEach(slots, false, (pos) => pos);
+    const positions = yield* this.#readEach(slots, /* readsRecords */ false, (pos) => pos);
     const compare = (a: number, b: number): number => (positions[a] as number) - (positions[b] as number);
     return yield* sortedIndexes(slots.length, { work: 1, compare }, this.#meter);
   }
@@ -204,5 +212,5 @@ class RangeReader {
 
 /** The cost of reading a key's data from the index alone, in the units of the WorkMeter. */
 const INDEX_READ_WORK = RECORD_WORK / 8;
-/** Comparing values costs more, because it calls into Node's native code. */
+/** The base cost of comparing two values. It is higher than for two numbers, because Buffer.compare calls into Node's native code. */
 const COMPARE_BYTES_WORK = 4;

@@ -7,20 +7,24 @@ import type { Floor, LogPosition, Message, Objection } from "./types.js";
  * A member that lost the tail of its log may have acknowledged entries that it no longer has. Its vote then no longer
  * proves that a candidate has all committed entries. To stay safe, it records a floor: an upper bound on the log
  * position that it may have acknowledged. Until its own log reaches the floor again, it attaches an objection to its
- * vote for any candidate whose log ends below the floor. Such a vote does not count toward a majority. It helps the
+ * vote for any candidate whose log ends below the floor. A vote with an objection does not count toward a majority. It helps the
  * candidate only if all voters grant their votes (see `tallyVotes`).
  *
- * The `onRule` hook only counts these cases for tests.
+ * A floor's `isProven` field is true if the data loss is certain. It is false if the missing bytes may only be a torn write that
+ * the member never acknowledged.
+ *
+ * The calls to `state.config.onRule` do not affect the protocol. Tests use that hook to count how often each named branch is taken.
+ * `state.faults` holds deliberate bugs that only tests enable.
  */
 
-/** The index of a floor for which only the term is known. */
+/** The index of a floor for which only the term is known. It is higher than any real index, so only a later term reaches such a floor. */
 export const UNKNOWN_INDEX = index(Number.MAX_SAFE_INTEGER);
 
 /** Whether `log` is at or beyond `floor`, comparing term and then index as elections do (Raft paper, section 5.4.1). */
 export const reaches = (log: LogPosition, floor: LogPosition): boolean =>
   log.term === floor.term ? log.index >= floor.index : log.term > floor.term;
 
-/** Returns the floor after another loss. A floor never decreases. */
+/** Combines the existing floor with the floor that results from a new data loss, by keeping the higher position. */
 export function raiseFloor(existing: Floor | undefined, loss: Floor): Floor {
   if (existing === undefined) return loss;
   return { ...(reaches(loss, existing) ? loss : existing), isProven: existing.isProven || loss.isProven };
@@ -28,7 +32,8 @@ export function raiseFloor(existing: Floor | undefined, loss: Floor): Floor {
 
 /**
  * Returns this member's objection to a candidate whose log ends at `candidate`, or undefined if it has none. It is "loss"
- * if entries were certainly lost (`isProven`), and "doubt" if the missing bytes may be a torn, unacknowledged write.
+ * if this member has certainly lost entries, and "doubt" otherwise. `candidate.hasWholeTerm` is the result of the function
+ * `hasWholeTerm` on the candidate, which sends it with its vote request.
  */
 export function floorObjection(
   state: State,
@@ -46,17 +51,16 @@ export function floorObjection(
 
 /**
  * Whether this member is certain to have every entry of its log's last term. That is the case if this process was the leader of
- * that term, and the log still ends where it did then (`ledUpTo`).
+ * that term, has no floor, and its log still ends where it did when it stepped down.
  */
 export function hasWholeTerm({ ledUpTo, log, floor, faults }: State): boolean {
-  // `faults` are deliberate bugs that only tests switch on.
   if (faults.anyCandidateHasWholeTerm === true) return true;
   return floor === undefined && ledUpTo?.term === log.lastTerm && ledUpTo.index === log.last;
 }
 
 /**
- * Runs at the end of each Raft step, but does nothing while a snapshot is being installed. Entries that are not durable
- * yet do not count: a crash would lose them again.
+ * Removes the floor once the persisted part of the log has reached it. Entries that are not durable yet do not count, because a crash
+ * would lose them again. This runs at the end of each Raft step, but does nothing while a snapshot is being installed.
  */
 export function clearReachedFloor(state: State): void {
   if (state.floor === undefined || state.installing !== null) return;
@@ -69,8 +73,8 @@ export function clearReachedFloor(state: State): void {
 }
 
 /**
- * Detects silent data loss. `acknowledged` is the index that the leader has on record for this member, so the log must
- * not end before it.
+ * Detects silent data loss. `acknowledged` is the leader's match index for this member. If the log ends before that index,
+ * this member has lost entries that it acknowledged, so it raises its floor.
  */
 export function checkAcknowledged(state: State, acknowledged: Index): void {
   if (acknowledged <= state.log.last || state.installing !== null || state.faults.revealedLossIgnored === true) return;
@@ -81,9 +85,9 @@ export function checkAcknowledged(state: State, acknowledged: Index): void {
 }
 
 /**
- * While the floor's index is unknown, no entry of the current term can reach it. This therefore asks the leader for its
- * last index, beyond which this member cannot have acknowledged anything. The request is a ReadIndex with a random
- * context, so that a response from before a restart is not mistaken for the answer.
+ * Asks the leader for its last index, to replace UNKNOWN_INDEX in the floor. Otherwise the floor would remain until the next term.
+ * The leader's last index is a safe floor, because this member cannot have acknowledged anything beyond it. The request is a ReadIndex
+ * with a random context (request ID), so that a response from before a restart is not mistaken for the answer.
  */
 export function requestFloorIndex(state: State): void {
   if (state.floor?.index !== UNKNOWN_INDEX || state.floor.term !== state.term || state.now < state.floorRequest.notBefore) return;
@@ -95,8 +99,8 @@ export function requestFloorIndex(state: State): void {
 }
 
 /**
- * Lowers the floor to the leader's last index. That is not persisted: after a restart the leader is asked again.
- * Leaders on older versions report only their commit index.
+ * Lowers the floor to the leader's last index. The lower floor is not persisted, so after a restart the leader is asked again.
+ * A leader that runs an older Trimast release does not send `lastIndex`. Its commit index (`message.index`) is used instead.
  */
 export function onFloorIndexResponse(state: State, message: Extract<Message, { kind: "readIndexAnswer" }>): void {
   if (state.floor?.index !== UNKNOWN_INDEX || state.floor.term !== state.term) return;

@@ -22,8 +22,8 @@ import type { SalvagedWal, WalIdentity, WalOptions, WalRun, WalStart } from "./t
 // which hold numbered, checksummed batches of Raft entries. Each batch starts at a sector boundary, and includes the
 // checksum of its predecessor. Damage breaks this chain into pieces. The result lists each unbroken piece as a "run".
 //
-// When the writer has no entries to append, it may write an empty batch, called a hint, at the end of the log. The next
-// batch overwrites the hint, so an intact hint shows that nothing was written after it.
+// When the writer has no entries to append, it may write an end marker, which is an empty batch whose header has the `hint` flag. The next
+// batch overwrites the marker, so an intact marker shows that nothing was written after it.
 
 /** The index and term of a log entry. */
 type EntryId = WalStart;
@@ -72,14 +72,14 @@ function scanSegment({ segmentNumber, bytes, header }: Segment, identity: WalIde
   const seed = saltSeed(header?.salt ?? saltOf(identity, segmentNumber));
   runs.beginSegment(header);
   let lastBatchEnd = SEGMENT_HEADER_BYTES;
-  let endsWithHint = false;
+  let hasEndMarker = false;
   for (let offset = lastBatchEnd; offset + SECTOR_BYTES <= bytes.length; ) {
     const batch = readCompleteBatch(bytes, offset, seed, header);
-    const bytesToSkip = batch?.bytes ?? SECTOR_BYTES;
-    offset += bytesToSkip;
+    const batchSizeOnDisk = batch?.bytes;
+    offset += batchSizeOnDisk ?? SECTOR_BYTES;
     if (batch === undefined) continue;
     runs.add(batch);
-    endsWithHint = batch.header.hint;
+    hasEndMarker = batch.header.hint;
     lastBatchEnd = offset;
   }
   // Decide whether a batch may have been lost after the last readable one. The newest segment is scanned last, so its result is kept.
@@ -88,7 +88,7 @@ function scanSegment({ segmentNumber, bytes, header }: Segment, identity: WalIde
   runs.isEndKnown =
     hasExpectedSize &&
     !hasBatchHeader(trailingBytes, seed, runs.nextBatchNumber) &&
-    (endsWithHint || (header !== undefined && isUnwritten(trailingBytes, header, runs.expectedBatch)));
+    (hasEndMarker || (header !== undefined && isUnwritten(trailingBytes, header, runs.expectedBatch)));
 }
 
 /** Returns the batch at `offset`, or undefined if its header or its payload fails the checksum. */
@@ -130,7 +130,7 @@ class RunCollector {
   #logStart: EntryId | undefined;
   /** The number (`sequence`) and the predecessor's checksum that the next batch must have to continue the current run. */
   expectedBatch: ExpectedBatch | undefined;
-  /** One more than the highest number of a complete batch. */
+  /** The number that the writer would give to its next batch, judging by the batches and segment headers that were read. */
   nextBatchNumber = 0;
   /** True if nothing was written after the last readable batch. */
   isEndKnown = false;
@@ -150,21 +150,27 @@ class RunCollector {
 
   add(batch: ReadBatch): void {
     const { header } = batch;
-    // `replay.add` returns a description of the problem if the batch does not fit the run.
-    if (!this.#isExpected(header) || this.#current?.replay.add(batch) !== undefined) {
+    if (!this.#tryContinueRun(batch)) {
       this.#finishRun();
       // A batch header does not record the preceding entry. `Replay` requires one as `last`, so pass the log's start instead.
       this.#current = { replay: new Replay({ ...header, last: header.start }), precedingEntry: undefined };
       this.#current.replay.add(batch);
     }
     this.#logStart = header.start;
-    // A hint does not advance the chain: the next batch has the same number and predecessor.
+    // An end marker does not advance the chain: the next batch has the same number and predecessor.
     this.#expectNext(header.hint ? header : { sequence: header.sequence + 1, previousCrc: header.headerCrc });
   }
 
   finish(): Omit<SalvagedWal, "position"> {
     this.#finishRun();
     return { start: this.#logStart, runs: this.#finished, isEndKnown: this.isEndKnown };
+  }
+
+  /** Adds the batch to the current run. Returns false if it is not the expected batch, or if its entries do not fit the run. */
+  #tryContinueRun(batch: ReadBatch): boolean {
+    if (!this.#isExpected(batch.header)) return false;
+    const problem = this.#current?.replay.add(batch);
+    return problem === undefined;
   }
 
   #isExpected({ sequence, previousCrc }: ExpectedBatch): boolean {

@@ -5,15 +5,16 @@ import { seededRandom } from "../../lib/base/index.js";
 import { ClientStats, type ClientSummary } from "./client.js";
 import { ClusterMasters } from "./masters.js";
 
-// Implements `trimast run --chaos`, which kills, pauses and partitions a minority of the masters while the user's
-// command runs. The masters record client activity in journal files. From these, the run checks that no acknowledged
-// write is lost, and reports the errors and watch gaps that the command saw.
+// Implements `trimast run --chaos`, which kills, pauses and partitions a minority of the masters (control-plane processes) while the
+// user's command runs. The masters record client activity in journal files. From these, the run checks that no
+// acknowledged write is lost, and reports the errors and watch gaps that the command saw.
 
 /**
  * The base duration of a fault. A pause or a partition lasts one to two times as long, which exceeds the default
  * election timeout.
  */
 const FAULT_MS = 2_000;
+/** The mean time between two faults. */
 const BETWEEN_FAULTS_MS = 1_500;
 const READ_EVERY_MS = 250;
 
@@ -43,11 +44,11 @@ export interface ChaosReport {
 }
 
 /** Injects faults into the masters until the command has exited, then heals them and checks the last writes. */
-export async function runChaos({ dataDir, journals: journalDir, seed, commandExited, interrupted }: ChaosOptions): Promise<ChaosReport> {
+export async function runChaos({ dataDir, journals, seed, commandExited, interrupted }: ChaosOptions): Promise<ChaosReport> {
   const startMs = Date.now();
   const masters = new ClusterMasters(dataDir);
   const audit = new WriteAudit(masters.names, (name, range) => masters.history(name, range));
-  const [reader, stopping] = [new JournalReader(journalDir), new AbortController()];
+  const [reader, stopping] = [new JournalReader(journals), new AbortController()];
   let readUntilMs = startMs;
   const readJournals = (beforeMs: number): void => {
     readUntilMs = beforeMs;
@@ -58,7 +59,7 @@ export async function runChaos({ dataDir, journals: journalDir, seed, commandExi
     }
   };
   // As in Jepsen, the nemesis injects the faults, one at a time. `attacks` lists the kinds of fault that it may choose,
-  // `harmMs` is the base duration of a fault, and `calmMs` is the pause after it.
+  // `harmMs` is the base duration of a fault, and `calmMs` is the mean time between two faults.
   const nemesis = new Nemesis({
     masters,
     attacks: MINORITY_ATTACKS,
@@ -67,7 +68,7 @@ export async function runChaos({ dataDir, journals: journalDir, seed, commandExi
     calmMs: BETWEEN_FAULTS_MS,
     nowMs: Date.now,
     wait: (ms) => sleep(ms, undefined, { signal: stopping.signal }).catch(() => {}),
-    // Heal first: the command may have killed a master itself, and one more failure would lose the quorum.
+    // Restore all masters first: the user's command may have killed one, and the cluster would lose its quorum if another failed.
     beforeFault: async () => {
       await masters.heal();
       await audit.check();
@@ -75,37 +76,37 @@ export async function runChaos({ dataDir, journals: journalDir, seed, commandExi
     },
   });
   const clientStats: ClientStats = new ClientStats(nemesis.faults, (queries) => masters.matchingEvents(queries));
-  const masterProblems: string[] = [];
+  const troubles: string[] = [];
   readJournals(startMs);
+  // The newest entries are left for the next read, because another master may still write an entry that precedes them.
   const readTimer = setInterval(() => readJournals(Date.now() - READ_EVERY_MS), READ_EVERY_MS);
-  const nemesisRun = nemesis.run().catch((error: Error) => masterProblems.push(`fault injection stopped early: ${error.message}`));
+  const nemesisRun = nemesis.run().catch((error: Error) => troubles.push(`fault injection stopped early: ${error.message}`));
   await commandExited;
   const endMs = Date.now();
   clearInterval(readTimer);
   nemesis.stop();
   stopping.abort();
   readJournals(Number.POSITIVE_INFINITY);
-  /** Resolves with an empty list, which means that no check was skipped. */
-  const runFinalCheck = async (): Promise<readonly string[]> => {
+  const runFinalCheck = async (): Promise<void> => {
     await nemesisRun;
-    if (masterProblems.length === 0) await masters.heal().catch((error: Error) => masterProblems.push(error.message));
+    if (troubles.length === 0) await masters.heal().catch((error: Error) => troubles.push(error.message));
     await audit.check();
     await clientStats.evaluateRemainingWatches(endMs);
-    return [];
   };
-  // The audit lists whatever it could not verify under `unknown`, which includes an interrupted final check.
-  const skippedChecks = await Promise.race([runFinalCheck(), interrupted.then(() => ["the last check was interrupted"])]);
+  const wasInterrupted = await Promise.race([runFinalCheck().then(() => false), interrupted.then(() => true)]);
+  const skippedChecks = wasInterrupted ? ["the last check was interrupted"] : [];
   masters.stopHealing();
   if (masters.exitedUnexpectedly.size > 0)
-    masterProblems.push(`${[...masters.exitedUnexpectedly].join(",")} exited, although --chaos did not cause that`);
+    troubles.push(`${[...masters.exitedUnexpectedly].join(",")} exited, although --chaos did not cause that`);
   return {
     seed,
     startMs,
     endMs,
     faults: nemesis.faults,
-    troubles: masterProblems,
+    troubles,
     journalProblem: reader.problem,
     client: clientStats.summary,
+    // `unknown` lists whatever the audit could not verify.
     audit: { ...audit.result, unknown: [...audit.result.unknown, ...skippedChecks] },
   };
 }

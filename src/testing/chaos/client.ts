@@ -1,7 +1,7 @@
 import { adminAccess, kubeconfigText, readPki } from "../../cluster/pki/index.js";
 import type { ClusterSpec } from "../../cluster/settings/index.js";
 import { type FaultRecord, faultsDuring, type Gap } from "../../faults/chaos/index.js";
-import { latestViolations, MisconductDetector, type Misconduct as Violation } from "../../faults/conduct/index.js";
+import { latestViolations, type Misconduct, MisconductDetector } from "../../faults/conduct/index.js";
 import type { JournalEntry } from "../../faults/journal/index.js";
 import type { ClientEvent, Response } from "../../faults/table/index.js";
 import { issue } from "../../lib/pki/index.js";
@@ -9,8 +9,8 @@ import { type CountEvents, WatchStats, type WatchSummary } from "./watches.js";
 
 // `trimast run --chaos` runs a user's command against a cluster while it kills, pauses and partitions the masters (control-plane
 // processes). This module summarizes what the command experienced: its errors and its longest wait during each fault. It also collects
-// the command's violations of the rules for correct API use, such as retrying without backoff. The input is the request log (journal)
-// that each master writes.
+// the command's violations of the rules for correct API use, such as retrying without backoff. Each violation is recorded as a
+// `Misconduct`. The input is the request log (journal) that each master writes.
 
 /**
  * The command gets its own user name. It may inject faults that target its own user, and those must not affect the cluster's nodes,
@@ -54,9 +54,9 @@ export const gapDurationMs = ({ startMs, endMs }: Gap): number => endMs - startM
 /** Summarizes the command's requests, which are all requests except those of masters and nodes. */
 export class ClientStats {
   readonly #faults: readonly FaultRecord[];
-  readonly #misuseDetector = new MisconductDetector();
+  readonly #misconductDetector = new MisconductDetector();
   readonly #watches: WatchStats;
-  readonly #violations: Violation[] = [];
+  readonly #violations: Misconduct[] = [];
   readonly #counts = { requests: 0, serverErrors: 0, failedWrites: 0, writes: 0, lastServedMs: 0 };
   readonly #requestGaps = new Map<FaultRecord, Gap>();
   /** The time of the last response that was not a server error. */
@@ -80,10 +80,10 @@ export class ClientStats {
     const { tracker } = this.#watches;
     if (entry.kind === "response") return this.#addResponse(entry);
     if (entry.kind === "journal ended") {
-      // The master that wrote this journal has stopped, which closed all watches that it served. Tell the misuse detector about each of
-      // them. Otherwise it would mistake a reopened watch for the continuation of a different watch.
+      // The master that wrote this journal has stopped, which closed all watches that it served. Report each of them as reset. Otherwise
+      // the detector would mistake a reopened watch for the continuation of a different watch.
       const closedWatches = tracker.endWatchesOfDeadMaster(entry);
-      for (const watch of closedWatches) this.#checkMisuse({ ...watch, kind: "watch ended", how: "reset" });
+      for (const watch of closedWatches) this.#recordIfViolation({ ...watch, kind: "watch ended", how: "reset" });
       return;
     }
     // The tracker needs the commit time of every write, including the cluster's own, to measure how late watch events arrive.
@@ -93,7 +93,7 @@ export class ClientStats {
     if (entry.kind === "write") this.#counts.writes += entry.changed.length;
     // "sent" means that a watch delivered events.
     if (entry.kind === "sent") this.#counts.lastServedMs = entry.atMs;
-    this.#checkMisuse(entry);
+    this.#recordIfViolation(entry);
     tracker.add(entry, entry.source);
   }
   /**
@@ -101,6 +101,7 @@ export class ClientStats {
    * needs the store's history, which a later compaction may remove.
    */
   evaluateWatches(nowMs: number): Promise<void> {
+    // A resumption is an interrupted watch together with its replacement. It is final once later journal entries cannot change it.
     return this.#watches.evaluate((tracker) => tracker.takeFinalResumptions(nowMs));
   }
   /** Checks all remaining watches, after the command has exited at `endMs`. */
@@ -108,8 +109,8 @@ export class ClientStats {
     return this.#watches.finish(endMs);
   }
 
-  #checkMisuse(event: ClientEvent): void {
-    const violation = this.#misuseDetector.check(event);
+  #recordIfViolation(event: ClientEvent): void {
+    const violation = this.#misconductDetector.check(event);
     if (violation !== undefined && this.#violations.length < VIOLATIONS_MAX) this.#violations.push(violation);
   }
   #addResponse({ isError, isWrite, atMs }: Response & { readonly atMs: number }): void {

@@ -18,7 +18,7 @@ import {
 // - "repeated": the client received some events twice.
 // - "skipped": the client missed events.
 // - "would skip": the client resumed in a way that can miss events, but no event occurred in the meantime.
-// - "deaf": the client never reopened the watch, although there were new events.
+// - "deaf": the client stopped listening. It never reopened the watch, although there were new events.
 // - "not judged": the evidence is inconclusive.
 // Some verdicts depend on which events occurred between two revisions. The tracker returns a query for those, which this file runs.
 
@@ -29,13 +29,13 @@ export type CountEvents = (queries: readonly EventsQuery[]) => Promise<readonly 
 export interface WatchFinding {
   /** The first resumption in the group, which the report shows as an example. */
   readonly first: Resumption;
-  /** The number of resumptions in the group. */
+  /** How many times this occurred, which is the number of resumptions in the group. */
   readonly times: number;
   /** The total number of events that these resumptions skipped or repeated. */
   readonly events: number;
 }
 
-/** Counts the watches that one fault terminated, and how many of them were resumed. */
+/** Counts the watches that one fault terminated, and how many of them the client resumed. */
 export interface FaultWatchStats {
   readonly ended: number;
   readonly resumed: number;
@@ -52,7 +52,7 @@ export interface WatchSummary {
   readonly findings: readonly WatchFinding[];
   /** The watch statistics for each fault, keyed by its index in the run's list of faults. */
   readonly byFault: ReadonlyMap<number, FaultWatchStats>;
-  /** Maps each fault's index to the longest time from an event's commit to its delivery to a watcher. */
+  /** Maps each fault's index to the longest delivery gap during that fault: the time from an event's commit to its delivery. */
   readonly gapsMs: ReadonlyMap<number, number>;
   /** This is true once `WatchStats.finish` has evaluated the last resumptions. It stays false if the run is interrupted before that. */
   readonly isComplete: boolean;
@@ -67,6 +67,7 @@ const EVALUATION_TIMEOUT_MS = 30_000;
 
 const toFaultSpan = (fault: FaultRecord): FaultSpan => ({
   startMs: fault.startMs,
+  // A pause fault stops a master's process with SIGSTOP.
   isPause: fault.name.startsWith("pause"),
   // This is a getter because the record is updated later, when the cluster has recovered from the fault.
   get healedMs() {
@@ -120,6 +121,7 @@ export class WatchStats {
     }
     // Queries without a response get this result. Its `unknown` field tells the tracker why the counts cannot be trusted.
     const unknownResult: MatchingEvents = { all: { count: 0 }, deletions: { count: 0 }, unknown: unknownReason };
+    // `conclude` takes the result of the resumption's query, if it has one, and returns the resumption with its verdict.
     for (const { query, conclude } of resumptions) this.#add(conclude(query && (responses.get(JSON.stringify(query)) ?? unknownResult)));
   }
 
@@ -133,11 +135,11 @@ export class WatchStats {
     const { watch, verdict, fault, endedMs, resumedMs } = resumption;
     this.#verdicts[verdict.kind]++;
     if (fault !== undefined) {
-      const { ended = 0, resumed = 0, resumedAfterMs = 0 } = this.#byFault.get(fault) ?? {};
+      const { ended = 0, resumed = 0, resumedAfterMs: maxDelayMs = 0 } = this.#byFault.get(fault) ?? {};
       this.#byFault.set(fault, {
         ended: ended + 1,
         resumed: resumed + Number(resumedMs !== undefined),
-        resumedAfterMs: Math.max(resumedAfterMs, (resumedMs ?? endedMs) - endedMs),
+        resumedAfterMs: Math.max(maxDelayMs, (resumedMs ?? endedMs) - endedMs),
       });
     }
     // Resumptions with the same key form one finding. `side` says whether the watch used the Kubernetes API or the etcd API, and

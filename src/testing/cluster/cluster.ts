@@ -25,7 +25,7 @@ import { realWorld, toMilliseconds, type World } from "./world.js";
 // with in-memory stores, optional simulated nodes, and a fault injector.
 //
 // The cluster runs in a `World`, which supplies its clock and randomness. These are either real or simulated. A simulated
-// clock does not advance by itself, so every promise that the test awaits is wrapped in a function that advances it.
+// clock does not advance by itself, so every promise that the test awaits is wrapped in `advanceTimeUntilSettled`.
 
 const ADMIN = loopbackUser("kubernetes-admin", ["system:masters"]);
 /** The simulated ("hollow") nodes have their own user, so that faults aimed at the test's admin client do not affect them. */
@@ -53,11 +53,11 @@ export async function startInRealTime(
 ): Promise<TestCluster> {
   checkOptions(options);
   const world = realWorld(pki);
-  const { cluster, takeSnapshot: image } = await startInWorld(world, options, sourceSnapshot);
+  const { cluster, takeSnapshot } = await startInWorld(world, options, sourceSnapshot);
   return {
     ...cluster,
     ...waitingMethods(realWaiting(world.clock)),
-    clone: async (cloneOptions = {}) => startInRealTime(cloneOptions, pki, await image()),
+    clone: async (cloneOptions = {}) => startInRealTime(cloneOptions, pki, await takeSnapshot()),
     [Symbol.asyncDispose]: cluster.stop,
   };
 }
@@ -115,12 +115,14 @@ async function startComponents(
   const cluster: StartedCluster["cluster"] = {
     client,
     as: (user, groups) => createClientAs(loopbackUser(user, groups)),
-    // `ownsStore` makes this client call the store as etcd's root user, in case the program under test enables authentication.
+    // If the world's `ownsStore` option is set, this client calls the store as etcd's root user. It then keeps its access
+    // even if the program under test enables etcd's authentication.
     etcd: world.ownsStore ? asRoot(storeProxy) : storeProxy,
     https: (credentials) => ports.https(credentials),
     grpc: (credentials) => ports.grpc(credentials),
     env: (credentials) => ports.env(credentials),
     ...faultMethods(world, masters, injector, ports),
+    // Writes the history that the store still retains to a file.
     record: (file) => advanceTimeUntilSettled(recordStore(cluster.etcd, clock, file)),
     stop: () => {
       stopping ??= advanceTimeUntilSettled(disposers.dispose());

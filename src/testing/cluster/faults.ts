@@ -21,7 +21,10 @@ export interface FaultOptions<Kind extends FaultKind = FaultKind>
   readonly object?: string;
   readonly delay?: Duration;
   readonly for?: Duration;
-  /** For `kill` and `kill-before`, this function must terminate the client. The response is withheld until it has returned. */
+  /**
+   * The faults "kill" and "kill-before" crash the client during a write, after or before the write is stored. They call this
+   * function, which must terminate the client. The response is withheld until the function has returned.
+   */
   readonly kill?: () => unknown;
 }
 
@@ -36,34 +39,39 @@ const FIELDS = ["kind", "user", "target", "verb", "subresource", "skip", "times"
 export async function setFault(options: FaultOptions, injector: Injector, masters: Masters, ports: Ports): Promise<FaultHandle> {
   const unknownField = Object.keys(options).find((field) => !FIELDS.includes(field));
   if (unknownField !== undefined) throw new TypeError(`a fault has no field "${unknownField}": its fields are ${FIELDS.join(", ")}`);
-  const { store, object: name, delay, for: duration, kill, ...fields } = options;
+  const { store, object: objectName, delay, for: duration, kill, ...fields } = options;
   if (killsClient(options.kind) !== (kill !== undefined))
     throw new TypeError(
       'the fault "kill" or "kill-before" needs a function `kill` that terminates the client; other faults do not accept one',
     );
   // An unknown kind has no definition. `injector.set` rejects it below.
   const definition = isFaultKind(options.kind) ? getFaultDefinition(options.kind) : undefined;
+  // A definition's `api` field describes the fault's effect on the Kubernetes API, if it has one.
   const existsOnlyForStore = definition !== undefined && definition.api === undefined;
   const side = store || existsOnlyForStore ? "store" : "api";
   // Connection faults are injected at relays: TCP proxies that serve only this client, one for each of its endpoints.
-  const [relaysNeeded, option] = fields.kind === "endpoint-down" ? [3, "endpoints: 3"] : [1, "outages: true"];
+  // "endpoint-down" tests failover to another endpoint, so it needs a client with three endpoints. `requiredOption` is the option
+  // with which a test creates the relays.
+  const [relaysNeeded, requiredOption] = fields.kind === "endpoint-down" ? [3, "endpoints: 3"] : [1, "outages: true"];
   const isConnectionFault = definition?.at === "connection";
   if (isConnectionFault && ports.countRelays(side, fields.user) < relaysNeeded)
     throw new FaultRefused(
-      `${fields.kind} needs dedicated ports for this client: first call env(), https() or grpc() with { user, ${option} }`,
+      `${fields.kind} needs dedicated ports for this client: first call env(), https() or grpc() with { user, ${requiredOption} }`,
     );
-  const { serving: runningMaster } = masters;
+  const runningMaster = masters.serving;
   if (runningMaster === undefined) throw new Error("no master is running");
-  // For API faults, `target` is a resource name that must be resolved, unless this kind of fault takes a URL path.
+  // For API faults, `target` is a resource name as kubectl accepts it, such as "deploy". The API server resolves it to the full name,
+  // such as "deployments.apps". Kinds of fault that take a URL path as their target are an exception.
   const target =
     side === "api" && fields.target !== undefined && !targetsPath(fields.kind)
-      ? await (await runningMaster.ready()).resourceNamed(fields.target, name)
+      ? await (await runningMaster.ready()).resourceNamed(fields.target, objectName)
       : fields.target;
   const currentRevision = runningMaster.store.member.mvcc.revision();
   if ((fields.revision ?? 0) > currentRevision) throw new FaultRefused(`the store is only at revision ${currentRevision}`);
+  // If this kind of fault requires a revision and the caller gave none, use the current one.
   const revision = fields.revision ?? (definition?.needs === "revision" ? currentRevision : undefined);
   const [delayMs, forMs] = [delay, duration].map((time) => (time === undefined ? undefined : toMilliseconds(time)));
-  const activeFault = injector.set({ ...fields, side, ...omitUndefined({ target, revision, name, delayMs, forMs }) });
+  const activeFault = injector.set({ ...fields, side, ...omitUndefined({ target, revision, name: objectName, delayMs, forMs }) });
   if (kill !== undefined) onFirstHit(injector, activeFault, kill);
   if (options.kind === "kill-leader") onFirstHit(injector, activeFault, () => masters.kill("leader"));
   return {

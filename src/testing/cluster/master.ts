@@ -71,6 +71,7 @@ export class MasterInstance {
   }
 
   get isHealthy(): boolean {
+    // `sickness` is the reason why the store member is unhealthy, such as "noLeader". It is undefined for a healthy member.
     const unhealthyReason = this.store.member.health.sickness;
     return unhealthyReason === undefined;
   }
@@ -139,16 +140,16 @@ export class MasterInstance {
     await api.ready;
     this.api = api;
     if (loops.length === 0) return api;
-    // Leader election uses `links` to learn which masters are down, so that it can take over their Leases early. Only the
+    // Leader election uses this object to learn which masters are down, so that it can take over their Leases early. Only the
     // serving master runs control loops here, so all other masters are reported as down.
-    const links = { isDown: (master: string) => master !== serving(), onLost: () => ({ stop: () => {} }) };
+    const masterLiveness = { isDown: (master: string) => master !== serving(), onLost: () => ({ stop: () => {} }) };
     const host = { clock: this.#clock, random: random.fork("loops"), log: SILENT };
     this.#loops = startLoops({
       loops,
       api,
       host,
       name: this.name,
-      links,
+      links: masterLiveness,
       caPem: keys.ca,
       signer: signerOf(keys),
       ...(election && { election }),
@@ -160,14 +161,15 @@ export class MasterInstance {
     const { world, loops, injector, dial, isFailover } = this.#shared;
     const { keys, ids } = world;
     return {
-      // If `ownsStore` is set, the API server calls the store as etcd's root user. It then keeps its access even if a
-      // client enables etcd's authentication.
+      // If the world's `ownsStore` option is set, the API server calls the store as etcd's root user. It then keeps its access
+      // even if a client enables etcd's authentication.
       etcd: world.ownsStore ? asRoot(this.store.api) : this.store.api,
       clock: this.#clock,
       dial,
       localWebhook: world.localWebhook,
       log: SILENT,
       injector,
+      // A simulated world supplies its own generator of IDs, so that runs are reproducible.
       ...(ids && { ids }),
       // Without controllers, nothing creates the default service account, so admission must assume that it exists.
       admission: { settings: { enabled: [], disabled: [], assumesDefaultAccount: !loops.includes("controllers") } },
@@ -176,7 +178,7 @@ export class MasterInstance {
       ...(keys.frontProxy && { frontProxy: keys.frontProxy }),
       caPem: keys.ca,
       advertise: ADVERTISED_ADDRESS,
-      // If true, the API server leaves the stored RBAC roles unchanged at startup.
+      // After a failover, the API server keeps the stored RBAC roles instead of reconciling them with the built-in ones.
       keepsRoles: isFailover(),
       tls: toServerTls(keys),
       listen: [],

@@ -24,7 +24,7 @@ const KUBELET_PORT = 10_250;
 const NODE_HOST = "127.0.0.1";
 const NODE_HOSTNAMES = [NODE_HOST, "localhost"];
 
-/** Routes the API server's connections to nodes to the addresses on which the nodes listen. */
+/** Returns the API server's dial function, which redirects connections for `KUBELET_PORT` to the real port of the kubelet endpoint. */
 export const dialNodes =
   (running: () => RunningNodes | undefined, dialOthers = dialTcp): Dial =>
   (target, signal) => {
@@ -46,6 +46,7 @@ export async function startNodes(
 ): Promise<RunningNodes | undefined> {
   const count = normalizeNodeCount(requestedCount);
   if (count === 0) return undefined;
+  // The runtime looks up pods in the nodes, which are created further down. Until then, it finds no pods.
   let hollowNodes: HollowNodes | undefined;
   const runtime = hollowRuntime(
     { pod: (namespace, name) => hollowNodes?.pod(namespace, name), pods: () => hollowNodes?.pods() ?? [] },
@@ -69,7 +70,7 @@ export async function startNodes(
   disposers.defer(() => Promise.all([nodes.stop(), provisioner?.stop()]));
   nodes.start();
   await nodes.registered();
-  // The provisioner creates simulated volumes for PersistentVolumeClaims. Its `places` option is the backend that holds the volumes.
+  // The provisioner creates simulated volumes for PersistentVolumeClaims.
   const volumeBackend = hollowNodeBackend((name) => nodes.has(name));
   provisioner = await startProvisioner({ client, clock, random: random.fork("claims"), log: SILENT, places: volumeBackend, hollow: true });
   return { port: endpoint.port, stop: disposers.dispose };

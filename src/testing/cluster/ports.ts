@@ -26,7 +26,10 @@ export interface Credentials {
   readonly user?: string;
   /** Defaults to system:masters, which may do everything. With [], RBAC decides. */
   readonly groups?: readonly string[];
-  /** If true, the user connects through its own relays, so that connection faults can be injected. They copy all of its traffic. */
+  /**
+   * If true, the user connects through its own relays, so that connection faults can be injected. This is off by default, because
+   * forwarding all traffic through a relay adds overhead.
+   */
   readonly outages?: boolean;
   /** How many store URLs `grpc()` returns: 1 or 3. With 3, each URL is a relay, even without `outages`. */
   readonly endpoints?: number;
@@ -82,7 +85,7 @@ export class Ports {
     return ports.map((port) => `http://${HOST}:${port}`).join();
   }
 
-  /** Returns the number of relays that were opened for this user: 0, 1 or 3. If both sets are open, the larger one counts. */
+  /** Returns the number of relays that were opened for this user: 0, 1 or 3. A user that has requested both 1 and 3 counts as 3. */
   countRelays(side: Side, user: string): number {
     return [3, 1].find((relayCount) => this.#opened.has(toEndpointsKey(side, user, relayCount))) ?? 0;
   }
@@ -128,8 +131,9 @@ export class Ports {
     });
     const [listener] = await listen({ handle, clock: world.clock, tls: toServerTls(world.keys) }, [{ host: HOST, port: 0 }]);
     const { port, leaving: connectionDrainer, close } = assertDefined(listener, "a listener");
-    // `sendAway` sends GOAWAY on all open connections, which the relays need in order to inject that fault.
-    return { port, sendAway: () => connectionDrainer.sendAway(), close };
+    // A relay only forwards encrypted bytes, so the "goaway" fault needs the server to send the HTTP/2 GOAWAY frames.
+    const sendGoawayOnAllConnections = () => connectionDrainer.sendAway();
+    return { port, sendAway: sendGoawayOnAllConnections, close };
   }
   /** Opens a store port for one user. Fault injection attributes calls without credentials on this port to `portUser`. */
   #openStore(portUser: string): Promise<LoopbackServer> {
@@ -138,12 +142,14 @@ export class Ports {
       if (masters.serving === undefined) throw new EtcdError("stopped");
       return masters.serving.store.member;
     };
-    // Fault injection must know which user makes each call. A member's `gate` is its authentication layer. If `on` is true, the user
-    // is looked up from the call's auth token with `identify`. Otherwise the caller is taken to be `portUser`. `trimast try` sets
-    // `world.ownsStore`, so that its callers are still identified by port if the program under test enables etcd's authentication.
+    // Fault injection must know which user makes each call. It normally assumes `portUser`. While etcd's authentication is enabled, it
+    // uses the call's auth token instead. `gate` is the interface to a store member's authentication layer.
     const gate = {
       get on() {
-        return !world.ownsStore && masters.serving?.store.member.gate.on === true;
+        // `trimast try` sets `ownsStore`, so that its faults still match by port if the program under test enables authentication.
+        const alwaysIdentifiesByPort = world.ownsStore;
+        const isAuthEnabled = masters.serving?.store.member.gate.on === true;
+        return !alwaysIdentifiesByPort && isAuthEnabled;
       },
       identify: (context: CallContext) => getServingMember().gate.identify(context),
     };

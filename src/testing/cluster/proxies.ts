@@ -52,7 +52,7 @@ export function createApiProxy(masters: Masters): (request: ApiRequest) => Promi
 }
 
 /** Gives the store a single address. A call whose master dies fails as if its connection were lost. */
-export function createStoreProxy(masters: Masters, { during: advanceTimeUntilSettled }: World): EtcdApi {
+export function createStoreProxy(masters: Masters, world: World): EtcdApi {
   const serving = (): MasterInstance => {
     if (masters.serving === undefined) throw new EtcdError("stopped");
     return masters.serving;
@@ -76,9 +76,7 @@ export function createStoreProxy(masters: Masters, { during: advanceTimeUntilSet
         // A `then` method would make `await` mistake the proxy for a promise.
         if (typeof name === "symbol" || name === "then") return undefined;
         return (...args: readonly unknown[]) =>
-          advanceTimeUntilSettled(
-            unary((instance) => Reflect.apply(Reflect.get(pick(instance), name) as () => unknown, pick(instance), args)),
-          );
+          world.during(unary((instance) => Reflect.apply(Reflect.get(pick(instance), name) as () => unknown, pick(instance), args)));
       },
     });
   return forward<EtcdApi>(({ store }) => store.api, {
@@ -86,7 +84,7 @@ export function createStoreProxy(masters: Masters, { during: advanceTimeUntilSet
     rangeStream: (context, request) => serving().store.api.rangeStream(context, request),
     snapshot: (context) => serving().store.api.snapshot(context),
     watch: (context, sink) => openWatch(serving(), context, sink),
-    openKeepAlive: (context, end) => monitorKeepAlive(serving(), context, end),
+    openKeepAlive: (context, onEnd) => openKeepAliveStream(serving(), context, onEnd),
   });
 }
 
@@ -115,14 +113,14 @@ function openWatch(instance: MasterInstance, context: CallContext, sink: WatchSi
   };
 }
 
-/** Opens a lease keep-alive stream, and calls `end` if its master dies or stops serving. */
-function monitorKeepAlive(instance: MasterInstance, context: CallContext, end: (error: Error) => void): { stop(): void } {
-  const monitor = instance.store.api.openKeepAlive(context, end);
-  const untrack = instance.trackCall(() => end(new EtcdError("stopped")));
+/** Opens a lease keep-alive stream, and calls `onEnd` if its master dies or stops serving. */
+function openKeepAliveStream(instance: MasterInstance, context: CallContext, onEnd: (error: Error) => void): { stop(): void } {
+  const stream = instance.store.api.openKeepAlive(context, onEnd);
+  const untrack = instance.trackCall(() => onEnd(new EtcdError("stopped")));
   return {
     stop: () => {
       untrack();
-      monitor?.stop();
+      stream?.stop();
     },
   };
 }

@@ -10,7 +10,10 @@ import type { Duration } from "./world.js";
 
 /** The options of `startCluster`, which starts a cluster inside a test's process. */
 export interface ClusterOptions {
-  /** The number of masters (each an API server with a store member): 1 (the default), 3 or 5, named m1, m2 and so on. A clone has as many as its original. */
+  /**
+   * The number of masters (each an API server with a store member): 1 (the default), 3 or 5, named m1, m2 and so on. A clone has as
+   * many as its original.
+   */
   readonly masters?: number;
   /**
    * The control loops to run, which are the built-in controllers and the scheduler. `true` starts all of them. By default none run, so

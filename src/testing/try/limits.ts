@@ -1,7 +1,7 @@
 // Timings and limits of `trimast try`, which tests a controller by running the user's shell steps, first without faults
-// (the baseline runs) and then once for each fault plan. Two flags recur below: the controller counts as idle after
-// `--quiet` without a change (the quiet period), and must recover from a fault within `--patience` (the recovery
-// timeout).
+// (the baseline runs) and then once for each fault plan. Two flags recur below. `--quiet` sets the quiet period, the basic time
+// without changes after which the controller counts as idle. Several constants below shorten or extend it in special cases.
+// `--patience` sets the recovery timeout, within which the controller must recover from a fault.
 
 /** The number of baseline runs. With only two, a random field would too often have the same value in both. */
 export const BASELINE_RUNS = 3;
@@ -42,25 +42,25 @@ export const BUSY_TIME_FACTOR = 0.2;
  */
 export const POLLS_PER_BUSY_CHECK = 3;
 /**
- * If the event loop was idle for less than this during a poll interval, the interval counts as busy, and the threads
- * are not checked.
+ * If the event loop of this process (`trimast try`) was idle for less than this during a poll interval, the busy check is skipped,
+ * because its result only decides how that idle time is counted.
  */
 export const IDLE_MS_MIN = 2;
 /**
- * The controller counts as idle after this long without a change, plus twice its longest pause between changes in the baseline
- * runs. The quiet period is the upper limit.
+ * If the baseline runs have shown how long the controller pauses between changes, a run need not wait for the whole quiet period.
+ * It waits for this time plus twice the longest pause, if that is shorter.
  */
 export const IDLE_THRESHOLD_MS_MIN = 100;
 /** After a fault or a failed write, the quiet period grows by this factor, because many clients retry after exactly one second. */
 export const AFTER_FAULT_FACTOR = 1.25;
 /**
- * A run waits this multiple of the quiet period for a watch to reopen, for failed writes to be retried, or for a
- * controller that has only used discovery to continue.
+ * A run waits this multiple of the quiet period in three cases: for the controller to reopen a watch, for it to retry a failed
+ * write, and for its first resource request if it has so far only called the discovery API.
  */
 export const RECOVERY_WAIT_FACTOR = 3;
-/** The first run waits this multiple of the quiet period, to learn whether the controller pauses in its work. */
+/** In the first baseline run, the controller counts as idle only after this multiple of the quiet period, which reveals its pauses. */
 export const FIRST_RUN_IDLE_FACTOR = 6;
-/** Later baseline runs wait this multiple of the longest pause seen so far. */
+/** In later baseline runs, the quiet period is extended to this multiple of the longest pause seen so far, if that is longer. */
 export const PAUSE_FACTOR = 1.5;
 /** A controller that exits by itself is restarted at most this many times in one run. */
 export const RESTARTS_MAX = 5;
@@ -99,6 +99,7 @@ export const DEADLINE_FACTOR = 3;
  * response headers first.
  */
 export const SECOND_FAULT_DELAY_MS = 200;
-/** These limit the size of the baseline in a plan file, as written and before compression. A larger baseline is omitted. */
+/** A plan file includes the compressed results of the baseline runs, unless they are larger than this. */
 export const PACKED_BASELINE_BYTES_MAX = 256 * 1024;
+/** The results of the baseline runs are also left out of a plan file if their JSON is larger than this before compression. */
 export const BASELINE_JSON_BYTES_MAX = 16 * 1024 * 1024;

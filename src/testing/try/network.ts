@@ -3,11 +3,15 @@ import { type Child, signalChild, startChild, waitForEnd, whyNotStarted } from "
 import { START_MS_MAX } from "./limits.js";
 import { SearchAbortedError } from "./types.js";
 
-// Implements `trimast try --isolate`, which gives each run its own network namespace so that parallel runs can use the
-// same fixed ports. A helper process keeps the namespace alive, and creates sockets in it on request.
+// Implements `trimast try --isolate`, which gives each test run of the user's controller its own network namespace, so that
+// controllers in parallel runs can listen on the same fixed ports. A helper process keeps the namespace alive, and creates
+// sockets in it on request.
 
 const HOST = "127.0.0.1";
-/** This script runs in the namespace and passes out sockets, which stay in the namespace that created them. It exits when its IPC channel closes. */
+/**
+ * The helper process runs this script in the namespace. It creates sockets and sends them to this process over IPC. A socket belongs to
+ * the namespace in which it was created, even if another process uses it. The script exits when its IPC channel closes.
+ */
 const HELPER_SCRIPT = `const net = require("node:net");
 process.on("disconnect", () => process.exit()).on("message", ({ id, verb, port }) => {
   const send = () => process.send({ id }, handle, () => verb === "listen" && handle.close());
@@ -21,7 +25,7 @@ interface Reply {
 }
 const isRoot = (): boolean => process.getuid?.() === 0;
 
-/** A network namespace with only a loopback interface, to which selected ports of this process are forwarded. */
+/** A network namespace with only a loopback interface. Programs in it can reach selected ports on the host's loopback interface. */
 export class NetworkNamespace {
   readonly #helper: Child;
   readonly #pendingRequests = new Map<number, (result: Error | Server | Socket) => void>();
@@ -48,8 +52,8 @@ export class NetworkNamespace {
   }
 
   /**
-   * Forwards the given ports from the namespace to this process, and returns the command prefix that runs a command in the namespace.
-   * Rejects if the namespace cannot be created.
+   * Listens on the given ports in the namespace, and relays each connection to the same port on the host. Returns the command prefix
+   * that runs a command in the namespace. Rejects if the namespace cannot be created.
    */
   async enter(ports: readonly number[]): Promise<readonly string[]> {
     for (const port of ports) {
@@ -76,6 +80,7 @@ export class NetworkNamespace {
     return new Promise((resolve, reject) => {
       if (this.#failure !== undefined) return reject(this.#failure);
       const id = this.#nextRequestId++;
+      // The first request also waits for the helper process to start.
       const timer = setTimeout(() => this.#fail("the namespace's helper process does not respond"), START_MS_MAX);
       this.#pendingRequests.set(id, (result) => {
         clearTimeout(timer);
@@ -88,7 +93,8 @@ export class NetworkNamespace {
   }
   #fail(reason: string): void {
     const fix = "install unshare, nsenter and ip, and use root or user namespaces; or omit --isolate and let the program choose free ports";
-    // This error aborts the whole `trimast try` command (the search for failures). "input" means that the user has to fix the cause.
+    // `trimast try` searches for faults that break the controller, and this error aborts that search. Its category is "input" (invalid
+    // user input), because the user passed a flag that cannot work on this machine.
     this.#failure ??= new SearchAbortedError("input", `--isolate cannot use a network namespace: ${reason}`, fix);
     for (const settle of this.#pendingRequests.values()) settle(this.#failure);
   }

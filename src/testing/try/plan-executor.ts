@@ -24,12 +24,16 @@ import { FIRST_REPLICA_USER, SECOND_REPLICA_USER, type Testbed } from "./testbed
 // pass a fault to the injector, which intercepts the controller's requests. A fault "hits" each time that it affects a request.
 // The `Testbed` holds the run's cluster, the injector, and the log of the controller's requests (`events`). A "Lease" is the
 // Kubernetes object, and an "etcd lease" is the store's.
+//
+// After a disruption, the controller has a limited time to recover. `recordDisruption` logs an event and restarts that time, so it is
+// also called for events from which recovery can begin, such as the end of a fault or a takeover by the second replica.
 
 /** Returns whether the action injects a fault that applies to whole connections, rather than to single requests. */
 const isConnectionFault = (action: Action): boolean => action.do === "set" && getFaultDefinition(action.fault.kind).at === "connection";
 
-/** The log prints these after the replica's name, as in "NAME is killed, and starts again". */
+/** The log prints this after the replica's name, as in "NAME is killed, and starts again". */
 const KILLED_LOG_TEXT = "is killed";
+/** Replaces `KILLED_LOG_TEXT` when a replica that an earlier action stopped is started: "NAME was down, and starts again". */
 const WAS_DOWN_LOG_TEXT = "was down";
 
 /** Carries out each action of a plan before or after the test step at which it is scheduled. */
@@ -57,7 +61,7 @@ export class PlanExecutor {
   readonly #replica: ControllerReplica;
   readonly #plan: Plan | undefined;
   readonly #activeFaults: ActiveFault[] = [];
-  /** Lists the faults that end after a duration. */
+  /** Lists all faults that were injected with a duration, including those that have already ended. */
   readonly #timedFaults: ActiveFault[] = [];
   readonly #pendingTasks = new Set<Promise<unknown>>();
   /** The fault that keeps a watch open but silent, from a "hold" action until the matching "release" action. */
@@ -79,6 +83,7 @@ export class PlanExecutor {
     this.#testbed = testbed;
     this.#replica = replica;
     this.#plan = plan;
+    // A plan sets `excusesExit` if its fault is a legitimate reason for the controller to exit, such as an outage of the server.
     this.excusesExit = plan?.excusesExit === true;
     testbed.hasConnectionFaults = plan?.actions.some(isConnectionFault) === true;
   }
@@ -100,9 +105,11 @@ export class PlanExecutor {
       this.#hasRunningTimer
     );
   }
+  /** Returns whether a fault with a duration is active, even if its timer has not started yet. */
   get hasTimedFault(): boolean {
     return this.#deferredTimer !== undefined || this.#hasRunningTimer;
   }
+  /** Returns whether the injector is counting down the duration of any fault. */
   get #hasRunningTimer(): boolean {
     return this.#testbed.injector.faults().some(({ leftMs }) => leftMs !== undefined);
   }
@@ -149,8 +156,8 @@ export class PlanExecutor {
     void this.#track(this.#endAfter(activeFault, forMs));
   }
   /**
-   * Ends the state that `isHolding` reports ahead of schedule. Call it when a step is blocked, because it waits for something
-   * that the controller cannot do in that state.
+   * Ends the open-ended fault (see `hasOpenEndedFault`) ahead of schedule. Call it when a step is blocked, because the step waits for
+   * something that the controller cannot do while that fault lasts.
    */
   async releaseEarly(): Promise<void> {
     const release = this.#plan?.actions.find((action) => ["release", "start", "uncordon"].includes(action.do));
@@ -164,6 +171,7 @@ export class PlanExecutor {
   async #execute(action: ActionTiming & Action): Promise<void> {
     switch (action.do) {
       case "set":
+        // This action injects `action.fault`. If `action.lastsMs` is given, the fault ends that long after its first hit.
         // The controller may not have started yet, but its ports must exist before a fault can block them.
         if (isConnectionFault(action)) await this.#testbed.openPorts();
         if (this.#needsDeferredTimer(action)) return this.#setFaultWithDeferredTimer(action.fault);
@@ -185,6 +193,7 @@ export class PlanExecutor {
         return this.#endWithholding(action);
       case "restart":
         this.#hasIntervened = true;
+        // The killed process's Leases and etcd leases are normally released. With `keepsLocks`, the new process finds them still held.
         return this.#replica.restart(KILLED_LOG_TEXT, { keepsLocks: action.keepsLocks === true });
       case "pause":
         // The fault selects the request at which the controller is paused.
@@ -240,10 +249,10 @@ export class PlanExecutor {
    * `readiness.owners` do not report that they are ready while their pods are still pending.
    */
   async #endWithholding(readiness: Parameters<typeof checkEarlyReadiness>[0] = { owners: [] }): Promise<void> {
-    const { withheld } = this;
+    const wasUnavailable = this.withheld;
     this.withheld = undefined;
-    if (withheld === "controller") await this.#replica.restart(WAS_DOWN_LOG_TEXT);
-    if (withheld !== "nodes") return;
+    if (wasUnavailable === "controller") await this.#replica.restart(WAS_DOWN_LOG_TEXT);
+    if (wasUnavailable !== "nodes") return;
     this.finding = checkEarlyReadiness(readiness, this.#testbed.events, this.#testbed.history.currentState);
     await this.#track(cordonNodes(this.#testbed, false));
   }
@@ -290,7 +299,7 @@ export class PlanExecutor {
   }
   /**
    * Returns whether the action delays watch events ("watch-late") or refuses connections ("server-away") for a fixed time
-   * (`forMs`) that is meant to overlap the next step.
+   * (`forMs`) that is meant to overlap the next step. An action with `lastsMs` is excluded, because it is timed from its first hit.
    */
   #needsDeferredTimer(action: ActionTiming & Extract<Action, { readonly do: "set" }>): boolean {
     const isBeforeStep = "before" in action && this.#testbed.config.scenario.steps[action.before - 1] !== undefined;
@@ -349,6 +358,7 @@ export class PlanExecutor {
     const deletions = this.#testbed.events
       .filter((event) => event.kind === "write")
       .filter((write) => write.verb === "delete" && write.resource === resource && write.outcome === "stored");
+    // `changed` lists the object versions that a write produced.
     const revision = deletions[nth]?.changed[0]?.revision;
     if (revision === undefined) return;
     // The fault counts as injected even if the controller only makes consistent lists: it was restarted, and saw the
@@ -387,6 +397,7 @@ export class PlanExecutor {
     this.#pollSecondFault();
     this.secondReplica?.poll();
     if (this.#takeoverDeadlineMs === undefined) return;
+    // `holder` is the holder identity that the write stored in the Lease.
     const hasTakenOver = this.#testbed.events.some(
       (event) => event.user === SECOND_REPLICA_USER && event.kind === "write" && event.resource === LEASES && event.holder,
     );

@@ -7,14 +7,17 @@ import type { Scenario } from "./types.js";
 
 // Writes and reads the plan files of `trimast try`, which tests a controller by injecting faults while it runs the user's
 // test steps. When it finds a failure, it saves the test's settings (the scenario) and the faults that caused the failure
-// (the plan) as JSON, so that users can replay it. The field names in this file are part of that format.
+// (the plan) as JSON, so that users can replay it. The field names in this file are part of that format, so they cannot change.
 
 const FORMAT_VERSION = 1;
 
 export interface PlanFile {
   readonly scenario: Scenario;
   readonly plan: Plan;
-  /** A compressed record of the runs without faults (see `packBaseline`). A replay is compared with it instead of repeating those runs. */
+  /**
+   * The baseline in compressed form: the results of the runs without faults, which serve as the reference for the runs with faults.
+   * A replay is compared with these saved results, so that it does not have to repeat those runs.
+   */
   readonly reference?: string | undefined;
 }
 
@@ -44,8 +47,10 @@ const isRelativePath: Validator = (value) => typeof value === "string" && value 
 const isShell: Validator = (value) => value === "sh" || value === "bash";
 
 const SCENARIO_FIELDS: Readonly<Record<keyof Scenario, Validator>> = {
+  // Shell commands. `setup` runs before the controller starts, and `steps` while it is running.
   setup: isStringArray,
   steps: isStringArray,
+  // CEL expressions that must hold for the cluster's state.
   invariants: isStringArray,
   // The number of simulated nodes.
   nodes: isNonNegativeNumber,
@@ -63,15 +68,18 @@ const SCENARIO_FIELDS: Readonly<Record<keyof Scenario, Validator>> = {
   stepLimitMs: (value) => value === undefined || (isNonNegativeNumber(value) && value !== 0),
   stepsShell: optional(isShell),
   setupShell: optional(isShell),
+  // The files from which the commands were read.
   stepsFile: optional(isRelativePath),
   setupFile: optional(isRelativePath),
+  // A shell command that resets state outside the cluster before each run.
   beforeEach: optional(isString),
   // A shell command that verifies the result of each run.
   check: optional(isString),
   // RESOURCE:PATH rules for the fields that are not compared between runs.
   ignore: optional((value) => isStringArray(value) && (value as string[]).every(isIgnoreRule)),
-  // The Deployment whose pods the controller replaces, and the service account that it uses.
+  // [NAMESPACE/]NAME of the Deployment that normally runs the controller. During the test, a local process runs instead of its pods.
   deployment: optional(isString),
+  // [NAMESPACE/]NAME of the service account that the controller under test uses.
   account: optional(isString),
   // Whether each run has its own network namespace.
   isolates: optional(isBoolean),
@@ -94,16 +102,19 @@ const ACTION_FIELDS: Readonly<Record<Action["do"], Readonly<Record<string, Valid
   set: { fault: isFault, lastsMs: (value) => value === undefined || isNonNegativeNumber(value) },
   // Withholds a watch's events until "release".
   hold: { watch: isWatch },
-  // Terminates that watch with `fault`. The fault in `again` also terminates the next watch.
+  // Terminates the held watch with `fault`, and drops the withheld events. `again` is a second fault, which terminates the watch once
+  // more after the controller has reopened it.
   release: { fault: isFault, again: (value) => value === undefined || isFault(value) },
-  // These three act on the controller. With `keepsLocks`, it is back before its leases have expired.
+  // "stop" kills the controller, "start" starts it again, and "restart" does both. With `keepsLocks`, the new process starts while the
+  // Kubernetes Leases and etcd leases of the killed process still exist.
   stop: {},
   start: {},
   restart: { keepsLocks: optional((value) => value === true) },
   // Suspends the controller (SIGSTOP) at the request that `fault` selects, until "resume".
   pause: { fault: isFault },
   resume: {},
-  // New pods stay pending until "uncordon". The objects in `owners` must not report readiness before `pods` pods run.
+  // "cordon" cordons all nodes, so that new pods stay pending until "uncordon". `owners` holds the IDs of the objects that own those
+  // pods. It is a failure if an owner reports that it is ready while the number of running pods is less than `pods` (by default 1).
   cordon: {},
   uncordon: { owners: isStringArray, pods: optional(isNonNegativeNumber) },
   // A child is an object that the controller created. `path` is the field to edit, such as ["spec", "replicas"].
@@ -113,13 +124,15 @@ const ACTION_FIELDS: Readonly<Record<Action["do"], Readonly<Record<string, Valid
     path: (value) => isStringArray(value) && (value as unknown[]).length === 2,
     value: (value) => isString(value) || isNonNegativeNumber(value),
   },
+  // These mark one of the controller's running pods as failed, or delete it.
   "fail pod": {},
   "evict pod": {},
-  // Restarts the controller and serves it stale lists, from before its `nth` deletion of this resource.
+  // Restarts the controller and serves it stale lists. They show the state just before the controller deleted an object of this
+  // resource for the `nth` time, counted from 0.
   "time travel": { resource: isString, nth: isNonNegativeNumber },
-  // Blocks the controller's Lease renewals and starts a second replica.
+  // Blocks the controller's Lease renewals and starts a second copy of the controller, which should take over as the leader.
   "second copy": {},
-  // Terminates the `nth` etcd lease that the controller was granted.
+  // Revokes the `nth` etcd lease (counted from 0) that the controller was granted.
   "end lease": { nth: isNonNegativeNumber },
 };
 

@@ -29,8 +29,12 @@ import { type RunEnvironment, type Scenario, SearchAbortedError } from "./types.
 // module runs the user's setup commands once and takes a snapshot of the store, from which every later run starts. It then
 // runs the user's test steps several times without faults, to record the baseline with which the runs with faults are
 // compared. Each run gets its own `Testbed`, which holds a test cluster and the processes that run against it.
+//
+// With `--for DEPLOYMENT`, the program runs locally in place of that Deployment's pod (the workload), under its service account.
+// The program is idle, or "quiet", once it has changed nothing for a while. `quietMs` (--quiet) is the minimum for that period, and
+// `patienceMs` (--patience) is how long a run waits for the program to finish its work or to recover.
 
-/** The category of the SearchAbortedError that is thrown if no baseline can be recorded. */
+/** The category of the SearchAbortedError for a baseline that cannot be recorded. "Reference run" is a synonym for baseline run. */
 const BASELINE_FAILED = "reference";
 
 /** Holds what every run with faults needs: the snapshot to start from, and the baseline to compare with. */
@@ -91,9 +95,8 @@ export class PreparedSearch {
 
   /** The upper bound of `#idleThresholdMs`, and its value in the first run, when the length of the program's pauses is unknown. */
   get #maxIdleThresholdMs(): number {
-    // The user sets these with --quiet and --patience.
-    const { quietMs: minIdleThresholdMs, patienceMs: recoveryTimeoutMs } = this.config.scenario;
-    return Math.min(FIRST_RUN_IDLE_FACTOR * minIdleThresholdMs, recoveryTimeoutMs / 2);
+    const { quietMs, patienceMs } = this.config.scenario;
+    return Math.min(FIRST_RUN_IDLE_FACTOR * quietMs, patienceMs / 2);
   }
   async #addRun(): Promise<void> {
     const testbed = await Testbed.open(this.config, this.invariants);
@@ -120,7 +123,9 @@ export class PreparedSearch {
 
 /** Saves the log of a run that was aborted, for example by Ctrl-C. */
 function saveLogIfAborted(testbed: Testbed): void {
+  // `referenceFiles` is the path, without an extension, at which a baseline run saves its files.
   const { signal, referenceFiles: basePath } = testbed.config;
+  // The log states the run's verdict, and an aborted run has none.
   const verdict = "none: the run was stopped";
   if (signal.aborted && basePath !== undefined) saveLog(testbed, basePath, verdict);
 }
@@ -159,14 +164,14 @@ const formatDifference = ({ object, expected, actual }: Difference): string => `
 
 /** Sets up the cluster that every run clones. */
 async function setUp(config: SearchConfig): Promise<PreparedSearch> {
-  const { setup, quietMs: idleThresholdMs, patienceMs: recoveryTimeoutMs } = config.scenario;
+  const { setup, quietMs, patienceMs } = config.scenario;
   const testbed = await Testbed.open(config);
   const waitUntil = async (isDone: () => boolean): Promise<void> => {
     while (!isDone()) await testbed.tick();
   };
   const waitUntilIdle = (): Promise<void> => {
-    const deadlineMs = testbed.nowMs + recoveryTimeoutMs;
-    return waitUntil(() => testbed.isQuietFor(idleThresholdMs) || testbed.nowMs > deadlineMs);
+    const deadlineMs = testbed.nowMs + patienceMs;
+    return waitUntil(() => testbed.isQuietFor(quietMs) || testbed.nowMs > deadlineMs);
   };
   try {
     for (const [i, step] of setup.entries()) {
@@ -185,7 +190,7 @@ async function setUp(config: SearchConfig): Promise<PreparedSearch> {
     }
     await waitUntilIdle();
     const { currentState: objects } = testbed.history;
-    // With `--for`, the program runs locally in place of a Deployment's pod (the workload), under its service account.
+    // Find the workload and the service account that the program is to use, among the objects that the setup has created.
     const { account, workload } = findInstalled(config.scenario, objects);
     for (const secret of workload === undefined ? [] : createMissingCertificates(workload, objects, config.keys)) {
       await testbed.cluster.client.apply(JSON.stringify(secret));
@@ -225,6 +230,7 @@ async function canMountVolumes({ scenario, tempDir, warn }: SearchConfig): Promi
 
 /** Advice for each kind of failure in a run without faults. */
 const HINTS: Partial<Record<Finding["kind"], string>> = {
+  // A test step failed or timed out.
   step: "try the steps by hand: trimast run -- sh. Raise --step-limit for a step that runs long without changing the cluster. Put prerequisites of the program, such as CRDs, in --setup",
   // The program never became idle.
   restless:
@@ -254,6 +260,7 @@ async function failWithoutFaults(testbed: Testbed, text: string, hint: string): 
   // A failed baseline run saves its log and a recording of the cluster at this path, with different extensions.
   const basePath = testbed.config.referenceFiles;
   if (basePath !== undefined) await saveEvidence(testbed, basePath, text);
+  // The details tell the user how to look at the recording, and where to find the log.
   const details =
     basePath === undefined
       ? []

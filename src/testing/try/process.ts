@@ -6,7 +6,7 @@ import type { RunEnvironment } from "./types.js";
 // Starts the child processes of one `trimast try` run, and collects their output. They are the controller under test and the steps,
 // which are the shell commands of the user's test scenario.
 
-/** Collects the output of a run's controller, steps and faults in chronological order. */
+/** Collects the output of the controller and the steps, and messages about injected faults, in chronological order. */
 export class RunLog {
   readonly #startMs = performance.now();
   #text = "";
@@ -39,7 +39,10 @@ export class OutputTail {
   }
 }
 
-/** The interface that is common to a child process and to a step that runs inside a shared shell process. */
+/**
+ * A running command. It is either a `GroupProcess` or a test step. Steps have no `GroupProcess` of their own, because all steps of a
+ * run are executed by one shell process (see shell.ts).
+ */
 export type Command = Pick<GroupProcess, "hasEnded" | "hasSucceeded" | "exitDescription" | "lastLines" | "kill">;
 
 interface ProcessOptions extends Pick<RunEnvironment, "guard"> {
@@ -47,7 +50,7 @@ interface ProcessOptions extends Pick<RunEnvironment, "guard"> {
   readonly log: RunLog;
   /** Set this for a cmd.exe command line: cmd.exe does not understand the backslashes with which Node.js would escape its quotes. */
   readonly isVerbatim?: boolean;
-  /** Receives the output instead of the log. Such a process also has an `input`. */
+  /** If set, stdout and stderr go to this callback instead of `log`, and stdin is a pipe that is available as `GroupProcess.input`. */
   readonly onOutput?: (text: string) => void;
 }
 
@@ -84,7 +87,7 @@ export class GroupProcess {
     };
     // Leftover descendants would hold the output pipes open, and keep writing to the cluster.
     child.once("exit", () => {
-      // On Windows no process group reserves the PID, so it may belong to another process by now.
+      // On Windows no process group reserves the PID, so the PID may belong to another process by now and must not be signaled.
       if (process.platform !== "win32") this.#killGroup();
       setTimeout(markClosed, OUTPUT_WAIT_MS).unref();
     });
@@ -110,6 +113,7 @@ export class GroupProcess {
   get lastLines(): readonly string[] {
     return this.#tail.lines;
   }
+  /** The process's stdin, or null unless `onOutput` was set. */
   get input(): Child["stdin"] {
     return this.#child.stdin;
   }

@@ -23,6 +23,7 @@ import { createUserAttributes, FIRST_REPLICA_USER, type Testbed } from "./testbe
 
 /** One replica of the controller under test in one run, across all restarts of its process. */
 export class ControllerReplica {
+  /** The user name with which this replica authenticates. It also identifies the replica in events and log lines. */
   readonly user: string;
   /** The current process. It has its own process group, so that its children are killed with it. */
   process: GroupProcess | undefined;
@@ -43,8 +44,8 @@ export class ControllerReplica {
    */
   readonly #keyGroupsByRevokedLease = new Map<string, readonly string[]>();
   /**
-   * The leases of this replica's killed processes that are still valid. They were not revoked at the kill, because they are not
-   * of a kind that the controller renews, and their TTL is longer than a restart is assumed to take.
+   * The leases of this replica's killed processes that are still valid. They were not revoked when the process was killed, because
+   * the controller never renewed a lease with the same TTL, and their TTL is longer than a restart is assumed to take.
    */
   #orphanedLeases: GrantedLease[] = [];
   /** The controller's events from the baseline runs, which show which leases it normally renews. */
@@ -72,7 +73,8 @@ export class ControllerReplica {
     const { requestCount, nowMs, config } = this.#testbed;
     if (requestCount > this.#requestCountAtStart) this.#firstContactMs ??= nowMs;
     // A controller that reached the API a while ago but has requested no resource may be waiting for a CRD that a test step
-    // creates. `quietMs` is the time without activity after which a controller counts as idle.
+    // creates. It counts as started after several quiet periods. A quiet period (`quietMs`) is the time without activity after which a
+    // controller counts as idle.
     const discoveryOnlyMsMax = RECOVERY_WAIT_FACTOR * config.scenario.quietMs;
     const waitsForCrd = this.#firstContactMs !== undefined && nowMs - this.#firstContactMs > discoveryOnlyMsMax;
     this.#hasFinishedStarting = waitsForCrd || this.events.some(isResourceRequest);
@@ -108,12 +110,12 @@ export class ControllerReplica {
     this.#hasFinishedStarting = false;
     this.#requestCountAtStart = this.#testbed.requestCount;
     this.#firstContactMs = undefined;
-    // Spawn the controller's process, with this replica's credentials.
+    // Start a copy of the controller's program, with this replica's credentials.
     this.process = await this.#testbed.startCopy(this.user);
   }
   /**
    * Kills the process, which stays down until the next `restart`. Its locks are released, unless `keepsLocks` is set. `logText`
-   * completes a log line that starts with the replica's name, for example "is killed".
+   * completes a log line that starts with the replica's user name, for example "is killed".
    */
   async stop(logText: string, { keepsLocks = false } = {}): Promise<void> {
     this.isDown = true;
@@ -167,8 +169,8 @@ export class ControllerReplica {
     return Promise.all(leases.map((lease) => this.expireLease(lease)));
   }
   /**
-   * Returns the leases that were granted in `events`. `isRenewed` is set if this run or a baseline run renewed a lease with the
-   * same TTL.
+   * Returns the leases that were granted in `events`. A process may be killed before its first renewal, and lease IDs differ between
+   * runs. A lease therefore counts as renewed (`isRenewed`) if this run or a baseline run renewed any lease with the same TTL.
    */
   #findLeases(events: readonly ClientEvent[]): readonly GrantedLease[] {
     return findGrantedLeases(events, [...this.#baselineEvents, ...this.#testbed.events]);
@@ -184,10 +186,11 @@ export class ControllerReplica {
     const { cluster, history } = this.#testbed;
     const events = this.#testbed.events.slice(this.#nextLockScanIndex).filter(({ user }) => user === this.user);
     this.#nextLockScanIndex = this.#testbed.events.length;
-    // `side` is "api" for a write to the Kubernetes API, as opposed to etcd.
+    // Collect the Kubernetes objects that the process wrote. An event's `side` is "api" for the Kubernetes API, and "store" for etcd.
     const writtenObjectIds = events.flatMap((event) =>
       event.kind === "write" && event.side === "api" ? event.changed.map(({ name }) => `${event.resource}/${name}`) : [],
     );
+    // `history.currentState` holds the latest JSON text of each object, under an ID of the form RESOURCE/NAMESPACE/NAME.
     const writtenObjects = [...new Set(writtenObjectIds)].flatMap((id) => history.currentState.get(id) ?? []);
     for (const { resource, name: qualifiedName, text: json } of writtenObjects) {
       const [namespace = "", name = ""] = qualifiedName.split("/");

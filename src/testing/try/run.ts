@@ -46,6 +46,8 @@ import type { Outcome } from "./types.js";
 // extended wait), to distinguish a slow controller from a broken one.
 //
 // The `Testbed` is the run's cluster, together with a record of what the controller did in it. The `PlanExecutor` injects the faults.
+// A `ControllerReplica` starts and restarts one process of the controller. A phase is either the controller's startup or one step,
+// together with the following wait until the controller is idle.
 // A fault "hits" when it affects a request. A plan "holds" while it withholds the controller's watch events, or keeps the controller
 // or its pods from running, past the end of a step.
 //
@@ -53,7 +55,8 @@ import type { Outcome } from "./types.js";
 // `#idleThresholdMs` adapts it to the current run and step.
 //
 // A `Finding` is a detected failure, and its text refers to the controller as "it". Users list known failures by their text in
-// `--accept` files, so the texts must not be reworded.
+// `--accept` files, so the texts must not be reworded. In those texts and in a finding's `kind`, a controller is "deaf" if it no longer
+// reacts to changes, and "restless" if it never becomes idle ("does not come to rest"). A watch "stays away" if it is never reopened.
 
 /** This is thrown to end a run from inside any wait. */
 class RunEnded extends Error {
@@ -162,7 +165,7 @@ export class Run {
   }
 
   get #passingOutcome(): Outcome {
-    // `late` is set if the controller recovered only during an extended wait.
+    // `late` holds the outcome to report if the controller recovered only during an extended wait, and is otherwise undefined.
     return this.#extendedWait.late ?? this.#historyOnlyOutcome ?? { kind: "passed" };
   }
 
@@ -243,7 +246,7 @@ export class Run {
     if (firstAttempt.hasSucceeded) return;
     const text = `step ${this.#step} ${firstAttempt.exitDescription}: ${formatStepTitle(step)}`;
     // `leaderKillProgress` is the progress of a fault that kills the store's leader: "none", "under way" or "over". If that fault overlapped
-    // the step, the step may have lost its own connection.
+    // the step, the step may have lost its connection to the master (the control-plane process) that was killed.
     const hasLostMaster = leaderKillBefore !== "over" && executor.leaderKillProgress !== "none";
     const hasFailedReads = executor.failedReadCount > failedReadsBefore;
     let mayBeCausedByPlan = wasHolding || hasLostMaster || hasFailedReads || executor.isPaused || executor.isDisconnectedAt(this.#step);
@@ -310,6 +313,7 @@ export class Run {
    */
   get #phaseMsMax(): number {
     if (this.#plan === undefined) return Number.POSITIVE_INFINITY;
+    // A "set" action injects a fault. Its duration, if it has one, is given either by the action or by the fault itself.
     const faultDurationsMs = this.#plan.actions.map((action) => (action.do === "set" ? (action.lastsMs ?? action.fault.forMs ?? 0) : 0));
     const baselineMs = this.#baseline?.runs[0]?.[this.#step]?.tookMs ?? 0;
     const waitsMs = resolveStepLimitMs(this.#testbed.config.scenario) + START_MS_MAX + TAKEOVER_MS_MAX;
@@ -333,6 +337,7 @@ export class Run {
     // Those pauses were measured with a single replica. With two, the faster one reaches the state before the other has
     // acted.
     if (this.#executor.secondReplica !== undefined && this.#replica.process?.hasEnded === false) return quietMs;
+    // `withheld` names what the plan is currently taking away. Withholding "nodes" means that the plan has cordoned them.
     const areNodesCordoned = this.#executor.withheld === "nodes";
     if (areNodesCordoned) return quietMs;
     const pauseMs = this.#checkpoint?.longestPauseMs;
@@ -536,11 +541,13 @@ export class Run {
     const replica = this.#replica;
     const { process, isRestarting } = replica;
     if (replica.isStartOverdue) this.#fail("died", `it made no request within ${formatShortDuration(START_MS_MAX)} of its start`, process);
-    // Some plans start a second replica to take over. Some allow the controller to exit, because they remove something that it needs.
+    // Some plans start a second replica to take over. Others remove something that the controller needs, and set
+    // `excusesExit` so that its exit does not count as a failure.
     const { secondReplica, excusesExit: planAllowsExit } = this.#executor;
     if (secondReplica?.hasFinishedStarting && secondReplica.process?.hasEnded)
       this.#fail("died", `its second copy ${secondReplica.process.exitDescription}`, secondReplica.process);
     if (process === undefined || isRestarting || replica.isDown || !process.hasEnded || secondReplica !== undefined) return;
+    // The scenario holds the user's settings. Its `restarts` is a boolean that allows restarts, while `replica.restarts` counts them.
     const { asPod = false, restarts: isRestartEnabled } = this.#testbed.config.scenario;
     // A controller that exits when its work is done is treated like a Job. `--as-pod` restarts it after every exit instead.
     const isJob = !asPod && (this.#baseline?.isJob ?? replica.hasFinishedStarting);

@@ -27,8 +27,12 @@ import type { PlanResult, StoppedPlan } from "./types.js";
 // - If the controller misses the recovery timeout, the run normally waits longer. The verdict is "late" if it recovers then.
 // - The verdict is "race" if the only differences are values that the controller also produces without faults.
 // - The verdict is "accepted" if the user has listed the failure as known.
+// - A run without a failure gets the verdict "passed", or "another trace" if the controller reached the right states in a different way.
 //
 // Failures with the same likely cause are reported only once.
+//
+// Two fields of the plan file have names that are fixed by its format: `reference` is the baseline, and `alarm` is the fingerprint of
+// the failure.
 
 export interface SearchOptions {
   /** This many plans run in parallel. */
@@ -111,7 +115,7 @@ async function runFirstAttempt(
       }
     },
     onStopped: (testbed) => {
-      const verdictText = "none: the plan was stopped";
+      const verdictText = "no verdict, because the plan was stopped";
       saveLog(testbed, basePath, verdictText);
       onStopped({ number, plan, log: evidenceFilePaths(basePath).log });
     },
@@ -134,9 +138,9 @@ class PlanJudge {
    */
   readonly #confirmed = new Map<string, Promise<boolean>>();
   /**
-   * Holds the failures that remained even though the run waited beyond the recovery timeout, so that later plans skip that wait. The
-   * key includes the request that the fault hit, because the controller may still recover from the same failure after a fault in
-   * another request.
+   * Holds the failures that remained even though the run waited beyond the recovery timeout, so that later plans skip that wait. Each
+   * entry combines the failure with the request that the fault hit. If a later plan causes the same failure through a different
+   * request, the controller might recover, so that plan still waits.
    */
   readonly #persistentFindings = new Set<string>();
   /** Holds the unexpected field values that appeared before any fault was injected, and so come from a race in the controller. */
@@ -204,7 +208,8 @@ class PlanJudge {
       return { ...result, verdict: isConfirmed ? "failed" : "unconfirmed" };
     } catch (error) {
       if (!this.#prepared.config.signal.aborted) throw error;
-      // The user interrupted the search before the replays had finished.
+      // The user interrupted the search before the replays had finished. `isCutShort` records that this is why the failure is
+      // unconfirmed.
       return { ...result, verdict: "unconfirmed", isCutShort: true };
     }
   }
@@ -223,8 +228,8 @@ class PlanJudge {
   }
 
   /**
-   * Writes the plan file, from which the user can replay the failure. For a failed or late plan, the file also caches the baseline (in
-   * the field `reference`) and a fingerprint of the failure (in the field `alarm`).
+   * Writes the plan file, from which the user can replay the failure. For a failed or late plan, the file also caches the baseline and
+   * a fingerprint of the failure.
    */
   #savePlan({ plan, verdict, files }: PlanResult, { finding, step }: Failure): void {
     if (files === undefined) return;
@@ -245,14 +250,14 @@ class PlanJudge {
 /**
  * Replays a plan file once, using the baseline that is cached in it. The controller may have been changed since the file was written,
  * and may now correctly reach a different state. The result is therefore trusted only if the plan passes, or fails exactly as recorded
- * in the file. Otherwise this returns undefined, and the caller must record a new baseline.
+ * in the file. Otherwise this returns undefined, and the caller must record a new baseline. The returned `reference` is the
+ * cached baseline.
  */
 export async function runWithCachedBaseline(
   { config, setupState }: PreparedSearch,
   file: PlanFile,
   options: SearchOptions,
 ): Promise<{ readonly reference: Baseline; readonly results: readonly PlanResult[] } | undefined> {
-  // `reference` is the name of the baseline in the plan file and in the result.
   const cached = file.reference === undefined ? undefined : unpackBaseline(file.reference, setupState);
   if (cached === undefined) return undefined;
   const { baseline, resources, alarm: fingerprint } = cached;
@@ -267,7 +272,6 @@ export async function runWithCachedBaseline(
     const { result } = await runFirstAttempt({ config, baseline, invariants }, { number: 1, plan: file.plan }, options, {
       isReportable: isRecordedFinding,
     });
-    // "another trace" is a pass in which the controller reached the right states in a different way.
     if (!["passed", "another trace", "failed", "accepted"].includes(result.verdict)) return undefined;
     if (result.files !== undefined) writeFileSync(result.files.plan, serializePlanFile({ ...file, scenario: config.scenario }));
     return { reference: baseline, results: [result] };

@@ -10,8 +10,9 @@ import type { ShellName } from "./types.js";
 // that variables, functions and the working directory carry over. The shell runs `DRIVER`, which receives the steps on
 // standard input and prints the status of each.
 //
-// A step may have preparatory lines before its main command, such as `cd`, `export`, a function definition or a background
-// job. `extractLeadIn` returns these lines.
+// A step may have setup commands before its main command, such as `cd`, `export`, a function definition or a background job.
+//
+// The shell is a `GroupProcess`: it runs in its own process group, so that killing it also kills everything that the steps started.
 
 /**
  * The shell prints this marker and then the step's status, in the same stream as the step's output. So when the status arrives,
@@ -91,11 +92,12 @@ const quoteAsLine = (text: string): string => `'${text.replaceAll("'", "'\\''").
 /** Returns whether the text uses `--endpoints`. If so, ETCDCTL_ENDPOINTS must be unset, because etcdctl rejects the combination. */
 export const hasEndpointsFlag = (text: string): boolean => text.includes("--endpoints");
 
-/** Tracks the status and output of a step that has been sent to the shell. */
+/** Tracks the status and output of a step that has been sent to the shell. Callers use it to observe or kill the step. */
 class Step implements Command {
   readonly name: string;
+  /** Keeps the last lines of the step's output for the report. */
   readonly tail = new OutputTail();
-  /** The preparatory lines of the step that are safe to run again, such as `cd` and `export`. */
+  /** The step's setup commands that are safe to run again, such as `cd` and `export`. Background jobs are excluded. */
   readonly shellStateCommands: string;
   /** Undefined until the shell has printed the status. */
   status: string | undefined;
@@ -126,14 +128,14 @@ class Step implements Command {
   }
 }
 
-/** The shell of one run. It runs one step at a time. */
+/** The shell of one test run. It executes one step at a time, and copies the output to the test run's log. */
 export class StepShell {
   readonly #process: GroupProcess;
   readonly #log: RunLog;
   #step: Step | undefined;
-  /** Buffers an incomplete status mark until the remainder arrives. */
+  /** Buffers an incomplete status marker until the remainder arrives. */
   #partialStatusMark = "";
-  /** True once a preparatory line has used `--endpoints`, for example in a variable or function that later steps may use. */
+  /** True once a setup command has used `--endpoints`, for example in a variable or function that later steps may use. */
   #hasPersistentEndpointsFlag = false;
   /** Commands such as `cd` and `export` whose effect was lost when their subshell exited. They run again before the next step. */
   #commandsToReplay = "";

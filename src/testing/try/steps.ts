@@ -3,30 +3,29 @@ import { STEP_LIMIT_MS } from "./limits.js";
 import type { Scenario, ShellName } from "./types.js";
 
 // Splits the user's shell script for `trimast try` into steps. After each step, the test waits until the controller
-// under test is idle. A lead-in is a command that needs no such wait, such as `cd`, a function definition or a
-// background job; it is attached to the next step.
+// under test is idle. A setup command, such as `cd`, a function definition or a background job, needs no such wait.
+// It is therefore not a step of its own, but is prepended to the main command of the next step.
 
 /**
- * Returns how long a step may run without a change in the cluster. The default is never below the controller's time to
- * recover (the recovery timeout), because a step may wait for the controller.
+ * Returns how long a step may run without a change in the cluster. `patienceMs` is how long the test waits for the controller to
+ * recover from a fault. The default is at least that long, because a step may be waiting for the controller.
  */
-export const resolveStepLimitMs = ({ stepLimitMs, patienceMs: recoveryTimeoutMs }: Scenario): number =>
-  stepLimitMs ?? Math.max(STEP_LIMIT_MS, recoveryTimeoutMs);
+export const resolveStepLimitMs = ({ stepLimitMs, patienceMs }: Scenario): number => stepLimitMs ?? Math.max(STEP_LIMIT_MS, patienceMs);
 
 /** Matches a line that only changes the shell's state. */
 const onlyChangesShellState = (line: string): boolean =>
   /^(?:(?:set|cd|export|source|\.) |[A-Za-z_]\w*=(?:"[^"]*"|'[^']*'|[^\s"']*)$)/.test(line) && !/[;&|]/.test(line);
 const HERE_DOCUMENT = /(?<!<)<<-? ?["']?([A-Za-z_]\w*)/;
-/** This marker separates a step's lead-in commands from its main command. */
+/** This marker separates a step's setup commands from its main command. */
 const MAIN_COMMAND_MARK = "\n#:step\n";
 
-/** Guesses whether the command is a lead-in. A wrong guess changes only the steps' numbers, not what the shell does. */
+/** Guesses whether the command is a setup command. A wrong guess changes only how the steps are numbered, not what the shell does. */
 function isLeadIn(command: string): boolean {
   const isFunction = /^[\w-]+ ?\(\)/.test(command) && command.endsWith("}");
   return isFunction || command.endsWith("&") || (onlyChangesShellState(command) && !command.includes("$(") && !command.includes("`"));
 }
 
-/** Chooses the shell for a script. Returns undefined on Windows, where each step runs in its own `cmd`. */
+/** Chooses the shell that runs all steps of a script. Returns undefined on Windows, where each step runs in its own `cmd` process. */
 export function shellFor(text: string): ShellName | undefined {
   if (process.platform === "win32") return undefined;
   return text.includes("pipefail") || /^#!.*bash/.test(text) ? "bash" : "sh";
@@ -38,7 +37,7 @@ const SHELLS = ["sh", "dash", "ash", "bash"];
 function parseShebangOptions(line: string): readonly string[] {
   const words = line.startsWith("#!") ? line.slice(2).trim().split(/\s+/) : [];
   const index = words.findIndex((word) => SHELLS.includes(word.slice(word.lastIndexOf("/") + 1)));
-  // "-" and "--" only end the options, and bash is always started with --norc.
+  // These words can be ignored: "-" and "--" only mark the end of the options, and the steps' shell reads no startup files anyway.
   const options = words.slice(index + 1).filter((word) => index >= 0 && !["-", "--", "--norc", "--noprofile"].includes(word));
   if (options.length === 0) return [];
   if (!options.every((word, i) => /^[-+][aCefuvxBEHPT]*o?$/.test(word) || (/^[a-z]+$/.test(word) && options[i - 1]?.endsWith("o"))))
@@ -58,7 +57,10 @@ export function findUnsupportedInterpreter(text: string): string | undefined {
 /** A step may enable `extglob` for later steps, so bash checks the syntax of every step with it enabled. */
 const syntaxCheckFlags = (shell: ShellName): readonly string[] => (shell === "bash" ? ["-n", "-O", "extglob"] : ["-n"]);
 
-/** Has the shell parse the command, wrapped in braces. An open quote, here-document or continuation swallows the closing brace, and so fails. */
+/**
+ * Returns whether the text is a complete command, by letting the shell check its syntax inside braces. An unterminated quote,
+ * here-document or line continuation consumes the closing brace, which causes a syntax error.
+ */
 async function isComplete(command: string, shell: ShellName | undefined): Promise<boolean> {
   if (shell === undefined) return !["\\", "|", "&&"].some((end) => command.trimEnd().endsWith(end));
   return (await tryProgram(shell, syntaxCheckFlags(shell), { input: `{ ${command}\n}\n` })).exitCode === 0;
@@ -90,7 +92,7 @@ export async function parseSteps(text: string, shell: ShellName | undefined): Pr
       .slice(first, index + 1)
       .join("\n")
       .trim();
-    // Without a shell (on Windows), no state carries over between steps, so each step repeats all lead-in commands so far.
+    // Without a shell (on Windows), no state carries over between steps, so each step repeats all setup commands so far.
     if (isLeadIn(command)) leadInCommands.push(command);
     else if (shell === undefined || leadInCommands.length === 0) steps.push([...leadInCommands, command].join("\n"));
     else steps.push(`${leadInCommands.splice(0).join("\n")}${MAIN_COMMAND_MARK}${command}`);
@@ -100,10 +102,10 @@ export async function parseSteps(text: string, shell: ShellName | undefined): Pr
   return leadInCommands.some(hasEffect) ? [...steps, leadInCommands.join("\n")] : steps;
 }
 
-/** Returns the step's lead-in, or "" if it has none. */
+/** Returns the step's setup commands, or "" if it has none. */
 export const extractLeadIn = (step: string): string => step.slice(0, Math.max(0, step.indexOf(MAIN_COMMAND_MARK)));
 
-/** Returns the part of a step's lead-in that can run again without starting a background job twice. */
+/** Returns those of a step's setup commands that can run again without starting a background job twice. */
 export function extractShellStateCommands(step: string): string {
   const lines = extractLeadIn(step).split("\n");
   return (lines.some((line) => line.endsWith("&")) ? lines.filter(onlyChangesShellState) : lines).join("\n");

@@ -67,6 +67,8 @@ import type { RunEnvironment, Scenario } from "./types.js";
 /** The replicas of the controller authenticate as these users. The command's output calls the controller "the program". */
 export const FIRST_REPLICA_USER = "program";
 export const SECOND_REPLICA_USER = "program-2";
+/** Passed instead of a user name to select the cluster's administrator. */
+const ADMINISTRATOR = undefined;
 const isControllerUser = (user: string): boolean => user === FIRST_REPLICA_USER || user === SECOND_REPLICA_USER;
 /** Returns the attributes of a Kubernetes API request in which only the user is set. */
 export const createUserAttributes = (user: string): RequestAttributes => ({
@@ -94,7 +96,7 @@ export interface SearchConfig extends RunEnvironment {
   readonly keys: Keys;
   /** The store's content after the setup. It is undefined while the setup itself runs. */
   readonly setupSnapshot: ClusterSnapshot | undefined;
-  /** The pod that the controller stands in for (`--for`), and the service account under which it runs. */
+  /** The workload named by `--for`, whose pod the local controller process replaces, and that pod's service account. */
   readonly workload?: Workload | undefined;
   readonly account?: Account | undefined;
   /** This is true if the workload's volumes can be mounted at their real paths. */
@@ -137,7 +139,7 @@ export class Testbed {
   timeLimitSignal: AbortSignal | undefined;
   /** This is cleared when the run has detected a failure and waits to see whether the controller corrects it. */
   obeysTimeLimit = true;
-  /** A failure that the controller did not correct even when it was given extra time (see `ExtendedWait`). */
+  /** A failure that the controller did not correct even when it was given extra time. */
   persistentFinding: Finding | undefined;
   /** The verb and resource of the first request that a fault hit, such as "update pods status". */
   failedCall: string | undefined;
@@ -145,16 +147,19 @@ export class Testbed {
   longestPauseMs = 0;
   /** True if the plan injects connection faults, for which each replica needs its own ports. Set it before the controller starts. */
   hasConnectionFaults = false;
-  /** A rule of correct API usage that is not checked in this run, because the plan makes it impossible to follow. */
+  /**
+   * A rule of correct API usage that is not checked in this run, because the plan makes it impossible to follow. A violation of
+   * such a rule is called misconduct.
+   */
   waivedRule: Misconduct["rule"] | undefined;
   /** Counts all requests on the API server's socket, from any user. */
   requestCount = 0;
   readonly #startedCluster: StartedCluster & { readonly clock: SteadyClock };
   readonly #networks = new NetworkNamespaces();
-  readonly #misuseDetector = new MisconductDetector();
+  readonly #misconductDetector = new MisconductDetector();
   /**
-   * The watches whose last attempt failed because of a fault that has already hit more than TIMEOUT_RESETS_MAX requests. The next
-   * attempt to open such a watch does not count as activity.
+   * The watches whose last attempt failed because of a fault that has hit so many requests that it no longer restarts the
+   * recovery timeout (see `#onFaultHit`). The next attempt to open such a watch does not count as activity.
    */
   readonly #repeatedlyFailingWatches = new Set<string>();
   readonly #invariantChecker: InvariantChecker | undefined;
@@ -190,6 +195,7 @@ export class Testbed {
       if (isControllerUser(user)) this.#recordDenial(request);
     };
     this.#invariantChecker = invariants && new InvariantChecker(invariants, this.initialState);
+    // A `World` holds the external dependencies of an in-process cluster, such as its clock. `realWorld` uses no simulated ones.
     const world = { ...realWorld(config.keys), clock: started.clock };
     const storeWatch = followStore(this.cluster.etcd, world, history.revision, (events) => {
       const isActivity = history.add(events);
@@ -210,11 +216,14 @@ export class Testbed {
       if (testbed !== undefined) testbed.requestCount++;
     };
     const dial: Dial = (target, signal) => (testbed === undefined ? dialTcp : testbed.#dialWebhook)(target, signal);
+    // Routes calls to a webhook's Service to the local port on which the controller listens.
     const localWebhook: NonNullable<World["localWebhook"]> = (service) => {
       const port = testbed === undefined ? undefined : testbed.#podEmulator?.targetPortFor(service);
       return port === undefined ? undefined : { port, caPem: keys.ca };
     };
     const real = realWorld(keys);
+    // `SteadyClock` is the cluster's clock, which is separate from the run's clock (`nowMs`). With `ownsStore`, the cluster's own
+    // components keep their access to the store even if the controller enables etcd's authentication.
     const world = { ...real, clock: new SteadyClock(real.clock), tempDir, dial, localWebhook, onApiRequest, ownsStore: true };
     try {
       const started = await startInWorld(world, options, setupSnapshot);
@@ -227,7 +236,7 @@ export class Testbed {
     }
   }
 
-  /** Takes a snapshot (an image) of the cluster's store, from which the clusters of later runs can start. */
+  /** Takes a snapshot of the cluster's store, from which the clusters of later runs can start. */
   takeSnapshot(): Promise<ClusterSnapshot> {
     return this.#startedCluster.takeSnapshot();
   }
@@ -274,8 +283,8 @@ export class Testbed {
   }
 
   /**
-   * Returns the first failure that can be detected without comparing the state to a run without faults: a violated invariant, a
-   * misuse of the API (kind "conduct"), or a controller that never becomes idle (kind "restless").
+   * Returns the first failure that can be detected without comparing the state to a run without faults: a violated invariant,
+   * misconduct in the use of the API (kind "conduct"), or a controller that never becomes idle (kind "restless").
    */
   get finding(): Finding | undefined {
     const { changes } = this.history;
@@ -298,7 +307,7 @@ export class Testbed {
   async openPorts(): Promise<void> {
     await this.#buildEnv(FIRST_REPLICA_USER);
   }
-  /** Starts a replica (a copy) of the controller, with its own credentials and its own etcd client port. */
+  /** Starts a replica of the controller, with its own credentials and its own etcd client port. */
   async startCopy(user: string): Promise<GroupProcess> {
     const { command, scenario, keys, hasMounts } = this.config;
     const env = await this.#buildEnv(user);
@@ -319,9 +328,10 @@ export class Testbed {
     const { scenario, setupSnapshot, guard } = this.config;
     // There is no snapshot yet while the setup runs.
     const shell = setupSnapshot === undefined ? scenario.setupShell : scenario.stepsShell;
+    // If the scenario names no shell for the steps to share, each step runs in a separate shell.
     if (shell === undefined) return this.startCommand(step, name);
     // `guard` ensures that a child's process group is killed if this process is killed.
-    const options = { env: await this.#buildEnv(undefined), log: this.log, guard };
+    const options = { env: await this.#buildEnv(ADMINISTRATOR), log: this.log, guard };
     if (this.#shell === undefined) {
       const prefix = await this.#namespacePrefix(shell, options.env);
       const file = setupSnapshot === undefined ? scenario.setupFile : scenario.stepsFile;
@@ -337,10 +347,11 @@ export class Testbed {
   }
   /** Runs a command as the administrator, in a separate shell. */
   async startCommand(text: string, name: string): Promise<Command> {
-    const env = await this.#buildEnv(undefined);
+    const env = await this.#buildEnv(ADMINISTRATOR);
     const etcdctlEnv = hasEndpointsFlag(text) ? {} : { ETCDCTL_ENDPOINTS: env["ETCD_ENDPOINTS"] };
     this.log.add(name, `$ ${text}`);
     const shell = shellFor(text);
+    // On Windows, use cmd.exe. It needs its arguments verbatim, because it does not understand how Node.js escapes quotes.
     const command = shell === undefined ? ["cmd", "/d", "/s", "/c", `"${text}"`] : [shell, "-c", text];
     return this.#spawn(name, command, { ...env, ...etcdctlEnv }, { isVerbatim: shell === undefined });
   }
@@ -352,15 +363,17 @@ export class Testbed {
     await this.#networks.close();
     for (const { stop } of this.#subscriptions) stop();
     await this.cluster.stop().finally(() => this.#startedCluster.clock.stop());
-    // Files that cannot be removed now are left to the cleanup process, which reports them.
+    // Ignore errors here. A separate process deletes the search's temporary directory later, and reports any files that remain.
     if (this.#directory !== undefined) await rm(this.#directory, { recursive: true, force: true }).catch(() => {});
   }
 
   /** Returns the environment for that replica, or for the administrator if `user` is undefined. */
   async #buildEnv(user: string | undefined): Promise<NodeJS.ProcessEnv> {
-    const credentials =
+    // With `outages`, the replica connects through its own TCP relays, in which connection faults can be injected. `endpoints` is
+    // the number of URLs in ETCD_ENDPOINTS.
+    const clientOptions =
       user === undefined ? {} : omitUndefined({ user, outages: this.hasConnectionFaults, endpoints: this.config.scenario.endpoints });
-    const env = this.#envs.get(user) ?? this.cluster.env(credentials);
+    const env = this.#envs.get(user) ?? this.cluster.env(clientOptions);
     this.#envs.set(user, env);
     // Keep kubectl's cache out of the cluster's directory. That directory is removed synchronously, and deleting so many files
     // would stall the parallel runs.
@@ -430,9 +443,9 @@ export class Testbed {
     if (!isControllerUser(event.user)) return this.#onOtherUserEvent(event);
     this.events.push(event);
     this.failures.add(event, this.nowMs);
-    const misuse = this.#misuseDetector.check(event);
-    if (misuse !== undefined && misuse.rule !== this.waivedRule)
-      this.#finding ??= { kind: "conduct", text: `it ${misuse.text}`, differences: [] };
+    const misconduct = this.#misconductDetector.check(event);
+    if (misconduct !== undefined && misconduct.rule !== this.waivedRule)
+      this.#finding ??= { kind: "conduct", text: `it ${misconduct.text}`, differences: [] };
     // Only watch deliveries ("sent") and newly opened watches count as activity here. Reads and no-op writes do not,
     // because a controller may poll. Endless retries of a failing watch do not count either, or the result would depend
     // on their rate.

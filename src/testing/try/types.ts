@@ -2,50 +2,59 @@ import type { Finding, Plan } from "../../faults/search/index.js";
 import type { Child } from "../../lib/host/programs/index.js";
 
 // Defines the inputs and results of `trimast try`, which searches for bugs in a controller by injecting faults. The
-// user's test steps first run without faults, to record a baseline. They then run once for each fault plan. A `Finding`
-// is a failure that such a run detected.
+// user's test steps first run without faults, to record the expected behavior. These are the baseline runs, which some identifiers
+// call reference runs. The steps then run once for each `Plan`, which says which faults to inject and when. A `Finding` is a failure
+// that such a run detected.
 
 export type ShellName = "sh" | "bash";
 
-/** Describes how a controller is tested. A plan file contains all of it, so that the plan can be replayed from the file alone. */
+/**
+ * Describes how a controller is tested. When a plan is saved to a file, the scenario is saved with it under these field names, so that
+ * the plan can be replayed from the file alone.
+ */
 export interface Scenario {
   /** These shell commands run once, before the controller's first start. */
   readonly setup: readonly string[];
   /** After each of these shell commands, the run waits for the controller to become idle. */
   readonly steps: readonly string[];
-  /** The invariants are CEL expressions. */
+  /** CEL expressions about the cluster's objects that must hold during the run. */
   readonly invariants: readonly string[];
   /** The number of simulated nodes. */
   readonly nodes: number;
-  /** The number of URLs in the controller's ETCD_ENDPOINTS: 1 (the default) or 3. */
+  /** The number of etcd URLs in the controller's environment variable ETCD_ENDPOINTS: 1 (the default) or 3. */
   readonly endpoints?: number;
-  /** If true, the cluster runs its own scheduler and controllers. */
+  /** If true, the scheduler and the built-in Kubernetes controllers run in addition to the controller under test. */
   readonly controllers: boolean;
   /** If true, the controller is restarted when it dies, as it would be in a pod. */
   readonly restarts: boolean;
-  /** The controller is idle after this long without a change. */
+  /** The controller counts as idle after this long without a change in the cluster. */
   readonly quietMs: number;
   /** The recovery timeout: how long the controller may take to bring the cluster to the expected state. */
   readonly patienceMs: number;
   /** How long a step may run without any change in the cluster. `resolveStepLimitMs` gives the default. */
   readonly stepLimitMs?: number;
-  /** All steps of a run share this shell. If it is absent, as in plan files of 0.4.0 and on Windows, each step has its own. */
+  /**
+   * All steps of a run execute in one process of this shell. If the field is absent, as on Windows and in plan files written by
+   * Trimast 0.4.0, each step starts a new shell process.
+   */
   readonly stepsShell?: ShellName;
+  /** Like `stepsShell`, for the setup commands. */
   readonly setupShell?: ShellName;
-  /** The files that the steps came from, relative to the working directory. Steps see them as `$0`. */
+  /** The script that the steps came from, relative to the working directory. The steps see this path as `$0`. */
   readonly stepsFile?: string;
+  /** Like `stepsFile`, for the setup commands. */
   readonly setupFile?: string;
   /** A shell command that resets state outside the cluster, before the controller's first start in each run. */
   readonly beforeEach?: string;
   /** A shell command that verifies the result at the end of each run. */
   readonly check?: string;
-  /** Fields that match these RESOURCE:PATH rules are not compared. */
+  /** Object fields that match these RESOURCE:PATH rules are not compared with the baseline. */
   readonly ignore?: readonly string[];
   /** If true, each run has its own network namespace. */
   readonly isolates?: boolean;
-  /** [NAMESPACE/]NAME of the Deployment that the controller stands in for. */
+  /** [NAMESPACE/]NAME of the Deployment that normally runs the controller. The local controller process takes the place of its pod. */
   readonly deployment?: string;
-  /** If true, the controller also gets the container's arguments, and is restarted whenever it exits. */
+  /** If true, the controller also gets the arguments of that Deployment's container, and is restarted whenever it exits. */
   readonly asPod?: boolean;
   /**
    * [NAMESPACE/]NAME of the controller's service account. It defaults to the Deployment's. Without either, the
@@ -63,7 +72,7 @@ export interface RunEnvironment {
   /** Registers a child process for cleanup, so that its process group is killed if this process is killed. */
   readonly guard: (child: Child) => void;
   readonly signal: AbortSignal;
-  /** The path, without an extension, at which a failed baseline run (also called a reference run) saves its log and recording. */
+  /** The path, without an extension, at which a failed baseline run saves its log and recording. */
   readonly referenceFiles?: string;
   /** True if several runs execute at the same time. */
   readonly isParallel?: boolean;
@@ -76,6 +85,7 @@ export interface RunEnvironment {
 export interface LateOutcome {
   readonly kind: "late";
   readonly finding: Finding;
+  /** The test step that the finding belongs to. */
   readonly step: number;
   /** How long the recovery took, measured from the fault or step that the controller had to react to. */
   readonly healedMs: number;
@@ -107,22 +117,24 @@ export interface PlanResult {
   readonly tookMs: number;
   /** Set if the plan failed once, and the search was interrupted before a replay could confirm the failure. */
   readonly isCutShort?: true;
-  /** Only a plan that failed or was late has files. */
+  /** The paths of the saved plan, the recording of the run, and its log. They are saved only for a plan that failed or was late. */
   readonly files?: { readonly plan: string; readonly recording: string; readonly log: string };
 }
 
 /** A plan that was still running when the search ended. */
 export interface StoppedPlan extends Pick<PlanResult, "number" | "plan"> {
+  /** The path of the run's log. */
   readonly log: string;
 }
 
 /**
- * Aborts the search before any plan is judged, because the controller did not start ("start"), the baseline runs failed
- * ("reference"), or the input is invalid ("input"). `details` holds lines of output.
+ * Aborts the search before any plan has a result, because the controller did not start ("start"), the baseline runs failed
+ * ("reference"), or the input is invalid ("input"). `details` holds lines of output that are appended to the message.
  */
 export class SearchAbortedError extends Error {
   override readonly name = "SearchAbortedError";
   readonly category: "start" | "reference" | "input";
+  /** Advice that tells the user how to fix the problem. */
   readonly fix: string;
   constructor(category: SearchAbortedError["category"], message: string, fix: string, details: readonly string[] = []) {
     super([message, ...details].join("\n"));

@@ -78,7 +78,7 @@ describe.skipIf(lacks(missingUnless(hasBrowser, "chromium")))("the quorum in a b
     await page.getByText("2 of 3 masters, the next failure stops writes").waitFor();
     await page.getByRole("button", { name: / leader$/ }).click();
     await page.getByRole("button", { name: "Kill" }).click();
-    await page.getByText("No other master may fail: this stops all writes.").waitFor();
+    await page.getByText("The quorum cannot tolerate another failure, so this stops all writes.").waitFor();
     expect(await page.getByText("2 of 3 masters, the next failure stops writes").isVisible()).toBe(true);
     await page.getByRole("button", { name: / paused$/ }).click();
     await page.getByRole("button", { name: "Resume", exact: true }).click();

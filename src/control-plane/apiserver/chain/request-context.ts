@@ -16,32 +16,33 @@ const clientGoneError = (): StatusError => timeout("the client went away before 
  * disconnects. It also counts the request's writes to the store, so that an error can report whether anything may have
  * been stored. To save allocations, the AbortSignal is only created on first use.
  *
- * Request handlers use it through the interface `RequestWork`, in which a cancelled request is said to have "ended".
+ * Request handlers use it through the public interface `RequestWork`. Compared with Go, `end` is the cancel function, `endAt` is
+ * WithDeadline, and `check` throws what Err would return.
  */
 export class RequestContext implements RequestWork {
-  /** The deadline, on the monotonic clock. */
+  /** The deadline, on the monotonic clock. It is infinite until `endAt` is called. */
   dueMs = Number.POSITIVE_INFINITY;
   readonly #client: Client;
   #clock: MonotonicClock | undefined;
   #cancelReason: StatusError | undefined;
   #controller: AbortController | undefined;
   /** Counts the writes that were sent and are not known to have failed. */
-  #writes = 0;
+  #possiblyStoredWrites = 0;
 
   constructor(client: Client) {
     this.#client = client;
   }
 
   get mayHaveStored(): boolean {
-    return this.#writes > 0;
+    return this.#possiblyStoredWrites > 0;
   }
-  /** Records that a write was sent to the store. */
+  /** Call this when a write is sent to the store. From then on, the write may be stored even if the request is cancelled. */
   sent(): void {
-    this.#writes++;
+    this.#possiblyStoredWrites++;
   }
-  /** Records that a write which was sent has definitely not been stored. */
+  /** Call this when a write that was reported with `sent` has failed and is certain not to be stored. */
   refused(): void {
-    this.#writes--;
+    this.#possiblyStoredWrites--;
   }
 
   /** Sets the deadline at which the request is cancelled. */
@@ -72,9 +73,13 @@ export class RequestContext implements RequestWork {
     return this.#controller.signal;
   }
 
-  /** Checks the clock too, because after a pause of this process, responses may be handled before the deadline's timer fires. */
+  /**
+   * Checks the clock too, instead of waiting for the timer that calls `end` at the deadline. If this process was paused past the
+   * deadline, the event loop may deliver a response from the store before it runs that timer.
+   */
   #findCancelReason(): StatusError | undefined {
     if (this.#cancelReason !== undefined) return this.#cancelReason;
+    // `isGone` tells whether the client has disconnected. If the request does not provide it, the client's signal is read instead.
     if (this.#client.isGone ?? this.#client.signal.aborted) this.end(clientGoneError());
     else if (this.#clock !== undefined && this.#clock.monotonicMs() >= this.dueMs) this.end(requestTimeoutError());
     return this.#cancelReason;

@@ -5,9 +5,13 @@ import { EtcdError, putRequest } from "../../../store/etcd/api/index.js";
 import { decodeAndConvert, keyOf, prefixOf, storedObjects } from "../registry/index.js";
 import { type Api, type Exchange, targetOf } from "../verbs/index.js";
 
-// Fault injection that simulates a concurrent writer, which changes an object just before the client under test does. This provokes
-// conflicts, and reveals clients that overwrite the changes of others. The simulated writer has its own annotation key and field
-// manager name (`COMPETING_WRITER`). Each `exchange` is the client's request, which has been authorized but not yet executed.
+// Injects a concurrent write: a simulated competing writer changes an object just before the client under test does. This provokes
+// conflicts, and reveals clients that overwrite the changes of others. `COMPETING_WRITER` holds that writer's annotation key and field
+// manager name.
+//
+// An `Exchange` is the client's request, which has been authorized but not yet executed. The API server has a table of the resources
+// that it serves (`api.table`). Each `row` of that table is the definition of one resource, and `exchange.found.row` is the row that
+// was found for the request's URL.
 
 /** Gives the object that the request targets a new resourceVersion, without changing its content. */
 export const touchObject = (exchange: Exchange): Promise<void> => bumpResourceVersion(exchange.api, keyOf(targetOf(exchange)));
@@ -17,8 +21,9 @@ export const touchObject = (exchange: Exchange): Promise<void> => bumpResourceVe
  * be the admission webhook. If a real writer gets there first, there is no retry, because that write has the same effect.
  */
 export async function injectConcurrentWrite(exchange: Exchange): Promise<void> {
-  const { row: resourceDefinition } = exchange.found;
+  const resourceDefinition = exchange.found.row;
   const { registry, cacher } = exchange.api;
+  // `found` is undefined if the key does not exist.
   const { found: storedEntry } = await registry.store.get(keyOf(targetOf(exchange)));
   if (storedEntry === undefined) return;
   const object = await decodeAndConvert(resourceDefinition, storedEntry);
@@ -40,8 +45,8 @@ export async function injectConcurrentWrite(exchange: Exchange): Promise<void> {
     managedFields: [...managedFields, managedFieldsEntry],
   };
   const codec = storedObjects(resourceDefinition);
-  const { work: requestContext } = exchange;
-  const { value } = await codec.encode({ ...object, metadata }, requestContext);
+  // `exchange.work` carries the request's deadline and cancellation, like a context in Go.
+  const { value } = await codec.encode({ ...object, metadata }, exchange.work);
   // Some resources, such as Events, are stored with a TTL.
   const ttlSeconds = resourceDefinition.stored?.ttlSeconds;
   const result = await registry.store.update(storedEntry.key, storedEntry.revision, value, { ttlSeconds });
@@ -50,7 +55,7 @@ export async function injectConcurrentWrite(exchange: Exchange): Promise<void> {
 
 /**
  * Returns whether the object in a client's update is based on a version that includes the injected write, judging by its managedFields.
- * Returns undefined if it has none. The request body has not been validated yet, so the field may have any type.
+ * Returns undefined if the object has no managedFields. The request body has not been validated yet, so that field may have any type.
  */
 export function includesConcurrentWrite({ metadata }: KubeObject): boolean | undefined {
   const entries = metadata?.managedFields;
@@ -59,12 +64,11 @@ export function includesConcurrentWrite({ metadata }: KubeObject): boolean | und
 
 /** Gives the owner of the stored object `value` a new resourceVersion, which makes its controller reconcile again. */
 export async function touchOwner(exchange: Exchange, value: Bytes): Promise<void> {
-  const { row: resourceDefinition } = exchange.found;
-  const { table: servedResources } = exchange.api;
+  const resourceDefinition = exchange.found.row;
   const codec = storedObjects(resourceDefinition);
   const { ownerReferences = [], namespace = "" } = codec.decode(value).metadata;
   const owner = ownerReferences.find(({ controller }) => controller) ?? ownerReferences[0];
-  const ownerDefinition = owner && servedResources.byKind(parseApiVersion(owner.apiVersion)?.group ?? "", owner.kind);
+  const ownerDefinition = owner && exchange.api.table.byKind(parseApiVersion(owner.apiVersion)?.group ?? "", owner.kind);
   // Skip an owner whose kind is unknown or is not persisted in the store. Otherwise its key is its resource's key prefix plus its name.
   if (owner !== undefined && ownerDefinition?.stored !== undefined)
     await bumpResourceVersion(exchange.api, `${prefixOf({ row: ownerDefinition, namespace })}${owner.name}`);

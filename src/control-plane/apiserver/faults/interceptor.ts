@@ -15,12 +15,13 @@ import { FaultInjectingSink, tooOldMessage } from "./watch.js";
 // Applies injected faults to the requests of the Kubernetes API server, to test how controllers cope with failures. The injector holds
 // the faults that a user has set. Each fault targets certain requests, and strikes at a named point in their handling, such as "write"
 // or "list". The injector also keeps a log of the object versions that each client read and wrote, from which incorrect client behavior
-// is detected.
+// is detected. In that log, `shown` lists the versions that a read returned, `covers` is the range of objects that the read included,
+// and `isGone` marks the version of an object that does not exist.
 
 /** Handles a request normally. An `Exchange` is an authorized request, with its user, its resource type and the server's state. */
 type Serve = (exchange: Exchange) => Promise<ApiResponse>;
 
-/** Returns the requested resource type, which is a row in the server's table of resources. */
+/** Returns the definition of the requested resource type. The server keeps each definition as a `row` in its table of resources. */
 const resourceTypeOf = (exchange: Exchange) => exchange.found.row;
 
 const RETRY_AFTER_SECONDS = 1;
@@ -56,12 +57,13 @@ export class FaultInterceptor implements Interceptor {
 
   /**
    * Reports a response to the injector, which counts successes and errors. It omits requests of the cluster's own components, and
-   * requests whose client has disconnected (`isGone`). It also omits probes and metrics requests, because programs other than the
-   * client under test send them too.
+   * requests whose client has disconnected. It also omits probes and metrics requests, because programs other than the client under
+   * test send them too.
    */
   responded(request: ApiRequest, { code }: ApiResponse): void {
     const { onResponse } = this.#injector;
-    if (onResponse === undefined || isFromCluster(request) || request.isGone) return;
+    const hasClientDisconnected = request.isGone;
+    if (onResponse === undefined || isFromCluster(request) || hasClientDisconnected) return;
     const { isResource, path } = requestInfo(request.method, request.url);
     if (isResource || isDiscoveryPath(path))
       onResponse({ kind: "response", isWrite: request.method !== "GET", isError: isServerErrorOrThrottling(code) });
@@ -85,9 +87,10 @@ export class FaultInterceptor implements Interceptor {
     if (exchange.info.query.get("sendInitialEvents") === "true")
       injectReadFaults(this.#injector, { ...subject, verb: "list" }, exchange.info);
     // The fault "watch-gone" simulates a compaction, so a watch from an older resourceVersion fails with 410 Expired.
+    // `expiredFor` returns the fault, if any, under which this watch's resourceVersion has expired.
     const compactionFault = this.#injector.expiredFor(subject, exchange.api.cacher.revision);
     if (compactionFault?.fault.kind !== "watch-gone") return serve(exchange);
-    // Count the fault as triggered. Unlike `take`, the lookup above does not do that.
+    // Count the fault as triggered. Unlike `take`, `expiredFor` does not do that.
     this.#injector.hit(compactionFault, subject);
     throw failure("Expired", tooOldMessage(subject, compactionFault.fault.revision ?? 0));
   }
@@ -101,8 +104,7 @@ export class FaultInterceptor implements Interceptor {
       clientLearnedState = !isServerErrorOrThrottling(httpStatusOf(error));
       throw error;
     } finally {
-      // Log the version that the client was shown, and the key range that the read covers. The version comes from the watch cache, so
-      // it is at least as new as the version in the response. `isGone` means that the object does not exist.
+      // Log the read. The version comes from the watch cache, so it is at least as new as the version in the response.
       const { cacher } = exchange.api;
       const cached = cacher.get(`${prefixOf({ row: resourceTypeOf(exchange), namespace: exchange.info.namespace })}${exchange.info.name}`);
       const receivedVersion: ObjectVersion = cached
@@ -115,7 +117,8 @@ export class FaultInterceptor implements Interceptor {
 
   async #list(exchange: Exchange, subject: RequestAttributes, serve: Serve): Promise<ApiResponse> {
     const acceptsStale = exchange.info.query.get("resourceVersion") === "0";
-    // Faults at the point "page" strike the second or a later page. If such a fault is pending, lower the limit to force more pages.
+    // Faults at the point "page" strike the second or a later page. If such a fault is waiting for this request (`awaits`), lower the
+    // limit to force more pages.
     const isPaged = isPaginatedList(exchange.info);
     const shouldShortenPage =
       isPaged && Number(exchange.info.query.get("limit")) > SHORT_PAGE_ITEMS && this.#injector.awaits("page", subject);
@@ -161,8 +164,10 @@ export class FaultInterceptor implements Interceptor {
     // A deletion, or an update without a resourceVersion, can overwrite a version that the client has never seen.
     let isUnconditional = subject.verb === "delete";
     let includesInjectedWrite: boolean | undefined;
+    // The server calls this hook (`noteObject`) with the object in the request body.
     const onRequestObject = (object: KubeObject): void => {
-      // Check whether the client's update preserves the change that an earlier "write-rival" fault made to the object.
+      // Check whether the client's update includes the change of an earlier "write-rival" fault. That fault simulates a rival, which is
+      // another client that writes the same object.
       if (subject.verb === "update") includesInjectedWrite = includesConcurrentWrite(object);
       isUnconditional = subject.verb === "update" && subject.subresource === "" && !object.metadata?.resourceVersion;
       exchange.request.noteObject?.(object);
@@ -202,7 +207,7 @@ export class FaultInterceptor implements Interceptor {
     const holder = subject.resource === LEASES && lastValue !== undefined ? readLeaseHolder(exchange, lastValue) : undefined;
     const details = omitUndefined({
       holder,
-      // Whether the client had seen the injected write of the simulated other client (the rival).
+      // Whether the client had seen the rival's write.
       knowsRival: includesInjectedWrite,
       // The version that this write overwrote.
       replaced: isUnconditional && writes[0] !== undefined ? await findOverwrittenVersion(exchange, writes[0]) : undefined,
@@ -222,7 +227,7 @@ export class FaultInterceptor implements Interceptor {
     const isUpdateOrPatch = verb === "update" || verb === "patch";
     const renewalFault = resource === LEASES && isUpdateOrPatch ? this.#injector.take("renewal", subject) : undefined;
     if (renewalFault !== undefined) {
-      // Block the Lease renewal until the fault is healed or the client gives up.
+      // Block the Lease renewal until the fault ends or the client cancels the request.
       await renewalFault.ended(exchange.request.signal);
       throw timeout("injected by the fault renewals-withheld");
     }
@@ -230,21 +235,21 @@ export class FaultInterceptor implements Interceptor {
     const isApplicable = (kind: FaultKind): boolean => targetsExistingObject || (kind !== "write-conflict" && kind !== "write-rival");
     const activeFault = this.#injector.take("write", subject, isApplicable);
     const { kind, delayMs } = activeFault?.fault ?? {};
-    // Hold the request until the client process has been killed.
+    // "kill-before" kills the client process before its write is stored. Hold the request until that has happened.
     if (kind === "kill-before") await activeFault?.ended(exchange.request.signal);
     const createError = kind && INJECTED_ERRORS[kind];
     if (createError !== undefined) throw createError();
     // "write-rival" simulates another client that changes the object just before this write.
     if (kind === "write-rival") await injectConcurrentWrite(exchange);
-    // `touchObject` bumps the object's resourceVersion, which makes an update fail with a conflict. "echo-late" does this only before a
-    // patch, because its write has to succeed.
+    // `touchObject` bumps the object's resourceVersion. For "write-conflict", this makes an update fail with a conflict. For "echo-late",
+    // it produces a watch event, so that the client reconciles before it has seen its own write. That write has to succeed, so
+    // "echo-late" bumps the version only before a patch, which normally has no resourceVersion to conflict with.
     if (kind === "write-conflict" || (kind === "echo-late" && verb === "patch")) await touchObject(exchange);
     if (kind === "echo-late" && delayMs !== undefined) {
       // Delay the watch event for this write, by adding a temporary fault that delays the client's watches of the resource.
-      this.#injector.set(
-        { kind: "watch-late", side: "api", user, target: resource, delayMs, forMs: delayMs },
-        `${activeFault?.id} ${resource}`,
-      );
+      // A fault replaces any fault with the same ID, so repeated writes to one resource do not accumulate faults.
+      const watchFaultId = `${activeFault?.id} ${resource}`;
+      this.#injector.set({ kind: "watch-late", side: "api", user, target: resource, delayMs, forMs: delayMs }, watchFaultId);
     }
     return activeFault;
   }

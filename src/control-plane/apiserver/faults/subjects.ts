@@ -16,8 +16,8 @@ import type { Exchange } from "../verbs/index.js";
 export const objectNameFromKey = ({ found: { row } }: Exchange, key: string): string => key.slice(prefixOf({ row, namespace: "" }).length);
 
 /**
- * True for requests from the cluster's own components. In-process calls carry an identity. Over the network, components
- * send a header, because their user names may also be used by other clients.
+ * True for requests from the cluster's own components. `request.identity` is set only for calls from within this process.
+ * Over the network, components identify themselves with a header, because other clients may use the same user names.
  */
 export const isFromCluster = (request: ApiRequest): boolean =>
   request.identity !== undefined || request.header(COMPONENT_HEADER) !== undefined;
@@ -37,6 +37,7 @@ export function toRequestAttributes({ api, info, found: { row }, user, request }
     resource: groupResourceText(row),
     subresource,
     name: objectName,
+    // `isOwn` marks a request from one of the cluster's own components, such as the scheduler.
     ...(isFromCluster(request) && { isOwn: true }),
   };
 }
@@ -78,15 +79,16 @@ const identifyClient = ({ request }: Exchange): string =>
 /** Describes a newly opened watch: its client, the server's current revision, its keys, and whether it sends initial events. */
 export function describeWatchStart(exchange: Exchange): WatchStart {
   const { query } = exchange.info;
-  const currentRevision = exchange.api.cacher.revision;
   const start = {
     client: identifyClient(exchange),
-    present: currentRevision,
+    // `present` is the revision that the API server's watch cache has reached when the watch is opened.
+    present: exchange.api.cacher.revision,
     ...(isPersisted(exchange.found.row) && { scope: toScope(exchange) }),
   };
-  // With sendInitialEvents=true, the watch first sends the existing objects, and marks their end with a bookmark.
+  // `initial` is set if the watch first sends the existing objects. It is "marked" if a bookmark event marks the end of those objects,
+  // which the client requests with sendInitialEvents=true.
   if (query.has("sendInitialEvents")) return query.get("sendInitialEvents") === "true" ? { ...start, initial: "marked" } : start;
-  // Without that parameter, a watch with no resourceVersion (or 0) also sends the existing objects, but no such bookmark.
+  // Without that parameter, a watch with no resourceVersion (or 0) also sends the existing objects, but no bookmark ("unmarked").
   return Number(query.get("resourceVersion")) > 0 ? start : { ...start, initial: "unmarked" };
 }
 

@@ -6,7 +6,9 @@ import type { ByteSink } from "../chain/index.js";
 import type { Exchange, InterceptedWatch, InterceptedWatchSink } from "../verbs/index.js";
 import { describeWatchStart, objectNameFromKey, toWatchSubject } from "./subjects.js";
 
-export const tooOldMessage = ({ after = 0 }: WatchSubject, revision: number): string => `too old resource version: ${after} (${revision})`;
+/** Returns the message with which kube-apiserver rejects a watch whose resourceVersion has been compacted. */
+export const tooOldMessage = ({ after: requestedVersion = 0 }: WatchSubject, revision: number): string =>
+  `too old resource version: ${requestedVersion} (${revision})`;
 
 /**
  * Sits between a watch and its client, so that injected faults can delay its events or end it. The watch announces each
@@ -14,7 +16,10 @@ export const tooOldMessage = ({ after = 0 }: WatchSubject, revision: number): st
  * inactive, everything passes straight through.
  */
 export class FaultInjectingSink implements InterceptedWatchSink {
-  /** An optional fast path for writing an event whose bytes are shared between watches. It is set if the wrapped sink has one. */
+  /**
+   * A faster alternative to `write`, for an event that several watches send and can therefore share. It is defined only if the wrapped
+   * sink defines it.
+   */
   readonly share?: NonNullable<ByteSink["share"]>;
   readonly #injector: Injector;
   /** The watch request and its context. */
@@ -27,6 +32,7 @@ export class FaultInjectingSink implements InterceptedWatchSink {
   #hasInitialEvents = false;
   /** True if the watch is ending because the timeout that the client requested has expired. */
   #hasTimedOut = false;
+  /** The revision of the bookmark that the next write will contain, if any. */
   #bookmarkRevision: number | undefined;
 
   constructor(injector: Injector, exchange: Exchange, { sink, stop, errorFrame }: InterceptedWatch) {
@@ -38,6 +44,7 @@ export class FaultInjectingSink implements InterceptedWatchSink {
       stop();
       finish();
     };
+    // The gate calls `end`, `reset` or `expire` when a fault ends the watch: normally, with a connection reset, or with 410 Gone.
     this.#gate = injector.openWatch(subject, {
       end: () => endWith(() => sink.end()),
       // Defer the reset, so that the response headers are sent first.
@@ -57,6 +64,7 @@ export class FaultInjectingSink implements InterceptedWatchSink {
   get queuedBytes(): number {
     return this.#sink.queuedBytes;
   }
+  /** Called before the first event. The injector records the start of the watch and applies existing faults, which may end the watch. */
   begin(): void {
     if (this.#injector.isActive) this.#injector.begin(this.#gate, describeWatchStart(this.#exchange));
   }
@@ -79,9 +87,10 @@ export class FaultInjectingSink implements InterceptedWatchSink {
       this.#gate.close("cleanly", { isTimeout: this.#hasTimedOut });
       this.#sink.end();
     };
-    // Send the end through the gate as a write without events, so that it does not overtake events that are being delayed.
+    // Send the end through the gate as a write that shows the client no events, so that it does not overtake delayed events.
     this.#gate.pass({ shown: [], isInitial: false, bytes: 0, send });
   }
+  /** Called when the client has disconnected, or when the server has closed the watch to make the client reconnect to another server. */
   closed(): void {
     this.#gate.close(this.#exchange.request.isEndedByServer ? "cleanly" : "by the client");
   }
@@ -95,8 +104,6 @@ export class FaultInjectingSink implements InterceptedWatchSink {
     const send = (): void => {
       isAccepted = write();
     };
-    // `shown` lists the object versions that this write delivers to the client, and `progress` is the revision of its
-    // bookmark.
     const delivery = { shown: this.#pendingEvents, isInitial: this.#hasInitialEvents, progress: this.#bookmarkRevision, bytes, send };
     [this.#pendingEvents, this.#hasInitialEvents, this.#bookmarkRevision] = [[], false, undefined];
     this.#gate.pass(delivery);

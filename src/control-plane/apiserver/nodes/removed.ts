@@ -5,10 +5,11 @@ import type { ObjectReader } from "../resources/index.js";
 import type { Cacher } from "../storage/index.js";
 import { nodeOf } from "./identity.js";
 
-// Revokes the client certificates of removed nodes. Each node name has a binding ConfigMap, which lists the hashes of
-// the keys that may use the name, and records whether a node of that name was removed. To keep cached lookups
+// Revokes the client certificates of removed nodes. Each node name has a ConfigMap, called its binding, which lists the hashes of
+// the public keys that may use the name, and records whether a node of that name was removed. To keep cached lookups
 // synchronous, functions return `Soon<T>`, which is a value or a promise of one.
 
+const CORE_GROUP = "";
 const CONFIG_MAPS = `/registry/configmaps/${NODE_BINDINGS.namespace}/`;
 const bindingStorageKey = (node: string): string => `${CONFIG_MAPS}${bindingName(node)}`;
 
@@ -21,8 +22,9 @@ function subscribeToBindings(cacher: Cacher): (node: string, onChange: () => voi
   const notify = (key: string): void => {
     for (const onChange of [...(byKey.get(key) ?? [])]) onChange();
   };
-  // `broken` is called when the cache was reloaded and changes were missed, so any binding may have changed.
-  cacher.subscribe(CONFIG_MAPS, { change: ({ key }) => notify(key), broken: () => [...byKey.keys()].forEach(notify) });
+  // If the cache has to reload from the store, it misses changes. Any binding may have changed then, so all listeners are notified.
+  const onCacheReload = (): void => [...byKey.keys()].forEach(notify);
+  cacher.subscribe(CONFIG_MAPS, { change: ({ key }) => notify(key), broken: onCacheReload });
   return (node, onChange) => {
     const key = bindingStorageKey(node);
     const listeners = byKey.get(key) ?? new Set();
@@ -40,19 +42,19 @@ export function rejectRemovedNodes(certificates: Authenticator, reader: ObjectRe
     const [{ namespace }, name] = [NODE_BINDINGS, bindingName(node)];
     // Check the cache first. Otherwise every request from a node without a binding would cause a read from the store.
     if (cacher.get(bindingStorageKey(node)) === undefined) return false;
-    return whenAvailable(reader.get("", "configmaps", namespace, name), (object) => {
+    return whenAvailable(reader.get(CORE_GROUP, "configmaps", namespace, name), (object) => {
       const { wasRemoved, keys } = readBinding(object);
       return wasRemoved && !keys.includes(keyHash);
     });
   };
   const subscribe = subscribeToBindings(cacher);
-  // Returns a hook (an `Ending`) with which an open stream, such as a watch, registers a callback that closes it when this key is revoked.
-  // The hook returns a function that cancels the registration.
+  // A long-running request, such as a watch, is authenticated only once, so it must be closed when its key is revoked. The server
+  // passes `closeStream` to the returned trigger, and gets back a function that unsubscribes.
   const onRevoked =
     (node: string, keyHash: string): Ending =>
     (closeStream) => {
-      // Also end the stream if the binding cannot be read. The node's next request is authenticated again.
-      const endIfRevoked = (): void => {
+      // Also close the stream if the binding cannot be read. The node's next request is authenticated again.
+      const closeIfRevoked = (): void => {
         try {
           const result = whenAvailable(isRevoked(node, keyHash), (revoked) => (revoked ? closeStream() : undefined));
           if (result instanceof Promise) result.catch(closeStream);
@@ -60,16 +62,16 @@ export function rejectRemovedNodes(certificates: Authenticator, reader: ObjectRe
           closeStream();
         }
       };
-      const unsubscribe = subscribe(node, endIfRevoked);
+      const unsubscribe = subscribe(node, closeIfRevoked);
       // The node may have been removed since its request was authenticated.
-      queueMicrotask(endIfRevoked);
+      queueMicrotask(closeIfRevoked);
       return unsubscribe;
     };
   const rejectIfRevoked = (authenticated: Authenticated, keyHash: string): Soon<Authenticated> => {
     const node = authenticated.kind === "user" ? nodeOf(authenticated.user) : undefined;
     if (authenticated.kind !== "user" || node === undefined) return authenticated;
     const outcome = { ...authenticated, onRevoked: onRevoked(node, keyHash) };
-    // Another API server may have just bound this key, so wait until the cache is `current` with the store before rejecting it.
+    // Another API server may have just bound this key, so let the cache catch up with the store before rejecting the key.
     const checkAgain = async (): Promise<Authenticated> => {
       await cacher.current();
       return (await isRevoked(node, keyHash)) ? { kind: "refused", why: `the node ${node} was removed` } : outcome;

@@ -1,9 +1,8 @@
 import type { CachedObject } from "./cached-object.js";
-import { decodeHead as decodeFirstBytes, extractLabelsJson } from "./head.js";
+import { decodeHead, extractLabelsJson } from "./head.js";
 
 // Lets the watch cache index objects by key, node name or label without parsing their JSON. The values are found by string search in an
-// object's raw JSON, which `CachedObject.searchable` returns. It is undefined if the object is stored in another form, and the value is
-// then unknown.
+// object's raw JSON. If an object is stored in another form, its node name and labels are reported as UNKNOWN.
 
 /** The value cannot be determined without decoding the object, so it may be anything. */
 export const UNKNOWN = Symbol("unknown");
@@ -25,18 +24,22 @@ export interface FieldMatch {
   readonly value: string;
 }
 
+/** Applies `search` to the object's raw JSON. Returns UNKNOWN if the object is not stored as JSON that can be searched. */
+function searchRawJson(object: CachedObject, search: (json: RawJson) => FieldValue): FieldValue {
+  const json = object.searchable;
+  return json === undefined ? UNKNOWN : search(json);
+}
+
 export const KEY_FIELD: IndexedField = { id: "key", read: ({ key }) => key };
-const NODE_NAME_FIELD: IndexedField = { id: "node", read: ({ searchable: json }) => (json === undefined ? UNKNOWN : findNodeName(json)) };
+const NODE_NAME_FIELD: IndexedField = { id: "node", read: (object) => searchRawJson(object, findNodeName) };
 
 export const matchKey = (key: string): FieldMatch => ({ facet: KEY_FIELD, value: key });
 /** Selects by `spec.nodeName`, which must not be empty. */
 export const matchNodeName = (node: string): FieldMatch => ({ facet: NODE_NAME_FIELD, value: node });
 export function matchLabel(key: string, value: string): FieldMatch {
   const jsonPrefix = `"${key}":"`;
-  return {
-    facet: { id: jsonPrefix, read: ({ searchable: json }) => (json === undefined ? UNKNOWN : findLabelValue(json, jsonPrefix)) },
-    value,
-  };
+  const findValue = (json: RawJson): FieldValue => findLabelValue(json, jsonPrefix);
+  return { facet: { id: jsonPrefix, read: (object) => searchRawJson(object, findValue) }, value };
 }
 
 type RawJson = string | Buffer;
@@ -48,7 +51,7 @@ const NODE_NAME = '"nodeName":"';
  * metadata at the start of the JSON, can be read.
  */
 function findLabelValue(json: RawJson, jsonPrefix: string): FieldValue {
-  const labels = extractLabelsJson(typeof json === "string" ? json : decodeFirstBytes(json));
+  const labels = extractLabelsJson(typeof json === "string" ? json : decodeHead(json));
   // A `labels` field in any other position may hold the object's own labels, but may also belong to a pod template, for example.
   if (labels === undefined) return json.includes(LABELS) ? UNKNOWN : undefined;
   const offset = labels.indexOf(jsonPrefix);

@@ -98,6 +98,7 @@ export class Indexes {
     }
   }
 
+  /** Applies a change to all indexes. `previous` is undefined if the object was created, and `object` is undefined if it was deleted. */
   replace(previous: CachedObject | undefined, object: CachedObject | undefined): void {
     for (const index of this.#byId.values()) {
       if (!(previous ?? object)?.key.startsWith(index.prefix)) continue;
@@ -107,15 +108,11 @@ export class Indexes {
   }
 
   /**
-   * Returns the objects below `prefix`, starting at the key `from`, that may have the given value. `indexPrefix` is the
+   * Returns the objects below `prefix`, starting at the key `from`, that may satisfy `match`. `indexPrefix` is the
    * prefix that was passed to `prepare`. Returns undefined if that index is missing or incomplete.
    */
-  snapshot(
-    indexPrefix: string,
-    { facet: field, value }: FieldMatch,
-    { prefix, from }: { prefix: string; from: string },
-  ): Snapshot | undefined {
-    const index = this.#byId.get(indexPrefix + field.id);
-    return index === undefined || index.building !== undefined ? undefined : index.snapshot(value, prefix, from);
+  snapshot(indexPrefix: string, match: FieldMatch, { prefix, from }: { prefix: string; from: string }): Snapshot | undefined {
+    const index = this.#byId.get(indexPrefix + match.facet.id);
+    return index === undefined || index.building !== undefined ? undefined : index.snapshot(match.value, prefix, from);
   }
 }

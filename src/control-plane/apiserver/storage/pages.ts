@@ -1,4 +1,4 @@
-import { isDeadline as isTimeout } from "./errors.js";
+import { isDeadline } from "./errors.js";
 import { prefixRangeEnd, ROOT, resourceOf, type Span } from "./keys.js";
 import { PAGE_BYTES_MAX, PAGE_BYTES_MIN, PAGE_GROWTH, PAGE_KEYS_FIRST, PAGE_KEYS_MAX, PAGE_PATIENCE } from "./limits.js";
 import type { ObjectStore } from "./store.js";
@@ -10,11 +10,14 @@ import type { Page, Stored } from "./types.js";
 export interface PagingOptions {
   /** The common prefix of all keys, such as "/registry/pods/". It is used only to label metrics. */
   readonly prefix?: string;
-  /** Limits the keys of one page, if the caller is unlikely to need more. */
+  /** The maximum number of keys per page. Set it if the caller is likely to stop reading early. */
   readonly keysMax?: number;
-  /** The number and total size of objects that are like those to be read. Their mean size determines how many keys the first page has. */
+  /**
+   * A size hint: the count and total size of a sample of similar objects. The mean object size in the sample determines how many keys
+   * the first page requests.
+   */
   readonly like?: { readonly objects: number; readonly bytes: number };
-  /** If true, the retry after a timeout gets a longer timeout. Set it for background reads, for which no client is waiting. */
+  /** Set this for background reads, for which no client is waiting. A page that times out is then retried with a longer timeout. */
   readonly isPatient?: boolean;
 }
 
@@ -35,7 +38,7 @@ class PageSize {
   #keysThatFit(meanBytes: number): number {
     return Math.max(1, Math.floor(this.#targetBytes / Math.max(1, meanBytes)));
   }
-  /** Sizes the next page for more objects like these. */
+  /** Sizes the next page on the assumption that its objects have the same mean size as `items`. */
   adaptTo(items: readonly Stored[]): void {
     const bytes = items.reduce((sum, { value }) => sum + value.length, 0);
     this.#keys = Math.min(this.keys * PAGE_GROWTH, this.#keysThatFit(bytes / items.length));
@@ -59,8 +62,8 @@ class PageSize {
  * covers.
  *
  * `span` may include several resources, such as Pods and Secrets. If a page ends in the middle of a resource, the following requests
- * ask only for the rest of that resource. A page's `more` and `count` describe the range of its own request, which may therefore be
- * only a part of `span`.
+ * ask only for the rest of that resource. As in etcd's RangeResponse, a page's `more` and `count` refer to the range of the request
+ * that returned it, which may be only a part of `span`.
  */
 export async function* readPages(
   store: ObjectStore,
@@ -94,12 +97,13 @@ async function readPage(
   size: PageSize,
   paging: PagingOptions,
 ): Promise<Page> {
+  // `callMs` is the timeout of one call to the store. A request can override the store's default.
   const defaultTimeoutMs = store.callMs;
   const read = (timeoutMs: number): Promise<Page> => store.page(paging.prefix ?? ROOT, { ...range, limit: size.keys, callMs: timeoutMs });
   try {
     return await read(defaultTimeoutMs);
   } catch (error) {
-    if (!isTimeout(error)) throw error;
+    if (!isDeadline(error)) throw error;
     size.shrinkAfterTimeout();
     const timeoutFactor = paging.isPatient ? PAGE_PATIENCE : 1;
     return read(defaultTimeoutMs * timeoutFactor);

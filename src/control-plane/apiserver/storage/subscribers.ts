@@ -3,54 +3,59 @@ import { type FieldMatch, type IndexedField, UNKNOWN } from "./indexed-fields.js
 
 /** Receives the changes of a resource in revision order. The methods are called from the store's watch, and must not throw. */
 export interface Subscriber {
+  /** Called for each change. */
   change(change: CacheChange): void;
   /** Called when the subscription must end because changes were missed: the cache was reloaded, or a change could not be decrypted. */
   broken(): void;
 }
 
-/** The subscribers that filter on one indexed field (`facet`), grouped by the value that they want. */
+/** The subscribers that filter on one indexed field, grouped by the value that they want. */
 interface FieldSubscribers {
-  readonly facet: IndexedField;
+  readonly field: IndexedField;
   readonly byValue: Map<string, Set<Subscriber>>;
 }
-/** Subscribers that want every change are registered under this constant field. */
+/**
+ * A FieldMatch requires an indexed field (its `facet` property) to have a certain value. This match is for subscribers that want every
+ * change: its field has the same value in all objects.
+ */
 const MATCH_ALL: FieldMatch = { facet: { id: "any", read: () => "" }, value: "" };
 
 /**
  * Routes each change in the watch cache to the watches that it concerns: among the watches of 5,000 nodes, a pod's
- * change reaches only one. A subscriber registers for one value of an indexed field (`facet`), such as a label or
- * `spec.nodeName`. If an object's value is UNKNOWN, all subscribers of that field get the change.
+ * change reaches only one. A subscriber registers for one value of an indexed field, such as a label or `spec.nodeName`.
+ * Fields are read without decoding the object. If that is not possible, the value is UNKNOWN, and all subscribers of that field get
+ * the change.
  */
 export class Subscribers {
   /** Groups subscribers by the store key prefix of the resource or namespace that they watch, and then by the ID of the field. */
   readonly #byPrefix = new Map<string, Map<string, FieldSubscribers>>();
 
   /** Returns a function that unsubscribes. */
-  add(prefix: string, subscriber: Subscriber, { facet, value } = MATCH_ALL): () => void {
+  add(prefix: string, subscriber: Subscriber, { facet: field, value } = MATCH_ALL): () => void {
     const byField = this.#byPrefix.get(prefix) ?? new Map<string, FieldSubscribers>();
-    const group = byField.get(facet.id) ?? { facet, byValue: new Map<string, Set<Subscriber>>() };
+    const group = byField.get(field.id) ?? { field, byValue: new Map<string, Set<Subscriber>>() };
     const subscribers = group.byValue.get(value) ?? new Set();
     group.byValue.set(value, subscribers.add(subscriber));
-    this.#byPrefix.set(prefix, byField.set(facet.id, group));
+    this.#byPrefix.set(prefix, byField.set(field.id, group));
     return () => {
       const wasSubscribed = subscribers.delete(subscriber);
       if (!wasSubscribed || subscribers.size > 0) return;
       group.byValue.delete(value);
-      if (group.byValue.size === 0) byField.delete(facet.id);
+      if (group.byValue.size === 0) byField.delete(field.id);
       if (byField.size === 0) this.#byPrefix.delete(prefix);
     };
   }
 
-  /** Delivers a change to the subscribers of the whole resource and of the object's namespace. `resource` is the resource's key prefix. */
-  dispatch(resource: string, change: CacheChange): void {
-    this.#dispatchTo(resource, change);
-    const namespaceEnd = change.key.indexOf("/", resource.length);
+  /** Delivers a change to the subscribers of the whole resource and of the object's namespace. */
+  dispatch(resourcePrefix: string, change: CacheChange): void {
+    this.#dispatchTo(resourcePrefix, change);
+    const namespaceEnd = change.key.indexOf("/", resourcePrefix.length);
     if (namespaceEnd >= 0) this.#dispatchTo(change.key.slice(0, namespaceEnd + 1), change);
   }
   #dispatchTo(prefix: string, change: CacheChange): void {
-    for (const { facet, byValue } of this.#byPrefix.get(prefix)?.values() ?? []) {
-      const newValue = change.object && facet.read(change.object);
-      const oldValue = change.previous && facet.read(change.previous);
+    for (const { field, byValue } of this.#byPrefix.get(prefix)?.values() ?? []) {
+      const newValue = change.object && field.read(change.object);
+      const oldValue = change.previous && field.read(change.previous);
       if (newValue === UNKNOWN || oldValue === UNKNOWN) {
         for (const subscribers of byValue.values()) deliver(subscribers, change);
         continue;
@@ -61,8 +66,8 @@ export class Subscribers {
   }
 
   /** Terminates the subscribers of the resource with this key prefix, or of all resources by default. */
-  terminate(resource = ""): void {
-    const groups = [...this.#byPrefix].flatMap(([prefix, byField]) => (prefix.startsWith(resource) ? [...byField.values()] : []));
+  terminate(resourcePrefix = ""): void {
+    const groups = [...this.#byPrefix].flatMap(([prefix, byField]) => (prefix.startsWith(resourcePrefix) ? [...byField.values()] : []));
     for (const subscriber of groups.flatMap(({ byValue }) => [...byValue.values()].flatMap((subscribers) => [...subscribers])))
       subscriber.broken();
   }

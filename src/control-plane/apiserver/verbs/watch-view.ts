@@ -16,6 +16,7 @@ export interface ViewEvent {
   readonly type: EventType;
   readonly object: CachedObject;
   readonly revision: number;
+  /** The encoded event. It is undefined until `encodeShared` has encoded it. */
   bytes: Bytes | undefined;
 }
 export const eventOf = (type: EventType, object: CachedObject, revision = object.revision): ViewEvent => ({
@@ -26,6 +27,7 @@ export const eventOf = (type: EventType, object: CachedObject, revision = object
 });
 
 export interface WatchViewOptions {
+  /** The requested response. `format` is the encoding, and `as` selects whole objects, a Table or only the objects' metadata. */
   readonly output: Output;
   readonly options: ListOptions;
   readonly filter: Filter;
@@ -36,8 +38,8 @@ const VIEWS = new WeakMap<Api, Map<string, WatchView>>();
  * Selects and encodes the events of a watch. Identical watches share one view, so that each change is selected and encoded
  * only once.
  *
- * An `Exchange` is an authorized request. Its `found` field holds the requested API version, and the resource's `row` in the table
- * of served resources, which has its group and kind.
+ * An `Exchange` is an authorized request. Its `found` field is the result of looking up the request's URL in the table of served
+ * resources: `row` describes the resource (its group, kind and so on), and `version` is the requested API version.
  */
 export class WatchView {
   /** The key prefix of the watched objects. */
@@ -65,14 +67,14 @@ export class WatchView {
   static join(exchange: Exchange, viewOptions: WatchViewOptions): WatchView {
     const { row, version } = exchange.found;
     const { output, options } = viewOptions;
-    const included = exchange.info.query.get("includeObject") ?? "";
+    const includeObject = exchange.info.query.get("includeObject") ?? "";
     const encodingKey = listKey([
       row.group,
       version.name,
       output.format,
       output.as,
       output.metaVersion,
-      included,
+      includeObject,
       // `serial` changes when a CRD is updated, so encodings for its former schema are not reused.
       String(row.custom?.serial ?? ""),
     ]);
@@ -89,7 +91,7 @@ export class WatchView {
   }
 
   selects(object: CachedObject | undefined): object is CachedObject {
-    // `all` is true if the watch has no selector. The object then does not have to be decoded.
+    // If the watch has no selector, the object does not have to be decoded.
     const { all: selectsEverything } = this.#filter;
     return object !== undefined && (selectsEverything || this.#filter.matches(object));
   }
@@ -113,12 +115,15 @@ export class WatchView {
     event.bytes ??= event.object.memo(`${event.type} ${this.#encodingKey} ${event.revision}`, () => this.encodeEvent(event));
     return event.bytes;
   }
+  /** Encodes an event. If possible, it reuses the object's stored JSON, which the cache holds as either a string or bytes. */
   encodeEvent(event: ViewEvent): Bytes {
     const text = this.storedText(event);
     if (text !== undefined) return utf8(text);
     const stored = this.#canSendStoredJson(event) ? event.object.storedJson(storedObjects(this.#exchange.found.row).decode) : undefined;
     if (stored) return concatBytes([utf8(`{"type":"${event.type}","object":`), stored, utf8("}\n")]);
-    return this.#output.as === "Table" ? this.encodeTableEvent(event, false) : this.encodeFrame(event.type, this.toClientObject(event));
+    return this.#output.as === "Table"
+      ? this.encodeTableEvent(event, /* hasColumns */ false)
+      : this.encodeFrame(event.type, this.toClientObject(event));
   }
   /** Returns the encoded event as a string, if the cache holds the object's JSON as a string and it can be sent unchanged. */
   storedText(event: ViewEvent): string | undefined {
@@ -131,6 +136,7 @@ export class WatchView {
       this.#output.as === "object" && this.#output.format === "json" && canServeStoredBytes(row, version) && revision === object.revision
     );
   }
+  /** Encodes an event as a Table with one row. If `hasColumns` is true, the table includes its column definitions. */
   encodeTableEvent(event: ViewEvent, hasColumns: boolean): Bytes {
     return this.encodeFrame(event.type, this.#toTable(this.#decodeForClient(event), hasColumns));
   }

@@ -15,17 +15,25 @@ import type { ControllerOptions } from "../framework/types.js";
 // Decides whether a CSR for a node's client certificate may be approved. A ConfigMap binds each node name to the public keys of one
 // machine, so that another machine with a bootstrap token cannot take over that name. In messages, a "master" is a control-plane host.
 
-/** Several keys are kept, because Kubernetes' kubelet generates one for each renewal and keeps its former key if the certificate does not arrive. */
+/**
+ * The maximum number of keys that are bound to one name. Several are needed because the upstream kubelet generates a new key for each
+ * renewal, but keeps using its previous key if the new certificate does not arrive.
+ */
 const KEYS_MAX = 8;
 const USER_PREFIX = "system:node:";
 
 /** A request for a node's client certificate. */
 export interface NodeCertRequest {
+  /** The node name for which the certificate is requested. */
   readonly node: string;
+  /** The hash of the public key in the CSR. */
   readonly keyHash: string;
-  /** `node` means that the requester authenticated with a certificate for this name. */
+  /**
+   * How the requester authenticated: "administrator" as a member of system:masters, "node" with an existing certificate for the same
+   * node name (a renewal), and "token" in any other way, normally with a bootstrap token.
+   */
   readonly requester: "token" | "node" | "administrator";
-  /** The hash of the key that the node uses now. Kubernetes' kubelet and older Trimast nodes do not report it. */
+  /** For a renewal, the hash of the key that the node uses now. The upstream kubelet and older Trimast nodes do not report it. */
   readonly currentKey?: string | undefined;
 }
 export interface NodeNameStatus {
@@ -36,6 +44,7 @@ export interface NodeNameStatus {
   readonly state: "no node" | "prepared" | "in use";
   readonly isCaRotating: boolean;
 }
+/** "bind" means that the CSR is approved, and that `binding` is the name's new binding. */
 export type BindingDecision = { readonly kind: "bind"; readonly binding: NodeBinding } | { readonly kind: "deny"; readonly why: string };
 
 export function parseNodeCertRequest(
@@ -53,7 +62,7 @@ export function decideBinding(
   binding: NodeBinding,
   nameStatus: NodeNameStatus,
 ): BindingDecision {
-  // The new key comes first. If the node reports its current key, all other former keys are dropped.
+  // The requested key comes first. If the node reports its current key, only that key is kept with it. Otherwise the bound keys are kept.
   const keys = [...new Set([keyHash, ...(currentKey === undefined ? binding.keys : [currentKey])])].slice(0, KEYS_MAX);
   const approve: BindingDecision = { kind: "bind", binding: { ...binding, keys } };
   const denyAsTaken = deny(`the name ${node} belongs to another machine: choose another --name, or run trimast remove ${node} on a master`);
@@ -66,9 +75,12 @@ export function decideBinding(
     const mayUseName = isUnbound ? nameStatus.state !== "in use" : binding.keys[0] === keyHash;
     return mayUseName ? approve : denyAsTaken;
   }
+  // The remaining case is a node that renews its certificate. If its machine was removed from the cluster, it must join again instead.
   if (isUnbound && binding.wasRemoved) return denyAsRemoved;
-  // A CA rotation tracks its progress by Node objects, so it would overlook a certificate that is issued without one.
+  // A CA rotation tracks its progress by Node objects, so it would overlook a certificate for a name that has no Node.
   if (nameStatus.isCaRotating && nameStatus.state === "no node") return deny(`there is no Node ${node}, and the CA is being replaced`);
+  // If the node's current key is not bound to the name, the name has since been given to another machine. A node that does not report
+  // its current key cannot be checked in this way, and is approved.
   return isUnbound || currentKey === undefined || binding.keys.includes(currentKey) ? approve : denyAsTaken;
 }
 const deny = (why: string): BindingDecision => ({ kind: "deny", why });
@@ -77,7 +89,7 @@ const ignoreNotFound = (error: unknown): Promise<undefined> => (isNotFound(error
 /** Returns false for a Node that an administrator created before its kubelet started. */
 const hasReported = (node: Node | undefined): boolean => Boolean(node?.status?.nodeInfo?.kubeletVersion || node?.status?.addresses?.length);
 
-/** Decides on a request and, if it is approved, stores the binding. Rejects if the binding was changed meanwhile. */
+/** Decides on a request and, if it is approved, stores the binding. Throws if the ConfigMap was written concurrently. */
 export async function bindName(
   client: RestClient,
   certRequest: NodeCertRequest,

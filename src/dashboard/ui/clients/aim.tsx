@@ -18,17 +18,20 @@ import { clusterInfo } from "../shell/about.js";
 import { API_NAMES } from "./client.jsx";
 import { availableFaults, type FormValues } from "./offers.js";
 
-// The dashboard's form for injecting a fault into one client's requests. A fault's `side` selects the API that it
-// applies to: Kubernetes ("api") or etcd ("store").
+// The dashboard's form for aiming a fault at one client, that is, injecting it into only that client's requests. A client is a program
+// that uses the cluster, and is identified by its user name. The cluster serves two APIs, and a fault's `side` selects one of them:
+// "api" is the Kubernetes API, and "store" is the etcd API.
 
+/** The choices for `delayMs`, which applies only to faults that delay something, such as watch events. */
 const DELAYS_MS = [100, 500, 1_000, 3_000, 10_000, 30_000, 120_000];
-/** The choices for how long a fault lasts (`forMs`). With 0, it lasts until the user removes (heals) it. */
+/** The choices for how long a fault lasts (`forMs`). With 0, it lasts until the user heals the client by removing the fault. */
 const DURATIONS_MS = [0, 5_000, 10_000, 30_000, 60_000, 600_000];
 const ADMIN_USER = "kubernetes-admin";
 const ALL_APIS: readonly Side[] = ["api", "store"];
 
 /** Shows the fault parameters, and a button for each fault that can be injected into this client. */
 export function FaultForm({ client }: { readonly client: ClientView }) {
+  // `client.sides` lists the APIs that the client is known to use.
   const apis = client.sides.length > 0 ? client.sides : ALL_APIS;
   const [storedValues, setValues] = useState<FormValues>({ user: client.user, side: "api", target: "", delayMs: 3_000, forMs: 0 });
   const values = { ...storedValues, side: apis.includes(storedValues.side) ? storedValues.side : (apis[0] ?? "api") };
@@ -108,7 +111,7 @@ const DurationSelect = ({ label, optionsMs, value, onChange }: DurationSelectPro
 function FaultButton({ fault }: { readonly fault: ClientFault }) {
   const { kind, side, user, target, delayMs } = fault;
   const [isOpen, setOpen] = useState(false);
-  // The action "set" activates the fault. `hits` counts the open watches that it affected immediately.
+  // The command "set" activates the fault. In the response, `hits` is the number of open watches that the fault affected immediately.
   const inject = (): void =>
     void sendFaultCommand({ act: "set", fault }).then(
       ({ hits = 0 }) => showNotice(`${user}: ${formatFault(fault)} ${hits > 0 ? "was applied to the client's open watches" : "is set"}`),
@@ -116,7 +119,9 @@ function FaultButton({ fault }: { readonly fault: ClientFault }) {
     );
   // A fault that kills the client's process cannot be injected from the browser, so its button reveals a command instead.
   const needsCommandLine = killsClient(kind);
-  const tags = [target, delayMs !== undefined && formatShortDuration(delayMs), maxHits(fault) === 1 && "once"].filter(Boolean);
+  const triggersOnlyOnce = maxHits(fault) === 1;
+  const tags = [target, delayMs !== undefined && formatShortDuration(delayMs), triggersOnlyOnce && "once"].filter(Boolean);
+  // A fault's definition has one description for each API, and `finds` names the kinds of bugs that the fault is designed to expose.
   const { [side]: description, finds: bugsFound } = getFaultDefinition(kind);
   return (
     <li class={isOpen ? "open" : ""}>
@@ -144,7 +149,7 @@ function KillCommand({ fault }: { readonly fault: ClientFault }) {
   const dataDirFlags = clusterInfo.value === undefined ? [] : [`--data-dir=${clusterInfo.value.dataDir}`];
   return (
     <div>
-      <p>Only the command line may signal a process. Put your program's process ID in place of PID:</p>
+      <p>The dashboard cannot kill a process. Run this command instead, and replace PID with your program's process ID:</p>
       <Command text={["trimast", "fault", ...toFaultCliArguments(fault, [...dataDirFlags, "--pid=PID"])].map(shellQuote).join(" ")} />
     </div>
   );

@@ -21,10 +21,11 @@ interface ClientProps {
   readonly mayHealFaults: boolean;
 }
 
-/** Shows one user's request counts, the faults injected into its requests, its incorrect uses of the API, and its watches. */
+/** Shows one client's request counts, the faults injected into its requests, its incorrect uses of the API, and its watches. */
 export function Client({ client, frame, mayHealFaults }: ClientProps) {
-  const { user, sides: apis, watches, faults, failedWrites, lastSeenMs } = client;
+  const { user, sides, watches, faults, failedWrites, lastSeenMs } = client;
   const lagMs = maxWatchLagMs(client);
+  // Each entry has a label, a value, and the CSS class that colors the value.
   const stats = [
     ["Watches", formatNumber(watches.length), ""],
     ["Lag", lagMs === 0 ? "none" : formatShortDuration(lagMs), lagMs === 0 ? "" : "warn"],
@@ -37,7 +38,7 @@ export function Client({ client, frame, mayHealFaults }: ClientProps) {
       <header>
         <h2>{user}</h2>
         <p class="faint">
-          {apis.length === 0 ? "not seen since monitoring began" : apis.map((side) => API_NAMES[side]).join(" and ")}
+          {sides.length === 0 ? "not seen since monitoring began" : sides.map((side) => API_NAMES[side]).join(" and ")}
           {lastSeenMs !== undefined && `, last active ${age(frame.atMs - lastSeenMs)} ago`}
         </p>
       </header>
@@ -62,11 +63,15 @@ export function Client({ client, frame, mayHealFaults }: ClientProps) {
   );
 }
 
-/** Shows one injected fault. Its hits are the requests that it has affected, and healing it ends it. */
+/** Shows one injected fault, the number of requests that it has affected (`hits`), and a "Heal" button that removes the fault. */
 function ActiveFault({ fault, mayHeal }: { readonly fault: FaultView; readonly mayHeal: boolean }) {
   const { id, kind, side, hits, leftMs } = fault;
+  // Each kind of fault has a separate description for each API.
   const description = getFaultDefinition(kind)[side];
+  // This asks the dashboard's server to end the fault. `act` names the action to perform.
   const heal = (): void => void sendFaultCommand({ act: "end", id }).catch((error: Error) => showNotice(error.message, "bad"));
+  // `leftMs` is the time until the fault expires. It is undefined if the fault has no time limit.
+  const remainingTime = leftMs === undefined ? "until healed" : `${age(leftMs)} left`;
   return (
     <li>
       <span>
@@ -76,7 +81,7 @@ function ActiveFault({ fault, mayHeal }: { readonly fault: FaultView; readonly m
         : {description}
       </span>
       <span class="faint">
-        {pluralize(hits, "hit")}, {leftMs === undefined ? "until healed" : `${age(leftMs)} left`}
+        {pluralize(hits, "hit")}, {remainingTime}
       </span>
       {mayHeal && (
         <button type="button" aria-label={`Heal ${formatFault(fault)}`} onClick={heal}>
@@ -89,25 +94,28 @@ function ActiveFault({ fault, mayHeal }: { readonly fault: FaultView; readonly m
 
 /**
  * Lists the client's violations of the "rules of conduct" (docs/faults.md). These are incorrect uses of the API, such as overwriting a
- * change that the client never saw. `frame.unknown` lists the masters that did not report.
+ * change that the client never saw. Each violation's `text` is a sentence without its subject, which is the client.
  */
-function Violations({ client: { conduct: violations }, frame }: Omit<ClientProps, "mayHealFaults">) {
+function Violations({ client, frame }: Omit<ClientProps, "mayHealFaults">) {
+  const violations = client.conduct;
+  // If a master did not report, the list of violations may be incomplete.
+  const unreportedMasters = frame.unknown;
   return (
     <>
       <h3>Conduct</h3>
-      {frame.unknown.length > 0 ? (
-        <p class="warn">Unknown: {frame.unknown.join(", ")} did not report.</p>
+      {unreportedMasters.length > 0 ? (
+        <p class="warn">Unknown: {unreportedMasters.join(", ")} did not report.</p>
       ) : (
         violations.length === 0 && <p class="good">No rule was broken since monitoring began.</p>
       )}
       <ul class="rows" aria-label="Conduct">
-        {violations.map(({ rule, resource, text, count: times, atMs }) => (
+        {violations.map(({ rule, resource, text, count, atMs }) => (
           <li key={`${rule} ${resource}`}>
             <span>
               <b class="tag bad">{rule}</b> It {text}.
             </span>
             <span class="faint">
-              {times > 1 && `${formatNumber(times)} times, last `}
+              {count > 1 && `${formatNumber(count)} times, last `}
               {age(frame.atMs - atMs)} ago
             </span>
           </li>
@@ -128,7 +136,7 @@ function Watches({ watches }: Pick<ClientView, "watches">) {
   return (
     <>
       <h3>Watches{visibleWatches.length < watches.length && `, the first ${visibleWatches.length}`}</h3>
-      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: it scrolls, by keyboard too. */}
+      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: the table must be focusable so that the keyboard can scroll it. */}
       <div class="scroll" tabIndex={0}>
         <table aria-label="Watches">
           <thead>

@@ -5,21 +5,23 @@ import { CLIENT_FAULTS_PATH, type ClientsFrame } from "../../server/feed/index.j
 import { Command } from "../parts/copy.jsx";
 import { useFrame } from "../parts/follow.js";
 import { useRights } from "../parts/rights.js";
-import { age, pluralize } from "../parts/text.js";
+import { age as formatAge, pluralize } from "../parts/text.js";
 import { linkToClient, query, setQuery } from "../route.js";
 import { FaultForm } from "./aim.jsx";
 import { Client, maxWatchLagMs } from "./client.jsx";
 import "./clients.css";
 
-/** Stands in for a user who has not connected yet. `sides` lists the APIs (Kubernetes or etcd) that a client has used. */
+/** Returns a placeholder for a user who has not connected yet, so that faults can be set up in advance. */
 const emptyClientView = (user: string): ClientView => ({
   user,
+  // The APIs that the client has used: Kubernetes, etcd or both.
   sides: [],
   reads: 0,
   writes: 0,
   failedWrites: 0,
   watches: [],
   faults: [],
+  // The client's misconduct, which means its incorrect uses of the API.
   conduct: [],
 });
 
@@ -28,39 +30,40 @@ const emptyClientView = (user: string): ClientView => ({
  * The masters (control-plane processes) track clients only while this page is open.
  */
 export function Page() {
-  // The server pushes updates ("frames") to the page. `unknown` in an update names the masters that did not report.
-  const { frame: update, why: errorMessage } = useFrame("clients");
+  // The server pushes frames to the page. Each frame holds the current data of all clients, and replaces the previous frame.
+  const { frame, why: errorMessage } = useFrame("clients");
   const permissions = useRights({ injectFaults: { verb: "post", path: CLIENT_FAULTS_PATH } });
   const user = query.value.get("user") ?? "";
-  const firstUser = update?.clients[0]?.user;
+  const firstUser = frame?.clients[0]?.user;
   // Pin the selection in the URL, so that a client that appears later does not become the target of the buttons.
   useEffect(() => {
     if (user === "" && firstUser !== undefined) setQuery({ user: firstUser });
   }, [user, firstUser]);
-  if (update === undefined || errorMessage !== "") return <p role="status">{errorMessage || "Asking the masters …"}</p>;
-  const client = user === "" ? undefined : (update.clients.find((candidate) => candidate.user === user) ?? emptyClientView(user));
-  const maySetFaults = permissions.has("injectFaults") && !update.isReplay;
+  if (frame === undefined || errorMessage !== "") return <p role="status">{errorMessage || "Waiting for data from the masters …"}</p>;
+  const client = user === "" ? undefined : (frame.clients.find((candidate) => candidate.user === user) ?? emptyClientView(user));
+  const unresponsiveMasters = frame.unknown;
+  const maySetFaults = permissions.has("injectFaults") && !frame.isReplay;
   return (
     <div class="clients">
       <header>
         <h1>Clients</h1>
         <p class="faint">
-          {update.sinceMs === undefined ? "Requests are not counted yet" : `Requests counted for ${age(update.atMs - update.sinceMs)}`}
-          {update.watchesLeftOut > 0 && `; ${update.watchesLeftOut} more watches are not shown`}
+          {frame.sinceMs === undefined ? "Requests are not counted yet" : `Requests counted for ${formatAge(frame.atMs - frame.sinceMs)}`}
+          {frame.watchesLeftOut > 0 && `; ${frame.watchesLeftOut} more watches are not shown`}
         </p>
       </header>
-      {update.unknown.length > 0 && (
+      {unresponsiveMasters.length > 0 && (
         <p class="notice warn">
-          No report from {update.unknown.join(", ")}: their watches and counts are unknown, and client behavior is not checked.
+          No report from {unresponsiveMasters.join(", ")}: their watches and counts are unknown, and client behavior is not checked.
         </p>
       )}
-      <Users frame={update} selectedUser={user} />
+      <Users frame={frame} selectedUser={user} />
       <div class="stack">
-        {client === undefined ? <NoClients /> : <Client client={client} frame={update} mayHealFaults={maySetFaults} />}
+        {client === undefined ? <NoClients /> : <Client client={client} frame={frame} mayHealFaults={maySetFaults} />}
         {client && maySetFaults && <FaultForm key={user} client={client} />}
         {client && !maySetFaults && (
           <p class="faint">
-            {update.isReplay ? "Faults cannot be injected during a replay." : "Injecting faults requires permission to kill masters."}
+            {frame.isReplay ? "Faults cannot be injected during a replay." : "Injecting faults requires permission to kill masters."}
           </p>
         )}
       </div>
@@ -68,12 +71,12 @@ export function Page() {
   );
 }
 
-/** Lists the clients by user name. A client's `conduct` lists its incorrect uses of the API. */
-function Users({ frame: update, selectedUser }: { readonly frame: ClientsFrame; readonly selectedUser: string }) {
+/** Lists the clients by user name. A client is tagged with "misconduct" if it has used the API incorrectly. */
+function Users({ frame, selectedUser }: { readonly frame: ClientsFrame; readonly selectedUser: string }) {
   return (
     <section class="users" aria-label="Users">
       <ul>
-        {update.clients.map((client) => (
+        {frame.clients.map((client) => (
           <li key={client.user}>
             <a href={linkToClient(client.user)} aria-current={client.user === selectedUser ? "true" : undefined}>
               <b>{client.user}</b>

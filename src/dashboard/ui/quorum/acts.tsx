@@ -7,12 +7,12 @@ import { roleOf } from "./ring.jsx";
 import { addKillMarkToChart } from "./story.js";
 
 // The dashboard's card with the buttons that disrupt or restore one master (control-plane process), to show how the
-// quorum reacts.
+// quorum reacts. The server streams the cluster's status to the page, and each status update is called a frame.
 
 /** Describes one button. */
 interface Action {
   /** The command that the button sends to the server, such as "kill". */
-  readonly act: MasterActionName;
+  readonly command: MasterActionName;
   readonly text: string;
   readonly tooltip: string;
   /** This text is shown after the master's name when the action has completed. */
@@ -27,33 +27,63 @@ type ActionGroups = Readonly<Record<string, readonly Action[]>>;
  * layout does not shift.
  */
 const ACTIONS_WHILE_STOPPED: Readonly<Record<string, ActionGroups>> = {
-  paused: { Process: [{ act: "resume", text: "Resume", tooltip: "SIGCONT", successText: "resumed" }] },
-  down: { Process: [{ act: "start", text: "Start", tooltip: "it catches up with what it missed", successText: "started" }] },
+  paused: { Process: [{ command: "resume", text: "Resume", tooltip: "SIGCONT", successText: "resumed" }] },
+  down: {
+    Process: [
+      {
+        command: "start",
+        text: "Start",
+        tooltip: "start the master, which then catches up on the writes that it missed",
+        successText: "started",
+      },
+    ],
+  },
 };
 const actionsWhileRunning = (peers: readonly string[]): ActionGroups => ({
   Process: [
-    { act: "kill", text: "Kill", tooltip: "SIGKILL, as when a machine loses power", successText: "killed" },
-    { act: "pause", text: "Pause", tooltip: "SIGSTOP: the process exists but does not respond", successText: "paused" },
-    { act: "restart", text: "Restart", tooltip: "leadership is handed over first", successText: "is being restarted" },
+    { command: "kill", text: "Kill", tooltip: "SIGKILL, as when a machine loses power", successText: "killed" },
+    { command: "pause", text: "Pause", tooltip: "SIGSTOP: the process exists but does not respond", successText: "paused" },
+    {
+      command: "restart",
+      text: "Restart",
+      tooltip: "restart the master; a leader first transfers its leadership",
+      successText: "is being restarted",
+    },
   ],
   Network: [
-    { act: "cut", text: "Cut off", tooltip: "connections to the others stay open, nothing passes", successText: "cut off" },
-    { act: "slow", text: "Slow down", tooltip: "everything to and from it comes 200 ms late", successText: "slowed down" },
+    {
+      command: "cut",
+      text: "Cut off",
+      tooltip: "block all traffic to and from the other masters, but keep the connections open",
+      successText: "cut off",
+    },
+    { command: "slow", text: "Slow down", tooltip: "delay the traffic to and from this master by 200 ms", successText: "slowed down" },
     ...peers.flatMap((to): Action[] => [
-      { act: "cutLink", peer: to, text: `Cut ↔ ${to}`, tooltip: `nothing passes between it and ${to}`, successText: `cut off from ${to}` },
       {
-        act: "cutOneWay",
+        command: "cutLink",
+        peer: to,
+        text: `Cut ↔ ${to}`,
+        tooltip: `block the traffic between this master and ${to}`,
+        successText: `cut off from ${to}`,
+      },
+      {
+        command: "cutOneWay",
         peer: to,
         text: `Cut → ${to}`,
-        tooltip: `what it sends to ${to} is lost`,
+        tooltip: `drop the traffic from this master to ${to}`,
         successText: `no longer reaches ${to}`,
       },
     ]),
   ],
   Machine: [
-    { act: "slowDisk", text: "Slow disk", tooltip: "each sync takes 200 ms longer", successText: "has a slow disk" },
-    { act: "hangDisk", text: "Hang disk", tooltip: "writes and syncs wait until it is healed", successText: "has a hanging disk" },
-    { act: "jumpClock", text: "Clock +5 min", tooltip: "its wall clock jumps ahead", successText: "is 5 minutes ahead" },
+    { command: "slowDisk", text: "Slow disk", tooltip: "each sync takes 200 ms longer", successText: "has a slow disk" },
+    {
+      command: "hangDisk",
+      text: "Hang disk",
+      tooltip: "block disk writes and syncs until the fault is removed",
+      successText: "has a hanging disk",
+    },
+    { command: "jumpClock", text: "Clock +5 min", tooltip: "move this master's wall clock ahead", successText: "is 5 minutes ahead" },
   ],
 });
 const QUORUM_BREAKING_ACTIONS: readonly MasterActionName[] = ["kill", "pause", "cut", "cutLink", "cutOneWay", "hangDisk"];
@@ -63,8 +93,8 @@ interface ActionResult {
   readonly text: string;
   /** The CSS class that colors the text. */
   readonly tone: string;
-  /** The action that has succeeded. */
-  readonly act?: MasterActionName;
+  /** The command that was sent. It is set only if the command succeeded. */
+  readonly command?: MasterActionName;
 }
 const NO_RESULT: ActionResult = { text: "", tone: "" };
 /** The state in which an action leaves the master. All other actions leave it "running". */
@@ -74,8 +104,8 @@ const STATE_AFTER: Readonly<Partial<Record<MasterActionName, MemberFrame["state"
  * Whether the master's state no longer matches the last action. "unreachable" does not count, because a master is
  * briefly unreachable on its way to any state.
  */
-const isOutdated = ({ act }: ActionResult, state: MemberFrame["state"]): boolean =>
-  act !== undefined && state !== "unreachable" && state !== (STATE_AFTER[act] ?? "running");
+const isOutdated = ({ command }: ActionResult, state: MemberFrame["state"]): boolean =>
+  command !== undefined && state !== "unreachable" && state !== (STATE_AFTER[command] ?? "running");
 
 interface MasterActionsProps {
   /** The latest status update from the server, which covers all masters. */
@@ -88,20 +118,23 @@ interface MasterActionsProps {
 
 /** Shows the actions for the selected master. An action that would stop all writes needs a second click to confirm. */
 export function MasterActions({ frame, member, pinSelection }: MasterActionsProps) {
-  const { name, state, isElsewhere: isRemote } = member;
+  const { name, state, isElsewhere: runsOnAnotherMachine } = member;
   const stoppedActions = ACTIONS_WHILE_STOPPED[state];
   const peers = frame.members.filter((m) => m.name !== name && m.state !== "removed").map((m) => m.name);
   const [awaitingConfirmation, setAwaitingConfirmation] = useState<string>();
   const [result, setResult] = useState(NO_RESULT);
-  // The master may be started or killed from elsewhere.
+  // Clear the last action's message if something else, such as the CLI, has since changed the master's state.
   useEffect(() => setResult((last) => (isOutdated(last, state) ? NO_RESULT : last)), [state]);
   const runAction = async (action: Action): Promise<void> => {
     pinSelection();
-    // `canLose` is the number of further master failures that the quorum can tolerate.
-    const wouldLoseQuorum = frame.canLose === 0 && frame.leader !== null && QUORUM_BREAKING_ACTIONS.includes(action.act);
+    const toleratedFailures = frame.canLose;
+    const wouldLoseQuorum = toleratedFailures === 0 && frame.leader !== null && QUORUM_BREAKING_ACTIONS.includes(action.command);
     if (wouldLoseQuorum && awaitingConfirmation !== action.text) {
       setAwaitingConfirmation(action.text);
-      return setResult({ text: `No other master may fail: this stops all writes. Press "${action.text}" again to do it.`, tone: "warn" });
+      return setResult({
+        text: `The quorum cannot tolerate another failure, so this stops all writes. Press "${action.text}" again to confirm.`,
+        tone: "warn",
+      });
     }
     setAwaitingConfirmation(undefined);
     setResult({ text: "…", tone: "faint" });
@@ -109,9 +142,9 @@ export function MasterActions({ frame, member, pinSelection }: MasterActionsProp
     speedUpWriteProbe();
     const atMs = Date.now();
     try {
-      await sendCommand(`masters/${name}`, action.act, action.peer);
-      if (action.act === "kill") addKillMarkToChart(name, atMs);
-      setResult({ text: `${name} ${action.successText}`, tone: "", act: action.act });
+      await sendCommand(`masters/${name}`, action.command, action.peer);
+      if (action.command === "kill") addKillMarkToChart(name, atMs);
+      setResult({ text: `${name} ${action.successText}`, tone: "", command: action.command });
     } catch (error) {
       setResult({ text: (error as Error).message, tone: "bad" });
     }
@@ -126,7 +159,7 @@ export function MasterActions({ frame, member, pinSelection }: MasterActionsProp
           {result.text}
         </p>
       </header>
-      {isRemote ? (
+      {runsOnAnotherMachine ? (
         <p>
           This master runs on another machine. Run <code>trimast status</code> to see its state.
         </p>
@@ -139,12 +172,12 @@ export function MasterActions({ frame, member, pinSelection }: MasterActionsProp
                 <button
                   key={action.text}
                   type="button"
-                  class={BUTTON_CLASSES[action.act]}
+                  class={BUTTON_CLASSES[action.command]}
                   title={action.tooltip}
                   disabled={stoppedActions !== undefined && !(group in stoppedActions)}
                   onClick={() => void runAction(action)}
                 >
-                  {action.act === "kill" && <Icon name="fault" />}
+                  {action.command === "kill" && <Icon name="fault" />}
                   {action.text}
                 </button>
               ))}

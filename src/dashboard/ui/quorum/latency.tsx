@@ -12,17 +12,22 @@ const BASELINE_Y = HEIGHT - MARGIN.bottom;
 const LATENCY_AXIS_LABELS = ["1 ms", "10 ms", "100 ms", "1 s", "10 s"] as const;
 /** A newly opened page shows a shorter span, so that its first writes are not crowded into a corner. */
 const SPANS_MS = [15_000, 30_000, CHART_SPAN_MS] as const;
+/** The ticks divide the time axis into thirds. Tick 0 is the current time, at the right edge. */
 const TIME_AXIS_TICKS = [0, 1, 2, 3] as const;
 
 const latencyToY = (ms: number): number =>
   BASELINE_Y - (BASELINE_Y - MARGIN.top) * Math.min(1, Math.log10(Math.max(1, ms)) / (LATENCY_AXIS_LABELS.length - 1));
 
-/** Charts the latency of the test writes that the dashboard sends, with marks for events such as a killed master or an election. */
+/**
+ * Charts the latency of the test writes that the dashboard sends, and marks events such as a leader election or the kill of a master
+ * (a control-plane process).
+ */
 export function Latency() {
   const container = useRef<HTMLDivElement>(null);
   const width = useWidth(container);
   const nowMs = Date.now();
-  // The signals `samples` and `marks` hold the results of the test writes and the cluster events, oldest first.
+  // Both data sources are Preact signals, sorted oldest first. `samples` (from pulse.ts, which sends the periodic test writes) holds the
+  // result of each write. `marks` (from story.ts, which tracks changes in the cluster) holds one `Mark` for each event to draw.
   const visibleSamples = samples.value.filter(({ atMs }) => atMs > nowMs - CHART_SPAN_MS);
   const spanMs = SPANS_MS.find((ms) => nowMs - ms <= (visibleSamples[0]?.atMs ?? nowMs)) ?? CHART_SPAN_MS;
   const right = Math.max(MARGIN.left, width - MARGIN.right);
@@ -59,21 +64,21 @@ export function Latency() {
               {i === 0 ? "now" : `${(i * spanMs) / 3_000} s ago`}
             </text>
           ))}
-          {visibleSamples.flatMap(({ atMs, failedSinceMs: from }) =>
-            from === undefined
+          {visibleSamples.flatMap(({ atMs, failedSinceMs }) =>
+            failedSinceMs === undefined
               ? []
               : [
                   <path
                     key={atMs}
                     class="outage"
-                    d={`M${timeToX(from)} ${MARGIN.top}H${timeToX(atMs) + 1}V${BASELINE_Y}H${timeToX(from)}z`}
+                    d={`M${timeToX(failedSinceMs)} ${MARGIN.top}H${timeToX(atMs) + 1}V${BASELINE_Y}H${timeToX(failedSinceMs)}z`}
                   />,
                 ],
           )}
           <path class="trace" d={points.map((point, i) => `${i === 0 ? "M" : "L"}${point}`).join("")} />
           <path class="dots" d={points.map((point) => `M${point}h0`).join("")} />
           {visibleMarks.map((mark, i) => (
-            <EventMarker key={`${mark.atMs} ${mark.text}`} mark={mark} x={timeToX(mark.atMs)} place={positions[i]} />
+            <EventMarker key={`${mark.atMs} ${mark.text}`} mark={mark} x={timeToX(mark.atMs)} labelPosition={positions[i]} />
           ))}
         </svg>
       </div>
@@ -83,25 +88,25 @@ export function Latency() {
 
 /**
  * Draws one event as a vertical line. The line starts below the label rows, so that it does not cross any text. A short
- * tick next to the label is aligned with it. `tone` is the CSS class that sets the color.
+ * tick next to the label continues the line. `tone` is the CSS class that sets the color.
  */
 function EventMarker({
   mark: { text, tone },
   x,
-  place,
+  labelPosition,
 }: {
   readonly mark: Mark;
   readonly x: number;
-  readonly place: LabelPosition | undefined;
+  readonly labelPosition: LabelPosition | undefined;
 }) {
-  // `place` is undefined if there is no room for the label. `place.from` is the label's left edge.
-  const isLeft = place !== undefined && place.from < x;
+  // `labelPosition` is undefined if there is no room for the label. `labelPosition.from` is the label's left edge.
+  const isLeft = labelPosition !== undefined && labelPosition.from < x;
   return (
     <g class={`marked ${tone}`} transform={`translate(${x} 0)`}>
       <title>{text}</title>
       <path d={`M0 ${MARGIN.top}V${BASELINE_Y}`} />
-      {place && (
-        <g transform={`translate(0 ${place.row * LABEL_PX.height})`}>
+      {labelPosition && (
+        <g transform={`translate(0 ${labelPosition.row * LABEL_PX.height})`}>
           <path d={`M0 0v${LABEL_PX.height}`} />
           <text x={isLeft ? -LABEL_PX.gap : LABEL_PX.gap} y="12" text-anchor={isLeft ? "end" : "start"}>
             {text}

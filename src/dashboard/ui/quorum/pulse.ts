@@ -5,16 +5,17 @@ import { fetchApi } from "../api.js";
 // Raft, and records how long each request takes.
 
 export interface LatencySample {
+  /** The time at which the attempt finished. */
   readonly atMs: number;
   /** How long a write took, including earlier failed attempts. It is undefined if this attempt failed. */
   readonly ms: number | undefined;
-  /** When the first of the failed attempts began. */
+  /** If this attempt or the attempts directly before it failed, the time at which the first of them began. */
   readonly failedSinceMs?: number;
 }
 
 /** The chart shows at most this much history. */
 export const CHART_SPAN_MS = 60_000;
-/** The probe writes at the normal interval, and at the fast one after an action on a master or a failed write. */
+/** The probe usually writes at the normal interval. It uses the fast interval after a failed write, and after `speedUpWriteProbe`. */
 const NORMAL_INTERVAL_MS = 500;
 const FAST_INTERVAL_MS = 25;
 const FAST_PERIOD_MS = 10_000;
@@ -24,7 +25,10 @@ const WRITE_TIMEOUT_MS = 1_000;
 export const samples = signal<readonly LatencySample[]>([]);
 let fastUntilMs = 0;
 
-/** Probes writes more often for a while, so that the chart shows the effect of an action on a master in detail. */
+/**
+ * Switches to the fast interval for FAST_PERIOD_MS. The dashboard calls this when the user acts on a control-plane member, for example
+ * by killing it, so that the chart shows the effect in detail.
+ */
 export const speedUpWriteProbe = (): void => {
   fastUntilMs = Date.now() + FAST_PERIOD_MS;
 };
@@ -35,10 +39,10 @@ const sendProbeWrite = (): Promise<boolean> =>
     () => false,
   );
 
-/** Starts the probe, and returns a function that stops it. Its Raft entries change nothing, not even the revision. */
+/** Starts the probe, and returns a function that stops it. The probe's writes change neither the store's data nor its revision. */
 export function startWriteProbe(): () => void {
   let isStopped = false;
-  // Nothing was measured while another page was open, and a line across that gap would be misleading.
+  // Discard old samples. The probe does not run on the dashboard's other pages, and a chart line across that gap would be misleading.
   samples.value = [];
   const probeLoop = async (): Promise<void> => {
     let failedSinceMs: number | undefined;
@@ -48,7 +52,8 @@ export function startWriteProbe(): () => void {
       const startMs = Date.now();
       const succeeded = await sendProbeWrite();
       const atMs = Date.now();
-      // Consecutive failed attempts are merged into one sample.
+      // Drop samples that are too old for the chart. Also drop the sample of the previous attempt if it failed, because the new sample
+      // covers the whole outage through `failedSinceMs`.
       const recent = samples.value.filter((sample) => sample.atMs > atMs - CHART_SPAN_MS && sample.ms !== undefined);
       if (!succeeded) failedSinceMs ??= startMs;
       const ms = succeeded ? atMs - (failedSinceMs ?? startMs) : undefined;

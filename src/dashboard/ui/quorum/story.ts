@@ -2,8 +2,9 @@ import { signal } from "@preact/signals";
 import type { QuorumFrame } from "../../server/feed/index.js";
 import { getDisplayState, remoteMasterNames } from "../parts/masters.js";
 
-// Builds the dashboard's timeline of cluster events, such as a master (control-plane process) going down or a new leader. The events
-// are derived by comparing consecutive status updates (`QuorumFrame`) from the server. They also appear as marks in the latency chart.
+// Builds the dashboard's timeline, which tells the story of the cluster in events such as a master (control-plane process) going down
+// or a new leader. The events are derived by comparing consecutive status updates (`QuorumFrame`) from the server. They also appear as
+// marks in the latency chart. The chart also gets a mark when the user kills a master with the dashboard's kill button.
 
 export interface TimelineEvent {
   readonly atMs: number;
@@ -30,8 +31,10 @@ export function eventsBetween(before: QuorumFrame, current: QuorumFrame): readon
       addEvent(`${member.name} is ${state}`, `${member.name} ${state}`, state === "running" || state === "connected" ? "good" : "bad");
   }
   if (current.leader !== before.leader) {
-    if (current.leader === null)
-      addEvent(remoteMasterNames(current).length > 0 ? "no leader is known here" : "no leader: writes wait", "no leader", "bad");
+    // The dashboard cannot see the state of masters on other machines, so they may have a leader that this machine does not know of.
+    const hasRemoteMasters = remoteMasterNames(current).length > 0;
+    const noLeaderText = hasRemoteMasters ? "this machine knows of no leader" : "no leader: writes are blocked until one is elected";
+    if (current.leader === null) addEvent(noLeaderText, "no leader", "bad");
     else addEvent(`${current.leader} leads in term ${current.term}`, `${current.leader} elected`, "good");
   } else if (current.term > before.term) addEvent(`term ${current.term}`, `term ${current.term}`, "warn");
   return events.reverse();
@@ -43,10 +46,10 @@ export function recordEvents(before: QuorumFrame, current: QuorumFrame): void {
   for (const { label, tone } of [...events].reverse()) addMark(label, tone, Date.now());
 }
 
-/** An event in the latency chart. Like the chart's samples, it uses the browser's clock, because a master's clock may have been shifted. */
+/** An event in the latency chart. Like the chart's samples, it is timed by the browser's clock, because a master's clock may differ. */
 export type Mark = Omit<TimelineEvent, "label"> & { readonly isKill: boolean };
 export const marks = signal<readonly Mark[]>([]);
-/** A kill and the update that shows the same master as down are merged into one mark if they are within this time. */
+/** The marks "m1 killed" (from the kill button) and "m1 down" (from a status update) are merged if they are at most this far apart. */
 const MERGE_WINDOW_MS = 5_000;
 
 function addMark(text: string, tone: Mark["tone"], atMs: number): void {

@@ -19,15 +19,16 @@ import { describeLookalike } from "./lookalikes.js";
 /** Maximum nesting depth of lists and maps. The library's composer overflows the main thread's stack at about 800. */
 export const YAML_NESTING_MAX = 500;
 /**
- * Maximum number of tokens (scalars, punctuation, indentation and line endings). A manifest has about eight per line. The library keeps
- * about 200 bytes for each, and composes the document without a pause.
+ * Maximum number of tokens (scalars, punctuation, indentation and line endings). A manifest has about eight per line. The limit bounds
+ * both memory and blocking time: the library keeps about 200 bytes per token, and builds the document from them in one synchronous call.
  */
 export const YAML_TOKENS_MAX = 600_000;
 /** The parsing generator yields after this many tokens. */
 const TOKENS_PER_YIELD = 1_000;
 
-/** Describes why the input was rejected. Its `kind` distinguishes it from a successful result. */
+/** Describes why the input was rejected. */
 export interface YamlReadError {
+  /** Marks the result as an error. Successful results have the kind "document" or "documents". */
   readonly kind: "fault";
   /** The YAML library's error code, or TOO_DEEP or TOO_LONG. */
   readonly code: string;
@@ -41,13 +42,13 @@ interface YamlOptions
   extends Pick<ParseOptions, "uniqueKeys">,
     Pick<DocumentOptions, "version" | "logLevel">,
     Pick<SchemaOptions, "schema"> {
-  /** Says whether further documents after the first are ignored or cause an error. The default is an error ("refused"). */
+  /** How to handle further documents after the first. "ignored" skips them, and "refused" (the default) returns a MULTIPLE_DOCS error. */
   readonly further?: "ignored" | "refused";
   /** If set, a CR without LF does not end a line, for compatibility with Trimast 0.3.0 and earlier. */
   readonly keepsLoneCr?: boolean;
 }
 
-/** Parses one document, with bounded stack use. */
+/** Parses one document synchronously. `runAll` runs the generator to completion. */
 export const readYaml = (text: string, options: YamlOptions = {}): YamlRead => runAll(readYamlSteps(text, options));
 
 /** Like `readYaml`, but as a generator that yields regularly, so that the caller can let the event loop run. */
@@ -56,7 +57,7 @@ export function* readYamlSteps(text: string, { keepsLoneCr = false, ...options }
   return parsed.kind === "fault" ? parsed : withoutStackTraces(() => composeFirst(parsed, options));
 }
 
-/** Parses all documents of a file, empty ones too, within the same limits. */
+/** Parses all documents of a file, including empty ones. The nesting and token limits apply as in `readYaml`. */
 export function readYamlDocuments(
   text: string,
 ): { readonly kind: "documents"; readonly documents: readonly Document[]; readonly lines: LineCounter } | YamlReadError {
@@ -80,7 +81,11 @@ interface Tokens {
 /** A lone CR also ends a line (YAML 1.2, section 5.4), which the library does not implement. */
 const normalizeLoneCr = (text: string): string => text.replace(/\r(?!\n)/g, "\n");
 
-/** Works like the library's `Parser.parse`, which keeps open collections in a list and does not recurse. It reads one document more than `documentsMax`, to detect an excess. */
+/**
+ * Converts the text to a syntax tree like the library's `Parser.parse`, but also enforces the nesting and token limits. This stage is
+ * safe for deeply nested input, because the parser does not recurse. It reads up to one document more than `documentsMax`, so that the
+ * caller can tell that there are too many.
+ */
 function* parseTokens(text: string, documentsMax: number): Steps<Tokens | YamlReadError> {
   const lines = new LineCounter();
   const parser = new Parser(lines.addNewLine);
@@ -94,7 +99,7 @@ function* parseTokens(text: string, documentsMax: number): Steps<Tokens | YamlRe
       if (token.type === "document") documents++;
     }
     if (documents > documentsMax) break;
-    // The document is at the bottom of the stack, and a scalar may be on top.
+    // `parser.stack[0]` is the document, so index N holds the node at nesting depth N. Only a list or map counts as a level, not a scalar.
     const tooDeepNode = parser.stack[YAML_NESTING_MAX + 1];
     if (tooDeepNode !== undefined && COLLECTIONS.includes(tooDeepNode.type))
       return createError(lines, tooDeepNode.offset, "TOO_DEEP", `lists and maps are nested deeper than ${YAML_NESTING_MAX} levels`);
@@ -124,7 +129,10 @@ const createError = (lines: LineCounter, offset: number, code: string, message: 
   ...lines.linePos(offset),
 });
 
-/** Adds a hint about look-alike characters, such as curly quotes. The library may report them one line too early or too late. */
+/**
+ * Converts a library error, and adds a hint if it may be caused by a character that only looks like ASCII, such as a curly quote.
+ * The adjacent lines are searched too, because the library may report such an error one line too early or too late.
+ */
 function createSyntaxError({ lines, text }: Tokens, { pos: [offset], code, message }: YAMLError): YamlReadError {
   const { line } = lines.linePos(offset);
   const notes = [line, line - 1, line + 1].map((lineNumber) => {

@@ -53,8 +53,8 @@ async function listen(endpoint: Endpoint, options: PeerPortOptions): Promise<Pee
     });
   });
   // As a faster alternative to `admit`, a client may send a proof: a timestamp that is signed with a secret key of the OS user
-  // (see user-proof.ts). This line must follow `listen`, because it rejects proofs from before this moment. A previous owner of
-  // the port could have recorded those.
+  // (see user-proof.ts). `admitByProof` rejects proofs that are older than the call below, so call it only now that this process owns
+  // the port. Otherwise, another process that listened on the port earlier could replay a proof that a client had sent to it.
   if (admit !== undefined) admit = admitByProof(admit);
   return {
     close: async () => {

@@ -5,7 +5,7 @@ import type { ThreadTotals } from "./thread-totals.js";
 export interface MemoryAccount {
   /** The memory that the connection uses now, for incomplete requests and unsent responses. */
   readonly heldBytes: number;
-  /** The part of `heldBytes` that is not freed when the client reads, such as the headers and watchers of open requests. */
+  /** The part of `heldBytes` that stays in use after the responses are sent, such as the headers and watchers of open requests. */
   readonly requestStateBytes?: number;
   /** The total bytes sent. It shows that a client is reading even if `heldBytes` stays the same. */
   readonly sentBytes?: number;
@@ -21,7 +21,7 @@ export interface MemoryAccount {
 /** The `lastReportedBytes` of an account that is not registered. */
 export const UNCOUNTED = -1;
 
-interface PendingReservation {
+interface WaitingRequest {
   readonly bytes: number;
   readonly proceed: () => void;
   waitedMs: number;
@@ -31,13 +31,16 @@ interface PendingReservation {
  * A memory limit for all connections together. Even if each stays within its own limit, ten thousand of them could
  * exhaust the memory. When the limit is exceeded, the connection that uses the most is closed, so that other clients
  * are not affected.
+ *
+ * A process may run the store and the API server on two threads. Each thread then has its own instance of this class, and the two
+ * instances share one limit by exchanging their totals through `ThreadTotals`.
  */
 export class ConnectionMemoryBudget {
   readonly #limitBytes: number;
   readonly #registeredAccounts = new Set<MemoryAccount>();
-  /** There is at most one entry for each request that is being served. */
-  readonly #waiting = new Set<PendingReservation>();
-  #total = 0;
+  /** The requests that wait in `whenMemoryAvailable`. The set is bounded, because each open request has at most one entry. */
+  readonly #waiting = new Set<WaitingRequest>();
+  #threadTotal = 0;
   #requestStateTotal = 0;
   #threads: ThreadTotals | undefined;
   #isPolling = false;
@@ -46,13 +49,14 @@ export class ConnectionMemoryBudget {
     this.#limitBytes = bytesMax;
   }
 
+  /** The memory that this thread's connections use. */
   get total(): number {
-    return this.#total;
+    return this.#threadTotal;
   }
 
   /** The bytes in buffers: the total, minus the `requestStateBytes` that the last `recount` found. */
   get buffered(): number {
-    return this.#total - this.#requestStateTotal;
+    return this.#threadTotal - this.#requestStateTotal;
   }
 
   get bytesMax(): number {
@@ -62,29 +66,29 @@ export class ConnectionMemoryBudget {
     return this.#registeredAccounts;
   }
 
-  /** From now on the limit also covers the connections of another thread. */
+  /** Makes the limit cover the other thread's connections too, and publishes this thread's total to that thread. */
   shareWith(threads: ThreadTotals): void {
     this.#threads = threads;
-    this.#adjustTotal(0);
+    threads.publish(this.#threadTotal);
   }
   #adjustTotal(bytes: number): void {
-    this.#total += bytes;
-    this.#requestStateTotal = Math.min(this.#requestStateTotal, this.#total);
-    this.#threads?.publish(this.#total);
+    this.#threadTotal += bytes;
+    this.#requestStateTotal = Math.min(this.#requestStateTotal, this.#threadTotal);
+    this.#threads?.publish(this.#threadTotal);
   }
   get #processTotal(): number {
-    return this.#total + (this.#threads?.otherBytes ?? 0);
+    return this.#threadTotal + (this.#threads?.otherBytes ?? 0);
   }
   /**
    * A thread closes connections only if it uses more than half of the limit, so that a flood of requests to the API
    * server's thread does not disconnect the clients of the store's thread, or the reverse.
    */
   get #isOverLimit(): boolean {
-    return this.#total > this.#limitBytes / 2 && this.#processTotal > this.#limitBytes;
+    return this.#threadTotal > this.#limitBytes / 2 && this.#processTotal > this.#limitBytes;
   }
   /** Polls the total, because the other thread may push it over the limit while this one is idle. */
   #pollWhileHigh(): void {
-    if (this.#isPolling || this.#threads === undefined || this.#total <= this.#limitBytes / 2) return;
+    if (this.#isPolling || this.#threads === undefined || this.#threadTotal <= this.#limitBytes / 2) return;
     this.#isPolling = true;
     setTimeout(() => {
       this.#isPolling = false;
@@ -115,8 +119,9 @@ export class ConnectionMemoryBudget {
   }
 
   /**
-   * Back pressure: calls `proceed`, which should charge the bytes, when there is memory for them, or after MEMORY_WAIT_MS_MAX. A larger
-   * request needs more headroom, so that small ones pass while large ones wait.
+   * Applies back pressure: calls `proceed` when there is enough free memory for `bytes`, or at the latest after MEMORY_WAIT_MS_MAX.
+   * This method reserves nothing, so `proceed` should add the bytes to its connection's account. The free memory must be a multiple
+   * of `bytes`, so that small requests can still proceed while large requests wait.
    */
   whenMemoryAvailable(bytes: number, proceed: () => void): void {
     if (this.#hasMemoryFor(bytes)) return proceed();
@@ -142,7 +147,7 @@ export class ConnectionMemoryBudget {
     let largest: MemoryAccount | undefined;
     let requestStateSum = 0;
     for (const account of this.#registeredAccounts) {
-      // Sockets that were drained meanwhile did not call `updateUsage`.
+      // Read the usage again, because a connection does not call `updateUsage` when its socket's send buffer drains.
       const currentBytes = account.heldBytes;
       this.#adjustTotal(currentBytes - account.lastReportedBytes);
       account.lastReportedBytes = currentBytes;
@@ -163,7 +168,7 @@ export class ConnectionMemoryBudget {
 const BUDGETS_BY_LIMIT = new Map<number, ConnectionMemoryBudget>();
 /** Returns the budget that all listeners of this thread with the same limit share, regardless of their address and protocol. */
 export function getMemoryBudget(bytesMax = CONNECTIONS_BYTES_MAX): ConnectionMemoryBudget {
-  const memory = BUDGETS_BY_LIMIT.get(bytesMax) ?? new ConnectionMemoryBudget(bytesMax);
-  BUDGETS_BY_LIMIT.set(bytesMax, memory);
-  return memory;
+  const budget = BUDGETS_BY_LIMIT.get(bytesMax) ?? new ConnectionMemoryBudget(bytesMax);
+  BUDGETS_BY_LIMIT.set(bytesMax, budget);
+  return budget;
 }

@@ -1,19 +1,24 @@
 import { MEMORY_POLL_MS, MEMORY_WAIT_MS_MAX, RESPONSES_RUNNING_MAX, RESPONSES_SHARE, STALLED_BYTES_MIN, STALLED_MS_MAX } from "./limits.js";
 import type { ConnectionMemoryBudget, MemoryAccount } from "./memory.js";
 
+/** The state of one connection at the last poll. It is compared with the next poll to detect a client that has stopped reading. */
 interface Progress {
+  /** The memory that the connection used for incomplete requests and unsent responses. */
   readonly heldBytes: number;
+  /** The total number of bytes that the connection had sent, or undefined if it does not count them. */
   readonly sentBytes: number | undefined;
+  /** How long both byte counts had been unchanged. */
   readonly stalledMs: number;
 }
 
 /**
- * Applies backpressure to large responses, whose size is known only after they are produced. They wait in order while
- * unread responses use too much memory.
+ * Applies backpressure to large responses, whose size is known only after they are produced. While the responses that clients have
+ * not read yet use too much memory, new responses wait in FIFO order before they are produced.
  */
 export class ResponseQueue {
   readonly #memory: ConnectionMemoryBudget;
   readonly #waiting: (() => void)[] = [];
+  /** The number of responses that are being produced. */
   #running = 0;
   /** How long responses have been waiting while none was being produced. */
   #blockedMs = 0;
@@ -53,11 +58,14 @@ export class ResponseQueue {
     if (this.#waiting.length > 0) this.#timer ??= setInterval(() => this.#poll(), MEMORY_POLL_MS).unref();
     else this.#stopPolling();
   }
-  /** Clients that read very slowly never count as stalled, so after MEMORY_WAIT_MS_MAX one response starts even without free memory. */
+  /**
+   * After MEMORY_WAIT_MS_MAX, one response starts even without free memory. Otherwise clients that read very slowly could block the queue
+   * indefinitely, because `#closeStalled` only disconnects clients that do not read at all.
+   */
   #mayBegin(): boolean {
     return this.#hasFreeMemory || this.#blockedMs >= MEMORY_WAIT_MS_MAX;
   }
-  /** True while the connections use less than the fraction RESPONSES_SHARE of the memory limit. */
+  /** True while the connections' buffers use less than the fraction RESPONSES_SHARE of the memory limit. */
   get #hasFreeMemory(): boolean {
     return this.#memory.buffered < this.#memory.bytesMax * RESPONSES_SHARE;
   }
@@ -79,7 +87,8 @@ export class ResponseQueue {
     const previous = this.#progress;
     this.#progress = new Map();
     for (const account of this.#memory.accounts) {
-      // Each account tracks the memory of one connection. Exclude the state of its open requests, which reading would not free.
+      // Each account tracks the memory of one connection. `lastReportedBytes` is its `heldBytes` as of the `recount` in `#poll`. Subtract
+      // the state of its open requests, such as their headers, because that memory is not freed when the client reads.
       const bufferedBytes = account.lastReportedBytes - (account.requestStateBytes ?? 0);
       if (bufferedBytes < STALLED_BYTES_MIN) continue;
       const { heldBytes, sentBytes } = account;

@@ -48,8 +48,11 @@ export async function handleJoin(deps: JoinDependencies, user: string, body: Uin
   const secret = await verifyMasterToken(deps, user.slice(BOOTSTRAP_USER.length), request);
   const settings = readMachineFile(deps.dataDir)?.settings ?? settingsFromClusterFile(deps.dataDir);
   const membership = await admitMaster(deps, { request, secret, peerUrl: httpsUrl(request.address, settings.ports.peer) });
-  // `settingsFile` is the text of settings.yaml. `specInForce` holds the settings that this master actually runs with, which
-  // differ if that file was edited after the master started.
+  // The response has the configuration in three forms:
+  // - `settings` holds the values that all masters share, such as the ports and the TLS options.
+  // - `settingsFile` is the text of settings.yaml, which the operator edits.
+  // - `specInForce` is the cluster spec that this master is running with. It differs from settings.yaml if that file was edited after
+  //   the master started.
   const [settingsFile, specInForce] = [readSettingsText(deps.dataDir), readClusterFile(deps.dataDir)?.spec];
   return { ...membership, settings, ...omitUndefined({ settingsFile, specInForce }), keys: sharedKeys(deps.dataDir) };
 }
@@ -66,6 +69,7 @@ function parseJson(body: Uint8Array): unknown {
 function settingsFromClusterFile(dataDir: string): MasterSettings {
   const spec = readClusterFile(dataDir)?.spec;
   const settings = spec === undefined ? "its cluster.json is missing" : deriveMasterSettings(spec);
+  // A string is the reason why the settings cannot be derived.
   if (typeof settings === "string") throw failure("Conflict", `this cluster does not accept more masters: ${settings}`);
   return settings;
 }
@@ -110,10 +114,11 @@ async function throwIfNameIsWorker(deps: JoinDependencies, request: MasterJoinRe
 
 const secretPath = (name: string): string => `/api/v1/namespaces/${TOKEN_SECRETS.namespace}/secrets/${name}`;
 /**
- * `claim` is a random value that the joining machine generates, so that it can retry with a token that it has used. Only
- * its hash is stored, because users who can read the Secret must not be able to join.
+ * The joining machine claims a single-use token by sending a random value, the retry secret, in the request's `claim` field. It can
+ * later retry with the same token by sending the same value. The token's Secret stores only a hash (under TOKEN_KEYS.claim), because
+ * users who can read the Secret must not be able to join.
  */
-const hashClaim = ({ claim, name }: MasterJoinRequest): string => createHash("sha256").update(`${name} ${claim}`).digest("hex");
+const hashRetrySecret = ({ claim, name }: MasterJoinRequest): string => createHash("sha256").update(`${name} ${claim}`).digest("hex");
 
 async function verifyMasterToken({ client, dataDir }: JoinDependencies, id: string, request: MasterJoinRequest): Promise<TokenSecret> {
   const secret = await client.json<TokenSecret>({ method: "GET", path: secretPath(`${TOKEN_SECRETS.prefix}${id}`) });
@@ -121,7 +126,8 @@ async function verifyMasterToken({ client, dataDir }: JoinDependencies, id: stri
   const proofInput = { bearer: `${id}.${tokenField(secret, "token-secret")}`, expiration: tokenField(secret, "expiration") };
   if (!verifyMasterProof(dataDir, proofInput, request.proof))
     throw failure("Forbidden", `the token ${id} is not valid for masters: ${NEW_TOKEN_ADVICE}`);
-  const isUnusedOrOwnRetry = [hashClaim(request), ""].includes(tokenField(secret, TOKEN_KEYS.claim));
+  // The stored hash is "" until a machine has used the token.
+  const isUnusedOrOwnRetry = [hashRetrySecret(request), ""].includes(tokenField(secret, TOKEN_KEYS.claim));
   if (!isUnusedOrOwnRetry)
     throw failure("Forbidden", `the token ${id} was used by ${tokenField(secret, TOKEN_KEYS.usedBy)}: ${NEW_TOKEN_ADVICE}`);
   return secret;
@@ -130,7 +136,7 @@ async function verifyMasterToken({ client, dataDir }: JoinDependencies, id: stri
 /** Marks the token as used by this machine. If two machines use the same token, the second gets a conflict here. */
 async function consumeToken({ client }: JoinDependencies, secret: TokenSecret, request: MasterJoinRequest): Promise<void> {
   const { name, resourceVersion } = secret.metadata;
-  const stringData = { [TOKEN_KEYS.usedBy]: request.name, [TOKEN_KEYS.claim]: hashClaim(request) };
+  const stringData = { [TOKEN_KEYS.usedBy]: request.name, [TOKEN_KEYS.claim]: hashRetrySecret(request) };
   const body = { metadata: { resourceVersion }, stringData };
   await retryOnUnknownOutcome(async (isRetry) => {
     try {
@@ -139,7 +145,7 @@ async function consumeToken({ client }: JoinDependencies, secret: TokenSecret, r
       if (!isRetry || !isConflict(error)) throw error;
       // The conflict may have been caused by this machine's own earlier attempt.
       const current = await client.json<TokenSecret>({ method: "GET", path: secretPath(name) });
-      if (tokenField(current, TOKEN_KEYS.claim) !== hashClaim(request)) throw error;
+      if (tokenField(current, TOKEN_KEYS.claim) !== hashRetrySecret(request)) throw error;
     }
   });
 }
@@ -168,10 +174,11 @@ async function admitMaster(deps: JoinDependencies, { request, secret, peerUrl }:
     throw failure("Conflict", `the cluster cannot add a master now: ${why}`);
   });
   // A machine that has a member's data sends that member's ID. If the cluster still lists it, nothing was added.
-  const isMember = hexId(id) === request.memberId;
+  const wasAlreadyMember = hexId(id) === request.memberId;
   // `replaced` is an earlier member with the same name, which was removed to make room for this one.
   const hasReplaced = replaced !== undefined;
-  if (!isMember) log.info("a master joins as a learner", { name: request.name, url: peerUrl, id: hexId(id), replaces: hasReplaced });
+  if (!wasAlreadyMember)
+    log.info("a master joins as a learner", { name: request.name, url: peerUrl, id: hexId(id), replaces: hasReplaced });
   const masters = members.map(({ name, peerUrls, clientUrls }) => ({ name, peerUrls, clientUrls }));
-  return { isMember, hasReplaced, masters, memberId: hexId(id), clusterId: hexId(clusterId) };
+  return { isMember: wasAlreadyMember, hasReplaced, masters, memberId: hexId(id), clusterId: hexId(clusterId) };
 }

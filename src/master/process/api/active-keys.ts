@@ -37,7 +37,10 @@ export class ActiveKeys {
     return () => this.#caListeners.delete(listener);
   }
 
-  /** Applies `pki` to new connections. Throws, and changes nothing, if the files were read while another process was replacing them. */
+  /**
+   * Applies `pki` to new connections. Throws, and changes nothing, if a key does not match its certificate. That can happen if `pki`
+   * was read from disk while another process was replacing the files.
+   */
   apply(pki: Pki, api: Api): void {
     const previous = this.#pki;
     if (JSON.stringify(pki) === JSON.stringify(previous)) return;
@@ -80,8 +83,9 @@ export function reloadCertificatesPeriodically(options: CertificateReloadOptions
     againMs: intervalMs,
     run: async () => {
       keys.apply(readPki(), api);
-      // Returning false makes the task repeat. `againMs` is the delay before the next run, also after a failure.
-      return false;
+      // A `DelayedTask` repeats until `run` reports that the work is done. Reloading is never done, so it continues until `stop`.
+      const isDone = false;
+      return isDone;
     },
   });
   reloadTask.after(intervalMs);

@@ -5,18 +5,19 @@ import type { LogFields, LogLevel } from "../../../lib/host/index.js";
 import type { Sickness } from "../../../store/etcd/member/index.js";
 import type { ApiSettings } from "./api-settings.js";
 
-// A master runs its store member on the main thread and its Kubernetes API server on a worker thread. These are the
-// arguments and messages that pass between the two.
+// A master is a control-plane process. It runs a member of the etcd-compatible store on its main thread, and a Kubernetes API server
+// on a worker thread (the API thread). This file defines the arguments and messages that pass between the two threads.
 
 export interface ApiAddresses {
+  /** The URL on which this master's API server listens. */
   readonly url: string;
   /** The front URL, which all masters share. Like a load balancer, it leads clients to any healthy API server. */
   readonly front?: string;
-  /** The URL at which other machines reach this API. It differs from `url` if that is a wildcard address. */
+  /** The URL that is advertised to other machines. It differs from `url` if `url` has a wildcard address such as 0.0.0.0. */
   readonly reachedAt?: string;
-  /** The URLs at which the other masters are reached. */
+  /** The advertised URLs of the other masters' API servers. */
   readonly others?: readonly string[];
-  /** True if masters may join while this one runs. */
+  /** True if more masters may join the cluster while this master is running. */
   readonly mayGrow?: boolean;
 }
 
@@ -29,53 +30,57 @@ export interface ApiArguments extends Pick<MasterArguments, "name" | "frontFd" |
   readonly settings: ApiSettings;
   /** The addresses of this master's API server and of the other masters. */
   readonly spec: ApiAddresses;
+  /** The cluster's data directory. */
   readonly clusterDir: string;
+  /** The path of the audit log. */
   readonly auditLog: string;
-  /** `fd` is the dashboard's socket, if it was inherited. */
+  /** The address of the web dashboard. `fd` is its listening socket, if the socket was inherited from the parent process. */
   readonly dashboard: { readonly url: string; readonly fd: number | undefined } | undefined;
-  /** The wall clock offset injected by `trimast clock`, in shared memory. */
+  /** The clock skew that `trimast clock` injects for testing. It is an array so that both threads can share its memory. */
   readonly clockOffsetMs?: Float64Array;
 }
 
 /** The state of the store member's links (its Raft connections to the other masters), and its Raft role. */
 export interface LinkState {
-  /** The names of the masters to which there is no peer connection. */
+  /** The names of the masters to which this master has no Raft connection. */
   readonly down: readonly string[];
-  /** The masters to which there is a peer connection, plus this one. It is empty unless they form a majority. */
+  /** The names of this master and of the masters connected to it. The list is empty if they do not form a majority. */
   readonly connected: readonly string[];
   readonly isLearner: boolean;
 }
 
 /** A message from the main thread to the API thread. */
 export type ApiThreadCommand =
-  /** The store is ready for calls. `paths` lists its gRPC method paths, in the order by which calls refer to them. */
+  /** The store is ready for calls. `paths` lists its gRPC methods. The API thread identifies a method by its index in this list. */
   | ({ readonly kind: "begin"; readonly paths: readonly string[] } & LinkState)
   /**
    * The store's health has changed. `sickness` is the reason why it is unhealthy, if it is. The store counts as healthy
-   * until it reports otherwise. `isSlow` is true if it was slow recently, even if it is healthy now.
+   * until it reports otherwise. `isSlow` is true if the store was slow recently, even if it is healthy now.
    */
   | { readonly kind: "health"; readonly sickness: Sickness | undefined; readonly isSlow: boolean }
   /**
-   * The peer connections or the member's role have changed. If `lost` is true, the API thread also notifies its listeners. It is set
-   * when a connection was closed, and also when the member changed between learner and voter.
+   * The Raft connections or the member's role have changed, and the API thread stores the new state. If `lost` is true, it also runs
+   * the callbacks that were registered for connection loss. The main thread sets `lost` when a connection has closed. It also sets it
+   * when the member changes between learner and voter, so that the same callbacks run for that change.
    */
   | ({ readonly kind: "links"; readonly lost: boolean } & LinkState)
-  /** Sets, ends or lists the faults that are injected into the requests of API clients. The response has the same `serial`. */
+  /** Adds, removes or lists the faults that are injected into the requests of API clients. `serial` is a request ID. */
   | { readonly kind: "clients"; readonly serial: number; readonly request: InjectorRequest }
-  /** Makes the thread reload its keys and certificates. The response has the same `serial`. */
+  /** Makes the thread reload its private keys and certificates. `serial` is a request ID. */
   | { readonly kind: "keys"; readonly serial: number }
   | { readonly kind: "stop" };
 
 /** A message from the API thread to the main thread. */
 export type ApiThreadEvent =
-  /** `loaded` means that the thread's code has been loaded. */
+  /** Reports a stage of the thread's lifecycle. "loaded" is the first stage, and means that its modules have been imported. */
   | { readonly kind: "loaded" | "listening" | "ready" | "stopped" }
   | { readonly kind: "failed"; readonly message: string }
   /** The thread has bound the front URL's socket, or has closed it if `fd` is undefined. */
   | { readonly kind: "front"; readonly fd: number | undefined }
-  /** This event and the next are the responses to the commands of the same kind. */
+  /** The response to the "clients" command with the same `serial`. `refused` is the error message if the request was rejected. */
   | { readonly kind: "clients"; readonly serial: number; readonly answer: InjectorResponse | { readonly refused: string } }
+  /** The response to the "keys" command with the same `serial`. `problem` is the error message if the reload failed. */
   | { readonly kind: "keys"; readonly serial: number; readonly problem?: string }
-  /** The faults that are currently injected into the API's clients. */
+  /** The faults that are currently injected into the requests of API clients. */
   | { readonly kind: "faults"; readonly faults: readonly FaultView[] }
   | { readonly kind: "log"; readonly level: LogLevel; readonly message: string; readonly fields: LogFields | undefined };

@@ -13,7 +13,7 @@ import type { ApiArguments, ApiThreadCommand, ApiThreadEvent, LinkState } from "
 
 // A master runs its store member on the main thread and its Kubernetes API server on a worker thread. This is the main
 // thread's side: it starts the worker, serves the store's RPCs to it over a MessagePort, and relays commands and
-// events.
+// events. A command that expects a response carries a `serial` number, which the response repeats.
 
 export interface ApiThreadOptions {
   readonly args: ApiArguments;
@@ -33,6 +33,11 @@ export interface RunningApi {
   /** Resolves when the API serves requests. */
   readonly ready: Promise<void>;
 }
+/** The response to the "clients" command, which sets, ends or lists the faults that are injected into the requests of API clients. */
+type InjectorResponseEvent = Extract<ApiThreadEvent, { readonly kind: "clients" }>;
+/** The response to the "keys" command, which reloads the keys and certificates. If that failed, `problem` is the error message. */
+type KeyReloadResponseEvent = Extract<ApiThreadEvent, { readonly kind: "keys" }>;
+
 /** How long shutdown waits for requests, watches and controllers to finish. */
 const STOP_TIMEOUT_MS = 500;
 
@@ -60,8 +65,9 @@ export interface ApiThread {
 function startWorker(args: ApiArguments, storePort: MessagePort): Worker {
   // The watch cache lives on this heap, which V8 would otherwise limit to 2 or 4 GB regardless of the machine's memory.
   const resourceLimits = { maxOldGenerationSizeMb: Math.floor(totalmem() / 1024 ** 2) };
-  // Both threads count their connection buffers in shared memory, so that they share one memory budget.
-  const memoryCounters = new ThreadTotals("store");
+  // Both threads count their connection buffers in shared memory, so that they share one memory budget. Each thread has its own counter.
+  const currentThreadName = "store";
+  const memoryCounters = new ThreadTotals(currentThreadName);
   getMemoryBudget().shareWith(memoryCounters);
   const workerData = { args, store: storePort, totals: memoryCounters.buffer };
   const scriptPath = bundled("api-thread.js");
@@ -87,10 +93,8 @@ export function startApiThread({ args, log, onLoaded, onFatal }: ApiThreadOption
     front: ({ fd }) => {
       frontFd = fd;
     },
-    // The response to a request to inject faults into clients' requests.
-    clients: (response) => injector.handleResponse(response),
-    // The response to a request to reload keys and certificates.
-    keys: (response) => keyReloader.handleResponse(response),
+    clients: (response: InjectorResponseEvent) => injector.handleResponse(response),
+    keys: (response: KeyReloadResponseEvent) => keyReloader.handleResponse(response),
     // The list of the currently injected faults.
     faults: ({ faults }) => injector.updateFaults(faults),
     log: ({ level, message, fields }) => log[level](message, fields),
@@ -148,19 +152,19 @@ const readLinkState = (member: StoreMember): LinkState => ({
 /** Sends the member's health to the API thread now, and later every change of its health, peer connections or Raft role. */
 function forwardMemberState(member: StoreMember, sendCommand: (message: ApiThreadCommand) => void): readonly { stop(): void }[] {
   let { isLearner } = member;
-  // The field `lost` makes the API thread notify its listeners. That is needed after a lost connection and after a role change.
-  const reportLinks = ({ notifyListeners }: { readonly notifyListeners: boolean }): void =>
-    sendCommand({ kind: "links", ...readLinkState(member), lost: notifyListeners });
+  // The API thread stores each update. If `lost` is true, it also calls the listeners that have subscribed to lost peer connections.
+  const reportLinks = ({ lost }: { readonly lost: boolean }): void => sendCommand({ kind: "links", ...readLinkState(member), lost });
   const reportRole = (): void => {
     if (isLearner === member.isLearner) return;
     isLearner = member.isLearner;
-    reportLinks({ notifyListeners: true });
+    // The same listeners must also be called when the member changes between learner and voter.
+    reportLinks({ lost: true });
   };
   // `sickness` is the reason why the member is unhealthy, or undefined if it is healthy.
   const reportHealth = (): void => sendCommand({ kind: "health", sickness: member.health.sickness, isSlow: member.health.isSlow });
   reportHealth();
   return [
-    member.onLink((isUp) => reportLinks({ notifyListeners: !isUp })),
+    member.onLink((isUp) => reportLinks({ lost: !isUp })),
     member.observe(reportRole),
     member.health.onChange(reportHealth),
     member.health.onSlownessChange(reportHealth),
@@ -171,7 +175,7 @@ function forwardMemberState(member: StoreMember, sendCommand: (message: ApiThrea
 class InjectorProxy implements ApiInjector {
   readonly #sendCommand: (message: ApiThreadCommand) => void;
   readonly #pending = new Map<number, (response: InjectorResponse | { readonly refused: string }) => void>();
-  #lastRequestId = 0;
+  #lastSerial = 0;
   #faults: readonly FaultView[] = [];
   #reportedAtMs = 0;
 
@@ -181,20 +185,18 @@ class InjectorProxy implements ApiInjector {
   /** Sends a request to the injector, and resolves with its response. */
   ask: ApiInjector["ask"] = (request) =>
     new Promise((resolve, reject) => {
-      this.#lastRequestId++;
-      this.#pending.set(this.#lastRequestId, (response) =>
-        "refused" in response ? reject(new Error(response.refused)) : resolve(response),
-      );
-      this.#sendCommand({ kind: "clients", serial: this.#lastRequestId, request });
+      this.#lastSerial++;
+      this.#pending.set(this.#lastSerial, (response) => ("refused" in response ? reject(new Error(response.refused)) : resolve(response)));
+      this.#sendCommand({ kind: "clients", serial: this.#lastSerial, request });
     });
   /** Returns the last reported faults, with their remaining durations reduced by the age of the report. */
   faults(): readonly FaultView[] {
     const ageMs = Math.round(performance.now() - this.#reportedAtMs);
     return this.#faults.map((fault) => (fault.leftMs === undefined ? fault : { ...fault, leftMs: Math.max(0, fault.leftMs - ageMs) }));
   }
-  handleResponse({ serial: requestId, answer: response }: Extract<ApiThreadEvent, { readonly kind: "clients" }>): void {
-    this.#pending.get(requestId)?.(response);
-    this.#pending.delete(requestId);
+  handleResponse({ serial, answer }: InjectorResponseEvent): void {
+    this.#pending.get(serial)?.(answer);
+    this.#pending.delete(serial);
   }
   updateFaults(faults: readonly FaultView[]): void {
     this.#faults = faults;
@@ -206,22 +208,22 @@ class InjectorProxy implements ApiInjector {
 class KeyReloader {
   readonly #sendCommand: (message: ApiThreadCommand) => void;
   readonly #pending = new Map<number, Deferred>();
-  #lastRequestId = 0;
+  #lastSerial = 0;
 
   constructor(sendCommand: (message: ApiThreadCommand) => void) {
     this.#sendCommand = sendCommand;
   }
   request(): Promise<void> {
     const response = deferred();
-    this.#lastRequestId++;
-    this.#pending.set(this.#lastRequestId, response);
-    this.#sendCommand({ kind: "keys", serial: this.#lastRequestId });
+    this.#lastSerial++;
+    this.#pending.set(this.#lastSerial, response);
+    this.#sendCommand({ kind: "keys", serial: this.#lastSerial });
     return response.promise;
   }
-  handleResponse({ serial: requestId, problem: errorMessage }: Extract<ApiThreadEvent, { readonly kind: "keys" }>): void {
-    if (errorMessage === undefined) this.#pending.get(requestId)?.resolve();
-    else this.#pending.get(requestId)?.reject(new Error(errorMessage));
-    this.#pending.delete(requestId);
+  handleResponse({ serial, problem }: KeyReloadResponseEvent): void {
+    if (problem === undefined) this.#pending.get(serial)?.resolve();
+    else this.#pending.get(serial)?.reject(new Error(problem));
+    this.#pending.delete(serial);
   }
 }
 

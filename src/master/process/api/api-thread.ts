@@ -22,11 +22,12 @@ interface WorkerData {
   readonly args: ApiArguments;
   /** The channel for RPCs to the store. */
   readonly store: MessagePort;
-  /** Shared counters of the memory used by the connections of both threads. */
+  /** Shared memory with one counter for each thread, which holds the total memory that the thread's connections use. */
   readonly totals: SharedArrayBuffer;
 }
 
 const { args, store, totals } = workerData as WorkerData;
+// The connections of both threads share one memory limit. This thread publishes its usage in the counter named "api".
 getMemoryBudget().shareWith(new ThreadTotals("api", totals));
 const mainThread = parentPort as MessagePort;
 const postEvent = (event: ApiThreadEvent): void => mainThread.postMessage(event);
@@ -62,13 +63,14 @@ class MirroredLinks implements Links {
   connectedMajority(): readonly string[] {
     return this.#state.connected;
   }
-  /** Calls the listener when a connection to another master closes, and also when the member's Raft role changes. */
+  /** Calls the listener when a connection to another master is lost, and also when the member changes between learner and voter. */
   onLost(listener: () => void): { stop(): void } {
     this.#lossListeners.add(listener);
     return { stop: () => this.#lossListeners.delete(listener) };
   }
   update({ lost, ...state }: Extract<ApiThreadCommand, { readonly kind: "links" }>): void {
     this.#state = state;
+    // The main thread sets `lost` if this update reports one of the changes that `onLost` describes.
     if (lost) for (const listener of this.#lossListeners) listener();
   }
 }
@@ -104,6 +106,7 @@ let faultsReportTimer: NodeJS.Timeout | undefined;
 const injector = new Injector(createNodeClock(), () => {
   faultsReportTimer ??= setTimeout(reportFaults, FAULTS_REPORT_MS);
 });
+// During a chaos test, record the API clients' requests in a file, so that they can be checked even if this master is killed.
 startJournalFile(injector, "api");
 
 function reportFaults(): void {
@@ -112,6 +115,10 @@ function reportFaults(): void {
   postEvent({ kind: "faults", faults: injector.faults() });
 }
 
+/**
+ * Passes a request that adds, lists or removes faults to the injector. A fault can apply to several masters, which then count its
+ * hits together in a file. The injector is given a function that opens that file.
+ */
 async function dispatchToInjector(request: InjectorRequest): Promise<InjectorResponse> {
   // A "set" request adds a fault. If its target is a resource name as the user typed it, the name must be resolved first.
   // Other requests, and faults whose target is absent or a URL path, go to the injector unchanged.
@@ -124,7 +131,7 @@ async function dispatchToInjector(request: InjectorRequest): Promise<InjectorRes
   return handleInjectorRequest(injector, { ...request, fault: { ...request.fault, target } }, openSharedCounters);
 }
 
-/** The response repeats the request's ID (`serial`), so that the main thread can match the two. */
+/** Handles a "clients" command, which carries a request for the injector. The response repeats the command's ID (`serial`). */
 async function respondToInjectorRequest({ serial, request }: Extract<ApiThreadCommand, { readonly kind: "clients" }>): Promise<void> {
   const answer = await dispatchToInjector(request).catch((error: Error) => ({ refused: error.message }));
   reportFaults();
@@ -156,7 +163,7 @@ function startApi({ paths, ...state }: Extract<ApiThreadCommand, { readonly kind
 const reportFailure = (error: unknown): void =>
   postEvent({ kind: "failed", message: error instanceof Error ? error.message : String(error) });
 
-/** Reloads the API server's keys and certificates, and reports the result to the main thread. */
+/** Reloads the API server's keys and certificates, and responds with a "keys" event, which has a `problem` on failure. */
 async function reloadKeys(requestId: number): Promise<void> {
   try {
     (await apiPromise)?.reloadKeys();
@@ -184,11 +191,12 @@ mainThread.on("message", (command: ApiThreadCommand) => {
         return api.ready.then(() => postEvent({ kind: "ready" }));
       }, reportFailure);
       return;
+    // The next two commands report changes in the store member's connections and health.
     case "links":
       return links?.update(command);
     case "health":
       return health.update(command);
-    // This command manages client faults: it adds, lists or removes the faults that are injected into clients' requests.
+    // The "clients" command adds, lists or removes the faults that are injected into clients' requests.
     case "clients":
       return void respondToInjectorRequest(command);
     case "keys":

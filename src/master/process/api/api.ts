@@ -30,8 +30,9 @@ import { StepAside } from "./step-aside.js";
 // This module assembles the Kubernetes API server of one master (a control-plane process), with its dashboard and its
 // control loops (controllers and scheduler).
 //
-// The API server listens on the master's own URL (`spec.url`). If the cluster has a load-balanced URL that all masters
-// share (`spec.front`), it listens on that too.
+// The option `spec` holds the API server's addresses. The server listens on the master's own URL (`spec.url`). If the cluster has a
+// load-balanced URL that all masters share (`spec.front`), it listens on that too. Names such as `frontFd` refer to this shared
+// address. The exception is `frontProxy`, which has its Kubernetes meaning: the credentials for calling aggregated API servers.
 
 export interface ServeApiOptions extends ApiArguments {
   readonly etcd: EtcdApi;
@@ -40,6 +41,7 @@ export interface ServeApiOptions extends ApiArguments {
   readonly injector: Injector;
   /** Reports which other masters the store member has a peer connection to. */
   readonly links: Links;
+  /** The services of the runtime environment: the clock, the logger and the random number generator. */
   readonly host: ApiHost;
   /** Called with the file descriptor when this master binds the shared address, and with undefined when it releases it. */
   readonly onFrontSocketChanged: (fd: number | undefined) => void;
@@ -68,6 +70,7 @@ export function configureClusterApi({ settings, spec, host, clusterDir, auditLog
   const isReplay = clusterDir !== undefined && readClusterFile(clusterDir)?.recording !== undefined;
   return {
     ...buildApiConfig(settings, host, auditLog),
+    // `dial` opens the API server's connections to pods and Services, which are in a separate network if the cluster is rootless.
     ...(clusterDir !== undefined && { dial: createPodDialer(clusterDir) }),
     // A replayed recording has the RBAC bindings of another cluster, so only administrators are authorized.
     ...(isReplay && { dial: rejectDial, authorization: [] }),
@@ -104,6 +107,7 @@ export async function serveApi(options: ServeApiOptions, disposers: Disposers): 
   disposers.use(reloadCertificatesPeriodically({ readPki: () => readPki(clusterDir), keys: activeKeys, api, host }));
   // Serve the endpoint that `trimast join` calls to add a machine to the cluster.
   serveJoin(api, { etcd, links, dataDir: clusterDir, host });
+  // The dashboard's login links and sessions depend on the service account key, so they become invalid when that key is rotated.
   const key = (): string => activeKeys.serviceAccountKey;
   disposers.use(dashboard && serveDashboard({ ...dashboard, name, api, etcd, host, version: VERSION, dataDir: clusterDir, key }));
   const loops = disposers.use(startControlLoops(options, api, activeKeys));
@@ -118,7 +122,8 @@ export async function serveApi(options: ServeApiOptions, disposers: Disposers): 
       onSocketChanged: options.onFrontSocketChanged,
     }),
   );
-  // An extra address may never appear, so use the long retry interval, which otherwise applies if the shared address is a DNS name.
+  // Also listen on the extra IP addresses in the server's certificate. Such an address may never be assigned to this machine, so
+  // binding it is retried only rarely. The interval is borrowed from the retries for a shared address that is a DNS name.
   const retryMs = CLUSTER_LIMITS.FRONT_NAME_RETRY_MS;
   const extraListeners = extraListenAddresses(options).map((address) =>
     disposers.use(new SharedAddressListener({ api, host, address, retryMs })),
@@ -129,6 +134,7 @@ export async function serveApi(options: ServeApiOptions, disposers: Disposers): 
     clock: host.clock,
     configuredUrls: spec.others ?? [],
     ownEndpointUrl,
+    // The client certificate for calls to kubelets also authenticates this master to the other masters.
     tls: activeKeys.kubeletClient,
   });
   disposers.use(stepAsideWhenUnhealthy(options, { api, sharedListeners: [sharedListener, ...extraListeners], others, loops }));
@@ -160,17 +166,20 @@ function startControlLoops(
     links,
     host,
     api,
-    // The node add-ons (volumes, addresses and metrics) use the same API server.
+    // Passing an API server as `addons` enables the built-in add-ons that provide volumes, addresses and metrics for nodes.
     addons: api,
     registry: { mirrorOf, etcd, url: spec.url, directory: join(clusterDir, name, "images"), tls: activeKeys.kubeletClient },
-    // Nodes do not automatically get certificates for the masters' names, with which they could impersonate a master.
+    // `masters` lists the masters' names. A node's request for a certificate with one of these names is not approved automatically,
+    // because the node could use that certificate to impersonate a master.
     masters: () => listReservedMasterNames(clusterDir, activeKeys.tls.cert, (spec.others ?? []).map(urlHost)),
     get caPem() {
       return activeKeys.ca;
     },
-    onCaPem: (run) => activeKeys.onCaChanged(run),
+    // Lets the controllers subscribe to changes of `caPem`.
+    onCaPem: (listener) => activeKeys.onCaChanged(listener),
     signer: signerOf(activeKeys),
     ...omitUndefined({ schedulerConfig }),
+    // Passing `signContent` enables the bootstrap signer controller, which signs the cluster-info ConfigMap with bootstrap tokens.
     ...(bootstrapSigner && { signContent: detachedSignature }),
   });
 }
@@ -254,8 +263,8 @@ function ownEndpointUrlOf(advertise: Advertised): string | undefined {
   return ownAddress && `https://${hostPort({ host: ownAddress.ip, port: ownAddress.port })}`;
 }
 /**
- * Returns the identity from which the name of the API server's Lease is derived. Masters that do not advertise their own
- * address may run on the same machine, so `among` is set to the master's URL to distinguish those with the same host name.
+ * Returns the identity from which the name of the API server's Lease is derived. Masters that do not advertise their own address
+ * may share a machine, and therefore a host name. The field `among` is an extra value that tells them apart, and is set to the master's URL.
  */
 export const apiServerIdentity = ({ scope, ip, port }: Advertised, url: string): ApiServerIdentity => ({
   hostname: hostname(),

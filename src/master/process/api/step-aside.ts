@@ -1,11 +1,18 @@
 import { DelayedTask, type Host, type Timer } from "../../../lib/host/index.js";
 import type { MemberHealth, Sickness } from "../../../store/etcd/member/index.js";
 
-/** Interval between rounds of requests to the other masters. Only an unhealthy master sends them. */
+// A master (control-plane process) contains an API server and a member of the etcd-compatible store. This file decides when a master
+// with an unhealthy member sends its API clients to another master. `health.sickness` is the reason why the member is unhealthy, such
+// as "noLeader", or undefined while it is healthy. The member is "slow" if its latencies have recently come close to the health limits.
+
+/** Interval between rounds of readiness probes of the other masters. Only an unhealthy master sends them. */
 export const PROBE_INTERVAL_MS = 250;
-/** The delay before the first probe if the disk has stalled. Stalls are reported quickly, and one slow write must not move all clients. */
+/**
+ * The delay before the first probe if the disk has stalled. A single slow write is enough to report a stall, so without this delay
+ * it would move all clients to another master.
+ */
 export const DISK_GRACE_MS = 1_000;
-/** If no ready master is found in this time, clients get GOAWAY, because they may reach masters that this one cannot. */
+/** If the probes are still inconclusive after this time, clients get GOAWAY, because they may reach masters that this one cannot. */
 export const GOAWAY_DELAY_MS = 300;
 /** How often watches are ended while another master that may be healthy does not respond. */
 export const OTHERS_UNKNOWN_WATCH_LIFETIME_MS = 5_000;
@@ -19,18 +26,21 @@ export const NO_QUORUM_WATCH_LIFETIME_MS = 30_000;
 export const ACCEPT_SLOW_MASTER_MS_MAX = 30_000;
 
 /**
- * How long an unhealthy master insists that the master which takes over its clients has not been slow recently. After this time, it accepts
- * any ready master.
+ * For this long, an unhealthy master hands its clients only to a master that is ready and not slow. Afterwards, any ready master will do.
  *
- * The keys are the reasons for being unhealthy (`Sickness`): the member lags behind the leader, or its disk has stalled. For all other
- * reasons, any ready master is accepted immediately. The time is shorter for the disk, because a long stall means that a write is hanging.
+ * The keys are reasons for being unhealthy: the member lags behind the leader, or its disk has stalled. For all other reasons, any
+ * ready master is accepted immediately. The time is shorter for the disk, because a stall of several seconds indicates a hanging
+ * write rather than high load, and then even a slow master serves clients better.
  */
 export const ACCEPT_SLOW_MASTER_AFTER_MS: Readonly<Partial<Record<Sickness, number>>> = {
   behind: ACCEPT_SLOW_MASTER_MS_MAX,
   diskStalled: 4_000,
 };
 
-/** The state of the other masters. `none` means that each is down or not ready, and `alone` that there are no others. */
+/**
+ * The result of probing the other masters. `ready` means that at least one is ready, `none` that each is down or not ready,
+ * `unknown` that none is ready and some did not respond, and `alone` that there are no others.
+ */
 export type OtherMastersState = "ready" | "none" | "unknown" | "alone";
 
 export interface StepAsideOptions {
@@ -54,7 +64,7 @@ export class StepAside {
   readonly #probeTask: DelayedTask;
   readonly #observer: { stop(): void };
   /** The state of the current period of bad health, or undefined while the member is healthy. */
-  #outage: { readonly beganMs: number; watchesEndedMs: number; goaway: Timer | undefined } | undefined;
+  #outage: { readonly beganMs: number; watchesEndedMs: number; goawayTimer: Timer | undefined } | undefined;
   #healthChangedMs = 0;
   #isAside = false;
 
@@ -81,11 +91,11 @@ export class StepAside {
       return;
     }
     this.#healthChangedMs = host.clock.monotonicMs();
-    this.#outage ??= { beganMs: this.#healthChangedMs, watchesEndedMs: this.#healthChangedMs, goaway: undefined };
+    this.#outage ??= { beganMs: this.#healthChangedMs, watchesEndedMs: this.#healthChangedMs, goawayTimer: undefined };
     this.#probeTask.after(health.sickness === "diskStalled" ? DISK_GRACE_MS : 0);
   }
   #endOutage(): void {
-    this.#outage?.goaway?.cancel();
+    this.#outage?.goawayTimer?.cancel();
     this.#outage = undefined;
   }
 
@@ -94,11 +104,11 @@ export class StepAside {
     const { health, host, probeOtherMasters, promptReconnect } = this.#options;
     const outage = this.#outage;
     if (outage === undefined) return true;
-    outage.goaway ??= host.clock.after(GOAWAY_DELAY_MS, () => promptReconnect({ endsWatches: false }));
+    outage.goawayTimer ??= host.clock.after(GOAWAY_DELAY_MS, () => promptReconnect({ endsWatches: false }));
     // With `unlessSlow`, a master reports that it is ready only if it has not been slow recently.
     const others = await probeOtherMasters(this.#needsFastMaster(outage.beganMs) ? "/readyz?unlessSlow" : "/readyz");
     if (outage !== this.#outage || health.sickness === undefined) return true;
-    if (others !== "unknown") outage.goaway.cancel();
+    if (others !== "unknown") outage.goawayTimer.cancel();
     if (others === "alone") return true;
     const nowMs = host.clock.monotonicMs();
     if (others === "ready") {

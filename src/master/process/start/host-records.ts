@@ -40,16 +40,16 @@ export function createHostRecords(context: MasterStartContext): HostRecords {
   return {
     record: startRecord,
     hasData: hasMemberData(dataDir),
-    // This is true if --wal-dir has placed the WAL outside the data directory, usually on a separate disk.
+    // `hasLogDisk` is true if --wal-dir has placed the write-ahead log (WAL) outside the data directory, usually on a separate disk.
     hasLogDisk: hasSeparateWalDir(dataDir),
     readSiblings: async () => (await Promise.all(siblingDirectories(context).map(readSibling))).flat(),
     recordStart: ({ id, clusterId }) => {
-      // The record is stored under the data directory's parent. Unless that is the cluster directory, it may not belong to
-      // Trimast, so an existing record is updated but no new one is created.
+      // The record is stored under the data directory's parent. If the parent is not the cluster directory, it may not belong to
+      // Trimast. In that case an existing record is updated, but no new one is created.
       if (enclosingClusterDir(context) !== undefined || startRecord !== undefined)
         writeStartRecord(dataDir, { id: hexId(id), clusterId: hexId(clusterId) });
     },
-    // The guard calls this after --force-new-cluster has removed the other members. Mark the siblings as removed, because
+    // The guard calls `recordForce` after --force-new-cluster has removed the other members. Mark the siblings as removed, because
     // `trimast up` would otherwise start them, and they could continue as the old cluster.
     recordForce: () => {
       for (const directory of siblingDirectories(context)) {
@@ -69,8 +69,9 @@ export function createHostRecords(context: MasterStartContext): HostRecords {
 function canTrustRecoveryClaims(context: MasterStartContext): boolean {
   if (!peersUseClusterCa(context)) return false;
   if (context.clusterDir === undefined) return true;
-  // In the phase "founding", `trimast init` or `trimast recover` is still creating this cluster. Its own recovery record
-  // is not stored yet, so the guard could not tell which of the two clusters is the newer one.
+  // The machine file (machine.json) records this host's progress in setting up the cluster. Its phase is "founding" while `trimast init`
+  // or `trimast recover` is still creating the cluster. This cluster's own recovery record is then not stored yet, so the guard could
+  // not tell which of the two clusters is the newer one.
   return readMachineFile(context.clusterDir)?.phase.kind !== "founding";
 }
 
@@ -117,6 +118,7 @@ export const peersUseClusterCa = ({ spec }: MasterStartContext): boolean =>
  * member cannot serve reads.
  */
 export async function readOwnRecovery(context: MasterStartContext, member: StoreMember): Promise<RecoveryRecord | undefined> {
+  // `hasState` is false while the member's applied state is lost or is being replaced by a snapshot.
   if (!peersUseClusterCa(context) || !member.hasState) return undefined;
   const record = await readRecovery(new MemberApi(member), { user: "root" });
   return record?.clusterId === hexId(member.parts.config.clusterId) ? record : undefined;

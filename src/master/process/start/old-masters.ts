@@ -10,6 +10,10 @@ import type { MasterStartContext } from "./start-context.js";
 
 /** The interval is short because old masters that come back keep serving until they are notified. */
 const NOTIFY_INTERVAL_MS = 1_000;
+/** The query for a peer's local member list, which includes its cluster ID. */
+const MEMBER_LIST_QUERY = "members";
+/** The query for the member list after a linearizable read. A peer responds only if its cluster has a quorum. */
+const LINEARIZABLE_LIST_QUERY = "quorum";
 
 /**
  * Prevents a split brain after `trimast recover` has created this cluster to replace another cluster. The masters of the replaced
@@ -27,7 +31,7 @@ export class OldMasterNotifier {
   readonly #inFlightUrls = new Set<string>();
   /**
    * The addresses that were in the recovery record when it was first read, and for which the first request has not finished yet.
-   * Addresses that are discovered later are not added, because `isContested` would then become true again, and this
+   * Addresses that are discovered later are not added, because `mustYieldVirtualIp` would then become true again, and this
    * cluster would give up its virtual IP.
    */
   #uncontactedUrls: Set<string> | undefined;
@@ -44,16 +48,17 @@ export class OldMasterNotifier {
   }
 
   /**
-   * Returns the masters of other clusters that run alongside this one, for `trimast status`. In each entry, `at` is the name of
-   * the master, and `kind` says whether its cluster was replaced by this one ("predecessor") or replaces this one ("successor").
+   * Returns the masters of rival clusters, which serve at the same time as this one, for `trimast status`. In each entry, `at` is the
+   * name of the master, and `kind` says whether its cluster was replaced by this one ("predecessor") or replaces this one
+   * ("successor").
    */
   get rivals(): readonly RivalStatus[] {
-    // An old master has `goesOn` set once it has reported that it ignores the recovery. It is listed even if it is unreachable now.
-    const stillServing = (this.#oldMasters ?? []).filter((m) => m.goesOn);
+    // Once an old master has reported that it ignores the recovery, it stays in this list even while it is unreachable.
+    const stillServing = (this.#oldMasters ?? []).filter(({ goesOn: ignoresRecovery }) => ignoresRecovery);
     const predecessors = stillServing.map((m) => ({ kind: "predecessor", at: m.name, address: hostOf(m.peerUrl) }) as const);
     const detected = this.#guard.replacementDetector.rivals.map(
       // The kind "founding" means that members with empty data directories have bootstrapped a second cluster with the same ID.
-      // The status has no such kind, so it is reported as a successor with a flag.
+      // `RivalStatus` has no such kind, so that cluster is reported as a successor with the flag `isSecondFounding`.
       ({ kind, at }): RivalStatus => (kind === "founding" ? { kind: "successor", at, isSecondFounding: true } : { kind, at }),
     );
     return [...predecessors, ...detected];
@@ -74,6 +79,7 @@ export class OldMasterNotifier {
   /** Notifies the old masters periodically, until this member stops or the list of old masters is empty. */
   async runUntilStopped(): Promise<void> {
     while (!this.#member.stopped && this.#oldMasters?.length !== 0) {
+      // The recovery record cannot be read while the member has no key-value data, for example while it waits for a snapshot.
       if (this.#member.hasState) await this.#notifyAll().catch((error: unknown) => this.#logFailure(error));
       await sleep(NOTIFY_INTERVAL_MS, undefined, { ref: false });
     }
@@ -98,20 +104,22 @@ export class OldMasterNotifier {
   /** Tells one old master about the recovery, and records how it responded. */
   async #notify({ name, peerUrl }: OldMaster, record: RecoveryRecord): Promise<void> {
     const { peerClient, identity, replacementDetector } = this.#guard;
-    // If the address now belongs to a member of this cluster, only update the record, which drops all such addresses.
-    if (this.#memberUrls().includes(peerUrl)) return this.#updateRecord(record, (masters) => masters);
-    const memberList = await peerClient.fetchMemberList(peerUrl, "members");
+    // If the address now belongs to a member of this cluster, it only has to be removed from the record, which every update does.
+    const keepUnchanged = (masters: readonly OldMaster[]): readonly OldMaster[] => masters;
+    if (this.#memberUrls().includes(peerUrl)) return this.#updateRecord(record, keepUnchanged);
+    const memberList = await peerClient.fetchMemberList(peerUrl, MEMBER_LIST_QUERY);
     if (memberList === undefined || memberList.clusterId === identity.clusterId) return;
     // This exchange is the notification. Each side reports the IDs of the clusters that it has replaced, from which both can tell
     // which cluster is newer.
     const peerStatus = await replacementDetector.exchangeStatus({ ...memberList, name, url: peerUrl });
     if (peerStatus === undefined) {
-      // The peer runs an older version, which cannot be stopped from here. Report it if its cluster still has a quorum.
-      // With "quorum", the request is a linearizable read.
-      const hasQuorum = (await peerClient.fetchMemberList(peerUrl, "quorum")) !== undefined;
+      // The peer runs an older version of Trimast, which does not support the notification. Report the split brain if the peer's
+      // cluster still has a quorum.
+      const hasQuorum = (await peerClient.fetchMemberList(peerUrl, LINEARIZABLE_LIST_QUERY)) !== undefined;
       if (hasQuorum) replacementDetector.report({ kind: "predecessor", at: name });
     } else if (peerStatus.overruled.includes(record.clusterId)) {
       // `overruled` lists the replacement clusters that an operator has told the peer to ignore, so the peer keeps serving.
+      // The stored field `goesOn` marks such a peer in the record.
       await this.#updateRecord(record, (masters) => masters.map((m) => (m.peerUrl === peerUrl ? { ...m, goesOn: true } : m)));
     } else if (isSuccessorOf(await replacementDetector.buildStatus(), peerStatus)) {
       // The peer has accepted the recovery. Add the members of its cluster to the record, because some may have joined or moved
@@ -124,6 +132,7 @@ export class OldMasterNotifier {
   async #updateRecord(cachedRecord: RecoveryRecord, change: (masters: readonly OldMaster[]) => readonly OldMaster[]): Promise<void> {
     const apply = (record: RecoveryRecord | undefined): RecoveryRecord | undefined =>
       record && { ...record, oldMasters: excludeCurrentMembers(change(record.oldMasters), this.#memberUrls()) };
+    // A learner does not accept writes, so it leaves the update to the voters, which run this class too.
     if (this.#member.isLearner || JSON.stringify(apply(cachedRecord)) === JSON.stringify(cachedRecord)) return;
     await updateRecoveryRecord(new MemberApi(this.#member), { user: "root" }, apply);
   }

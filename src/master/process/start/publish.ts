@@ -28,7 +28,7 @@ export function checkPublishLimits({ name, advertiseClientUrls }: MasterSpec, { 
   const setting = `maxRequest (--max-request-bytes) is ${requestBytesMax}`;
   if (nameBytes > NAME_BYTES_MAX) throw new RangeError(`the member's name has ${nameBytes} bytes: choose one of at most ${NAME_BYTES_MAX}`);
   if (urlBytes > CLIENT_URLS_BYTES_MAX)
-    throw new RangeError(`the advertised client URLs have ${urlBytes} bytes together: advertise at most ${CLIENT_URLS_BYTES_MAX}`);
+    throw new RangeError(`the advertised client URLs have ${urlBytes} bytes in total: advertise at most ${CLIENT_URLS_BYTES_MAX}`);
   if (requestBytesMax < entryBytes)
     throw new RangeError(`${setting}: the member needs at least ${entryBytes} to publish its name and client URLs`);
 }
@@ -45,22 +45,28 @@ export function capRequestSize(cluster: ClusterSpec, log: Log): ClusterSpec {
 }
 
 /**
- * Publishes the member's name and client URLs as soon as there is a leader. A learner that was added by `trimast
- * rejoin` then promotes itself, because it has caught up once it has applied that entry.
+ * Publishes the member's name and client URLs as soon as there is a leader. `trimast rejoin` adds a master that lost its data
+ * back to the cluster as a learner. Such a learner then promotes itself to a voter: once it has applied its own published entry, it has
+ * caught up with the leader.
  */
 export async function publishWhenPossible(member: StoreMember, spec: MasterSpec): Promise<void> {
-  // `speaks` is the highest cluster version that this member supports.
+  // The entry also announces the highest cluster version that this member supports. `speaks` is that field's name in the Raft log.
   const publish = { id: member.id, name: spec.name, clientUrls: [...spec.advertiseClientUrls], speaks: PUBLISHED_CLUSTER_VERSION };
-  await retryWhileRunning(member, "cannot publish name and client URLs, retrying", () => member.propose({ kind: "publish", publish }, {}));
+  const emptyCallContext = {};
+  await retryWhileRunning(member, "cannot publish name and client URLs, retrying", () =>
+    member.propose({ kind: "publish", publish }, emptyCallContext),
+  );
   if (!member.isLearner) return;
   // Use the in-process API, because a learner's client port rejects most requests.
+  // `member.parts` holds the configuration and the dependencies with which the member was created.
   const internalApi = new MemberApi(member, member.parts.config);
   await retryWhileRunning(member, "cannot become a voter, retrying", async () => {
     const identity = await readIdentityFile(member.parts.host.disk);
     // The result is a string if the member's identity file is absent or damaged.
     const isReadable = typeof identity === "object";
-    // Only `trimast rejoin` sets `wantsVote`. Other learners wait for someone to promote them.
-    if (isReadable && identity.wantsVote && member.isLearner) await internalApi.memberPromote({ user: "root" }, member.id);
+    // Only `trimast rejoin` sets `wantsVote` in the identity file. Other learners wait for someone to promote them.
+    const shouldPromoteItself = isReadable && identity.wantsVote;
+    if (shouldPromoteItself && member.isLearner) await internalApi.memberPromote({ user: "root" }, member.id);
   });
 }
 

@@ -4,14 +4,14 @@ import { join } from "node:path";
 import { refreshLoopDeviceSizes } from "../volumes/block.js";
 import { formatVolumeMetadata, volumeMetadataPath } from "./folder/index.js";
 
-/** Holds the new volume's path on success. If this node can never provide the volume, `impossible` holds the reason instead. */
+/** Holds either the new volume's path, or a message that says why it is impossible for this node to provide the volume. */
 export type CreateVolumeResult = { readonly path: string } | { readonly impossible: string };
 /**
- * Manages the local PersistentVolumes on one node's disk by name. Every call is idempotent. `claim` is the PVC, as
- * NAMESPACE/NAME.
+ * The folder in which a node stores its local PersistentVolumes. Every method is idempotent. `name` is the name of the volume, and
+ * `claim` identifies its PVC in the form NAMESPACE/NAME.
  */
 export interface VolumeFolder {
-  /** Creates the volume. `isDisk` is true for a PVC with `volumeMode: Block`. */
+  /** Creates the volume: a raw block device if `isDisk` is true (for a PVC with `volumeMode: Block`), and otherwise a directory. */
   create(name: string, request: { readonly claim: string; readonly bytes: bigint; readonly isDisk: boolean }): Promise<CreateVolumeResult>;
   /** Grows a block volume to at least `bytes`. It does not apply to directories, which have no size of their own. */
   grow(name: string, bytes: bigint): Promise<void>;
@@ -25,12 +25,12 @@ export interface VolumeFolder {
  * small metadata file next to each volume records its PVC.
  */
 export const volumeFolder = (root: string): VolumeFolder => ({
-  create: async (name, { claim, bytes, isDisk: isBlockVolume }) => {
+  create: async (name, { claim, bytes, isDisk }) => {
     const path = join(root, name);
-    if (isBlockVolume && !(await hasLoopDevices())) return { impossible: NO_LOOP_DEVICES };
+    if (isDisk && !(await hasLoopDevices())) return { impossible: NO_LOOP_DEVICES };
     await mkdir(root, { recursive: true });
     await writeFile(volumeMetadataPath(path), formatVolumeMetadata(claim), { mode: 0o600 });
-    if (isBlockVolume) await createSparseFile(path, bytes);
+    if (isDisk) await createSparseFile(path, bytes);
     else {
       await mkdir(path, { recursive: true });
       // The pod may run as any user. This is safe because other local users cannot enter the parent directory.
@@ -67,7 +67,7 @@ async function createSparseFile(path: string, bytes: bigint): Promise<void> {
   const file = await open(path, "a", 0o600);
   await file.truncate(Number(bytes)).finally(() => file.close());
 }
-/** Never shortens the file: an earlier attempt may have made it larger, and a pod may have written there. */
+/** Grows the file to `bytes`. It never shrinks, because an earlier call may have made it larger, and a pod may already use that space. */
 async function growSparseFile(path: string, bytes: bigint): Promise<void> {
   if (bytes > Number.MAX_SAFE_INTEGER) throw new Error("a file cannot be that large; request less");
   const file = await open(path, "r+");

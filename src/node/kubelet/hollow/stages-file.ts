@@ -6,6 +6,7 @@ import { type Next, POD_STATES, type Stage } from "./stages.js";
 
 // Hollow nodes simulate pods without running containers. A stage, as in KWOK, is a user's rule for that simulation:
 // pods that match a selector move from one state to the next after a delay. This module parses a YAML file of stages.
+// The file's stages take precedence over the built-in ones, and the first stage that matches a pod applies to it.
 
 /** Reports an invalid stage. The message has the file, line and column, and explains how to fix it. */
 export class StageError extends Error {
@@ -17,10 +18,10 @@ export const EXIT_CODE_MAX = 255;
 /** Maps each key of `spec.next` to the keys that it may contain. With `stays`, the pod remains in its current state. */
 const NEXT_KEYS = { running: ["notReady"], waiting: ["reason", "message"], exited: ["code", "reason"], stays: [] } as const;
 export const NEXT_KINDS = ["running", "waiting", "exited", "stays"] as const;
-/** Matches the value of `stays: true`, including YAML 1.1's spellings. */
+/** Matches `true`, including YAML 1.1's other spellings of it. */
 const YAML_TRUE = /^(?:true|yes|y|on)$/i;
 
-/** Parses one stage from each YAML document. They take precedence over the default stages, and the first match wins. Throws StageError. */
+/** Parses one stage from each YAML document. Throws StageError if the file is invalid. */
 export function parseStages(text: string, file: string): readonly Stage[] {
   const error: YamlFile["error"] = ({ line, col }, message) => new StageError(`${file}:${line}:${col}: ${message}`);
   const parsed = readYamlDocuments(text);
@@ -84,6 +85,7 @@ function readNext(file: YamlFile, spec: YAMLMap): Next {
   if (kind === undefined || others.length > 0)
     throw errorAt(file, spec.get("next", true) ?? spec, `spec.next: write one of ${NEXT_KINDS.join(", ")}`);
   const node = next.get(kind, true);
+  // The value `true`, as in `stays: true` or `running: true`, is short for an empty mapping, so every field gets its default.
   const fields = isScalar(node) && YAML_TRUE.test(String(node.value)) ? new YAMLMap() : readSection(file, next, kind, NEXT_KEYS[kind]);
   const reason = readString(file, fields, "reason");
   switch (kind) {

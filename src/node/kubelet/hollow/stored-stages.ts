@@ -1,5 +1,5 @@
-// A stage is a user's YAML rule for how simulated pods change state, as in KWOK. Versions up to 0.3.0 parsed stages by
-// different rules, and data directories and backups may still contain such files, so this module keeps the old parser
+// A stage is a user's YAML rule for how simulated pods change state, as in KWOK. Trimast versions up to 0.3.0 parsed
+// stages by different rules, and data directories and backups may still contain such files, so this module keeps the old parser
 // as a fallback.
 import { isObject, type Json, type JsonObject } from "../../../kube/meta/index.js";
 import { parseEarlierYaml } from "../../../kube/schema/index.js";
@@ -28,7 +28,8 @@ export function parseStoredStages(text: string, file: string): StoredStages {
     };
   } catch (error) {
     if (legacyStages === undefined) throw error;
-    // Only the old parser accepts the file. Use its result, and report the current parser's error as a warning.
+    // Only the old parser accepts the file. Use its result, and report the current parser's error as a warning, followed by
+    // a note that the file was parsed by the rules of version 0.3.0.
     return { stages: legacyStages, warning: `${(error as Error).message}. The stored text is read as by release 0.3.0` };
   }
 }

@@ -47,18 +47,18 @@ function reportedRuns(status: ContainerStatus, requestedImage: string): readonly
   const user = status.user?.linux;
   return terminations.map((termination, i) => ({
     ...termination,
+    // The status does not say in which sandbox the container ran.
     sandboxId: "",
     attempt: status.restartCount - i,
     crashes: 0,
-    // The status does not record whether the RestartAllContainers action started this run (`isWithAll`), or when that action last
-    // took place (`knownAllMs`).
+    // The status does not record whether a restart of all of the pod's containers (the RestartAllContainers action) started this run.
     isWithAll: false,
+    // Nor does it record the time of the last such restart that the kubelet knew of when it started this run.
     knownAllMs: undefined,
     state: "exited",
     image: status.image,
     imageId: status.imageID,
     requestedImage,
-    // These are the paths of the recursively read-only mounts.
     readOnlyBelow: (status.volumeMounts ?? []).filter((mount) => mount.recursiveReadOnly === "Enabled").map((mount) => mount.mountPath),
     user: user && { uid: user.uid, gid: user.gid, supplementalGroups: user.supplementalGroups ?? [] },
   }));

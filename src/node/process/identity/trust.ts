@@ -16,8 +16,9 @@ const QUIET_ATTEMPTS = 3;
 const CONCURRENT_PATCHES = 20;
 
 export interface NodeKeyRotatorOptions extends InformerFactoryOptions {
-  /** The connection options of the API client. Their CA bundle and certificate are replaced in place. */
+  /** The address and credentials with which the node accesses the API server. The rotator updates `ca` and `cert` in this object. */
   readonly access: HttpsOptions;
+  /** The path of the node's kubeconfig. */
   readonly kubeconfig: string;
   /** The names of the Nodes for which this process confirms a rotation. There are several if the process simulates nodes. */
   readonly nodeNames: readonly string[];
@@ -35,7 +36,7 @@ export interface NodeKeyRotatorOptions extends InformerFactoryOptions {
 }
 
 /**
- * Performs a node's part of `trimast rotate`, which replaces the cluster's CA or token key in phases. It watches a
+ * Performs a node's part of `trimast rotate`, which replaces the cluster's CA or its token signing key in phases. It watches a
  * ConfigMap that has the CA bundle and, in an annotation, the requested phase. The node adopts the bundle, replaces its
  * certificates, and confirms the phase in an annotation on its Node.
  */
@@ -44,8 +45,9 @@ export class NodeKeyRotator {
   readonly #informers: InformerFactory;
   readonly #task: DelayedTask;
   #configMap: ConfigMap | undefined;
-  /** The last bundle taken from the ConfigMap, and the last one passed to `onCaChanged`. */
+  /** The last CA bundle that was taken from the ConfigMap. */
   #adoptedBundle: string | undefined;
+  /** The last CA bundle that was passed to `onCaChanged`. */
   #announcedBundle: string | undefined;
   #confirmedRequest: string | undefined;
   #failures = 0;
@@ -73,9 +75,12 @@ export class NodeKeyRotator {
     return this.#informers.stop();
   }
 
-  /** Always resolves to true, so that the task does not repeat by itself. Retries are scheduled here, with backoff. */
+  /**
+   * Applies the ConfigMap's CA bundle and rotation request. `DelayedTask` would retry at a fixed interval if this returned false. This
+   * method schedules its own retries with exponential backoff instead, so it returns true even after a failed attempt.
+   */
   async #reconcile(): Promise<boolean> {
-    const { log, nodeNames: names } = this.#options;
+    const { log, nodeNames } = this.#options;
     const requested = this.#configMap?.metadata.annotations?.[ROTATION_ANNOTATION];
     try {
       await this.#syncCaBundle();
@@ -89,7 +94,7 @@ export class NodeKeyRotator {
       if (this.#failures === QUIET_ATTEMPTS) log.warn("cannot apply the cluster's key changes", { why: message });
       if (this.#failures >= QUIET_ATTEMPTS && requested !== undefined)
         // One Node is enough to report the problem, even if this process simulates many.
-        await this.#annotate(names.slice(0, 1), { [ROTATION_PROBLEM_ANNOTATION]: message });
+        await this.#annotate(nodeNames.slice(0, 1), { [ROTATION_PROBLEM_ANNOTATION]: message });
     }
     return true;
   }
@@ -99,9 +104,10 @@ export class NodeKeyRotator {
     const ca = this.#configMap?.data?.["ca.crt"];
     if (access.ca === undefined) return;
     if (ca && ca !== this.#adoptedBundle && ca !== access.ca) {
-      // Test the bundle first: one from a restored backup or a lagging master would lock this node out permanently.
+      // Test the bundle with a request first. An outdated bundle, from a restored backup or a lagging API server, would leave this
+      // node permanently unable to verify the API server.
       const { servers, ...rest } = access;
-      // Omit `servers`, so that a failed handshake does not trigger a failover to another API server.
+      // Omit `servers`, the list of all API servers, so that a failed handshake does not trigger a failover to another API server.
       await withClient({ ...rest, ca, server: servers?.current ?? rest.server }, "kubelet", (client) =>
         client.json({ method: "GET", path: "/version" }),
       );
@@ -115,12 +121,16 @@ export class NodeKeyRotator {
 
   /**
    * Applies one phase of a rotation, and confirms it by annotating the Nodes. The phases are "trust" (accept the new keys too), "sign"
-   * (use them) and "drop" (reject the old ones). The request has the value for that annotation, and the hash of the new CA's public key
-   * if the CA is being replaced.
+   * (use them) and "drop" (reject the old ones).
    */
-  async #applyAndConfirmPhase({ step: confirmationValue, phase, authority: newCaKeyHash }: RotationRequest): Promise<void> {
+  async #applyAndConfirmPhase(request: RotationRequest): Promise<void> {
+    const { phase } = request;
+    // The node confirms the phase by copying this ID, which has the form "ROTATION-ID/PHASE", into its annotation.
+    const requestId = request.step;
+    // This is the hash of the new CA's public key. It is undefined if the token signing key is being rotated instead.
+    const newCaKeyHash = request.authority;
     // The errors below are printed by `trimast rotate` after this node's name, so "it" means this node.
-    const { access, nodeNames: names, realNode } = this.#options;
+    const { access, nodeNames, realNode } = this.#options;
     if (newCaKeyHash !== undefined) {
       const bundle = readBundle(access.ca ?? "");
       const newCas = bundle.filter((cert) => publicKeyHash(cert) === newCaKeyHash);
@@ -130,7 +140,7 @@ export class NodeKeyRotator {
       if (phase === "drop" && bundle.length > newCas.length) throw new Error("it still trusts the old CA");
     }
     await realNode?.renewVolumes();
-    await this.#annotate(names, { [ROTATION_ANNOTATION]: confirmationValue, [ROTATION_PROBLEM_ANNOTATION]: null });
+    await this.#annotate(nodeNames, { [ROTATION_ANNOTATION]: requestId, [ROTATION_PROBLEM_ANNOTATION]: null });
   }
   async #replaceCertificates(newCas: readonly X509Certificate[]): Promise<void> {
     const { access, kubeconfig, realNode } = this.#options;

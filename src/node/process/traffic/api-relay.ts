@@ -6,6 +6,7 @@ import { parseHostAndPort } from "../../../lib/base/index.js";
 import { type Listener, type NodeNetwork, openRelay, relayTo } from "../../../networking/network/index.js";
 import type { Backend } from "../../../networking/proxy/index.js";
 
+/** The namespace and name of the Service through which pods reach the API. */
 export const API_SERVICE = "default/kubernetes";
 /** The limit on concurrent connections from pods to the API. */
 const CONNECTIONS_MAX = 4_096;
@@ -19,6 +20,7 @@ const LAST_SERVER_TIMEOUT_MS = 10_000;
 
 export interface ApiRelayOptions {
   readonly network: Pick<NodeNetwork, "listen">;
+  /** The IP address on which the relay listens. The operating system chooses the port. */
   readonly address: string;
   /** The API servers that the node's own client uses. That client detects failures, and the relay follows its current choice. */
   readonly servers: Pick<ApiServers, "all" | "current" | "onChosen">;
@@ -44,8 +46,8 @@ export async function openApiRelay({ network, address, servers }: ApiRelayOption
   };
   const relay = relayTo(dialAnyServer, { connectionsMax: CONNECTIONS_MAX });
   const listener = await openRelay(relay, (accept) => network.listen({ address, port: 0 }, accept));
-  // After a failover, close the connections to other servers. A frozen server would keep them open, and client-go would take 45 seconds to
-  // notice that.
+  // After a failover, close the connections to other servers. A server that hangs would keep them open, and client-go would take
+  // 45 seconds to notice that it no longer responds.
   const subscription = servers.onChosen((chosen) => {
     for (const [socket, server] of serverBySocket) if (server !== chosen) socket.destroy();
   });
@@ -59,9 +61,11 @@ export async function openApiRelay({ network, address, servers }: ApiRelayOption
 }
 
 /**
- * Returns an API server that pods can reach without the proxy, and that does not stop together with this machine's service.
- * The one that the node uses is preferred. `slice` is the EndpointSlice of the `kubernetes` Service. Only its servers qualify, because
- * `servers` also remembers masters that are gone, or that belong to the cluster from before a recovery.
+ * Returns an API server to which the `kubernetes` Service can point directly while the node process, and with it the relay, is stopped.
+ * Pods cannot reach a loopback address, and a server on this machine may be stopping together with the node, so both are skipped.
+ * `servers.all` lists the server that the node currently uses first, so that server is preferred.
+ * `slice` is the Service's EndpointSlice. Only its servers qualify, because `servers` also remembers masters that are gone, or that
+ * belong to the cluster from before a recovery.
  */
 export function findRemoteApiServer(
   servers: Pick<ApiServers, "all">,

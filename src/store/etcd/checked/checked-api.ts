@@ -6,11 +6,14 @@ import { integer, lease, member, text, type Validator } from "./validators.js";
 import { checkedWatch } from "./watch.js";
 
 // Wraps the store's etcd API for programs that embed the store. Their calls bypass protobuf decoding, so the arguments
-// are validated ("checked") here. The validators `lease` and `member` accept a lease ID and a member ID, and `text` accepts a string.
+// are validated ("checked") here. The `requests` module has the validators for request objects.
 
 const noArgument: Validator<undefined> = () => undefined;
 
-/** Returns a function that wraps a method of `target`. The wrapper validates both arguments, and reports every failure as a rejection. */
+/**
+ * Returns a function that wraps a method of `target`. The wrapper validates the call context and the method's argument, and reports
+ * every failure as a rejected promise. `argumentName` is what validation errors call the argument, as in "leaseRevoke: id".
+ */
 function createMethodWrapper<T extends object>(target: T, lifetime: Lifetime) {
   return <K extends keyof T & string>(name: K, validate: Validator<ArgumentOf<T[K]>>, argumentName = "request") => {
     const method = target[name] as (context: CallContext, argument: ArgumentOf<T[K]>) => Promise<ResultOf<T[K]>>;

@@ -42,7 +42,9 @@ import {
 } from "./validators.js";
 
 // One validator for each request of the etcd API, for programs that embed the store. Each checks the caller's object
-// and fills in the defaults that protobuf decoding would supply.
+// and fills in the defaults that protobuf decoding would supply. A validator takes a value and its path for error messages, such as
+// "request.success[0].key". Of the imported validators, `record` checks an object field by field, `flag` accepts a boolean, and `id`,
+// `lease` and `member` accept 64-bit IDs.
 
 const falseByDefault = withDefault(flag, false);
 const zeroByDefault = withDefault(integer, 0);
@@ -56,7 +58,10 @@ const signal: Validator<AbortSignal> = (value, path) => {
     ? (value as AbortSignal)
     : throwTypeError(path, "an AbortSignal", value);
 };
-/** A `Caller` is an alternative to an AbortSignal. Its `hasEnded` is true once the client has canceled the call or disconnected. */
+/**
+ * A `Caller` represents the sender of a request. The store polls its `hasEnded` flag to stop working on a request that was canceled or
+ * whose client has disconnected.
+ */
 const caller: Validator<Caller> = (value, path) =>
   typeof requireObject(value, path)["hasEnded"] === "boolean"
     ? (value as Caller)
@@ -74,7 +79,8 @@ export const context = record({
   signal: optional(signal),
   caller: optional(caller),
   requireLeader: optional(flag),
-  // Ignore a pre-encoded request from the caller, which would enter the Raft log unvalidated. The validated request is encoded instead.
+  // `encoded` holds a request's original protobuf bytes, which the store copies to the Raft log. Bytes from an embedding program would
+  // bypass validation, so they are dropped, and the store encodes the validated request instead.
   encoded: (): CallContext["encoded"] => undefined,
 }) as Validator<CallContext>;
 
@@ -119,9 +125,9 @@ const TARGETS: Readonly<Record<CompareTarget["kind"], Validator<CompareTarget>>>
   mod: numericTarget,
   value: record({ kind: oneOf("value"), value: bytes }),
   lease: record({ kind: oneOf("lease"), lease }),
+  // The protobuf decoder produces this kind if the target matches none of the values of etcd's CompareTarget enum.
   mismatch: record({ kind: oneOf("mismatch") }),
 };
-// The target "mismatch" represents a compare target that etcd does not recognize.
 const targetKind = oneOf("version", "create", "mod", "value", "lease", "mismatch");
 const compare = record<Compare>({
   ...KEY_RANGE_FIELDS,
@@ -144,7 +150,7 @@ const txnFields = record({
 export const txn: Validator<TxnRequest> = (value, path) => validateTxn(value, path, 1);
 /** The depth limit also stops the recursion for a transaction that contains itself. */
 function validateTxn(value: unknown, path: string, depth: number): TxnRequest {
-  // `more` is appended to etcd's standard message for this error.
+  // The error has etcd's standard message, "too many operations in txn request", followed by the text in `more`.
   if (depth > TXN_DEPTH_MAX) throw new EtcdError("tooManyOps", { more: `transactions nest at most ${TXN_DEPTH_MAX} levels deep` });
   const fields = txnFields(value, path);
   const branches = { success: [] as RequestOp[], failure: [] as RequestOp[] };
@@ -187,7 +193,9 @@ export const downgrade = record({ action: oneOf("validate", "enable", "cancel"),
 export const credentials = record<Credentials>({ name: text, password: text });
 export const passwordChange = record<PasswordChange>({ name: text, password: text, hashedPassword: optional(text) });
 export const userAdd = record<UserAddRequest>({ name: text, password: text, noPassword: falseByDefault });
+/** Validates a request to grant a role to a user, or to revoke it. */
 export const roleOfUser = record<RoleOfUser>({ user: text, role: text });
 const permission = record<Permission>({ type: oneOf("read", "write", "readwrite", "unknown"), ...KEY_RANGE_FIELDS });
 export const rolePermission = record<RolePermission>({ role: text, permission: optional(permission) });
+/** Validates a request to revoke a role's permission for a key range. */
 export const roleRange = record<RoleRange>({ role: text, ...KEY_RANGE_FIELDS });

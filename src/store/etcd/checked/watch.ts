@@ -5,8 +5,9 @@ import type { KvApi, KvWatchStream } from "./types.js";
 import { callback as requireCallback, id as requireId, requireObject } from "./validators.js";
 
 /**
- * Wraps `api.watch` for programs that embed the store, and validates its arguments. These methods return no promise, so
- * invalid arguments throw.
+ * Wraps `api.watch` for programs that embed the store, and validates its arguments. `watch` and the methods of its stream are
+ * synchronous, so they throw if an argument is invalid. `lifetime` reports when the embedded store stops or fails. `requests` has a
+ * validator for each type of request, and each validator's second argument names the value in error messages.
  */
 export function checkedWatch(api: EtcdApi, lifetime: Lifetime): KvApi["watch"] {
   return (context, sink) => {
@@ -33,6 +34,7 @@ class CheckedStream implements KvWatchStream {
 
   constructor(sink: WatchSink, lifetime: Lifetime, open: (sink: WatchSink) => WatchStream) {
     this.#sink = sink;
+    // `lifetime.error` is set if the store has already stopped or failed.
     if (lifetime.error !== undefined) {
       this.#fail(lifetime.error);
       return;
@@ -82,7 +84,10 @@ class CheckedStream implements KvWatchStream {
     }
   }
 
-  /** Reports the error after the current task: the member may be in the middle of a delivery, and the caller may not have its stream yet. */
+  /**
+   * Closes the stream with an error. The sink is notified in a microtask, because the store may be in the middle of delivering events, or
+   * `watch` may not have returned the stream to its caller yet.
+   */
   #fail(error: Error): void {
     this.#isOpen = false;
     queueMicrotask(() => {

@@ -11,8 +11,11 @@ import {
   requestMissingReplies,
 } from "./peers.js";
 
-// The checks for the first startup of a member, whose data directory is empty. Each check returns a rejection, a
-// request for more information, or undefined if it passes.
+// This file has the checks for the first startup of a member, whose data directory is empty. An initial member is one of those that
+// bootstrap the cluster, as opposed to a member that is added later.
+//
+// The checks do no I/O. Each returns a rejection, undefined if it passes, or a request for more evidence, which the caller fetches before
+// it runs the checks again. In a rejection, `rule` selects the error message, and the other fields supply its details.
 
 /**
  * Decides whether a member may create a new WAL. Two cases are unsafe. A member that has lost its WAL could vote twice
@@ -30,10 +33,11 @@ export function checkFirstStart(identity: Identity, evidence: Evidence): CheckRe
 
 /**
  * Rejects an empty data directory if local files show that the member once had data. `machineRecord` is a record of the member that
- * this host keeps outside the data directory, so it survives the loss of that directory. In a rejection, `says` names the source that
+ * this host keeps outside the data directory, so it survives the loss of that directory. In a rejection, `evidenceSource` names what
  * shows that the member ran before.
  */
 export function checkNotStartedBefore({ id, isInitialMember, isRestored }: Identity, { machineRecord }: Evidence): CheckResult {
+  // The record of a member that was added later counts only if it has the same ID, because a member can rejoin under a new ID.
   if (machineRecord !== undefined && (isInitialMember || machineRecord.id === hexId(id)))
     return rejectStart({ rule: "ranBefore", id, says: "machine" });
   // A restore writes the member's data, so the directory of a restored member cannot be empty either.
@@ -49,8 +53,9 @@ function checkSiblingDirectories({ isInitialMember, clusterId }: Identity, { sib
 }
 
 /**
- * Rejects the startup if a peer is a real etcd: the two peer protocols are incompatible, so both would retry forever. It
- * also requests the member list of every known peer.
+ * Rejects the startup if a peer runs etcd rather than Trimast. Their peer protocols are incompatible, so both would retry forever.
+ * Otherwise, it requests any replies that are still missing to two queries: "etcd", which only etcd answers (with its version), and
+ * "members", which returns the member list that `checkPeerMemberLists` needs.
  */
 export function checkNoEtcdPeers(evidence: Evidence): CheckResult {
   const { replies } = evidence;
@@ -63,15 +68,20 @@ export function checkNoEtcdPeers(evidence: Evidence): CheckResult {
   return requestMissingReplies(replies, queriesForUrls(collectPeerUrls(peers), "members"), queriesForUrls(collectPeerUrls(peers), "etcd"));
 }
 
+/**
+ * Rejects the startup if a peer reports that this member has already run. Also rejects an initial member if a peer belongs to a
+ * different cluster, or to a cluster that does not include this member.
+ */
 function checkPeerMemberLists({ id, clusterId, isInitialMember }: Identity, evidence: Evidence): CheckResult {
   const peers = knownPeers(evidence);
+  // A peer answers the "members" query from its local state, and the "quorum" query after a linearizable read.
   const locallyReadLists = collectMemberLists(evidence.replies, "members", peers);
   const linearizableLists = collectMemberLists(evidence.replies, "quorum", peers);
   const lists = [...locallyReadLists, ...linearizableLists];
   // A lagging peer may still list the member as unstarted, so one peer that lists it as started is enough.
   if (lists.some((list) => list.clusterId === clusterId && hasStarted(list.members.find((m) => m.id === id))))
     return rejectStart({ rule: "ranBefore", id, says: "peer" });
-  // A peer that has no applied state returns an empty list, which is no evidence about this member.
+  // A peer that has no database (applied state) returns an empty list, which is no evidence about this member.
   const isOtherCluster = (list: MemberList): boolean =>
     list.clusterId !== clusterId || (list.members.length > 0 && !includesMember(list, id));
   const otherCluster = isInitialMember ? lists.find(isOtherCluster) : undefined;

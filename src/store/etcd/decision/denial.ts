@@ -1,6 +1,6 @@
 // Detects a data directory that was wiped or replaced by an old copy, which would break Raft's guarantees. Each time a member boots,
 // it increments a counter and picks a random nonce. It sends both in the peer handshake, and peers record them. A peer rejects
-// (denies) the handshake if they contradict its record.
+// the handshake if they contradict its record.
 //
 // The upper 16 bits of a nonce are the directory tag. The tag is chosen at the first boot and then stays the same, so it identifies a
 // data directory and its copies. A wiped directory gets a new tag.
@@ -14,15 +14,15 @@ export interface RecordedBoot {
 export interface AnnouncedBoot extends RecordedBoot {
   readonly earlierNonces: readonly number[];
   /**
-   * True if all boots of this directory have used the same directory tag. Older versions randomized the whole nonce, so the tag of a
-   * directory that they created has no meaning.
+   * True if this directory has had one and the same tag in all its boots, so that the tag can be compared. Older Trimast releases
+   * randomized the whole nonce at every boot, so the tag of a directory that they created has no meaning.
    */
   readonly hasOneTag?: boolean;
 }
 
 const TAG_BITS = 16;
 
-/** Extracts the directory tag. It is part of the nonce, and not a separate field, so that peers on older versions record it too. */
+/** Extracts the directory tag. It is part of the nonce, and not a separate field, so that older Trimast releases record it too. */
 export const directoryTag = (nonce: number): number => nonce >>> TAG_BITS;
 /** Returns the nonce for a new boot, which keeps the directory tag of the `last` nonce. `random` is a random 32-bit number. */
 export const nextNonce = (last: number | undefined, random: number): number =>
@@ -61,14 +61,19 @@ export interface HandshakeRejection {
   readonly hasNoClientWrites: boolean;
 }
 
+/** The outcome of `decideAfterRejection`. `rule` names the case that applied. The cases are documented in RULES.md in this folder. */
 export type RejectionDecision =
   /**
-   * The member must stop. `rule` gives the reason: "ranBefore" means that its directory is empty although it has run before, so it was
-   * wiped, and "oldCopy" means that the directory is an old copy. If `isFinal` is true, the decision is stored on disk, and the member
-   * never starts from this directory again. Otherwise a peer has to reject it again after a restart.
+   * The member must stop.
+   *
+   * - "ranBefore": the directory was wiped. It has no client writes, but a peer knows that the member ran before.
+   * - "oldCopy": the directory was replaced by an old copy.
+   *
+   * If `isFinal` is true, the decision is stored on disk, and the member never starts from this directory again. Otherwise the member
+   * can be restarted, and it stops again only if a peer rejects it again.
    */
   | { readonly kind: "stop"; readonly rule: "ranBefore" | "oldCopy"; readonly isFinal: boolean }
-  /** The member keeps running. The rule "otherFounding" means that the peer belongs to a separately bootstrapped cluster. */
+  /** The member goes on running, because the peer belongs to another cluster, which was founded (bootstrapped) separately. */
   | { readonly kind: "goOn"; readonly rule: "otherFounding" };
 
 /**
@@ -83,9 +88,9 @@ export function decideAfterRejection({
   isPeerAMember,
   hasNoClientWrites,
 }: HandshakeRejection): RejectionDecision {
-  // A member without client writes has nothing to lose by stopping, so its directory is treated as wiped. The decision is final, so
-  // that the member cannot restart while its peers are down. The exception is a peer that contradicts this member's record too,
-  // because either side may then be the original.
+  // A member without client writes has nothing to lose by stopping, so its directory is treated as wiped. The decision is stored,
+  // because the member could otherwise be restarted while its peers are down, when nobody is there to reject it. It is not stored if
+  // the peer's boot also contradicts this member's record, because it is then unknown which of the two has its original directory.
   if (hasNoClientWrites) return { kind: "stop", rule: "ranBefore", isFinal: peerContinuity !== "contradicts" };
   // Either fact proves that the peer belongs to the same cluster, so its record is right and this directory is out of date.
   if (peerContinuity === "continues" || hasSeenThisDirectory) return { kind: "stop", rule: "oldCopy", isFinal: true };

@@ -2,9 +2,12 @@ import type { ClusterId, MemberId } from "../../../lib/base/index.js";
 import type { Member } from "../api/index.js";
 import type { DataLoss, PeerStatus } from "./standing.js";
 
-// The inputs from which `decideStart` determines whether a member can start without losing data or splitting its
+// This file defines the inputs from which `decideStart` determines whether a member can start without losing data or splitting its
 // cluster: the flags, the contents of the data directory and the replies of peers. As in etcd, a member's data consists of its Raft
 // log (the WAL) and its applied state, which is the database that results from applying the log.
+//
+// A member's IDs have two local sources: they are derived from its flags (`StartupFlags`), or read from its data directory
+// (`DirectoryFacts`). `Identity` is the result of choosing the IDs to use.
 
 export interface MemberAndClusterId {
   readonly id: MemberId;
@@ -17,19 +20,20 @@ export interface MemberAndClusterId {
  */
 export interface StoredIds extends MemberAndClusterId {
   /**
-   * The cluster ID that is derived from the founding members, which --initial-cluster lists. It is set only for a member that was
-   * restored from a backup, and is compared with the flags at startup to detect a changed configuration.
+   * Identifies the set of initial members by a single number: the cluster ID that is derived from --initial-cluster. It is set only
+   * for a member that was restored from a backup, and is compared with the flags at startup to detect a changed configuration.
    */
   readonly founders?: ClusterId;
-  /** Set by `trimast rejoin`. If true, the learner promotes itself to a voter once it has caught up. */
+  /** `trimast rejoin` adds the member as a learner and sets this. The member then promotes itself to a voter once it has caught up. */
   readonly wantsVote?: boolean;
 }
 
-/** The IDs that a member starts with, chosen from its flags and its data, and the member list that it uses at its first startup. */
+/** The IDs that were chosen for this startup, and the member list to use if this is the member's first startup. */
 export interface Identity extends MemberAndClusterId {
   readonly members: readonly Member[];
-  /** True for the cluster's initial members. */
+  /** True if the member is one of those that bootstrap the cluster, and its IDs are derived from the flags. */
   readonly isInitialMember: boolean;
+  /** True if the member's data directory was created by restoring a backup. */
   readonly isRestored: boolean;
 }
 
@@ -38,10 +42,10 @@ export interface StartupFlags extends MemberAndClusterId {
   readonly members: readonly Member[];
   readonly peerUrls: readonly string[];
   readonly initialState: "new" | "existing";
-  /** If true, existing data identifies the member, regardless of the flags. */
+  /** If true, IDs that are stored in the data directory take precedence over those that are derived from the flags. */
   readonly identityFromData: boolean;
   readonly forceNewCluster: boolean;
-  /** If true, it is an error to pass --force-new-cluster again after it has taken effect. The etcd-compatible command line only warns. */
+  /** If true, it is an error to pass --force-new-cluster again after it has taken effect. If false, that only causes a warning. */
   readonly rejectsRepeatedForce: boolean;
 }
 
@@ -55,23 +59,26 @@ export interface ReplacedMarker {
   readonly urls: readonly string[];
 }
 
-/** These facts come from the directory's small files, without loading the log or the state. */
+/** The facts about the data directory that can be read cheaply, without loading the whole WAL or the applied state. */
 export interface DirectoryFacts {
-  /** The member that the directory belongs to, according to the file with Raft's term and vote, or else the WAL. */
+  /** The member that the directory belongs to. The IDs are read from the file that stores Raft's term and vote, or else from the WAL. */
   readonly owner: MemberAndClusterId | undefined;
   readonly identityFile: StoredIds | "absent" | "damaged";
   /** True if any part of a WAL or an applied state exists, even a damaged one. */
   readonly hasData: boolean;
   readonly hasWal: boolean;
-  /** True if the log is configured to be on a separate disk, which may not be mounted. */
+  /** True if the WAL is configured to be on a separate disk, which may not be mounted. */
   readonly hasSeparateWalDisk: boolean;
   /** True if the directory records that the member was removed from its cluster. */
   readonly isRemoved: boolean;
-  /** True if a peer has reported that this member had another data directory before this one. */
+  /** True if a peer has reported that this member previously ran with a different data directory, whose data is therefore lost. */
   readonly wasWiped: boolean;
   /** True if --force-new-cluster has already taken effect in this directory. */
   readonly wasForceNewClusterApplied: boolean;
-  /** The clusters that have replaced this member's cluster, except those that an operator or the member itself chose to ignore. */
+  /**
+   * The clusters that have replaced this member's cluster. A replacement is omitted if the directory records that the old cluster keeps
+   * running despite it, for example because the replacement was only a disaster recovery drill.
+   */
   readonly replacedBy: readonly ReplacedMarker[];
 }
 
@@ -84,19 +91,19 @@ export type DirectoryScan =
       readonly members: readonly Member[] | undefined;
       /**
        * The members that appear in WAL entries that are not applied yet, plus the initial members if there is no applied state.
-       * They are queried before --force-new-cluster is allowed, because the cluster may still have a quorum with them.
+       * They are queried before --force-new-cluster is allowed, because they may still form a quorum, which makes the flag unsafe.
        */
       readonly logged?: readonly Member[];
-      /** The IDs of removed members, according to the committed WAL entries. The data loss warning of --force-new-cluster omits them. */
+      /** The IDs of the members whose removal is committed in the WAL. --force-new-cluster does not warn about losing their data. */
       readonly gone?: readonly MemberId[];
       /**
        * Whether the member has lost data that it acknowledged, from either the WAL or the applied state: "none", "possible" or
        * "proven". Undefined if the member cannot start from this directory at all.
        */
       readonly loss: DataLoss | undefined;
-      /** True if the log has a membership change that is not known to be committed. */
+      /** True if the WAL has a membership change that is not known to be committed. */
       readonly hasUncommittedConfChange: boolean;
-      /** True if the WAL may have lost entries. Unlike `loss`, this is not affected by a missing applied state alone. */
+      /** True if the WAL may have lost entries. Unlike `loss`, this stays false if only the applied state is missing. */
       readonly mayHaveLostEntries: boolean;
     };
 
@@ -129,7 +136,7 @@ export interface PeerResponses {
   readonly members: MemberList;
   /** The member list after a linearizable read, which is therefore current. Only a peer whose cluster has a quorum responds. */
   readonly quorum: MemberList;
-  /** The peer's status report, which includes how long its cluster has had a quorum and whether the peer has lost data. */
+  /** The peer's status, which includes how long its cluster has had a quorum and whether the peer has lost data. */
   readonly standing: PeerStatus;
   /** The etcd version, if the process at the peer's address is etcd itself rather than Trimast. */
   readonly etcd: string;
@@ -152,7 +159,7 @@ export interface Evidence {
   readonly machineRecord: MachineRecord | undefined;
   /** The result of scanning the data directory. The scan is costly, so this is absent until `decideStart` requests it. */
   readonly survey?: DirectoryScan;
-  /** Also absent until `decideStart` requests it. */
+  /** The other members on this machine. This too is absent until `decideStart` requests it. */
   readonly siblings?: readonly Sibling[];
   readonly replies: Replies;
   /** False once the timeout for waiting for peers has expired. */

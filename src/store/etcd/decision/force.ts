@@ -18,11 +18,18 @@ import {
 //
 // The functions do no I/O. If they need more information, they return a request for it, and are called again with the result in
 // `evidence`. They can request two things:
-// - A survey, which loads the WAL and the applied state from the data directory. Its kind is "used" if the directory holds data.
+// - A scan of the data directory, which loads the WAL and the applied state. The result is `evidence.survey`.
 // - Replies from peers. The query "members" returns the peer's local member list. The query "quorum" returns that list after a
-//   linearizable read, so a reply proves that the peer's cluster has a quorum. The query "standing" returns the peer's status,
-//   which says whether it has lost log entries.
+//   linearizable read, so a reply proves that the peer's cluster has a quorum.
+//
+// `rejectStart` takes codes that select the error message: `rule` names the violated rule, and `finding` says how it was violated.
 
+/** The decision that asks the caller to scan the data directory. */
+const requestDirectoryScan = (identity: Identity) => ({ kind: "survey", identity }) as const;
+/** The query for a peer's status report, which says whether the peer has lost log entries. */
+const STATUS_QUERY = "standing";
+
+/** Lists the other members in the applied state. The scan's kind is "used" if the directory holds a member's data. */
 const listOtherMembers = (survey: DirectoryScan, { id }: Identity): readonly Member[] =>
   survey.kind === "used" ? (survey.members ?? []).filter((m) => m.id !== id) : [];
 
@@ -32,7 +39,7 @@ const uniqueById = (members: readonly Member[]): readonly Member[] =>
 /** Rejects --force-new-cluster if it would split a cluster that has a quorum or can regain one, and allows it otherwise. */
 export function decideForceNewCluster(identity: Identity, evidence: Evidence): Decision {
   const { survey, replies } = evidence;
-  if (survey?.kind !== "used") return { kind: "survey", identity };
+  if (survey?.kind !== "used") return requestDirectoryScan(identity);
   // `logged` holds the members that appear in unapplied WAL entries, and the initial members if there is no applied state.
   const unappliedMembers = survey.logged ?? [];
   const storedMembers = [...listOtherMembers(survey, identity), ...unappliedMembers];
@@ -49,14 +56,14 @@ export function decideForceNewCluster(identity: Identity, evidence: Evidence): D
   const pendingQueries = requestMissingReplies(
     replies,
     queriesForUrls(collectPeerUrls(peers), "members"),
-    followUpQueries(peerLists, "standing"),
+    followUpQueries(peerLists, STATUS_QUERY),
     followUpQueries(peerListsWithoutSelf, "quorum"),
   );
   if (pendingQueries !== undefined) return pendingQueries;
 
-  // Check 1: reject if a peer has a quorum in a cluster that no longer includes this member. The flag may be in every member's
-  // systemd unit, so the effect "spendForce" also records it as used, which makes later startups ignore it. Otherwise, restarting
-  // this member while that cluster is down would create a second cluster.
+  // Check 1: reject if a peer has a quorum in a cluster that no longer includes this member. The flag may have been left in this
+  // member's systemd unit, so also record it as used (the effect "spendForce"), which makes later startups ignore it. Otherwise,
+  // restarting this member while that cluster is down would create a second cluster.
   const quorumListsWithoutSelf = quorumLists.filter((list) => !includesMember(list, identity.id));
   if (quorumListsWithoutSelf.length > 0)
     return rejectStart(
@@ -65,9 +72,9 @@ export function decideForceNewCluster(identity: Identity, evidence: Evidence): D
     );
 
   // Check 2: reject if this member and the reachable peers could elect a leader without the flag.
-  // `loss` says whether this member has lost log entries that it had acknowledged. If it is undefined, the member is not counted as a
-  // voter. That applies if its WAL is missing, because it may then be unable to vote. A trial startup would settle the question, but
-  // is unsafe: if this directory is a copy, the peers would afterwards reject the original directory as outdated.
+  // `loss` says whether this member has lost log entries that it had acknowledged: "none", "possible" or "proven". The value undefined
+  // means that the member cannot vote at all, which is assumed if its WAL is missing. Starting it on trial would show whether it can
+  // vote, but is unsafe: if this directory is a copy, the peers would afterwards reject the original directory as outdated.
   const self: LocalVoter = {
     id: identity.id,
     loss: evidence.directory.hasWal ? survey.loss : undefined,
@@ -81,8 +88,8 @@ export function decideForceNewCluster(identity: Identity, evidence: Evidence): D
   if (pendingLeaderQueries !== undefined) return pendingLeaderQueries;
   if (quorumLists.length > 0) return rejectStart({ rule: "quorumNotLost", finding: "hasLeader", names: formatPeerNames(quorumLists) });
 
-  // The quorum is lost, so the flag is allowed. Warn that writes which only the removed members have will be lost. The warning
-  // omits members whose removal was already committed.
+  // The quorum is lost, so the flag is allowed. It removes all other members, so warn that any writes which only they have will be
+  // lost. The warning omits members whose removal was already committed, and points out those that did not reply (`silent`).
   const alreadyRemovedIds = survey.gone;
   const removed = uniqueById(storedMembers).filter(({ id }) => id !== identity.id && !alreadyRemovedIds?.includes(id));
   const unreachableMembers = removed.filter(({ id }) => !peerLists.some(({ memberId }) => memberId === id));
@@ -96,6 +103,6 @@ export function decideForceNewCluster(identity: Identity, evidence: Evidence): D
  */
 export function checkForceNotRepeated(identity: Identity, { flags, survey }: Evidence): CheckResult {
   if (!flags.forceNewCluster || !flags.rejectsRepeatedForce) return undefined;
-  if (survey === undefined) return { kind: "survey", identity };
+  if (survey === undefined) return requestDirectoryScan(identity);
   return listOtherMembers(survey, identity).length > 0 ? rejectStart({ rule: "forceSpent" }) : undefined;
 }

@@ -33,14 +33,16 @@ const asInitialMember = ({ id, clusterId, members }: StartupFlags): Identity => 
 });
 
 /**
- * Returns the IDs with which the member starts. The IDs of an initial member are derived from the flags, as in etcd. A member that
- * was added later requests its IDs from the cluster once, and stores them in the identity file.
+ * Returns the IDs with which the member starts. An initial member is one that the cluster was bootstrapped with. Its IDs are derived
+ * from the flags, as in etcd. A member that was added later requests its IDs from the cluster once, and stores them in the identity
+ * file.
  */
 export function resolveIdentity(evidence: Evidence): ResolvedIdentity | EvidenceRequest | RejectDecision {
   const { flags, directory } = evidence;
   const { owner: idsInRaftData, identityFile: file } = directory;
-  // Builds an identity from stored IDs instead of those derived from the flags. Only a restore from a backup writes `file.founders`,
-  // which is the cluster ID that was derived from --initial-cluster at the time of the restore.
+  // Builds an identity from stored IDs instead of those derived from the flags. The identity file has the field `founders` only if
+  // the member was restored from a backup. The field identifies the restored cluster's founding members by a single number: the cluster
+  // ID that the restore derived from --initial-cluster.
   const withIds = ({ id, clusterId }: MemberAndClusterId): Identity => ({
     id,
     clusterId,
@@ -61,7 +63,7 @@ export function resolveIdentity(evidence: Evidence): ResolvedIdentity | Evidence
   }
   // Without an identity file, the member either joins an existing cluster for the first time, or is an initial member.
   if (file === "absent") return flags.initialState === "existing" ? findAddedMember(evidence) : resolved(asInitialMember(flags));
-  // A restored member must be started with the same configuration that it was restored with.
+  // A restored member must be started with the flags that it was restored with, so they must yield the same cluster ID and member ID.
   const mustMatchFlags = !prefersStoredIds && file.founders !== undefined;
   if (mustMatchFlags && (file.founders !== flags.clusterId || file.id !== flags.id))
     return rejectStart({ rule: "otherConfiguration", stored: file });
@@ -86,6 +88,7 @@ function findAddedMember(evidence: Evidence): ResolvedIdentity | EvidenceRequest
   const localLists = collectMemberLists(replies, LOCAL_LIST_QUERY, peers);
   const doPeersAgree =
     new Set(localLists.map((list) => findOwnEntry(list)?.id)).size === 1 && localLists.every((list) => isUnstarted(findOwnEntry(list)));
+  // The follow-up queries go only to the peers that have returned a local list.
   const pendingQueries = doPeersAgree ? undefined : requestMissingReplies(replies, followUpQueries(localLists, LINEARIZABLE_LIST_QUERY));
   if (pendingQueries !== undefined) return pendingQueries;
   const linearizableLists = collectMemberLists(replies, LINEARIZABLE_LIST_QUERY, peers);

@@ -24,25 +24,28 @@ export interface DisconnectedVotersInput {
   /** All voters, including this member. */
   readonly voters: readonly Member[];
   /**
-   * The voters that rejected this member's connection because they have applied its removal. It omits the voters of a cluster that
+   * The voters that rejected this member's connection because they have removed it. The list omits the voters of a cluster that
    * was bootstrapped separately, which may have removed a different member with the same ID.
    */
   readonly removedBy: readonly MemberId[];
   /** True if this member has no data beyond what it got at bootstrap or from a backup. */
   readonly hasNoUniqueData: boolean;
-  /** True if no client has been served yet and no peer has reported a --force-new-cluster. */
+  /**
+   * Whether to follow up reports in `removedBy` that do not prove the removal. The caller sets it only during startup, before any client
+   * is served, and only if no peer has announced a --force-new-cluster, because an announced one is handled elsewhere.
+   */
   readonly isStarting: boolean;
   /** The replies received so far, by query and peer URL. The caller has already sent MEMBER_LIST_QUERY to the disconnected voters. */
   readonly replies: Replies;
 }
 
-/** Each `PeerMemberList` stands for the peer that returned it. In a decision to stop, `rule` selects the error message. */
+/** A `PeerMemberList` is used here to identify the peer that returned it. In a decision to stop, `rule` selects the error message. */
 export type DisconnectedVotersDecision =
   /** The caller must send these queries, and call again with the replies. */
   | QueryPeers
-  /** This member missed a restore: the `foreign` voters now form another cluster. `working` is a foreign voter that has a leader. */
+  /** This member missed a restore: the `foreign` voters now form another cluster. `peerWithLeader` is a voter of that cluster. */
   | { readonly kind: "stop"; readonly rule: "missedRestore"; readonly foreign: readonly PeerMemberList[]; readonly working: PeerMemberList }
-  /** The cluster continues without this member. `by` lists the peers that have removed it and have a leader. */
+  /** The cluster continues without this member. `removingPeers` have removed it and have a leader. */
   | { readonly kind: "stop"; readonly rule: "leftBehind"; readonly by: readonly PeerMemberList[] }
   /** The member keeps running. The caller logs the `foreign` voters, which belong to other clusters. */
   | { readonly kind: "goOn"; readonly foreign: readonly PeerMemberList[] };
@@ -57,8 +60,9 @@ export function decideOnDisconnectedVoters(input: DisconnectedVotersInput): Disc
   const foreign = lists.filter(({ clusterId }) => clusterId !== identity.clusterId);
   // Foreign voters only matter if this member's cluster cannot reach a quorum without them.
   const foreignNeededForQuorum = hasMajorityWithout(voters.length, foreign.length) ? [] : foreign;
-  // The caller stops the member if its removal is proven (see `isRemovalProven`). During startup, a report without such proof is
-  // followed up here too: it is the only sign that a peer older than version 0.5.0 has used --force-new-cluster.
+  // A proven removal (see `isRemovalProven`) needs no decision here, because the caller stops the member in that case. An unproven
+  // removal may mean that the reporting peer has used --force-new-cluster, which versions of Trimast before 0.5.0 do not announce. The
+  // member therefore stops if such a peer has a leader.
   const peersReportingRemoval =
     input.isStarting && !isRemovalProven(input) ? lists.filter(({ memberId }) => input.removedBy.includes(memberId)) : [];
   const pendingQueries = requestMissingReplies(

@@ -20,10 +20,16 @@ type RejectionDetails =
   | { readonly rule: "identityUnknown" }
   /** The member was restored from a backup with different flags than it has now. `stored` has the IDs from its data directory. */
   | { readonly rule: "otherConfiguration"; readonly stored: MemberAndClusterId }
-  /** The peer in `at` is a real etcd server of the given version. Its peer protocol is incompatible with Trimast's. */
-  | { readonly rule: "etcdAmongMembers"; readonly at: ReportingPeer; readonly version: string }
+  /** A peer is an upstream etcd server, whose peer protocol is incompatible with Trimast's. */
+  | {
+      readonly rule: "etcdAmongMembers";
+      /** The peer at which etcd was found. */
+      readonly at: ReportingPeer;
+      /** The peer's etcd version. */
+      readonly version: string;
+    }
   /**
-   * The member has run before, but its data is gone. `says` is the source that shows the earlier run:
+   * The member has run before, but its data is gone. `says` names the source that says so:
    * - "machine": a record that the host keeps outside the data directory.
    * - "restore": the member was restored from a backup, which always writes data.
    * - "peer": a peer lists the member as started.
@@ -47,34 +53,34 @@ type RejectionDetails =
   | { readonly rule: "logAbsent"; readonly id: MemberAndClusterId["id"] }
   /** A sibling was restored from a backup, but this member still has its data from before the restore. `own` has this member's IDs. */
   | { readonly rule: "olderDirectory"; readonly own: MemberAndClusterId; readonly sibling: Sibling }
-  /** --force-new-cluster is set, but the flag is "spent": it may be used only once, and has already taken effect. */
+  /** --force-new-cluster is still set after it has taken effect. It may be used only once. */
   | { readonly rule: "forceSpent" }
   /**
-   * --force-new-cluster is set, but the existing cluster still works. `names` lists the peers that show this, and `finding` is their
-   * state:
+   * --force-new-cluster is set, but the existing cluster still works. `names` is a comma-separated list of the peers whose replies
+   * show this, such as "m2, m3". `finding` is what the replies showed:
    * - "goesOnWithout": they have a quorum, and no longer list this member.
    * - "canElect": enough of them are running to elect a leader.
    * - "hasLeader": they have a leader.
    */
   | { readonly rule: "quorumNotLost"; readonly finding: "goesOnWithout" | "canElect" | "hasLeader"; readonly names: string }
   /**
-   * A new cluster, created by --force-new-cluster or `trimast recover`, has replaced this member's cluster. `mark` is the marker in the
-   * data directory that records this.
+   * A new cluster, created by --force-new-cluster or `trimast recover`, has replaced this member's cluster. A marker file in the data
+   * directory records this.
    */
   | { readonly rule: "replaced"; readonly mark: ReplacedMarker };
 
 /** The reason why a member does not start. `StartGuard` turns it into an error message. */
 export type StartRejection = RejectionDetails & { readonly rule: StartRule };
 
-/** A side effect of the decision. The caller performs it before it starts the member or reports the rejection. */
+/** A side effect of the decision, which the caller performs before it starts the member or reports the rejection. */
 export type Effect =
   /** Saves the member and cluster IDs in the data directory. */
   | { readonly kind: "storeIdentity"; readonly ids: MemberAndClusterId }
-  /** Records that --force-new-cluster has been used, so that later startups ignore the flag. */
+  /** Records that --force-new-cluster has been used, so that it does not take effect again if the operator leaves it set. */
   | { readonly kind: "spendForce" }
   /**
-   * Records that this member ignores the replacement of its cluster, and keeps running. `id` is the ID of the replacing cluster. `by`
-   * is the name of a peer that already ignores the replacement, for example because the operator told it to.
+   * An operator can overrule the "replaced" rejection on one member, to keep the old cluster running. This effect records the same
+   * choice for this member. `id` is the ID of the new cluster to ignore, and `by` is the name of a peer that already ignores it.
    */
   | { readonly kind: "overrule"; readonly id: string; readonly by: string }
   /** Logs a warning that --force-new-cluster has no effect, because the data directory is empty. */

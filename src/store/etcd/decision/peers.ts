@@ -6,10 +6,12 @@ import { canElect, type DataLoss, decodeNextVoters } from "./standing.js";
 
 // Helpers for the checks that decide whether a member may start. They build queries for peers and evaluate the replies, without
 // doing I/O. Each query has one of these topics:
-// - "members": the peer's local member list.
-// - "quorum": that list after a linearizable read, which needs a quorum.
-// - "standing": the peer's status report, which says among other things whether it has lost log entries.
-// - "etcd": the version of etcd, if the peer is an etcd server instead of a Trimast member.
+// - "members" asks for the peer's local member list.
+// - "quorum" asks for the member list after a linearizable read, so the peer responds only if its cluster has a quorum.
+// - "standing" asks for the peer's status report, which says among other things whether the peer has lost log entries.
+// - "etcd" asks for the etcd version, and gets a response only if the peer is an etcd server instead of a Trimast member.
+//
+// `Replies` has one map for each topic, from a peer's URL to its response. The value is undefined if the peer did not respond.
 
 export type Peer = Pick<Member, "name" | "peerUrls">;
 
@@ -24,12 +26,13 @@ export const NO_REPLIES: Replies = { members: new Map(), quorum: new Map(), stan
 export const collectPeerUrls = (peers: readonly Peer[]): readonly string[] => peers.flatMap(({ peerUrls }) => peerUrls);
 export const queriesForUrls = (urls: readonly string[], topic: QueryTopic): readonly PeerQuery[] =>
   [...new Set(urls)].map((url) => ({ topic, url }));
+/** Builds a query for each peer that has already returned its member list, addressed to the URL at which that peer responded. */
 export const followUpQueries = (lists: readonly PeerMemberList[], topic: QueryTopic): readonly PeerQuery[] =>
   lists.map(({ url }) => ({ topic, url }));
 
 /**
- * Returns an "ask" decision, which tells the caller to send those of the queries that have no entry in `replies` yet. Returns
- * undefined if all of them have been sent.
+ * Returns a request that tells the caller to send the queries that have no entry in `replies` yet. Returns undefined if all of the
+ * queries have already been sent.
  */
 export function requestMissingReplies(replies: Replies, ...queryLists: readonly (readonly PeerQuery[])[]): QueryPeers | undefined {
   const queries = queryLists.flat().filter(({ topic, url }) => !replies[topic].has(url));
@@ -48,7 +51,10 @@ export function collectMemberLists(replies: Replies, topic: "members" | "quorum"
   );
 }
 
-/** Returns all peers that appear in the stored membership, the flags or any reply, because each of these sources may be out of date. */
+/**
+ * Returns all peers that appear in the stored member list, the command-line flags or any reply, because each of these sources may be
+ * out of date. Each URL is listed once, and the local member's own URLs (`flags.peerUrls`) are left out.
+ */
 export function knownPeers({ flags, replies }: Pick<Evidence, "flags" | "replies">, stored: readonly Peer[] = []): readonly Peer[] {
   const reportedMembers = [...replies.members.values()].flatMap((list) => list?.members ?? []);
   const seen = new Set(flags.peerUrls);
@@ -83,13 +89,14 @@ export interface LocalVoter {
 
 /**
  * Whether the responding peers and the local member could elect a leader. It uses the peers' member lists, which may be
- * newer than the local one. Peers on older versions do not report data loss, and are assumed to vote normally.
+ * newer than the local one. Peers that run older Trimast versions do not report data loss, and are assumed to vote normally.
  */
 export function canElectWith(replies: Replies, lists: readonly PeerMemberList[], localVoter: LocalVoter): boolean {
   const losses = new Map(lists.map(({ memberId, url }) => [memberId, replies.standing.get(url)?.loss ?? "none"]));
   if (localVoter.loss !== undefined) losses.set(localVoter.id, localVoter.loss);
   // A member that lost the tail of its log may have lost a membership change with it, so take a pending change from any
-  // member that reports one.
+  // member that reports one. `nextVoters` lists the voters after that change. "unknown" means that a change is pending, but that its
+  // resulting voters are not known.
   const reportedNextVoters = lists.flatMap(({ url }) => [replies.standing.get(url)?.nextVoters]).find((voters) => voters !== undefined);
   const next = decodeNextVoters(reportedNextVoters ?? (localVoter.hasUncommittedConfChange ? "unknown" : undefined));
   return lists.some(({ members }) => canElect({ voters: voterIds(members), next }, losses));

@@ -1,9 +1,11 @@
 import { hexId, type MemberId, memberId, utf8, utf8Text } from "../../../lib/base/index.js";
 import { type Ballot, decideElection, type Electorate } from "../../raft/index.js";
 
-// Defines the JSON status report (also called a member's "standing") that store members request from each other when they decide
-// whether to start or to keep running. For example, a member must stop if its cluster has been replaced by a successor, which is a new
-// cluster that --force-new-cluster or `trimast recover` created from the old cluster's data.
+// Defines the JSON status report that store members request from each other (at the peer path /trimast.Master/Standing) when they
+// decide whether to start or to keep running.
+//
+// For example, a member must stop if its cluster has been replaced by a successor, which is a new cluster that
+// --force-new-cluster or `trimast recover` created from the old cluster's data.
 
 export const PEER_STATUS_BYTES_MAX = 64 * 1024;
 
@@ -22,7 +24,7 @@ export interface PeerStatus {
   readonly quorumAgeMs: number;
   readonly loss: DataLoss;
   /**
-   * The cluster IDs of the successors that the member has overruled, which means that it keeps running although they exist. It does so
+   * The IDs of the successor clusters that the member knows of but ignores, so that it keeps running. A member ignores a successor
    * if an operator has told it to, or if its own cluster has had a quorum since before the successor was created.
    */
   readonly overruled: readonly string[];
@@ -71,9 +73,12 @@ export const decodeNextVoters = (next: PeerStatus["nextVoters"]): Electorate["ne
   next === "unknown" ? next : next?.map((id) => memberId(BigInt(`0x${id}`)));
 
 /**
- * Maps a member's data loss to the vote that it would cast for the candidate with the most up-to-date log. `true` is an ordinary Raft
- * vote. "doubt" and "loss" are conditional votes, which count only if all voters vote for the candidate. Even then, the candidate
- * loses if a majority has voted "loss", because a committed entry may then be missing from every log.
+ * Maps a member's data loss to the vote that it would cast for the candidate with the most up-to-date log. A member with a complete log
+ * casts an ordinary Raft vote (`true`). A member that may have lost entries votes "doubt", and a member with a proven loss votes "loss".
+ * The candidate wins in either of two cases:
+ * - A majority has cast ordinary votes.
+ * - Every voter has voted, and fewer than a majority have voted "loss". Each committed entry was stored on a majority, so at least one
+ *   voter should still have it.
  */
 const VOTE_BY_DATA_LOSS = { none: true, possible: "doubt", proven: "loss" } as const satisfies Record<DataLoss, Ballot>;
 

@@ -54,11 +54,11 @@ function decideWithIdentity(identity: Identity, evidence: Evidence, mayForce: bo
   const wasUsedBefore = directory.hasData || directory.owner !== undefined;
   const lostDataCheck = directory.hasData ? undefined : checkNotStartedBefore(identity, evidence);
   if (lostDataCheck !== undefined) return lostDataCheck;
-  // A used directory without a WAL needs a full scan of its contents (`survey`), which is costly and so is done only on request.
-  // The scan result is "blank" if there are only leftovers of an interrupted first startup, and "used" otherwise.
+  // A used directory without a WAL needs a survey, which is a full scan of its contents. A survey is costly, so the caller performs it
+  // only on request. Its result is "blank" if there are only leftovers of an interrupted first startup, and "used" otherwise.
   if (wasUsedBefore && !directory.hasWal && survey === undefined) return { kind: "survey", identity };
   if (!wasUsedBefore || survey?.kind === "blank") {
-    // Warn that --force-new-cluster has no effect on an empty directory.
+    // The "warnOfIdleForce" effect logs a warning that --force-new-cluster does nothing on an empty directory.
     const effects: readonly Effect[] = flags.forceNewCluster ? [{ kind: "warnOfIdleForce" }] : [];
     return checkFirstStart(identity, evidence) ?? { kind: identity.isInitialMember ? BOOTSTRAP : "join", identity, effects };
   }
@@ -66,7 +66,7 @@ function decideWithIdentity(identity: Identity, evidence: Evidence, mayForce: bo
   if (restoreCheck !== undefined) return restoreCheck;
   if (mayForce) return decideForceNewCluster(identity, evidence);
   // `wasWiped` means that a peer has reported that this member had another data directory before, whose data is lost. `says`
-  // tells the error message where that fact is recorded.
+  // names the source of that information for the error message. Here the source is a marker file in the data directory.
   if (directory.wasWiped) return rejectStart({ rule: "ranBefore", id: identity.id, says: "directory" });
   return checkForceNotRepeated(identity, evidence) ?? checkMissingLog(identity, evidence) ?? restartUnlessReplaced(identity, evidence);
 }
@@ -149,9 +149,9 @@ function checkLeaderAvailable(
  * Restarts the member, unless its cluster was replaced by a new one through --force-new-cluster or `trimast recover`. The data
  * directory has a marker file for each such replacement, with the new cluster's ID and the URLs of the member's old peers.
  *
- * The old cluster may keep running regardless, for example if the operator has told one of its members to ignore the
- * replacement. That member lists the new cluster's ID under `overruled` in its status report. This member then starts too, and
- * the "overrule" effect records the same choice in its own directory.
+ * A replacement can be overruled, which means that the old cluster ignores it and keeps running, for example because the operator
+ * has told one of its members to do so. That peer lists the new cluster's ID under `overruled` in its status report. The local member
+ * then starts too, and the "overrule" effect records the same choice in the local data directory.
  */
 function restartUnlessReplaced(identity: Identity, { directory, replies }: Evidence): Decision {
   const effects: Effect[] = [];

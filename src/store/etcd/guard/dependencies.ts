@@ -3,30 +3,31 @@ import type { Host } from "../../../lib/host/index.js";
 import type { Decision, Evidence, Identity, MachineRecord, Sibling, StartRefused, StartupFlags } from "../decision/index.js";
 import type { MemberDeps, MemberTimeouts, ScanDeps, StoreMember } from "../member/index.js";
 
-// The dependencies of `StartGuard`, which prevents a starting member from accidentally bootstrapping a second cluster
+// The dependencies of `StartGuard`, which prevents a starting store member from accidentally bootstrapping a second cluster
 // or splitting an existing one. The real process and the simulator each implement these interfaces.
 
 export interface PeerRequest {
   readonly path: string;
+  /** The request body. */
   readonly request: Bytes;
   readonly timeoutMs: number;
   /** The size limit for the response. */
   readonly answerBytesMax: number;
 }
 
-/** Single requests to a peer's port, which need no established Raft connection. Neither method rejects. */
+/** Sends single requests to a peer URL, without an established Raft connection. Neither method returns a rejected promise. */
 export interface PeerRequestSender {
   /** Resolves with the response, or with the reason (`why`) for which the request failed. */
   request(url: string, call: PeerRequest): Promise<Bytes | { readonly why: string }>;
-  /** Resolves with undefined unless etcd listens at the URL. */
+  /** Detects an upstream etcd server, as opposed to a Trimast member, at the URL. Resolves with its version, or else with undefined. */
   fetchEtcdVersion(url: string, timeoutMs: number): Promise<string | undefined>;
 }
 
 /**
- * The record that `trimast recover` stores in the cluster that it creates. `ancestors` are the IDs of the clusters that
- * it replaces.
+ * `trimast recover` creates a new cluster to replace a lost cluster, and stores this recovery record in the new cluster.
  */
 export interface Recovery {
+  /** The IDs of the clusters that the new cluster replaces. */
   readonly ancestors: readonly string[];
   /** The time at which the recovery began, in milliseconds since the Unix epoch. */
   readonly beganWallMs: number;
@@ -34,9 +35,9 @@ export interface Recovery {
 
 /** Gives access to what the host machine knows about the member, including the records that it keeps outside the data directory. */
 export interface HostRecords {
-  /** The record that this member has run on this host before, if there is one. */
+  /** The record that `recordStart` wrote when this member last ran on this host, or undefined if there is none. */
   readonly record: MachineRecord | undefined;
-  /** True if the member's directory has any part of a WAL or an applied state. */
+  /** True if the member's directory has any part of a WAL or of the key-value data. */
   readonly hasData: boolean;
   /** True if the WAL is configured to be on a separate disk. */
   readonly hasLogDisk: boolean;
@@ -47,26 +48,28 @@ export interface HostRecords {
    * synchronous, so that the member cannot vote or acknowledge entries before the record is written.
    */
   recordStart(identity: Identity): void;
-  /** Called after --force-new-cluster has removed the other members. */
+  /** Records that --force-new-cluster has taken effect and removed the other members. */
   recordForce(): void;
   /** Records that the member was removed from its cluster. */
   recordRemoval(): void;
-  /** Resolves with undefined unless `recover` created this cluster. Rejects while the member cannot serve reads. */
+  /** Resolves with undefined unless `trimast recover` created this cluster. Rejects while the member cannot serve reads. */
   readRecovery(member: StoreMember): Promise<Recovery | undefined>;
   /**
-   * Whether to act on a peer's report that `trimast recover` has replaced this cluster. False if such a report cannot
-   * be trusted, or if this member may not have applied its own cluster's recovery record yet.
+   * Whether to act on a peer's report that `trimast recover` has replaced this cluster. It is false if peers are not
+   * authenticated with the cluster's CA. It is also false while this cluster is still being created: its own recovery record is
+   * not stored yet, so the guard could not tell which of the two clusters is newer.
    */
   trustsRecoveries(): boolean;
   /**
-   * Whether `id` was derived from `old` by a recovery. Version 0.4.0 stores no recovery record, so its recoveries are
-   * recognized this way.
+   * Whether `id` is the cluster ID that `trimast recover` computes when it replaces the cluster `oldId`. Trimast 0.4.0 stores no
+   * recovery record, so its recoveries can only be recognized by their IDs.
    */
-  isRecoveredId(id: ClusterId, old: ClusterId): boolean;
+  isRecoveredId(id: ClusterId, oldId: ClusterId): boolean;
 }
 
-/** Supplies the commands and paths for error messages, which depend on the kind of cluster. */
+/** Supplies the paths and suggested commands for error messages. The commands depend on how the cluster was set up. */
 export interface MessageContext {
+  /** The member's name. */
   readonly name: string;
   readonly dataDir: string;
   /** Returns the path of a file in the member's directory, as it would be typed in a shell. */
@@ -82,16 +85,15 @@ export interface MessageContext {
 export interface GuardDeps {
   readonly host: Pick<Host, "clock" | "disk" | "log">;
   readonly flags: StartupFlags;
-  /** The member's timeouts. */
   readonly times: MemberTimeouts;
   readonly peerRequests: PeerRequestSender;
   readonly machine: HostRecords;
   readonly messageContext: MessageContext;
-  /** Returns the dependencies for scanning the data directory as the given member, ignoring --force-new-cluster. */
+  /** Returns the dependencies for reading the member's WAL and data without starting it. The scan ignores --force-new-cluster. */
   createScanDeps(identity: Identity): ScanDeps;
-  /** The simulator injects bugs here. Default: `decideStart`. */
+  /** Replaces `decideStart`, which decides whether the member may start. The simulator uses this to inject bugs. */
   readonly decide?: (evidence: Evidence) => Decision;
-  /** Tests use this to observe which start rules took effect. */
+  /** A hook for tests. For each decision of the guard, it is called with the name of the rule that applied. */
   readonly onRule?: MemberDeps["onRule"];
   /** Called if the member must stop and the process must exit. */
   readonly fatal: (error: unknown) => void;

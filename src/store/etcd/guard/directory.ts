@@ -29,7 +29,8 @@ export async function readDirectory(deps: GuardDeps): Promise<DirectoryFacts> {
   // has to identify the member.
   const hasTermAndVote = termAndVote !== "absent" && termAndVote !== "damaged";
   const owner = hasTermAndVote ? termAndVote.identity : await readWalOwner(deps, identityFile === "damaged");
-  // `deps.machine` provides what the host process has already found out about the directory.
+  // `deps.machine` provides what the host process has already found out about the directory. `hasLogDisk` is true if the WAL is
+  // configured to be outside the data directory, usually on a separate disk.
   const { hasData, hasLogDisk } = deps.machine;
   return {
     owner: owner && { id: memberId(owner.memberId), clusterId: clusterId(owner.clusterId) },
@@ -39,7 +40,7 @@ export async function readDirectory(deps: GuardDeps): Promise<DirectoryFacts> {
     hasWal,
     hasSeparateWalDisk: hasLogDisk,
     isRemoved: fileNames.includes(REMOVED_FILE),
-    // This is set if a peer has reported that the member had data before this directory was created.
+    // `wasEmptied` is stored with the term and vote if a peer has reported that the member had data before this directory was created.
     wasWiped: hasTermAndVote && termAndVote.wasEmptied === true,
     wasForceNewClusterApplied: fileNames.includes(FORCED_FILE),
     // These marker files record that --force-new-cluster or `trimast recover` has replaced this member's cluster with another.
@@ -62,6 +63,7 @@ async function readWalOwner({ host, flags }: GuardDeps, isIdentityFileDamaged: b
 
 /** Loads the WAL and the applied state as a normal startup would, and summarizes the membership and any data loss. */
 export async function scanDirectory(deps: GuardDeps, identity: Identity): Promise<DirectoryScan> {
+  // The scan serves no writes, so it does not react to an exceeded storage quota.
   const storage = await scanMemberStorage(deps.createScanDeps(identity), { hooks: { onQuotaExceeded: () => {} } });
   const { onDisk, state: appliedState } = storage;
   await Promise.all([storage.wal?.close(), storage.store.close()]);
@@ -75,17 +77,21 @@ export async function scanDirectory(deps: GuardDeps, identity: Identity): Promis
   // With no applied state, the member replays the WAL, starting from the cluster's initial members.
   const initialMembers = appliedState === undefined ? (storage.initialMembers?.list() ?? []) : [];
   const unappliedMembers = [...initialMembers, ...listMembersInEntries(unappliedEntries)];
+  // `members` is the membership in the applied state, and `logged` lists the members that may not have reached that state yet.
   const usedDirectory = { kind: "used", members, logged: unappliedMembers } as const;
   // If the member cannot start from this data, the extent of the data loss is unknown.
   if (plan.kind === "refuse") return { ...usedDirectory, loss: undefined, hasUncommittedConfChange: false, mayHaveLostEntries: true };
   const hasUncommittedConfChange = plan.entries.some(({ kind, index }) => kind === "membership" && index > plan.hardState.commit);
   const removedMemberIds = listRemovedMemberIds(plan.entries.filter(({ index }) => index <= plan.hardState.commit));
-  // A member that has lost its applied state must get a snapshot from the leader.
+  // `plan.state` says how the member obtains its applied state. If it can neither load the state nor rebuild it from the WAL, it must
+  // get a snapshot from the leader.
   const needsSnapshot = plan.state === "snapshot";
-  // If the WAL may have lost acknowledged entries, the member must regain this log position before it votes normally.
+  // `plan.floor` is set if the WAL may have lost acknowledged entries. It is the position that the member's log must reach again before
+  // the member votes normally.
   const positionToRegain = plan.floor;
   return {
     ...usedDirectory,
+    // The data loss warning of --force-new-cluster omits the members in `gone`, because their removal is already committed.
     gone: removedMemberIds,
     // The data loss is "none", "possible" or "proven".
     loss: classifyLoss(!needsSnapshot, positionToRegain),

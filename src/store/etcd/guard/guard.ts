@@ -12,9 +12,9 @@ import { ReplacementDetector } from "./replacement-detector.js";
 import { FORCE_FLAG } from "./startup-errors.js";
 import { StoppableTimers } from "./stoppable-timers.js";
 
-/** The `StartDecision` kind of a member that bootstraps a new cluster. */
+/** The value of `StartDecision.kind` for a member that bootstraps a new cluster. */
 const BOOTSTRAP = "birth";
-/** The ID of the rule that a member must stop if its peers report that it was removed. */
+/** Each of the guard's safety rules has an ID, which is reported to tests. This rule stops a member that was removed from its cluster. */
 const REMOVED_MEMBER_RULE = "leftBehind";
 
 interface OpenedMember {
@@ -30,6 +30,9 @@ interface OpenedMember {
  * - `PeerMonitor` finds out whether disconnected voting members have removed this member or belong to another cluster.
  * - `ReplacementDetector` finds out whether --force-new-cluster or `trimast recover` has created a new cluster (a
  *   successor) that replaces this one.
+ *
+ * `deps.host` provides the clock, the logger and the data directory. `deps.machine` holds the records about this member that are kept
+ * outside its data directory, so that they survive if the directory is wiped.
  *
  * The methods appear in the order in which they are called at startup.
  */
@@ -80,8 +83,8 @@ export class StartGuard {
       overruledSuccessorIds: findMarkedIds(await deps.host.disk.list("."), "overruled"),
     });
     const peerMonitor = new PeerMonitor(deps, { member, replacementDetector, peerClient, timers: this.#timers });
-    // From here on `handlePeerRequest` responds, even on a learner. A peer may ask whether it has started before, and a
-    // learner may be the only member that knows.
+    // From here on `handlePeerRequest` responds, even on a learner. A peer with an empty data directory asks whether that peer has run
+    // before, and a learner may be the only member that knows. `member.parts` holds the member's components and its configuration.
     this.#opened = { member, api: new MemberApi(member, member.parts.config), replacementDetector, peerMonitor };
     if (this.#isRemovalPending) this.onMemberRemoved();
   }
@@ -119,11 +122,12 @@ export class StartGuard {
    * enough voters confirm it. It is then recorded on disk, because those voters may be down at the next startup.
    */
   onMemberRemoved(): void {
+    // `removed` is the callback that tells the host process to stop this member.
     const { host, machine, removed: stopMember, onRule } = this.#deps;
     const opened = this.#opened;
     this.#isRemovalPending = opened === undefined;
     const recordRemoval = async (isProven: boolean): Promise<void> => {
-      // `onRule` is a hook with which tests observe why a member stops.
+      // Tests set the `onRule` hook to observe which safety rule took effect.
       onRule?.(REMOVED_MEMBER_RULE);
       if (!isProven) return;
       await host.disk.replaceFile(REMOVED_FILE, utf8("removed from its cluster\n"));
@@ -148,6 +152,7 @@ export class StartGuard {
     // A marker file named `replaced-<id>` prevents the member from starting, unless `overruled-<id>` exists too.
     for (const id of findMarkedIds(await host.disk.list("."), "replaced"))
       await writeMarker(host, `overruled-${id}`, [`${FORCE_FLAG} was used here`]);
+    // Mark the other members on this machine as removed, so that they cannot restart as the old cluster.
     machine.recordForce();
   }
 }

@@ -17,15 +17,15 @@ export const MEMBER_LIST_PATH = ClusterService.memberList.path;
 
 /**
  * The path at which members exchange status reports. Request and response are each a `PeerStatus` as JSON, and the
- * request may be empty.
+ * request may be empty. "Standing" is the name of this report in the peer protocol.
  */
 export const PEER_STATUS_PATH = "/trimast.Master/Standing";
 
-/** Allows for a TLS handshake on a busy machine. A closed port fails immediately, so only an unresponsive peer takes this long. */
-const LIST_TIMEOUT_MS = 5_000;
+/** This timeout allows for a TLS handshake on a busy machine. Only an unresponsive peer takes this long: a closed port fails sooner. */
+const MEMBER_LIST_TIMEOUT_MS = 5_000;
 export const PEER_STATUS_TIMEOUT_MS = 3_000;
 const ETCD_PROBE_TIMEOUT_MS = 400;
-const LIST_RESPONSE_BYTES_MAX = 1024 * 1024;
+const MEMBER_LIST_BYTES_MAX = 1024 * 1024;
 
 /**
  * Queries peers on their peer ports, for the checks that decide whether a member may start or keep running. A result is
@@ -41,10 +41,10 @@ export class PeerQueryClient {
   }
 
   /** Fetches the peer's member list. With "quorum" the read is linearizable, so only a peer with a leader responds. */
-  async fetchMemberList(url: string, topic: "members" | "quorum", timeoutMs = LIST_TIMEOUT_MS): Promise<MemberList | undefined> {
+  async fetchMemberList(url: string, topic: "members" | "quorum", timeoutMs = MEMBER_LIST_TIMEOUT_MS): Promise<MemberList | undefined> {
     const request = MemberListRequest.bytes({ linearizable: topic === "quorum" });
-    const bytes = await this.#call(url, { path: MEMBER_LIST_PATH, request, timeoutMs, answerBytesMax: LIST_RESPONSE_BYTES_MAX });
-    return bytes && decodeList(bytes);
+    const bytes = await this.#call(url, { path: MEMBER_LIST_PATH, request, timeoutMs, answerBytesMax: MEMBER_LIST_BYTES_MAX });
+    return bytes && decodeMemberList(bytes);
   }
 
   /** Fetches the peer's status report. If `ownStatus` is given, it is sent to the peer with the request. */
@@ -60,15 +60,18 @@ export class PeerQueryClient {
   }
 
   /**
-   * Sends all queries concurrently, and returns a copy of `replies` (the results so far, by topic and URL) with the new results added.
-   * The topics are "members" and "quorum" (see `fetchMemberList`), "standing" (the peer's status report), and "etcd" (the version, if
-   * the peer is a real etcd).
+   * Sends all queries concurrently, and returns a copy of `earlierResponses` with the new responses added. Responses are grouped by the
+   * query's topic, and then by the peer's URL. The topic says what to ask for:
+   * - "members": the peer's member list.
+   * - "quorum": the same list, but read linearizably, which shows that the peer's cluster has a quorum.
+   * - "standing": the peer's status report.
+   * - "etcd": the peer's version, if it is a real etcd and not a Trimast member.
    */
-  async queryAll(replies: Replies, queries: readonly PeerQuery[], listTimeoutMs?: number): Promise<Replies> {
+  async queryAll(earlierResponses: Replies, queries: readonly PeerQuery[], listTimeoutMs?: number): Promise<Replies> {
     const queryTopic = async <T extends QueryTopic>(topic: T, query: (url: string) => Promise<PeerResponses[T] | undefined>) => {
       const urls = new Set(queries.flatMap((peerQuery) => (peerQuery.topic === topic ? [peerQuery.url] : [])));
       const responses = await Promise.all([...urls].map(async (url) => [url, await query(url)] as const));
-      const existing: Replies[T] = replies[topic];
+      const existing: Replies[T] = earlierResponses[topic];
       return new Map([...existing, ...responses]);
     };
     const [members, quorum, standing, etcd] = await Promise.all([
@@ -88,7 +91,7 @@ export class PeerQueryClient {
   }
 }
 
-function decodeList(bytes: Bytes): MemberList | undefined {
+function decodeMemberList(bytes: Bytes): MemberList | undefined {
   try {
     const { header, members } = MemberListResponse.from(bytes);
     const ids = header && { clusterId: clusterId(header.clusterId), memberId: memberId(header.memberId) };

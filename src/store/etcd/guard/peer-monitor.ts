@@ -20,8 +20,9 @@ import type { PeerQueryClient } from "./peer-client.js";
 import type { ReplacementDetector } from "./replacement-detector.js";
 import type { StoppableTimers } from "./stoppable-timers.js";
 
-/** How long unresponsive peers may delay a start. Later checks wait longer. */
+/** How long unresponsive peers may delay this member's startup. The periodic checks after startup use a longer timeout. */
 const START_CHECK_TIMEOUT_MS = 2_000;
+/** How often the startup check tests whether the first connection attempt to every peer has finished. */
 const FIRST_DIALS_POLL_MS = 10;
 const CHECK_EVERY_MS = 2_000;
 const REMOVAL_CHECK_EVERY_MS = 1_000;
@@ -125,6 +126,8 @@ export class PeerMonitor {
   }): Promise<void> {
     const { member, replacementDetector, peerClient } = this.#deps;
     const { identity } = this.#guardDeps;
+    // `denials` handles the handshakes that peers reject. For that purpose it tracks whether this member has data to lose.
+    const handshakeRejections = member.denials;
     const connected = new Set(member.peers.views().flatMap((view) => (view.up ? [view.id] : [])));
     const disconnected = this.#voters().filter(({ id }) => id !== member.id && !connected.has(id));
     let replies = await peerClient.queryAll(NO_REPLIES, queriesForUrls(collectPeerUrls(disconnected), "members"), memberListTimeoutMs);
@@ -141,7 +144,7 @@ export class PeerMonitor {
       const removalReports = this.#collectRemovalReports();
       await replacementDetector.waitForDecisions();
       // If the member has never acknowledged a client write, or has just been restored from a backup, stopping it loses no data.
-      const { hasNoClientWrites } = member.denials;
+      const { hasNoClientWrites } = handshakeRejections;
       const hasNoUniqueData = hasNoClientWrites || this.#isFreshlyRestored();
       const decision = decideOnDisconnectedVoters({
         ...removalReports,
@@ -159,10 +162,12 @@ export class PeerMonitor {
       }
       // The member must stop. `onRule` is a hook that lets tests observe the reason.
       this.#guardDeps.onRule?.(decision.rule);
+      // "leftBehind" means that some peers have removed this member, and have a leader without it.
       if (decision.rule === "leftBehind") {
         const { by: removingPeers } = decision;
         throw this.#removedByPeersError(removingPeers);
       }
+      // Otherwise this member has missed a restore from a backup, and the other voters now form another cluster with its own leader.
       const { foreign: foreignPeers, working: peerWithLeader } = decision;
       throw this.#otherClusterError(foreignPeers, peerWithLeader);
     }
@@ -217,6 +222,7 @@ export class PeerMonitor {
    */
   #reportSecondBootstrap(): void {
     const { member, replacementDetector } = this.#deps;
+    // A handshake can be rejected ("denied") in either direction.
     const rejectedByThisMember = member.peers.views().flatMap(({ id, isDenied }) => (isDenied ? [id] : []));
     const rejectingThisMember = member.denials.peersFromOtherBootstrap;
     const suspects = [...new Set([...rejectedByThisMember, ...rejectingThisMember])];

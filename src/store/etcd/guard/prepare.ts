@@ -10,7 +10,10 @@ import { PeerQueryClient } from "./peer-client.js";
 import { createStartupError, FORCE_FLAG } from "./startup-errors.js";
 
 const RETRY_DELAY_MS = 200;
-/** The warning for each reason to wait: the WAL is missing, or no peer lists this member in its cluster yet. */
+/**
+ * The warning for each startup rule that can make the member wait: "logAbsent" applies if the WAL (the log) is missing, and "notAdded"
+ * if no peer lists this member in its cluster yet.
+ */
 const WAIT_MESSAGES = {
   logAbsent: "the log is missing: waiting for the other members",
   notAdded: "waiting for a peer that has this member in its member list",
@@ -37,11 +40,11 @@ export async function prepareStart(deps: GuardDeps): Promise<StartDecision> {
   };
   let waitDeadlineMs: number | undefined;
   const gatherEvidence = async (request: EvidenceRequest): Promise<Partial<Evidence>> => {
-    // Query the peers.
+    // An "ask" request lists queries to send to the peers.
     if (request.kind === "ask") return { replies: await peerClient.queryAll(evidence.replies, request.queries) };
-    // Scan the member's WAL and applied state.
+    // A "survey" is a full scan of the member's WAL and applied state. It is expensive, so it is made only on request.
     if (request.kind === "survey") return { survey: await scanDirectory(deps, request.identity) };
-    // Read the cluster IDs of the other members whose data directories are on this host.
+    // Siblings are the other members whose data directories are on this host. Read their cluster IDs.
     if (request.kind === "readSiblings") return { siblings: await machine.readSiblings() };
     // The remaining kind is "wait". Warn the first time, pause, and discard the replies so that the peers are queried again.
     if (waitDeadlineMs === undefined) host.log.warn(WAIT_MESSAGES[request.rule], {});
@@ -69,23 +72,29 @@ async function applyEffect(effect: Effect, { host, messageContext }: GuardDeps):
   switch (effect.kind) {
     case "storeIdentity":
       return writeIdentity(host.disk, effect.ids);
-    case "spendForce":
-      // Create the marker file that makes later startups ignore --force-new-cluster. The arguments say that the flag is set,
-      // and that the marker does not exist yet.
-      return updateForcedMarker(host.disk, { isAsked: true, hasActed: false });
+    case "spendForce": {
+      // --force-new-cluster may take effect only once, because it may stay in the member's systemd unit. Record that it has
+      // been used, by creating the marker file that makes later startups ignore it.
+      const isFlagSet = true;
+      const markerExists = false;
+      return updateForcedMarker(host.disk, { isAsked: isFlagSet, hasActed: markerExists });
+    }
     case "overrule":
-      // The cluster `effect.id` was created to replace this member's cluster, but the peer named `effect.by` ignores that
-      // and keeps running. Write a marker file, so that this member ignores the replacement too.
+      // --force-new-cluster or `trimast recover` has created a new cluster (with the ID `effect.id`) to replace this member's
+      // cluster. That normally prevents this member from starting, but an operator can overrule the replacement to keep the
+      // old cluster running. The peer named `effect.by` has already overruled it, so record the same choice for this member.
       return writeMarker(host, `overruled-${effect.id}`, [`${effect.by} keeps running`]);
     case "warnOfIdleForce":
+      // The flag is ignored on a first startup, because there is no existing data from which to create a cluster.
       return host.log.warn(`${FORCE_FLAG} has no effect: there is no data yet`, {});
     case "warnOfLoss": {
-      // --force-new-cluster removes all other members, so writes that only they have received are lost. `effect.silent` lists
-      // the removed members that did not respond to this member's queries.
-      const unreachableNames = formatMemberNames(effect.silent);
-      const fix = `if ${unreachableNames} can still be started, keep their data: it may have the only copy of those writes`;
-      const message = `${FORCE_FLAG}: writes that reached ${formatMemberNames(effect.removed)} and are missing on ${messageContext.name} are lost`;
-      return host.log.warn(message, unreachableNames === "" ? {} : { silent: unreachableNames, fix });
+      // --force-new-cluster removes all other members, so writes that only they have received are lost.
+      // A member is "silent" if it did not respond to this member's queries.
+      const silentNames = formatMemberNames(effect.silent);
+      const removedNames = formatMemberNames(effect.removed);
+      const fix = `if ${silentNames} can still be started, keep their data: it may have the only copy of those writes`;
+      const message = `${FORCE_FLAG}: writes that reached ${removedNames} and are missing on ${messageContext.name} are lost`;
+      return host.log.warn(message, silentNames === "" ? {} : { silent: silentNames, fix });
     }
     default:
       return unreachable(effect);

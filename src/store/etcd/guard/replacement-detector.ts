@@ -22,11 +22,11 @@ import { replacedError } from "./startup-errors.js";
 // After a loss of quorum, an operator can create a successor: a new cluster that replaces the old one. If members of the old cluster
 // then come back, both clusters could accept writes. This module runs in every member, and prevents or reports such a split brain.
 
-/** A rival cluster is still reported for this long after the last contact with it. */
+/** `trimast status` shows a rival cluster for this long after the last contact with it. */
 const RIVAL_EXPIRY_MS = 10_000;
 const RIVALS_MAX = 16;
 
-/** A second cluster that is running at the same time as this one. */
+/** A rival is a second cluster that is running at the same time as this one. */
 export interface CompetingCluster {
   /**
    * - "successor": it was created to replace this cluster.
@@ -61,7 +61,7 @@ interface SuccessorCluster {
 interface ReplacementDetectorDeps {
   readonly member: StoreMember;
   readonly peerClient: PeerQueryClient;
-  /** The successors that this member had already overruled before it restarted. */
+  /** The successors that this member had already overruled (decided to ignore) before it restarted. */
   readonly overruledSuccessorIds: readonly string[];
 }
 
@@ -75,6 +75,7 @@ interface ReplacementDetectorDeps {
 export class ReplacementDetector {
   /** This promise rejects with a `StartRefused` error when this member must stop. It never resolves. */
   readonly replaced: Promise<never>;
+  /** The dependencies of the guard, which is the set of checks that keep a member from running with the wrong data or cluster. */
   readonly #guardDeps: GuardDepsWithIdentity;
   readonly #member: StoreMember;
   readonly #peerClient: PeerQueryClient;
@@ -184,15 +185,19 @@ export class ReplacementDetector {
 
   #processPeerStatus(peerStatus: PeerStatus, ownStatus: PeerStatus): void {
     // --force-new-cluster keeps the cluster ID. Each use of it instead begins an incarnation of the cluster, with an ID of its own.
+    // `describeTo` builds the handshake data for a given member. The list of incarnations in it is the same for every member.
     const { incarnations = [] } = this.#member.incarnation.describeTo(this.#member.id);
-    // If the peer has overruled this cluster, it belongs to a predecessor that is still running. The peer knows this cluster by an
-    // incarnation ID after --force-new-cluster, and by its cluster ID after a recovery. The cluster ID counts only if the peer's
-    // cluster may be an ancestor of this one, because a cluster that is left over from a drill may have overruled this one too. The
-    // distinction matters, because this cluster leaves the Kubernetes API's virtual IP to a predecessor.
+    // A peer that has overruled this cluster belongs to a predecessor that is still running. Its `overruled` list names this cluster by
+    // an incarnation ID after --force-new-cluster, and by the cluster ID after `trimast recover`.
+    //
+    // A cluster that is left over from a recovery drill may also have overruled this cluster's ID, although it is no predecessor.
+    // Mistaking it for one would be harmful, because this cluster does not claim the Kubernetes API's virtual IP while a predecessor is
+    // running. The cluster ID therefore counts only if the peer's cluster was never recovered, or is a known ancestor of this one.
     const mayBeAncestor = peerStatus.recovery === undefined || ownStatus.recovery?.ancestors.includes(peerStatus.clusterId) === true;
     const ownIds = [...(mayBeAncestor ? [ownStatus.clusterId] : []), ...incarnations.map(({ id = 0n }) => hexId(id))];
     if (ownIds.some((id) => peerStatus.overruled.includes(id))) this.report({ kind: "predecessor", at: peerStatus.name });
     // A member that has lost its key-value state cannot tell whether its own cluster was recovered, so it must not decide.
+    // `trustsRecoveries` is false if peers are not authenticated with the cluster's CA, or if this cluster is still being created.
     if (isSuccessorOf(peerStatus, ownStatus) && this.#member.hasState && this.#guardDeps.machine.trustsRecoveries())
       this.#decideOnSuccessor({
         id: peerStatus.clusterId,
@@ -205,8 +210,8 @@ export class ReplacementDetector {
   #decideOnSuccessor(successorCluster: SuccessorCluster): void {
     const { id, ageMs: successorAgeMs } = successorCluster;
     if (this.#decisions.has(id) || this.#member.stopped) return;
-    const ownReport = { quorumAgeMs: this.#member.quorum.ageMs, successorAgeMs, hasOverruled: this.#overruledSuccessorIds.has(id) };
-    if (provesOldClusterAlive(ownReport)) {
+    const ownEvidence = { quorumAgeMs: this.#member.quorum.ageMs, successorAgeMs, hasOverruled: this.#overruledSuccessorIds.has(id) };
+    if (provesOldClusterAlive(ownEvidence)) {
       void this.#overruleSuccessor(successorCluster);
       return;
     }
@@ -290,4 +295,4 @@ export class ReplacementDetector {
 const describeReplacement = ({ createdBy, memberName }: SuccessorCluster, ownName: string): string =>
   createdBy === "force"
     ? `${memberName} went on without ${ownName}: --force-new-cluster was used`
-    : `the cluster was recovered without ${ownName}, and goes on at ${memberName}`;
+    : `the cluster was recovered without ${ownName}, and now runs on ${memberName}`;

@@ -46,7 +46,7 @@ export function createStartupError(rejection: StartRejection, context: ErrorCont
     // The flags differ from those with which the member was restored.
     case "otherConfiguration":
       return new WrongDirectory(
-        `the data directory belongs to member ${hexId(rejection.stored.id)} of cluster ${hexId(rejection.stored.clusterId)}, which was restored with a different list of masters: use another data directory, or the configuration it was made with`,
+        `the data directory belongs to member ${hexId(rejection.stored.id)} of cluster ${hexId(rejection.stored.clusterId)}, which was restored with a different list of masters: use another data directory, or the configuration with which this directory was created`,
       );
     case "etcdAmongMembers": {
       const { at: peer, version } = rejection;
@@ -80,10 +80,14 @@ export function createStartupError(rejection: StartRejection, context: ErrorCont
     }
     case "quorumNotLost":
       return quorumNotLostError(rejection, context.messageContext);
-    // A forced or recovered cluster has replaced this member's cluster. The stored marker has its ID and may have a description.
+    // A new cluster, created by --force-new-cluster or `trimast recover`, has replaced this member's cluster.
     case "replaced": {
       const { id: newClusterId, what: description } = rejection.mark;
-      return replacedError(context.messageContext, newClusterId, description || `the cluster went on without ${name}`);
+      return replacedError(
+        context.messageContext,
+        newClusterId,
+        description || `the cluster was replaced by a new cluster without ${name}`,
+      );
     }
     default:
       return unreachable(rejection);
@@ -125,7 +129,8 @@ function otherClusterError(
   }
   const what = `${other.directory} belongs to cluster ${hexId(clusterId)}, not ${hexId(flags.clusterId)}, which ${name} would bootstrap`;
   // Without an identity file, the other member's IDs were derived from its configuration, so this member must be using a different one.
-  if (!other.hasIdentityFile) return new WrongDirectory(`${what}: use the configuration it was made with; to add a master: ${rejoinFix}`);
+  if (!other.hasIdentityFile)
+    return new WrongDirectory(`${what}: use the configuration with which that directory was created; to add a master: ${rejoinFix}`);
   const fix = `restore the same backup with --name ${name} too; or, while the other masters are running: ${rejoinFix}`;
   return new StartRefused({ reason: "otherCluster", what, fix });
 }
@@ -143,9 +148,11 @@ function cannotJoinError(
   const add = `add it first (etcdctl member add ${name} --peer-urls=${urls})`;
   if (memberListFreshness === "current") return new CannotJoin(`the cluster has no member at ${urls}: ${add}`);
   if (memberListFreshness === "stale")
-    return new CannotJoin(`the reachable members have no quorum, and do not agree on a new member at ${urls}: start the others, or ${add}`);
+    return new CannotJoin(
+      `the reachable members have no quorum, and cannot confirm that a member was added at ${urls}: start the other members, or ${add}`,
+    );
   return new CannotJoin(
-    `no member of the cluster answers, so ${name} cannot join (${lastPeerError}): start them, or correct their addresses`,
+    `no member of the cluster responds, so ${name} cannot join (${lastPeerError}): start the members, or correct their addresses`,
   );
 }
 
@@ -160,7 +167,7 @@ function quorumNotLostError(
   if (clusterState === "goesOnWithout")
     return new StartRefused({
       reason: "force",
-      what: `${FORCE_FLAG}: the quorum is not lost, the cluster goes on without ${name} (${peerNames})`,
+      what: `${FORCE_FLAG}: the quorum is not lost: the cluster is running without ${name} (reported by ${peerNames})`,
       fix: `remove the flag; ${rejoinFix}. To force a new cluster anyway, stop the other masters and delete ${pathOf(FORCED_FILE)}`,
     });
   const why = clusterState === "canElect" ? "the quorum is not lost, a majority can be reached" : "the cluster has a leader";
@@ -176,7 +183,7 @@ function quorumNotLostError(
 export function replacedError({ rejoinFix, pathOf }: MessageContext, newClusterId: string, what: string): StartRefused {
   return new StartRefused({
     reason: "otherCluster",
-    what: `${what}. This member's data is older, and has been kept`,
+    what: `${what}. This member's data belongs to the old cluster, and has not been deleted`,
     fix: `${rejoinFix}. To continue with this data instead, stop the other cluster, and before the next start: touch ${pathOf(`overruled-${newClusterId}`)}`,
   });
 }

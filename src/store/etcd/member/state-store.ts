@@ -7,12 +7,13 @@ import { EtcdError } from "../api/index.js";
 import type { MemberDeps } from "./options.js";
 
 /**
- * Whether an error shows that the stored state is corrupt (damaged). The backend throws `BackendDamaged`, for example for a
- * wrong checksum. The MVCC store throws `StoreContradiction` if the records are inconsistent, as when a LevelDB table is missing.
+ * Returns whether an error shows that the stored state is damaged. The backend throws `BackendDamaged` if it cannot read its
+ * files, for example because of a wrong checksum. The MVCC store throws `StoreContradiction` if its records are readable but
+ * contradict each other, for example because a LevelDB table file is missing.
  */
 export const isCorruptionError = (error: unknown): error is Error => error instanceof BackendDamaged || error instanceof StoreContradiction;
 
-/** Corruption affects only this member, so clients get an error that makes them try another one. */
+/** Damage affects only this member, so clients get an error that makes them try another member. */
 export const toClientError = (error: unknown): unknown => (isCorruptionError(error) ? new EtcdError("unhealthy", { cause: error }) : error);
 
 /** These read errors are transient, and do not indicate a problem with the disk. */
@@ -26,10 +27,11 @@ const TRANSIENT_ERROR_CODES: ReadonlySet<string> = new Set(["EMFILE", "ENFILE", 
  */
 export type StateCondition = "sound" | "replacing" | "lost";
 
+/** A batch of key-value pairs. A `SpaceKey` is a key in the backend, whose bytes are held in a Latin-1 string. */
 type Pairs = readonly (readonly [SpaceKey, Bytes])[];
 
 /**
- * Wraps the member's current backend. Every read goes through it, so corruption is always reported, even if a caller
+ * Wraps the member's current backend. Every read goes through it, so damage is always reported, even if a caller
  * swallows the error. Damaged files are left in place until a snapshot begins to arrive, so that an operator can still
  * repair them. They are then quarantined by renaming them.
  */
@@ -43,7 +45,7 @@ export class StateStore implements Backend {
   #isClosed = false;
   /** Incremented whenever the contents are replaced or lost, so that an MVCC index that was built earlier cannot read the new contents. */
   #generation = 0;
-  /** Called for corruption and for disk errors, before the caller sees the error. */
+  /** Called for damage and for disk errors, before the caller sees the error. */
   onFailure: (error: Error) => void = () => {};
 
   constructor(deps: Pick<MemberDeps, "openBackend" | "discardBackend">, backend: Backend) {
@@ -86,10 +88,10 @@ export class StateStore implements Backend {
   async quarantineIfDamaged(): Promise<void> {
     if (!this.#isDamaged) return;
     await this.closeIfDamaged();
-    // `discardBackend` does the renaming.
+    // A running member's `discardBackend` does not delete the files. It quarantines them under another name.
     if (!this.#isQuarantined) await this.#deps.discardBackend();
     const empty = await this.#deps.openBackend().catch((error: unknown) => {
-      // If the new files are corrupt too, the next attempt must rename them as well.
+      // If the new files are damaged too, the next attempt must rename them as well.
       this.#isQuarantined = !isCorruptionError(error);
       throw error;
     });
@@ -103,8 +105,8 @@ export class StateStore implements Backend {
   }
 
   /**
-   * Returns the key-value interface (`Space`) through which the MVCC store reads and writes its records. The MVCC store reads only
-   * records that its index refers to, so a missing record is corruption.
+   * Returns the key space in which the MVCC store keeps its records, as an object with `get`, `put` and `delete`. The MVCC store
+   * reads only records that its index refers to, so a missing record means that the state is damaged.
    */
   recordSpace(): Space {
     const generation = this.#generation;
@@ -187,7 +189,11 @@ export class StateStore implements Backend {
     }
   }
 
-  /** An error from contents that have been replaced since is not reported as damage, and must not look like a bug to the caller. */
+  /**
+   * Calls `onFailure` for damage and disk errors, and returns the error to throw. `generation` is the one in which the operation
+   * began. If the contents have been replaced or lost since then, the error says nothing about the current state, so it is not
+   * reported, and the caller gets a retryable error instead.
+   */
   #reportFailure(error: unknown, generation = this.#generation): unknown {
     if (generation !== this.#generation) return new EtcdError("unhealthy", { cause: error });
     if (isCorruptionError(error) || (error instanceof DiskError && !TRANSIENT_ERROR_CODES.has(error.code))) this.onFailure(error);

@@ -7,18 +7,18 @@ export interface MemberTimeouts {
   readonly requestMs: number;
   /** A ReadIndex request is sent again if it gets no response for this long. etcd uses 500 ms. */
   readonly readRetryMs: number;
-  /** How long to wait for another member to answer a connection attempt, a handshake or a call. */
+  /** The timeout for another member's answer to a connection attempt, a handshake or an RPC. */
   readonly answerMs: number;
   /**
-   * The idle timeout of a link (a connection to a peer): the link is closed if the peer is silent for this long. Losing the link to the
-   * leader triggers an election, so this must exceed the longest randomized election timeout.
+   * A link (a connection to a peer) is closed after this much silence from the peer. Losing the link to the leader triggers an election,
+   * so this must exceed the longest randomized election timeout.
    */
   readonly linkSilenceMs: number;
   /** A snapshot transfer is aborted if the receiver does not respond for this long. */
   readonly snapshotStallMs: number;
   /**
-   * When a membership change is checked, a member counts as healthy only if it has been connected for at least this long. etcd uses 5
-   * s.
+   * Before a membership change, the store checks that enough members are healthy. A member counts as healthy only if it has been
+   * connected for at least this long. etcd uses 5 s.
    */
   readonly memberHealthyMs: number;
 
@@ -26,13 +26,14 @@ export interface MemberTimeouts {
   // acknowledge. The next two values limit the age of that confirmation, measured from the start of the round.
 
   /**
-   * The hard limit: a renewal is never granted on an older confirmation, even if it was obtained for this very renewal. That can happen
-   * if the process was paused during the round. A deposed leader may therefore grant renewals for this long. So that it still keeps its
-   * word to those clients, a new leader extends every lease by the same amount.
+   * The maximum age of the confirmation when the leader gives a client its word that a lease is renewed. Even a confirmation that was
+   * requested for this renewal can be too old, if the process was paused during the round. A deposed leader can still grant renewals
+   * until its last confirmation reaches this age. A new leader therefore extends every lease by this amount, so that no lease expires
+   * earlier than its client was told.
    */
   readonly leaseWordMs: number;
   /**
-   * A much shorter limit, for an optimization: while the previous confirmation is this fresh, a renewal reuses it and skips the round.
+   * A confirmation that is at most this old counts as fresh: a renewal reuses it, and does not wait for a new round of heartbeats.
    * For this long, a deposed leader may renew a lease that was already revoked, but no lease expires early. etcd allows three heartbeat
    * intervals.
    */
@@ -41,11 +42,11 @@ export interface MemberTimeouts {
   /** The revocation of an expired lease is proposed again if it has not been applied after this long. etcd uses 3 s. */
   readonly leaseRetryMs: number;
   /**
-   * A member considers itself sick (unhealthy) if it has not heard from a leader, or has lagged behind the leader, for this long. A
-   * healthy majority would have elected a new leader by then.
+   * A member considers itself sick if it has not heard from a leader, or has lagged behind the leader, for this long. If only the
+   * leader had failed, the other members would normally have elected a new one by then.
    */
   readonly sickMs: number;
-  /** After this long without a leader, the quorum counts as lost. A shorter break counts as an ordinary election. */
+  /** The longest break in leadership that counts as an ordinary election. After a longer break, the quorum counts as lost. */
   readonly quorumBreakMs: number;
   /** A write to the WAL that takes longer than this counts as a disk stall. */
   readonly diskStallMs: number;

@@ -13,12 +13,12 @@ import {
 // rejecting the peer, or an empty string to accept it. Besides comparing IDs and versions, they guard against two dangers:
 //
 // - A member whose data directory was wiped or replaced by an old copy, and which may have forgotten its Raft votes. To detect this,
-//   each boot (process start) of a member has a counter and a random nonce. The member sends them in `Hello.start`, and its peers
-//   record them and reject a later boot that contradicts the record.
+//   each boot of a member has a counter and a random nonce. The member sends them in the handshake, and its peers record them and
+//   reject a later boot that contradicts the record. A boot is one start of the member's process, and the wire format calls it `start`.
 // - A member that was left behind by --force-new-cluster. Each use of that flag begins a new incarnation of the cluster, which keeps
 //   the cluster ID. `Hello.lineage` lists the incarnations that the sender's cluster has gone through.
 
-/** Version of the frames in peer.proto. */
+/** Version of the peer protocol, whose frames are defined in proto/trimast/peer.proto. */
 export const PEER_PROTOCOL = 1;
 
 /**
@@ -56,7 +56,7 @@ export interface IncarnationChecker {
 export interface HelloOptions {
   readonly self: MemberId;
   readonly clusterId: ClusterId;
-  /** The newest cluster version that this member supports. A peer sends its own in `Hello.speaks`. */
+  /** The newest cluster version that this member supports. It is named after the handshake field in which it is sent. */
   readonly speaks: number;
   /** The cluster's version. A peer that supports only older versions is rejected. */
   readonly clusterVersion: () => number;
@@ -86,7 +86,7 @@ export function encodeHelloFrame(
   return Frame.bytes({ hello: { ...ownFields, toId, lineage: incarnation.describeTo(toId), ...extraFields } });
 }
 
-/** Versions before 0.4.0 do not identify their boots, so a missing one never counts as different. */
+/** Trimast versions before 0.4.0 do not identify their boots, so a missing one never counts as different. */
 export const areDifferentBoots = (a: Boot | undefined, b: Boot | undefined): boolean =>
   a !== undefined && b !== undefined && (a.count !== b.count || a.nonce !== b.nonce);
 
@@ -125,8 +125,9 @@ export const rejectsOwnBoot = ({ starts: boots, clusterId, self, wasRemoved }: H
 
 /** A peer that rejects this member's boot reports its own boot, and the directory tag that it has recorded for this member. */
 export interface RejectionReport {
+  /** The current boot of the rejecting peer. */
   readonly start: Boot | undefined;
-  /** Versions before 0.6.0 do not send it. */
+  /** The directory tag that the peer has recorded for this member. Trimast versions before 0.6.0 do not send it. */
   readonly seenTag: number | undefined;
 }
 
@@ -149,7 +150,7 @@ export interface HelloResponseCheck {
   readonly denied?: Boot | undefined;
 }
 
-/** Checks the response to this member's own handshake. `hello.refused` is the peer's reason for rejecting it, if any. */
+/** Checks the response to this member's own handshake. If the peer has rejected the handshake, `hello.refused` contains its reason. */
 export function checkHelloResponse(options: HelloOptions, hello: Hello, expected: MemberId): HelloResponseCheck {
   if (hello.clusterId !== options.clusterId) return { why: hello.refused || "cluster ID mismatch" };
   // Check this even if the peer has rejected the handshake, because that is how a member learns of a --force-new-cluster.

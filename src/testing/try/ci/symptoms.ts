@@ -2,7 +2,15 @@ import { type Finding, isPlanKind, type Plan } from "../../../faults/search/inde
 
 // `trimast try` tests a controller by injecting faults. This file describes each failure that it finds (a `Finding`) in
 // one-line symptoms that are identical in every run. Symptoms are used to group findings by cause, and to match them
-// against the user's file of known failures. A `Plan` describes one run: the kind of fault, and the actions that inject it.
+// against the file that the user passes with `--accept`. That file lists accepted findings, which do not fail the test.
+//
+// A `Plan` describes one run: the kind of fault, and the actions that inject it. A finding's `differences` list the objects and fields
+// that differ from the runs without faults. Its `kind` says what went wrong. These are the kinds that this file treats specially:
+// - "state": the cluster ended up in a wrong state.
+// - "deaf": the controller stopped reacting to changes.
+// - "deleted": the controller deleted an object more often than in the runs without faults.
+// - "died": the controller exited unexpectedly.
+// - "step", "check" and "invariant": one of the user's test steps, the `--check` command or an invariant failed.
 
 const splitWords = (text: string): readonly string[] => text.trim().split(/\s+/);
 
@@ -25,20 +33,19 @@ function summarizeStably({ kind, text }: Finding): string {
   if (kind === "invariant") return text.split(" at revision ")[0] ?? "";
   // Keep the number of a failed test step, because many steps have the same first line.
   if (kind === "step") return line.replace(/^step /, "");
-  // The messages for a failed `--check` command ("check") and a controller exit ("died") contain nothing that varies.
+  // The messages for a failed `--check` command and for a controller exit contain nothing that varies.
   return kind === "check" || kind === "died" ? line : maskVarying(line);
 }
 
 /** Describes a finding in strings that are the same in every run. */
 export function listSymptoms(finding: Finding): readonly string[] {
   const { kind, differences } = finding;
-  // "deaf" means that the controller did not react at all, and "state" that it reached a wrong state. Timing can decide
-  // which of the two occurs, so treat them as the same kind.
+  // Depending on timing, the same bug is reported as a controller that does not react or as a wrong state, so treat both alike.
   const normalizedKind = kind === "deaf" ? "state" : kind;
   const symptoms = differences.map(({ object, path, isMissing }) => {
-    // "deleted" means that the controller deleted an object more often than in the runs without faults.
+    // An extra deletion has an empty field path too, but it does not mean that the object is missing or unexpected in the final state.
     if (kind === "deleted") return `${normalizedKind} ${object} ${path}`;
-    // An empty path means that the whole object is missing or unexpected.
+    // In other findings, an empty field path means that the whole object is missing or unexpected.
     return `${normalizedKind} ${object} ${path || (isMissing ? "(missing)" : "(surplus)")}`;
   });
   return [...new Set(symptoms.length > 0 ? symptoms : [`${kind} ${summarizeStably(finding)}`])]
@@ -68,18 +75,18 @@ function describeFaultTarget({ actions }: ExecutedPlan): string {
 
 /**
  * Appends the fault's target to the symptoms of a controller exit or a failed check. These symptoms mention no object,
- * so accepting one of them would otherwise accept them all.
+ * so a single line in the `--accept` file would otherwise match the same symptom wherever the fault was injected.
  */
 const symptomsWithTarget = (plan: ExecutedPlan, finding: Finding): readonly string[] =>
   listSymptoms(finding).map((symptom) =>
     finding.kind === "died" || finding.kind === "check" ? `${symptom} (at ${describeFaultTarget(plan)})` : symptom,
   );
 
-/** Returns the lines that the user must add to the file of known failures to accept this finding. */
+/** Returns the lines that the user must add to the `--accept` file to accept this finding. */
 export const toKnownFailureLines = (plan: ExecutedPlan, finding: Finding): readonly string[] =>
   symptomsWithTarget(plan, finding).map((symptom) => `${plan.kind} ${symptom}`);
 
-/** The user's file of known failures, which do not fail the test. Each line is a fault kind (or `*` for any), followed by a symptom. */
+/** The contents of the `--accept` file. Each line is a fault kind (or `*` for any), followed by a symptom. */
 export class AcceptedFindings {
   readonly #lines = new Set<string>();
   readonly #used = new Set<string>();
@@ -97,7 +104,7 @@ export class AcceptedFindings {
       this.#lines.add(words.join(" "));
     }
   }
-  /** Returns whether all symptoms of the failure are listed, and marks the matching lines as used. */
+  /** Returns whether all symptoms of the finding are listed, and marks the matching lines as used. */
   accept(plan: ExecutedPlan, finding: Finding): boolean {
     const matches = symptomsWithTarget(plan, finding).map((symptom) =>
       [`${plan.kind} ${symptom}`, `* ${symptom}`].filter((line) => this.#lines.has(line)),
@@ -105,6 +112,7 @@ export class AcceptedFindings {
     for (const line of matches.flat()) this.#used.add(line);
     return matches.every((lines) => lines.length > 0);
   }
+  /** Returns the lines that have not matched any finding. */
   get unused(): readonly string[] {
     return [...this.#lines].filter((line) => !this.#used.has(line));
   }

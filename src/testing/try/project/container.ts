@@ -35,8 +35,8 @@ export interface ContainerOptions {
   /** The pod's service account tokens, by audience. */
   readonly tokens: ReadonlyMap<string, string>;
   /**
-   * The API server's CA and URL, which a pod needs for its in-cluster configuration. The caller passes them only if this machine
-   * supports mounts at pod paths. If they are absent, nothing is mounted and there are no service account files.
+   * The pod's in-cluster configuration, which consists of the API server's CA and URL. The caller passes it only if this machine
+   * supports mounts at pod paths. If it is absent, nothing is mounted and there are no service account files.
    */
   readonly pod?: { readonly ca: string; readonly server: URL } | undefined;
 }
@@ -48,6 +48,7 @@ export interface ContainerOptions {
 export class LocalContainer {
   readonly #workload: Workload;
   readonly #options: ContainerOptions;
+  readonly #inClusterConfig: ContainerOptions["pod"];
   readonly #variables: ReadonlyMap<string, string>;
   /** The mount paths of the volumes whose files come from API objects, such as Secret, ConfigMap and projected volumes. */
   readonly #apiBackedPaths = new Set<string>();
@@ -58,14 +59,16 @@ export class LocalContainer {
   /** The files that were last written, by local path. */
   #files = new Map<string, Bytes>();
 
-  /** Throws SearchAbortedError if the pod could not start. */
+  /** If the pod could not start, for example because a Secret is missing, this throws SearchAbortedError, which stops `trimast try`. */
   constructor(workload: Workload, options: ContainerOptions) {
     this.#workload = workload;
     this.#options = options;
+    this.#inClusterConfig = options.pod;
     const asText = (data: Data | undefined) => data && Object.fromEntries([...data].map(([key, bytes]) => [key, utf8Text(bytes)]));
     const sources = {
       configMap: (name: string) => asText(this.#readData("configmaps", name)),
       secret: (name: string) => asText(this.#readData("secrets", name)),
+      // A variable can be read from a file that an init container writes (`fileKeyRef`). Here such a file is always reported as missing.
       file: (_volume: string, path: string) => ({ path, text: undefined }),
     };
     try {
@@ -73,9 +76,10 @@ export class LocalContainer {
       this.#writeFiles();
     } catch (error) {
       if (!(error instanceof ConfigError)) throw error;
+      // The reason "input" means that the user has to correct the flags or files.
       throw new SearchAbortedError(
         "input",
-        `--for: its pod could not start: ${error.message}`,
+        `--for: the pod of the Deployment could not start: ${error.message}`,
         "create the missing objects in the --setup file, or use --as ACCOUNT instead of --for",
       );
     }
@@ -86,7 +90,8 @@ export class LocalContainer {
     // hide the user's script.
     const canMountAtPodPath = (path: string): boolean =>
       path === SERVICE_ACCOUNT_PATH || this.#apiBackedPaths.has(path) || !existsSync(path);
-    this.#bindMountedPaths = options.pod === undefined ? [] : paths.filter(canMountAtPodPath);
+    const supportsMounts = this.#inClusterConfig !== undefined;
+    this.#bindMountedPaths = supportsMounts ? paths.filter(canMountAtPodPath) : [];
     const mounts = this.#bindMountedPaths.map((path) => ({ source: this.#localPath(path), target: posix.resolve("/", path) }));
     this.#commandPrefix = mounts.length === 0 ? [] : prepareMounts(`${options.root}.mounts`, mounts);
   }
@@ -98,7 +103,7 @@ export class LocalContainer {
   get env(): NodeJS.ProcessEnv {
     const paths = this.#volumeMounts.map(({ mountPath }) => mountPath);
     const inherited = [...this.#variables].filter(([name]) => !EXCLUDED_VARIABLES.includes(name));
-    const server = this.#files.has(this.#localPath(`${SERVICE_ACCOUNT_PATH}/token`)) ? this.#options.pod?.server : undefined;
+    const server = this.#files.has(this.#localPath(`${SERVICE_ACCOUNT_PATH}/token`)) ? this.#inClusterConfig?.server : undefined;
     return {
       TMPDIR: this.#localPath("/tmp"),
       ...(server && { KUBERNETES_SERVICE_HOST: server.hostname, KUBERNETES_SERVICE_PORT: server.port }),
@@ -136,12 +141,12 @@ export class LocalContainer {
   get #hasAccountFiles(): boolean {
     const { pod, mountsToken } = this.#workload;
     const isPathOccupied = this.#volumeMounts.some(({ mountPath }) => posix.resolve("/", mountPath) === SERVICE_ACCOUNT_PATH);
-    return this.#options.pod !== undefined && (pod.spec.automountServiceAccountToken ?? mountsToken ?? true) && !isPathOccupied;
+    return this.#inClusterConfig !== undefined && (pod.spec.automountServiceAccountToken ?? mountsToken ?? true) && !isPathOccupied;
   }
   #accountFiles(): readonly (readonly [string, Bytes])[] {
     const asText = {
       namespace: this.#workload.pod.metadata.namespace,
-      "ca.crt": this.#options.pod?.ca,
+      "ca.crt": this.#inClusterConfig?.ca,
       token: this.#options.tokens.get(API_AUDIENCE),
     };
     return Object.entries(this.#hasAccountFiles ? asText : {}).flatMap(([name, text]) =>

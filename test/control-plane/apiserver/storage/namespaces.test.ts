@@ -26,7 +26,7 @@ test("selectors of one namespace read no object of another, and push out no inde
 
   const [own, namespacesRead, changed] = [`${ALL}own/`, new Set(), new Set()];
   const read = (object: CachedObject) => namespacesRead.add(object.key.split("/")[3]) && term.facet.read(object);
-  const terms = Array.from({ length: INDEXES_MAX + 1 }, (_, i) => ({ ...term, facet: { id: `label ${i}`, read } }));
+  const terms = Array.from({ length: INDEXES_MAX + 1 }, (_, i) => ({ ...term, field: { id: `label ${i}`, read } }));
   for (const one of terms) {
     await cacher.indexing(own, one);
     cacher.subscribe(own, { change: ({ key }) => changed.add(key), broken: () => {} }, one);

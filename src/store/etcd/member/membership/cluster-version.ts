@@ -7,9 +7,11 @@ import { type ComparePort, compareAllData } from "../upkeep/corruption.js";
 import { REPLICATED_LIMITS_VERSION, SUPPORTED_CLUSTER_VERSION } from "../versions.js";
 
 // Manages the settings that all members must share during a rolling upgrade: the cluster version, and the limits
-// (storage quota and minimum lease TTL). Both are replicated through the Raft log.
+// (storage quota and minimum lease TTL). Both are replicated through the Raft log, and the values in effect are stored with the member
+// list, as `state.members.version` and `state.members.limits`. The cluster version is an integer that determines which Trimast releases
+// may take part in the cluster. Replicated limits are mandatory from cluster version REPLICATED_LIMITS_VERSION on.
 
-/** Returns the limits that a member's own settings imply. A lease must outlive an election. */
+/** Returns the limits that follow from a member's own settings. The minimum TTL is chosen so that a lease survives a leader election. */
 export const localLimits = ({ quotaBytes, electionMs }: Pick<MemberConfig, "quotaBytes" | "electionMs">): ClusterLimits => ({
   quotaBytes: Math.max(0, quotaBytes),
   leaseTtlMinSeconds: Math.ceil((1.5 * electionMs) / 1_000),
@@ -26,7 +28,7 @@ function strictestLimits(all: readonly ClusterLimits[]): ClusterLimits {
 
 /** The subset of a store member that this module uses. Each `…Port` type describes one group of the member's methods and fields. */
 export interface VersionDeps extends StatePort, LeadershipPort {
-  /** The dependencies with which the member was created. */
+  /** The parts from which the member was built: its configuration, and the host environment, which provides the logger. */
   readonly parts: Pick<MemberDeps, "host" | "config">;
   readonly peers: Pick<Peers, "views">;
 }
@@ -43,8 +45,8 @@ function listOtherMembers({ state, peers, id }: VersionDeps): readonly OtherMemb
 /** Whether the peer is connected and supports the newest cluster version that this member supports. */
 function runsCurrentVersion({ view }: OtherMember): boolean {
   if (view?.up !== true) return false;
-  const { speaks: newestVersionOfPeer } = view;
-  return newestVersionOfPeer >= SUPPORTED_CLUSTER_VERSION;
+  // `speaks` is the handshake field in which a peer announces the newest cluster version that it supports.
+  return view.speaks >= SUPPORTED_CLUSTER_VERSION;
 }
 const computeClusterLimits = (member: VersionDeps, others: readonly OtherMember[]): ClusterLimits =>
   strictestLimits([localLimits(member.parts.config), ...others.flatMap(({ view }) => view?.limits ?? [])]);
@@ -54,6 +56,7 @@ const computeClusterLimits = (member: VersionDeps, others: readonly OtherMember[
  * when they connect, and the leader proposes the strictest.
  */
 export class LimitsReplicator {
+  /** `DecidePort` provides `proposeAsLeader`, whose proposals are never forwarded to another leader. */
   readonly #member: VersionDeps & DecidePort;
   #isProposing = false;
   /** Identifies the term and the set of peer connections at the time of the last proposal. */
@@ -71,7 +74,8 @@ export class LimitsReplicator {
     const { version, limits: effective } = member.state.members;
     const others = listOtherMembers(member);
     const allowsOlderVersions = version < REPLICATED_LIMITS_VERSION;
-    // Older versions ignore replicated limits and use their own flags, so the limits must not change while one could be running.
+    // Older Trimast releases ignore replicated limits and use their own flags, so the limits must not change while any member could be
+    // running such a release.
     if (allowsOlderVersions && !others.every(runsCurrentVersion)) return;
     const limits = computeClusterLimits(member, others);
     const connectionsKey = `${member.status.term} ${others.map(({ view }) => view?.upSinceMs).join()}`;
@@ -84,6 +88,7 @@ export class LimitsReplicator {
     )
       return;
     this.#isProposing = true;
+    // A failed proposal passes an empty key, which matches no set of connections, so that the next check can propose again.
     const finishProposal = (key: string): void => {
       this.#isProposing = false;
       this.#lastConnectionsKey = key;
@@ -103,7 +108,9 @@ export class LimitsReplicator {
     this.#lastCheckedQuotaBytes = effective;
     if (effective === own) return;
     const allowsOlderVersions = state.members.version < REPLICATED_LIMITS_VERSION;
-    const until = allowsOlderVersions ? "all members run this release with this member's quota" : "no member has a smaller quota";
+    const until = allowsOlderVersions
+      ? "all members run this release and are configured with the same quota"
+      : "no member has a smaller quota";
     parts.host.log.warn(`the cluster's quota overrides this member's quota until ${until}`, { cluster: effective, member: own });
   }
 }
@@ -124,8 +131,9 @@ export const upgradeBlockers = (member: VersionDeps): readonly string[] =>
  * already that version.
  */
 export async function finishUpgrade(member: VersionDeps & ComparePort & ProposePort & ReadPort): Promise<boolean> {
-  // Wait until local reads are linearizable, so that the version below is up to date.
-  await member.readable({});
+  const contextWithoutDeadline = {};
+  // `readable` is the barrier of a linearizable read: it waits until this member has caught up, so that the version below is current.
+  await member.readable(contextWithoutDeadline);
   if (member.state.members.version >= SUPPORTED_CLUSTER_VERSION) return false;
   const assertNoBlockers = (): void => {
     const blockers = upgradeBlockers(member);
@@ -139,10 +147,11 @@ export async function finishUpgrade(member: VersionDeps & ComparePort & ProposeP
       throw new UpgradeRefused(`the data of ${displayName(other)} differs from that of ${member.parts.config.name}`);
     if (comparison !== "same") throw new UpgradeRefused(`the data of ${displayName(other)} could not be compared: try again`);
   }
+  // Check again, because a member may have disconnected or been downgraded during the comparison.
   assertNoBlockers();
   const applied = await member.propose(
     { kind: "clusterVersion", version: SUPPORTED_CLUSTER_VERSION, limits: computeClusterLimits(member, listOtherMembers(member)) },
-    {},
+    contextWithoutDeadline,
   );
   if (applied.kind === "refused") throw new EtcdError(applied.code);
   return true;

@@ -32,10 +32,11 @@ export const hasForceNewClusterMarker = async (disk: Disk): Promise<boolean> => 
  */
 export async function updateForcedMarker(
   disk: Disk,
-  { isAsked: isFlagSet, hasActed: markerExists }: { readonly isAsked: boolean; readonly hasActed: boolean },
+  { isAsked, hasActed }: { readonly isAsked: boolean; readonly hasActed: boolean },
 ): Promise<void> {
-  if (isFlagSet === markerExists) return;
-  if (isFlagSet) return disk.replaceFile(FORCED_FILE, utf8("--force-new-cluster has acted\n"));
+  if (isAsked === hasActed) return;
+  // Only the existence of the file matters. Its text is a note for an operator who finds it.
+  if (isAsked) return disk.replaceFile(FORCED_FILE, utf8("--force-new-cluster has acted\n"));
   await removeDisposableFile(disk, FORCED_FILE);
   await disk.syncDirectory(".");
 }
@@ -70,8 +71,8 @@ export async function forceNewCluster(deps: MemberDeps, survivor: SurvivorStorag
   // and they adopt the new incarnation when they connect.
   const lineage = appendIncarnation(survivor.lineage, config.id, host);
   await writeLineage(host.disk, lineage);
-  // `plan` holds what startup read from the write-ahead log. Its committed entries are applied separately, because only the
-  // revisions up to there are certainly those of the old cluster.
+  // `plan` holds what startup read from the write-ahead log. Apply the committed entries first, so that the caller can be told the last
+  // revision that is known to be committed. The old cluster may never have committed the remaining entries.
   const isCommitted = ({ index }: Entry): boolean => index <= plan.hardState.commit;
   applyEntriesOffline(state, plan.entries.filter(isCommitted));
   deps.onForceNewCluster?.({ committedRevision: state.mvcc.revision() });
@@ -84,15 +85,18 @@ export async function forceNewCluster(deps: MemberDeps, survivor: SurvivorStorag
   });
   // The member's data now defines the cluster, so reset everything that compares it with the former peers.
   await hardStateFile.update({
-    // The log position that the member had to reach again after it lost entries.
+    // A member that may have lost log entries must catch up to the position `floor` before it votes normally. No peer is left to supply
+    // those entries.
     floor: undefined,
     hasPeers: false,
-    // These two are set if a peer has proved that this data directory is an outdated copy or was wiped.
+    // `isRetired` is set if a peer has proved that this data directory is an outdated copy or was wiped. `wasEmptied` is set in the
+    // second case.
     isRetired: false,
     wasEmptied: false,
+    // This map records the latest known boot of each peer.
     peers: new Map(),
   });
-  // Tests use this hook to check which code paths were taken.
+  // `onRule` is a test hook. It receives the name of a rare code path, so that simulations can check that they have reached it.
   deps.onRule?.("forced");
   return { base, hardState, lineage };
 }

@@ -6,8 +6,8 @@ import type { ClockPort, LeadershipPort, StatePort } from "../ports.js";
 import type { MemberTimeouts } from "../timeouts.js";
 import { incarnationsSince, type Lineage, writeLineage } from "./lineage.js";
 
-// Keeps the members that --force-new-cluster has removed apart from the cluster that it has created. The flag keeps the cluster ID and
-// removes all members except one, the survivor, so the ID cannot tell the old and the new cluster apart.
+// --force-new-cluster creates a new cluster from one member, the survivor, and removes all other members. This module prevents the removed
+// members from communicating with the new cluster. The cluster ID cannot be used for that, because the flag does not change it.
 //
 // Each use of the flag therefore begins a new generation of the cluster, called an incarnation, with a random ID. The lineage is the
 // list of a cluster's incarnations, oldest first, and is empty if the flag was never used. Members exchange their lineages in the peer
@@ -15,7 +15,10 @@ import { incarnationsSince, type Lineage, writeLineage } from "./lineage.js";
 
 /** The parts of the local member that the tracker uses. */
 export interface IncarnationDeps extends ClockPort, Pick<StatePort, "state">, Pick<LeadershipPort, "id"> {
-  /** `host` provides the disk, the clock and the logger. `onRule` is a hook that reports which case has occurred. */
+  /**
+   * The member's injected dependencies. `host` provides the disk, the clock and the logger. `onRule` lets tests observe the tracker's
+   * decisions: it is called when a peer from an older or unrelated incarnation is rejected, and when a peer's lineage is copied.
+   */
   readonly parts: Pick<MemberDeps, "host" | "onRule">;
   readonly times: MemberTimeouts;
 }
@@ -37,18 +40,18 @@ const wasSurvivor = (incarnations: Lineage, id: MemberId): boolean => incarnatio
  */
 export class IncarnationTracker implements IncarnationChecker {
   readonly #member: IncarnationDeps;
-  readonly #fatal: (error: unknown) => void;
+  readonly #onFatalError: (error: unknown) => void;
   #lineage: Lineage;
   /** The monotonic time at which this process read the lineage from disk or copied it from a peer. */
   #lineageLoadedAtMs: number;
   #pendingLineageWrite: Promise<void> | undefined;
   #successor: (Successor & { readonly lastSeenMs: number }) | undefined;
 
-  constructor(member: IncarnationDeps, lineage: Lineage, fatal: (error: unknown) => void) {
+  constructor(member: IncarnationDeps, lineage: Lineage, onFatalError: (error: unknown) => void) {
     this.#member = member;
     this.#lineage = lineage;
     this.#lineageLoadedAtMs = member.nowMs();
-    this.#fatal = fatal;
+    this.#onFatalError = onFatalError;
   }
 
   /**
@@ -100,17 +103,17 @@ export class IncarnationTracker implements IncarnationChecker {
   #onNewerIncarnation(from: MemberId, { incarnations, listsReceiver, wallMs }: HandshakeLineage, newerIncarnations: Lineage): void {
     const member = this.#member;
     const [first] = newerIncarnations;
-    // If the peer lists this member although it was not the survivor, this member must have been added to the new incarnation, so it
-    // copies the lineage.
+    // --force-new-cluster removes every member except the survivor. So if this member was not the survivor but is in the peer's member
+    // list, it must have been added afterwards. It then belongs to the new incarnation, and copies the lineage.
     if (listsReceiver && !wasSurvivor(newerIncarnations, member.id))
-      this.#pendingLineageWrite ??= this.#adopt(incarnations).catch(this.#fatal);
+      this.#pendingLineageWrite ??= this.#copyLineage(incarnations).catch(this.#onFatalError);
     // Otherwise this member's cluster has been replaced. The exception is a member that is not in its own member list: it is still
     // joining and has no data, so the peer may simply not know about it yet.
     else if (first !== undefined && this.#isListedMember(member.id))
       this.#successor = { id: first.id, member: from, ageMs: Math.max(0, wallMs - first.beganWallMs), lastSeenMs: member.nowMs() };
   }
 
-  async #adopt(lineage: Lineage): Promise<void> {
+  async #copyLineage(lineage: Lineage): Promise<void> {
     const { host, onRule } = this.#member.parts;
     await writeLineage(host.disk, lineage);
     onRule?.("incarnationAdopted");

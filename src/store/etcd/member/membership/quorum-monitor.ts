@@ -29,10 +29,12 @@ export function describeDeadlock({ silent, incomplete }: Deadlock): string {
 export interface QuorumMonitorDeps extends ClockPort, LeadershipPort, Pick<StatePort, "state"> {
   /** The member's logger (`host.log`) and its configuration. */
   readonly parts: Pick<MemberDeps, "host" | "config">;
+  /** The peer transport. `call` sends a request to a peer, and `views` lists the peers that the transport knows. */
   readonly peers: Pick<Peers, "call" | "views">;
   readonly times: MemberTimeouts;
   /**
-   * What this member has lost and must still fetch from its peers: its database ("state"), its Raft log ("log"), or nothing (undefined).
+   * Set while this member is repairing itself by fetching lost data from its peers. The value is "state" if it has lost its database,
+   * and "log" if it has lost its Raft log.
    */
   readonly repairing: string | undefined;
   readonly stopped: boolean;
@@ -83,7 +85,7 @@ export class QuorumMonitor {
   check(): void {
     const { times, status } = this.#member;
     const nowMs = this.#member.nowMs();
-    // The diagnosis begins when the member has been without a leader for long enough to count as unhealthy.
+    // `sickMs` is how long a member may be without a leader before it counts as unhealthy. The diagnosis begins at that point.
     const diagnoseAfterMs = times.sickMs;
     if (nowMs - this.#leaderSeenAtMs > times.quorumBreakMs) this.#quorumSinceMs = undefined;
     if (!this.#hasLeader) {
@@ -114,7 +116,7 @@ export class QuorumMonitor {
     );
     this.#nextDiagnosisMs = member.nowMs() + member.parts.config.electionMs;
     if (member.stopped || this.#hasLeader || leaderSeenAtMs !== this.#leaderSeenAtMs) return;
-    // Peers reject a removed member, so it would wrongly report them as unreachable.
+    // If this member was removed from the cluster, its peers reject its calls, and it would wrongly report them as unreachable.
     if (member.state.members.wasRemoved(member.id)) return;
     const silent = others.flatMap(({ name, response }) => (response === undefined ? [name] : []));
     const incomplete = others.flatMap(({ name, response }) => (response?.isRepairing ? [name] : []));
@@ -138,14 +140,14 @@ export class QuorumMonitor {
 
   /**
    * Requests a peer's quorum age and repair status, and returns undefined if the peer is unreachable. Trimast versions before 0.5.0 do not
-   * know this request. Their error response reads as an age of 0 and no repair.
+   * know this request. They respond with an error, which is treated as a quorum age of 0 and no repair in progress.
    */
   async #queryPeer(id: MemberId): Promise<Answer | undefined> {
     const response = await this.#member.peers.call(id, { kind: CallKind.QUORUM });
     return response === "unreachable" ? undefined : response;
   }
 
-  /** A member that has not applied any data yet has no member list, so all peers that its transport knows (`views`) are used instead. */
+  /** A member that has not applied any data yet has no member list, so all peers that its transport knows are used instead. */
   #otherVoters(): readonly MemberId[] {
     const { state, peers, id: self } = this.#member;
     const { voters } = state.members.raftMembership();
@@ -154,7 +156,7 @@ export class QuorumMonitor {
 
   #memberName(id: MemberId): string {
     const { state, parts } = this.#member;
-    // `seeds` are the members that the configuration lists.
+    // If the applied member list does not have the member yet, look it up in the members that the configuration lists (`seeds`).
     return (state.members.get(id) ?? parts.config.seeds.find((seed) => seed.id === id))?.name || hexId(id);
   }
 }

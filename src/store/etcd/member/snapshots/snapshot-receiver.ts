@@ -20,6 +20,7 @@ export interface ReceivedSnapshot {
 }
 
 interface IncomingSnapshot {
+  /** The stream ID, which identifies one transfer. All of its chunks carry the same ID. */
   readonly stream: number;
   readonly replacement: Replacement;
   readonly meta: SnapshotMeta;
@@ -42,17 +43,22 @@ export interface ReceiverOptions {
   readonly onRule: OnRule;
   /** Hands a complete snapshot to Raft. Resolves with false if it is no longer needed. */
   readonly install: (snapshot: ReceivedSnapshot) => Promise<boolean>;
+  /** Reports an error from which the member cannot recover. */
   readonly fatal: (error: unknown) => void;
 }
 
-/** The disk space that must stay free for the WAL while a snapshot is stored next to the old state. Small snapshots require less. */
+/** Returns the disk space to keep free for the WAL while a snapshot is stored next to the old database. Small snapshots need less. */
 const requiredHeadroomBytes = (snapshotBytes: number): number => Math.min(snapshotBytes, FREE_DISK_BYTES_MIN);
 const toMegabytes = (bytes: number): number => Math.ceil(bytes / 1e6);
 
 /**
  * Receives a snapshot from the leader, one chunk at a time and in order. An interrupted transfer can be resumed as long
- * as the stream ID is the same. In a response, `taken` is the number of chunks accepted so far, and `refused` is the
- * reason for aborting the transfer.
+ * as the stream ID is the same.
+ *
+ * Each chunk gets a response, which is a protobuf message (`SnapshotAnswerInit`) with these fields:
+ * - `taken` is the number of chunks accepted so far, and thus the sequence number of the chunk that is expected next.
+ * - `refused` is an error message. If it is set, the transfer is aborted.
+ * - `done` is true once the whole snapshot has been received.
  */
 export class SnapshotReceiver {
   readonly #options: ReceiverOptions;
@@ -80,7 +86,7 @@ export class SnapshotReceiver {
     await this.#queue;
   }
 
-  /** Aborts the transfer after an error. The partly written backend is discarded, so the next transfer starts from the beginning. */
+  /** Aborts the transfer after an error. The partly written database is discarded, so the next transfer starts from the beginning. */
   async #failTransfer({ stream, sequence }: SnapshotChunk, error: unknown): Promise<SnapshotAnswerInit> {
     if (error instanceof Bug) this.#options.fatal(error);
     this.#options.log.warn("cannot receive a snapshot", { why: String(error) });
@@ -124,7 +130,7 @@ export class SnapshotReceiver {
     const { backoff, onRule } = this.#options;
     if (backoff.remainingMs === 0) return undefined;
     onRule?.("repairDelayed");
-    return `the last snapshots could not be stored: check this member's disk. It tries again in ${Math.ceil(backoff.remainingMs / 1_000)} s`;
+    return `recent snapshots could not be stored: check this member's disk. Retrying in ${Math.ceil(backoff.remainingMs / 1_000)} s`;
   }
 
   /** Returns the reason for rejecting a snapshot that would not fit on the disk. */
@@ -148,7 +154,9 @@ export class SnapshotReceiver {
   async #assertFreeSpace({ receivedBytes }: IncomingSnapshot): Promise<void> {
     const free = await this.#freeBytes();
     if (free >= requiredHeadroomBytes(receivedBytes)) return;
-    throw new Error(`the disk has ${free} bytes left after ${receivedBytes} of the snapshot: free at least the size of the store`);
+    throw new Error(
+      `the disk has ${free} bytes left after receiving ${receivedBytes} bytes of the snapshot: free at least the size of the store`,
+    );
   }
 
   async #begin(chunk: SnapshotChunk): Promise<void> {

@@ -27,7 +27,9 @@ export interface SenderOptions {
   readonly clock: Clock;
   readonly log: Log;
   readonly config: Pick<MemberConfig, "electionMs">;
+  /** The maximum size of a chunk. */
   readonly chunkBytes: number;
+  /** Reports an error from which this member cannot recover. */
   readonly fatal: (error: unknown) => void;
 }
 
@@ -47,6 +49,7 @@ export class SnapshotSender {
     this.#nextStream = Math.floor(options.clock.wallMs()) * 1_000;
   }
 
+  /** The number of transfers in progress. */
   get inFlight(): number {
     return this.#transfers.size;
   }
@@ -65,6 +68,8 @@ export class SnapshotSender {
     let snapshot: BackendSnapshot | undefined;
     try {
       snapshot = await backend.snapshot();
+      // The receiver checks that it has enough disk space for this estimate of the snapshot's size. Either value can be too high,
+      // so use the smaller one.
       await transfer.run(snapshot, Math.min(recordBytes(), await backend.sizeBytes()));
       this.#backoffs.delete(to);
       return "received";
@@ -106,10 +111,11 @@ class Transfer {
   readonly #to: MemberId;
   readonly #newStream: () => number;
   readonly #stream: number;
+  /** Limits the unacknowledged bytes, as in TCP. `Pace` adjusts the limit (`bytes`) according to how quickly chunks are acknowledged. */
   readonly #congestionWindow: Pace;
   readonly #unacknowledged: SentChunk[] = [];
   #bytesInFlight = 0;
-  /** The echoes that were sent since the last progress. */
+  /** The stream IDs of the echoes that were sent since the last acknowledgement or resend. */
   readonly #pendingEchoes = new Set<number>();
   #resends = 0;
   #lastProgressMs: number;
@@ -117,6 +123,7 @@ class Transfer {
   #failure: string | undefined;
   #isDone = false;
   #wake = (): void => {};
+  /** True if the receiver has rejected the snapshot, for example because its disk is too full. */
   isRefused = false;
 
   constructor(options: SenderOptions, to: MemberId, newStream: () => number) {
@@ -128,7 +135,8 @@ class Transfer {
     this.#congestionWindow = new Pace({
       bytesMin: SNAPSHOT_WINDOW_BYTES_MIN,
       bytesMax,
-      // Chunks that are queued on the connection may delay a heartbeat by at most this share of the election timeout.
+      // The maximum queueing delay, in milliseconds. Raft heartbeats wait behind queued chunks on the same connection, so the delay
+      // is limited to a fraction of the election timeout.
       queueingMax: options.config.electionMs * QUEUEING_SHARE,
     });
     this.#lastProgressMs = options.clock.monotonicMs();
@@ -149,6 +157,7 @@ class Transfer {
   }
 
   onAnswer(response: SnapshotAnswer): void {
+    // `refused` holds the receiver's reason for rejecting the snapshot, and is empty otherwise.
     const isRefusal = response.refused !== "";
     if (this.#pendingEchoes.has(response.stream)) this.#resend();
     else if (response.stream !== this.#stream) return;
@@ -162,6 +171,7 @@ class Transfer {
     this.isRefused = true;
   }
 
+  /** Acknowledgements are cumulative: `taken` is the number of chunks that the receiver has accepted so far. */
   #onAcknowledged({ taken: acceptedChunks, done }: SnapshotAnswer): void {
     const now = this.#options.clock.monotonicMs();
     this.#isDone ||= done;
@@ -207,6 +217,7 @@ class Transfer {
     const { peers, clock, config } = this.#options;
     const now = clock.monotonicMs();
     const stallTimeoutMs = deriveTimeouts(config).snapshotStallMs + this.#bytesInFlight / SNAPSHOT_BYTES_PER_MS_MIN;
+    // A receiver that still responds to pings gets an extra SNAPSHOT_CHUNK_MS_MAX to acknowledge a chunk.
     const isUnresponsive = now - Math.max(this.#lastPingResponseMs, this.#lastProgressMs) > stallTimeoutMs;
     if (isUnresponsive || now - this.#lastProgressMs > stallTimeoutMs + SNAPSHOT_CHUNK_MS_MAX) this.#failure = "no answer";
     const stream = this.#newStream();
@@ -220,7 +231,10 @@ class Transfer {
     });
   }
 
-  /** If the connection stays down, the receiver has probably exited and lost the chunks that it had received. */
+  /**
+   * Decides whether to give up after an echo could not be sent. Returns undefined while the connection has been down only briefly.
+   * If it stays down for longer than the timeout of a peer call, the receiver has probably exited and lost the chunks that it had.
+   */
   #linkFailureReason(now: number): string | undefined {
     const peerCallTimeoutMs = deriveTimeouts(this.#options.config).answerMs;
     return now - Math.max(this.#lastPingResponseMs, this.#lastProgressMs) > peerCallTimeoutMs ? "the link is down" : undefined;

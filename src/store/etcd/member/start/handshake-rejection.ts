@@ -13,8 +13,11 @@ import { CannotRecover, createWipedDirectoryError } from "./refusals.js";
 export interface RejectedMember extends ClockPort, Pick<StatePort, "state"> {
   /** The member's dependencies. `onRule` lets tests observe a decision, and `fatal` reports an error that must terminate the member. */
   readonly parts: Pick<MemberDeps, "config" | "onRule" | "fatal">;
+  /** `floor()` returns a value only while the log may be missing entries that this member has acknowledged, for example after damage. */
   readonly raft: Pick<Raft, "status" | "floor">;
+  /** `views()` returns the state of the connection to each peer. */
   readonly peers: Pick<Peers, "views">;
+  /** `answerMs` is the timeout for a peer's answer, including the answer to a handshake. */
   readonly times: MemberTimeouts;
   /** False while the member has no key-value state, because the state was lost or is being replaced by a snapshot. */
   readonly hasState: boolean;
@@ -29,7 +32,7 @@ export interface RejectionHandlerDeps {
   readonly halt: () => void;
 }
 
-/** The revision of a store, and that of its users and roles, before the first write. */
+/** The value of both the MVCC revision and the auth revision before the first write. */
 const FIRST_REVISION = 1;
 const TRACKED_PEERS_MAX = 16;
 
@@ -42,7 +45,11 @@ const TRACKED_PEERS_MAX = 16;
  * - The peer comes from another bootstrap: members that had lost their disks have formed a second cluster with the same cluster and
  *   member IDs. This member then keeps running.
  *
- * The outcome is persisted in the hard state file, together with the Raft term and vote.
+ * The outcome is persisted in the hard state file, which also holds the Raft term and vote. It has three flags for this:
+ * - `isRetired`: the directory is certainly out of date, and the member must never boot from it again.
+ * - `wasEmptied`: a retired directory was wiped, as opposed to being an old copy. This selects the error message for later boots.
+ * - `isStartDenied`: a peer has rejected this boot, but the evidence is not conclusive. The next boot then reuses this boot's counter
+ *   and nonce. Otherwise, each restart would raise the counter, until the peer no longer recognized the directory as out of date.
  */
 export class HandshakeRejectionHandler {
   readonly #member: RejectedMember;
@@ -66,7 +73,7 @@ export class HandshakeRejectionHandler {
   get hasNoClientWrites(): boolean {
     const { state, raft, hasState, parts } = this.#member;
     const { lastIndex } = raft.status();
-    // `raft.floor()` is defined while the log may be missing entries that this member has acknowledged, which could be client writes.
+    // An entry that the log has lost could have been a client write.
     if (raft.floor() !== undefined) return false;
     if (!hasState) return lastIndex === 0;
     // After a restart, any log entry that has not been applied yet could be a client write.
@@ -82,13 +89,14 @@ export class HandshakeRejectionHandler {
     return boot === undefined ? "unknown" : compareWithRecordedBoot(this.#deps.hardStateFile.record.peers.get(id), boot);
   }
 
+  /** Handles a rejection by the peer `from`. The report includes the peer's own boot, which the wire protocol calls `start`. */
   handleRejection(from: MemberId, { start: boot, seenTag }: RejectionReport): void {
     const { parts, state, hasState, stopped } = this.#member;
     const { hardStateFile, halt } = this.#deps;
     if (stopped) return;
     const isPeerAMember = !hasState || state.members.get(from) !== undefined;
-    // Part of every nonce is a tag that identifies the data directory. `seenTag` is the tag that the peer has recorded for this member,
-    // and `nonces[0]` is the nonce of the current boot.
+    // Part of every nonce is a tag that identifies the data directory. Compare the tag that the peer has recorded for this member
+    // (`seenTag`) with the tag in the nonce of the current boot, which comes first in `nonces`.
     const hasSeenThisDirectory = seenTag === directoryTag(hardStateFile.record.nonces[0] ?? 0);
     const decision = decideAfterRejection({
       peerContinuity: this.compareBoot(from, boot),
@@ -99,14 +107,13 @@ export class HandshakeRejectionHandler {
     parts.onRule?.(decision.rule);
     // The decision is to keep running ("goOn") only if the peer comes from another bootstrap.
     if (decision.kind === "goOn") return this.#recordOtherBootstrap(from);
-    // "ranBefore" means that the directory holds no client data although the peer has seen this member run before.
+    // `rule` names the reason for the decision. The rule "ranBefore" applies if the peer has seen this member run before, but the
+    // directory holds no client data. The directory must then have been wiped.
     const wasWiped = decision.rule === "ranBefore";
     const why = `member ${hexId(from)} has seen this member run with newer data`;
     const error = wasWiped ? createWipedDirectoryError(parts.config) : new CannotRecover("oldCopy", why, parts.config);
     halt();
-    // If the evidence is conclusive (`isFinal`), `isRetired` prevents the member from ever booting from this directory again, and
-    // `wasEmptied` selects the error that it reports. Otherwise `isStartDenied` records that this boot was rejected. The next boot then
-    // reuses this counter and nonce, so that a restart cannot get the member past the peer's check.
+    // A decision is final if the evidence is conclusive.
     const persistedOutcome = decision.isFinal ? { isRetired: true, wasEmptied: wasWiped } : { isStartDenied: true };
     hardStateFile.update(persistedOutcome).then(() => parts.fatal(error), parts.fatal);
   }

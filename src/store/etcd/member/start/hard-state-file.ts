@@ -11,7 +11,7 @@ import type { RecordedBoot } from "../../decision/index.js";
 // The record helps to detect two kinds of loss:
 // - A truncated WAL, because the record says how far the WAL had been written.
 // - A data directory that was wiped or replaced by an old copy. Each boot (process start) of a member has a counter and a random
-//   nonce. The member sends both in its handshake with a peer, which records them, and rejects a later handshake that contradicts
+//   nonce. The member sends both in its handshake with a peer. The peer records them, and rejects a later handshake that contradicts
 //   them.
 
 /** The facts that a member must not forget, even if its WAL is damaged. */
@@ -25,7 +25,7 @@ export interface HardStateRecord {
   readonly nonces: readonly number[];
   /**
    * The upper 16 bits of a nonce are a tag that identifies the data directory. This is true if all boots of this directory have used
-   * the same tag, which is not the case if an older version created it.
+   * the same tag, which is not the case if an older version of Trimast created the directory.
    */
   readonly hasOneTag?: boolean;
   /** The WAL had been written at least up to this segment file and batch of entries. If it ends earlier, it was truncated. */
@@ -33,9 +33,10 @@ export interface HardStateRecord {
   /** The term and index of the last log entry at a clean shutdown. The next boot clears it. */
   readonly cleanEnd: LogPosition | undefined;
   /**
-   * This is set if the member may have lost log entries, and holds the highest term and index that it may have acknowledged. Until its
-   * log reaches that position again, its vote has less weight for candidates whose logs end earlier. `isProven` is false if the
-   * missing data may be just a torn write that was never acknowledged.
+   * This is set if the member may have lost log entries, and holds the highest term and index that it may have acknowledged. A candidate
+   * whose log ends below this floor may be missing committed entries. So until the member's own log reaches the floor again, its vote
+   * for such a candidate counts only if all voters vote for that candidate. `floor.isProven` is false if the missing data may be just a
+   * torn write that was never acknowledged.
    */
   readonly floor: Floor | undefined;
   /**
@@ -46,8 +47,8 @@ export interface HardStateRecord {
   /** True if the cluster has other voting members, so that this member can fetch a snapshot if it loses its key-value state. */
   readonly hasPeers: boolean;
   /**
-   * True if this directory must not be used again, because a peer has proved that the member has run with newer data. The directory
-   * may then be missing votes that the member has cast.
+   * True if this directory must not be used again, because a peer's record of this member's boots proves that the directory was
+   * wiped or is an old copy. The directory may then be missing votes that the member has cast.
    */
   readonly isRetired: boolean;
   /** Gives the reason for `isRetired`: true if the directory was wiped, and false if it is an old copy. */
@@ -68,7 +69,7 @@ export const HARD_STATE_FILES = ["promise.1", "promise.2"] as const;
 const FILE_BYTES = 512;
 const CRC_BYTES = 4;
 const HEADER_BYTES = 6;
-/** This many peer boots and nonces fit in the sector with the other fields. */
+/** These two limits ensure that the whole record fits in the sector. */
 export const PEER_BOOTS_MAX = 10;
 export const NONCES_MAX = 16;
 
@@ -83,7 +84,7 @@ function encode(record: HardStateRecord, writeCount: number): Bytes {
     floorIsProven: floor?.isProven,
     peers: peerBoots,
   });
-  check(message.length <= FILE_BYTES - HEADER_BYTES, "the promise record must fit one sector");
+  check(message.length <= FILE_BYTES - HEADER_BYTES, "the hard state record must fit in one sector");
   const bytes = Buffer.alloc(FILE_BYTES);
   bytes.writeUInt16LE(message.length, CRC_BYTES);
   bytes.set(message, HEADER_BYTES);
@@ -130,7 +131,7 @@ function decode(stored: Bytes): RecordCopy | "damaged" {
 
 /** The result of reading both copies at startup. */
 export interface StoredCopies {
-  /** The record is "absent" in a new or restored directory, and in one that was written by a version before 0.4.0. */
+  /** The record is "absent" in a new or restored directory, and in one that was written by Trimast before 0.4.0. */
   readonly record: HardStateRecord | "absent" | "damaged";
   readonly writeCount: number;
   /** The names of the files that are missing or damaged. The next write replaces them. */
@@ -156,7 +157,10 @@ async function readCopy(disk: Disk, path: string): Promise<RecordCopy | "absent"
   return first === "damaged" ? read() : first;
 }
 
-/** Keeps the record durable. Both copies are overwritten in place and concurrently, which takes the time of one sync and needs no free space. */
+/**
+ * Keeps the record durable. Both copies are overwritten in place and concurrently, which takes the time of one sync and needs no free
+ * space.
+ */
 export class HardStateFile {
   readonly #disk: Disk;
   readonly #missingOrDamagedFiles: readonly string[];
@@ -181,7 +185,7 @@ export class HardStateFile {
     return this.#record;
   }
 
-  /** Resolves when the changes are durable. After a rejection every later call rejects too, and the process must stop. */
+  /** Resolves when the changes are durable. If a write fails, this call and every later one reject, and the process must stop. */
   update(changes: Partial<HardStateRecord>): Promise<void> {
     this.#record = { ...this.#record, ...changes };
     if (this.#isQueued || this.#isClosed) return this.#lastWrite;

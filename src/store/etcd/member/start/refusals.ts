@@ -7,11 +7,15 @@ import type { Refusal } from "./startup-plan.js";
 // includes advice for the operator. A `Refusal` is the reason why the member must not start:
 // - "votesUnknown": its Raft term and vote are lost, so it could vote twice in one term.
 // - "oldCopy": a peer has seen it run with newer data than the directory now holds.
-// - "lineageUnknown": it cannot determine the history of --force-new-cluster, which the files lineage.1 and lineage.2 record.
+// - "lineageUnknown": it cannot tell whether and when the cluster was restarted with --force-new-cluster. The files lineage.1 and
+//   lineage.2 record that.
 // - "logAbsent": its Raft log is missing but may come back, for example when a disk is mounted.
 // - "onlyLogLost", "onlyStateLost": the cluster's only copy of the log, or of the key-value state, is damaged.
 
-/** The settings that the advice is built from. `rejoinFix` and `forceFix` replace the default etcdctl instructions. */
+/**
+ * The settings that the advice is built from. `rejoinFix` replaces the default instructions for replacing the member, and `forceFix`
+ * replaces those for forcing a single-member cluster.
+ */
 export type AdviceContext = Pick<MemberConfig, "id" | "name" | "advertisePeerUrls" | "rejoinFix" | "forceFix">;
 
 /** Thrown if the data directory belongs to another member or cluster. The message names its owner and says what to do. */
@@ -19,7 +23,10 @@ export class WrongDirectory extends Error {
   override readonly name = "WrongDirectory";
 }
 
-/** Programs written for version 0.4.0 handle only four values of `CannotRecover.refusal`, so each newer one is mapped to the closest of those. */
+/**
+ * Programs written for Trimast 0.4.0 handle only four values of `CannotRecover.refusal`, so each reason that was added later is mapped to
+ * the closest of those four.
+ */
 const PUBLIC_REASON_CODES = {
   votesUnknown: "votesUnknown",
   lineageUnknown: "votesUnknown",
@@ -42,7 +49,7 @@ export class CannotRecover extends Error {
 
 function describeMemberReplacement({ id, name, advertisePeerUrls, rejoinFix }: AdviceContext): string {
   const commands = `etcdctl member remove ${hexId(id)}; etcdctl member add ${name} --peer-urls=${advertisePeerUrls.join()}`;
-  return rejoinFix ?? `replace the member (${commands}), move its directory away, and start it with the state "existing"`;
+  return rejoinFix ?? `replace the member (${commands}), move its directory away, and start it with --initial-cluster-state=existing`;
 }
 
 /** Returns the error for a member that started with an empty directory, although a peer has seen it run with data before. */
@@ -50,7 +57,7 @@ export function createWipedDirectoryError(config: AdviceContext): StartRefused {
   return new StartRefused({
     reason: "lostData",
     what: `${config.name} began with an empty directory, but another member has seen it run before`,
-    fix: `mount its disk or put its directory back, or: ${describeMemberReplacement(config)}`,
+    fix: `mount its disk or restore its data directory, or: ${describeMemberReplacement(config)}`,
   });
 }
 
@@ -59,13 +66,13 @@ export function buildAdvice(refusal: Refusal, config: AdviceContext): string {
   const forceAdvice = config.forceFix ?? "start it once with --force-new-cluster";
   switch (refusal) {
     case "votesUnknown":
-      return `This member's votes are unknown: ${replaceAdvice}`;
+      return `This member's earlier Raft votes are unknown: ${replaceAdvice}`;
     case "oldCopy":
-      return `The directory was emptied or put back from a copy, so this member has forgotten its votes and acknowledged entries: put the current directory back, or ${replaceAdvice}`;
+      return `The directory was emptied or restored from an older copy, so this member has forgotten its votes and acknowledged entries: restore the directory that it last ran with, or ${replaceAdvice}`;
     case "lineageUnknown":
       return `Nothing was changed: copy lineage.1 from another member, or ${replaceAdvice}. If there is no other member, delete lineage.1 and lineage.2`;
     case "logAbsent":
-      return `Nothing was changed: mount its disk or put its files back, and start again. If the log is permanently lost, and the other members have a leader: ${replaceAdvice}. Without them, restore a snapshot, or force a single-member cluster: ${forceAdvice}`;
+      return `Nothing was changed: mount the disk that holds the Raft log or restore the log's files, and start the member again. If the log is permanently lost, and the other members have a leader: ${replaceAdvice}. If there is no such leader, restore a snapshot, or force a single-member cluster: ${forceAdvice}`;
     case "onlyLogLost":
       return `Acknowledged writes may be missing, and no other member has them. Nothing was changed: repair the file, restore a snapshot, or continue with the readable entries: ${forceAdvice}`;
     case "onlyStateLost":

@@ -15,16 +15,16 @@ import { CannotRecover } from "./refusals.js";
 
 export interface RepairDeps {
   /**
-   * The member's environment and configuration. `onRule` is an optional hook that is told the name of each recovery rule
-   * that the member applies, so that tests can check that every rule is exercised.
+   * The parts from which the member was built: its host (clock, disk and log) and its configuration. `onRule` is an optional test hook.
+   * The member calls it with the name of each recovery action that it takes, so that tests can check that every action is exercised.
    */
   readonly parts: Pick<MemberDeps, "host" | "config" | "walDirectory" | "onRule">;
   /** Holds the member's state. */
   readonly store: StateStore;
   readonly raft: Pick<Raft, "floor" | "status">;
   /**
-   * The file with the Raft term and vote, which are the member's promise not to vote twice in a term. It also records
-   * whether there are other members.
+   * The file with Raft's hard state (the term and vote). This is not a JavaScript Promise: the name refers to the member's promise not
+   * to vote twice in a term. `record` is the file's current content, which also says whether the cluster has other members.
    */
   readonly promise: Pick<HardStateFile, "record">;
   /** The loop that feeds events to Raft. */
@@ -72,7 +72,7 @@ export class Repair {
     this.#mayHaveDamagedFiles = true;
     store.markDamaged();
     loop.enqueue({ kind: "stateLost" });
-    // Defer the call, which closes all watches, because the failed read may have come from one of them.
+    // `onStateLost` closes all watches. Defer it, because one of those watches may have made the failed read and still be on the stack.
     parts.host.clock.soon(() => onStateLost(new EtcdError("unhealthy")));
   }
 
@@ -80,6 +80,7 @@ export class Repair {
   async cleanUp(): Promise<void> {
     if (!this.#mayHaveDamagedFiles || this.#isCleaning || !this.#isFullyRepaired()) return;
     const { host, walDirectory } = this.#deps.parts;
+    // "." is the root of `host.disk`, which holds the member's data.
     const directories = [".", walDirectory];
     this.#isCleaning = true;
     this.#mayHaveDamagedFiles = false;
@@ -101,7 +102,7 @@ export class Repair {
     }
     for (const directory of directories) {
       if (!this.#isFullyRepaired()) throw new EtcdError("unhealthy");
-      // `removeQuarantined` asserts both conditions before it deletes anything.
+      // As a safeguard, `removeQuarantined` asserts that both fields of `proof` are true before it deletes anything.
       const proof = { isStateVerified: this.#isStateUsable(), isLogComplete: this.#isLogComplete() };
       const paths = await removeQuarantined(parts.host.disk, directory, proof);
       if (paths.length === 0) continue;
@@ -113,6 +114,7 @@ export class Repair {
   /** True if the new state is on disk and the log has regained all acknowledged entries. */
   #isFullyRepaired(): boolean {
     const { store, loop } = this.#deps;
+    // `checkpointed` describes the state that was last saved to disk. It is undefined if none has been saved.
     const isDurable = (store.checkpointed?.appliedIndex ?? -1) >= this.#commitAtStart;
     return !loop.isStopped && this.#isStateUsable() && isDurable && this.#isLogComplete();
   }

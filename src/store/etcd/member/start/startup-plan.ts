@@ -11,8 +11,8 @@ import type { HardStateRecord } from "./hard-state-file.js";
 //   a truncated log can be detected. Its files are named `promise.1` and `promise.2`, so error messages call it the promise record.
 //
 // A member that has lost the end of its log may have acknowledged entries that it no longer has, so its vote could elect a leader
-// that is missing committed entries. Such a member gets a "floor": the highest log position that it may have acknowledged. Its votes
-// are restricted until its log has reached the floor again.
+// that is missing committed entries. Such a member gets a "floor": the highest log position that it may have acknowledged. Until its
+// log has reached the floor again, its vote for a candidate whose log is below the floor does not count as an ordinary vote.
 
 /**
  * A cluster is bootstrapped as if from a snapshot at index 1 that contains its members. A member that joins later does
@@ -25,8 +25,8 @@ export const EMPTY_LOG_POSITION: LogPosition = { index: index(0), term: term(0) 
 export type WalOnDisk =
   | { readonly kind: "absent" }
   /**
-   * An undamaged log, which has a single run. `isTailInDoubt` is true if its last batch is incomplete, and it is unknown whether that
-   * is a harmless torn write or a batch that was acknowledged and damaged later.
+   * An undamaged ("sound") log, which has a single run. `isTailInDoubt` is true if its last batch is incomplete, and it is unknown
+   * whether that is a harmless torn write or a batch that was acknowledged and damaged later.
    */
   | ({ readonly kind: "sound"; readonly isTailInDoubt: boolean } & SalvagedWal)
   /** A damaged log, which may have several runs. `why` describes the damage. */
@@ -48,7 +48,7 @@ export interface DiskContents {
    * "stored" means from a file, and "configured" means from the member's configuration, if that matches the cluster's ID.
    */
   readonly initialMembersSource: "stored" | "configured" | "unknown";
-  /** Set if a version before 0.4.0 was interrupted while it rebuilt lost data from the peers. It is the log index that it had to reach. */
+  /** The log index that a rebuild of lost data from the peers had to reach, if Trimast before 0.4.0 was interrupted during one. */
   readonly legacyRebuildIndex: Index | undefined;
   /** True if the member's flags list other members. */
   readonly hasConfiguredPeers: boolean;
@@ -62,7 +62,7 @@ export interface DiskContents {
 export type Refusal =
   /** Term and vote are unknown, so this member could vote twice in one term. */
   | "votesUnknown"
-  /** The directory is a stale copy: a peer has seen this member run with newer data. */
+  /** The directory is an old copy: a peer has seen this member run with newer data. */
   | "oldCopy"
   /** --force-new-cluster was used at some point, and this member cannot determine which generation of the cluster it belongs to. */
   | "lineageUnknown"
@@ -123,12 +123,13 @@ export function planStartup(onDisk: DiskContents): StartupPlan {
   // With --force-new-cluster, the operator accepts the remaining risks.
   if (!isForced) {
     // `isRetired` is set in the record once a peer has proved that this member has run with newer data.
-    const isStaleCopy = typeof hardStateRecord !== "string" && hardStateRecord.isRetired;
-    if (isStaleCopy) return refuse("oldCopy", "another member has seen a later start of this directory");
+    const isOldCopy = typeof hardStateRecord !== "string" && hardStateRecord.isRetired;
+    if (isOldCopy) return refuse("oldCopy", "the data directory is an old copy: a peer has seen this member run with newer data");
     if (onDisk.isLineageDamaged) return refuse("lineageUnknown", "both copies of the cluster's lineage are damaged");
     if (hasPeers && hardStateRecord === "damaged") return refuse("votesUnknown", "both copies of the promise record are damaged");
     if (hasPeers && !areVotesKnown(onDisk, base, end)) return refuse("votesUnknown", logDamage ?? "the log is missing");
-    // `isProven` means that entries were certainly lost. Without peers, the member cannot get them back.
+    // `isProven` means that entries were certainly lost. Without peers, the member cannot get them back. If the log shows no damage
+    // now, the floor was recorded by a previous startup.
     if (!hasPeers && floor?.isProven) return refuse("onlyLogLost", logDamage ?? "an earlier start found entries missing");
   }
   const soundLogAction = usableRun === undefined ? "reset" : "keep";
@@ -164,7 +165,7 @@ function chooseStateSource(
 ): ResumePlan["state"] | undefined {
   if (state.kind === "sound") return "load";
   const canFetchSnapshot = hasPeers && !isForced;
-  // If the initial members are not stored, an older version may have created the cluster, and applied entries with limits
+  // If the initial members are not stored, an older Trimast version may have created the cluster, and applied entries with limits
   // (such as the quota) from its flags. A replay with today's flags could give another result, so a snapshot is safer.
   const prefersSnapshot = canFetchSnapshot && initialMembersSource !== "stored" && state.kind === "damaged";
   if (isSamePosition(base, BOOTSTRAP_SNAPSHOT) && initialMembersSource !== "unknown" && !prefersSnapshot) return "replay";
@@ -176,10 +177,10 @@ function chooseStateSource(
 interface LogEnd {
   /** The last entry that the log ever had, if that is known. */
   readonly lastEntry: LogPosition | undefined;
-  /** True if the files end where they should. */
+  /** True if the log's end is readable, and neither the hard state record nor the state shows that the log was once longer. */
   readonly isIntact: boolean;
   /** True if the incomplete batch after `lastEntry` may have been acknowledged. */
-  readonly isInDoubt: boolean;
+  readonly mayHaveLostLastBatch: boolean;
   /** Describes the evidence that the log has lost its end, if there is any. */
   readonly lossDescription: string | undefined;
 }
@@ -188,13 +189,14 @@ interface LogEnd {
 function determineLogEnd(onDisk: DiskContents, base: LogPosition): LogEnd {
   const { log } = onDisk;
   const hardStateRecord = intactRecord(onDisk);
-  // The record's `cleanEnd` is the last entry at a clean shutdown. Older versions do not update it, so ignore it if the log or the
-  // state has advanced since.
+  // The record's `cleanEnd` is the last entry at a clean shutdown. Older Trimast versions do not update it, so ignore it if the
+  // log or the state has advanced since.
   const isRecordStale =
     (log.kind !== "absent" && log.position.batch > (hardStateRecord?.position.batch ?? 0)) ||
     base.index > (hardStateRecord?.cleanEnd?.index ?? 0);
   const lastAtShutdown = isRecordStale ? undefined : hardStateRecord?.cleanEnd;
-  if (log.kind === "absent") return { lastEntry: lastAtShutdown, isIntact: false, isInDoubt: false, lossDescription: "the log is missing" };
+  if (log.kind === "absent")
+    return { lastEntry: lastAtShutdown, isIntact: false, mayHaveLostLastBatch: false, lossDescription: "the log is missing" };
   const lastRun = log.runs.at(-1);
   // `isEndKnown` is false if unreadable data follows the last run. `before` is the entry that precedes a run.
   const lastOnDisk = log.isEndKnown ? (lastRun?.entries.at(-1) ?? lastRun?.before) : undefined;
@@ -206,15 +208,23 @@ function determineLogEnd(onDisk: DiskContents, base: LogPosition): LogEnd {
     describeTruncation(log.position, hardStateRecord?.position) ??
     (wasInstallingSnapshot ? undefined : describeLogBehindState(lastOnDisk, base));
   if (lastOnDisk === undefined || lossDescription !== undefined)
-    return { lastEntry: lastAtShutdown, isIntact: false, isInDoubt: false, lossDescription };
+    return { lastEntry: lastAtShutdown, isIntact: false, mayHaveLostLastBatch: false, lossDescription };
   // After a clean shutdown the log's end is known, so an incomplete batch leaves no doubt.
-  const isInDoubt = log.kind === "sound" && log.isTailInDoubt && lastAtShutdown === undefined;
+  const mayHaveLostLastBatch = log.kind === "sound" && log.isTailInDoubt && lastAtShutdown === undefined;
   const isSupersededBySnapshot = wasInstallingSnapshot && log.kind === "sound";
   const lastEntry = isSupersededBySnapshot ? base : { term: lastOnDisk.term, index: lastOnDisk.index };
-  return { lastEntry, isIntact: true, isInDoubt, lossDescription: isInDoubt ? "the last batch of the log is incomplete" : undefined };
+  return {
+    lastEntry,
+    isIntact: true,
+    mayHaveLostLastBatch,
+    lossDescription: mayHaveLostLastBatch ? "the last batch of the log is incomplete" : undefined,
+  };
 }
 
-/** Returns a description if the log ends before the position in the hard state record. A position's `batch` is the next one to write. */
+/**
+ * Returns a description if the log ends before the end that the hard state record has stored. In a `WalPosition`, `batch` is the number
+ * of the next batch to write.
+ */
 function describeTruncation(actual: WalPosition, recorded: WalPosition | undefined): string | undefined {
   if (recorded === undefined) return undefined;
   if (actual.segment < recorded.segment)
@@ -240,7 +250,10 @@ function entriesAfter(run: WalRun, base: LogPosition): readonly Entry[] | undefi
   return isSamePosition(run.entries[baseOffset], base) ? run.entries.slice(baseOffset + 1) : undefined;
 }
 
-/** Returns the newest run of entries that continues from `base`. Every run is a valid log that this member once had. */
+/**
+ * Returns the newest run of entries that continues from `base`. An older run is safe to use too, because its entries were this
+ * member's log at some earlier time.
+ */
 function findUsableRun({ log }: DiskContents, base: LogPosition, end: LogEnd): Pick<WalRun, "entries" | "hardState"> | undefined {
   if (log.kind === "absent") return undefined;
   for (const run of log.runs.toReversed()) {
@@ -249,8 +262,8 @@ function findUsableRun({ log }: DiskContents, base: LogPosition, end: LogEnd): P
     // is usable anyway if it starts right after `base`: no later write has replaced its entries, and `base` is committed.
     const isLastRunWithUnknownStart =
       end.isIntact && run === log.runs.at(-1) && run.before === undefined && !isSamePosition(end.lastEntry, base);
-    const entries =
-      isLastRunWithUnknownStart && first?.index === base.index + 1 && first.term >= base.term ? run.entries : entriesAfter(run, base);
+    const startsRightAfterBase = first?.index === base.index + 1 && first.term >= base.term;
+    const entries = isLastRunWithUnknownStart && startsRightAfterBase ? run.entries : entriesAfter(run, base);
     if (entries !== undefined) return { entries, hardState: run.hardState };
   }
   return undefined;
@@ -276,8 +289,8 @@ function areVotesKnown(onDisk: DiskContents, base: LogPosition, end: LogEnd): bo
   const hardStateRecord = intactRecord(onDisk);
   const { log } = onDisk;
   if (end.isIntact || (hardStateRecord !== undefined && hardStateRecord.term >= base.term)) return true;
-  // The record is missing or stale because an older version ran last, so only the WAL has the votes. It must not be
-  // older than the state, as it can be after a crash during a snapshot installation.
+  // The record is missing or stale because an older Trimast version ran last, so only the log has the votes. They are current only
+  // if the log's term is at least that of the state, which may not be so after a crash during a snapshot installation.
   return log.kind === "sound" && log.runs.every((run) => run.hardState.term >= base.term);
 }
 
@@ -299,7 +312,7 @@ function computeFloor(onDisk: DiskContents, { end, lastKept, hardState, hasPeers
   const possibleLosses = [
     intactRecord(onDisk)?.floor,
     { ...(end.lastEntry ?? unknownPosition), isProven: true },
-    end.isInDoubt ? { ...unknownPosition, isProven: false } : undefined,
+    end.mayHaveLostLastBatch ? { ...unknownPosition, isProven: false } : undefined,
     hasUnfinishedLegacyRebuild ? { ...unknownPosition, isProven: true } : undefined,
   ];
   let floor: Floor | undefined;

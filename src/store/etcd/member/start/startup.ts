@@ -28,8 +28,10 @@ import { BOOTSTRAP_SNAPSHOT, type DiskContents, EMPTY_LOG_POSITION, planStartup,
 // - The hard state record, a small file outside the WAL. It holds the term, the vote and the WAL's last known end, so that a
 //   truncated WAL can be detected.
 //
-// A member that may have lost acknowledged entries has a `floor`: the log position that it must reach again before it votes
-// normally. Calls of `onRule` only report which startup rule applied, so that tests can observe it.
+// A member that may have lost acknowledged entries has a `floor`: the log position that its log must reach again. Until then,
+// its vote is restricted: it objects to candidates whose logs may be missing those entries, even if its own log is shorter.
+//
+// `onRule` is a hook for tests. It reports the ID of each startup rule that applies, and has no effect on the startup.
 
 /** A member's open storage, and the Raft instance that was created from it. */
 interface StartedStorage {
@@ -75,9 +77,10 @@ export async function openStorage(deps: MemberDeps): Promise<OpenedStorage> {
  * because the flag may have been copied into the systemd unit of a joining member.
  */
 async function recordForceFlag({ host, config, onRule }: MemberDeps, { wasForceNewClusterApplied }: MemberScan): Promise<void> {
-  // Create the marker file if the flag is set (`isAsked`), and remove it otherwise. `hasActed` says whether it exists now.
+  // A marker file records that the flag has taken effect. It is created if the flag is set, and removed otherwise.
   await updateForcedMarker(host.disk, { isAsked: config.forceNewCluster, hasActed: wasForceNewClusterApplied });
   if (!config.forceNewCluster || !wasForceNewClusterApplied) return;
+  // The flag is still set although it took effect at an earlier startup, so this startup has ignored it.
   onRule?.("forceSpent");
   const fix = `start without --force-new-cluster; to force a second time, delete the file ${FORCED_FILE} in this member's directory`;
   host.log.warn("--force-new-cluster has already taken effect", { fix });
@@ -98,6 +101,7 @@ class Startup {
     this.#scan = scan;
     this.#store = scan.store;
     this.#wal = scan.wal;
+    // The scan has the lineage that was read from disk, or "damaged" if it was unreadable.
     const { lineage: storedLineage } = scan.lineage;
     this.#lineage = storedLineage === "damaged" ? [] : storedLineage;
     // The record is stored in two copies. If neither is readable, `record` is the string "absent" or "damaged".
@@ -141,9 +145,11 @@ class Startup {
   }
 
   /**
-   * Starts from existing data. `plan.state` says where the state comes from: the member can "load" the checkpoint, "replay" the
-   * log from the beginning, or wait for a "snapshot" from the leader. `plan.entries` are the log entries after the position
-   * `plan.base`, which is that of the checkpoint, or the start of the log if there is no usable checkpoint.
+   * Starts from existing data, as the plan prescribes:
+   * - `plan.state` says how to obtain the state: "load" the checkpoint, "replay" the whole log, or wait for the leader's "snapshot".
+   * - `plan.log` says what to do with the WAL's files: "keep", "reset" or "rewrite" them.
+   * - `plan.base` is the log position of the checkpoint, or the start of the log if there is no usable checkpoint.
+   * - `plan.entries` are the log entries after `plan.base`.
    */
   async resume(plan: ResumePlan): Promise<StartedStorage> {
     const { host, config, walDirectory } = this.#deps;
@@ -161,6 +167,7 @@ class Startup {
     const wal = await this.#repairLog(plan, scan);
     const state = await this.#prepareState(plan, scan);
     await this.#recordBoot(wal, hardState, { floor, hasPeers });
+    // `isForced` is true if --force-new-cluster must be applied during this startup.
     if (scan.onDisk.isForced) return this.#forceNewCluster(wal, state, plan);
     const { log } = scan.onDisk;
     // An intact ("sound") WAL consists of a single contiguous run of entries.
@@ -170,6 +177,7 @@ class Startup {
       hardState,
       base,
       entries,
+      // Raft keeps these already applied entries only to send them to lagging followers.
       applied: retainedEntries,
       floor,
       firstStart: false,
@@ -196,7 +204,7 @@ class Startup {
       this.#wal = opened === "absent" ? undefined : opened.wal;
     }
     const wal = this.#wal;
-    check(wal !== undefined, "a member that resumes has a log");
+    check(wal !== undefined, "the WAL must be open when a member starts from existing data");
     if (action === "reset") await wal.reset(base, hardState);
     // The first write repairs a torn tail. It also updates the WAL's term and vote if the hard state record has newer ones.
     else await wal.append({ entries: [], hardState, sync: false });
@@ -230,7 +238,7 @@ class Startup {
   }
 
   /**
-   * Older versions took the store's limits, such as the quota, from flags and did not store them. For data from such a version,
+   * Older Trimast versions took the store's limits, such as the quota, from flags and did not store them. For data from such a version,
    * this takes the limits from the flags once, and stores them before any entry is applied with them.
    */
   async #adoptLimitsFromFlags(state: State): Promise<State> {
@@ -242,7 +250,7 @@ class Startup {
     return state;
   }
 
-  /** Writes this boot to the hard state record. It clears `cleanEnd`, the last log position that a clean shutdown records. */
+  /** Writes this boot to the hard state record. It clears `cleanEnd`, which only a clean shutdown sets (to the end of the log). */
   #recordBoot(wal: Wal, { term, vote }: HardState, extraFields: Partial<HardStateRecord>): Promise<void> {
     const { record } = this.#hardStateFile;
     const nonces = [nextNonce(record.nonces[0], this.#deps.host.random.uint32()), ...record.nonces].slice(0, NONCES_MAX);
@@ -300,7 +308,7 @@ function createFirstRecord({ config }: MemberDeps, { onDisk: { log } }: MemberSc
     vote: NO_MEMBER,
     starts: 0,
     nonces: [],
-    // All nonces of this directory will have the same upper 16 bits (the tag), which identify the directory.
+    // Each boot generates a nonce, whose upper 16 bits are its tag. All nonces of this directory will share one tag, which identifies it.
     hasOneTag: true,
     position: log.kind === "absent" ? { segment: 0, batch: 0 } : log.position,
     cleanEnd: undefined,
@@ -308,10 +316,11 @@ function createFirstRecord({ config }: MemberDeps, { onDisk: { log } }: MemberSc
     // No snapshot installation has begun.
     installing: undefined,
     hasPeers: false,
-    // No peer has found this directory to be an outdated copy.
+    // A directory is retired when a peer finds it to be an outdated copy.
     isRetired: false,
     // This member has not raised the NOSPACE alarm.
     raisedNoSpace: false,
+    // The boot counters and nonces that this member remembers for its peers.
     peers: new Map(),
   };
 }
@@ -329,7 +338,7 @@ function reportDamage({ host: { log }, onRule }: MemberDeps, plan: ResumePlan, {
   if (floor === undefined) log.warn("repairing the log; no entry is lost", fields);
   else if (isForced) log.error("continuing without entries that may have been acknowledged", fields);
   else if (floor.isProven)
-    log.error("entries are missing from the log: this member votes with restrictions until it has caught up", fields);
+    log.error("entries are missing from the log: this member's vote in leader elections is restricted until it has caught up", fields);
   else log.warn("entries may be missing from the log, as after a power cut", fields);
 }
 

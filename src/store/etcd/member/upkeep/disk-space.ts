@@ -9,11 +9,11 @@ import type { LeadershipPort, ProposePort, ReadPort, StatePort } from "../ports.
 import type { HardStateFile } from "../start/hard-state-file.js";
 import { hasNoSpaceAlarm } from "./quota-alarm.js";
 
+/** The monitor's proposals and reads need no caller context, such as a user or a request ID. */
+const NO_CALL_CONTEXT = {};
+
 export interface DiskSpaceDeps extends StatePort, Pick<LeadershipPort, "id" | "isLeader">, ProposePort, ReadPort {
-  /**
-   * The dependencies that the member was created with. `onRule` is a hook that lets tests observe decisions. It is called with
-   * "roomAlarmRaised" when the alarm for low disk space is raised, and with "roomAlarmEnded" when it is cleared.
-   */
+  /** The dependencies that the member was created with. `onRule` is a hook that tells tests when the alarm is raised or cleared. */
   readonly parts: Pick<MemberDeps, "host" | "walDirectory" | "onRule">;
   readonly peers: Pick<Peers, "call">;
   readonly stopped: boolean;
@@ -23,6 +23,8 @@ export interface DiskSpaceDeps extends StatePort, Pick<LeadershipPort, "id" | "i
  * Monitors free disk space, and raises the NOSPACE alarm if too few members have enough to form a quorum. The cluster
  * then rejects writes that need more space, but allows deletes. A minority of full disks raises no alarm: those members
  * exit when a write fails, and the others continue. Unreachable members can neither cause an alarm nor clear it.
+ *
+ * The alarm is raised below FREE_DISK_BYTES_MIN, and cleared only at the higher FREE_DISK_BYTES_ENOUGH, so that it does not flap.
  */
 export class DiskSpaceMonitor {
   readonly #member: DiskSpaceDeps;
@@ -65,34 +67,38 @@ export class DiskSpaceMonitor {
     if (this.#lastWarning !== consequence) host.log.warn(`the disk is almost full: ${consequence}`);
     this.#lastWarning = consequence;
     if (majorityMayHaveSpace) return;
-    // This file is overwritten in place, so the update works on a full disk.
+    // The hard state file is overwritten in place, so the update works on a full disk.
     await this.#hardStateFile.update({ raisedNoSpace: true });
-    // `isForDiskRoom` marks the cause as low disk space. Alarms for an exceeded quota are not cleared automatically.
-    await member.propose({ kind: "alarm", action: "activate", memberId: member.id, alarm: "nospace", isForDiskRoom: true }, {});
+    // An exceeded quota also raises NOSPACE. The proposal records the cause, because only alarms for low disk space clear automatically.
+    await member.propose(
+      { kind: "alarm", action: "activate", memberId: member.id, alarm: "nospace", isForDiskRoom: true },
+      NO_CALL_CONTEXT,
+    );
     onRule?.("roomAlarmRaised");
   }
 
   /**
    * Clears the alarms for low disk space once a majority has enough again. Each member clears its own alarm. The leader
-   * also clears those of the other members, which `shortOfRoom` lists, because such a member may be down.
+   * also clears those of the other members, because such a member may be down.
    */
   async #clearAlarms(): Promise<void> {
     const member = this.#member;
     const { host, onRule } = member.parts;
     const ownAlarmIds = (await this.#hasOwnAlarm()) ? [member.id] : [];
+    // `shortOfRoom` is replicated state: the IDs of the members that have raised an alarm for low disk space.
     const alarmedMemberIds = (): ReadonlySet<bigint> =>
       new Set([...ownAlarmIds, ...(member.isLeader ? member.state.members.shortOfRoom : [])]);
     if (alarmedMemberIds().size === 0 || !(await this.#isTrueForMajority((bytes = 0) => bytes >= FREE_DISK_BYTES_ENOUGH))) return;
     for (const id of alarmedMemberIds())
-      await member.propose({ kind: "alarm", action: "deactivate", memberId: memberId(id), alarm: "nospace" }, {});
+      await member.propose({ kind: "alarm", action: "deactivate", memberId: memberId(id), alarm: "nospace" }, NO_CALL_CONTEXT);
     onRule?.("roomAlarmEnded");
     host.log.info("a majority of the disks has free space again: accepting writes");
     if (ownAlarmIds.length > 0) await this.#forgetOwnAlarm();
   }
 
   /**
-   * Whether this member raised the active alarm because of its disk. Versions before 0.5.0 do not replicate the cause,
-   * so it is also stored locally.
+   * Whether this member raised the active alarm because of its disk. Trimast versions before 0.5.0 do not replicate
+   * the cause, so it is also stored locally.
    */
   async #hasOwnAlarm(): Promise<boolean> {
     const member = this.#member;
@@ -100,7 +106,7 @@ export class DiskSpaceMonitor {
     if (hasNoSpaceAlarm(member)) return raisedNoSpace || (await member.parts.host.disk.readFile(this.#legacyMarkerPath)) !== undefined;
     if (!raisedNoSpace) return false;
     // This member may be lagging, so wait until its state is current (a linearizable read) before concluding that the alarm is gone.
-    await member.readable({});
+    await member.readable(NO_CALL_CONTEXT);
     if (!hasNoSpaceAlarm(member)) await this.#forgetOwnAlarm();
     return false;
   }
@@ -110,7 +116,7 @@ export class DiskSpaceMonitor {
     await removeDisposableFile(this.#member.parts.host.disk, this.#legacyMarkerPath);
   }
 
-  /** Versions before 0.4.0 recorded the alarm in this file. */
+  /** Trimast versions before 0.4.0 recorded the alarm in this file. */
   get #legacyMarkerPath(): string {
     return `${this.#member.parts.walDirectory}/disk-full`;
   }

@@ -10,7 +10,7 @@ import type { Health } from "./health.js";
 import { majorityRoundTripMs, type RoundTripDeps } from "./round-trips.js";
 
 export interface LeaderTransferDeps extends RoundTripDeps, LeadershipPort, Pick<StatePort, "state"> {
-  /** `host` provides the logger, and `config.electionMs` is the election timeout. */
+  /** The member's logger (`host.log`) and its configuration, in which `electionMs` is the election timeout. */
   readonly parts: Pick<MemberDeps, "host" | "config">;
   readonly raft: Pick<Raft, "membership" | "progress" | "status">;
   /** With `isEager`, the transferee is told to campaign once it has been sent the whole log, even before it acknowledges it. */
@@ -59,37 +59,38 @@ export class LeaderTransferMonitor {
     const isSlow = member.isLeader && !isStalled && this.#health.slowProbeMs > member.parts.config.electionMs / 2;
     this.#slowChecks = isSlow ? this.#slowChecks + 1 : 0;
     if (this.#slowChecks >= SLOW_CHECKS_MIN && member.nowMs() >= this.#nextSearchMs) void this.#searchBetterConnectedVoter();
-    // Entries were committed without this member's disk, so the other members' disks must be working.
+    // If the commit index is ahead of what this stalled leader has applied, entries were committed without its disk, so the other
+    // members' disks must be working.
     if (member.isLeader && isStalled && member.raft.status().commit > member.state.appliedIndex) void this.#transferToFasterDisk();
   }
 
   /**
-   * If all disks are slow, this member remains the leader, because an election needs several fsyncs within its timeout and might
-   * never complete. After a very long stall it transfers its leadership regardless.
+   * Transfers leadership to a voter with a healthy disk. If all disks are slow, this member remains the leader, because an election
+   * needs several fsyncs within its timeout and might never complete. After a very long stall it transfers its leadership regardless.
    */
   async #transferToFasterDisk(): Promise<void> {
     const member = this.#member;
     const isStalledTooLong = member.nowMs() - this.#stalledSinceMs > HANGING_DISK_ELECTION_TIMEOUTS * member.parts.config.electionMs;
-    if (isStalledTooLong) return this.#transferTo(this.pickTransferee(), "the disk stalls");
+    if (isStalledTooLong) return this.#transferTo(this.pickTransferee(), "the leader's disk is stalled");
     if (this.#isAskingCandidates) return;
     this.#isAskingCandidates = true;
     let isChosen = false;
     const considerVoter = async (id: MemberId): Promise<void> => {
       const response = await member.peers.call(id, { kind: CallKind.MAJORITY_ROUND_TRIP });
-      // Only the error matters here: a voter with a slow disk responds with "unhealthy". Any other error is accepted,
-      // because members of early releases do not know this call.
-      const isFit = response !== "unreachable" && response.error !== ETCD_ERRORS.unhealthy.text;
-      if (!isFit || isChosen || !member.isLeader || !this.#health.isDiskStalled) return;
+      // This call serves as a health check here, and the round-trip time that it measures is ignored. A voter with a slow disk responds
+      // with the error "unhealthy". Any other error is accepted, because early Trimast versions do not know this call.
+      const isHealthy = response !== "unreachable" && response.error !== ETCD_ERRORS.unhealthy.text;
+      if (!isHealthy || isChosen || !member.isLeader || !this.#health.isDiskStalled) return;
       isChosen = true;
-      this.#transferTo(id, "the disk stalls");
+      this.#transferTo(id, "the leader's disk is stalled");
     };
     await Promise.all(this.#listCandidates().map(considerVoter));
     this.#isAskingCandidates = false;
   }
 
   /**
-   * Transfers leadership to the first voter that reaches a majority at least `NEARER_FACTOR` times as fast as this leader does. If
-   * there is no such voter, this member remains the leader.
+   * Transfers leadership to the first voter whose round trip to a majority is at least `ROUND_TRIP_SPEEDUP_MIN` times as fast as this
+   * leader's. This member remains the leader if there is no such voter, or if its own round trip takes at most half an election timeout.
    */
   async #searchBetterConnectedVoter(): Promise<void> {
     const member = this.#member;

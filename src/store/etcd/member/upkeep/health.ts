@@ -11,13 +11,14 @@ import type { MemberTimeouts } from "../timeouts.js";
 // peers do. Two limits apply, and both are derived from the election timeout:
 // - `sickMs` is how long the leader may be silent, and how long a linearizable read may take.
 // - `diskStallMs` is how long a write to the Raft log may take.
-// A member that has recently exceeded half of either limit is "slow", which is an early warning.
+// A member that has recently exceeded half of either limit is "slow", which is an early warning. To measure its read latency, the
+// member issues linearizable reads of its own, which are called probes.
 
 /** The reason why a member is sick. */
 export type Sickness =
   /** The member has not heard from a leader or, if it is the leader, from a majority. */
   | "noLeader"
-  /** The member hears a leader, but linearizable reads are too slow, because of a slow or one-way link or missing entries. */
+  /** The leader's messages arrive, but linearizable reads are too slow: the network is slow or one-way, or the member's log lags. */
   | "behind"
   /** A write to the log does not complete. */
   | "diskStalled"
@@ -26,11 +27,11 @@ export type Sickness =
   /** The member's data differs from that of the majority. */
   | "dataDiffers";
 
-/** The single definition of health, used by readiness, the cluster's load balancer, `require-leader` and `status`. */
+/** The single definition of health, used by readiness checks, load balancing, etcd's require-leader option and `trimast status`. */
 export interface MemberHealth {
   /** This is undefined while the member is healthy. */
   readonly sickness: Sickness | undefined;
-  /** True if a recent log write exceeded half of `diskStallMs`, or a recent read or pause of the process exceeded half of `sickMs`. */
+  /** True if a recent log write exceeded half of `diskStallMs`, or a recent probe or process pause exceeded half of `sickMs`. */
   readonly isSlow?: boolean;
   /** Calls `run` after each change of `sickness`, until `stop` is called. */
   onChange(run: () => void): { stop(): void };
@@ -63,7 +64,7 @@ export class Health implements MemberHealth {
   readonly #observers = new Set<() => void>();
   readonly #lastMessageMs = new Map<MemberId, number>();
   #sickness: Sickness | undefined;
-  /** The total time for which this process was paused, for example by a blocked event loop. It must not count as silence of its peers. */
+  /** The total time for which this process was paused, for example by a blocked event loop. Peers do not count as silent during it. */
   #totalPauseMs = 0;
   #lastCheckMs: number;
   /** When this member last heard from the leader or, if it is the leader, from a majority. */
@@ -193,7 +194,7 @@ export class Health implements MemberHealth {
     this.#leader = status.leader;
   }
 
-  /** Returns the latest time since which a majority of the voters, including this member, has been heard from. */
+  /** Returns when this member last had contact with a majority: the oldest last-message time among the most recently heard majority. */
   #majorityHeardMs(): number {
     const { id, raft } = this.#member;
     const times = raft.membership().voters.map((voter) => (voter === id ? this.#nowMs() : (this.#lastMessageMs.get(voter) ?? 0)));
@@ -206,13 +207,14 @@ export class Health implements MemberHealth {
     const { appliedIndex } = member.state;
     const isApplying = appliedIndex !== this.#appliedIndex || member.raft.status().commit > appliedIndex;
     this.#appliedIndex = appliedIndex;
-    // While entries arrive, a new probe starts even if one is pending, so that growing lag is noticed sooner. The same
-    // holds while the leader is silent: a probe that was sent before the link became slow would not reveal the problem.
+    // Normally only one probe is pending. More are started while entries are being applied, so that growing lag is noticed sooner,
+    // and while the leader is silent, because a probe that was sent before the network became slow would not reveal the problem.
     const isLeaderSilent = this.#sickness === undefined && this.#leader !== NO_MEMBER && this.#nowMs() - this.#lastContactMs > SWEEP_MS;
     const isProbeNeeded = this.#probes.size > 0 ? isLeaderSilent : this.#needsSuccessfulProbe || member.isBusy;
     if (!isApplying && !isProbeNeeded) return;
     const probe = { startMs: this.#nowMs() };
     this.#probes.add(probe);
+    // `readable` performs a ReadIndex request and waits until that index is applied. The probe needs no call options.
     const linearizableRead = member.readable({});
     // `tell` registers callbacks for the outcome, like `then` on a promise.
     linearizableRead.tell({
@@ -240,14 +242,14 @@ export class Health implements MemberHealth {
     this.#needsSuccessfulProbe ||= isSilent || isLate || (isDiskStalled && raft.status().commit > state.appliedIndex);
     if (outOfService === "corrupt") return "dataDiffers";
     if (outOfService !== undefined) return "repairing";
-    // After a member has lost the end of its log, `floor` is the log position that it must reach again. `isProven` is false if the
-    // lost part may be only a torn write, which was never acknowledged.
+    // Raft has a `floor` if the end of this member's log was lost: it is the log position up to which the member must catch up again.
+    // A torn final write was never acknowledged, so losing it is harmless. `isProven` is true if the loss cannot be such a write.
     const hasLostEntries = raft.floor()?.isProven === true;
     if (hasLostEntries) return "repairing";
     if (isDiskStalled) return "diskStalled";
     if (isSilent) return "noLeader";
     if (!this.#needsSuccessfulProbe) return undefined;
-    // A probe is in flight. Keep the previous reason until it completes or is late.
+    // The member stays sick until a probe completes in time. Keep the previous reason, unless a probe has already exceeded `sickMs`.
     return isLate ? "behind" : (this.#sickness ?? "behind");
   }
 

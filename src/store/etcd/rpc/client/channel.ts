@@ -61,7 +61,13 @@ const LOCALHOST = "localhost";
 const serverNameOptions = (url: string): grpc.ChannelOptions =>
   isIP(endpointHost(url)) === 0 ? {} : { "grpc.ssl_target_name_override": LOCALHOST, "grpc.default_authority": toGrpcTarget(url) };
 
-/** grpc-js interprets the proxy variables by its own rules. That is disabled, and a tunnel is configured through channel options instead. */
+/**
+ * Returns the address to connect to and, if that is a proxy, the channel options for an HTTP CONNECT tunnel to the endpoint.
+ *
+ * `proxyFor` chooses the proxy from the environment variables, so that NO_PROXY is interpreted as in Trimast's other clients.
+ * grpc-js would interpret these variables differently (for example, it ignores NO_PROXY=*), so `createGrpcClient` turns off its
+ * own proxy detection.
+ */
 function resolveProxyRoute(url: string, ignoreProxy: boolean): { readonly target: string; readonly options: grpc.ChannelOptions } {
   const endpoint = endpointOf(url);
   const proxy = endpoint.kind === "unix" || ignoreProxy ? undefined : proxyFor({ ...endpoint, protocol: "grpc" }, process.env);

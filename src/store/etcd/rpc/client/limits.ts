@@ -23,7 +23,7 @@ export const FAILOVER_GRACE_MS = 200;
  * previous endpoint waits up to this long for its response before it fails.
  */
 export const WRITE_LINGER_MS = 500;
-/** The wait of WRITE_LINGER_MS is cut short once the previous endpoint has been unresponsive for this long in total. */
+/** The wait of WAIT_AFTER_FAILOVER_MS is cut short once the previous endpoint has been unresponsive for this long in total. */
 export const WRITE_SILENCE_MS_MAX = SUSPECT_AFTER_MS + FAILOVER_GRACE_MS + WRITE_LINGER_MS;
 /** Probe results expire after this time. */
 export const PROBE_RESULT_TTL_MS = 1_000;

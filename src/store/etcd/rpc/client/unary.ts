@@ -14,7 +14,7 @@ export interface UnaryOptions<Channel extends { close(): void }, Response> {
   readonly context: Pick<CallContext, "signal" | "caller">;
   /** The time left until the call's deadline. */
   readonly remainingMs: number | undefined;
-  /** Sends the request once. `done` is called later, once. */
+  /** Makes one attempt to send the request. It must call `done` exactly once, and asynchronously. */
   readonly send: (channel: Channel, done: (outcome: Outcome<Response>) => void) => { cancel(): void };
 }
 
@@ -54,11 +54,13 @@ export class UnaryCall<Channel extends { close(): void }, Response> {
 
   #scheduleAttempt(): void {
     const { endpoints, isIdempotent, remainingMs, clock } = this.#options;
+    // `hasEnded` is true if the caller has cancelled the call or disconnected. `#send` then fails the call without sending it.
     if (isIdempotent || hasEnded(this.#options.context)) return this.#send();
     // A write cannot be retried once it is sent, so it is held back while the endpoint may be unresponsive. It is sent anyway after
-    // WRITE_HOLD_MS_MAX.
+    // WRITE_DELAY_MS_MAX.
     endpoints.whenSafeToWrite(() => this.#send());
-    // gRPC enforces the deadline only for a request that was sent, so a write that is still held back needs its own timer.
+    // gRPC enforces the deadline only for a request that was sent, so a write whose deadline may pass while it is held back needs its
+    // own timer.
     if (this.#runningAttempts.size > 0 || this.#isSettled || remainingMs === undefined || remainingMs > WRITE_HOLD_MS_MAX) return;
     this.#deadline ??= clock.after(remainingMs, () => this.#finish({ error: new RemoteError(GRPC.deadlineExceeded, "Deadline exceeded") }));
   }
@@ -84,7 +86,7 @@ export class UnaryCall<Channel extends { close(): void }, Response> {
       cleanUp();
       if (this.#isSettled || "answer" in outcome) return this.#finish(outcome);
       if (wasNeverSent(outcome.error)) this.#unsentAttempts++;
-      // A later attempt determines the outcome.
+      // If a later attempt has already started, ignore this error and let that attempt determine the outcome.
       if (attemptNumber < this.#attempts) return;
       const isSafeToRetry = isIdempotent || wasNeverSent(outcome.error);
       if (!this.#hasAttemptsLeft || !isUnavailable(outcome.error) || !isSafeToRetry) return this.#finish(outcome);
@@ -96,9 +98,9 @@ export class UnaryCall<Channel extends { close(): void }, Response> {
       // An endpoint is suspect if its latest health probe has failed or is overdue.
       if (endpoints.isSuspect(endpoint)) this.#finish({ error: new EtcdError("timeoutConnectionLost") });
     };
-    // `registerCall` calls this callback on a failover. A read is retried immediately. A write cannot be retried, so it waits up to
-    // WRITE_LINGER_MS for its response and then fails. That wait is cut short once the endpoint's health probe has been pending for
-    // WRITE_SILENCE_MS_MAX.
+    // `registerCall` calls this callback on a failover. A read is retried immediately. A write, or a read that has no attempts
+    // left, keeps waiting for the previous endpoint's response. `giveUp` runs when the first of two limits is reached: the time since
+    // the failover, or the total time for which that endpoint has left its health probe unanswered.
     const unregister = endpoints.registerCall(() => {
       if (attemptNumber < this.#attempts) return;
       if (isIdempotent && this.#hasAttemptsLeft) this.#scheduleAttempt();
