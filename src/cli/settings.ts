@@ -3,19 +3,19 @@ import type { ClusterFile } from "../cluster/directory/index.js";
 import { detectClusterKind } from "../cluster/directory/index.js";
 import type { Resolved } from "../cluster/settings/index.js";
 import {
-  CLUSTER_WIDE,
+  CLUSTER_WIDE_SETTINGS,
   defaultClusterSpec,
   defaultConfigPath,
   formatPeerAddresses,
   GRPC_ADAPTERS,
+  InvalidValue,
   isMastersCount,
-  type Layer,
   oneOf,
-  Refusal,
   type Resolution,
   readClusterConfig,
   readFlagOrEnv,
   resolveSpec,
+  type SettingsLayer,
   type SpecSources,
 } from "../cluster/settings/index.js";
 import { CliError } from "./errors.js";
@@ -59,26 +59,26 @@ export const flagName = (key: string): string => key.replace(/[A-Z]/g, (letter) 
  * Parses the flags named in `keys`, or their environment variables. The result has only the settings that were given, which override
  * those of the configuration file.
  */
-export function readSettingFlags(flags: SettingFlags, keys = ALL_FLAGS, env = process.env): Layer {
+export function readSettingFlags(flags: SettingFlags, keys = ALL_FLAGS, env = process.env): SettingsLayer {
   const entries = keys.flatMap((key) => {
     const name = flagName(key);
     const variable = flags[key] !== undefined || FLAGS_WITHOUT_ENV_VARIABLE.includes(key) ? undefined : readFlagOrEnv(undefined, name, env);
     const rawValue = flags[key] ?? variable?.value;
     // `grpcServer` is set per master, so its value type is not in the table of cluster-wide settings.
-    const type = key === "grpcServer" ? oneOf(...GRPC_ADAPTERS) : CLUSTER_WIDE[key].type;
+    const type = key === "grpcServer" ? oneOf(...GRPC_ADAPTERS) : CLUSTER_WIDE_SETTINGS[key].type;
     // A type either describes a single value, which its `read` method parses, or a nested section of the configuration file.
     if (rawValue === undefined || !("read" in type)) return [];
     // `read` expects the path of the configuration file, and resolves relative paths against that file's directory. A path in a flag is
     // relative to the working directory, so pass any path in that directory. It does not have to exist.
     const pathInWorkingDirectory = resolve(name);
     const value = type.read(rawValue, pathInWorkingDirectory);
-    if (value instanceof Refusal)
+    if (value instanceof InvalidValue)
       throw new CliError("TE0002", `${variable?.from ?? `--${name}`} ${value.why}`, {
         fix: `leave it out, or --${name} ${SETTING_FLAG_EXAMPLES[key]}`,
       });
     return [[key, value]];
   });
-  const layer: Layer = Object.fromEntries(entries);
+  const layer: SettingsLayer = Object.fromEntries(entries);
   // A container runtime was requested, so throw unless this is Linux.
   if (layer.runtime !== undefined) assertContainersSupported();
   const missing = layer.images?.find((file) => !userFileExists(file));

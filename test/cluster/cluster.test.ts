@@ -27,7 +27,7 @@ import {
 } from "../../src/cluster/processes/index.js";
 import { defaultClusterSpec } from "../../src/cluster/settings/index.js";
 import type { TlsSide } from "../../src/lib/host/index.js";
-import { refOf } from "../../src/lib/host/process/index.js";
+import { getProcessRef } from "../../src/lib/host/process/index.js";
 import { IS_WINDOWS } from "../kit/systems.js";
 
 const directories: string[] = [];
@@ -46,7 +46,7 @@ describe("cluster.json", () => {
     const d = directory();
     expect(readClusterFile(d)).toBeUndefined();
     updateClusterFile(d, () => EMPTY);
-    updateClusterFile(d, (file) => file && withMaster(file, { ...refOf(process.pid), name: "m1", socket: "s" }));
+    updateClusterFile(d, (file) => file && withMaster(file, { ...getProcessRef(process.pid), name: "m1", socket: "s" }));
     expect(readClusterFile(d)?.masters.map((m) => [m.name, m.pid])).toEqual([["m1", process.pid]]);
   });
 

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 import {
-  assertNotWeakened,
   buildProvenance,
-  CLUSTER_WIDE,
+  CLUSTER_WIDE_SETTINGS,
+  checkWeakenedSettings,
   defaultClusterSpec,
   mergeSecuritySettings,
   nameInFile,
@@ -43,7 +43,7 @@ const BESIDE: Record<string, object> = {
 };
 
 test("every key has a sample, or a test of its own", () => {
-  const keys = Object.keys({ ...CLUSTER_WIDE, ...SERVING }).map(nameInFile);
+  const keys = Object.keys({ ...CLUSTER_WIDE_SETTINGS, ...SERVING }).map(nameInFile);
   expect(keys.filter((key) => !(key in SAMPLES))).toEqual(["dualStack", "encryptionConfig"]);
 });
 
@@ -187,7 +187,7 @@ describe("the guard of protections", () => {
   describe.each(Object.entries(CASES))("%s", (key, [strong, weak]) => {
     const [last, next] = [start(strong), start(weak)];
     test("is not weakened by settings that the user did not name", () => {
-      expect(() => assertNotWeakened({ previous: last.spec, next: next.spec })).toThrow(`weaken the cluster's ${key}`);
+      expect(() => checkWeakenedSettings({ previous: last.spec, next: next.spec })).toThrow(`weaken the cluster's ${key}`);
       expect(() => start(weak, { command: "master", stored: last, isShipped: true })).toThrow(`weaken the cluster's ${key}`);
     });
     test("is weakened by the user's file only with a warning, or with unset", () => {
@@ -195,12 +195,12 @@ describe("the guard of protections", () => {
       if (PROTECTIONS[key]?.needsUnset) expect(change).toThrow(`the cluster has ${key}`);
       else expect(change()).toContain(key);
     });
-    test("may stay as it is", () => expect(assertNotWeakened({ previous: last.spec, next: last.spec })).toEqual([]));
+    test("may stay as it is", () => expect(checkWeakenedSettings({ previous: last.spec, next: last.spec })).toEqual([]));
   });
 
   test("TLS between masters is guarded apart from that of clients", () => {
     const [last, next] = [start({ tls: { cluster: true } }).spec, start({ tls: { client: { auto: true } } }).spec];
-    expect(() => assertNotWeakened({ previous: last, next, file: {} })).toThrow("the cluster has tls");
+    expect(() => checkWeakenedSettings({ previous: last, next, file: {} })).toThrow("the cluster has tls");
   });
 
   test("seccomp is guarded on machines, whose settings name no runtime", () =>
@@ -208,7 +208,7 @@ describe("the guard of protections", () => {
 
   test.each(Object.entries(CASES))("%s stays on record after one master has run with it", (_, [strong, weak]) => {
     const used = start(strong).spec;
-    expect(assertNotWeakened({ previous: used, next: mergeSecuritySettings(used, start(weak).spec) })).toEqual([]);
+    expect(checkWeakenedSettings({ previous: used, next: mergeSecuritySettings(used, start(weak).spec) })).toEqual([]);
   });
 
   test("one master's run never weakens the stored settings, nor moves their ports", () => {
@@ -217,11 +217,11 @@ describe("the guard of protections", () => {
     const [m1] = mergeSecuritySettings(moved, start({}).spec).masters;
     expect([m1?.clientUrls, m1?.serving]).toEqual([["https://127.0.0.1:7011"], undefined]);
     const stored = start({ ...secure, allowedUsers: "*" }).spec;
-    expect(assertNotWeakened({ previous: stored, next: mergeSecuritySettings(start({}).spec, stored) })).toEqual([]);
+    expect(checkWeakenedSettings({ previous: stored, next: mergeSecuritySettings(start({}).spec, stored) })).toEqual([]);
   });
 
   test("a grant may shrink, and a protection may be added", () =>
     expect(
-      assertNotWeakened({ previous: start({ allowedUsers: "*" }).spec, next: start({ allowedUsers: 997, auditPolicy: "x" }).spec }),
+      checkWeakenedSettings({ previous: start({ allowedUsers: "*" }).spec, next: start({ allowedUsers: 997, auditPolicy: "x" }).spec }),
     ).toEqual([]));
 });

@@ -6,7 +6,7 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import { planUp } from "../../src/cli/up/plan.js";
 import { isAlive } from "../../src/cluster/directory/index.js";
 import { Supervisor } from "../../src/cluster/processes/index.js";
-import { refOf } from "../../src/lib/host/process/index.js";
+import { getProcessRef } from "../../src/lib/host/process/index.js";
 import { IS_WINDOWS } from "../kit/systems.js";
 import { until } from "../kit/until.js";
 
@@ -91,7 +91,7 @@ test("a master is started although its supervisor has not yet heard of its end",
   supervisor.start(["m1"]);
   try {
     await supervisor.ready(60_000);
-    const first = refOf(supervisor.pidOf("m1") ?? 0);
+    const first = getProcessRef(supervisor.pidOf("m1") ?? 0);
     supervisor.kill("m1", "SIGKILL");
     // Without a turn of the event loop, the exit event cannot arrive.
     for (let polls = 0; isAlive(first) && polls < 6_000; polls++) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { type ClusterFile, isAlive, signal } from "../../src/cluster/directory/index.js";
-import { refOf } from "../../src/lib/host/process/index.js";
+import { getProcessRef } from "../../src/lib/host/process/index.js";
 import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";
 import { doneInProcess, runInProcess } from "../kit/in-process.js";
 import { addMember, removeMember } from "../kit/masters.js";
@@ -368,7 +368,7 @@ describe("bad input", () => {
     await done("down");
     const innocent = spawn(process.execPath, ["-e", "setInterval(() => {}, 1000)"], { stdio: "ignore" });
     children.push(innocent);
-    const ref = { ...refOf(innocent.pid ?? 0), bootId: "an-earlier-boot" };
+    const ref = { ...getProcessRef(innocent.pid ?? 0), bootId: "an-earlier-boot" };
     const path = join(directory, "data", "cluster.json");
     const socket = join(directory, "data", "m1", "control.sock");
     const remembered = { masters: [{ ...ref, name: "m1", socket }], nodes: [{ ...ref, name: "nodes-1" }], supervisor: { ...ref, socket } };

@@ -4,7 +4,7 @@ import { existsSync, readdirSync } from "node:fs";
 import { resolve } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { isAlive } from "../../src/cluster/directory/index.js";
-import { refOf } from "../../src/lib/host/process/index.js";
+import { getProcessRef } from "../../src/lib/host/process/index.js";
 import { Workshop } from "../kit/command-line.js";
 import { missingProgram } from "../kit/missing.js";
 import { lacks } from "../kit/needs.js";
@@ -133,7 +133,7 @@ describe.skipIf(lacks(missingProgram("kubectl"), missingProgram("etcdctl")))("tr
       stdio: "ignore",
     });
     try {
-      const left = refOf(
+      const left = getProcessRef(
         await until("the program runs", () => existsSync(at.path("killed/pid")) && (Number(at.read("killed/pid")) || undefined)),
       );
       expect(isAlive(left)).toBe(true);

@@ -49,9 +49,9 @@ export function guardParts(
   return {
     host,
     flags,
-    times: deriveTimeouts(config),
+    timeouts: deriveTimeouts(config),
     peerRequests: callsOver(host),
-    machine: {
+    hostRecords: {
       record: undefined,
       hasData,
       hasLogDisk: node.hasLogDisk,

@@ -112,14 +112,14 @@ export class Masters {
         gate.stepAside(why);
         this.#options.steppedAside?.();
         if (loops === undefined) return;
-        loops.setAside(true);
+        loops.setSuspended(true);
         releaseLeases(this.client(clock, [assertDefined(ready, "a ready master")]), name).catch((error) =>
           this.#stage.world.note(`${name} keeps its Leases: ${error.message}`),
         );
       },
       resumeServing: () => {
         gate.comeBack();
-        loops?.setAside(false);
+        loops?.setSuspended(false);
       },
     });
   }

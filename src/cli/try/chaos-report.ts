@@ -34,7 +34,7 @@ export function hasClientViolation({ client: { conduct: violations, watches }, j
 
 export function formatChaosReport(style: Style, report: ChaosReport): string {
   // These are failures of masters that were not injected.
-  const masterProblems = report.troubles.map((text) => warn(style, text));
+  const masterProblems = report.masterProblems.map((text) => warn(style, text));
   return [...faultLines(style, report), ...masterProblems, ...clientLines(style, report), ...lossLines(style, report)].join("\n");
 }
 

@@ -21,9 +21,9 @@ const DUPLICATE_SIGNAL_WINDOW_MS = 5_000;
 
 export interface ChaosFindings {
   /** True if the cluster lost a write that it had acknowledged. */
-  readonly hasLoss: boolean;
+  readonly hasLostWrite: boolean;
   /** True if the user's command misbehaved as a client, for example by not reopening a watch. With --strict, this fails the run. */
-  readonly hasBrokenRule: boolean;
+  readonly hasClientViolation: boolean;
 }
 
 /**
@@ -67,10 +67,16 @@ export class ChaosRun {
   async injectFaultsUntil(commandEnded: Promise<unknown>, dataDir: string, tempDir: string): Promise<ChaosFindings> {
     const finished = new AbortController();
     const interrupted = commandEnded.then(() => this.#waitForUserInterrupt(finished.signal)).catch(() => {});
-    const report = await runChaos({ dataDir, journals: journalsPath(tempDir), seed: this.#seed, commandExited: commandEnded, interrupted });
+    const report = await runChaos({
+      dataDir,
+      journalDir: journalsPath(tempDir),
+      seed: this.#seed,
+      commandExited: commandEnded,
+      interrupted,
+    });
     finished.abort();
     this.#printToStderr(formatChaosReport(this.#out.errorStyle, report));
-    return { hasLoss: report.audit.lost > 0, hasBrokenRule: hasClientViolation(report) };
+    return { hasLostWrite: report.audit.lost > 0, hasClientViolation: hasClientViolation(report) };
   }
 
   #printToStderr(text: string): void {

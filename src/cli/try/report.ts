@@ -61,9 +61,9 @@ const withVerdict = ({ results }: Pick<TryReport, "results">, verdict: PlanResul
   results.filter((result) => result.verdict === verdict);
 
 function summarizeBaseline(baseline: Baseline) {
-  // `locks` holds bookkeeping objects such as leader-election Leases, whose writes are not counted. `masked` lists the
+  // `bookkeepingIds` holds bookkeeping objects such as leader-election Leases, whose writes are not counted. `masked` lists the
   // fields that are not compared, because they differ between the baseline runs.
-  const { runs, locks, masked } = baseline;
+  const { runs, bookkeepingIds: locks, masked } = baseline;
   const writes = selectReconcileWrites(
     (runs[0] ?? []).flatMap(({ events }) => events),
     locks,

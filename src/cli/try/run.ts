@@ -47,11 +47,11 @@ export async function run(
     // Even after a signal such as SIGINT, the cluster keeps running until the command has exited, so that the command can clean up.
     const options: Parameters<typeof startCommand>[0] = { command, env, cleanup, signals: process, hasTerminal: isatty(0) };
     const { ended } = await startCommand(options).catch(throwStartError);
-    const { hasLoss = false, hasBrokenRule = false } = (await chaos?.injectFaultsUntil(ended, dataDir, cleanup.directory)) ?? {};
+    const { hasLostWrite = false, hasClientViolation = false } = (await chaos?.injectFaultsUntil(ended, dataDir, cleanup.directory)) ?? {};
     const { code, wasInterrupted } = await ended;
     let chaosFailure: string | undefined;
-    if (hasLoss) chaosFailure = "a write was lost";
-    else if (strict && hasBrokenRule && code === 0) chaosFailure = "the command misused the API or missed watch events";
+    if (hasLostWrite) chaosFailure = "a write was lost";
+    else if (strict && hasClientViolation && code === 0) chaosFailure = "the command misused the API or missed watch events";
     const failureReason = code === 0 ? chaosFailure : `the command exited with code ${code}`;
     if (failureReason !== undefined && !wasInterrupted && recording !== false)
       await saveRecording({ dataDir, file: recording ?? recordingName(new Date()), failureReason }, out);

@@ -28,7 +28,7 @@ export async function rejoin(name: string, flags: RejoinFlags, out: Out): Promis
     name,
     // This is the cluster spec from the --config file. Resolve it as the master will at startup, so that a file that would drop
     // a security setting is rejected before the member is replaced.
-    configured: hasConfigFile ? (await resolveMasterSettings(flags, readClusterFile(dataDir))).spec : undefined,
+    configuredSpec: hasConfigFile ? (await resolveMasterSettings(flags, readClusterFile(dataDir))).spec : undefined,
     endpoints: readFlagOrEnv(flags.endpoints, "endpoints", process.env)
       ?.value.split(",")
       .map((url) => url.trim()),

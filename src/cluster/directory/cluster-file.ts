@@ -1,7 +1,7 @@
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { errnoName } from "../../lib/host/folders/index.js";
-import { formatRef, parseRef, refOf, stateOf } from "../../lib/host/process/index.js";
+import { formatRef, getProcessRef, parseRef, stateOf } from "../../lib/host/process/index.js";
 import { DIRECTORY_MODE, FILE_LOCK_HELD_MS_MAX, FILE_LOCK_RETRY_MS, FILE_LOCK_WAIT_MS, FILE_MODE } from "../limits/index.js";
 import { withDirectory, withoutOriginalProcesses } from "./copied-directory.js";
 import { replaceFile } from "./durable-file.js";
@@ -118,7 +118,7 @@ function lock(path: string): () => void {
 /** On a full disk the file can be made, and not written: it must not lock out the next one. */
 function writeOwner(fd: number, unlock: () => void): void {
   try {
-    writeFileSync(fd, formatRef(refOf(process.pid)));
+    writeFileSync(fd, formatRef(getProcessRef(process.pid)));
   } catch (error) {
     unlock();
     throw error;

@@ -1,6 +1,6 @@
 import { REQUEST_BYTES_SETTING_MAX } from "../limits/index.js";
 import type { ClusterSpec, Provenance } from "../settings/index.js";
-import { CLUSTER_WIDE, STORE } from "../settings/index.js";
+import { CLUSTER_WIDE_SETTINGS, STORE } from "../settings/index.js";
 import type { NodeGroup, NodeRange } from "./node-groups.js";
 import type { ClusterProcess, DirectoryRef } from "./process-state.js";
 
@@ -18,7 +18,7 @@ const NEED_SECOND_FORMAT = [
 /** The oldest format will do as long as earlier releases can start the cluster. */
 export const formatFor = (spec: ClusterSpec): ClusterFormat => (NEED_SECOND_FORMAT.some((key) => spec[key] !== undefined) ? 2 : 1);
 
-const SPEC_KEYS = new Set(["name", "loops", "masters", "store", ...Object.keys(CLUSTER_WIDE)]);
+const SPEC_KEYS = new Set(["name", "loops", "masters", "store", ...Object.keys(CLUSTER_WIDE_SETTINGS)]);
 const STORE_KEYS = new Set(Object.keys(STORE));
 
 /** Why a file of a later release cannot be used; undefined when it can. A setting that is not known is never ignored. */

@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { closeSync, openSync } from "node:fs";
-import { type ProcessRef, refOf, signalGroup, signalPid, stateOf } from "../../lib/host/process/index.js";
+import { getProcessRef, type ProcessRef, signalGroup, signalPid, stateOf } from "../../lib/host/process/index.js";
 import { CONTROL_TIMEOUT_MS } from "../limits/index.js";
 
 export interface DirectoryRef {
@@ -30,7 +30,7 @@ export function processState(entry: ClusterProcess, platform: string = process.p
 export const isAlive = (entry: ClusterProcess, platform: string = process.platform): boolean => processState(entry, platform) !== "gone";
 
 /** Identifies the calling process, for its entry in cluster.json. */
-export const ownProcess = (): ProcessRef => refOf(process.pid);
+export const ownProcess = (): ProcessRef => getProcessRef(process.pid);
 
 /** Its pid is in use, and neither the system nor a control socket tells by what. It is never signalled. */
 export const isPidAmbiguous = (entry: ClusterProcess, platform: string = process.platform): boolean =>

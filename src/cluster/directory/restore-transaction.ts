@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readdirSync, renameSync, rmdirSync, rmSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { refOf } from "../../lib/host/process/index.js";
+import { getProcessRef } from "../../lib/host/process/index.js";
 import { DIRECTORY_MODE } from "../limits/index.js";
 import { syncDirectory, syncTree } from "./durable-file.js";
 import { isIgnoredFile } from "./owned.js";
@@ -74,9 +74,9 @@ export class RestoreTransaction {
   }
 
   #markAsRestoring(attempt: Pick<RestoreMarker, "command" | "members">): void {
-    // The marker identifies this process by its pid and start time (`refOf`), so that others can detect a restore that is still
+    // The marker identifies this process by its pid and start time (`getProcessRef`), so that others can detect a restore that is still
     // running.
-    const owner = refOf(process.pid);
+    const owner = getProcessRef(process.pid);
     if (this.#isRetry) {
       this.#saveMarker({ ...this.#marker, owner });
       this.#discardMembers();

@@ -103,8 +103,8 @@ export function startCertificateRenewal({ dataDir, cluster, clock, log }: Certif
   const renewalTask = new DelayedTask({
     clock,
     // If the CA's key is on another machine, an operator must renew the certificates. The error explains how.
-    failed: (error) => log.warn("certificates expire soon and cannot be renewed", { why: error.message, fix: adviceFromError(error) }),
-    againMs: CLOCK_POLL_MS,
+    onError: (error) => log.warn("certificates expire soon and cannot be renewed", { why: error.message, fix: adviceFromError(error) }),
+    rerunDelayMs: CLOCK_POLL_MS,
     // The task always returns false, which means "not finished", so it runs again every CLOCK_POLL_MS.
     run: async () => {
       const jumpMs = Math.round(readOffsetMs() - lastCheck.offsetMs);
@@ -116,7 +116,7 @@ export function startCertificateRenewal({ dataDir, cluster, clock, log }: Certif
       return false;
     },
   });
-  renewalTask.after(CLOCK_POLL_MS);
+  renewalTask.scheduleAfter(CLOCK_POLL_MS);
   return {
     stop: () => {
       stopped.abort();

@@ -9,7 +9,7 @@ export { keepOwnLogShort } from "./own-log.js";
 export {
   endProcesses,
   killNodesKeepingPods,
-  ProcessLate,
+  ProcessStartTimeoutError,
   processPlans,
   removeLeftoverPods,
   type StartedProcess,
@@ -31,5 +31,5 @@ export {
   withoutApi,
 } from "./ports.js";
 export type { ProcessArguments, ProcessMessage, ProcessPlan } from "./process-plan.js";
-export { bundled, ENGINE_FLAGS, MASTER_ENVIRONMENT, ownProgram } from "./spawn.js";
+export { bundledScriptPath, ENGINE_FLAGS, MASTER_ENVIRONMENT, ownProgram } from "./spawn.js";
 export { type Lent, Supervisor, type SupervisorEvent } from "./supervisor.js";

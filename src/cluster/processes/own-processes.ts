@@ -1,6 +1,6 @@
 import { closeSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
-import { refOf } from "../../lib/host/process/index.js";
+import { getProcessRef } from "../../lib/host/process/index.js";
 import { type Child, signalChild, startChild, waitForEnd } from "../../lib/host/programs/index.js";
 import type { ClusterFile, ComponentProcess } from "../directory/index.js";
 import {
@@ -20,7 +20,7 @@ import { type ChildProcessComponent, COMPONENTS, type Component, OWN_PROCESSES, 
 import { containerNodeProcess } from "./container-nodes.js";
 import { nodeGroupsOf, nodesPlan } from "./nodes.js";
 import type { ProcessArguments, ProcessMessage, ProcessPlan } from "./process-plan.js";
-import { bundled, ENGINE_FLAGS, isDetached, ONE_ARENA, openLog } from "./spawn.js";
+import { bundledScriptPath, ENGINE_FLAGS, isDetached, ONE_ARENA, openLog } from "./spawn.js";
 
 type Cluster = Pick<ClusterFile, "spec" | "addedNodes">;
 /** Components that do not have exactly one process. */
@@ -54,13 +54,13 @@ function onePlan(component: ChildProcessComponent, { spec }: Cluster): readonly 
 }
 
 /** The process was not ready in time, but it still runs and keeps trying. */
-export class ProcessLate extends Error {
+export class ProcessStartTimeoutError extends Error {
   override readonly name = "ProcessLate";
 }
 
 export interface StartedProcess {
   readonly pid: number;
-  /** Rejects with the reason why the process cannot work, or with ProcessLate. */
+  /** Rejects with the reason why the process cannot work, or with ProcessStartTimeoutError. */
   readonly ready: Promise<void>;
   /** Resolves when the process has ended, for whatever reason. */
   readonly ended: Promise<void>;
@@ -85,7 +85,7 @@ interface Spawned {
 }
 export function startProcess({ dataDir, plan, attached, masters = Promise.resolve() }: StartProcess): StartedProcess {
   const { component, name } = plan;
-  const proof = refOf(process.pid).startedAt === "" ? { socket: controlSocketPath(dataDir, name) } : {};
+  const proof = getProcessRef(process.pid).startedAt === "" ? { socket: controlSocketPath(dataDir, name) } : {};
   const args: ProcessArguments = { component, kubeconfig: kubeconfigPath(dataDir), ...plan.args, attached, ...proof };
   const path = argumentsPath(dataDir, name);
   mkdirSync(dirname(path), { recursive: true, mode: DIRECTORY_MODE });
@@ -93,7 +93,7 @@ export function startProcess({ dataDir, plan, attached, masters = Promise.resolv
   const child = spawnProcess({ dataDir, name, path, attached });
   const { pid } = child;
   if (pid !== undefined) {
-    const entry: ComponentProcess = { ...refOf(pid), name, ...plan.nodes, ...proof };
+    const entry: ComponentProcess = { ...getProcessRef(pid), name, ...plan.nodes, ...proof };
     try {
       updateClusterFile(dataDir, (now) => now && { ...now, nodes: [...listLiveProcesses(now), entry] });
     } catch (error) {
@@ -154,7 +154,7 @@ function spawnProcess({ dataDir, name, path, attached }: Spawned): Child {
   const log = openLog(dataDir, name);
   // The child has its own copy by the time the loop turns.
   setImmediate(() => closeSync(log));
-  return startChild(process.execPath, [...ENGINE_FLAGS, bundled("component-process.js"), path], {
+  return startChild(process.execPath, [...ENGINE_FLAGS, bundledScriptPath("component-process.js"), path], {
     stdio: ["ignore", log, log, "ipc"],
     detached: isDetached(attached),
     windowsHide: true,
@@ -169,7 +169,7 @@ function readyOf(
   { log, masters }: { readonly log: string; readonly masters: Promise<unknown> },
 ): Promise<void> {
   return new Promise((resolve, reject) => {
-    const late = (): void => reject(new ProcessLate(`not ready within ${Math.round(readyMs / 1_000)} s: ${lastLine(log)}`));
+    const late = (): void => reject(new ProcessStartTimeoutError(`not ready within ${Math.round(readyMs / 1_000)} s: ${lastLine(log)}`));
     let timer: NodeJS.Timeout | undefined;
     const count = (): void => {
       timer = setTimeout(late, readyMs).unref();

@@ -51,7 +51,7 @@ export interface SpawnedMaster {
   release(): void;
 }
 
-export const masterProgram = (): string => bundled("master-process.js");
+export const masterProgram = (): string => bundledScriptPath("master-process.js");
 /** What this process starts masters with. */
 export const ownProgram = (): MasterProgram => ({ node: process.execPath, file: masterProgram(), environment: process.env });
 
@@ -62,7 +62,7 @@ export const ownProgram = (): MasterProgram => ({ node: process.execPath, file: 
 export const isDetached = (isAttached: boolean, platform: string = process.platform): boolean => platform !== "win32" || !isAttached;
 
 /** A bundled program lies beside the bundle that this code is in, or in dist when it runs from source. */
-export function bundled(program: string): string {
+export function bundledScriptPath(program: string): string {
   for (let at = import.meta.dirname; ; at = dirname(at)) {
     const file = [join(at, program), join(at, "dist", program)].find((p) => existsSync(p));
     if (file !== undefined) return file;

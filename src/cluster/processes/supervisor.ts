@@ -1,5 +1,5 @@
 import { appendFileSync, mkdirSync } from "node:fs";
-import { refOf } from "../../lib/host/process/index.js";
+import { getProcessRef } from "../../lib/host/process/index.js";
 import type { MasterFailure, MasterMessage, MasterProgram, NamesRequest, StopRequest } from "../control/index.js";
 import { type ControlServer, controlPost, serveControl } from "../control/index.js";
 import type { ClusterFile, MasterProcess } from "../directory/index.js";
@@ -182,7 +182,7 @@ export class Supervisor {
     });
     updateClusterFile(
       this.#options.dataDir,
-      (file) => file && { ...file, supervisor: { ...refOf(process.pid), socket, restart: this.#options.restart } },
+      (file) => file && { ...file, supervisor: { ...getProcessRef(process.pid), socket, restart: this.#options.restart } },
     );
   }
 
@@ -244,7 +244,7 @@ export class Supervisor {
     this.#stopping = true;
     for (const run of runs) {
       run.isExitExpected = true;
-      signal(refOf(run.process.pid), "SIGCONT");
+      signal(getProcessRef(run.process.pid), "SIGCONT");
       const body: StopRequest = { transfer: false };
       controlPost(run.process.socket, "/stop", body).catch(() => run.process.kill("SIGTERM"));
     }
@@ -296,7 +296,7 @@ export class Supervisor {
     );
     this.#runs.set(name, {
       process,
-      entry: { ...refOf(process.pid), name, socket: process.socket },
+      entry: { ...getProcessRef(process.pid), name, socket: process.socket },
       state: "spawned",
       leader: "",
       term: 0,

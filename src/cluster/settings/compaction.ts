@@ -1,6 +1,6 @@
 import type { AutoCompaction } from "../../store/etcd/member/index.js";
 import * as flag from "./flag-forms.js";
-import { defaultsOf, key, type Part, Refusal } from "./key.js";
+import { defaultsOf, InvalidValue, key, type Part } from "./key.js";
 import * as value from "./values.js";
 
 /** Two keys that make one setting: the unit of `retention` depends on `mode`. */
@@ -26,6 +26,6 @@ export function compactionOf({ values, refuse }: Part<typeof AUTO_COMPACTION>): 
   const { mode = USUAL.mode, retention } = values;
   const unit = mode === "revision" ? value.integer({ minimum: 1 }) : value.duration;
   const amount = retention === undefined ? undefined : unit.read(retention, "");
-  if (amount instanceof Refusal) throw refuse(`retention: ${amount.why}`, "retention");
+  if (amount instanceof InvalidValue) throw refuse(`retention: ${amount.why}`, "retention");
   return mode === "revision" ? { kind: "revision", retention: amount ?? REVISIONS } : { kind: "periodic", retentionMs: amount ?? AGE_MS };
 }

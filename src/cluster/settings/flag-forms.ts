@@ -1,7 +1,7 @@
 import { CIPHER_SUITES, type TlsVersion } from "../../lib/host/index.js";
 import { REQUEST_BYTES_SETTING_MAX } from "../limits/index.js";
 import { parseGoDuration } from "./duration.js";
-import { type FlagForm, Refusal } from "./key.js";
+import { type FlagForm, InvalidValue } from "./key.js";
 
 const form = <T>(kind: FlagForm<T>["kind"], read: FlagForm<T>["read"]): FlagForm<T> => ({ kind, read });
 const isTrue = (value: string): boolean => /^(1|t|true)$/i.test(value);
@@ -26,7 +26,7 @@ export const quota = form("number", (value) =>
 );
 export const requestBytes = form<number>("number", (value) =>
   Number(value) > REQUEST_BYTES_SETTING_MAX
-    ? new Refusal(
+    ? new InvalidValue(
         `--max-request-bytes ${value}: the largest entry of the log has ${REQUEST_BYTES_SETTING_MAX} bytes`,
         String(REQUEST_BYTES_SETTING_MAX),
       )
@@ -38,9 +38,9 @@ export const years = form("number", (value) => Number(value) * DAYS_A_YEAR);
 export const tlsVersion = form<TlsVersion>("string", (value) => {
   if (value === "") return undefined;
   if (value === "TLS1.2" || value === "TLS1.3") return value === "TLS1.2" ? "TLSv1.2" : "TLSv1.3";
-  return new Refusal(`unexpected TLS version "${value}" (must be one of: TLS1.2, TLS1.3)`, "TLS1.2");
+  return new InvalidValue(`unexpected TLS version "${value}" (must be one of: TLS1.2, TLS1.3)`, "TLS1.2");
 });
 export const cipherSuites = form("string", (value) => {
   const unknown = listOf(value).find((name) => !CIPHER_SUITES.includes(name));
-  return unknown === undefined ? listOf(value) : new Refusal(`unexpected TLS cipher suite "${unknown}"`, CIPHER_SUITES[0]);
+  return unknown === undefined ? listOf(value) : new InvalidValue(`unexpected TLS cipher suite "${unknown}"`, CIPHER_SUITES[0]);
 });

@@ -17,9 +17,9 @@ export {
 export { parseDuration, parseGoDuration } from "./duration.js";
 export { changedKeys, effectiveKeys, formatEffectiveValue } from "./effective.js";
 export { ConfigError, SettingsRefused } from "./error.js";
-export { type FlagKind, type Keys, Refusal, type Settings } from "./key.js";
+export { type FlagKind, InvalidValue, type Keys, type Settings } from "./key.js";
 export {
-  CLUSTER_WIDE,
+  CLUSTER_WIDE_SETTINGS,
   DEFAULT_STORE,
   listReferencedFiles,
   nameInFile,
@@ -30,10 +30,10 @@ export {
   TLS_CLIENT,
   TLS_PEER,
 } from "./keys.js";
-export { buildProvenance, type Layer, type Provenance, storedLayer } from "./layers.js";
+export { buildProvenance, type Provenance, type SettingsLayer, storedLayer } from "./layers.js";
 export { isLoopback } from "./loopback.js";
 export {
-  assertNotWeakened,
+  checkWeakenedSettings,
   findWeakened,
   mergeSecuritySettings,
   PROTECTIONS,

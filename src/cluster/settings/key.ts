@@ -4,7 +4,7 @@ export type Written = Scalar | readonly Scalar[];
 export type JsonSchema = Readonly<Record<string, unknown>>;
 
 /** The reason why a value is not accepted. The caller adds the value's position. */
-export class Refusal {
+export class InvalidValue {
   readonly why: string;
   /** A value that would be accepted. */
   readonly fix: string | undefined;
@@ -19,14 +19,14 @@ export interface ValueType<T> {
   readonly schema: JsonSchema;
   /** With this, `read` gets a number as it was typed, such as "0010", and not as YAML's value of it. */
   readonly isLiteral?: true;
-  read(written: Written, file: string): T | undefined | Refusal;
+  read(written: Written, file: string): T | undefined | InvalidValue;
 }
 
 /** How etcd writes a value of this type in a flag. */
 export interface FlagForm<T> {
   /** etcd's own check, before `read` sees the text. */
   readonly kind: FlagKind;
-  read(text: string): T | undefined | Refusal;
+  read(text: string): T | undefined | InvalidValue;
 }
 export type FlagKind = "string" | "bool" | "number" | "duration";
 

@@ -289,7 +289,7 @@ export const SERVING = {
 };
 
 /** Keys that `ClusterSpec` has as they are. */
-export const CLUSTER_WIDE = {
+export const CLUSTER_WIDE_SETTINGS = {
   /** The address that all apiservers share. */
   front: key({ type: value.httpsAddress, about: "load-balanced host:port of all API servers, HTTPS" }),
   holdFront: key({
@@ -445,7 +445,11 @@ export const CLUSTER_WIDE = {
   }),
 };
 
-const NAMED: Readonly<Record<string, { readonly key?: string }>> = { ...CLUSTER_WIDE, apiUrls: MASTER_KEY_DEFINITIONS.apiUrl, tls: {} };
+const NAMED: Readonly<Record<string, { readonly key?: string }>> = {
+  ...CLUSTER_WIDE_SETTINGS,
+  apiUrls: MASTER_KEY_DEFINITIONS.apiUrl,
+  tls: {},
+};
 export const nameInFile = (setting: string): string => NAMED[setting]?.key ?? setting;
 
 export const SPEC_KEY_DEFINITIONS = {
@@ -460,7 +464,7 @@ export const SPEC_KEY_DEFINITIONS = {
   }),
   store: key({ type: section(STORE), about: "settings of the etcd-compatible store" }),
   tls: key({ type: section(TLS), about: "certificates; files that change are used by new connections" }),
-  ...CLUSTER_WIDE,
+  ...CLUSTER_WIDE_SETTINGS,
   ...SERVING,
   unset: key({
     type: value.someOf(
@@ -481,8 +485,8 @@ export const FILE = {
 };
 
 /** The files that masters with these settings read. */
-export function listReferencedFiles(cluster: Partial<Settings<typeof CLUSTER_WIDE>>): readonly string[] {
-  const settings = Object.entries(CLUSTER_WIDE).flatMap(([setting, { type }]) => (type === value.file ? [setting] : []));
+export function listReferencedFiles(cluster: Partial<Settings<typeof CLUSTER_WIDE_SETTINGS>>): readonly string[] {
+  const settings = Object.entries(CLUSTER_WIDE_SETTINGS).flatMap(([setting, { type }]) => (type === value.file ? [setting] : []));
   const files = [...settings.map((setting) => Reflect.get(cluster, setting)), cluster.auditWebhook?.config];
   return files.filter((file) => typeof file === "string");
 }

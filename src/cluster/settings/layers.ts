@@ -18,7 +18,7 @@ import { deriveRoles } from "./spec.js";
  * The settings from one source. A layer is flat, so that one source can override another key by key. It omits the fields of a
  * spec that are not merged: `name`, `masters`, `loops`, and `unset` (the keys that a configuration file explicitly clears).
  */
-export interface Layer extends Partial<Omit<ClusterSpec, "name" | "masters" | "loops" | "unset">> {
+export interface SettingsLayer extends Partial<Omit<ClusterSpec, "name" | "masters" | "loops" | "unset">> {
   /** The URL of each master's API server, in the order of the masters. It is null for a master without an API server. */
   readonly apiUrls?: readonly (string | null)[];
   /** The settings of the masters' listeners, such as the allowed users, hosts and origins. */
@@ -26,13 +26,13 @@ export interface Layer extends Partial<Omit<ClusterSpec, "name" | "masters" | "l
   /** The gRPC implementation on the etcd client port. A spec keeps it inside each master's `serving`. */
   readonly grpcServer?: GrpcAdapter;
 }
-export type LayerKey = keyof Layer;
-export const layerKeys = (layer: Layer): readonly LayerKey[] => Object.keys(layer) as LayerKey[];
-export const filterLayer = (layer: Layer, isKept: (key: LayerKey) => boolean): Layer =>
+export type LayerKey = keyof SettingsLayer;
+export const layerKeys = (layer: SettingsLayer): readonly LayerKey[] => Object.keys(layer) as LayerKey[];
+export const filterLayer = (layer: SettingsLayer, isKept: (key: LayerKey) => boolean): SettingsLayer =>
   Object.fromEntries(Object.entries(layer).filter(([key]) => isKept(key as LayerKey)));
 
 /** Flattens a spec into a layer. All masters have the same listener settings, so those of the first one are used. */
-export function specToLayer({ name: _name, loops: _loops, unset: _unset, masters, ...settings }: ClusterSpec): Layer {
+export function specToLayer({ name: _name, loops: _loops, unset: _unset, masters, ...settings }: ClusterSpec): SettingsLayer {
   const { grpcServer, ...serving } = masters[0]?.serving ?? {};
   const apiUrls = masters.map(({ apiUrl }) => apiUrl ?? null);
   return {
@@ -44,7 +44,7 @@ export function specToLayer({ name: _name, loops: _loops, unset: _unset, masters
 }
 
 /** Converts the spec that was stored when the cluster last started to a layer, and reconstructs `roles` from it. */
-export function storedLayer(spec: ClusterSpec): Layer {
+export function storedLayer(spec: ClusterSpec): SettingsLayer {
   const roles = deriveRoles(spec);
   // Version 0.1.0 dropped `loops` when it restored a backup. If such a cluster has API servers, its other roles are unknown.
   const areRolesKnown = spec.loops !== undefined || !roles.includes("apiserver");
@@ -52,7 +52,7 @@ export function storedLayer(spec: ClusterSpec): Layer {
 }
 
 /** Builds a spec from the cluster's name, its masters, and the layer that results from merging all sources. */
-export function layerToSpec({ name, masters }: Pick<ClusterSpec, "name" | "masters">, layer: Layer): ClusterSpec {
+export function layerToSpec({ name, masters }: Pick<ClusterSpec, "name" | "masters">, layer: SettingsLayer): ClusterSpec {
   const { roles = [], front, apiUrls = [], serving, grpcServer, store = DEFAULT_STORE, ...settings } = layer;
   // `front` is the API address that all masters share, such as a load balancer's. Both it and the control loops apply only if the
   // masters run API servers.
@@ -88,9 +88,9 @@ export type Origins = Readonly<Partial<Record<LayerKey, Origin>>>;
  */
 export interface Provenance {
   /** The settings that came from the configuration file. */
-  readonly file: Layer;
+  readonly file: SettingsLayer;
   /** The settings that a command chose from its flags or the defaults. When the cluster restarts, their origin is "chosen". */
-  readonly chosen: Layer;
+  readonly chosen: SettingsLayer;
   /** Whether Trimast picked free ports ("auto") or the ports are fixed. It is absent if that was not recorded. */
   readonly ports?: "auto" | "fixed" | undefined;
 }
@@ -100,13 +100,13 @@ export function buildProvenance(
   spec: ClusterSpec,
   { origins, ports }: Pick<Provenance, "ports"> & { readonly origins: Origins },
 ): Provenance {
-  const settingsFrom = (...kinds: readonly Origin[]): Layer =>
+  const settingsFrom = (...kinds: readonly Origin[]): SettingsLayer =>
     filterLayer(storedLayer(spec), (key) => kinds.includes(origins[key] ?? "chosen"));
   return { file: settingsFrom("file"), chosen: settingsFrom("flag", "chosen", "default"), ports };
 }
 
 /** Returns the origin of one setting in `stored`, which is the result of `storedLayer`. */
-export function findStoredOrigin(key: LayerKey, stored: Layer, provenance: Provenance | undefined): Origin {
+export function findStoredOrigin(key: LayerKey, stored: SettingsLayer, provenance: Provenance | undefined): Origin {
   // The etcd store's settings and the listener settings can only come from the configuration file. They may grant access, which
   // must be revoked when they are removed from the file. So they count as "file" even if there is no record of their source.
   if (key === "store" || key === "serving") return "file";

@@ -4,7 +4,7 @@ import { isSecure, type TlsSettings } from "../../lib/host/index.js";
 import { ConfigError } from "./error.js";
 import { type Keys, key, type Part, section, type Values } from "./key.js";
 import {
-  CLUSTER_WIDE,
+  CLUSTER_WIDE_SETTINGS,
   DEFAULT_STORE,
   FILE,
   type MASTER_KEY_DEFINITIONS,
@@ -26,7 +26,7 @@ export function parseClusterConfig(text: string, file: string): ClusterSpec {
   refuseLoneKeys(spec);
   return {
     name: metadata?.values.name ?? "trimast",
-    ...pickKeys(spec.values, CLUSTER_WIDE),
+    ...pickKeys(spec.values, CLUSTER_WIDE_SETTINGS),
     ...omitUndefined({ unset: spec.values.unset }),
     masters: mastersOf(spec),
     store: storeOf(spec.values.store),
@@ -88,7 +88,7 @@ export function parseSettings(text: string, source: Source): FileSettings {
   const serving = pickKeys(spec.values, SERVING);
   const store = spec.values.store && storeOf(spec.values.store);
   return {
-    cluster: { ...omitUndefined({ name, store, unset: spec.values.unset }), ...pickKeys(spec.values, CLUSTER_WIDE) },
+    cluster: { ...omitUndefined({ name, store, unset: spec.values.unset }), ...pickKeys(spec.values, CLUSTER_WIDE_SETTINGS) },
     ...(Object.keys(serving).length > 0 && { serving }),
   };
 }

@@ -104,7 +104,7 @@ export const findWeakened = (change: SettingsChange): readonly string[] => weake
  *
  * Returns the keys of the protections that the file weakens without listing them in `spec.unset`, so that the caller can warn.
  */
-export function assertNotWeakened({ previous, next, file }: SettingsChange): readonly string[] {
+export function checkWeakenedSettings({ previous, next, file }: SettingsChange): readonly string[] {
   const weakened = weakenedProtections({ previous, next, file });
   // SettingsRefused takes a reason code, a message and a suggested fix. The code "file" is used for all conflicting settings.
   for (const [key, { consequence, needsUnset }] of weakened) {

@@ -1,11 +1,11 @@
 import { isScalar, isSeq, type Node, type YAMLMap, type Scalar as YamlScalar } from "yaml";
 import { errorAt, expectKeys, expectMapping, type YamlFile } from "../../lib/base/yaml/index.js";
 import {
+  InvalidValue,
   type Key,
   type Keys,
   type NeededKey,
   type Part,
-  Refusal,
   type Scalar,
   type Section,
   type SectionList,
@@ -42,7 +42,7 @@ function readKey(reading: Reading, map: YAMLMap, { type }: Key<unknown>, name: s
   if ("keys" in type) return readSection(reading, node, type, `\`${name}\``);
   if ("items" in type) return readList(reading, node, type, name);
   const value = type.read(writtenIn(reading, node, name, type.isLiteral), reading.file);
-  if (value instanceof Refusal) throw errorAt(reading, node, `${name}: ${value.why}`);
+  if (value instanceof InvalidValue) throw errorAt(reading, node, `${name}: ${value.why}`);
   return value;
 }
 

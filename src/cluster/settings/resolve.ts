@@ -8,18 +8,18 @@ import { nameInFile } from "./keys.js";
 import {
   filterLayer,
   findStoredOrigin,
-  type Layer,
   type LayerKey,
   layerKeys,
   layerToSpec,
   type Origin,
   type Origins,
   type Provenance,
+  type SettingsLayer,
   specToLayer,
   storedLayer,
 } from "./layers.js";
 import { isLoopback } from "./loopback.js";
-import { assertNotWeakened } from "./protections.js";
+import { checkWeakenedSettings } from "./protections.js";
 import type { ClusterSpec } from "./spec.js";
 
 // This module computes the settings with which a cluster starts (its spec), and warns about settings that changed or have no effect.
@@ -50,11 +50,11 @@ export interface SpecSources {
    */
   readonly isShipped?: boolean;
   /** The settings from flags and environment variables. */
-  readonly flags?: Layer;
+  readonly flags?: SettingsLayer;
   /** True if free ports are to be chosen automatically (`--ports auto`). */
   readonly wantsAuto?: boolean;
   /** The settings with which the cluster was created, or those in the backup that it is restored from. They override only the defaults. */
-  readonly inherited?: Layer;
+  readonly inherited?: SettingsLayer;
   /** The settings that were stored in the data directory when the cluster last started. `provenance` records the source of each. */
   readonly stored?: { readonly spec: ClusterSpec; readonly provenance?: Provenance | undefined } | undefined;
 }
@@ -157,7 +157,7 @@ function resolveAddresses({ command, requested, isFromFile, wantsAuto = false, s
  * The masters share port 6443, and their own API ports are 16443, 26443 and so on. `nodes` is the number of simulated nodes. A cluster
  * with a container runtime gets none.
  */
-const newClusterDefaults = ({ requested }: SpecSources, { runtime }: Layer): Layer => ({
+const newClusterDefaults = ({ requested }: SpecSources, { runtime }: SettingsLayer): SettingsLayer => ({
   roles: ROLES,
   front: `https://127.0.0.1:${API_PORT}`,
   apiUrls: requested.masters.map((_, i) => `https://127.0.0.1:${(i + 1) * 10_000 + API_PORT}`),
@@ -169,7 +169,7 @@ const newClusterDefaults = ({ requested }: SpecSources, { runtime }: Layer): Lay
  * Returns the defaults that apply. For some settings, an existing cluster gets the default only if it already had a value for that
  * setting. Introducing the setting could break the cluster: for example, its pods may need system calls that `seccompDefault` forbids.
  */
-function defaultsFor(sources: SpecSources, configured: Layer, previousLayer: Layer): Layer {
+function defaultsFor(sources: SpecSources, configured: SettingsLayer, previousLayer: SettingsLayer): SettingsLayer {
   const { command, requested, flags, stored, inherited } = sources;
   const allMastersHaveApiUrl = configured.apiUrls?.includes(null) === false;
   if (command === "master") return { roles: allMastersHaveApiUrl ? ROLES : ["store"] };
@@ -206,7 +206,7 @@ function changeWarnings(
   removed: readonly LayerKey[],
 ): readonly string[] {
   if (stored === undefined) return [];
-  const weakened = assertNotWeakened({ previous: stored.spec, next: spec, file: isFromFile && !isShipped ? requested : undefined });
+  const weakened = checkWeakenedSettings({ previous: stored.spec, next: spec, file: isFromFile && !isShipped ? requested : undefined });
   if (!isFromFile) return [];
   const reset = changedKeys(stored.spec, spec)
     .filter(({ key, isDefault }) => isDefault || removed.map(nameInFile).includes(key))
@@ -218,7 +218,7 @@ function changeWarnings(
 }
 
 /** Warns about settings that have no effect. They are not errors, because older Trimast versions accepted them. */
-function unusedWarnings(command: "up" | "master", configured: Layer, { roles = [] }: Layer): readonly string[] {
+function unusedWarnings(command: "up" | "master", configured: SettingsLayer, { roles = [] }: SettingsLayer): readonly string[] {
   return COMPONENTS.flatMap((component) => {
     // `component.config` lists the settings that a component uses. Components outside the masters, such as nodes, need the API.
     const role = component.runsOn === "master" ? component.name : "apiserver";

@@ -2,7 +2,7 @@ import { isSecure, isUnix, type TlsSettings } from "../../lib/host/index.js";
 import type { ClusterKind } from "./advice.js";
 import { COMPONENTS, type Loop, type Role } from "./components.js";
 import type { Settings } from "./key.js";
-import type { CLUSTER_WIDE, SERVING, StoreSettings } from "./keys.js";
+import type { CLUSTER_WIDE_SETTINGS, SERVING, StoreSettings } from "./keys.js";
 
 /** One master, ready to run: what the configuration file, flags and environment came to. Plain JSON: it is handed to the process. */
 export interface MasterSpec {
@@ -50,7 +50,7 @@ export const isOpenToAll = (masters: readonly MasterSpec[], platform: string): b
       clientUrls.some((url) => !isSecure(url) && !isUnix(url)) && (platform !== "linux" || serving?.allowedUsers?.includes("*") === true),
   );
 
-export interface ClusterSpec extends Partial<Settings<typeof CLUSTER_WIDE>> {
+export interface ClusterSpec extends Partial<Settings<typeof CLUSTER_WIDE_SETTINGS>> {
   readonly name: string;
   /** None where it is absent. */
   readonly loops?: readonly Loop[];

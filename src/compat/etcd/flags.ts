@@ -1,8 +1,8 @@
 import {
   AUTO_COMPACTION,
   type FlagKind,
+  InvalidValue,
   type Keys,
-  Refusal,
   SERVING,
   type Settings,
   STORE,
@@ -206,7 +206,7 @@ export function readFlags<K extends Keys>(keys: K, settings: EtcdSettings): Part
     const name = etcd?.names.find((n) => settings.has(n)) ?? etcd?.names[0] ?? "";
     const text = settings.get(name) ?? etcd?.default;
     const value = text === undefined ? undefined : etcd?.form.read(text);
-    if (value instanceof Refusal) throw new OperationError("wrongValue", value.why, { fix: `--${name} ${value.fix ?? "VALUE"}` });
+    if (value instanceof InvalidValue) throw new OperationError("wrongValue", value.why, { fix: `--${name} ${value.fix ?? "VALUE"}` });
     return value === undefined ? [] : [[setting, value]];
   });
   return Object.fromEntries(values) as Partial<Settings<K>>;

@@ -94,7 +94,7 @@ function readTokenSettings(flags: Flags): TokenSettings {
     // A token request for a longer lifetime is shortened to this many seconds.
     secondsMax: hasMaxLifetime ? Math.floor(readMaxLifetimeMs() / 1_000) : undefined,
     // If true, the tokens that Kubernetes mounts into pods by default stay valid for a year, for clients that do not reload them.
-    extendsInjected: flags.isOn("service-account-extend-token-expiration"),
+    extendsPodTokenLifetime: flags.isOn("service-account-extend-token-expiration"),
   };
 }
 

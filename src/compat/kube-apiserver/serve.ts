@@ -147,17 +147,17 @@ function watchCertificate(read: () => KeyPair, tls: ApiServerOptions["tls"], api
   let { cert } = tls;
   const pollTask = new DelayedTask({
     clock,
-    againMs: CERTIFICATE_POLL_MS,
-    failed: ({ message }) => log.warn("cannot reload the serving certificate", { why: message }),
+    rerunDelayMs: CERTIFICATE_POLL_MS,
+    onError: ({ message }) => log.warn("cannot reload the serving certificate", { why: message }),
     run: async () => {
       const pair = read();
       if (pair.cert !== cert) for (const listener of api.listeners) listener.setTls({ ...tls, ...pair });
       cert = pair.cert;
-      // Returning false tells the task that its work is not finished, so that it runs again after the interval `againMs`.
+      // Returning false tells the task that its work is not finished, so that it runs again after the interval `rerunDelayMs`.
       return false;
     },
   });
-  pollTask.after(CERTIFICATE_POLL_MS);
+  pollTask.scheduleAfter(CERTIFICATE_POLL_MS);
   return pollTask;
 }
 

@@ -41,16 +41,16 @@ export class FollowedFile {
     this.#used = parts.text;
     this.#looking = new DelayedTask({
       clock: parts.clock,
-      againMs: LOOK_MS,
+      rerunDelayMs: LOOK_MS,
       run: async () => {
         await this.#look();
         return false;
       },
-      failed: () => {},
+      onError: () => {},
     });
   }
   start(): void {
-    this.#looking.after(LOOK_MS);
+    this.#looking.scheduleAfter(LOOK_MS);
   }
   stop(): void {
     this.#looking.stop();

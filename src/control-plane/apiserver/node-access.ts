@@ -4,7 +4,7 @@ import { roleOfNodes } from "./bootstrap/index.js";
 import { type Attributes, type Authorizer, decide } from "./chain/index.js";
 import { createBoundPodsLookup, nodeAuthorizer, nodeRestriction } from "./nodes/index.js";
 import { allowsResource, rulesIn } from "./rbac/index.js";
-import { storedObjects } from "./registry/index.js";
+import { getStorageCodec } from "./registry/index.js";
 import { isForImages } from "./registry-clients.js";
 import type { ObjectReader, ResourceRow, ResourceTable, User } from "./resources/index.js";
 import type { Cacher } from "./storage/index.js";
@@ -27,7 +27,7 @@ export function nodeAccess({ reader, cacher, table, authorizers }: NodeAccessPar
 } {
   const role = roleOfNodes();
   const rules = role === undefined ? [] : rulesIn(role);
-  const { decode } = storedObjects(table.row("", "pods") as ResourceRow);
+  const { decode } = getStorageCodec(table.row("", "pods") as ResourceRow);
   const mayRequestAudience = (user: User, audience: string, account: Pick<Attributes, "namespace" | "name" | "work">): Soon<boolean> => {
     const question = { isResource: true, path: "", group: "", version: "v1", resource: audience, subresource: "" };
     const decision = decide(authorizers(), { ...question, ...account, user, verb: "request-serviceaccounts-token-audience" });

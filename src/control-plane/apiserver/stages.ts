@@ -9,9 +9,9 @@ import {
   type Authorizer,
   attributesOf,
   authenticate,
+  type CloseTrigger,
   type CredentialNotes,
   decide,
-  type Ending,
   impersonate,
   isImpersonating,
   NO_PAGE,
@@ -62,7 +62,7 @@ export class Passage {
   /** When its credential expires, which ends its streams. */
   untilMs: number | undefined;
   /** Fires when the request's credential is revoked, which also ends its streams. */
-  onRevoked: Ending | undefined;
+  onRevoked: CloseTrigger | undefined;
   /** Its flow schema, whether it was let in or not. */
   flows: SchemaFlows | undefined;
   /** Gives back its seats among the requests that are answered at the same time. */

@@ -50,7 +50,7 @@ import { AddressKeeper, Claims, clusterRanges, endpointsRemover, type PortRange,
 import { StartGate } from "./start-gate.js";
 import { createStepAsideControl, registerListener, type StepAsideControl } from "./step-aside-control.js";
 import { StepAsideGate } from "./step-aside-gate.js";
-import { Cacher, Compactor, isDeadline, ObjectStore, RevisionCompacted, type StoreCalls } from "./storage/index.js";
+import { Cacher, Compactor, isDeadlineExceeded, ObjectStore, RevisionCompacted, type StoreCalls } from "./storage/index.js";
 import { type NodeTls, Outgoings, streamAction } from "./streams/index.js";
 import { ISSUER, TokenTracking } from "./tokens/index.js";
 import { Tracer, type TracingConfig } from "./tracing/index.js";
@@ -329,7 +329,7 @@ async function fill(cacher: Cacher, { clock, log }: ApiServerOptions, life: Life
 }
 function whatIsAway(error: unknown): readonly [what: string, why: string] {
   if (error instanceof KeysAway) return [WAITS, error.why];
-  if (isUnavailable(error) || isDeadline(error)) return ["the API waits for the store", error.message];
+  if (isUnavailable(error) || isDeadlineExceeded(error)) return ["the API waits for the store", error.message];
   if (error instanceof RevisionCompacted) return ["the API reads the store again", "it was compacted meanwhile"];
   throw error;
 }

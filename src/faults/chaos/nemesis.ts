@@ -50,7 +50,7 @@ export class Nemesis {
     while (!this.#isStopped) {
       await wait(calmMs / 2 + random.below(calmMs));
       if (!this.#isStopped) await beforeFault?.();
-      if (!this.#isStopped) await this.#attack(untried.pop() ?? drawAttack(random, attacks));
+      if (!this.#isStopped) await this.#attack(untried.pop() ?? pickWeightedAttack(random, attacks));
     }
   }
   /** Makes `run` return once the current fault is healed. */
@@ -90,7 +90,7 @@ export interface Gap {
 export const faultsDuring = (faults: readonly FaultRecord[], gap: Gap): readonly FaultRecord[] =>
   faults.filter(({ startMs, healedMs }) => startMs < gap.endMs && healedMs > gap.startMs);
 
-function drawAttack(random: Random, list: readonly Attack[]): Attack {
+function pickWeightedAttack(random: Random, list: readonly Attack[]): Attack {
   let remainingWeight = random.below(list.reduce((sum, attack) => sum + attack.weight, 0));
   for (const attack of list) {
     remainingWeight -= attack.weight;

@@ -1,6 +1,6 @@
 import { closeSync, openSync, readdirSync, readSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { type ProcessRef, refOf, stateOf } from "../../lib/host/process/index.js";
+import { getProcessRef, type ProcessRef, stateOf } from "../../lib/host/process/index.js";
 import type { JournalEntry, JournalLine } from "./lines.js";
 import { BROKEN_SUFFIX } from "./writer.js";
 
@@ -44,7 +44,7 @@ export class JournalReader {
         if (name.endsWith(BROKEN_SUFFIX)) this.problem ??= "a master's journal, or its disk, was full";
         else if (!this.#cursors.has(name)) {
           const pid = Number.parseInt(name, 10);
-          this.#cursors.set(name, { writer: refOf(pid), offset: 0, partial: Buffer.alloc(0), lastAliveAtMs: 0 });
+          this.#cursors.set(name, { writer: getProcessRef(pid), offset: 0, partial: Buffer.alloc(0), lastAliveAtMs: 0 });
         }
       }
     });

@@ -38,17 +38,19 @@ const OTHER_SOFTWARE_RANK = 6;
  * describe the old watch: `caughtUpRevision` is like `lastEventRevision`, but bookmarks and progress notifications advance it too.
  * A client may correctly continue from either.
  */
-function rankRevision(after: number | undefined, sent: number | undefined, position: number): number {
-  if (after === undefined || after > position) return LATER_REVISION_RANK;
-  return after === sent || after === position ? EXACT_REVISION_RANK : EARLIER_REVISION_RANK;
+function rankRevision(startsAfterRevision: number | undefined, lastEventRevision: number | undefined, caughtUpRevision: number): number {
+  if (startsAfterRevision === undefined || startsAfterRevision > caughtUpRevision) return LATER_REVISION_RANK;
+  return startsAfterRevision === lastEventRevision || startsAfterRevision === caughtUpRevision
+    ? EXACT_REVISION_RANK
+    : EARLIER_REVISION_RANK;
 }
 
-/** In a watch's `opening`, `client` identifies the client software, and `after` is the revision after which the watch starts. */
+/** In a watch's `opening`, `client` identifies the client software, and `startsAfterRevision` is the revision after which the watch starts. */
 function rankMatch(ended: EndedWatch, { opening: { after, atMs, client } }: Watch): number {
   if (ended.opening.client !== client) return OTHER_SOFTWARE_RANK;
-  const { sent, position } = ended.progressAt(atMs);
+  const { lastEventRevision, caughtUpRevision } = ended.progressAt(atMs);
   const wasStillOpen = ended.end.atMs > atMs;
-  return rankRevision(after, sent, position) + (wasStillOpen ? 1 : 0);
+  return rankRevision(after, lastEventRevision, caughtUpRevision) + (wasStillOpen ? 1 : 0);
 }
 
 /** Returns the best match. On a tie, the watch that ended last wins. */

@@ -41,6 +41,6 @@ export const DELIVERY_PAUSES_MAX = 16;
 /** At most this many reads are remembered for each user and scope. */
 export const RECENT_READS_MAX = 2_000;
 /** At most this many pairs of user and scope are tracked. Further watches are not checked. */
-export const USER_SCOPE_PAIRS_MAX = 100_000;
+export const SCOPES_PER_USER_MAX = 100_000;
 /** The commit times of this many revisions are remembered. Beyond that, the older half is dropped. */
 export const COMMIT_TIMES_MAX = 1_000_000;

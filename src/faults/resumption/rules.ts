@@ -75,7 +75,7 @@ export function evaluateResumption(group: WatchGroup, pair: ResumptionPair): Pen
   // "marked" if a bookmark marks the end of those objects, and "unmarked" if not.
   const { after, initial, atMs } = next.opening;
   // On the old watch, the client had missed nothing up to `caughtUpRevision`. A bookmark can raise that above `lastEventRevision`.
-  const { sent: lastEventRevision, position: caughtUpRevision } = ended.progressAt(atMs);
+  const { lastEventRevision, caughtUpRevision } = ended.progressAt(atMs);
   // Wraps a verdict that does not depend on the counted events.
   const fixedVerdict = (verdict: Verdict): PendingVerdict => ({
     after: caughtUpRevision,
@@ -124,7 +124,7 @@ interface RunEnd {
 /** Evaluates a watch that the server ended and that the client had not reopened when the user's command exited. */
 export function evaluateUnresumed(group: WatchGroup, ended: EndedWatch, runEnd: RunEnd): PendingVerdict {
   const { atMs, fromMs: earliestDisconnectMs } = ended.end;
-  const { position: caughtUpRevision } = ended.progressAt(atMs);
+  const { caughtUpRevision } = ended.progressAt(atMs);
   const fixedVerdict = (verdict: Verdict): PendingVerdict => ({
     after: caughtUpRevision,
     through: caughtUpRevision,

@@ -1,7 +1,7 @@
 import type { ClientEvent, ReadCoverage, Scope } from "../table/index.js";
 import { CommitTimes } from "./commit-times.js";
 import { type ResumptionPair, WatchGroup } from "./group.js";
-import { CLOSE_DELAY_MS, FAULT_AFTERMATH_MS, USER_SCOPE_PAIRS_MAX } from "./limits.js";
+import { CLOSE_DELAY_MS, FAULT_AFTERMATH_MS, SCOPES_PER_USER_MAX } from "./limits.js";
 import type { EventsQuery, MatchingEvents } from "./matching.js";
 import { evaluateResumption, evaluateUnresumed, findRelatedReads, notJudged, type PendingVerdict, type Verdict } from "./rules.js";
 import { covers, isSingleKey, overlaps } from "./scope.js";
@@ -153,7 +153,7 @@ export class WatchResumptionTracker {
    */
   takeFinalResumptions(nowMs: number): readonly PendingResumption[] {
     const resumptions = this.#groups.flatMap((group) => group.matchPending(nowMs).flatMap((pair) => this.#evaluatePair(group, pair) ?? []));
-    const tooManyScopes = notJudged(`the command has watches of more than ${USER_SCOPE_PAIRS_MAX} different scopes`);
+    const tooManyScopes = notJudged(`the command has watches of more than ${SCOPES_PER_USER_MAX} different scopes`);
     // This verdict does not depend on the store's history, so its range of revisions is empty.
     const untrackedVerdict: PendingVerdict = { after: 0, through: 0, decide: () => tooManyScopes };
     const untracked = this.#untracked.splice(0).map((watch) => createPendingResumption(watch, untrackedVerdict));
@@ -191,7 +191,7 @@ export class WatchResumptionTracker {
     const groups = this.#users.get(toUserKey(opening)) ?? new UserGroups();
     this.#users.set(toUserKey(opening), groups);
     const key = JSON.stringify(opening.scope ?? [opening.resource, opening.selection]);
-    if (!groups.all.has(key) && groups.all.size < USER_SCOPE_PAIRS_MAX) groups.add(key, new WatchGroup(opening));
+    if (!groups.all.has(key) && groups.all.size < SCOPES_PER_USER_MAX) groups.add(key, new WatchGroup(opening));
     const [watch, group] = [new Watch(opening), groups.all.get(key)];
     group?.open(watch);
     this.#open.set(journal, (this.#open.get(journal) ?? new Map()).set(id, [watch, group]));
@@ -260,11 +260,11 @@ export class WatchResumptionTracker {
   #evaluatePair(group: WatchGroup, pair: ResumptionPair): PendingResumption | undefined {
     const { ended, next } = pair;
     // The old watch had delivered everything up to this revision when the new one was opened.
-    const { position: deliveredRevision } = ended.progressAt(next.opening.atMs);
+    const { caughtUpRevision: deliveredRevision } = ended.progressAt(next.opening.atMs);
     const pending = evaluateResumption(group, pair);
     const reads = findRelatedReads(group, pair).filter(({ isPartial }) => !isPartial);
     // Remember the revision up to which the client had already received everything before the new watch.
-    if (!pair.isAmbiguous) next.priorPosition = Math.max(deliveredRevision, ...reads.map(({ revision }) => revision));
+    if (!pair.isAmbiguous) next.priorCaughtUpRevision = Math.max(deliveredRevision, ...reads.map(({ revision }) => revision));
     if (ended.end.fault === undefined && ended.end.how !== "killed") return undefined;
     const measureGapOfFirstMissedEvent = ({ all: { first: firstInHistory } }: MatchingEvents): void => {
       if (pair.isAmbiguous) return;

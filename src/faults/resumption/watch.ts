@@ -41,9 +41,9 @@ export interface WatchTermination {
 /** Describes how much of the store's history a watch has sent to its client. */
 interface Progress {
   /** The revision of the last event that was sent to the client, or 0 if there was none. */
-  readonly sent: number;
+  readonly lastEventRevision: number;
   /** The revision up to which the client has missed nothing. Unlike `lastEventRevision`, progress notifications advance it too. */
-  readonly position: number;
+  readonly caughtUpRevision: number;
 }
 
 /** One watch at one master. */
@@ -63,7 +63,7 @@ export class Watch {
    * If this watch is a successor, the revision up to which the client had already received everything when it opened the watch. This
    * can be higher than `startRevision` if the watch was opened on a master that lags.
    */
-  priorPosition = 0;
+  priorCaughtUpRevision = 0;
   /** Maps each fault's index to the longest time that an event took from its commit to its delivery during that fault. */
   readonly gapsMs = new Map<number, number>();
   #progress: Progress;
@@ -72,11 +72,11 @@ export class Watch {
    * Recent periods of at least DELIVERY_PAUSE_MS in which the watch sent nothing, for any reason. Each has the watch's progress during
    * that period, because the client may have disconnected then.
    */
-  readonly #deliveryPauses: (Progress & { readonly untilMs: number; readonly fromMs: number })[] = [];
+  readonly #idlePeriods: (Progress & { readonly untilMs: number; readonly fromMs: number })[] = [];
 
   constructor(opening: WatchOpening) {
     this.opening = opening;
-    this.#progress = { sent: 0, position: this.startRevision };
+    this.#progress = { lastEventRevision: 0, caughtUpRevision: this.startRevision };
     this.#lastDeliveryMs = opening.atMs;
   }
 
@@ -99,10 +99,10 @@ export class Watch {
    */
   advance(revision: number, atMs: number, isEvent: boolean): void {
     if (atMs - this.#lastDeliveryMs >= DELIVERY_PAUSE_MS)
-      this.#deliveryPauses.push({ ...this.#progress, fromMs: this.#lastDeliveryMs, untilMs: atMs });
-    if (this.#deliveryPauses.length > DELIVERY_PAUSES_MAX) this.#deliveryPauses.shift();
-    const { sent, position } = this.#progress;
-    this.#progress = { sent: isEvent ? revision : sent, position: Math.max(position, revision) };
+      this.#idlePeriods.push({ ...this.#progress, fromMs: this.#lastDeliveryMs, untilMs: atMs });
+    if (this.#idlePeriods.length > DELIVERY_PAUSES_MAX) this.#idlePeriods.shift();
+    const { lastEventRevision: sent, caughtUpRevision: position } = this.#progress;
+    this.#progress = { lastEventRevision: isEvent ? revision : sent, caughtUpRevision: Math.max(position, revision) };
     this.#lastDeliveryMs = atMs;
   }
 
@@ -112,8 +112,9 @@ export class Watch {
    * count as received. For any other time, it is the latest progress.
    */
   progressAt(atMs: number): Progress {
-    const { sent, position } = this.#deliveryPauses.find(({ fromMs, untilMs }) => fromMs <= atMs && atMs < untilMs) ?? this.#progress;
-    return { sent, position: Math.max(position, this.priorPosition) };
+    const { lastEventRevision: sent, caughtUpRevision: position } =
+      this.#idlePeriods.find(({ fromMs, untilMs }) => fromMs <= atMs && atMs < untilMs) ?? this.#progress;
+    return { lastEventRevision: sent, caughtUpRevision: Math.max(position, this.priorCaughtUpRevision) };
   }
 }
 

@@ -40,7 +40,7 @@ export interface Baseline {
    * The IDs of bookkeeping objects, such as Events and the Leases, ConfigMaps or Endpoints that are used for leader election. Writes to
    * them do not count as the controller's work.
    */
-  readonly locks: ReadonlySet<string>;
+  readonly bookkeepingIds: ReadonlySet<string>;
   /** Whether the controller exits when its work is done. It is then restarted after a failure, like a Job. */
   readonly isJob: boolean;
 }
@@ -128,7 +128,7 @@ export function buildBaseline(runs: readonly (readonly Phase[])[], isIgnored: Ba
       masked: listMaskedFields(maskedPathsByObject, races),
       races: [...races.values()],
       relations: learnRelations(runs, isIgnored),
-      locks: bookkeepingIds,
+      bookkeepingIds,
       isJob,
     },
   };

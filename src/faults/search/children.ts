@@ -146,7 +146,7 @@ const reportsAllPodsReady = (item: Item | undefined): boolean =>
  * Returns a plan that cordons the nodes during this step, so that the step's new pods stay pending. The plan checks that the owners
  * of those pods do not report readiness early. Returns undefined for step 0, and for a step that adds no pods.
  */
-function pendingPodsPlan({ runs: [run = []], rules, locks: bookkeepingIds }: Baseline, step: number): Plan | undefined {
+function pendingPodsPlan({ runs: [run = []], rules, bookkeepingIds }: Baseline, step: number): Plan | undefined {
   const podsAt = (stepIndex: number) => findRunningPods(eventsUntil(run, stepIndex), run[stepIndex]?.snapshot ?? new Map());
   const snapshot: Snapshot = run[step]?.snapshot ?? new Map();
   const previousSnapshot = run[step - 1]?.snapshot;

@@ -66,7 +66,7 @@ interface ExtraDeletions {
  * `changes` are all changes to the store in that run.
  */
 export function findExtraDeletions(baseline: Baseline, events: readonly ClientEvent[], changes: readonly Change[]): ExtraDeletions {
-  const { runs, rules, locks, isIgnored } = baseline;
+  const { runs, rules, bookkeepingIds: locks, isIgnored } = baseline;
   const countsPerBaselineRun = runs.map((run) =>
     countDeletions(
       run.flatMap((phase) => phase.events),

@@ -38,7 +38,7 @@ function staleListPlans(baseline: Baseline): readonly Plan[] {
   const events = run.flatMap((step) => step.events);
   if (!events.some((event) => event.kind === "read" && event.acceptsStale)) return [];
   // Writes to bookkeeping objects, such as leader-election locks and Events, do not count as the controller's work.
-  const bookkeepingObjects = baseline.locks;
+  const bookkeepingObjects = baseline.bookkeepingIds;
   const deletions = selectReconcileWrites(events, bookkeepingObjects).filter(({ side, verb }) => side === "api" && verb === "delete");
   return deletions.map(({ resource, name }, i) => ({
     kind: "stale-list",

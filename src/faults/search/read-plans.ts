@@ -60,7 +60,7 @@ function findCommonReads(baseline: Baseline): readonly Read[] {
     run.map(({ events }, step) =>
       events
         .filter((event) => event.kind === "read")
-        .filter((event) => event.verb !== "txn" && !concernsLeaseOrEvent(event) && !baseline.locks.has(idOf(event)))
+        .filter((event) => event.verb !== "txn" && !concernsLeaseOrEvent(event) && !baseline.bookkeepingIds.has(idOf(event)))
         .map((event) => describeRead(event, step, baseline)),
     ),
   );

@@ -67,7 +67,7 @@ function createTrigger(write: Write, { rules }: Baseline): Trigger {
 
 /** Returns the writes of the first run that the other runs made too. */
 export function findWriteTargets(baseline: Baseline): readonly WriteTarget[] {
-  const { runs, locks } = baseline;
+  const { runs, bookkeepingIds: locks } = baseline;
   const storedWritesByRun = runs.map((run) =>
     run.flatMap(({ events }) => events).filter((event) => event.kind === "write" && event.outcome === "stored"),
   );

@@ -70,11 +70,11 @@ export function withClientFaults(deps: StoreFaultDependencies): EtcdApi {
       const user = findObservedUser(context);
       // To simulate an expired auth token, pass an invalid token to the store, which then rejects each watcher with its usual error.
       const isTokenRejected = user !== undefined && tokens.shouldReject(user, context);
-      return responses.openStream(
+      return responses.trackStreamOpening(
         () => new FaultInjectingWatchStream(deps, isTokenRejected ? { ...context, token: "expired" } : context, sink),
       );
     },
-    openKeepAlive: (context, end) => responses.openStream(() => openKeepAlive(deps, context, end)),
+    openKeepAlive: (context, end) => responses.trackStreamOpening(() => openKeepAlive(deps, context, end)),
   };
 }
 

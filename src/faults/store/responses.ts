@@ -25,7 +25,7 @@ export class ResponseReporter {
     return call;
   }
   /** Opening a stream counts as a response only if it is rejected. The calls on the stream are counted separately. */
-  openStream<T>(open: () => T): T {
+  trackStreamOpening<T>(open: () => T): T {
     try {
       return open();
     } catch (error) {

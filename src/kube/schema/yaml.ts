@@ -154,7 +154,7 @@ const FAULT_MESSAGES: ReadonlyMap<string, string> = new Map([
 /** Parses any YAML value. Throws DecodeError of kind "kind". */
 export const parseYaml = (body: Bytes | string): ParsedYaml => runAll(parseYamlSteps(body));
 /** Parses YAML that a release up to 0.3.0 stored: a lone CR does not end a line, and the last duplicate key wins. Throws DecodeError. */
-export const parseEarlierYaml = (text: string): Json => runAll(parseYamlSteps(text, { keepsLoneCr: true })).value;
+export const parseLegacyYaml = (text: string): Json => runAll(parseYamlSteps(text, { keepsLoneCr: true })).value;
 export function* parseYamlSteps(body: Bytes | string, { keepsLoneCr = false } = {}): Steps<ParsedYaml> {
   const text = typeof body === "string" ? body : utf8Text(body);
   const read = yield* readYamlSteps(text, {

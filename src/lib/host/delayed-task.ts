@@ -4,9 +4,9 @@ export interface DelayedTaskOptions {
   readonly clock: Clock;
   /** Resolves with false when it must run again. */
   readonly run: () => Promise<boolean>;
-  readonly failed: (error: Error) => void;
+  readonly onError: (error: Error) => void;
   /** After a run that was not done, or that failed. */
-  readonly againMs: number;
+  readonly rerunDelayMs: number;
 }
 
 /** Work that follows changes: those that come together cause one run, and never two runs at once. */
@@ -23,7 +23,7 @@ export class DelayedTask {
   }
 
   /** Runs after `ms`, unless a run is due sooner. A change does not wait for the next attempt of what failed. */
-  after(ms: number): void {
+  scheduleAfter(ms: number): void {
     const { clock } = this.#options;
     const atMs = clock.monotonicMs() + ms;
     if (this.#isStopped || (this.#due !== undefined && this.#due.atMs <= atMs)) return;
@@ -44,7 +44,7 @@ export class DelayedTask {
   }
 
   async #run(): Promise<void> {
-    const { run, failed, againMs } = this.#options;
+    const { run, onError: failed, rerunDelayMs: againMs } = this.#options;
     this.#isRunning = true;
     const isDone = await run().catch((error: Error) => {
       failed(error);
@@ -53,7 +53,7 @@ export class DelayedTask {
     this.#isRunning = false;
     const next = this.#nextMs;
     this.#nextMs = undefined;
-    if (next !== undefined) this.after(next);
-    else if (!isDone) this.after(againMs);
+    if (next !== undefined) this.scheduleAfter(next);
+    else if (!isDone) this.scheduleAfter(againMs);
   }
 }

@@ -27,7 +27,7 @@ export interface ConnectOptions {
 
 /** Validates an optional string that must not be empty. */
 const readOptionalName = readers.withDefault(
-  (value, path) => readers.text(value, path) || readers.throwTypeError(path, "a name", value),
+  (value, path) => readers.requireString(value, path) || readers.throwTypeError(path, "a name", value),
   undefined,
 );
 const readOptions = readers.optionsObject({ kubeconfig: readOptionalName, context: readOptionalName, userAgent: readOptionalName });

@@ -44,7 +44,7 @@ export interface ResolvedOpenOptions {
 
 export const SINGLE_MEMBER_NAME = "embedded";
 const OPTIONS_PATH = "open: options";
-const { requireObject, flag: readBoolean, text: readString, optionsObject, withDefault, throwTypeError } = readers;
+const { requireObject, flag: readBoolean, requireString: readString, optionsObject, withDefault, throwTypeError } = readers;
 
 const readPath: readers.Validator<string> = (value, path) =>
   resolve(readString(value, path) || throwTypeError(path, "the path of a file", value));

@@ -82,7 +82,7 @@ export interface EmbeddedStore {
 }
 
 // Each of these readers takes an argument that may come from untyped JavaScript, and returns it with its type or throws a TypeError.
-const { bytes, callback, flag, listOf, record, throwTypeError, text } = readers;
+const { bytes, callback, flag, listOf, record, throwTypeError, requireString } = readers;
 /** A starting member logs a warning if it has not reached a majority of its peers after this time. */
 const WAIT_WARNING_MS = 10_000;
 /** The longest time that `checkPeersAfterReplay` waits for the member to apply its Raft log. */
@@ -280,11 +280,11 @@ async function awaitMajority(master: RunningMaster, signal: AbortSignal | undefi
 
 const readRemoteOptions = record({
   endpoints: (value, path) => {
-    const endpoints = listOf(text)(value, path);
+    const endpoints = listOf(requireString)(value, path);
     return endpoints.length > 0 ? endpoints : throwTypeError(`${path}.length`, "1 or more", 0);
   },
   tls: optional(record({ ca: optional(bytes), cert: optional(bytes), key: optional(bytes), insecureSkipVerify: optional(flag) })),
-  user: optional(record({ name: text, password: text })),
+  user: optional(record({ name: requireString, password: requireString })),
   ignoreProxy: optional(flag),
   nowMs: optional(callback<() => number>),
 }) as readers.Validator<RemoteOptions>;
@@ -301,7 +301,7 @@ export function connect(options: RemoteOptions): RemoteStore {
   const checked = readRemoteOptions(options, "connect: options");
   const remote = new RemoteEtcd(checked);
   // `moveTo` replaces the list of endpoints, and returns false if it is unchanged.
-  const moveTo = (endpoints: unknown): boolean => remote.moveTo(listOf(text)(endpoints, "moveTo: endpoints"));
+  const moveTo = (endpoints: unknown): boolean => remote.moveTo(listOf(requireString)(endpoints, "moveTo: endpoints"));
   const session = createSession(remote, checked.nowMs);
   const close = (): void => {
     session.abortAll(new StoreClosed());

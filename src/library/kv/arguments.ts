@@ -5,10 +5,10 @@ import { LOCK_TTL_SECONDS, TTL_SECONDS_MAX } from "./limits.js";
 
 // Validates the arguments of the `trimast/kv` handle's methods, which may come from untyped JavaScript. A `Validator<T>` takes a value
 // and its path for error messages, such as "options.ttl", and returns the parsed value or throws a TypeError. A validator is also called
-// a reader, because it parses the value. The basic ones come from the namespace `readers`: `flag` accepts a boolean, `text` a string, and
+// a reader, because it parses the value. The basic ones come from the namespace `readers`: `flag` accepts a boolean, `requireString` a string, and
 // `bytes` a string or a byte array. `throwTypeError` takes the path, a description of the expected value, and the actual value.
 
-const { bytes, requireObject, flag, optionsObject, withDefault, throwTypeError, text } = readers;
+const { bytes, requireObject, flag, optionsObject, withDefault, throwTypeError, requireString } = readers;
 type Validator<T> = readers.Validator<T>;
 export const optional = <T>(read: Validator<T>): Validator<T | undefined> => withDefault(read, undefined);
 
@@ -16,7 +16,7 @@ export const readKey: Validator<Bytes> = (value, path) => {
   const key = bytes(value, path);
   return key.length > 0 ? key : throwTypeError(path, "at least one byte long", "");
 };
-export const readName: Validator<string> = (value, path) => text(value, path) || throwTypeError(path, "a name", value);
+export const readName: Validator<string> = (value, path) => requireString(value, path) || throwTypeError(path, "a name", value);
 
 export const readSignal = optional<AbortSignal>((value, path) =>
   typeof requireObject(value, path)["addEventListener"] === "function"
@@ -49,7 +49,7 @@ const ifHeld = optional((value, path) => {
   const { key, fence } = requireObject(value, path);
   return { key: readName(key, `${path}.key`), fence: atLeast(1)(fence, `${path}.fence`) };
 });
-const lease = optional((value, path) => readers.lease(requireObject(value, path)["id"], `${path}.id`));
+const lease = optional((value, path) => readers.requireLeaseId(requireObject(value, path)["id"], `${path}.id`));
 
 /**
  * Rejects conditions that are explicitly undefined. Otherwise `{ ifRevision: entry?.revision }` would become an

@@ -56,7 +56,7 @@ const volumesRow: ControllerDefinition = {
       watches: [watchNodeAddons(nodes, () => [ALL])],
       reconcile: async () => {
         if (nodes.lister.list().some((node) => hasAddon(node, "volumes")))
-          provisioner ??= await startProvisioner({ ...context, places, hollow: false });
+          provisioner ??= await startProvisioner({ ...context, backend: places, hollow: false });
         if (isStopped) await provisioner?.stop();
         else provisioner?.recheck();
         return undefined;

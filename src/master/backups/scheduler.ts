@@ -59,18 +59,18 @@ export class BackupScheduler {
     this.#startedAtMonotonicMs = clock.monotonicMs();
     // When a run of the task fails, `#enqueue` has already logged the failure and recorded it in the status.
     const ignoreFailure = (): void => {};
-    // If a run fails, the task repeats it after `againMs`.
+    // If a run fails, the task repeats it after `rerunDelayMs`.
     this.#task = new DelayedTask({
       clock,
-      failed: ignoreFailure,
-      againMs: Math.min(RETRY_DELAY_MS, options.settings.intervalMs),
+      onError: ignoreFailure,
+      rerunDelayMs: Math.min(RETRY_DELAY_MS, options.settings.intervalMs),
       run: () => this.#backUpIfDue(),
     });
   }
 
   start(): void {
     const delayMs = 0;
-    this.#task.after(delayMs);
+    this.#task.scheduleAfter(delayMs);
   }
   async stop(): Promise<void> {
     this.#isStopped = true;
@@ -133,7 +133,7 @@ export class BackupScheduler {
     const { reason, atMs } = this.#planNext();
     const waitMs = atMs - host.clock.wallMs();
     if (waitMs <= 0 && source.suspectDataReason() === undefined) await this.save(reason);
-    this.#task.after(Math.min(waitMs > 0 ? waitMs : settings.intervalMs, SCAN_INTERVAL_MS));
+    this.#task.scheduleAfter(Math.min(waitMs > 0 ? waitMs : settings.intervalMs, SCAN_INTERVAL_MS));
     return true;
   }
 

@@ -8,7 +8,7 @@ import { runDetachedCli } from "./command.js";
 import { ANSWER_LEAVES_MS } from "./limits.js";
 
 /** What cannot be done, in words for the page. */
-export class ActRefused extends Error {
+export class ActionRejectedError extends Error {
   override readonly name = "ActRefused";
 }
 export interface Asked {
@@ -23,7 +23,7 @@ export interface Asked {
 /** Does to one master what the command line's verb of that name does. */
 export async function actOn(dataDir: string, { act, name, delayMs = SLOW_MS, peer }: Asked): Promise<void> {
   const file = readClusterFile(dataDir);
-  if (file?.spec.masters.some((m) => m.name === name) !== true) throw new ActRefused(`no master named ${name}`);
+  if (file?.spec.masters.some((m) => m.name === name) !== true) throw new ActionRejectedError(`no master named ${name}`);
   const others = file.spec.masters.map((m) => m.name).filter((n) => n !== name);
   switch (act) {
     case "kill":
@@ -61,7 +61,7 @@ const SLOW_MS = 200;
 const JUMP_MS = 5 * 60_000;
 
 function otherEnd(others: readonly string[], peer: string | undefined): string {
-  if (peer === undefined || !others.includes(peer)) throw new ActRefused(`"peer" must be one of ${others.join(", ")}`);
+  if (peer === undefined || !others.includes(peer)) throw new ActionRejectedError(`"peer" must be one of ${others.join(", ")}`);
   return peer;
 }
 
@@ -72,7 +72,7 @@ async function injectInto<Path extends keyof FaultRequests>(
   request: FaultRequests[Path],
 ): Promise<void> {
   const master = listLiveMasters(file).find((m) => m.name === name);
-  if (master === undefined) throw new ActRefused(`${name} does not run on this machine`);
+  if (master === undefined) throw new ActionRejectedError(`${name} does not run on this machine`);
   await controlPost(master.socket, path, request);
 }
 
@@ -80,25 +80,26 @@ async function injectInto<Path extends keyof FaultRequests>(
 export async function actOnNode(dataDir: string, { act, name }: Asked): Promise<void> {
   const file = readClusterFile(dataDir);
   const node = file && containerNodes(dataDir, file.spec).find((one) => one.name === name);
-  if (file === undefined || node === undefined) throw new ActRefused(`no node named ${name} runs containers on this machine`);
+  if (file === undefined || node === undefined) throw new ActionRejectedError(`no node named ${name} runs containers on this machine`);
   switch (act) {
     case "kill":
-      if ((await killNode(dataDir, file, node)) === "down") throw new ActRefused(`${name} is down already`);
+      if ((await killNode(dataDir, file, node)) === "down") throw new ActionRejectedError(`${name} is down already`);
       return;
     case "start":
-      if (getNodeView(file, node).state === "running") throw new ActRefused(`${name} is running already`);
+      if (getNodeView(file, node).state === "running") throw new ActionRejectedError(`${name} is running already`);
       return startNode(dataDir, file, node);
     case "restart":
       return restartNode(dataDir, file, node);
     default:
-      throw new ActRefused(`a node can be killed, started and restarted: ${act} is for masters`);
+      throw new ActionRejectedError(`a node can be killed, started and restarted: ${act} is for masters`);
   }
 }
 
 function send(file: ClusterFile, name: string, how: NodeJS.Signals): void {
   const master = listLiveMasters(file).find((m) => m.name === name);
-  if (master === undefined) throw new ActRefused(`${name} does not run on this machine`);
-  if (process.platform === "win32" && how !== "SIGKILL") throw new ActRefused("Windows cannot pause a process: cut it off instead");
+  if (master === undefined) throw new ActionRejectedError(`${name} does not run on this machine`);
+  if (process.platform === "win32" && how !== "SIGKILL")
+    throw new ActionRejectedError("Windows cannot pause a process: cut it off instead");
   if (master.pid === process.pid) setTimeout(() => signal(master, how), ANSWER_LEAVES_MS);
   else signal(master, how);
 }

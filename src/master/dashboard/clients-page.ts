@@ -9,7 +9,7 @@ import {
 } from "../../cluster/members/index.js";
 import { type ClientsFrame, type FaultCommand, toFaultCliArguments } from "../../dashboard/server/feed/index.js";
 import { type ClientFault, killsClient, validateFault } from "../../faults/table/index.js";
-import { ActRefused } from "./acts.js";
+import { ActionRejectedError } from "./acts.js";
 import { runDetachedCli } from "./command.js";
 import { COMMAND_START_MS_MAX } from "./limits.js";
 import { observeCluster } from "./quorum.js";
@@ -61,16 +61,16 @@ export function parseFaultCommand(text: string): FaultCommand | undefined {
 /** Starts or stops a fault, like `trimast fault`. `hits` is the number of open watches that a new fault affected immediately. */
 export async function applyFaultCommand(dataDir: string, command: FaultCommand): Promise<{ readonly hits?: number }> {
   const view = await observeCluster(dataDir);
-  if (view.file.recording !== undefined) throw new ActRefused("this cluster replays a recording, and does not support faults");
+  if (view.file.recording !== undefined) throw new ActionRejectedError("this cluster replays a recording, and does not support faults");
   if (command.act === "end") return endClientFault(view, command.id).then(() => ({}));
   const { fault } = command;
   if (killsClient(fault.kind))
-    throw new ActRefused(
+    throw new ActionRejectedError(
       `faults that kill a process can only be set from the command line: trimast fault --user NAME ${fault.kind} --pid PID`,
     );
   if (fault.kind === "kill-leader") return killLeaderAtWrite(dataDir, view, fault).then(() => ({}));
   const { hits } = await setClientFault(view, fault).catch((error: unknown) => {
-    throw error instanceof ClientFaultError ? new ActRefused(error.message) : error;
+    throw error instanceof ClientFaultError ? new ActionRejectedError(error.message) : error;
   });
   return { hits };
 }
@@ -84,9 +84,10 @@ let isKillLeaderStarting = false;
  */
 async function killLeaderAtWrite(dataDir: string, view: ClusterView, fault: ClientFault): Promise<void> {
   const problem = validateFault(fault);
-  if (problem !== undefined) throw new ActRefused(problem);
+  if (problem !== undefined) throw new ActionRejectedError(problem);
   // Two faults that wait for the same write would kill two leaders.
-  if (isKillLeaderStarting || hasPendingKillLeader(view)) throw new ActRefused("another kill-leader fault is pending: end that one first");
+  if (isKillLeaderStarting || hasPendingKillLeader(view))
+    throw new ActionRejectedError("another kill-leader fault is pending: end that one first");
   isKillLeaderStarting = true;
   try {
     // This stays undefined while the process is running.
@@ -102,7 +103,7 @@ async function killLeaderAtWrite(dataDir: string, view: ClusterView, fault: Clie
     };
     const isFaultSet = await pollUntil(COMMAND_START_MS_MAX, checkIfFaultIsSet);
     if (isFaultSet !== true)
-      throw new ActRefused("could not set the kill-leader fault; to see the cause, run: trimast fault --user NAME kill-leader");
+      throw new ActionRejectedError("could not set the kill-leader fault; to see the cause, run: trimast fault --user NAME kill-leader");
   } finally {
     isKillLeaderStarting = false;
   }

@@ -1,4 +1,4 @@
-import { bundled } from "../../cluster/processes/index.js";
+import { bundledScriptPath } from "../../cluster/processes/index.js";
 import { startChild } from "../../lib/host/programs/index.js";
 
 /**
@@ -7,7 +7,7 @@ import { startChild } from "../../lib/host/programs/index.js";
  */
 export function runDetachedCli(args: readonly string[]): Promise<boolean> {
   return new Promise((resolve) => {
-    const cliPath = bundled("trimast.js");
+    const cliPath = bundledScriptPath("trimast.js");
     const child = startChild(process.execPath, [cliPath, ...args], { detached: true, stdio: "ignore", windowsHide: true });
     child.on("error", () => resolve(false));
     child.on("exit", (code) => resolve(code === 0));

@@ -9,7 +9,7 @@ import type { BytesResponse } from "../../lib/http/types.js";
 import type { EtcdApi } from "../../store/etcd/api/index.js";
 import { whyPod } from "../loops/index.js";
 import { aboutCluster } from "./about.js";
-import { ActRefused, actOn, actOnNode } from "./acts.js";
+import { ActionRejectedError, actOn, actOnNode } from "./acts.js";
 import { applyFaultCommand, FAULT_COMMAND_USAGE, parseFaultCommand } from "./clients-page.js";
 import { historyFrom } from "./history.js";
 import { keyHistory, keyLevel, leasesIn } from "./keys.js";
@@ -68,7 +68,7 @@ export function dashboardPaths(sources: Sources, at: PathParts): PathHandler {
       if (master !== undefined) return await order(actOn, at, master, utf8Text(await request.body()));
       return node === undefined ? undefined : await order(actOnNode, at, node, utf8Text(await request.body()));
     } catch (error) {
-      return refused(error instanceof ActRefused ? 409 : 500, (error as Error).message);
+      return refused(error instanceof ActionRejectedError ? 409 : 500, (error as Error).message);
     }
   };
 }

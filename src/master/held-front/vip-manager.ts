@@ -35,7 +35,7 @@ const AS_ROOT = { user: "root" } as const;
 
 export interface VipManagerOptions {
   /** The VIP (`ip`), and the network interface to which it is to be added (`link`). */
-  readonly place: VipAssignment;
+  readonly assignment: VipAssignment;
   readonly member: Pick<StoreMember, "id" | "isLeader" | "isLearner" | "health" | "status" | "mvcc" | "hasState" | "observe" | "peers">;
   readonly store: LeaseStore;
   readonly host: Pick<Host, "clock" | "log">;
@@ -74,9 +74,9 @@ export class VipManager {
   constructor(options: VipManagerOptions) {
     this.#options = options;
     this.#timings = leaseTimings(options.electionMs);
-    this.#interfaceAddress = new InterfaceAddress(options.place.ip);
-    this.#vipText = formatIp(options.place.ip.bytes);
-    this.#networkInterface = options.place.link;
+    this.#interfaceAddress = new InterfaceAddress(options.assignment.ip);
+    this.#vipText = formatIp(options.assignment.ip.bytes);
+    this.#networkInterface = options.assignment.link;
   }
 
   /** Removes the VIP if a previous process left it assigned. The master competes for the lease once `ready` resolves. */
@@ -214,10 +214,10 @@ export class VipManager {
   }
 
   async #addVip(requestedAtMs: number): Promise<void> {
-    const { place, host } = this.#options;
+    const { assignment, host } = this.#options;
     if (this.#heldAddress === undefined) {
       // Look the interface up again, because it may have been renamed, replaced or readdressed since startup.
-      const networkInterface = findInterface(listInterfaces(), place.ip);
+      const networkInterface = findInterface(listInterfaces(), assignment.ip);
       if (networkInterface === undefined) throw new Error("no network interface of this machine is up in the subnet of the front address");
       this.#networkInterface = networkInterface;
     }

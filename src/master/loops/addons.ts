@@ -39,8 +39,8 @@ export function startAddons({ api, client, nodesClient, ...options }: AddonsOpti
     return true;
   };
   const logFailure = ({ message }: Error): void => log.warn("cannot start the add-on controllers", { why: message });
-  const syncTask = new DelayedTask({ clock, failed: logFailure, againMs: RETRY_MS, run: syncAddons });
-  const scheduleSync = (): void => syncTask.after(0);
+  const syncTask = new DelayedTask({ clock, onError: logFailure, rerunDelayMs: RETRY_MS, run: syncAddons });
+  const scheduleSync = (): void => syncTask.scheduleAfter(0);
   nodes.addHandlers({
     add: scheduleSync,
     delete: scheduleSync,

@@ -45,7 +45,7 @@ export interface LoopsOptions {
 }
 export interface RunningLoops {
   /** While a master has stepped aside, its controllers and scheduler stop immediately and do not campaign. */
-  setAside(isAside: boolean): void;
+  setSuspended(isAside: boolean): void;
   stop(): Promise<void>;
 }
 
@@ -144,7 +144,7 @@ export function startLoops(options: LoopsOptions): RunningLoops {
   const observer = client(loopbackUser("system:apiserver", ["system:masters"]), "kube-apiserver");
   const leases = watchLeaseReleases(observer, { ...host, random: host.random.fork("leases") }, nudge);
   return {
-    setAside: (is) => {
+    setSuspended: (is) => {
       isAside = is;
       nudge();
     },

@@ -35,8 +35,8 @@ export function startRegistry({ api, host, name, place }: StartRegistry): { stop
   const catalog = new Catalog(place.etcd, clock);
   const joining = new DelayedTask({
     clock,
-    failed: (error) => log.warn("cannot join the cluster's registry yet", { why: error.message }),
-    againMs: AGAIN_MS,
+    onError: (error) => log.warn("cannot join the cluster's registry yet", { why: error.message }),
+    rerunDelayMs: AGAIN_MS,
     run: async () => {
       // Blobs are copied to masters that are known.
       await catalog.register(name, place.url);
@@ -46,7 +46,7 @@ export function startRegistry({ api, host, name, place }: StartRegistry): { stop
     },
   });
   api.ready.then(
-    () => joining.after(0),
+    () => joining.scheduleAfter(0),
     () => undefined,
   );
   return {

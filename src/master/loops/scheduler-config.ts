@@ -1,7 +1,7 @@
 import { isSchedulerCopy } from "../../cluster/directory/index.js";
 import { type Profiles, parseSchedulerConfig } from "../../control-plane/scheduler/index.js";
 import { isObject, type Json } from "../../kube/meta/index.js";
-import { encodeJson, parseEarlierYaml } from "../../kube/schema/index.js";
+import { encodeJson, parseLegacyYaml } from "../../kube/schema/index.js";
 import { readText } from "../../lib/host/text/index.js";
 
 /**
@@ -24,8 +24,8 @@ export function readSchedulerConfig(file: string): Profiles {
 /** Parses by the rules of version 0.2.0. Returns undefined if the file is invalid by those rules too. */
 function parseLegacyConfig(text: string, file: string): Profiles | undefined {
   try {
-    // `parseEarlierYaml` is as lenient as the YAML parser of earlier versions. For example, it allows duplicate keys.
-    const profiles = mapListField(parseEarlierYaml(text), "profiles", (list) => list.map(convertLegacyProfile));
+    // `parseLegacyYaml` is as lenient as the YAML parser of earlier versions. For example, it allows duplicate keys.
+    const profiles = mapListField(parseLegacyYaml(text), "profiles", (list) => list.map(convertLegacyProfile));
     return parseSchedulerConfig(encodeJson(mapListField(profiles, "extenders", (list) => list.map(convertLegacyExtender))), file);
   } catch {
     return undefined;

@@ -6,7 +6,7 @@ import { changeMembers, MemberApi, type StoreMember } from "../../store/etcd/mem
 import { httpsUrl } from "./address.js";
 import { ADDRESS_SEARCH_MS, CAUGHT_UP_LAG_MAX, MASTERS_MAX, MEMBERSHIP_RECONCILE_MS } from "./limits.js";
 import { nextPeerUrls } from "./peer-urls.js";
-import { isPromotionOrDemotionPossible, nextVoteChange, type VoterState } from "./votes.js";
+import { isPromotionOrDemotionPossible, nextRoleChange, type VoterState } from "./votes.js";
 
 export interface MembershipReconcilerOptions {
   readonly member: StoreMember;
@@ -41,20 +41,25 @@ export class MembershipReconciler {
     this.#options = options;
     this.#api = new MemberApi(options.member, { learnersMax: MASTERS_MAX });
     this.#log = host.log;
-    // A DelayedTask repeats every `againMs` until its function resolves with true, which here means until the member
+    // A DelayedTask repeats every `rerunDelayMs` until its function resolves with true, which here means until the member
     // stops.
     const run = (): Promise<boolean> => this.#reconcile().then(() => options.member.stopped);
     this.#reconcileTask = new DelayedTask({
       clock: host.clock,
-      againMs: MEMBERSHIP_RECONCILE_MS,
+      rerunDelayMs: MEMBERSHIP_RECONCILE_MS,
       run,
-      failed: (error) => this.#logFailure(error),
+      onError: (error) => this.#logFailure(error),
     });
-    this.#reconcileTask.after(0);
+    this.#reconcileTask.scheduleAfter(0);
     const searchAddresses = (): Promise<boolean> => this.#findMovedPeers().then(() => options.member.stopped);
     const failed = ({ message }: Error): void => this.#log.warn("cannot query the other masters' addresses", { why: message });
-    this.#addressSearchTask = new DelayedTask({ clock: host.clock, againMs: ADDRESS_SEARCH_MS, run: searchAddresses, failed });
-    this.#addressSearchTask.after(ADDRESS_SEARCH_MS);
+    this.#addressSearchTask = new DelayedTask({
+      clock: host.clock,
+      rerunDelayMs: ADDRESS_SEARCH_MS,
+      run: searchAddresses,
+      onError: failed,
+    });
+    this.#addressSearchTask.scheduleAfter(ADDRESS_SEARCH_MS);
   }
 
   stop(): void {
@@ -112,7 +117,7 @@ export class MembershipReconciler {
     const { member } = this.#options;
     const fetchVoterStates = (): Promise<VoterState[]> => Promise.all(members.map((listed) => this.#fetchVoterState(listed)));
     // Every master works out which member should be promoted or demoted next, but only that member makes the change.
-    const change = isPromotionOrDemotionPossible(members) ? nextVoteChange(await fetchVoterStates()) : undefined;
+    const change = isPromotionOrDemotionPossible(members) ? nextRoleChange(await fetchVoterStates()) : undefined;
     if (change?.id !== member.id) {
       this.#pendingRoleChange = undefined;
       return;
@@ -136,10 +141,10 @@ export class MembershipReconciler {
     const identity = { id, isLearner, isLeader: id === leader };
     // The names differ if the member did not respond, or if another master responded at its address.
     const isUnreachable = status === undefined || status.name !== name;
-    if (isUnreachable) return { ...identity, state: "silent", isSelfManaging: false };
+    if (isUnreachable) return { ...identity, state: "silent", canPromoteOrDemoteItself: false };
     const isReady = isHealthy(status) && status.appliedIndex >= commit - CAUGHT_UP_LAG_MAX;
     // `service` is the command that runs the master. Only `trimast serve` starts this reconciler.
-    return { ...identity, state: isReady ? "ready" : "behind", isSelfManaging: status.service === "serve" };
+    return { ...identity, state: isReady ? "ready" : "behind", canPromoteOrDemoteItself: status.service === "serve" };
   }
 
   /** Logs an error only if it differs from the previous one, because the loop retries twice a second. */

@@ -26,7 +26,7 @@ export class MemoryFiles {
   readonly log: MemoryLog;
   readonly disk = new SimDisk({ random: seededRandom(1) });
 
-  /** `image` is the initial data of the member with this number. Stored values never change, so the copy shares them. */
+  /** `copyStore` is the initial data of the member with this number. Stored values never change, so the copy shares them. */
   constructor(image: MemoryStore | undefined, number: number) {
     this.store = image === undefined ? createMemoryStore() : { pairs: new Map(image.pairs), meta: image.meta, life: 0 };
     const start = image?.meta && { index: image.meta.appliedIndex, term: image.meta.appliedTerm };
@@ -45,7 +45,7 @@ export interface MemoryMember {
   readonly member: StoreMember;
   readonly api: MemberApi;
   /** Everything that is stored now, for another member to begin with. */
-  image(): Promise<MemoryStore>;
+  copyStore(): Promise<MemoryStore>;
   stop(): Promise<void>;
 }
 
@@ -102,7 +102,7 @@ export async function openMember(
   return {
     member,
     api: new MemberApi(member),
-    image: async () => {
+    copyStore: async () => {
       await member.checkpointNow();
       return { pairs: new Map(store.pairs), meta: store.meta, life: 0 };
     },

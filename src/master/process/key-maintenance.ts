@@ -49,7 +49,7 @@ export function startKeyMaintenance(
       log,
       memberId: hexId(member.id),
       etcd: api,
-      readRecordStamp: () => readRotationStamp(member),
+      readRecordVersion: () => readRotationStamp(member),
       reissue: () => prepareOwnCertificates(dataDir, cluster),
       reload: async () => thread?.reloadKeys(),
       onOldCasDropped: () => security.closeUntrusted?.(),

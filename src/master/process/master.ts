@@ -186,10 +186,9 @@ interface StartResources {
 /** Returns undefined if this master has no API server or the cluster uses no virtual IP. */
 function createVipManager(
   { thread, vip }: StartResources,
-  managerOptions: Omit<VipManagerOptions, "place" | "isListening">,
+  managerOptions: Omit<VipManagerOptions, "assignment" | "isListening">,
 ): VipManager | undefined {
-  // `place` takes the virtual IP and the network interface to assign it to.
-  return vip && thread && new VipManager({ ...managerOptions, place: vip, isListening: () => thread.frontFd() !== undefined });
+  return vip && thread && new VipManager({ ...managerOptions, assignment: vip, isListening: () => thread.frontFd() !== undefined });
 }
 
 /** Sets up TLS and the peer network, and runs the startup safety checks, before the member is opened. */
@@ -258,7 +257,7 @@ async function runMaster(options: StartOptions, spec: MasterSpec, resources: Sta
   const internalStoreApi = new MasterApi(member, { learnersMax: MACHINE_LIMITS.MASTERS_MAX });
   const backups = createBackupScheduler(options, { member, api: storeApi, metrics, host });
   // This master must not take the virtual IP while a cluster that this one has replaced may still be using it.
-  const isContested = (): boolean => oldMasterNotifier.isContested;
+  const isContested = (): boolean => oldMasterNotifier.mustYieldVirtualIp;
   const vipManager = createVipManager(resources, { member, store: storeApi, host, electionMs: config.electionMs, isContested });
   // Stop the API thread before the member, because it needs the store to release its Leases.
   disposers.defer(() => Promise.all([thread?.stop().then(() => vipManager?.stop()), backups?.stop()]));

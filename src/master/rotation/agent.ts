@@ -19,7 +19,7 @@ export interface KeyRotationAgentOptions {
    * Returns the version of the rotation record (the rotation's entries in the store) as the local member sees it. The value changes
    * whenever an entry changes, and is "" if there are no entries.
    */
-  readonly readRecordStamp: () => string;
+  readonly readRecordVersion: () => string;
   readonly clock: Clock;
   readonly log: Log;
   /** Reissues this master's certificates if they were issued by a CA other than the one that now signs. */
@@ -64,8 +64,8 @@ export class KeyRotationAgent {
     };
     // A `DelayedTask` repeats until `run` reports that the work is done. Polling is never done, so it continues until `stop`.
     const isDone = false;
-    this.#task = new DelayedTask({ clock, failed: logFailure, againMs: POLL_MS, run: () => this.#poll().then(() => isDone) });
-    this.#task.after(POLL_MS);
+    this.#task = new DelayedTask({ clock, onError: logFailure, rerunDelayMs: POLL_MS, run: () => this.#poll().then(() => isDone) });
+    this.#task.scheduleAfter(POLL_MS);
   }
   stop(): void {
     this.#task.stop();
@@ -75,7 +75,7 @@ export class KeyRotationAgent {
     const { dataDir, reissue, reload } = this.#options;
     // Files are replaced by renaming, so the directory's mtime reveals any change.
     const files = String(statSync(pkiDirectory(dataDir), { throwIfNoEntry: false })?.mtimeMs ?? "");
-    const versions = { files, record: this.#options.readRecordStamp() };
+    const versions = { files, record: this.#options.readRecordVersion() };
     if (versions.files === this.#lastVersions.files && versions.record === this.#lastVersions.record) return;
     // Independently of rotations, a master renews a CA certificate that expires soon, and keeps its key. `syncRenewedCas` publishes such
     // certificates in the rotation record, and installs those of other masters. It returns true if it has changed a local file.

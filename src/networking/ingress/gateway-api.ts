@@ -68,10 +68,10 @@ export class GatewayApi {
     this.#options = options;
     const { clock, log } = options;
     const failed = ({ message }: Error): void => log.warn("cannot watch the Gateway API", { why: message });
-    this.#task = new DelayedTask({ clock, failed, againMs: AGAIN_MS, run: () => this.#follow() });
+    this.#task = new DelayedTask({ clock, onError: failed, rerunDelayMs: AGAIN_MS, run: () => this.#follow() });
   }
   start(): void {
-    const look = (): void => this.#task.after(0);
+    const look = (): void => this.#task.scheduleAfter(0);
     const definitions = this.#options.informers.of(RESOURCES.customResourceDefinitions, { fieldSelector: `metadata.name=${DEFINITION}` });
     this.#stopListening = definitions.addHandlers({ add: look, update: look, delete: look });
   }

@@ -72,8 +72,8 @@ export class IngressController {
     this.#options = options;
     const { clock, log, informers } = options;
     const failed = (error: Error): void => log.warn("cannot apply Ingress rules", { why: error.message });
-    this.#task = new DelayedTask({ clock, failed, againMs: AGAIN_MS, run: () => this.#apply().finally(this.#applied) });
-    const changed = (): void => this.#task.after(GATHER_MS);
+    this.#task = new DelayedTask({ clock, onError: failed, rerunDelayMs: AGAIN_MS, run: () => this.#apply().finally(this.#applied) });
+    const changed = (): void => this.#task.scheduleAfter(GATHER_MS);
     this.#services = new BackendSelector(options);
     this.#certificates = new Certificates(informers, changed, options.readsSecrets ? undefined : new TlsSecretWatcher(options, changed));
     this.#gateways = new GatewayApi({ ...options, changed });
@@ -85,12 +85,12 @@ export class IngressController {
       ownAddresses: this.#ownAddresses,
     });
     const untold = (error: Error): void => log.warn("cannot update the status of Gateways", { why: error.message });
-    this.#reporting = new DelayedTask({ clock, failed: untold, againMs: AGAIN_MS, run: () => this.#report() });
+    this.#reporting = new DelayedTask({ clock, onError: untold, rerunDelayMs: AGAIN_MS, run: () => this.#report() });
   }
 
   start(): void {
     if (this.#isClosed) return;
-    const changed = (): void => this.#task.after(GATHER_MS);
+    const changed = (): void => this.#task.scheduleAfter(GATHER_MS);
     const { informers, nodeName, readsGateways } = this.#options;
     const ofGateways = (): void => {
       if (this.#gateways.objects() !== undefined) changed();
@@ -114,7 +114,7 @@ export class IngressController {
     if (this.#isClosed) return;
     await new Promise<void>((resolve) => {
       this.#applied = resolve;
-      this.#task.after(0);
+      this.#task.scheduleAfter(0);
     });
   }
   close(): void {
@@ -154,7 +154,7 @@ export class IngressController {
     report({ ingress: isServed ? open : [], gateways: readsGateways ? [...machine.open.keys()] : undefined });
     this.#served = { ingresses, machine, atMachine, internal: await this.#serveInternal(internal), routes };
     // Statuses take their time, and must not hold up the next change of a route.
-    this.#reporting.after(0);
+    this.#reporting.scheduleAfter(0);
     return machine.problems.size === 0 && servesPods;
   }
 

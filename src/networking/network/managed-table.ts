@@ -134,7 +134,7 @@ export function startRepairLoop(
     // Returning false makes the task run again after RECHECK_MS.
     return false;
   };
-  const task = new DelayedTask({ clock, failed: logFailure, againMs: RECHECK_MS, run });
-  task.after(RECHECK_MS);
+  const task = new DelayedTask({ clock, onError: logFailure, rerunDelayMs: RECHECK_MS, run });
+  task.scheduleAfter(RECHECK_MS);
   return task;
 }

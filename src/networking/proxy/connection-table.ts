@@ -18,8 +18,8 @@ export class ConnectionTable {
   constructor(options: ConnectionTableOptions) {
     this.#options = options;
     // Where there is no table, it cannot be full.
-    this.#task = new DelayedTask({ clock: options.clock, failed: () => {}, againMs: LOOK_MS, run: () => this.#look() });
-    this.#task.after(LOOK_MS);
+    this.#task = new DelayedTask({ clock: options.clock, onError: () => {}, rerunDelayMs: LOOK_MS, run: () => this.#look() });
+    this.#task.scheduleAfter(LOOK_MS);
   }
   close(): void {
     this.#task.stop();

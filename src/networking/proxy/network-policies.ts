@@ -52,8 +52,8 @@ export class NetworkPolicies {
     const { podRange, secondPodRange } = options;
     this.#tables = [tableOf("IPv4", podRange), ...(secondPodRange === undefined ? [] : [tableOf("IPv6", secondPodRange)])];
     const failed = (error: Error): void => log.warn("cannot apply network policies", { why: error.message });
-    this.#task = new DelayedTask({ clock, failed, againMs: AGAIN_MS, run: () => this.#apply() });
-    const changed = (): void => this.#task.after(GATHER_MS);
+    this.#task = new DelayedTask({ clock, onError: failed, rerunDelayMs: AGAIN_MS, run: () => this.#apply() });
+    const changed = (): void => this.#task.scheduleAfter(GATHER_MS);
     const ifUsed = (): void => {
       if (this.#pods !== undefined) changed();
     };
@@ -109,7 +109,7 @@ export class NetworkPolicies {
     if (this.#pods !== undefined) return this.#pods.informer;
     const factory = new InformerFactory(this.#options);
     const informer = factory.of<Pod>(RESOURCES.pods);
-    const changed = (): void => this.#task.after(GATHER_MS);
+    const changed = (): void => this.#task.scheduleAfter(GATHER_MS);
     informer.addHandlers({ add: changed, delete: changed, update: (old, now) => factsOf(old) !== factsOf(now) && changed() });
     this.#pods = { factory, informer };
     factory.start();

@@ -93,13 +93,13 @@ export class ServiceProxy {
     this.#sync = new DelayedTask({
       clock,
       run: () => this.#apply(),
-      failed: (error) => log.warn("cannot apply service rules", { why: error.message }),
-      againMs: AGAIN_MS,
+      onError: (error) => log.warn("cannot apply service rules", { why: error.message }),
+      rerunDelayMs: AGAIN_MS,
     });
     const changed = (): void => {
       if (!this.#isStarted) return;
       health.changed();
-      this.#sync.after(GATHER_MS);
+      this.#sync.scheduleAfter(GATHER_MS);
     };
     const [services, slices, nodes, ranges] = [
       informers.of<Service>(RESOURCES.services),
@@ -151,7 +151,7 @@ export class ServiceProxy {
   #syncNow(): Promise<void> {
     return new Promise((resolve) => {
       this.#applied.push(resolve);
-      this.#sync.after(0);
+      this.#sync.scheduleAfter(0);
     });
   }
   /**

@@ -21,10 +21,15 @@ export class DriverRoom {
   constructor(options: DriverRoomOptions) {
     this.#o = options;
     const failed = (error: Error): void => options.log.warn("cannot ask a CSI driver for its limit of volumes", { why: error.message });
-    this.#looking = new DelayedTask({ clock: options.clock, failed, againMs: ROOM_LOOK_MS, run: () => this.#look().then(() => false) });
+    this.#looking = new DelayedTask({
+      clock: options.clock,
+      onError: failed,
+      rerunDelayMs: ROOM_LOOK_MS,
+      run: () => this.#look().then(() => false),
+    });
   }
   start(): void {
-    this.#looking.after(ROOM_LOOK_MS);
+    this.#looking.scheduleAfter(ROOM_LOOK_MS);
   }
   stop(): void {
     this.#looking.stop();

@@ -1,8 +1,8 @@
-export { ApiAccess } from "./access/reviews.js";
+export { ApiReviewAuthorizer } from "./access/reviews.js";
 export type { Access } from "./access/types.js";
 export { machineAddress, secondMachineAddress } from "./agent/index.js";
 export {
-  hollowNodeBackend,
+  hollowVolumeBackend,
   isHollowClass,
   nodeDiskBackend,
   type Provisioner,

@@ -52,13 +52,18 @@ export class PluginRegistry<P extends Plugin> {
   constructor(options: PluginRegistryOptions<P>) {
     this.#o = options;
     const failed = (error: Error): void => options.log.warn(`cannot search for ${options.kind.title}s`, { why: error.message });
-    this.#looking = new DelayedTask({ clock: options.clock, failed, againMs: LOOK_MS, run: () => this.#look().then(() => false) });
+    this.#looking = new DelayedTask({
+      clock: options.clock,
+      onError: failed,
+      rerunDelayMs: LOOK_MS,
+      run: () => this.#look().then(() => false),
+    });
   }
   async start(): Promise<void> {
     await mkdir(this.#o.folder, { recursive: true, mode: 0o750 });
-    this.#watcher = watch(this.#o.folder, { persistent: false }, () => this.#looking.after(SETTLE_MS));
+    this.#watcher = watch(this.#o.folder, { persistent: false }, () => this.#looking.scheduleAfter(SETTLE_MS));
     this.#watcher.on("error", () => {});
-    this.#looking.after(0);
+    this.#looking.scheduleAfter(0);
   }
   stop(): void {
     this.#isStopped = true;

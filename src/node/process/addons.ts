@@ -33,8 +33,8 @@ export class NodeAddons {
   constructor(options: NodeAddonsOptions) {
     this.#options = options;
     const logFailure = ({ message }: Error): void => options.log.warn("cannot report the node's add-ons", { why: message });
-    this.#task = new DelayedTask({ clock: options.clock, failed: logFailure, againMs: RETRY_MS, run: () => this.#syncAnnotations() });
-    this.#task.after(0);
+    this.#task = new DelayedTask({ clock: options.clock, onError: logFailure, rerunDelayMs: RETRY_MS, run: () => this.#syncAnnotations() });
+    this.#task.scheduleAfter(0);
   }
   has(addon: Addon): boolean {
     return this.#options.addons.includes(addon);
@@ -42,7 +42,7 @@ export class NodeAddons {
   /** Records the ports or addresses that an add-on has opened, and schedules an update of the Node. */
   report(ports: Partial<PortReport>): void {
     this.#ports = { ...this.#ports, ...ports };
-    this.#task.after(0);
+    this.#task.scheduleAfter(0);
   }
   /**
    * Call this once all add-ons have reported their ports. Until then the previous process's annotation is kept, so that
@@ -50,7 +50,7 @@ export class NodeAddons {
    */
   markReportComplete(): void {
     this.#haveAllAddonsReported = true;
-    this.#task.after(0);
+    this.#task.scheduleAfter(0);
   }
   stop(): void {
     this.#stopped.abort();

@@ -7,7 +7,7 @@ import { createNodeClock, createNodeLog, createNodeRandom } from "../../lib/host
 import { selfSigned } from "../../lib/pki/index.js";
 import {
   type Access,
-  ApiAccess,
+  ApiReviewAuthorizer,
   HollowNodes,
   hollowNode,
   hollowRuntime,
@@ -58,7 +58,7 @@ export async function runNodes(args: NodesArguments, ready: () => void = () => {
   watchKubeconfig(access, { kubeconfig: args.kubeconfig, clock, log });
   let carried: HollowNodes | undefined;
   const client = new RestClient({ transport: componentTransport(access), clock, userAgent: "kubelet" });
-  const endpoint = await serveEndpoint(at, access.ca, new ApiAccess({ client, clock }), () => carried);
+  const endpoint = await serveEndpoint(at, access.ca, new ApiReviewAuthorizer({ client, clock }), () => carried);
   const nodes = new HollowNodes({
     client,
     clock,

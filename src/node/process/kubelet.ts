@@ -12,7 +12,15 @@ import type { CriApi } from "../cri/api/index.js";
 import { RemoteCri } from "../cri/client/index.js";
 import type { CriServer } from "../cri/server/index.js";
 import { claimsFolder } from "../kubelet/claims/folder/index.js";
-import { ApiAccess, type Kubelet, type KubeletOptions, machineAddress, startKubelet, USUAL_ROOT, unmountBelow } from "../kubelet/index.js";
+import {
+  ApiReviewAuthorizer,
+  type Kubelet,
+  type KubeletOptions,
+  machineAddress,
+  startKubelet,
+  USUAL_ROOT,
+  unmountBelow,
+} from "../kubelet/index.js";
 import { NodeAddons } from "./addons.js";
 import { retryUntilReachable, waitForApiReady } from "./api-wait.js";
 import { clusterMirrors } from "./cluster-images.js";
@@ -173,7 +181,7 @@ export async function runKubelet(args: KubeletArguments): Promise<RunningKubelet
   const kubelet = await startKubelet({
     ...{ ...parts, ...settingsOf(args, name), informers, cri, name, address, root },
     version: KUBERNETES_VERSION,
-    access: new ApiAccess({ client, clock }),
+    access: new ApiReviewAuthorizer({ client, clock }),
     tls: { ...serving.used, ca },
     port: KUBELET_PORT,
     measured: () => [

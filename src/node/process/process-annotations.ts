@@ -42,8 +42,8 @@ export function startProcessAnnotations(
     return isFinished;
   };
   const logFailure = ({ message }: Error): void => log.debug("cannot annotate the Node", { why: message });
-  const task = new DelayedTask({ clock, failed: logFailure, againMs: RESYNC_INTERVAL_MS, run: syncAnnotations });
-  task.after(0);
+  const task = new DelayedTask({ clock, onError: logFailure, rerunDelayMs: RESYNC_INTERVAL_MS, run: syncAnnotations });
+  task.scheduleAfter(0);
   const restartIfRequested = ({ metadata }: Node): void => {
     if (metadata.annotations?.[NODE_ANNOTATIONS.restart] === instanceId) process.send?.("restart", undefined, undefined, () => {});
   };

@@ -60,7 +60,7 @@ export class ServingCertificate {
       options.failed?.();
       options.log.warn("cannot get a serving certificate: using the old one", { why: message });
     };
-    this.#keeping = new DelayedTask({ clock: options.clock, failed, againMs: AGAIN_MS, run: () => this.#keep() });
+    this.#keeping = new DelayedTask({ clock: options.clock, onError: failed, rerunDelayMs: AGAIN_MS, run: () => this.#keep() });
   }
 
   /** The one that clients are shown now. */
@@ -75,7 +75,7 @@ export class ServingCertificate {
   /** Requests a new certificate now. */
   replace(): void {
     this.#isOutdated = true;
-    this.#keeping.after(0);
+    this.#keeping.scheduleAfter(0);
   }
   #selfSigned(): Pair {
     const { keyPem, certPem } = selfSigned({ ...this.#names(), usages: ["server"] });
@@ -84,7 +84,7 @@ export class ServingCertificate {
   /** The node is registered, so its addresses are known. `use` takes each new certificate. */
   start(use: (pair: Pair) => void): void {
     this.#use = use;
-    this.#keeping.after(0);
+    this.#keeping.scheduleAfter(0);
   }
   stop(): void {
     this.#stopped.abort();
@@ -114,7 +114,7 @@ export class ServingCertificate {
       this.#use(fresh);
       await this.#announce();
     }
-    this.#keeping.after(LOOK_MS);
+    this.#keeping.scheduleAfter(LOOK_MS);
     return true;
   }
   #announce(): Promise<unknown> {

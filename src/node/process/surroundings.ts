@@ -1,5 +1,5 @@
 import type { HollowAddressesOptions } from "../../control-plane/cloud/index.js";
-import { hollowNodeBackend, startProvisioner } from "../kubelet/index.js";
+import { hollowVolumeBackend, startProvisioner } from "../kubelet/index.js";
 
 export interface Surroundings {
   stop(): Promise<void>;
@@ -9,7 +9,10 @@ export interface Surroundings {
 export async function surroundHollow(options: HollowAddressesOptions, isOwnNode: (name: string) => boolean): Promise<Surroundings> {
   // Loaded when the nodes are ready.
   const { startHollowAddresses } = await import("../../control-plane/cloud/index.js");
-  const parts = [await startProvisioner({ ...options, places: hollowNodeBackend(isOwnNode), hollow: true }), startHollowAddresses(options)];
+  const parts = [
+    await startProvisioner({ ...options, backend: hollowVolumeBackend(isOwnNode), hollow: true }),
+    startHollowAddresses(options),
+  ];
   return {
     stop: async () => {
       await Promise.all(parts.map((part) => part.stop()));

@@ -67,8 +67,8 @@ export class Registry {
     this.#maintained = { name, catalog, blobs, copies, wallMs };
     this.#tidying = new DelayedTask({
       clock,
-      failed: (error) => log.warn("registry cleanup failed, retrying", { why: error.message }),
-      againMs: MAINTAIN_MS,
+      onError: (error) => log.warn("registry cleanup failed, retrying", { why: error.message }),
+      rerunDelayMs: MAINTAIN_MS,
       // It is never done.
       run: () => this.maintain().then(() => false),
     });
@@ -77,7 +77,7 @@ export class Registry {
     await mkdir(options.directory, { recursive: true, mode: 0o700 });
     const registry = new Registry(options, new Catalog(options.etcd, options.clock), await BlobStore.open(options.directory));
     await registry.#uploads.open();
-    registry.#tidying.after(MAINTAIN_MS);
+    registry.#tidying.scheduleAfter(MAINTAIN_MS);
     return registry;
   }
   close(): void {

@@ -1,7 +1,7 @@
 import { processState, signal as sendSignal } from "../../cluster/directory/index.js";
 import { type ClusterView, endClientFault, listClientFaults, pause } from "../../cluster/members/index.js";
 import type { FaultView } from "../../faults/table/index.js";
-import { type ProcessRef, refOf } from "../../lib/host/process/index.js";
+import { getProcessRef, type ProcessRef } from "../../lib/host/process/index.js";
 import { OperationError } from "../base/index.js";
 import { observeLocalCluster } from "../observe/index.js";
 
@@ -17,7 +17,7 @@ export type TargetProcess = ProcessRef;
 
 /** Looks up the start time of process `pid`. Returns undefined if no such process exists, or if `pid` is below 2. */
 export function findTargetProcess(pid: number): TargetProcess | undefined {
-  const target = pid > 1 ? refOf(pid) : undefined;
+  const target = pid > 1 ? getProcessRef(pid) : undefined;
   return target === undefined || processState(target) === "gone" ? undefined : target;
 }
 

@@ -10,7 +10,7 @@ import {
   throwIfRestoreUnfinished,
 } from "../../cluster/directory/index.js";
 import { type ClusterView, findLinkProblems, hasQuorum, pollUntil, startMasters } from "../../cluster/members/index.js";
-import { ProcessLate, processPlans, startProcess } from "../../cluster/processes/index.js";
+import { ProcessStartTimeoutError, processPlans, startProcess } from "../../cluster/processes/index.js";
 import { OperationError, type Report, type Warning } from "../base/index.js";
 import { observeLocalCluster, parseMasterNames, requireClusterFile, StartedProcesses, throwIfOriginalIsRunning } from "../observe/index.js";
 import { storedSettingsWarnings, syncSchedulerConfigCopy } from "../start/index.js";
@@ -132,7 +132,7 @@ export async function startStoppedComponents(dataDir: string, started: StartedPr
       (error: Error) => {
         report({ kind: "warning", text: `${plan.component}: ${error.message}` });
         // A process that was not ready in time is still running, so it does not count as failed.
-        if (!(error instanceof ProcessLate)) started.addFailed(plan.name);
+        if (!(error instanceof ProcessStartTimeoutError)) started.addFailed(plan.name);
       },
     );
     // Detach from the process, so that it outlives this command.

@@ -16,9 +16,9 @@ interface BackupScanInput {
   /** The settings of the master on this machine. */
   readonly localMaster: LocalMaster;
   /** The recovery information that was collected before looking at the backups. */
-  readonly facts: RecoveryInfo;
+  readonly knownInfo: RecoveryInfo;
   /** The backup that is being restored. */
-  readonly source: BackupInfo;
+  readonly restoredBackup: BackupInfo;
 }
 
 /**
@@ -26,9 +26,9 @@ interface BackupScanInput {
  * with the masters and cluster IDs that they record.
  */
 export async function collectRecoveryInfoFromBackups(
-  { dataDir, localMaster, facts: knownInfo, source: restoredBackup }: BackupScanInput,
+  { dataDir, localMaster, knownInfo, restoredBackup }: BackupScanInput,
   report: Report<Warning>,
-): Promise<{ readonly revision: number; readonly facts: RecoveryInfo }> {
+): Promise<{ readonly revision: number; readonly recoveryInfo: RecoveryInfo }> {
   const backupInfos: BackupInfo[] = [];
   for (const { path } of listBackups(dataDir, localMaster.spec))
     await readBackupInfo(path).then(
@@ -45,6 +45,6 @@ export async function collectRecoveryInfoFromBackups(
   const ownPeerUrls = localMaster.master.advertisePeerUrls;
   return {
     revision: latestBackup.revision,
-    facts: inheritRecoveries({ ...knownInfo, oldMasters }, earlierRecoveries, ownPeerUrls),
+    recoveryInfo: inheritRecoveries({ ...knownInfo, oldMasters }, earlierRecoveries, ownPeerUrls),
   };
 }

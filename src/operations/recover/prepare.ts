@@ -1,6 +1,6 @@
 import { FrontRefused, MACHINE_FORMAT, type MachineFile, readMachineFile } from "../../cluster/directory/index.js";
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
-import { assertNotWeakened, type ClusterSpec, SettingsRefused, shellQuote } from "../../cluster/settings/index.js";
+import { type ClusterSpec, checkWeakenedSettings, SettingsRefused, shellQuote } from "../../cluster/settings/index.js";
 import { type ClusterBackup, readClusterBackup } from "../../master/backups/index.js";
 import { deriveMasterSettings, readIntendedRemovals, settingsPath, toListedMasters } from "../../master/machine/index.js";
 import { OperationError, type Report, type Warning } from "../base/index.js";
@@ -54,14 +54,14 @@ export interface SourceBackup {
 export interface RecoveryContext {
   readonly dataDir: string;
   /** machine.json before this run. It is undefined on a new machine. */
-  readonly existing: MachineFile | undefined;
+  readonly previousMachineFile: MachineFile | undefined;
   /** machine.json as the recovered master will use it. */
   readonly machine: MachineFile;
   readonly localMaster: LocalMaster;
   /** The backup to restore, or undefined if the master's own data is used. */
-  readonly source: SourceBackup | undefined;
+  readonly sourceBackup: SourceBackup | undefined;
   /** How far the revision is raised. This is `RecoverOptions.bump` or its default. */
-  readonly bump: number;
+  readonly revisionBump: number;
   /** The command for the systemd unit that is to be installed, or undefined to install none. */
   readonly unit: UnitCommand | undefined;
 }
@@ -93,7 +93,7 @@ export async function prepareRecovery(options: RecoverOptions, report: Report<Wa
     ...(await compareSecurityWithBackup(dataDir, localMaster.spec, source?.cluster?.spec)),
   ];
   for (const text of warnings) report({ kind: "warning", text });
-  return { dataDir, existing, machine, localMaster, source, bump, unit };
+  return { dataDir, previousMachineFile: existing, machine, localMaster, sourceBackup: source, revisionBump: bump, unit };
 }
 
 /**
@@ -112,7 +112,7 @@ export async function compareSecurityWithBackup(
   const removalsInSettingsFile = await readIntendedRemovals(path);
   try {
     // This throws if a setting must not be weakened, and returns the other settings that are weaker.
-    const weakenedKeys = assertNotWeakened({ previous: backupSpec, next: machineSpec, file: removalsInSettingsFile });
+    const weakenedKeys = checkWeakenedSettings({ previous: backupSpec, next: machineSpec, file: removalsInSettingsFile });
     return weakenedKeys.map((key) => `${key} is stricter in the backup, but this machine's value is used   fix: set it in ${path}`);
   } catch (error) {
     if (!(error instanceof SettingsRefused)) throw error;

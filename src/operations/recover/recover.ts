@@ -57,7 +57,7 @@ async function confirmAndReplace(
   confirm: Confirm,
   report: Report<ReplaceEvent>,
 ): Promise<MachineFile | undefined> {
-  const { dataDir, existing, machine, localMaster, source } = recovery;
+  const { dataDir, previousMachineFile: existing, machine, localMaster, sourceBackup: source } = recovery;
   const directory = masterDirectory(dataDir, machine.name);
   if (source === undefined && !hasMemberData(directory)) throw noDataError(recovery, `${directory} holds no data`);
   // A new machine has no TLS keys yet, so it uses those in the backup to query the old masters.
@@ -66,7 +66,13 @@ async function confirmAndReplace(
   return (await confirm(describePlan(recovery))) ? replaceCluster(recovery, statuses, report) : undefined;
 }
 
-function describePlan({ dataDir, machine: { name }, localMaster, source, bump }: RecoveryContext): RecoveryPlan {
+function describePlan({
+  dataDir,
+  machine: { name },
+  localMaster,
+  sourceBackup: source,
+  revisionBump: bump,
+}: RecoveryContext): RecoveryPlan {
   const others = localMaster.spec.masters.map((master) => master.name).filter((other) => other !== name);
   const backup = source && {
     revision: source.revision,

@@ -58,7 +58,7 @@ export async function replaceCluster(
   report: Report<ReplaceEvent>,
 ): Promise<MachineFile> {
   // `sourceBackup` is set if a backup was passed with --from, or was recorded by an interrupted run.
-  const { dataDir, machine, localMaster, source, bump } = context;
+  const { dataDir, machine, localMaster, sourceBackup, revisionBump } = context;
   const oldClusterId = await findOldClusterId(context);
   const knownState = collectKnownState(context, statuses, oldClusterId);
 
@@ -67,21 +67,21 @@ export async function replaceCluster(
   writeMachineFile(dataDir, {
     ...machine,
     ...knownState,
-    phase: { kind: "recovering", ...omitUndefined({ backup: source?.path, replaces: oldClusterId }) },
+    phase: { kind: "recovering", ...omitUndefined({ backup: sourceBackup?.path, replaces: oldClusterId }) },
   });
   await stopService(dataDir);
   // A backup may include the cluster's settings, certificates and private keys (`cluster`), in addition to the store's data.
-  if (source?.cluster !== undefined) installBackupKeys(dataDir, source.cluster);
+  if (sourceBackup?.cluster !== undefined) installBackupKeys(dataDir, sourceBackup.cluster);
   const backupPath = await backUpLocalData(context, report);
   const backupInfo = await readBackupInfo(backupPath);
   const committedRevision = findCommittedRevision({ path: backupPath, revision: backupInfo.revision }, readClusterBackup(backupPath));
   // The backups on this machine may contain a higher revision, and may list more masters of the old cluster.
-  const { revision: highestBackupRevision, facts: recoveryInfo } = await collectRecoveryInfoFromBackups(
-    { dataDir, localMaster, facts: knownState.recovery, source: backupInfo },
+  const { revision: highestBackupRevision, recoveryInfo } = await collectRecoveryInfoFromBackups(
+    { dataDir, localMaster, knownInfo: knownState.recovery, restoredBackup: backupInfo },
     report,
   );
   const highestRevision = Math.max(knownState.knownRevision, highestBackupRevision);
-  const nextMachineFile = { ...machine, recovery: recoveryInfo, knownRevision: highestRevision + bump };
+  const nextMachineFile = { ...machine, recovery: recoveryInfo, knownRevision: highestRevision + revisionBump };
 
   // 2. Record the backup's path. The member's directory is about to be overwritten, so a rerun must read the backup
   // instead.
@@ -126,13 +126,13 @@ async function findOldClusterId({ dataDir, machine: { name, phase } }: RecoveryC
  * the masters that responded, and from an earlier run of `trimast recover`.
  */
 function collectKnownState(
-  { machine, localMaster, source }: RecoveryContext,
+  { machine, localMaster, sourceBackup }: RecoveryContext,
   statuses: readonly MasterStatus[],
   oldClusterId: string | undefined,
 ): { readonly recovery: RecoveryInfo; readonly knownRevision: number } {
   const { ancestors = [], oldMasters = [] } = machine.recovery ?? {};
   const listedMasters = [
-    ...[localMaster.spec, source?.cluster?.spec ?? localMaster.spec].flatMap(toListedMasters),
+    ...[localMaster.spec, sourceBackup?.cluster?.spec ?? localMaster.spec].flatMap(toListedMasters),
     ...statuses.flatMap(({ members = [] }) => members),
   ];
   return {
@@ -152,10 +152,10 @@ function collectKnownState(
  * been partly overwritten by an interrupted run.
  */
 async function backUpLocalData(context: RecoveryContext, report: Report<ReplaceEvent>): Promise<string> {
-  const { dataDir, existing, machine, localMaster, source } = context;
+  const { dataDir, previousMachineFile, machine, localMaster, sourceBackup } = context;
   const { name, phase } = machine;
   const isPartlyReplaced = phase.kind === "recovering" && phase.backup !== undefined;
-  if (source !== undefined && (isPartlyReplaced || !hasMemberData(masterDirectory(dataDir, name)))) return source.path;
+  if (sourceBackup !== undefined && (isPartlyReplaced || !hasMemberData(masterDirectory(dataDir, name)))) return sourceBackup.path;
   try {
     // Take the snapshot without a quorum, by starting a single-member cluster on a copy of the data. It therefore includes Raft
     // entries that the member did not know to be committed.
@@ -163,17 +163,17 @@ async function backUpLocalData(context: RecoveryContext, report: Report<ReplaceE
       saveBackup({ dataDir, name, reason: "recovery", chunks, committedRevision, file: { spec: localMaster.spec } }),
     );
     report({ kind: "ownDataSaved", name, path });
-    return source?.path ?? path;
+    return sourceBackup?.path ?? path;
   } catch (error) {
     const text = `the data of ${name} cannot be saved: ${(error as Error).message}`;
-    if (source === undefined) {
+    if (sourceBackup === undefined) {
       // There is nothing to restore, so undo the change to machine.json.
-      writeMachineFile(dataDir, existing ?? machine);
+      writeMachineFile(dataDir, previousMachineFile ?? machine);
       throw noDataError(context, `${text}. Nothing was changed, but the service is stopped`);
     }
     // The user's backup is restored instead, so this is not fatal. The unreadable files are moved aside unchanged.
     report({ kind: "warning", text });
-    return source.path;
+    return sourceBackup.path;
   }
 }
 

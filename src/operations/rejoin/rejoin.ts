@@ -35,7 +35,7 @@ export interface RejoinOptions {
   readonly dataDir: string;
   readonly name: string;
   /** The spec from the user's --config file, or undefined to use the one stored in the data directory. */
-  readonly configured: ClusterSpec | undefined;
+  readonly configuredSpec: ClusterSpec | undefined;
   /** The endpoints of other members. They default to the other masters in the spec. */
   readonly endpoints: readonly string[] | undefined;
   readonly tls: TlsFlags;
@@ -101,11 +101,11 @@ async function promoteLearner(api: RemoteEtcd, id: string, report: Report<Rejoin
   });
 }
 
-async function resolveTarget({ dataDir, name, configured, timeoutMs }: RejoinOptions): Promise<RejoinTarget> {
+async function resolveTarget({ dataDir, name, configuredSpec, timeoutMs }: RejoinOptions): Promise<RejoinTarget> {
   throwIfRestoreUnfinished(dataDir);
   // If this directory is a copy of another cluster's, that cluster must not be running.
   throwIfOriginalIsRunning(dataDir);
-  const spec = configured ?? requireClusterFile(dataDir).spec;
+  const spec = configuredSpec ?? requireClusterFile(dataDir).spec;
   requireMasterName(spec, name);
   const master = assertDefined(
     spec.masters.find((m) => m.name === name),
@@ -115,7 +115,7 @@ async function resolveTarget({ dataDir, name, configured, timeoutMs }: RejoinOpt
     throw new OperationError("wrongMasterState", `${name} is the only master: there is no other one to copy the data from`, {
       fix: `move ${shellQuote(masterDirectory(dataDir, name))} away, then: trimast snapshot restore FILE --data-dir ${shellQuote(dataDir)}`,
     });
-  const isLocal = configured === undefined && !hasRemoteMasters(spec, master);
+  const isLocal = configuredSpec === undefined && !hasRemoteMasters(spec, master);
   const file = readClusterFile(dataDir);
   if (file !== undefined && listLiveMasters(file).some((m) => m.name === name))
     throw new OperationError("wrongMasterState", `${name} is running`, {

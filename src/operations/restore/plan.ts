@@ -1,17 +1,17 @@
 import {
-  assertNotWeakened,
   type ClusterSpec,
   changedKeys,
+  checkWeakenedSettings,
   componentSettings,
   defaultClusterSpec,
   defaultConfigPath,
   deriveRoles,
   findWeakened,
-  type Layer,
   type Provenance,
   pickSecuritySettings,
   type Resolution,
   resolveSpec,
+  type SettingsLayer,
   SettingsRefused,
 } from "../../cluster/settings/index.js";
 import { omitUndefined } from "../../lib/base/index.js";
@@ -84,7 +84,7 @@ export function planRestore(input: PlanInput): RestorePlan {
   if (previous === undefined) return { ...plan, warnings: [] };
   // This throws if a security setting is weakened, unless the user's file permits that. It returns the keys that the file weakens
   // without listing them in `spec.unset`, which is how a file declares that a setting is removed on purpose.
-  const weakened = assertNotWeakened({
+  const weakened = checkWeakenedSettings({
     previous: previous.spec,
     next: plan.spec,
     file: specFromUserFile(cluster),
@@ -124,7 +124,7 @@ function compareWithBackup({ directory, backup, cluster, mayBeOtherCluster }: Pl
       `the directory's cluster may be unrelated to the backup's, and its settings would weaken the backup's ${weakened}`,
       "restore into a new --data-dir, which gets the backup's settings; or choose the settings with --config FILE",
     );
-  if (mayBeOtherCluster) assertNotWeakened({ previous: backup.spec, next, file: userSpec });
+  if (mayBeOtherCluster) checkWeakenedSettings({ previous: backup.spec, next, file: userSpec });
   return [`the backup's cluster was more restricted than this one, in ${weakened}`];
 }
 
@@ -201,9 +201,9 @@ function resolveSettings(
 
 /**
  * Returns the settings that carry over to a new set of masters, unless the user's file overrides them or lists them in
- * `spec.unset`. A `Layer` is a flat, partial set of settings.
+ * `spec.unset`. A `SettingsLayer` is a flat, partial set of settings.
  */
-const inheritedSettings = (spec: ClusterSpec): Layer => ({
+const inheritedSettings = (spec: ClusterSpec): SettingsLayer => ({
   // The roles select the components that the masters run.
   roles: deriveRoles(spec),
   // The number of simulated nodes defaults to 0. `componentSettings` overrides it if `spec` has a number.

@@ -16,7 +16,7 @@ import { advise } from "../../cluster/settings/index.js";
 import { classifyWriteFailure } from "../../lib/host/folders/index.js";
 import type { Log } from "../../lib/host/index.js";
 import { createNodeClock } from "../../lib/host/node/index.js";
-import { refOf } from "../../lib/host/process/index.js";
+import { getProcessRef } from "../../lib/host/process/index.js";
 import { buildClusterSpec, MACHINE_LIMITS, MembershipReconciler } from "../../master/machine/index.js";
 import { OperationError } from "../base/index.js";
 import {
@@ -149,7 +149,7 @@ async function serveMaster(dataDir: string, storedMachine: MachineFile, log: Log
   const socket = controlSocketPath(dataDir, name);
   const onControlSocketReady = (): void => {
     // Record this master's process in cluster.json. The record has the start time as well as the pid, because pids are reused.
-    updateClusterFile(dataDir, (file) => file && withMaster(file, { ...refOf(process.pid), name, socket }));
+    updateClusterFile(dataDir, (file) => file && withMaster(file, { ...getProcessRef(process.pid), name, socket }));
     if (machine.node !== undefined) void superviseNode(dataDir, () => buildNodeArguments(dataDir, machine, spec), log);
   };
   const paths = { dataDir: directory, clusterDir: dataDir, controlSocket: socket };

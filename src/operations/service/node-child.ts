@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type MachineFile, readMachineFile } from "../../cluster/directory/index.js";
 import { kubeconfigPath } from "../../cluster/pki/index.js";
-import { bundled, WORKER_VARIABLE } from "../../cluster/processes/index.js";
+import { bundledScriptPath, WORKER_VARIABLE } from "../../cluster/processes/index.js";
 import type { ClusterSpec } from "../../cluster/settings/index.js";
 import type { Log } from "../../lib/host/index.js";
 import { startChild, waitForEnd } from "../../lib/host/programs/index.js";
@@ -59,8 +59,8 @@ async function runNodeWithRestarts(dataDir: string, getArgs: () => readonly stri
   const env = { ...process.env, [WORKER_VARIABLE]: readMachineFile(dataDir)?.role === "worker" ? "1" : undefined };
   for (let backoffMs = NODE_RESTART_MS_MIN; ; ) {
     const startedAtMs = performance.now();
-    // `bundled` returns the path of a program in this package.
-    const child = startChild(process.execPath, [bundled("trimast.js"), ...getArgs()], {
+    // `bundledScriptPath` returns the path of a program in this package.
+    const child = startChild(process.execPath, [bundledScriptPath("trimast.js"), ...getArgs()], {
       env,
       stdio: ["ignore", "inherit", "inherit", "ipc"],
     });

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { isAlive, replaceFile, signal } from "../../cluster/directory/index.js";
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
 import { ignoreFullDisk } from "../../lib/host/folders/index.js";
-import { type ProcessRef, refOf } from "../../lib/host/process/index.js";
+import { getProcessRef, type ProcessRef } from "../../lib/host/process/index.js";
 import { SERVICE_STOP_MS_MAX } from "../../master/machine/index.js";
 import { stopUnit } from "./systemd.js";
 
@@ -28,10 +28,10 @@ export function readServiceProcesses(dataDir: string): ServiceProcesses {
   }
 }
 
-/** Adds a process to the PID file. `refOf` adds its start time, where available, to detect that a PID has been reused. */
+/** Adds a process to the PID file. `getProcessRef` adds its start time, where available, to detect that a PID has been reused. */
 export function recordProcess(dataDir: string, role: keyof ServiceProcesses, pid: number): void {
   mkdirSync(dirname(pidFilePath(dataDir)), { recursive: true, mode: CLUSTER_LIMITS.DIRECTORY_MODE });
-  const text = JSON.stringify({ ...readServiceProcesses(dataDir), [role]: refOf(pid) });
+  const text = JSON.stringify({ ...readServiceProcesses(dataDir), [role]: getProcessRef(pid) });
   try {
     replaceFile(pidFilePath(dataDir), text);
   } catch (error) {

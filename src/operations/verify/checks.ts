@@ -36,14 +36,14 @@ export type Finding = Omit<Check, "subject">;
 
 export const CLUSTER_SUBJECT = "cluster";
 
-export const okFinding = (part: Check["part"], detail: string): Finding => ({ part, verdict: "sound", detail });
-export const damagedFinding = (part: Check["part"], detail: string, fix?: string): Finding => ({
+export const soundFinding = (part: Check["part"], detail: string): Finding => ({ part, verdict: "sound", detail });
+export const unsoundFinding = (part: Check["part"], detail: string, fix?: string): Finding => ({
   part,
   verdict: "unsound",
   detail,
   ...(fix === undefined ? {} : { fix }),
 });
-export const inconclusiveFinding = (part: Check["part"], detail: string, fix: string): Finding => ({
+export const unknownFinding = (part: Check["part"], detail: string, fix: string): Finding => ({
   part,
   verdict: "unknown",
   detail,
@@ -63,8 +63,4 @@ export const errorMessage = (error: unknown): string => (error instanceof Error 
 
 /** An I/O error proves nothing about the data, so the verdict is unknown. */
 export const unreadableFinding = (part: Check["part"], error: unknown): Finding =>
-  inconclusiveFinding(
-    part,
-    `cannot be read: ${errorMessage(error)}`,
-    "remove the cause, or run as the directory's owner; then verify again",
-  );
+  unknownFinding(part, `cannot be read: ${errorMessage(error)}`, "remove the cause, or run as the directory's owner; then verify again");

@@ -11,7 +11,7 @@ import {
   withoutOriginalProcesses,
 } from "../../cluster/directory/index.js";
 import { advise } from "../../cluster/settings/index.js";
-import { damagedFinding, errorMessage, type Finding, inconclusiveFinding, okFinding, unreadableFinding } from "./checks.js";
+import { errorMessage, type Finding, soundFinding, unknownFinding, unreadableFinding, unsoundFinding } from "./checks.js";
 
 // This is the part of `trimast verify` that checks a data directory's cluster.json, keys and certificates.
 
@@ -29,15 +29,15 @@ export function inspectClusterFile(dataDir: string): { readonly file?: ClusterFi
     const file = readClusterFile(dataDir);
     if (file === undefined) return {};
     // `readClusterFile` rebuilds a damaged or missing file in memory, so compare its result with the text on disk.
-    if (matchesStoredText(file, text, dataDir)) return { file, finding: okFinding("configuration", `${path} is intact`) };
+    if (matchesStoredText(file, text, dataDir)) return { file, finding: soundFinding("configuration", `${path} is intact`) };
     // The advice for a stopped cluster says how to start it, for example "trimast up".
     const howToStart = advise("stopped", detectClusterKind(dataDir));
-    return { file, finding: damagedFinding("configuration", `${path} is missing or damaged`, `${howToStart}; it is rewritten at startup`) };
+    return { file, finding: unsoundFinding("configuration", `${path} is missing or damaged`, `${howToStart}; it is rewritten at startup`) };
   } catch (error) {
     if (error instanceof ClusterFileTooNew)
-      return { finding: inconclusiveFinding("configuration", error.message, "use the Trimast version that wrote it") };
+      return { finding: unknownFinding("configuration", error.message, "use the Trimast version that wrote it") };
     if ((error as NodeJS.ErrnoException).code !== undefined) return { finding: unreadableFinding("configuration", error) };
-    return { finding: damagedFinding("configuration", errorMessage(error), advise("clusterFileLost", detectClusterKind(dataDir))) };
+    return { finding: unsoundFinding("configuration", errorMessage(error), advise("clusterFileLost", detectClusterKind(dataDir))) };
   }
 }
 
@@ -72,9 +72,9 @@ export function inspectKeys(dataDir: string): readonly Finding[] {
     const names = readdirSync(directory).filter((name) => /\.(key|crt)$/.test(name));
     const problems = names.flatMap((name) => {
       const problem = findPemProblem(join(directory, name));
-      return problem === undefined ? [] : [damagedFinding("keys", `${join(directory, name)} ${problem}`, adviceForKeyFile(name))];
+      return problem === undefined ? [] : [unsoundFinding("keys", `${join(directory, name)} ${problem}`, adviceForKeyFile(name))];
     });
-    return problems.length > 0 ? problems : [okFinding("keys", `the ${names.length} keys and certificates in ${directory} are intact`)];
+    return problems.length > 0 ? problems : [soundFinding("keys", `the ${names.length} keys and certificates in ${directory} are intact`)];
   } catch (error) {
     return [unreadableFinding("keys", error)];
   }

@@ -3,11 +3,11 @@ import {
   type Check,
   CLUSTER_SUBJECT,
   checksFor,
-  damagedFinding,
   errorMessage,
   type Finding,
-  inconclusiveFinding,
-  okFinding,
+  soundFinding,
+  unknownFinding,
+  unsoundFinding,
 } from "./checks.js";
 
 // This is the part of `trimast verify` that compares the members' data by their MVCC hashes, like etcd's corruption
@@ -114,7 +114,7 @@ export function evaluateComparisons(replicas: readonly Replica[], pairs: readonl
   if (unresolvedDifferences.length > 0)
     return checksFor(
       CLUSTER_SUBJECT,
-      damagedFinding("data", `the members' data differ, and no majority agrees: ${unresolvedDifferences.join("; ")}`, NO_MAJORITY_FIX),
+      unsoundFinding("data", `the members' data differ, and no majority agrees: ${unresolvedDifferences.join("; ")}`, NO_MAJORITY_FIX),
     );
   return replicas.flatMap((replica) => {
     const majority = findDisagreeingMajority(pairs, replica.name, voterCount);
@@ -125,7 +125,7 @@ export function evaluateComparisons(replicas: readonly Replica[], pairs: readonl
     );
     return checksFor(
       replica.name,
-      damagedFinding("data", `differs from the majority (${majority.join(", ")}): ${why}`, rebuildFix(replica)),
+      unsoundFinding("data", `differs from the majority (${majority.join(", ")}): ${why}`, rebuildFix(replica)),
     );
   });
 }
@@ -137,10 +137,10 @@ function agreementFinding(name: string, pairs: readonly ComparedPair[]): Finding
   const memberPairs = pairs.filter((pair) => includesMember(pair, name));
   const revisions = memberPairs.flatMap(({ outcome }) => (outcome.kind === "same" ? [outcome.revision] : []));
   const [why = "no other member's data is available"] = reasonsFor(memberPairs, "unknown");
-  if (revisions.length === 0) return inconclusiveFinding("data", `not compared: ${why}`, COMPARE_FIX);
+  if (revisions.length === 0) return unknownFinding("data", `not compared: ${why}`, COMPARE_FIX);
   const upTo = Math.max(...revisions);
   const newest = memberPairs.filter(({ outcome }) => outcome.kind === "same" && outcome.revision === upTo);
-  return okFinding("data", `the same as on ${peersWithOutcome(newest, name, "same").join(", ")}, up to revision ${upTo}`);
+  return soundFinding("data", `the same as on ${peersWithOutcome(newest, name, "same").join(", ")}, up to revision ${upTo}`);
 }
 
 /** A single member has no peer to compare with, but hashing it still reads every record. */
@@ -148,11 +148,11 @@ export async function checkSingleReplica(replica: Replica): Promise<readonly Che
   try {
     // Revision 0 means the current revision.
     await replica.hashAt(0);
-    return checksFor(replica.name, okFinding("data", "all records are readable; there is no other member to compare with"));
+    return checksFor(replica.name, soundFinding("data", "all records are readable; there is no other member to compare with"));
   } catch (error) {
     return checksFor(
       replica.name,
-      inconclusiveFinding("data", errorMessage(hashError(replica, replica.compareRevision, error)), "remove the cause, and verify again"),
+      unknownFinding("data", errorMessage(hashError(replica, replica.compareRevision, error)), "remove the cause, and verify again"),
     );
   }
 }

@@ -1,5 +1,5 @@
 import { buildAdvice, type DiskContents, type MemberScan, planStartup, type StartupPlan } from "../../store/etcd/member/index.js";
-import { damagedFinding, type Finding, inconclusiveFinding, okFinding } from "./checks.js";
+import { type Finding, soundFinding, unknownFinding, unsoundFinding } from "./checks.js";
 
 // This is the part of `trimast verify` that reports on a stopped member's directory. Its input, a `MemberScan`, is the result of
 // reading the three components of that directory:
@@ -22,15 +22,15 @@ type ResumePlan = Extract<StartupPlan, { kind: "resume" }>;
 export interface DescribeOptions {
   readonly member: AdviceTarget;
   /** True if the flags of the next startup are known. They are unknown for `trimast etcd`, which does not store them. */
-  readonly isConfigured: boolean;
+  readonly areFlagsKnown: boolean;
   /** True if the log is in a separate directory (--wal-dir), which may be on another disk. */
   readonly hasLogDisk?: boolean;
 }
 
 export function describeMemberScan(scan: MemberScan, options: DescribeOptions): readonly Finding[] {
-  const { member, isConfigured, hasLogDisk } = options;
+  const { member, areFlagsKnown, hasLogDisk } = options;
   const { onDisk } = scan;
-  const plan = planStartup(isConfigured ? onDisk : withAssumedFlags(onDisk, { hasConfiguredPeers: true }));
+  const plan = planStartup(areFlagsKnown ? onDisk : withAssumedFlags(onDisk, { hasConfiguredPeers: true }));
   if (plan.kind === "bootstrap") return [noDataFinding(member)];
   const componentFindings = [hardStateFinding(scan), logFinding(onDisk, plan), stateFinding(scan, plan)];
   // If the log is missing from a separate disk, that disk may simply not be mounted. The member then fails to start instead of
@@ -41,7 +41,7 @@ export function describeMemberScan(scan: MemberScan, options: DescribeOptions): 
       nextStartupFinding({ kind: "refuse", refusal: "logAbsent", why: "the log is missing" }, member, componentFindings),
     ];
   const start = nextStartupFinding(plan, member, componentFindings);
-  if (isConfigured) return [...componentFindings, start];
+  if (areFlagsKnown) return [...componentFindings, start];
   // `start` assumed that --initial-cluster lists other members. Check whether the prediction changes if it does not.
   const startWithoutPeers = nextStartupFinding(
     planStartup(withAssumedFlags(onDisk, { hasConfiguredPeers: false })),
@@ -52,7 +52,7 @@ export function describeMemberScan(scan: MemberScan, options: DescribeOptions): 
   const detail = `depends on the flags. If --initial-cluster lists other members, ${start.detail}. Otherwise, ${startWithoutPeers.detail}`;
   const noFix = "no action is needed";
   const fix = `if the cluster has other members: ${start.fix ?? noFix}. Otherwise: ${startWithoutPeers.fix ?? noFix}`;
-  return [...componentFindings, inconclusiveFinding("start", detail, fix)];
+  return [...componentFindings, unknownFinding("start", detail, fix)];
 }
 
 /**
@@ -70,63 +70,65 @@ const withAssumedFlags = (onDisk: DiskContents, flags: Pick<DiskContents, "hasCo
  * been replaced with an old copy. It therefore gets the advice for that case.
  */
 export const noDataFinding = (member: AdviceTarget): Finding =>
-  damagedFinding("directory", "holds no data", `if ${member.name} has never run, start it. Otherwise: ${buildAdvice("oldCopy", member)}`);
+  unsoundFinding("directory", "holds no data", `if ${member.name} has never run, start it. Otherwise: ${buildAdvice("oldCopy", member)}`);
 
 function hardStateFinding({ hardStateCopies }: MemberScan): Finding {
   const { record, unsound: badFiles } = hardStateCopies;
-  if (record === "absent") return okFinding("record", "none yet, which is normal after a restore or with a version before 0.4.0");
-  if (record === "damaged") return damagedFinding("record", "no copy of the promise record (term and vote) is readable");
-  if (badFiles.length > 0) return damagedFinding("record", `${badFiles.join()} is missing or damaged; the other copy is intact`);
-  return okFinding("record", `both copies are intact, term ${record.term}`);
+  if (record === "absent") return soundFinding("record", "none yet, which is normal after a restore or with a version before 0.4.0");
+  if (record === "damaged") return unsoundFinding("record", "no copy of the promise record (term and vote) is readable");
+  if (badFiles.length > 0) return unsoundFinding("record", `${badFiles.join()} is missing or damaged; the other copy is intact`);
+  return soundFinding("record", `both copies are intact, term ${record.term}`);
 }
 
 function logFinding({ log }: DiskContents, plan: StartupPlan): Finding {
-  if (log.kind === "absent") return damagedFinding("log", "the log is missing");
-  if (log.kind === "damaged") return damagedFinding("log", log.why);
+  if (log.kind === "absent") return unsoundFinding("log", "the log is missing");
+  if (log.kind === "damaged") return unsoundFinding("log", log.why);
   if (plan.kind === "refuse") {
     // "onlyLogLost" means that the cluster's only copy of some entries is lost. "votesUnknown" means that the member could vote
     // twice in a term, because either its log or its promise record is damaged.
     const mayBeCausedByLog = plan.refusal === "onlyLogLost" || plan.refusal === "votesUnknown";
     // If startup would fail because of the promise record, the "record" finding reports that instead.
-    if (mayBeCausedByLog && !plan.why.includes("promise record")) return damagedFinding("log", plan.why);
+    if (mayBeCausedByLog && !plan.why.includes("promise record")) return unsoundFinding("log", plan.why);
   }
   // `floor` is set only if the end of the log may have been lost. It is the log position up to which the member must then catch up.
   // `isProven` means that the member is known to have acknowledged the lost entries.
   if (plan.kind === "resume" && plan.floor?.isProven)
-    return damagedFinding("log", `acknowledged entries are missing: ${describeLogLoss(plan)}`);
+    return unsoundFinding("log", `acknowledged entries are missing: ${describeLogLoss(plan)}`);
   if (plan.kind === "resume" && plan.floor !== undefined)
-    return inconclusiveFinding(
+    return unknownFinding(
       "log",
       `entries may be missing, as after a power cut: ${describeLogLoss(plan)}`,
       "start the member, and verify again",
     );
   // `runs` are the contiguous sequences of readable entries.
   const last = log.runs.at(-1)?.entries.at(-1) ?? log.start;
-  return okFinding("log", `all checksums match, up to index ${last?.index ?? 0}`);
+  return soundFinding("log", `all checksums match, up to index ${last?.index ?? 0}`);
 }
 const describeLogLoss = ({ logDamage }: ResumePlan): string =>
   logDamage ?? "this was detected during an earlier startup, and the member has not caught up since";
 
 function stateFinding({ onDisk: { state: stateStatus }, state }: MemberScan, plan: StartupPlan): Finding {
-  if (stateStatus.kind === "damaged") return damagedFinding("state", stateStatus.why);
-  if (stateStatus.kind === "empty" || state === undefined) return damagedFinding("state", "the stored state is missing");
-  if (plan.kind === "resume" && plan.stateDamage !== undefined) return damagedFinding("state", plan.stateDamage);
+  if (stateStatus.kind === "damaged") return unsoundFinding("state", stateStatus.why);
+  if (stateStatus.kind === "empty" || state === undefined) return unsoundFinding("state", "the stored state is missing");
+  if (plan.kind === "resume" && plan.stateDamage !== undefined) return unsoundFinding("state", plan.stateDamage);
   // "onlyStateLost" means that the cluster's only copy of the state is lost: neither the log nor another member can replace it.
-  if (plan.kind === "refuse" && plan.refusal === "onlyStateLost") return damagedFinding("state", plan.why);
+  if (plan.kind === "refuse" && plan.refusal === "onlyStateLost") return unsoundFinding("state", plan.why);
   const { mvcc, appliedIndex } = state;
-  return okFinding("state", `all checksums match: ${mvcc.keyCount()} keys, revision ${mvcc.revision()}, index ${appliedIndex}`);
+  return soundFinding("state", `all checksums match: ${mvcc.keyCount()} keys, revision ${mvcc.revision()}, index ${appliedIndex}`);
 }
 
 function nextStartupFinding(plan: StartupPlan, member: AdviceTarget, componentFindings: readonly Finding[]): Finding {
   if (plan.kind === "bootstrap") return noDataFinding(member);
-  if (plan.kind === "refuse") return damagedFinding("start", `the next startup will fail: ${plan.why}`, buildAdvice(plan.refusal, member));
+  if (plan.kind === "refuse") return unsoundFinding("start", `the next startup will fail: ${plan.why}`, buildAdvice(plan.refusal, member));
   const isRecordRewritten = componentFindings.some(({ part, verdict }) => part === "record" && verdict !== "sound");
   const repairs = [...(isRecordRewritten ? ["rewrites the promise record"] : []), ...describeRepairs(plan)];
-  if (repairs.length === 0) return okFinding("start", "the next startup loads this data without repairs");
+  if (repairs.length === 0) return soundFinding("start", "the next startup loads this data without repairs");
   const detail = `the next startup ${repairs.join(", and ")}`;
   const needsPeers = plan.hasPeers && (plan.state === "snapshot" || plan.floor !== undefined);
   const fix = needsPeers ? `start ${member.name} while the other members run` : `start ${member.name}`;
-  return componentFindings.some(({ verdict }) => verdict === "unsound") ? damagedFinding("start", detail, fix) : okFinding("start", detail);
+  return componentFindings.some(({ verdict }) => verdict === "unsound")
+    ? unsoundFinding("start", detail, fix)
+    : soundFinding("start", detail);
 }
 
 /** Describes the repair for each way in which a startup can obtain its state. */
@@ -151,5 +153,5 @@ export function alarmFinding(alarm: string, memberName: string): Finding {
     alarm === "corrupt"
       ? "repair the member whose data differs, if one does; then etcdctl alarm disarm"
       : "free disk space, or compact and defragment, or raise the quota; then etcdctl alarm disarm";
-  return damagedFinding("alarm", `${alarm.toUpperCase()} is raised for ${memberName}`, fix);
+  return unsoundFinding("alarm", `${alarm.toUpperCase()} is raised for ${memberName}`, fix);
 }

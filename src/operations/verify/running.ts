@@ -13,11 +13,11 @@ import {
   type Check,
   CLUSTER_SUBJECT,
   checksFor,
-  damagedFinding,
   errorMessage,
   type Finding,
-  inconclusiveFinding,
-  okFinding,
+  soundFinding,
+  unknownFinding,
+  unsoundFinding,
 } from "./checks.js";
 import type { Replica } from "./compare.js";
 import { alarmFinding } from "./findings.js";
@@ -105,7 +105,7 @@ export async function inspectRunning(
   const members = await listMembers(responding, connectOptions);
   if (members instanceof Error)
     return resultWithoutMembers(
-      ...checksFor(CLUSTER_SUBJECT, inconclusiveFinding("status", `cannot list the members: ${members.message}`, adviceForError(members))),
+      ...checksFor(CLUSTER_SUBJECT, unknownFinding("status", `cannot list the members: ${members.message}`, adviceForError(members))),
     );
   const inspected = await Promise.all(
     members
@@ -125,7 +125,7 @@ export async function inspectRunning(
   return { checks, members, clusterId, comparable };
 }
 
-const NOT_A_MEMBER_FINDING = damagedFinding(
+const NOT_A_MEMBER_FINDING = unsoundFinding(
   "status",
   "responds, but is not in the cluster's member list",
   "stop it. If it should be a member, add it to the cluster again",
@@ -135,7 +135,7 @@ const isSameUrl = (url: string, endpoint: string): boolean => url === endpoint |
 
 function severalClustersFinding(responding: readonly (SuccessfulProbe & { readonly name: string })[]): Finding {
   const ids = responding.map(({ name, status }) => `${name} belongs to ${hexId(status.header.clusterId)}`);
-  return damagedFinding(
+  return unsoundFinding(
     "status",
     `these are members of different clusters: ${ids.join(", ")}`,
     "stop the members that do not belong to this cluster, or omit their endpoints",
@@ -150,7 +150,7 @@ const adviceForError = (error: unknown): string =>
 /** grpc-js appends "Resolution note:" to its error messages even if the note is empty. */
 const withoutEmptyNote = (message: string): string => message.replace(/\. Resolution note: $/, "");
 const noResponseFinding = (urls: readonly string[], error: unknown): Finding =>
-  inconclusiveFinding("status", `no status from ${urls.join(", ")}: ${withoutEmptyNote(errorMessage(error))}`, adviceForError(error));
+  unknownFinding("status", `no status from ${urls.join(", ")}: ${withoutEmptyNote(errorMessage(error))}`, adviceForError(error));
 
 /** Reads the member list from the most up-to-date member. The read is not linearizable, so it works without a quorum. */
 async function listMembers(responding: readonly SuccessfulProbe[], { timeoutMs }: ConnectOptions): Promise<readonly Member[] | Error> {
@@ -177,7 +177,7 @@ async function inspectMember(
   // Prefer the endpoints that the user specified, because the advertised URLs may not be reachable from here.
   const probeById = initialProbes.find((entry) => isResponding(entry) && entry.status.header.memberId === member.id);
   if (probeById === undefined && member.clientUrls.length === 0)
-    return withSingleFinding(inconclusiveFinding("status", "has published no client address", "start it, or remove it from the cluster"));
+    return withSingleFinding(unknownFinding("status", "has published no client address", "start it, or remove it from the cluster"));
   const probeByUrl = initialProbes.find((entry) =>
     member.clientUrls.every((clientUrl) => entry.urls.some((url) => isSameUrl(clientUrl, url))),
   );
@@ -193,17 +193,17 @@ async function inspectMember(
 }
 
 const wrongMemberFinding = (urls: readonly string[], id: MemberId): Finding =>
-  inconclusiveFinding(
+  unknownFinding(
     "status",
     `member ${hexId(id)} responds at this member's address ${urls.join(", ")}`,
     "specify its real address with --endpoints",
   );
 
 function statusFinding({ header, leader, isLearner, raftAppliedIndex }: Status, problems: readonly string[]): Finding {
-  if (problems.length > 0) return damagedFinding("status", problems.join("; "), "bring all members up, wait for them, and verify again");
+  if (problems.length > 0) return unsoundFinding("status", problems.join("; "), "bring all members up, wait for them, and verify again");
   const voterRole = leader === header.memberId ? "leader" : "follower";
   const role = isLearner ? "learner" : voterRole;
-  return okFinding("status", `runs as ${role}: revision ${header.revision}, index ${raftAppliedIndex}`);
+  return soundFinding("status", `runs as ${role}: revision ${header.revision}, index ${raftAppliedIndex}`);
 }
 
 async function alarmChecks(
@@ -216,8 +216,7 @@ async function alarmChecks(
     api.alarm(deadlineIn(connectOptions.timeoutMs), request).then(
       ({ alarms }) =>
         alarms.flatMap(({ alarm, memberId }) => checksFor(CLUSTER_SUBJECT, alarmFinding(alarm, memberNameById(members, memberId)))),
-      (error: unknown) =>
-        checksFor(name, inconclusiveFinding("alarm", `cannot list the alarms: ${errorMessage(error)}`, adviceForError(error))),
+      (error: unknown) => checksFor(name, unknownFinding("alarm", `cannot list the alarms: ${errorMessage(error)}`, adviceForError(error))),
     );
   const all = (await Promise.all(running.filter(({ status }) => !status.isLearner).map(fetchAlarms))).flat();
   // Every voter returns the alarms of the whole cluster, so remove the duplicates.

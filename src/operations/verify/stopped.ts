@@ -20,7 +20,7 @@ import type { HashKvResult, Member } from "../../store/etcd/api/index.js";
 import { MEMBER_LIMITS, type MemberScan, readMemberIdentity, scanMemberStorage, WrongDirectory } from "../../store/etcd/member/index.js";
 import { beginLoad, MVCC_FROM, MVCC_TO } from "../../store/mvcc/index.js";
 import { openWal, WalCorrupt, WalTooNew } from "../../store/wal/index.js";
-import { damagedFinding, type Finding, inconclusiveFinding, unreadableFinding } from "./checks.js";
+import { type Finding, unknownFinding, unreadableFinding, unsoundFinding } from "./checks.js";
 import type { Replica } from "./compare.js";
 import { type AdviceTarget, alarmFinding, describeMemberScan, noDataFinding } from "./findings.js";
 import { type BackendCopies, modificationStamp, readOnlyDisk } from "./read-only.js";
@@ -65,7 +65,7 @@ export async function inspectStopped(memberDir: MemberDirectory, copies: Backend
   const inspected = await inspect(memberDir, copies).catch((error: unknown) => ({ name, findings: [failureFinding(error)] }));
   if ((await modificationStamp(directory)) === stampBefore) return inspected;
   const fix = "stop the member that uses this directory, or verify the running member: trimast verify --endpoints URL";
-  return { name, findings: [inconclusiveFinding("directory", `${directory} changed while it was read`, fix)] };
+  return { name, findings: [unknownFinding("directory", `${directory} changed while it was read`, fix)] };
 }
 
 /**
@@ -73,10 +73,10 @@ export async function inspectStopped(memberDir: MemberDirectory, copies: Backend
  * belongs to another member or cluster) would also be thrown at startup.
  */
 function failureFinding(error: unknown): Finding {
-  if (error instanceof StartRefused) return damagedFinding("start", `the next startup will fail: ${error.refusal.what}`, error.refusal.fix);
-  if (error instanceof WrongDirectory) return damagedFinding("start", `the next startup will fail: ${error.message}`);
+  if (error instanceof StartRefused) return unsoundFinding("start", `the next startup will fail: ${error.refusal.what}`, error.refusal.fix);
+  if (error instanceof WrongDirectory) return unsoundFinding("start", `the next startup will fail: ${error.message}`);
   if (error instanceof WalTooNew || error instanceof BackendTooNew)
-    return inconclusiveFinding("directory", error.message, "verify it with the Trimast version that wrote it");
+    return unknownFinding("directory", error.message, "verify it with the Trimast version that wrote it");
   return unreadableFinding("directory", error);
 }
 
@@ -89,14 +89,14 @@ async function inspect(memberDir: MemberDirectory, copies: BackendCopies): Promi
     return { name, findings: [noDataFinding(toAdviceTarget(memberDir, configuredIds(memberDir)?.id ?? memberId(0n)))] };
   const disk = readOnlyDisk(await createNodeDisk(directory));
   const ids = await resolveIds(memberDir, disk);
-  if (ids === undefined) return { name, findings: [damagedFinding("directory", UNKNOWN_MEMBER_DETAIL, UNKNOWN_MEMBER_FIX)] };
+  if (ids === undefined) return { name, findings: [unsoundFinding("directory", UNKNOWN_MEMBER_DETAIL, UNKNOWN_MEMBER_FIX)] };
   const scan = await readMemberDirectory(memberDir, { disk, ids, copies });
   await scan.wal?.close();
   const { state } = scan;
   const member = toAdviceTarget(memberDir, ids.id, state?.members.get(ids.id));
   // `hasLogDisk` means that the WAL is configured to be outside the member's directory, usually on a separate disk.
   const findings = [
-    ...describeMemberScan(scan, { member, isConfigured: configured !== undefined, hasLogDisk: hasSeparateWalDir(directory) }),
+    ...describeMemberScan(scan, { member, areFlagsKnown: configured !== undefined, hasLogDisk: hasSeparateWalDir(directory) }),
     ...(await unfinishedRepairFindings(disk)),
     ...(state === undefined ? [] : alarmFindings(state)),
   ];
@@ -187,7 +187,7 @@ async function unfinishedRepairFindings(disk: Disk): Promise<readonly Finding[]>
   const paths = [...(await listQuarantined(disk, ".")), ...(await listQuarantined(disk, WAL_DIRECTORY))];
   if (paths.length === 0) return [];
   const fix = "start the member: it removes these files once it has verified their replacements";
-  return [damagedFinding("repair", `an earlier repair has not finished, and the damaged files still exist: ${paths.join(", ")}`, fix)];
+  return [unsoundFinding("repair", `an earlier repair has not finished, and the damaged files still exist: ${paths.join(", ")}`, fix)];
 }
 
 const alarmFindings = ({ mvcc, members }: LoadedState): readonly Finding[] =>

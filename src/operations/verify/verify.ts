@@ -9,11 +9,11 @@ import {
   type Check,
   CLUSTER_SUBJECT,
   checksFor,
-  damagedFinding,
-  inconclusiveFinding,
-  okFinding,
   overallVerdict,
+  soundFinding,
+  unknownFinding,
   unreadableFinding,
+  unsoundFinding,
   type Verdict,
 } from "./checks.js";
 import { inspectClusterFile, inspectKeys } from "./cluster-files.js";
@@ -106,7 +106,7 @@ function discoverLayout(dataDir: string): Layout {
     // There are member directories but no cluster.json. How to repair that depends on which command created the cluster.
     const fallbackKind = "unknown";
     const repairAdvice = advise("clusterFileLost", detectClusterKind(dataDir, fallbackKind));
-    const missing = damagedFinding("configuration", `${dataDir} has no cluster.json`, repairAdvice);
+    const missing = unsoundFinding("configuration", `${dataDir} has no cluster.json`, repairAdvice);
     return { ...EMPTY_LAYOUT, checks: checksFor(CLUSTER_SUBJECT, missing), directories };
   } catch (error) {
     return { ...EMPTY_LAYOUT, checks: checksFor(CLUSTER_SUBJECT, unreadableFinding("directory", error)) };
@@ -122,7 +122,7 @@ function clusterLayout(dataDir: string, cluster: ClusterSpec, checks: readonly C
   return {
     checks: [
       ...checks,
-      ...removed.flatMap(({ name }) => checksFor(name, okFinding("directory", "not read: it was removed from the cluster"))),
+      ...removed.flatMap(({ name }) => checksFor(name, soundFinding("directory", "not read: it was removed from the cluster"))),
     ],
     directories: all.filter((memberDir) => !remote.includes(memberDir)),
     remoteEndpoints: remote.flatMap(configuredEndpoints),
@@ -137,7 +137,7 @@ const configuredEndpoints = ({ name, configured }: MemberDirectory): readonly En
 const inUseChecks = ({ name, directory }: MemberDirectory): readonly Check[] =>
   checksFor(
     name,
-    inconclusiveFinding(
+    unknownFinding(
       "directory",
       `${directory} is in use, so it was not read`,
       "check the running member with trimast verify --endpoints URL, or stop it first",
@@ -175,7 +175,7 @@ async function compareMembers({ layout, stopped, running }: Inspected, connectOp
     const detail = `the members belong to different clusters: ${[...clusterIds].map(hexId).join(", ")}`;
     return checksFor(
       CLUSTER_SUBJECT,
-      damagedFinding("data", detail, "replace the members that belong to the wrong cluster, and keep their directories"),
+      unsoundFinding("data", detail, "replace the members that belong to the wrong cluster, and keep their directories"),
     );
   }
   const members = running.members ?? loaded[0]?.members ?? [];

@@ -120,7 +120,7 @@ function startState(config: RaftConfig, start: RaftStart, faults: Faults): State
     floor: start.floor,
     floorWriteDue: false,
     floorRequest: { context: 0, notBefore: 0 },
-    ledUpTo: undefined,
+    logEndAtStepDown: undefined,
     forwardedReads: new Set(),
     round: 0,
     written: { term, vote, commit: log.committed },

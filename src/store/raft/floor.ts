@@ -53,7 +53,7 @@ export function floorObjection(
  * Whether this member is certain to have every entry of its log's last term. That is the case if this process was the leader of
  * that term, has no floor, and its log still ends where it did when it stepped down.
  */
-export function hasWholeTerm({ ledUpTo, log, floor, faults }: State): boolean {
+export function hasWholeTerm({ logEndAtStepDown: ledUpTo, log, floor, faults }: State): boolean {
   if (faults.anyCandidateHasWholeTerm === true) return true;
   return floor === undefined && ledUpTo?.term === log.lastTerm && ledUpTo.index === log.last;
 }

@@ -16,7 +16,7 @@ export function becomeFollower(s: State, options: { readonly term: Term; readonl
   const before = s.role;
   s.role = FOLLOWER;
   if (before.kind === "leader") {
-    s.ledUpTo = { term: s.log.lastTerm, index: s.log.last };
+    s.logEndAtStepDown = { term: s.log.lastTerm, index: s.log.last };
     refuseLeaderReads(s, before);
   }
   setLeader(s, options.leader);

@@ -123,7 +123,7 @@ export interface State {
   /** The request that lowers a floor without an index: its context (0 before the first), and the tick of the next try. */
   floorRequest: { readonly context: number; readonly notBefore: number };
   /** The end of the log when this process last stopped leading. It is never stored, because a leader sends entries that it may lose in a crash. */
-  ledUpTo: LogPosition | undefined;
+  logEndAtStepDown: LogPosition | undefined;
   readonly forwardedReads: Set<number>;
   /** Newest read round. Never reused, not even in a later term, so that a late answer cannot confirm a newer round. */
   round: number;

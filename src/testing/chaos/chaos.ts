@@ -21,7 +21,7 @@ const READ_EVERY_MS = 250;
 export interface ChaosOptions {
   readonly dataDir: string;
   /** The directory into which the masters write their journals. */
-  readonly journals: string;
+  readonly journalDir: string;
   readonly seed: number;
   /** Resolves when the command under test has exited. */
   readonly commandExited: Promise<unknown>;
@@ -36,7 +36,7 @@ export interface ChaosReport {
   readonly endMs: number;
   readonly faults: readonly FaultRecord[];
   /** Lists the masters' failures that were not injected. */
-  readonly troubles: readonly string[];
+  readonly masterProblems: readonly string[];
   /** If set, this explains why `client` and `audit` missed some events. */
   readonly journalProblem: string | undefined;
   readonly client: ClientSummary;
@@ -44,11 +44,11 @@ export interface ChaosReport {
 }
 
 /** Injects faults into the masters until the command has exited, then heals them and checks the last writes. */
-export async function runChaos({ dataDir, journals, seed, commandExited, interrupted }: ChaosOptions): Promise<ChaosReport> {
+export async function runChaos({ dataDir, journalDir, seed, commandExited, interrupted }: ChaosOptions): Promise<ChaosReport> {
   const startMs = Date.now();
   const masters = new ClusterMasters(dataDir);
   const audit = new WriteAudit(masters.names, (name, range) => masters.history(name, range));
-  const [reader, stopping] = [new JournalReader(journals), new AbortController()];
+  const [reader, stopping] = [new JournalReader(journalDir), new AbortController()];
   let readUntilMs = startMs;
   const readJournals = (beforeMs: number): void => {
     readUntilMs = beforeMs;
@@ -76,11 +76,11 @@ export async function runChaos({ dataDir, journals, seed, commandExited, interru
     },
   });
   const clientStats: ClientStats = new ClientStats(nemesis.faults, (queries) => masters.matchingEvents(queries));
-  const troubles: string[] = [];
+  const masterProblems: string[] = [];
   readJournals(startMs);
   // The newest entries are left for the next read, because another master may still write an entry that precedes them.
   const readTimer = setInterval(() => readJournals(Date.now() - READ_EVERY_MS), READ_EVERY_MS);
-  const nemesisRun = nemesis.run().catch((error: Error) => troubles.push(`fault injection stopped early: ${error.message}`));
+  const nemesisRun = nemesis.run().catch((error: Error) => masterProblems.push(`fault injection stopped early: ${error.message}`));
   await commandExited;
   const endMs = Date.now();
   clearInterval(readTimer);
@@ -89,7 +89,7 @@ export async function runChaos({ dataDir, journals, seed, commandExited, interru
   readJournals(Number.POSITIVE_INFINITY);
   const runFinalCheck = async (): Promise<void> => {
     await nemesisRun;
-    if (troubles.length === 0) await masters.heal().catch((error: Error) => troubles.push(error.message));
+    if (masterProblems.length === 0) await masters.heal().catch((error: Error) => masterProblems.push(error.message));
     await audit.check();
     await clientStats.evaluateRemainingWatches(endMs);
   };
@@ -97,13 +97,13 @@ export async function runChaos({ dataDir, journals, seed, commandExited, interru
   const skippedChecks = wasInterrupted ? ["the last check was interrupted"] : [];
   masters.stopHealing();
   if (masters.exitedUnexpectedly.size > 0)
-    troubles.push(`${[...masters.exitedUnexpectedly].join(",")} exited, although --chaos did not cause that`);
+    masterProblems.push(`${[...masters.exitedUnexpectedly].join(",")} exited, although --chaos did not cause that`);
   return {
     seed,
     startMs,
     endMs,
     faults: nemesis.faults,
-    troubles,
+    masterProblems,
     journalProblem: reader.problem,
     client: clientStats.summary,
     // `unknown` lists whatever the audit could not verify.

@@ -75,7 +75,7 @@ async function startComponents(
   sourceSnapshot: ClusterSnapshot | undefined,
   disposers: Disposers,
 ): Promise<StartedCluster> {
-  const { clock, during: advanceTimeUntilSettled } = world;
+  const { clock, advanceTimeUntilSettled } = world;
   const manifests = readManifests(options.apply ?? []);
   const injector = new Injector(clock);
   let nodes: RunningNodes | undefined;
@@ -132,7 +132,7 @@ async function startComponents(
   return { cluster, masters, injector, takeSnapshot: () => advanceTimeUntilSettled(captureSnapshot(masters)) };
 }
 
-const faultMethods = ({ during: advanceTimeUntilSettled }: World, masters: Masters, injector: Injector, ports: Ports) =>
+const faultMethods = ({ advanceTimeUntilSettled }: World, masters: Masters, injector: Injector, ports: Ports) =>
   ({
     leader: () => masters.leader?.name,
     kill: (nameOrRole) => advanceTimeUntilSettled(masters.kill(nameOrRole)),
@@ -150,7 +150,7 @@ const faultMethods = ({ during: advanceTimeUntilSettled }: World, masters: Maste
 async function captureSnapshot(masters: Masters): Promise<ClusterSnapshot> {
   const source = masters.leader ?? masters.serving;
   if (source === undefined) throw new Error("no master is running");
-  const storeCopy = await source.store.image();
+  const storeCopy = await source.store.copyStore();
   return { store: storeCopy, masters: masters.count };
 }
 
@@ -161,7 +161,7 @@ function resolveMasterCount({ masters }: ClusterOptions, sourceSnapshot: Cluster
 }
 
 /** Wraps a transport so that simulated time advances while the test waits for a response. */
-const withTimeAdvance = (transport: Transport, { during: advanceTimeUntilSettled }: World): Transport => ({
+const withTimeAdvance = (transport: Transport, { advanceTimeUntilSettled }: World): Transport => ({
   ...transport,
   close: () => transport.close(),
   request: (request) => advanceTimeUntilSettled(transport.request(request)),

@@ -92,7 +92,7 @@ export class MasterInstance {
     if (this.api !== undefined) return Promise.resolve(this.api);
     return new Promise((resolve, reject) => {
       const fail = (): void => reject(new Error(`the API of ${this.name} did not start: it has no quorum, or was killed`));
-      const [startTimer, untrack] = [this.onStartTimeout(fail), this.trackCall(fail)];
+      const [startTimer, untrack] = [this.callIfStartTimesOut(fail), this.trackCall(fail)];
       const cleanUp = (): void => {
         startTimer.cancel();
         untrack();
@@ -101,7 +101,7 @@ export class MasterInstance {
     });
   }
   /** Calls `fail` if the API server takes too long to start. Cancel the returned timer when it is ready. */
-  onStartTimeout(fail: () => void): Timer {
+  callIfStartTimesOut(fail: () => void): Timer {
     let timer = this.#clock.after(LOAD_TIMEOUT_MS, () => {
       // A server that already answers requests has loaded, and gets more time to become ready.
       if (this.#createdApi?.isAnswering()) timer = this.#clock.after(READY_TIMEOUT_MS, fail);
@@ -129,7 +129,7 @@ export class MasterInstance {
 
   /** Suspended control loops do no work and take no part in leader election. */
   #setLoopsSuspended(isSuspended: boolean): void {
-    this.#loops?.setAside(isSuspended);
+    this.#loops?.setSuspended(isSuspended);
   }
 
   async #start(): Promise<RunningApiServer> {

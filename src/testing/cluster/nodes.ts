@@ -3,11 +3,11 @@ import { KUBERNETES_VERSION } from "../../kube/meta/index.js";
 import { type Disposers, SILENT } from "../../lib/host/index.js";
 import { type Dial, dialTcp } from "../../lib/http/index.js";
 import {
-  ApiAccess,
+  ApiReviewAuthorizer,
   HollowNodes,
   hollowNode,
-  hollowNodeBackend,
   hollowRuntime,
+  hollowVolumeBackend,
   type Stage,
   serveNode,
   startProvisioner,
@@ -52,7 +52,7 @@ export async function startNodes(
     { pod: (namespace, name) => hollowNodes?.pod(namespace, name), pods: () => hollowNodes?.pods() ?? [] },
     clock,
   );
-  const access = new ApiAccess({ client, clock });
+  const access = new ApiReviewAuthorizer({ client, clock });
   const endpoint = await serveNode({ runtime, access, tls: { ...keys.node, ca: keys.ca }, host: NODE_HOST, port: 0 });
   disposers.defer(() => endpoint.close());
   const nodes = new HollowNodes({
@@ -71,7 +71,7 @@ export async function startNodes(
   nodes.start();
   await nodes.registered();
   // The provisioner creates simulated volumes for PersistentVolumeClaims.
-  const volumeBackend = hollowNodeBackend((name) => nodes.has(name));
-  provisioner = await startProvisioner({ client, clock, random: random.fork("claims"), log: SILENT, places: volumeBackend, hollow: true });
+  const volumeBackend = hollowVolumeBackend((name) => nodes.has(name));
+  provisioner = await startProvisioner({ client, clock, random: random.fork("claims"), log: SILENT, backend: volumeBackend, hollow: true });
   return { port: endpoint.port, stop: disposers.dispose };
 }

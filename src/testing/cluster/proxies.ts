@@ -32,7 +32,7 @@ export function createApiProxy(masters: Masters): (request: ApiRequest) => Promi
       const instance = masters.serving;
       // `instance.api` is undefined until the master's API server is ready. Abort the request if the server takes too long to
       // start.
-      const startTimer = instance !== undefined && instance.api === undefined ? instance.onStartTimeout(abort) : undefined;
+      const startTimer = instance !== undefined && instance.api === undefined ? instance.callIfStartTimesOut(abort) : undefined;
       if (instance === undefined) return abort();
       // `trackCall` registers a callback that runs if this master dies or another one takes over. `untrack` unregisters it.
       const untrack = instance.trackCall(abort);
@@ -76,7 +76,9 @@ export function createStoreProxy(masters: Masters, world: World): EtcdApi {
         // A `then` method would make `await` mistake the proxy for a promise.
         if (typeof name === "symbol" || name === "then") return undefined;
         return (...args: readonly unknown[]) =>
-          world.during(unary((instance) => Reflect.apply(Reflect.get(pick(instance), name) as () => unknown, pick(instance), args)));
+          world.advanceTimeUntilSettled(
+            unary((instance) => Reflect.apply(Reflect.get(pick(instance), name) as () => unknown, pick(instance), args)),
+          );
       },
     });
   return forward<EtcdApi>(({ store }) => store.api, {

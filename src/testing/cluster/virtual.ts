@@ -60,14 +60,14 @@ async function startAt({ seed, startMs, from }: Beginning, options: ClusterOptio
   checkOptions(options);
   const time = new VirtualTime(startMs);
   const random = seededRandom(seed);
-  const during: World["during"] = (work) => time.during(work);
+  const during: World["advanceTimeUntilSettled"] = (work) => time.during(work);
   const world: World = {
     clock: time.clock,
     random,
     ids: identifiersOf(random.fork("ids")),
     keys: sharedKeys(),
     election: ELECTION,
-    during,
+    advanceTimeUntilSettled: during,
   };
   const { cluster, masters, takeSnapshot: image } = await time.during(startInWorld(world, options, from));
   time.watchElsewhere(() => masters.serving?.api?.requestsElsewhere() ?? 0);

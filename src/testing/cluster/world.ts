@@ -30,10 +30,15 @@ export interface World extends Pick<Host, "clock" | "random">, Pick<ApiServerOpt
    * Keeps simulated time advancing while `work` is pending, and returns its result. Every promise that the test awaits is
    * wrapped in this function. With a real clock, it returns `work` unchanged.
    */
-  readonly during: <T>(work: Promise<T>) => Promise<T>;
+  readonly advanceTimeUntilSettled: <T>(work: Promise<T>) => Promise<T>;
 }
 
-export const realWorld = (keys: Keys): World => ({ clock: createNodeClock(), random: createNodeRandom(), keys, during: (work) => work });
+export const realWorld = (keys: Keys): World => ({
+  clock: createNodeClock(),
+  random: createNodeRandom(),
+  keys,
+  advanceTimeUntilSettled: (work) => work,
+});
 
 /**
  * Returns the API server's TLS options. They are getters, so that the certificate is only generated when the first

@@ -1,6 +1,6 @@
 import { join } from "node:path";
-import { bundled } from "../../cluster/processes/index.js";
-import { refOf } from "../../lib/host/process/index.js";
+import { bundledScriptPath } from "../../cluster/processes/index.js";
+import { getProcessRef } from "../../lib/host/process/index.js";
 import { type Child, startChild, waitForEnd } from "../../lib/host/programs/index.js";
 import { OperationError, type Report, type Warning } from "../../operations/base/index.js";
 import { CLUSTER_FOLDER, type CleanupEvent, type CleanupRequest, type ProcessToKill, type StartFailure } from "./messages.js";
@@ -28,7 +28,7 @@ export class CleanupProcess<Flags, Code> {
     this.#options = options;
     // Use a separate process group, so that a signal to this process's group does not kill the cleanup process.
     const spawn = { stdio: ["ignore", "ignore", "ignore", "ipc"], detached: true, windowsHide: true } as const;
-    this.#child = startChild(process.execPath, [bundled("keeper.js")], { ...spawn, stdio: [...spawn.stdio] });
+    this.#child = startChild(process.execPath, [bundledScriptPath("keeper.js")], { ...spawn, stdio: [...spawn.stdio] });
     this.#child.on("message", (event: CleanupEvent<Code>) => {
       if (event.kind === "output") options.report(event);
     });
@@ -52,8 +52,8 @@ export class CleanupProcess<Flags, Code> {
   /** Ensures that the child is killed if this process exits first. With `isGroup`, its whole process group is killed. */
   guard(child: Child, isGroup: boolean): void {
     if (child.pid === undefined) return;
-    // `refOf` adds the process's start time to its PID, so that an unrelated process that reuses the PID is not killed.
-    const target = { ...refOf(child.pid), isGroup };
+    // `getProcessRef` adds the process's start time to its PID, so that an unrelated process that reuses the PID is not killed.
+    const target = { ...getProcessRef(child.pid), isGroup };
     const sendProcessList = (): void => this.#send({ kind: "guard", processes: [...this.#processesToKill] });
     this.#processesToKill.add(target);
     sendProcessList();

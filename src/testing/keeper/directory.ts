@@ -2,7 +2,7 @@ import { lstatSync, mkdtempSync, readdirSync, readFileSync, rmSync, utimesSync, 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { readClusterFile } from "../../cluster/directory/index.js";
-import { formatRef, parseRef, refOf, stateOf } from "../../lib/host/process/index.js";
+import { formatRef, getProcessRef, parseRef, stateOf } from "../../lib/host/process/index.js";
 import { CLUSTER_FOLDER } from "./messages.js";
 
 // Manages the temporary directory of `trimast run` and `trimast try`. A cleanup process (the "keeper") owns the directory and removes
@@ -16,7 +16,7 @@ const REMOVE_RETRIES = 5;
 
 export function makeDirectory(): string {
   const directory = mkdtempSync(join(tmpdir(), PREFIX));
-  const thisProcess = refOf(process.pid);
+  const thisProcess = getProcessRef(process.pid);
   writeFileSync(join(directory, OWNER_FILE), formatRef(thisProcess));
   return directory;
 }

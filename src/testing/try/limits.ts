@@ -16,7 +16,7 @@ export const EXTENDED_WAIT_MS = 70_000;
  * The timeout from the start of the controller to its first request. It is long enough to start a JVM, or to compile
  * the controller first.
  */
-export const START_MS_MAX = 60_000;
+export const PROCESS_START_TIMEOUT_MS = 60_000;
 /** By default a step may run this long without any change in the cluster. It exceeds the 30 s after which `kubectl wait` reports its own timeout. */
 export const STEP_LIMIT_MS = 60_000;
 /**

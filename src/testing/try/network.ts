@@ -1,6 +1,6 @@
 import { connect, type Server, type Socket } from "node:net";
 import { type Child, signalChild, startChild, waitForEnd, whyNotStarted } from "../../lib/host/programs/index.js";
-import { START_MS_MAX } from "./limits.js";
+import { PROCESS_START_TIMEOUT_MS } from "./limits.js";
 import { SearchAbortedError } from "./types.js";
 
 // Implements `trimast try --isolate`, which gives each test run of the user's controller its own network namespace, so that
@@ -55,7 +55,7 @@ export class NetworkNamespace {
    * Listens on the given ports in the namespace, and relays each connection to the same port on the host. Returns the command prefix
    * that runs a command in the namespace. Rejects if the namespace cannot be created.
    */
-  async enter(ports: readonly number[]): Promise<readonly string[]> {
+  async prepareCommandPrefix(ports: readonly number[]): Promise<readonly string[]> {
     for (const port of ports) {
       const server =
         this.#servers.get(port) ??
@@ -81,7 +81,7 @@ export class NetworkNamespace {
       if (this.#failure !== undefined) return reject(this.#failure);
       const id = this.#nextRequestId++;
       // The first request also waits for the helper process to start.
-      const timer = setTimeout(() => this.#fail("the namespace's helper process does not respond"), START_MS_MAX);
+      const timer = setTimeout(() => this.#fail("the namespace's helper process does not respond"), PROCESS_START_TIMEOUT_MS);
       this.#pendingRequests.set(id, (result) => {
         clearTimeout(timer);
         this.#pendingRequests.delete(id);

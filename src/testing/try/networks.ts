@@ -21,7 +21,7 @@ export class NetworkNamespaces {
   enter(name: "first" | "second", env: NodeJS.ProcessEnv): Promise<readonly string[]> {
     const network = this.#byName.get(name) ?? new NetworkNamespace();
     this.#byName.set(name, network);
-    return network.enter(listClusterPorts(env));
+    return network.prepareCommandPrefix(listClusterPorts(env));
   }
   /**
    * Connects to a webhook, which the controller may serve on the loopback address inside its namespace. A second replica is preferred,

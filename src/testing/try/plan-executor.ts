@@ -54,7 +54,7 @@ export class PlanExecutor {
   /** True while the first replica is suspended with SIGSTOP. */
   isPaused = false;
   /** What the plan keeps unavailable past the end of a step: the controller is down, or the nodes are cordoned. */
-  withheld: "controller" | "nodes" | undefined;
+  keptUnavailable: "controller" | "nodes" | undefined;
   /** If set, this explains why the run is inconclusive. */
   inconclusiveReason: string | undefined;
   readonly #testbed: Testbed;
@@ -92,8 +92,8 @@ export class PlanExecutor {
     return this.#hasIntervened || this.damage !== undefined || this.#activeFaults.some(({ hits }) => hits > 0);
   }
   /** Returns whether a watch is silenced, the controller is down or the nodes are cordoned, until a later action undoes that. */
-  get isHolding(): boolean {
-    return this.#silencingFault !== undefined || this.withheld !== undefined;
+  get hasOpenEndedFault(): boolean {
+    return this.#silencingFault !== undefined || this.keptUnavailable !== undefined;
   }
   /** Returns whether a fault is in progress that will end without a further action of the plan. */
   get isBusy(): boolean {
@@ -174,30 +174,30 @@ export class PlanExecutor {
         // This action injects `action.fault`. If `action.lastsMs` is given, the fault ends that long after its first hit.
         // The controller may not have started yet, but its ports must exist before a fault can block them.
         if (isConnectionFault(action)) await this.#testbed.openPorts();
-        if (this.#needsDeferredTimer(action)) return this.#setFaultWithDeferredTimer(action.fault);
-        return this.#setFaultWithHandlers(action.fault, action.lastsMs);
+        if (this.#needsDeferredTimer(action)) return this.#injectFaultWithDeferredTimer(action.fault);
+        return this.#injectFaultWithHandlers(action.fault, action.lastsMs);
       case "hold":
-        this.#silencingFault = this.#setFault({ kind: "watch-silent", side: action.watch.side, target: action.watch.resource });
+        this.#silencingFault = this.#injectFault({ kind: "watch-silent", side: action.watch.side, target: action.watch.resource });
         return;
       case "release":
         return this.#release(action);
       case "stop":
       case "cordon":
         this.#hasIntervened = true;
-        this.withheld = action.do === "stop" ? "controller" : "nodes";
+        this.keptUnavailable = action.do === "stop" ? "controller" : "nodes";
         await this.#track(action.do === "stop" ? this.#replica.stop(KILLED_LOG_TEXT) : cordonNodes(this.#testbed, true));
         return;
       case "start":
-        return this.#endWithholding();
+        return this.#restoreAvailability();
       case "uncordon":
-        return this.#endWithholding(action);
+        return this.#restoreAvailability(action);
       case "restart":
         this.#hasIntervened = true;
         // The killed process's Leases and etcd leases are normally released. With `keepsLocks`, the new process finds them still held.
         return this.#replica.restart(KILLED_LOG_TEXT, { keepsLocks: action.keepsLocks === true });
       case "pause":
         // The fault selects the request at which the controller is paused.
-        return onFirstHit(this.#testbed.injector, this.#setFault(action.fault), () => this.#track(this.#pause()));
+        return onFirstHit(this.#testbed.injector, this.#injectFault(action.fault), () => this.#track(this.#pause()));
       case "resume":
         return this.#setPaused(false);
       case "delete child":
@@ -224,7 +224,7 @@ export class PlanExecutor {
     const silencingFault = this.#silencingFault;
     if (silencingFault === undefined) return;
     this.#silencingFault = undefined;
-    this.#setFault(fault);
+    this.#injectFault(fault);
     const { nowMs, config, injector } = this.#testbed;
     // If the watch is not reopened, the second fault is injected when the controller's time to recover (`patienceMs`) is over.
     const injectAtMs = nowMs + config.scenario.patienceMs;
@@ -239,7 +239,7 @@ export class PlanExecutor {
     if (!hasReopened && watches.some((watch) => isSameWatch(watch, { side: fault.side, resource: fault.target ?? "*" })))
       this.#secondFault = { silencingFault, fault, injectAtMs: nowMs + SECOND_FAULT_DELAY_MS, hasReopened: true };
     else if (nowMs >= injectAtMs) {
-      this.#setFault(fault);
+      this.#injectFault(fault);
       injector.end(silencingFault.id);
       this.#secondFault = undefined;
     }
@@ -248,9 +248,9 @@ export class PlanExecutor {
    * Starts the stopped controller, or uncordons the nodes. Before it uncordons them, it checks that the objects in
    * `readiness.owners` do not report that they are ready while their pods are still pending.
    */
-  async #endWithholding(readiness: Parameters<typeof checkEarlyReadiness>[0] = { owners: [] }): Promise<void> {
-    const wasUnavailable = this.withheld;
-    this.withheld = undefined;
+  async #restoreAvailability(readiness: Parameters<typeof checkEarlyReadiness>[0] = { owners: [] }): Promise<void> {
+    const wasUnavailable = this.keptUnavailable;
+    this.keptUnavailable = undefined;
     if (wasUnavailable === "controller") await this.#replica.restart(WAS_DOWN_LOG_TEXT);
     if (wasUnavailable !== "nodes") return;
     this.finding = checkEarlyReadiness(readiness, this.#testbed.events, this.#testbed.history.currentState);
@@ -272,7 +272,7 @@ export class PlanExecutor {
   }
 
   /** Injects a fault into the first replica's requests. `revision` is used only by faults that simulate a compaction or a stale list. */
-  #setFault(fault: PlannedFault, revision = this.#testbed.history.revision): ActiveFault {
+  #injectFault(fault: PlannedFault, revision = this.#testbed.history.revision): ActiveFault {
     const activeFault = this.#testbed.injector.set({
       ...fault,
       user: FIRST_REPLICA_USER,
@@ -313,17 +313,17 @@ export class PlanExecutor {
     );
   }
   /** Defers the fault's timer. Otherwise the fault could end before a slow step has changed anything, and the plan would pass untested. */
-  #setFaultWithDeferredTimer({ forMs = 0, ...fault }: PlannedFault): void {
-    this.#deferredTimer = { activeFault: this.#setFault(fault), forMs };
+  #injectFaultWithDeferredTimer({ forMs = 0, ...fault }: PlannedFault): void {
+    this.#deferredTimer = { activeFault: this.#injectFault(fault), forMs };
     this.#trackTimedFault(this.#deferredTimer.activeFault);
   }
   /**
    * Injects the fault. If it is meant to kill the controller or the Raft leader, the kill follows at its first hit. With
    * `durationAfterHitMs`, the fault ends that long after its first hit, whereas `fault.forMs` counts from the injection.
    */
-  #setFaultWithHandlers(fault: PlannedFault, durationAfterHitMs: number | undefined): void {
+  #injectFaultWithHandlers(fault: PlannedFault, durationAfterHitMs: number | undefined): void {
     const { injector, cluster } = this.#testbed;
-    const activeFault = this.#setFault(fault);
+    const activeFault = this.#injectFault(fault);
     const whenHit = (work: () => Promise<unknown>): void => onFirstHit(injector, activeFault, () => this.#track(work()));
     // The fault blocks the request that it hit. End it as soon as the controller is dead, so that the writes of the restarted
     // process do not queue behind that request.
@@ -365,7 +365,7 @@ export class PlanExecutor {
     // current state.
     this.#hasIntervened = true;
     const beforeStart = (): void => {
-      const stale = this.#setFault({ kind: "stale-list", side: "api" }, revision - 1);
+      const stale = this.#injectFault({ kind: "stale-list", side: "api" }, revision - 1);
       const watchDelay = this.#testbed.injector.set({
         kind: "watch-late",
         side: "api",
@@ -382,7 +382,7 @@ export class PlanExecutor {
 
   /** Blocks the first replica's Lease renewals, and starts a second replica. Plans and messages call it the "second copy". */
   async #startSecondReplica(): Promise<void> {
-    this.#setFault({ kind: "renewals-withheld", side: "api" });
+    this.#injectFault({ kind: "renewals-withheld", side: "api" });
     this.excusesExit = true;
     this.#takeoverDeadlineMs = performance.now() + TAKEOVER_MS_MAX;
     this.secondReplica = new ControllerReplica(this.#testbed, SECOND_REPLICA_USER);

@@ -10,7 +10,7 @@ import {
 import { type ClientEvent, isResourceRequest, LEASES } from "../../faults/table/index.js";
 import { RESOURCES } from "../../kube/api/index.js";
 import { leaseId, utf8Text } from "../../lib/base/index.js";
-import { BACKOFF_MS, RECOVERY_WAIT_FACTOR, RESTARTS_MAX, START_MS_MAX } from "./limits.js";
+import { BACKOFF_MS, PROCESS_START_TIMEOUT_MS, RECOVERY_WAIT_FACTOR, RESTARTS_MAX } from "./limits.js";
 import type { GroupProcess } from "./process.js";
 import { createUserAttributes, FIRST_REPLICA_USER, type Testbed } from "./testbed.js";
 
@@ -89,7 +89,7 @@ export class ControllerReplica {
     return !this.isRestarting && this.#hasFinishedStarting;
   }
   get isStartOverdue(): boolean {
-    return !this.isRestarting && this.isStarting && performance.now() - this.#startedMs > START_MS_MAX;
+    return !this.isRestarting && this.isStarting && performance.now() - this.#startedMs > PROCESS_START_TIMEOUT_MS;
   }
   get mayRestart(): boolean {
     return this.restarts < RESTARTS_MAX;

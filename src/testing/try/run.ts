@@ -29,8 +29,8 @@ import {
   BLOCKED_STEP_FACTOR,
   DEADLINE_FACTOR,
   IDLE_THRESHOLD_MS_MIN,
+  PROCESS_START_TIMEOUT_MS,
   RECOVERY_WAIT_FACTOR,
-  START_MS_MAX,
   TAKEOVER_MS_MAX,
 } from "./limits.js";
 import { PlanExecutor } from "./plan-executor.js";
@@ -179,9 +179,9 @@ export class Run {
       await this.#injectBeforeStep(i + 1);
       this.#beginPhase(i + 1);
       await this.#runStep(step);
-      if (this.#executor.isHolding) await this.#settleWhileHeld();
+      if (this.#executor.hasOpenEndedFault) await this.#settleWhileHeld();
       await this.#executor.runActionsAt({ after: i + 1 });
-      if (!this.#executor.isHolding) await this.#endPhase();
+      if (!this.#executor.hasOpenEndedFault) await this.#endPhase();
     }
     if (await this.#executor.runActionsAt({ before: steps.length + 1 })) await this.#waitUntilIdle();
     await this.#expectWatches();
@@ -204,7 +204,7 @@ export class Run {
   async #injectBeforeStep(step: number): Promise<void> {
     const executor = this.#executor;
     const hasActed = await executor.runActionsAt({ before: step });
-    const overlapsStep = executor.isHolding || executor.hasTimedFault || executor.isDisconnectedAt(step);
+    const overlapsStep = executor.hasOpenEndedFault || executor.hasTimedFault || executor.isDisconnectedAt(step);
     if (hasActed && !overlapsStep) await this.#waitUntilIdle();
   }
 
@@ -240,7 +240,7 @@ export class Run {
    */
   async #runStep(step: string): Promise<void> {
     const executor = this.#executor;
-    const [wasHolding, restartsBefore] = [executor.isHolding, this.#replica.restarts];
+    const [wasHolding, restartsBefore] = [executor.hasOpenEndedFault, this.#replica.restarts];
     const { failedReadCount: failedReadsBefore, leaderKillProgress: leaderKillBefore } = executor;
     const firstAttempt = await this.#runCommand(step);
     if (firstAttempt.hasSucceeded) return;
@@ -276,7 +276,7 @@ export class Run {
       const isOverdue = this.#isQuietFor(limitMs / 2) || testbed.nowMs - this.#phaseStart.ms > this.#baselineDurationMs + limitMs / 2;
       if (command.hasEnded || isOverdue || testbed.stepFirstRequestMs !== undefined) this.#executor.onStepBegun();
       if (command.hasEnded) return true;
-      if (this.#executor.isHolding && (isOverdue || this.#isStepWaiting)) await this.#executor.releaseEarly();
+      if (this.#executor.hasOpenEndedFault && (isOverdue || this.#isStepWaiting)) await this.#executor.releaseEarly();
       if (!this.#isQuietFor(limitMs + (this.#plan?.graceMs ?? 0)) || this.#executor.isBusy) return false;
       const finding = createFinding("step", `step ${this.#step} does not end: ${formatStepTitle(step)}`, command);
       // A step limit that the user has set is a hard deadline, like an explicit recovery timeout.
@@ -316,7 +316,7 @@ export class Run {
     // A "set" action injects a fault. Its duration, if it has one, is given either by the action or by the fault itself.
     const faultDurationsMs = this.#plan.actions.map((action) => (action.do === "set" ? (action.lastsMs ?? action.fault.forMs ?? 0) : 0));
     const baselineMs = this.#baseline?.runs[0]?.[this.#step]?.tookMs ?? 0;
-    const waitsMs = resolveStepLimitMs(this.#testbed.config.scenario) + START_MS_MAX + TAKEOVER_MS_MAX;
+    const waitsMs = resolveStepLimitMs(this.#testbed.config.scenario) + PROCESS_START_TIMEOUT_MS + TAKEOVER_MS_MAX;
     return (
       waitsMs +
       this.#extendedWait.totalExtensionMs +
@@ -337,8 +337,8 @@ export class Run {
     // Those pauses were measured with a single replica. With two, the faster one reaches the state before the other has
     // acted.
     if (this.#executor.secondReplica !== undefined && this.#replica.process?.hasEnded === false) return quietMs;
-    // `withheld` names what the plan is currently taking away. Withholding "nodes" means that the plan has cordoned them.
-    const areNodesCordoned = this.#executor.withheld === "nodes";
+    // `keptUnavailable` names what the plan is currently taking away. Withholding "nodes" means that the plan has cordoned them.
+    const areNodesCordoned = this.#executor.keptUnavailable === "nodes";
     if (areNodesCordoned) return quietMs;
     const pauseMs = this.#checkpoint?.longestPauseMs;
     return pauseMs === undefined ? this.#defaultIdleThresholdMs : Math.min(quietMs, IDLE_THRESHOLD_MS_MIN + 2 * pauseMs);
@@ -504,7 +504,7 @@ export class Run {
     const hasNoReaction =
       this.#checkpoint?.hasWritten &&
       this.#step > 0 &&
-      selectReconcileWrites(events.slice(this.#phaseStart.events), this.#baseline?.locks ?? new Set()).length === 0;
+      selectReconcileWrites(events.slice(this.#phaseStart.events), this.#baseline?.bookkeepingIds ?? new Set()).length === 0;
     const hasAttemptedWrites = events
       .slice(this.#phaseStart.events)
       .some((event) => event.kind === "write" && event.outcome !== "unchanged");
@@ -540,7 +540,8 @@ export class Run {
   async #superviseController(): Promise<void> {
     const replica = this.#replica;
     const { process, isRestarting } = replica;
-    if (replica.isStartOverdue) this.#fail("died", `it made no request within ${formatShortDuration(START_MS_MAX)} of its start`, process);
+    if (replica.isStartOverdue)
+      this.#fail("died", `it made no request within ${formatShortDuration(PROCESS_START_TIMEOUT_MS)} of its start`, process);
     // Some plans start a second replica to take over. Others remove something that the controller needs, and set
     // `excusesExit` so that its exit does not count as a failure.
     const { secondReplica, excusesExit: planAllowsExit } = this.#executor;

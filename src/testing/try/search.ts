@@ -136,7 +136,7 @@ class PlanJudge {
    * Maps the likely cause of a failure (`toCauseKey`) to whether a replay reproduced it. The promise settles when all replays for that
    * cause have ended.
    */
-  readonly #confirmed = new Map<string, Promise<boolean>>();
+  readonly #confirmationsByCause = new Map<string, Promise<boolean>>();
   /**
    * Holds the failures that remained even though the run waited beyond the recovery timeout, so that later plans skip that wait. Each
    * entry combines the failure with the request that the fault hit. If a later plan causes the same failure through a different
@@ -149,7 +149,7 @@ class PlanJudge {
    * Maps a verdict and a grouping key to the number of the plan under which such results are reported. Each result has several grouping
    * keys, such as its likely cause and the request that the fault hit. Results that share any key are reported together.
    */
-  readonly #reported = new Map<string, number>();
+  readonly #reportedPlanByKey = new Map<string, number>();
 
   constructor(prepared: PreparedSearch, options: SearchOptions) {
     this.#prepared = prepared;
@@ -158,7 +158,7 @@ class PlanJudge {
 
   /** Resolves when the running confirmations have ended. A worker awaits this before its next plan, so that the replays get the CPU. */
   async waitForConfirmations(): Promise<void> {
-    await Promise.allSettled(this.#confirmed.values());
+    await Promise.allSettled(this.#confirmationsByCause.values());
   }
 
   async judge(numbered: NumberedPlan): Promise<PlanResult> {
@@ -198,10 +198,10 @@ class PlanJudge {
   /** A failure is reported only if this plan, or another one, fails again in the same way. */
   async #confirm(result: PlanResult, finding: Finding): Promise<PlanResult> {
     const cause = toCauseKey(finding);
-    const confirmation = Promise.resolve(this.#confirmed.get(cause)).then(
+    const confirmation = Promise.resolve(this.#confirmationsByCause.get(cause)).then(
       (isConfirmed) => isConfirmed || this.#failsAgain(result.plan, finding),
     );
-    this.#confirmed.set(cause, confirmation);
+    this.#confirmationsByCause.set(cause, confirmation);
     try {
       const isConfirmed = await confirmation;
       if (this.#isRace(finding)) return { ...result, verdict: "race" };
@@ -241,8 +241,8 @@ class PlanJudge {
   /** Sets `sameAs` to the number of an earlier plan whose report already covers this result, if there is one. */
   #withEarlierReport(result: PlanResult, groupingKeys: readonly string[]): PlanResult {
     const keys = groupingKeys.map((groupingKey) => `${result.verdict} ${groupingKey}`);
-    const sameAs = keys.map((key) => this.#reported.get(key)).find((number) => number !== undefined);
-    for (const key of keys) if (!this.#reported.has(key)) this.#reported.set(key, sameAs ?? result.number);
+    const sameAs = keys.map((key) => this.#reportedPlanByKey.get(key)).find((number) => number !== undefined);
+    for (const key of keys) if (!this.#reportedPlanByKey.has(key)) this.#reportedPlanByKey.set(key, sameAs ?? result.number);
     return sameAs === undefined ? result : { ...result, sameAs };
   }
 }

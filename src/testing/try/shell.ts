@@ -3,7 +3,7 @@ import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { POLL_MS, SHELL_EXIT_TIMEOUT_MS } from "./limits.js";
 import { type Command, type GroupProcess, OutputTail, type RunLog } from "./process.js";
-import { extractLeadIn, extractShellStateCommands } from "./steps.js";
+import { extractSetupCommands, extractShellStateCommands } from "./steps.js";
 import type { ShellName } from "./types.js";
 
 // Runs the user's test steps for `trimast try`. Each step is a shell command, and all steps of a test run share one shell, so
@@ -155,7 +155,7 @@ export class StepShell {
   }
   /** Sends the step to the shell, and returns a handle to observe or kill it. `name` labels its output in the log. */
   start(step: string, name: string): Command {
-    if (hasEndpointsFlag(extractLeadIn(step))) this.#hasPersistentEndpointsFlag = true;
+    if (hasEndpointsFlag(extractSetupCommands(step))) this.#hasPersistentEndpointsFlag = true;
     // Point etcdctl at the test cluster (ETCD_ENDPOINTS), unless the user has specified endpoints.
     const etcdctlSetup =
       this.#hasPersistentEndpointsFlag || hasEndpointsFlag(step)

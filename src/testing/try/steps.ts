@@ -20,7 +20,7 @@ const HERE_DOCUMENT = /(?<!<)<<-? ?["']?([A-Za-z_]\w*)/;
 const MAIN_COMMAND_MARK = "\n#:step\n";
 
 /** Guesses whether the command is a setup command. A wrong guess changes only how the steps are numbered, not what the shell does. */
-function isLeadIn(command: string): boolean {
+function isSetupCommand(command: string): boolean {
   const isFunction = /^[\w-]+ ?\(\)/.test(command) && command.endsWith("}");
   return isFunction || command.endsWith("&") || (onlyChangesShellState(command) && !command.includes("$(") && !command.includes("`"));
 }
@@ -81,7 +81,7 @@ async function findEnd(lines: readonly string[], first: number, shell: ShellName
 /** Splits the text into steps, each a complete shell command. Comments and blank lines are skipped. Rejects with a SyntaxError. */
 export async function parseSteps(text: string, shell: ShellName | undefined): Promise<readonly string[]> {
   const lines = text.split(/\r\n|\r|\n/);
-  const leadInCommands = shell === undefined ? [] : [...parseShebangOptions(lines[0] ?? "")];
+  const setupCommands = shell === undefined ? [] : [...parseShebangOptions(lines[0] ?? "")];
   const steps: string[] = [];
   for (let index = 0; index < lines.length; index++) {
     const first = index;
@@ -93,21 +93,21 @@ export async function parseSteps(text: string, shell: ShellName | undefined): Pr
       .join("\n")
       .trim();
     // Without a shell (on Windows), no state carries over between steps, so each step repeats all setup commands so far.
-    if (isLeadIn(command)) leadInCommands.push(command);
-    else if (shell === undefined || leadInCommands.length === 0) steps.push([...leadInCommands, command].join("\n"));
-    else steps.push(`${leadInCommands.splice(0).join("\n")}${MAIN_COMMAND_MARK}${command}`);
+    if (isSetupCommand(command)) setupCommands.push(command);
+    else if (shell === undefined || setupCommands.length === 0) steps.push([...setupCommands, command].join("\n"));
+    else steps.push(`${setupCommands.splice(0).join("\n")}${MAIN_COMMAND_MARK}${command}`);
   }
   // After the last step, only a background job or a sourced file can still have an effect.
   const hasEffect = (command: string): boolean => command.endsWith("&") || (shell !== undefined && /^(?:source|\.) /.test(command));
-  return leadInCommands.some(hasEffect) ? [...steps, leadInCommands.join("\n")] : steps;
+  return setupCommands.some(hasEffect) ? [...steps, setupCommands.join("\n")] : steps;
 }
 
 /** Returns the step's setup commands, or "" if it has none. */
-export const extractLeadIn = (step: string): string => step.slice(0, Math.max(0, step.indexOf(MAIN_COMMAND_MARK)));
+export const extractSetupCommands = (step: string): string => step.slice(0, Math.max(0, step.indexOf(MAIN_COMMAND_MARK)));
 
 /** Returns those of a step's setup commands that can run again without starting a background job twice. */
 export function extractShellStateCommands(step: string): string {
-  const lines = extractLeadIn(step).split("\n");
+  const lines = extractSetupCommands(step).split("\n");
   return (lines.some((line) => line.endsWith("&")) ? lines.filter(onlyChangesShellState) : lines).join("\n");
 }
 

@@ -3,7 +3,7 @@ import { closeSync, openSync } from "node:fs";
 import { join } from "node:path";
 import { readClusterFile, updateClusterFile } from "../../../src/cluster/directory/cluster-file.js";
 import type { ComponentProcess } from "../../../src/cluster/directory/formats.js";
-import { isAlive, type ProcessRef, refOf } from "../../../src/lib/host/process/index.js";
+import { getProcessRef, isAlive, type ProcessRef } from "../../../src/lib/host/process/index.js";
 import { PROGRAM, type TestApi } from "../../kit/api.js";
 import { until } from "../../kit/until.js";
 
@@ -67,7 +67,7 @@ export class NodesProcess {
     const child = spawn(process.execPath, args, { stdio: ["ignore", log, log], detached: true });
     closeSync(log);
     child.unref();
-    return refOf(child.pid ?? 0);
+    return getProcessRef(child.pid ?? 0);
   }
   /** One that stands still would not end with its cluster. */
   end(): void {

@@ -12,8 +12,8 @@ function taskOf(outcomes: readonly (boolean | Error)[]) {
   let runs = 0;
   const task = new DelayedTask({
     clock,
-    againMs: 2 * MS,
-    failed: (error) => errors.push(error.message),
+    rerunDelayMs: 2 * MS,
+    onError: (error) => errors.push(error.message),
     run: async () => {
       const outcome = outcomes[runs++] ?? true;
       await new Promise<void>((done) => ends.push(done));
@@ -31,8 +31,8 @@ function taskOf(outcomes: readonly (boolean | Error)[]) {
 
 test("changes that come together cause one run", () => {
   const { clock, task, runs } = taskOf([]);
-  task.after(MS);
-  task.after(MS);
+  task.scheduleAfter(MS);
+  task.scheduleAfter(MS);
   expect(runs()).toBe(0);
   clock.advance(MS);
   expect(runs()).toBe(1);
@@ -40,9 +40,9 @@ test("changes that come together cause one run", () => {
 
 test("a change during a run causes another one after it", async () => {
   const { clock, task, runs, end } = taskOf([]);
-  task.after(0);
+  task.scheduleAfter(0);
   clock.advance(0);
-  task.after(MS);
+  task.scheduleAfter(MS);
   clock.advance(MS);
   expect(runs()).toBe(1);
   await end();
@@ -52,7 +52,7 @@ test("a change during a run causes another one after it", async () => {
 
 test("what was not done, or failed, is done again", async () => {
   const { clock, task, runs, errors, end } = taskOf([false, new Error("no leader"), true]);
-  task.after(0);
+  task.scheduleAfter(0);
   for (const expected of [1, 2, 3]) {
     clock.advance(2 * MS);
     expect(runs()).toBe(expected);
@@ -65,21 +65,21 @@ test("what was not done, or failed, is done again", async () => {
 
 test("nothing runs after it was stopped", async () => {
   const { clock, task, runs, end } = taskOf([false]);
-  task.after(0);
+  task.scheduleAfter(0);
   clock.advance(0);
   task.stop();
   await end();
-  task.after(0);
+  task.scheduleAfter(0);
   clock.advance(10 * MS);
   expect(runs()).toBe(1);
 });
 
 test("a change does not wait for the next attempt of what failed, and brings no run of its own beside it", async () => {
   const { clock, task, end, runs } = taskOf([false]);
-  task.after(0);
+  task.scheduleAfter(0);
   clock.advance(0);
   await end();
-  task.after(MS);
+  task.scheduleAfter(MS);
   clock.advance(MS);
   expect(runs()).toBe(2);
   await end();

@@ -1,6 +1,15 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { afterEach, describe, expect, test } from "vitest";
-import { formatRef, identify, type ProcessRef, parseRef, refOf, reviveRef, signal, stateOf } from "../../../src/lib/host/process/index.js";
+import {
+  formatRef,
+  getProcessRef,
+  identify,
+  type ProcessRef,
+  parseRef,
+  reviveRef,
+  signal,
+  stateOf,
+} from "../../../src/lib/host/process/index.js";
 import { until } from "../../kit/until.js";
 
 const children: ChildProcess[] = [];
@@ -16,7 +25,7 @@ function startInnocent(): number {
 /** Linux has both sources, so `ps` can be read here as other systems read it. */
 describe.runIf(process.platform === "linux").each(["linux", "darwin"])("a process on %s", (platform) => {
   test("runs, is paused, runs on, and is gone", async () => {
-    const ref = refOf(startInnocent(), platform);
+    const ref = getProcessRef(startInnocent(), platform);
     expect(ref.startedAt).toMatch(/^\d+$/);
     expect(stateOf(ref, platform)).toBe("running");
     children[0]?.kill("SIGSTOP");
@@ -29,7 +38,7 @@ describe.runIf(process.platform === "linux").each(["linux", "darwin"])("a proces
   });
 
   test("is not the one that had its pid before", () => {
-    const ref = refOf(startInnocent(), platform);
+    const ref = getProcessRef(startInnocent(), platform);
     expect(stateOf({ ...ref, startedAt: "1" }, platform)).toBe("gone");
     expect(stateOf({ ...ref, startedAt: "" }, platform)).toBe("unproven");
   });
@@ -37,7 +46,7 @@ describe.runIf(process.platform === "linux").each(["linux", "darwin"])("a proces
 
 describe.runIf(process.platform === "linux")("after a reboot", () => {
   test("the same pid and ticks are another process, unless the boot was never written down", () => {
-    const ref = refOf(startInnocent());
+    const ref = getProcessRef(startInnocent());
     expect(ref.bootId).toMatch(/^[0-9a-f-]{36}$/);
     const cases: readonly (readonly [ProcessRef, string])[] = [
       [ref, "running"],
@@ -51,7 +60,7 @@ describe.runIf(process.platform === "linux")("after a reboot", () => {
 });
 
 test("Windows tells no start: a pid that is in use proves nothing, and one that is free does", () => {
-  expect(refOf(process.pid, "win32")).toEqual({ pid: process.pid, startedAt: "" });
+  expect(getProcessRef(process.pid, "win32")).toEqual({ pid: process.pid, startedAt: "" });
   expect(stateOf({ pid: process.pid, startedAt: "" }, "win32")).toBe("unproven");
   expect(stateOf({ pid: 999_999_999, startedAt: "" }, "win32")).toBe("gone");
 });

@@ -4,7 +4,7 @@ import { chooseDefaultAddress, findReplacementAddress } from "../../../src/maste
 import { decideJoin } from "../../../src/master/machine/join/admission.js";
 import { parseJoinRequest, validateMachineName } from "../../../src/master/machine/join/protocol.js";
 import { checkRecoveryIsSafe } from "../../../src/master/machine/recovery.js";
-import { isPromotionOrDemotionPossible, nextVoteChange, type VoterState } from "../../../src/master/machine/votes.js";
+import { isPromotionOrDemotionPossible, nextRoleChange, type VoterState } from "../../../src/master/machine/votes.js";
 import { renderUnit } from "../../../src/operations/service/systemd.js";
 import { IS_WINDOWS } from "../../kit/systems.js";
 
@@ -16,7 +16,7 @@ describe("votes", () => {
       isLearner: role === "l",
       isLeader: role === "L",
       state: mark === "-" ? "silent" : mark === "~" ? "behind" : "ready",
-      isSelfManaging: mark !== "x" && mark !== "-",
+      canPromoteOrDemoteItself: mark !== "x" && mark !== "-",
     }));
 
   test.each([
@@ -41,7 +41,7 @@ describe("votes", () => {
     ["L V V V V l l", "nothing"],
     ["L V V V V V l", "demote 6"],
   ])("%s: %s", (text, expected) => {
-    const change = nextVoteChange(seatsOf(text));
+    const change = nextRoleChange(seatsOf(text));
     expect(change === undefined ? "nothing" : `${change.kind} ${change.id}`).toBe(expected);
     if (change !== undefined) expect(isPromotionOrDemotionPossible(seatsOf(text))).toBe(true);
   });
@@ -50,7 +50,7 @@ describe("votes", () => {
     for (let masters = 1; masters <= 9; masters++)
       for (let voters = 1; voters <= masters; voters++) {
         let seats = seatsOf(["L", ...Array(voters - 1).fill("V"), ...Array(masters - voters).fill("l")].join(" "));
-        for (let steps = 0, change = nextVoteChange(seats); change !== undefined; change = nextVoteChange(seats)) {
+        for (let steps = 0, change = nextRoleChange(seats); change !== undefined; change = nextRoleChange(seats)) {
           const { id, kind } = change;
           seats = seats.map((seat) => (seat.id === id ? { ...seat, isLearner: kind === "demote" } : seat));
           expect(++steps).toBeLessThan(masters);

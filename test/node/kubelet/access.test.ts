@@ -2,7 +2,7 @@ import { get } from "node:https";
 import tls, { type ConnectionOptions } from "node:tls";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { KeptAnswers } from "../../../src/node/kubelet/access/answers.js";
-import { ApiAccess, type NodeRuntime, type NodeServer, serveNode } from "../../../src/node/kubelet/index.js";
+import { ApiReviewAuthorizer, type NodeRuntime, type NodeServer, serveNode } from "../../../src/node/kubelet/index.js";
 import { TestCa } from "../../kit/certificates.js";
 import { MovableClock } from "../../kit/movable-clock.js";
 import { openSecureApi, type SecureApi } from "../../kit/secure-api.js";
@@ -51,7 +51,7 @@ beforeAll(async () => {
     await client.json({ method: "POST", path: `${RBAC}/clusterrolebindings`, body: { metadata: { name }, roleRef, subjects } });
   }
   const { keyPem: key, certPem: cert } = at.ca.issue("localhost");
-  const access = new ApiAccess({ client, clock });
+  const access = new ApiReviewAuthorizer({ client, clock });
   node = await serveNode({ runtime, access, tls: { key, cert, ca: at.ca.ca.certPem }, host: "127.0.0.1", port: 0 });
 });
 afterAll(async () => {
@@ -111,7 +111,7 @@ describe("each path of a node has its own right", () => {
     ["node-2", 403],
   ])("at the endpoint of %s alone, a right to node-1 by name gives %i", async (nodeName, code) => {
     const { keyPem: key, certPem: cert } = at.ca.issue("localhost");
-    const access = new ApiAccess({ client: at.as("root", ["system:masters"]), clock });
+    const access = new ApiReviewAuthorizer({ client: at.as("root", ["system:masters"]), clock });
     const tls = { key, cert, ca: at.ca.ca.certPem };
     const single = await serveNode({ runtime: { ...runtime, nodeName }, access, tls, host: "127.0.0.1", port: 0 });
     try {

@@ -37,7 +37,14 @@ afterAll(async () => {
 });
 
 async function start(): Promise<void> {
-  provisioner = await startProvisioner({ client, clock: createNodeClock(), random: seededRandom(1), log: SILENT, places, hollow: false });
+  provisioner = await startProvisioner({
+    client,
+    clock: createNodeClock(),
+    random: seededRandom(1),
+    log: SILENT,
+    backend: places,
+    hollow: false,
+  });
 }
 const classes = () => client.resource<StorageClass>(RESOURCES.storageClasses);
 const claims = (of = client) => of.resource<PersistentVolumeClaim>(RESOURCES.persistentVolumeClaims, "default");

@@ -10,7 +10,7 @@ import { SILENT } from "../../../src/lib/host/index.js";
 import { createNodeClock } from "../../../src/lib/host/node/index.js";
 import { claimsFolder, nodesFolder, volumesIn } from "../../../src/node/kubelet/claims/folder/index.js";
 import {
-  hollowNodeBackend,
+  hollowVolumeBackend,
   nodeDiskBackend,
   type Provisioner,
   startProvisioner,
@@ -27,12 +27,12 @@ let client: RestClient;
 let provisioner: Provisioner;
 let hollow: Provisioner;
 const provision = (places: VolumeBackend, isHollow: boolean): Promise<Provisioner> =>
-  startProvisioner({ client, clock: createNodeClock(), random: seededRandom(1), log: SILENT, places, hollow: isHollow });
+  startProvisioner({ client, clock: createNodeClock(), random: seededRandom(1), log: SILENT, backend: places, hollow: isHollow });
 beforeAll(async () => {
   api = await openSecureApi();
   client = api.as("admin", ["system:masters"]);
   hollow = await provision(
-    hollowNodeBackend((name) => name === "h1"),
+    hollowVolumeBackend((name) => name === "h1"),
     true,
   );
   provisioner = await provision(

@@ -9,7 +9,7 @@ import { assertDefined } from "../../../src/lib/base/index.js";
 import { packBaseline, type SetupState, unpackBaseline } from "../../../src/testing/try/ci/cached-baseline.js";
 import { listGroupingKeys } from "../../../src/testing/try/ci/causes.js";
 import { isIgnoredBy } from "../../../src/testing/try/ci/ignore.js";
-import { AcceptedFindings, listSymptoms, toCauseKey, toKnownFailureLines } from "../../../src/testing/try/ci/symptoms.js";
+import { AcceptedFindings, listSymptoms, toAcceptFileLines, toCauseKey } from "../../../src/testing/try/ci/symptoms.js";
 
 test.each([
   ["dbs:status.attempts", "status.attempts", true],
@@ -80,7 +80,7 @@ describe("alarms", () => {
   });
   test("are accepted only under their fault, and without a new symptom", () => {
     const accepted = new AcceptedFindings(
-      ["# why", ...toKnownFailureLines({ kind: "kill", actions: [] }, about("x", "w")), "* state pods/a/b y\r", ""].join("\n"),
+      ["# why", ...toAcceptFileLines({ kind: "kill", actions: [] }, about("x", "w")), "* state pods/a/b y\r", ""].join("\n"),
     );
     expect([about("x"), about("x", "y"), about("x", "z")].map((one) => accepted.accept({ kind: "kill", actions: [] }, one))).toEqual([
       true,
@@ -111,7 +111,7 @@ describe("alarms", () => {
       text: "",
       actions: [{ before: 0, do: "set", fault: { kind: "kill", side: "api", target } }],
     });
-    const accepted = new AcceptedFindings(toKnownFailureLines(at("pods"), crash("a")).join("\n"));
+    const accepted = new AcceptedFindings(toAcceptFileLines(at("pods"), crash("a")).join("\n"));
     expect(["pods", "secrets"].map((target) => accepted.accept(at(target), crash("b")))).toEqual([true, false]);
   });
   test.each([

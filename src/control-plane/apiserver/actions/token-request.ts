@@ -64,7 +64,7 @@ export async function tokenRequest(x: Exchange, reader: ObjectReader, issuer: Is
   const audiences = ((spec["audiences"] ?? []) as string[]).length > 0 ? (spec["audiences"] as string[]) : [...terms.audiences];
   const now = Math.floor(x.nowMs / 1_000);
   const isForApi = audiences.every((audience) => terms.audiences.includes(audience));
-  const injected = terms.extendsInjected && seconds === INJECTED_SECONDS && isForApi && bound?.["pod"] !== undefined;
+  const injected = terms.extendsPodTokenLifetime && seconds === INJECTED_SECONDS && isForApi && bound?.["pod"] !== undefined;
   const lifetime = injected ? EXTENDED_SECONDS : seconds;
   const claims = {
     aud: audiences,

@@ -39,12 +39,12 @@ export class Registrar {
   constructor(parts: RegistrarParts) {
     this.#x = parts;
     const failed = (error: Error): void => parts.log.warn("cannot register served groups", { why: error.message });
-    this.#looking = new DelayedTask({ clock: parts.clock, failed, againMs: REGISTRATION_AGAIN_MS, run: () => this.#look() });
+    this.#looking = new DelayedTask({ clock: parts.clock, onError: failed, rerunDelayMs: REGISTRATION_AGAIN_MS, run: () => this.#look() });
   }
   /** Call this once the CRDs are loaded. Resolves after the first attempt, which also repairs the built-in APIServices. */
   async start(): Promise<void> {
     const { table, cacher } = this.#x;
-    const look = (): void => this.#looking.after(SETTLE_MS);
+    const look = (): void => this.#looking.scheduleAfter(SETTLE_MS);
     this.#unsubscribe = WATCHED.map(([group, resource]) =>
       cacher.subscribe(table.row(group, resource)?.stored?.prefix ?? "", { change: look, broken: look }),
     );

@@ -29,7 +29,7 @@ export class TrustKeeper {
     this.#facts = parts.facts;
     const failed = (error: Error): void =>
       parts.log.warn("cannot write the ConfigMap extension-apiserver-authentication", { why: error.message });
-    this.#writing = new DelayedTask({ clock: parts.clock, failed, againMs: TRUST_AGAIN_MS, run: () => this.#write() });
+    this.#writing = new DelayedTask({ clock: parts.clock, onError: failed, rerunDelayMs: TRUST_AGAIN_MS, run: () => this.#write() });
   }
   /** The cache is filled. */
   start(): void {
@@ -38,15 +38,15 @@ export class TrustKeeper {
     const key = `${prefix}${TRUST.namespace}/${TRUST.name}`;
     this.#unsubscribe = cacher.subscribe(prefix, {
       change: (change) => {
-        if (change.key === key) this.#writing.after(SETTLE_MS);
+        if (change.key === key) this.#writing.scheduleAfter(SETTLE_MS);
       },
-      broken: () => this.#writing.after(SETTLE_MS),
+      broken: () => this.#writing.scheduleAfter(SETTLE_MS),
     });
-    this.#writing.after(0);
+    this.#writing.scheduleAfter(0);
   }
   use(changed: TrustFacts): void {
     this.#facts = { ...this.#facts, ...changed };
-    if (this.#unsubscribe !== undefined) this.#writing.after(0);
+    if (this.#unsubscribe !== undefined) this.#writing.scheduleAfter(0);
   }
   stop(): void {
     this.#writing.stop();

@@ -66,8 +66,8 @@ export class ApiAddresses {
     this.#front = own !== undefined && scope === "shared" ? `https://${ip.includes(":") ? `[${ip}]` : ip}:${port}` : undefined;
     this.#x = own === undefined ? parts : { ...parts, advertise: { ...own, scope: "own" } };
     const failed = (error: Error): void => parts.log.warn("cannot update the API's endpoints", { why: error.message });
-    this.#writing = new DelayedTask({ clock: parts.clock, failed, againMs: AGAIN_MS, run: () => this.#write() });
-    this.#renewing = new DelayedTask({ clock: parts.clock, failed, againMs: AGAIN_MS, run: () => this.#renew() });
+    this.#writing = new DelayedTask({ clock: parts.clock, onError: failed, rerunDelayMs: AGAIN_MS, run: () => this.#write() });
+    this.#renewing = new DelayedTask({ clock: parts.clock, onError: failed, rerunDelayMs: AGAIN_MS, run: () => this.#renew() });
   }
 
   /** The cache is filled. */
@@ -76,13 +76,13 @@ export class ApiAddresses {
     if (advertise.scope === "none") return;
     this.#isStarted = true;
     if (advertise.scope === "own") {
-      const changed = (): void => this.#writing.after(SETTLE_MS);
+      const changed = (): void => this.#writing.scheduleAfter(SETTLE_MS);
       this.#unsubscribe = [cacher.subscribe(MASTERS, { change: changed, broken: changed })];
-      this.#renewing.after(0);
+      this.#renewing.scheduleAfter(0);
     }
-    this.#writing.after(advertise.scope === "own" ? REPAIR_MS : 0);
+    this.#writing.scheduleAfter(advertise.scope === "own" ? REPAIR_MS : 0);
     // They may have been changed or deleted, but pods need them.
-    const look = (): void => this.#writing.after(REPAIR_MS);
+    const look = (): void => this.#writing.scheduleAfter(REPAIR_MS);
     const change = ({ key }: CacheChange): void => {
       if (key.endsWith(OWN)) look();
     };
@@ -100,8 +100,8 @@ export class ApiAddresses {
     this.#isAside = isAside;
     if (isAside) return this.#withdraw();
     if (!this.#isStarted) return;
-    if (this.#x.advertise.scope === "own") this.#renewing.after(0);
-    this.#writing.after(REPAIR_MS);
+    if (this.#x.advertise.scope === "own") this.#renewing.scheduleAfter(0);
+    this.#writing.scheduleAfter(REPAIR_MS);
   }
   /** The other masters notice immediately if the store is reachable, and otherwise when the lease expires. */
   #withdraw(): void {
@@ -126,7 +126,7 @@ export class ApiAddresses {
       await etcd.put({}, { kind: "put", key, value, lease: this.#lease, prevKv: false, ignoreValue: false, ignoreLease: false });
     }
     if (this.#isAside) this.#withdraw();
-    else this.#renewing.after(RENEW_TIMEOUTS * timeoutMs);
+    else this.#renewing.scheduleAfter(RENEW_TIMEOUTS * timeoutMs);
     return true;
   }
 

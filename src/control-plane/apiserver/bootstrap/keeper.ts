@@ -50,7 +50,7 @@ export class ObjectKeeper {
     this.#objects = keptObjects(parts.facts);
     this.#hasRights = parts.facts.keepsRoles ?? false;
     const failed = (error: Error): void => parts.log.warn("cannot reconcile built-in objects", { why: error.message });
-    this.#looking = new DelayedTask({ clock: parts.clock, failed, againMs: AGAIN_MS, run: () => this.#look() });
+    this.#looking = new DelayedTask({ clock: parts.clock, onError: failed, rerunDelayMs: AGAIN_MS, run: () => this.#look() });
   }
   /** Call this once the initial objects exist. Resolves after the first attempt to repair roles and bindings. */
   async start(): Promise<void> {
@@ -58,7 +58,7 @@ export class ObjectKeeper {
     const kept = new Map(
       this.#objects.flatMap((object) => (targetOf(api, object) ? [[keyOf(targetOf(api, object) as never), object]] : [])),
     );
-    const look = (): void => this.#looking.after(SETTLE_MS);
+    const look = (): void => this.#looking.scheduleAfter(SETTLE_MS);
     const change = ({ key, object }: CacheChange): void => {
       const known = kept.get(key);
       if (known !== undefined && (object === undefined || isFlowControl(known))) look();

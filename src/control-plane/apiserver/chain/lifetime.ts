@@ -1,5 +1,5 @@
 import type { Clock, Timer } from "../../../lib/host/index.js";
-import type { ApiResponse, ByteSink, Ending, StreamHandlers } from "./types.js";
+import type { ApiResponse, ByteSink, CloseTrigger, StreamHandlers } from "./types.js";
 
 /** Longest delay of one timer. Ours: Node's timers are limited to 24 days, and the wall clock may be changed meanwhile. */
 const WAIT_MS_MAX = 3_600_000;
@@ -21,7 +21,7 @@ export function endAt(response: ApiResponse, untilMs: number | undefined, clock:
 }
 
 /** Ends a streamed response from outside: its source is closed, and the client sees a regular end. */
-export function endWhen(response: ApiResponse, ending: Ending): ApiResponse {
+export function endWhen(response: ApiResponse, ending: CloseTrigger): ApiResponse {
   if (response.kind !== "stream") return response;
   return {
     ...response,
@@ -63,7 +63,7 @@ class LimitedSink implements ByteSink {
     this.#cancel?.();
     return true;
   }
-  limit(handlers: StreamHandlers, ending: Ending): void {
+  limit(handlers: StreamHandlers, ending: CloseTrigger): void {
     if (this.#isOver) return;
     this.#cancel = ending(() => {
       if (!this.finish()) return;

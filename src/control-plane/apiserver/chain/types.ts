@@ -94,10 +94,16 @@ export interface CredentialNotes {
   readonly annotation: readonly [key: string, value: string];
 }
 /** Calls `end` once, possibly immediately. Returns a function that cancels the callback. */
-export type Ending = (end: () => void) => () => void;
+export type CloseTrigger = (end: () => void) => () => void;
 export type Authenticated =
   /** `untilMs` is the credential's expiry in milliseconds since 1970. Its streams end at that time, or when `onRevoked` fires. */
-  | { readonly kind: "user"; readonly user: User; readonly untilMs?: number; readonly onRevoked?: Ending; readonly notes?: CredentialNotes }
+  | {
+      readonly kind: "user";
+      readonly user: User;
+      readonly untilMs?: number;
+      readonly onRevoked?: CloseTrigger;
+      readonly notes?: CredentialNotes;
+    }
   /** The request has no credential for this authenticator: the next one is asked. */
   | { readonly kind: "none" }
   | { readonly kind: "refused"; readonly why: string; readonly notes?: CredentialNotes };

@@ -1,7 +1,7 @@
 import { equalJson, type GroupResource, type JsonObject, type KubeObject, StatusError, secondsText } from "../../../kube/meta/index.js";
 import { ownersAfterUpdate } from "../../../kube/patch/index.js";
 import type { Clock, Log } from "../../../lib/host/index.js";
-import { deleteObject, type Registry, storedObjects, type Target, type Writer } from "../registry/index.js";
+import { deleteObject, getStorageCodec, type Registry, type Target, type Writer } from "../registry/index.js";
 import { type CustomRules, customRow, type ResourceRow, type ResourceTable, Retirement, type ServedVersion } from "../resources/index.js";
 import type { CachedObject, Cacher } from "../storage/index.js";
 import {
@@ -109,7 +109,7 @@ export class CrdTracker {
 
   /** Decode here and drop the result: a decoded definition in the cache would take ten times its bytes. */
   #changed(object: CachedObject): void {
-    const decode = (): KubeObject => storedObjects(this.#row).decode(object.value);
+    const decode = (): KubeObject => getStorageCodec(this.#row).decode(object.value);
     const crd = decode();
     const name = crd.metadata.name ?? "";
     const old = this.#known.get(name);
@@ -271,7 +271,7 @@ export class CrdTracker {
     if (!(await cacher.current())) return false;
     for (const object of objects()) {
       if (!isOurs()) return false;
-      const { name = "", namespace = "", uid } = object.object(storedObjects(row).decode).metadata;
+      const { name = "", namespace = "", uid } = object.object(getStorageCodec(row).decode).metadata;
       const target: Target = { row, version: row.versions[0] as ServedVersion, namespace, name, part: undefined };
       const options = uid === undefined ? {} : { preconditions: { uid } };
       await deleteObject(registry, target, options, this.#writer(), () => {}).catch(unlessGone);

@@ -90,8 +90,8 @@ export class Envelope implements KeyedCipher {
     this.#plugin = new KmsPlugin(provider, parts);
     this.#probing = new DelayedTask({
       clock: parts.clock,
-      againMs: PROBE_AGAIN_MS,
-      failed: (error) =>
+      rerunDelayMs: PROBE_AGAIN_MS,
+      onError: (error) =>
         parts.log.warn("KMS plugin is unhealthy, retrying", {
           provider: provider.name,
           why: error instanceof KeysAway ? error.why : error.message,
@@ -99,7 +99,7 @@ export class Envelope implements KeyedCipher {
       run: async () => {
         const error = await this.health();
         if (error !== undefined) throw error;
-        this.#probing.after(PROBE_MS);
+        this.#probing.scheduleAfter(PROBE_MS);
         return true;
       },
     });
@@ -114,7 +114,7 @@ export class Envelope implements KeyedCipher {
   /** Resolves once the plugin has been asked for the first time, whatever it answers. */
   async start(): Promise<void> {
     const error = await this.health();
-    this.#probing.after(error === undefined ? PROBE_MS : 0);
+    this.#probing.scheduleAfter(error === undefined ? PROBE_MS : 0);
   }
   stop(): void {
     this.#probing.stop();

@@ -2,7 +2,7 @@ import { COMPETING_WRITER } from "../../../faults/table/index.js";
 import { type KubeObject, parseApiVersion } from "../../../kube/meta/index.js";
 import { type Bytes, NO_BYTES, utf8 } from "../../../lib/base/index.js";
 import { EtcdError, putRequest } from "../../../store/etcd/api/index.js";
-import { decodeAndConvert, keyOf, prefixOf, storedObjects } from "../registry/index.js";
+import { decodeAndConvert, getStorageCodec, keyOf, prefixOf } from "../registry/index.js";
 import { type Api, type Exchange, targetOf } from "../verbs/index.js";
 
 // Injects a concurrent write: a simulated competing writer changes an object just before the client under test does. This provokes
@@ -44,7 +44,7 @@ export async function injectConcurrentWrite(exchange: Exchange): Promise<void> {
     annotations: { ...annotations, [COMPETING_WRITER.annotation]: uid },
     managedFields: [...managedFields, managedFieldsEntry],
   };
-  const codec = storedObjects(resourceDefinition);
+  const codec = getStorageCodec(resourceDefinition);
   // `exchange.work` carries the request's deadline and cancellation, like a context in Go.
   const { value } = await codec.encode({ ...object, metadata }, exchange.work);
   // Some resources, such as Events, are stored with a TTL.
@@ -65,7 +65,7 @@ export function includesConcurrentWrite({ metadata }: KubeObject): boolean | und
 /** Gives the owner of the stored object `value` a new resourceVersion, which makes its controller reconcile again. */
 export async function touchOwner(exchange: Exchange, value: Bytes): Promise<void> {
   const resourceDefinition = exchange.found.row;
-  const codec = storedObjects(resourceDefinition);
+  const codec = getStorageCodec(resourceDefinition);
   const { ownerReferences = [], namespace = "" } = codec.decode(value).metadata;
   const owner = ownerReferences.find(({ controller }) => controller) ?? ownerReferences[0];
   const ownerDefinition = owner && exchange.api.table.byKind(parseApiVersion(owner.apiVersion)?.group ?? "", owner.kind);

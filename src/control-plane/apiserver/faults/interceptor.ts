@@ -3,7 +3,7 @@ import { type FaultKind, isDiscoveryPath, LEASES, type ObjectVersion, type Reque
 import { failure, internalError, type KubeObject, StatusError, timeout, tooManyRequests } from "../../../kube/meta/index.js";
 import { omitUndefined } from "../../../lib/base/index.js";
 import { type ApiRequest, type ApiResponse, isLongRunning, requestInfo, requestWith } from "../chain/index.js";
-import { prefixOf, storedObjects } from "../registry/index.js";
+import { getStorageCodec, prefixOf } from "../registry/index.js";
 import { RevisionCompacted, type StoredWrite } from "../storage/index.js";
 import type { Exchange, Interceptor } from "../verbs/index.js";
 import { includesConcurrentWrite, injectConcurrentWrite, touchObject, touchOwner } from "./concurrent-write.js";
@@ -266,6 +266,6 @@ export class FaultInterceptor implements Interceptor {
 }
 
 function readLeaseHolder(exchange: Exchange, value: Uint8Array): string {
-  const { spec } = storedObjects(resourceTypeOf(exchange)).decode(value) as { readonly spec?: { readonly holderIdentity?: string } };
+  const { spec } = getStorageCodec(resourceTypeOf(exchange)).decode(value) as { readonly spec?: { readonly holderIdentity?: string } };
   return spec?.holderIdentity ?? "";
 }

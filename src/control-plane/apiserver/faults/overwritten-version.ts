@@ -1,7 +1,7 @@
 import { equalJson, type Json } from "../../../kube/meta/index.js";
 import { type Bytes, utf8 } from "../../../lib/base/index.js";
 import { type KeyValue, rangeRequest } from "../../../store/etcd/api/index.js";
-import { storedObjects } from "../registry/index.js";
+import { getStorageCodec } from "../registry/index.js";
 import type { StoredWrite } from "../storage/index.js";
 import type { Exchange } from "../verbs/index.js";
 
@@ -27,7 +27,7 @@ export async function findOverwrittenVersion(
     );
   // `exchange.found.row` describes the requested resource type, which determines how a stored value is decoded.
   const extractContent = (value: Bytes): Json => {
-    const { metadata: _metadata, status: _status, ...content } = storedObjects(exchange.found.row).decode(value);
+    const { metadata: _metadata, status: _status, ...content } = getStorageCodec(exchange.found.row).decode(value);
     return content as Json;
   };
   let version = previousRevision === 0 ? undefined : await readVersionAt(previousRevision);

@@ -36,7 +36,7 @@ export class FlowSchemaStatuses {
   constructor(parts: FlowControlParts) {
     this.#x = parts;
     const failed = (error: Error): void => parts.log.warn("cannot load flow schemas", { why: error.message });
-    this.#looking = new DelayedTask({ clock: parts.clock, failed, againMs: AGAIN_MS, run: () => this.#look() });
+    this.#looking = new DelayedTask({ clock: parts.clock, onError: failed, rerunDelayMs: AGAIN_MS, run: () => this.#look() });
   }
   /** Without this, the first requests would all share the two mandatory levels. */
   async load(): Promise<void> {
@@ -45,7 +45,7 @@ export class FlowSchemaStatuses {
   /** The cache is filled. */
   start(): void {
     const { table, cacher } = this.#x;
-    const changed = (): void => this.#looking.after(SETTLE_MS);
+    const changed = (): void => this.#looking.scheduleAfter(SETTLE_MS);
     this.#unsubscribe = [SCHEMAS, LEVELS].map((resource) =>
       cacher.subscribe(table.row(GROUP, resource)?.stored?.prefix ?? "", { change: changed, broken: changed }),
     );

@@ -40,8 +40,8 @@ export class IdentityLease {
     const { clock, log } = parts;
     this.#renewing = new DelayedTask({
       clock,
-      failed: (error) => log.warn("cannot renew this apiserver's Lease", { lease: this.#name, why: error.message }),
-      againMs: AGAIN_MS,
+      onError: (error) => log.warn("cannot renew this apiserver's Lease", { lease: this.#name, why: error.message }),
+      rerunDelayMs: AGAIN_MS,
       run: () => {
         const writing = this.#renew();
         this.#lastWrite = writing.catch(() => undefined);
@@ -50,16 +50,16 @@ export class IdentityLease {
     });
     this.#collecting = new DelayedTask({
       clock,
-      failed: (error) => log.warn("cannot delete expired apiserver Leases", { why: error.message }),
-      againMs: AGAIN_MS,
+      onError: (error) => log.warn("cannot delete expired apiserver Leases", { why: error.message }),
+      rerunDelayMs: AGAIN_MS,
       run: () => this.#collect(),
     });
   }
 
   /** The cache is filled. */
   start(): void {
-    if (this.#x.identity !== undefined) this.#renewing.after(0);
-    this.#collecting.after(0);
+    if (this.#x.identity !== undefined) this.#renewing.scheduleAfter(0);
+    this.#collecting.scheduleAfter(0);
   }
   /** Others see at once that this apiserver has ended. */
   async stop(): Promise<void> {
@@ -83,7 +83,7 @@ export class IdentityLease {
     if (!this.#isMade) await this.#delete(this.#name);
     if (!this.#isMade || !(await this.#update(identity))) await this.#create(identity);
     this.#isMade = true;
-    this.#renewing.after(RENEW_MS);
+    this.#renewing.scheduleAfter(RENEW_MS);
     return true;
   }
   /** False: it was deleted. */
@@ -110,7 +110,7 @@ export class IdentityLease {
       if (labels?.[IDENTITY_LABEL] !== COMPONENT || !isExpired(lease, clock.wallMs())) continue;
       await this.#delete(name, { uid, resourceVersion });
     }
-    this.#collecting.after(COLLECT_MS);
+    this.#collecting.scheduleAfter(COLLECT_MS);
     return true;
   }
   async #delete(name: string, preconditions: object = {}): Promise<void> {

@@ -1,6 +1,6 @@
 import { bindingName, NODE_BINDINGS, readBinding } from "../../../kube/meta/index.js";
 import { type Soon, whenAvailable } from "../../../lib/host/index.js";
-import type { Authenticated, Authenticator, Ending } from "../chain/index.js";
+import type { Authenticated, Authenticator, CloseTrigger } from "../chain/index.js";
 import type { ObjectReader } from "../resources/index.js";
 import type { Cacher } from "../storage/index.js";
 import { nodeOf } from "./identity.js";
@@ -51,7 +51,7 @@ export function rejectRemovedNodes(certificates: Authenticator, reader: ObjectRe
   // A long-running request, such as a watch, is authenticated only once, so it must be closed when its key is revoked. The server
   // passes `closeStream` to the returned trigger, and gets back a function that unsubscribes.
   const onRevoked =
-    (node: string, keyHash: string): Ending =>
+    (node: string, keyHash: string): CloseTrigger =>
     (closeStream) => {
       // Also close the stream if the binding cannot be read. The node's next request is authenticated again.
       const closeIfRevoked = (): void => {

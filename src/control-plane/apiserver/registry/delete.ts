@@ -2,7 +2,7 @@ import { type KubeObject, notFound } from "../../../kube/meta/index.js";
 import type { DeleteOptions } from "../resources/index.js";
 import { atRevision, type Stored } from "../storage/index.js";
 import { planDeletion } from "./deletion.js";
-import { decodeAndConvert, storedObjects, writeOptions } from "./objects.js";
+import { decodeAndConvert, getStorageCodec, writeOptions } from "./objects.js";
 import { groupResource } from "./refusals.js";
 import type { Registry } from "./registry.js";
 import type { Deleted, Lost, Target, Writer } from "./types.js";
@@ -52,7 +52,7 @@ async function store(
   object: KubeObject,
   writer: Writer,
 ): Promise<Lost | { readonly revision: number }> {
-  const encoding = storedObjects(target.row).encode(object, writer.work);
+  const encoding = getStorageCodec(target.row).encode(object, writer.work);
   const encoded = encoding instanceof Promise ? await encoding : encoding;
   const { value } = encoded;
   if (Buffer.compare(value, found.value) === 0) return { revision: found.revision };

@@ -7,9 +7,9 @@ export {
   convertedAhead,
   decodeAndConvert,
   fromStored,
+  getStorageCodec,
   ordered,
   storedObject,
-  storedObjects,
   toStored,
 } from "./objects.js";
 export { unknownVersion } from "./other-versions.js";

@@ -159,7 +159,7 @@ export const writeOptions = (target: Target, writer: Writer, encoded?: Encoded):
 export const reusable = ({ row }: Target, encoded: Encoded): Encoded | undefined =>
   row.stored?.convert === undefined ? encoded : undefined;
 
-export function storedObjects(row: ResourceRow): StoredObjects {
+export function getStorageCodec(row: ResourceRow): StoredObjects {
   const schema = row.stored?.schema ?? (row.versions[0] as ServedVersion).schema;
   const key = row.stored?.convert === undefined ? schema() : row;
   const found = STORED.get(key) ?? new StoredObjects(row);
@@ -172,12 +172,12 @@ export function storedObjects(row: ResourceRow): StoredObjects {
  * `isFresh`: also for what it answered before.
  */
 export const convertedAhead = (row: ResourceRow, items: Iterable<Stored>, isFresh = false): Promise<void> | undefined =>
-  row.stored?.convert?.asked === undefined ? undefined : storedObjects(row).ahead(items, isFresh);
+  row.stored?.convert?.asked === undefined ? undefined : getStorageCodec(row).ahead(items, isFresh);
 
 /** The stored value as an object, decoded once for all callers. */
 export function storedObject({ row }: Pick<Target, "row">, stored: Stored): KubeObject {
   const held = stored instanceof CachedObject ? stored : new CachedObject(stored);
-  return held.object(storedObjects(row).decode);
+  return held.object(getStorageCodec(row).decode);
 }
 /** The same in the version of the row: at once, unless a webhook has to convert it. `isFresh`: as in `convertedAhead`. */
 export function decodeAndConvert(row: ResourceRow, stored: Stored, isFresh = false): Soon<KubeObject> {

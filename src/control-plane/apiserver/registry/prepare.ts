@@ -3,7 +3,7 @@ import type { Identifiers } from "../../../lib/host/index.js";
 import type { Strategy, WriteContext } from "../resources/index.js";
 import type { SharedParts } from "./crowds.js";
 import { generatedName } from "./names.js";
-import { storedObjects } from "./objects.js";
+import { getStorageCodec } from "./objects.js";
 import type { Target, Writer } from "./types.js";
 
 function contextOf(target: Target, writer: Writer, ids: Identifiers): WriteContext {
@@ -39,7 +39,7 @@ export function prepareNew(target: Target, object: KubeObject, writer: Writer, {
   setNamespace(target, meta);
   if (strategy.generation) meta.generation = 1;
   strategy.prepareForCreate?.(object, contextOf(target, writer, ids));
-  storedObjects(target.row).complete(object);
+  getStorageCodec(target.row).complete(object);
   if (strategy.alike !== undefined) shared.share(object, strategy.alike);
 }
 
@@ -53,7 +53,7 @@ export function prepareChanged(target: Target, object: KubeObject, old: KubeObje
   meta.uid ||= old.metadata.uid ?? "";
   if (meta.deletionGracePeriodSeconds === undefined) takeFrom(meta, old.metadata, ["deletionGracePeriodSeconds"]);
   strategy.prepareForUpdate?.(object, old, contextOf(target, writer, ids));
-  storedObjects(target.row).complete(object);
+  getStorageCodec(target.row).complete(object);
   bumpGeneration(target, object, old);
   meta.resourceVersion = old.metadata.resourceVersion ?? "";
 }

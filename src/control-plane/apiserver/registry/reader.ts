@@ -2,7 +2,7 @@ import type { KubeObject } from "../../../kube/meta/index.js";
 import type { AdmissionReader } from "../admission/types.js";
 import type { ResourceTable } from "../resources/index.js";
 import type { Cacher, ObjectStore } from "../storage/index.js";
-import { convertedAhead, decodeAndConvert, storedObjects } from "./objects.js";
+import { convertedAhead, decodeAndConvert, getStorageCodec } from "./objects.js";
 
 /**
  * Reads for plugins and authorizers. If an object is not in the cache, the store is asked, because another master may have created it a
@@ -28,7 +28,7 @@ export function cachedReader(table: ResourceTable, cacher: Cacher, store: Object
       const asked = convertedAhead(row, cacher.below(prefix));
       if (asked !== undefined) await asked;
       const objects: KubeObject[] = [];
-      for (const item of cacher.below(prefix)) objects.push(item.object(storedObjects(row).decode));
+      for (const item of cacher.below(prefix)) objects.push(item.object(getStorageCodec(row).decode));
       return objects;
     },
   };

@@ -6,7 +6,7 @@ import { SharedParts } from "./crowds.js";
 import { keyOf } from "./keys.js";
 import { GENERATE_NAME_ATTEMPTS_MAX, UPDATE_ATTEMPTS_MAX, UPDATE_MS_MAX } from "./limits.js";
 import { SYSTEM_IDENTIFIERS } from "./names.js";
-import { decodeAndConvert, storedObject, storedObjects } from "./objects.js";
+import { decodeAndConvert, getStorageCodec, storedObject } from "./objects.js";
 import { prepareNew } from "./prepare.js";
 import { groupResource, taken } from "./refusals.js";
 import type { Lost, RowHooks, Saved, Target, Writer } from "./types.js";
@@ -76,7 +76,7 @@ export class Registry {
   async createAll(objects: readonly NewObject[], writer: Writer): Promise<boolean> {
     const made = objects.map(async ({ target, object }) => {
       prepareNew(target, object, writer, { shared: this.#shared, ids: this.ids });
-      return { key: keyOf(target), encoded: await storedObjects(target.row).encode(object) };
+      return { key: keyOf(target), encoded: await getStorageCodec(target.row).encode(object) };
     });
     return this.store.createAll(await Promise.all(made));
   }

@@ -4,7 +4,7 @@ import type { AdmissionRequest } from "../admission/types.js";
 import { atRevision, CachedObject, type Encoded, type ObjectStore, type Parent, type Stored, withoutRevision } from "../storage/index.js";
 import { checkChanged, checkNew } from "./checks.js";
 import { keyOf } from "./keys.js";
-import { decodeAndConvert, fromStored, parseStored, reusable, storedObjects, toStored, writeOptions } from "./objects.js";
+import { decodeAndConvert, fromStored, getStorageCodec, parseStored, reusable, toStored, writeOptions } from "./objects.js";
 import { diesWithUpdate, type NewParts, nameNew, prepareChanged, prepareNew } from "./prepare.js";
 import { checkRevision, echoed, groupResource, revisionOnCreate } from "./refusals.js";
 import type { Lost, Reservation, RowHooks, Saved, Target, Writer } from "./types.js";
@@ -183,7 +183,7 @@ async function storeNew({ target, change, writer, wanted }: Write, object: KubeO
     return found ? { kind: "lost", current: found } : { kind: "saved", object: echoed(object, given), created: true };
   }
   if (given !== "" && given !== "0") throw revisionOnCreate();
-  const encoding = storedObjects(target.row).encode(object, writer.work);
+  const encoding = getStorageCodec(target.row).encode(object, writer.work);
   const encoded = encoding instanceof Promise ? await encoding : encoding;
   const { value } = encoded;
   const outcome = await store.create(key, value, writeOptions(target, writer, encoded), [...(change.parents?.values() ?? [])]);
@@ -199,7 +199,7 @@ async function storeNew({ target, change, writer, wanted }: Write, object: KubeO
 
 async function storeChanged(write: Write, found: Stored, object: KubeObject, { store }: WriteParts): Promise<Saved | Lost> {
   const { target, writer, live: old } = write;
-  const encoding = storedObjects(target.row).encode(object, writer.work);
+  const encoding = getStorageCodec(target.row).encode(object, writer.work);
   const encoded = encoding instanceof Promise ? await encoding : encoding;
   const { value } = encoded;
   // What is equal is not written: no new revision, no event. Unless it is to be encrypted anew.

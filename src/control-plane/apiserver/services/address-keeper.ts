@@ -1,7 +1,7 @@
 import type { IPAddress } from "../../../kube/api/index.js";
 import type { JsonObject, KubeObject } from "../../../kube/meta/index.js";
 import { type Clock, DelayedTask, type Log } from "../../../lib/host/index.js";
-import { storedObjects } from "../registry/index.js";
+import { getStorageCodec } from "../registry/index.js";
 import type { ObjectReader, ResourceTable } from "../resources/index.js";
 import type { CacheChange, Cacher, Stored } from "../storage/index.js";
 import { type Claims, canonical, PORTS } from "./claims.js";
@@ -45,12 +45,12 @@ export class AddressKeeper {
     this.#x = parts;
     this.#prefix = parts.table.row(GROUP, ADDRESSES)?.stored?.prefix ?? "";
     const failed = (error: Error): void => parts.log.warn("cannot check service addresses", { why: error.message });
-    this.#looking = new DelayedTask({ clock: parts.clock, failed, againMs: AGAIN_MS, run: () => this.#lookAtAll() });
-    this.#repairing = new DelayedTask({ clock: parts.clock, failed, againMs: AGAIN_MS, run: () => this.#repair() });
+    this.#looking = new DelayedTask({ clock: parts.clock, onError: failed, rerunDelayMs: AGAIN_MS, run: () => this.#lookAtAll() });
+    this.#repairing = new DelayedTask({ clock: parts.clock, onError: failed, rerunDelayMs: AGAIN_MS, run: () => this.#repair() });
   }
   /** The cache is filled. */
   start(): void {
-    const look = (): void => this.#looking.after(FIRST_LOOK_MS);
+    const look = (): void => this.#looking.scheduleAfter(FIRST_LOOK_MS);
     this.#unsubscribe = this.#x.cacher.subscribe(this.#prefix, { change: (change) => this.#changed(change), broken: look });
     look();
   }
@@ -63,9 +63,9 @@ export class AddressKeeper {
   #changed({ previous, object }: CacheChange): void {
     const row = this.#x.table.row(GROUP, ADDRESSES);
     if (previous === undefined || object !== undefined || row === undefined) return;
-    const { spec } = previous.object(storedObjects(row).decode) as unknown as IPAddress;
+    const { spec } = previous.object(getStorageCodec(row).decode) as unknown as IPAddress;
     this.#robbed.add(`${spec?.parentRef?.namespace}/${spec?.parentRef?.name}`);
-    this.#repairing.after(0);
+    this.#repairing.scheduleAfter(0);
   }
   async #repair(): Promise<boolean> {
     for (const owner of this.#robbed) {
@@ -84,7 +84,7 @@ export class AddressKeeper {
     for (const service of services) await this.#keepClaims(service);
     const used = new Set(services.flatMap((service) => this.#keysOf(service)));
     await this.#releaseAbandoned((await this.#allClaims()).filter(({ key }) => !used.has(key)));
-    this.#looking.after(BIRTH_MS_MAX);
+    this.#looking.scheduleAfter(BIRTH_MS_MAX);
     return true;
   }
   async #allClaims(): Promise<readonly Claim[]> {

@@ -165,7 +165,7 @@ export class CachedObject implements Stored {
   copy(decode: DecodeStored): Json | undefined {
     const copy = this.#copy(decode);
     verify("a copy says what the bytes say", () => {
-      const json = this.storedJson(decode);
+      const json = this.storedJsonBytes(decode);
       return copy === undefined || json === undefined || equalJson(copy, decode(json) as Json);
     });
     return copy;
@@ -187,14 +187,14 @@ export class CachedObject implements Stored {
     return this.#isComplete || this.#today !== undefined || (decode.complete === undefined && formatOf(this.value) === "json");
   }
   /** The JSON of the storage version, its resourceVersion included. What was not written today is decoded for it, once. */
-  storedJson(decode: DecodeStored): Bytes | undefined {
-    const text = this.storedText;
+  storedJsonBytes(decode: DecodeStored): Bytes | undefined {
+    const text = this.storedJsonString;
     if (text !== undefined) return utf8(text);
     const json = this.#json(decode);
     return json && withRevision(json, this.revision);
   }
   /** The same as text, where no bytes are kept: they would be made of it, and many together take a quarter of the time. */
-  get storedText(): string | undefined {
+  get storedJsonString(): string | undefined {
     const stored = this.#text;
     const text = stored && textWithRevision(stored, this.revision);
     verify("the text says what the bytes say", () => {

@@ -179,16 +179,16 @@ export class Cacher {
   /** Returns a promise while the term's index is being built. Await it before calling `now` or `snapshot` with this term. */
   indexing(prefix: string, term: FieldMatch | undefined): Promise<void> | undefined {
     const resource = resourceOf(prefix);
-    if (term === undefined || term.facet === KEY_FIELD || this.#packed.has(resource)) return undefined;
+    if (term === undefined || term.field === KEY_FIELD || this.#packed.has(resource)) return undefined;
     const count = prefix === resource ? this.amount(prefix).objects : this.#sorted.count(prefix);
-    return count < INDEXED_OBJECTS_MIN ? undefined : this.#indexesOf(prefix).prepare(prefix, term.facet);
+    return count < INDEXED_OBJECTS_MIN ? undefined : this.#indexesOf(prefix).prepare(prefix, term.field);
   }
   #indexesOf(prefix: string): Indexes {
     return prefix === resourceOf(prefix) ? this.#indexes : this.#namespaceIndexes;
   }
   /** Returns the current objects, starting at a key. With a term, objects that do not have its value may be left out. */
   now(prefix: string, from: string, term?: FieldMatch): Snapshot {
-    if (term?.facet === KEY_FIELD) {
+    if (term?.field === KEY_FIELD) {
       const object = term.value >= from ? this.#objects.get(term.value) : undefined;
       return object === undefined ? EMPTY : { objects: [object], count: 1 };
     }

@@ -1,6 +1,6 @@
 import type { KubeObject } from "../../../kube/meta/index.js";
 import { asBuffer, type Bytes, latin1 } from "../../../lib/base/index.js";
-import { decodeHead, metadataStart, uidEnd } from "./head.js";
+import { decodeFirstBytes, metadataStart, uidEnd } from "./head.js";
 
 /**
  * The stored value is the JSON of the storage version's normal form, without its resourceVersion, which is the store's revision. The first
@@ -56,7 +56,7 @@ export function itemPieces(value: Bytes, revision: number): readonly Bytes[] | u
 }
 function piecesFrom(value: Bytes, revision: number, begin: Begin): readonly Bytes[] | undefined {
   const bytes = asBuffer(value);
-  const head = decodeHead(value);
+  const head = decodeFirstBytes(value);
   const after = uidEnd(head);
   if (after === undefined) return undefined;
   return [

@@ -9,6 +9,6 @@ export class RevisionInFuture extends Error {
   override readonly name = "RevisionInFuture";
 }
 /** Returns whether the store did not respond before the call's deadline. */
-export const isDeadline = (error: unknown): error is Error =>
+export const isDeadlineExceeded = (error: unknown): error is Error =>
   (error instanceof RemoteError && error.code === GRPC.deadlineExceeded) ||
   (error instanceof EtcdError && error.grpc === GRPC.deadlineExceeded);

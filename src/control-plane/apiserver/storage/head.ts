@@ -17,7 +17,7 @@ const LABELS = new RegExp(String.raw`${UP_TO_METADATA}(?:${SCALAR_FIELD},)*"labe
 const HEAD_BYTES_MAX = 2_048;
 
 /** Decodes the first bytes as Latin-1, so that string offsets equal byte offsets. */
-export const decodeHead = (value: Bytes): string => asBuffer(value).toString("latin1", 0, HEAD_BYTES_MAX);
+export const decodeFirstBytes = (value: Bytes): string => asBuffer(value).toString("latin1", 0, HEAD_BYTES_MAX);
 
 function findMatchEnd(pattern: RegExp, json: string): number | undefined {
   pattern.lastIndex = 0;

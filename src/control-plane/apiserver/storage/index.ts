@@ -4,7 +4,7 @@ export { atRevision, COMPLETE, encryptedBy, formatOf, isComplete, withoutRevisio
 export { Compactor } from "./compactor.js";
 export { decodeAhead } from "./decode-ahead.js";
 export { type Sought, sought } from "./differences.js";
-export { isDeadline, RevisionCompacted, RevisionInFuture } from "./errors.js";
+export { isDeadlineExceeded, RevisionCompacted, RevisionInFuture } from "./errors.js";
 export { deepFreeze, type Encoded } from "./handover.js";
 export type { CacheChange } from "./history.js";
 export { type FieldMatch, matchKey, matchLabel, matchNodeName } from "./indexed-fields.js";

@@ -1,5 +1,5 @@
 import type { CachedObject } from "./cached-object.js";
-import { decodeHead, extractLabelsJson } from "./head.js";
+import { decodeFirstBytes, extractLabelsJson } from "./head.js";
 
 // Lets the watch cache index objects by key, node name or label without parsing their JSON. The values are found by string search in an
 // object's raw JSON. If an object is stored in another form, its node name and labels are reported as UNKNOWN.
@@ -20,7 +20,7 @@ export interface IndexedField {
 /** A field value that a selector requires. An index lookup may return false positives, so the selector must still be evaluated. */
 export interface FieldMatch {
   /** The indexed field that must have `value`. */
-  readonly facet: IndexedField;
+  readonly field: IndexedField;
   readonly value: string;
 }
 
@@ -33,13 +33,13 @@ function searchRawJson(object: CachedObject, search: (json: RawJson) => FieldVal
 export const KEY_FIELD: IndexedField = { id: "key", read: ({ key }) => key };
 const NODE_NAME_FIELD: IndexedField = { id: "node", read: (object) => searchRawJson(object, findNodeName) };
 
-export const matchKey = (key: string): FieldMatch => ({ facet: KEY_FIELD, value: key });
+export const matchKey = (key: string): FieldMatch => ({ field: KEY_FIELD, value: key });
 /** Selects by `spec.nodeName`, which must not be empty. */
-export const matchNodeName = (node: string): FieldMatch => ({ facet: NODE_NAME_FIELD, value: node });
+export const matchNodeName = (node: string): FieldMatch => ({ field: NODE_NAME_FIELD, value: node });
 export function matchLabel(key: string, value: string): FieldMatch {
   const jsonPrefix = `"${key}":"`;
   const findValue = (json: RawJson): FieldValue => findLabelValue(json, jsonPrefix);
-  return { facet: { id: jsonPrefix, read: (object) => searchRawJson(object, findValue) }, value };
+  return { field: { id: jsonPrefix, read: (object) => searchRawJson(object, findValue) }, value };
 }
 
 type RawJson = string | Buffer;
@@ -51,7 +51,7 @@ const NODE_NAME = '"nodeName":"';
  * metadata at the start of the JSON, can be read.
  */
 function findLabelValue(json: RawJson, jsonPrefix: string): FieldValue {
-  const labels = extractLabelsJson(typeof json === "string" ? json : decodeHead(json));
+  const labels = extractLabelsJson(typeof json === "string" ? json : decodeFirstBytes(json));
   // A `labels` field in any other position may hold the object's own labels, but may also belong to a pod template, for example.
   if (labels === undefined) return json.includes(LABELS) ? UNKNOWN : undefined;
   const offset = labels.indexOf(jsonPrefix);

@@ -2,7 +2,7 @@ import { utf8, utf8Text } from "../../../lib/base/index.js";
 import { type Clock, TimeSlicer } from "../../../lib/host/index.js";
 import type { CachedObject } from "./cached-object.js";
 import { type FieldMatch, type IndexedField, UNKNOWN } from "./indexed-fields.js";
-import { INDEXED_AT_ONCE, INDEXES_MAX } from "./limits.js";
+import { INDEX_BUILD_BATCH_SIZE, INDEXES_MAX } from "./limits.js";
 import { EMPTY, type Snapshot, union } from "./snapshot.js";
 import { SortedObjects } from "./sorted-objects.js";
 
@@ -92,7 +92,7 @@ export class Indexes {
     for (const object of all(index.prefix)) {
       visitedCount++;
       // Let other work run between batches of objects.
-      if (visitedCount % INDEXED_AT_ONCE === 0) await slicer.next();
+      if (visitedCount % INDEX_BUILD_BATCH_SIZE === 0) await slicer.next();
       // Objects that changed in the meantime were already indexed by `replace`.
       if (isCurrent(object)) index.add(object);
     }
@@ -112,7 +112,7 @@ export class Indexes {
    * prefix that was passed to `prepare`. Returns undefined if that index is missing or incomplete.
    */
   snapshot(indexPrefix: string, match: FieldMatch, { prefix, from }: { prefix: string; from: string }): Snapshot | undefined {
-    const index = this.#byId.get(indexPrefix + match.facet.id);
+    const index = this.#byId.get(indexPrefix + match.field.id);
     return index === undefined || index.building !== undefined ? undefined : index.snapshot(match.value, prefix, from);
   }
 }

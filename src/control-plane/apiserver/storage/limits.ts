@@ -10,7 +10,7 @@ export const PAGE_BYTES_MIN = 64 * 1024;
 /** The number of keys grows by at most this factor from page to page, and a timeout divides the page's bytes by it. */
 export const PAGE_GROWTH = 8;
 /** After a timeout, the cache allows a single object this many call timeouts, which is enough for the largest at 250 kbit/s. */
-export const PAGE_PATIENCE = 6;
+export const PAGE_RETRY_TIMEOUT_FACTOR = 6;
 /** Values up to this size are kept as text on V8's heap. Larger ones have a buffer of their own, which young collections need not copy. Ours. */
 export const TEXT_BYTES_MAX = 16 * 1024;
 /** A larger object is decoded anew when it is read after some time. Ours: most pods take a tenth. */
@@ -66,7 +66,7 @@ export const INDEXED_OBJECTS_MIN = 256;
  */
 export const INDEXES_MAX = 32;
 /** This many objects are indexed between two checks of the clock. */
-export const INDEXED_AT_ONCE = 256;
+export const INDEX_BUILD_BATCH_SIZE = 256;
 /** Upper bounds of the times of requests to the store. Source: Kubernetes' etcd_request_duration_seconds. */
 export const REQUEST_BUCKETS_SECONDS: readonly number[] = [
   0.005, 0.025, 0.05, 0.1, 0.2, 0.4, 0.6, 0.8, 1, 1.25, 1.5, 2, 3, 4, 5, 6, 8, 10, 15, 20, 30, 45, 60,

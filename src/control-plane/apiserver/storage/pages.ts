@@ -1,6 +1,6 @@
-import { isDeadline } from "./errors.js";
+import { isDeadlineExceeded } from "./errors.js";
 import { prefixRangeEnd, ROOT, resourceOf, type Span } from "./keys.js";
-import { PAGE_BYTES_MAX, PAGE_BYTES_MIN, PAGE_GROWTH, PAGE_KEYS_FIRST, PAGE_KEYS_MAX, PAGE_PATIENCE } from "./limits.js";
+import { PAGE_BYTES_MAX, PAGE_BYTES_MIN, PAGE_GROWTH, PAGE_KEYS_FIRST, PAGE_KEYS_MAX, PAGE_RETRY_TIMEOUT_FACTOR } from "./limits.js";
 import type { ObjectStore } from "./store.js";
 import type { Page, Stored } from "./types.js";
 
@@ -103,9 +103,9 @@ async function readPage(
   try {
     return await read(defaultTimeoutMs);
   } catch (error) {
-    if (!isDeadline(error)) throw error;
+    if (!isDeadlineExceeded(error)) throw error;
     size.shrinkAfterTimeout();
-    const timeoutFactor = paging.isPatient ? PAGE_PATIENCE : 1;
+    const timeoutFactor = paging.isPatient ? PAGE_RETRY_TIMEOUT_FACTOR : 1;
     return read(defaultTimeoutMs * timeoutFactor);
   }
 }

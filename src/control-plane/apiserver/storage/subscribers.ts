@@ -15,10 +15,10 @@ interface FieldSubscribers {
   readonly byValue: Map<string, Set<Subscriber>>;
 }
 /**
- * A FieldMatch requires an indexed field (its `facet` property) to have a certain value. This match is for subscribers that want every
+ * A FieldMatch requires an indexed field (its `field` property) to have a certain value. This match is for subscribers that want every
  * change: its field has the same value in all objects.
  */
-const MATCH_ALL: FieldMatch = { facet: { id: "any", read: () => "" }, value: "" };
+const MATCH_ALL: FieldMatch = { field: { id: "any", read: () => "" }, value: "" };
 
 /**
  * Routes each change in the watch cache to the watches that it concerns: among the watches of 5,000 nodes, a pod's
@@ -31,7 +31,7 @@ export class Subscribers {
   readonly #byPrefix = new Map<string, Map<string, FieldSubscribers>>();
 
   /** Returns a function that unsubscribes. */
-  add(prefix: string, subscriber: Subscriber, { facet: field, value } = MATCH_ALL): () => void {
+  add(prefix: string, subscriber: Subscriber, { field, value } = MATCH_ALL): () => void {
     const byField = this.#byPrefix.get(prefix) ?? new Map<string, FieldSubscribers>();
     const group = byField.get(field.id) ?? { field, byValue: new Map<string, Set<Subscriber>>() };
     const subscribers = group.byValue.get(value) ?? new Set();

@@ -20,9 +20,9 @@ export interface TokenSettings {
   /** A longer requested lifetime is shortened to this. */
   readonly secondsMax?: number | undefined;
   /** Whether tokens that are injected into pods stay valid for a year. */
-  readonly extendsInjected: boolean;
+  readonly extendsPodTokenLifetime: boolean;
 }
-export const USUAL_TERMS: TokenSettings = { issuers: [ISSUER], audiences: [ISSUER], extendsInjected: true };
+export const USUAL_TERMS: TokenSettings = { issuers: [ISSUER], audiences: [ISSUER], extendsPodTokenLifetime: true };
 
 /** Masters' clocks differ a little: a token that another master has just signed must be valid at once. */
 const CLOCK_SKEW_SECONDS = 60;

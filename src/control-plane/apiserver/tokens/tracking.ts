@@ -46,20 +46,20 @@ export class TokenTracking {
     this.#x = parts;
     const failed = (error: Error): void =>
       parts.log.warn("cannot write the ConfigMap kube-apiserver-legacy-service-account-token-tracking", { why: error.message });
-    this.#writing = new DelayedTask({ clock: parts.clock, failed, againMs: AGAIN_MS, run: () => this.#write() });
+    this.#writing = new DelayedTask({ clock: parts.clock, onError: failed, rerunDelayMs: AGAIN_MS, run: () => this.#write() });
   }
   /** The cache is filled. */
   start(): void {
     const { table, cacher } = this.#x;
     const prefix = table.row("", "configmaps")?.stored?.prefix ?? "";
-    const changed = (): void => this.#writing.after(SETTLE_MS);
+    const changed = (): void => this.#writing.scheduleAfter(SETTLE_MS);
     this.#unsubscribe = cacher.subscribe(prefix, {
       change: ({ key }) => {
         if (key === `${prefix}${NAMESPACE}/${NAME}`) changed();
       },
       broken: changed,
     });
-    this.#writing.after(0);
+    this.#writing.scheduleAfter(0);
   }
   stop(): void {
     this.#writing.stop();
@@ -78,7 +78,7 @@ export class TokenTracking {
     const nowMs = this.#x.clock.monotonicMs();
     const waitMs = this.#createdAtMs + CREATE_MS_MIN - nowMs;
     if (waitMs > 0) {
-      this.#writing.after(waitMs);
+      this.#writing.scheduleAfter(waitMs);
       return true;
     }
     const object: KubeObject = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: NAME, namespace: NAMESPACE }, ...this.#data() };

@@ -1,5 +1,5 @@
 import { unlessAborted } from "../../../lib/host/index.js";
-import { convertedAhead, storedObjects } from "../registry/index.js";
+import { convertedAhead, getStorageCodec } from "../registry/index.js";
 import { type CachedObject, decodeAhead, type FieldMatch } from "../storage/index.js";
 import { type Exchange, hasSelectedName } from "./exchange.js";
 
@@ -12,7 +12,7 @@ export async function readAhead(x: Exchange, prefix: string, term: FieldMatch | 
   const { cacher, clock } = x.api;
   await cacher.indexing(prefix, term);
   const candidates = [...cacher.now(prefix, prefix, term).objects].filter((object) => hasSelectedName(x, object));
-  return decodeAhead(candidates, storedObjects(x.found.row).decode, clock);
+  return decodeAhead(candidates, getStorageCodec(x.found.row).decode, clock);
 }
 /** With `isFresh`, the webhook is called even for objects that it has already converted. */
 export async function convertAhead({ api: { cacher }, found: { row }, work }: Exchange, prefix: string, isFresh: boolean): Promise<void> {

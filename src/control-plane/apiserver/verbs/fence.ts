@@ -1,5 +1,5 @@
 import { badRequest, isObject, type Json } from "../../../kube/meta/index.js";
-import { keyOf, storedObjects } from "../registry/index.js";
+import { getStorageCodec, keyOf } from "../registry/index.js";
 import type { ServedVersion } from "../resources/index.js";
 import type { WriteFence } from "../storage/index.js";
 import type { Exchange } from "./exchange.js";
@@ -30,7 +30,7 @@ function readFence(x: Exchange, text: string): WriteFence {
     key: keyOf(target),
     lease: `${namespace}/${name}`,
     holds: (lease) => {
-      const { metadata, spec } = lease.object(storedObjects(row).decode);
+      const { metadata, spec } = lease.object(getStorageCodec(row).decode);
       const held = isObject(spec as Json) ? (spec as { holderIdentity?: string; leaseTransitions?: number }) : {};
       return metadata.uid === uid && (held.leaseTransitions ?? 0) === Number(transitions) && held.holderIdentity === holder;
     },

@@ -2,7 +2,7 @@ import { apiVersionOf, expired, failure, type Json, type KubeObject } from "../.
 import { TimeSlicer } from "../../../lib/host/index.js";
 import { type ApiResponse, type Headers, wantsPretty } from "../chain/index.js";
 import { printerOf } from "../printers/index.js";
-import { canServeStoredBytes, convertedAhead, fromStored, prefixOf, storedObjects } from "../registry/index.js";
+import { canServeStoredBytes, convertedAhead, fromStored, getStorageCodec, prefixOf } from "../registry/index.js";
 import {
   CachedObject,
   decodeAhead,
@@ -58,7 +58,7 @@ export async function listResponse(x: Exchange, listed: Listed, output: Output):
   const plain = output.format === "json" && output.as === "object" && !wantsPretty(x.request.header("user-agent"), x.info.query);
   const { items } = listed;
   const isJoined = plain && canServeStoredBytes(row, version);
-  const { decode } = storedObjects(row);
+  const { decode } = getStorageCodec(row);
   await decodeAhead(isJoined ? items.filter((item) => !item.isEncoded(decode)) : items, decode, x.api.clock);
   const bytes = items.reduce((sum, item) => sum + item.size, 0);
   const isLarge = x.request.takesPieces === true && bytes > WHOLE_LIST_BYTES_MAX;
@@ -92,7 +92,7 @@ function asItem(x: Exchange, object: KubeObject): Json {
 
 /** Builds the list by concatenating the encoded objects from the cache. */
 function joinedList(x: Exchange, items: readonly CachedObject[], meta: ListMeta): LazyList {
-  const { decode } = storedObjects(x.found.row);
+  const { decode } = getStorageCodec(x.found.row);
   const at = (i: number) => items[i] as CachedObject;
   return {
     envelope: listFrame(x, meta),
@@ -105,7 +105,7 @@ function joinedList(x: Exchange, items: readonly CachedObject[], meta: ListMeta)
 
 async function shownList(x: Exchange, items: readonly CachedObject[], output: Output, meta: ListMeta): Promise<LazyList> {
   const { row, version } = x.found;
-  const { decode } = storedObjects(row);
+  const { decode } = getStorageCodec(row);
   const order = output.as === "Table" ? printerOf(row, version)?.order : undefined;
   let objects: readonly KubeObject[] | undefined;
   if (!canServeStoredBytes(row, version) || order !== undefined) {
@@ -131,7 +131,7 @@ export async function list(x: Exchange, options: ListOptions): Promise<Listed> {
   const listed = await select(x, options, filter);
   x.work.check();
   // A client that asks for the newest state gets a conversion webhook's newest answers too; for selectors they were just given.
-  const asked = convertedAhead(x.found.row, listed.items, filter.all && options.resourceVersion === "");
+  const asked = convertedAhead(x.found.row, listed.items, filter.selectsEverything && options.resourceVersion === "");
   if (asked !== undefined) await asked;
   return listed;
 }
@@ -148,7 +148,7 @@ async function select(x: Exchange, options: ListOptions, filter: Filter): Promis
   const exact = revision > 0 && (options.match === "Exact" || (options.match === "" && options.limit > 0));
   if (exact) return atRevision(x, { prefix, from: prefix, revision, limit: options.limit, filter });
   await freshEnough(x, asked, revision);
-  if (!filter.all && isConverted(x)) await convertAhead(x, prefix, asked === "");
+  if (!filter.selectsEverything && isConverted(x)) await convertAhead(x, prefix, asked === "");
   const limit = asked === "0" ? 0 : options.limit;
   const { cacher } = x.api;
   return fromCache(x, { prefix, from: prefix, limit, filter }, cacher.revision, cacher.now(prefix, prefix, filter.term));
@@ -169,7 +169,7 @@ interface Scan {
 }
 
 function fromCache(x: Exchange, scan: Scan, revision: number, { objects, count }: Snapshot): Listed | Promise<Listed> {
-  if (!scan.filter.all) return selectedInTurns(x, scan, revision, objects);
+  if (!scan.filter.selectsEverything) return selectedInTurns(x, scan, revision, objects);
   const items: CachedObject[] = [];
   for (const item of objects) {
     if (scan.limit > 0 && items.length === scan.limit) return page(items, `${items.at(-1)?.key}\0`, revision, scan, count - items.length);
@@ -196,7 +196,7 @@ function page(items: readonly CachedObject[], next: string | undefined, revision
     items,
     revision,
     continue: encodeContinue({ revision, from: next }, scan.prefix),
-    remaining: scan.filter.all ? remaining : undefined,
+    remaining: scan.filter.selectsEverything ? remaining : undefined,
   };
 }
 
@@ -220,10 +220,10 @@ async function fromStore(x: Exchange, scan: Scan & { readonly revision: number }
     // The first page decides the revision of the others.
     revision = got.revision;
     const found = got.items.map((stored) => cachedOr(x, stored));
-    const asked = scan.filter.all ? undefined : convertedAhead(x.found.row, found);
+    const asked = scan.filter.selectsEverything ? undefined : convertedAhead(x.found.row, found);
     if (asked !== undefined) await asked;
     for (const [i, item] of found.entries()) {
-      if (!scan.filter.all && !scan.filter.matches(item)) continue;
+      if (!scan.filter.selectsEverything && !scan.filter.matches(item)) continue;
       items.push(item);
       if (scan.limit > 0 && items.length === scan.limit) {
         const more = i < found.length - 1 || got.more;
@@ -239,7 +239,7 @@ function cachedOr(x: Exchange, stored: Stored): CachedObject {
   return cached?.revision === stored.revision ? cached : new CachedObject(stored);
 }
 async function* storePages({ api }: Exchange, { prefix, from, revision, limit, filter }: Scan & { readonly revision: number }) {
-  const how = { prefix, like: api.cacher.amount(prefix), ...(limit > 0 && filter.all ? { keysMax: limit } : {}) };
+  const how = { prefix, like: api.cacher.amount(prefix), ...(limit > 0 && filter.selectsEverything ? { keysMax: limit } : {}) };
   try {
     yield* readPages(api.registry.store, { from, to: spanOf(prefix).to }, revision, how);
   } catch (error) {

@@ -2,7 +2,7 @@ import { badRequest, type KubeObject, type StatusError } from "../../../kube/met
 import { DecodeError, kindSchema, readBody } from "../../../kube/schema/index.js";
 import type { Soon } from "../../../lib/host/index.js";
 import type { ApiResponse } from "../chain/index.js";
-import { type Deleted, deleteObject, fromStored, storedObjects } from "../registry/index.js";
+import { type Deleted, deleteObject, fromStored, getStorageCodec } from "../registry/index.js";
 import type { DeleteOptions } from "../resources/index.js";
 import { admitMutating, validating } from "./admit.js";
 import { yamlBodyOf } from "./body.js";
@@ -99,7 +99,7 @@ export async function deleteCollectionVerb(x: Exchange): Promise<ApiResponse> {
   // Admission knows no names here: the whole collection is deleted by one request.
   await admitDeletion(x, "", options);
   const listed = await list(x, selection);
-  const { decode } = storedObjects(x.found.row);
+  const { decode } = getStorageCodec(x.found.row);
   const refusals: unknown[] = [];
   const left = listed.items.values();
   const lane = async (): Promise<void> => {

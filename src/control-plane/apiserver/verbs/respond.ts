@@ -3,7 +3,7 @@ import { encodeJson, encodeProtobuf, encodeYaml, type KindSchema, kindSchema } f
 import { type Bytes, NO_BYTES, utf8 } from "../../../lib/base/index.js";
 import { type ApiResponse, bytesResponse, jsonText, wantsPretty } from "../chain/index.js";
 import { printerOf, SCALE } from "../printers/index.js";
-import { canServeStoredBytes, ordered, storedObjects } from "../registry/index.js";
+import { canServeStoredBytes, getStorageCodec, ordered } from "../registry/index.js";
 import { type CachedObject, withoutRevision } from "../storage/index.js";
 import type { Exchange } from "./exchange.js";
 import { CUT_WARNING_RUNES, WARNING_RUNES_MAX } from "./limits.js";
@@ -51,10 +51,10 @@ export function storedResponse(x: Exchange, stored: CachedObject, output: Output
   const { row, version } = x.found;
   if (output.format !== "json" || output.as !== "object" || !canServeStoredBytes(row, version)) return undefined;
   const headers = new Map<string, string | readonly string[]>([["content-type", MEDIA_TYPES.json], ...warningHeaders(x.warnings)]);
-  const value = x.request.wantsValue && !x.request.unread ? stored.copy(storedObjects(row).decode) : undefined;
+  const value = x.request.wantsValue && !x.request.unread ? stored.copy(getStorageCodec(row).decode) : undefined;
   if (value !== undefined) return { kind: "bytes", code, headers, body: [], value };
   const isPretty = !x.request.unread && wantsPretty(x.request.header("user-agent"), x.info.query);
-  const bytes = x.request.unread ? NO_BYTES : isPretty ? undefined : stored.storedJson(storedObjects(row).decode);
+  const bytes = x.request.unread ? NO_BYTES : isPretty ? undefined : stored.storedJsonBytes(getStorageCodec(row).decode);
   if (bytes === undefined) return undefined;
   return { kind: "bytes", code, headers, body: [bytes, NEWLINE] };
 }

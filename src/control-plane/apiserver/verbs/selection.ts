@@ -8,7 +8,7 @@ import {
   parseLabelSelector,
   SelectorError,
 } from "../../../kube/meta/index.js";
-import { prefixOf, storedObjects } from "../registry/index.js";
+import { getStorageCodec, prefixOf } from "../registry/index.js";
 import { type CachedObject, type FieldMatch, matchKey, matchLabel, matchNodeName, type Sought, sought } from "../storage/index.js";
 import { isConverted } from "./ahead.js";
 import { type Exchange, hasSelectedName, targetOf } from "./exchange.js";
@@ -23,7 +23,7 @@ export function selected(x: Exchange, objects: readonly KubeObject[]): readonly 
 /** Which objects a list or watch is about. */
 export interface Filter {
   /** No selector: nothing is decoded to find out. */
-  readonly all: boolean;
+  readonly selectsEverything: boolean;
   /** The cache uses this term to find the objects that may match. */
   readonly term: FieldMatch | undefined;
   matches(item: CachedObject): boolean;
@@ -32,11 +32,11 @@ export interface Filter {
 export function filterOf(x: Exchange, options: { readonly labelSelector: string; readonly fieldSelector: string }): Filter {
   const labels = labelsOf(options.labelSelector);
   const fields = fieldsOf(x, options.fieldSelector);
-  const { decode } = storedObjects(x.found.row);
+  const { decode } = getStorageCodec(x.found.row);
   const terms = parseFieldSelector(options.fieldSelector);
   const texts = isPacked(x) ? textsOf(labels, terms) : [];
   return {
-    all: labels.length === 0 && fields.length === 0 && x.info.name === "",
+    selectsEverything: labels.length === 0 && fields.length === 0 && x.info.name === "",
     term: termOf(x, labels, terms),
     matches: (item) => {
       if (!hasSelectedName(x, item)) return false;

@@ -1,7 +1,7 @@
 import { apiVersionOf, type Json, type KubeObject } from "../../../kube/meta/index.js";
 import { encodeJson, encodeProtobuf, encodeWatchEvent } from "../../../kube/schema/index.js";
 import { type Bytes, concatBytes, listKey, utf8 } from "../../../lib/base/index.js";
-import { canServeStoredBytes, prefixOf, storedObjects } from "../registry/index.js";
+import { canServeStoredBytes, getStorageCodec, prefixOf } from "../registry/index.js";
 import type { CacheChange, CachedObject } from "../storage/index.js";
 import { type Api, type Exchange, targetOf } from "./exchange.js";
 import type { Output } from "./negotiation.js";
@@ -92,11 +92,11 @@ export class WatchView {
 
   selects(object: CachedObject | undefined): object is CachedObject {
     // If the watch has no selector, the object does not have to be decoded.
-    const { all: selectsEverything } = this.#filter;
+    const { selectsEverything } = this.#filter;
     return object !== undefined && (selectsEverything || this.#filter.matches(object));
   }
   /** Returns undefined if the change does not concern this view. */
-  eventOf(change: CacheChange): ViewEvent | undefined {
+  eventForChange(change: CacheChange): ViewEvent | undefined {
     if (change === this.#lastChange) return this.#lastEvent;
     const event = this.#select(change);
     // Cache the result only if other watches can reuse it, because it keeps the objects alive.
@@ -117,17 +117,19 @@ export class WatchView {
   }
   /** Encodes an event. If possible, it reuses the object's stored JSON, which the cache holds as either a string or bytes. */
   encodeEvent(event: ViewEvent): Bytes {
-    const text = this.storedText(event);
+    const text = this.encodeFromStoredString(event);
     if (text !== undefined) return utf8(text);
-    const stored = this.#canSendStoredJson(event) ? event.object.storedJson(storedObjects(this.#exchange.found.row).decode) : undefined;
+    const stored = this.#canSendStoredJson(event)
+      ? event.object.storedJsonBytes(getStorageCodec(this.#exchange.found.row).decode)
+      : undefined;
     if (stored) return concatBytes([utf8(`{"type":"${event.type}","object":`), stored, utf8("}\n")]);
     return this.#output.as === "Table"
       ? this.encodeTableEvent(event, /* hasColumns */ false)
       : this.encodeFrame(event.type, this.toClientObject(event));
   }
   /** Returns the encoded event as a string, if the cache holds the object's JSON as a string and it can be sent unchanged. */
-  storedText(event: ViewEvent): string | undefined {
-    const text = this.#canSendStoredJson(event) ? event.object.storedText : undefined;
+  encodeFromStoredString(event: ViewEvent): string | undefined {
+    const text = this.#canSendStoredJson(event) ? event.object.storedJsonString : undefined;
     return text && eventText(event.type, text);
   }
   #canSendStoredJson({ object, revision }: ViewEvent): boolean {
@@ -168,7 +170,7 @@ export class WatchView {
   #decodeForClient({ object: cached, revision }: ViewEvent): KubeObject {
     const { row, version } = this.#exchange.found;
     // Webhook conversions have already been done by the time an event gets here, so the conversion below is synchronous.
-    const stored = cached.object(storedObjects(row).decode);
+    const stored = cached.object(getStorageCodec(row).decode);
     const atRevision =
       revision === cached.revision ? stored : { ...stored, metadata: { ...stored.metadata, resourceVersion: String(revision) } };
     if (!version.conversion) return atRevision;

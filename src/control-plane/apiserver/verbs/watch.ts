@@ -2,7 +2,7 @@ import { expired, internalError, type Json, StatusError } from "../../../kube/me
 import { type Bytes, concatBytes, utf8 } from "../../../lib/base/index.js";
 import type { Timer } from "../../../lib/host/index.js";
 import type { ApiResponse, ByteSink, StreamHandlers } from "../chain/index.js";
-import { canServeStoredBytes, prefixOf, storedObjects } from "../registry/index.js";
+import { canServeStoredBytes, getStorageCodec, prefixOf } from "../registry/index.js";
 import type { CacheChange, CachedObject } from "../storage/index.js";
 import { ConversionGate, isConverted, readAhead, type Steps } from "./ahead.js";
 import { type Exchange, targetOf } from "./exchange.js";
@@ -38,7 +38,7 @@ export async function watchVerb(x: Exchange): Promise<ApiResponse> {
   const options = listOptions(x.info.query, true);
   const filter = filterOf(x, options);
   const begin = await beginning(x, options);
-  if (begin.kind === "state" && (!filter.all || isConverted(x))) await readAhead(x, prefixOf(targetOf(x)), filter.term);
+  if (begin.kind === "state" && (!filter.selectsEverything || isConverted(x))) await readAhead(x, prefixOf(targetOf(x)), filter.term);
   const headers = new Map<string, string | readonly string[]>([["content-type", streamType(output)], ...warningHeaders(x.warnings)]);
   return { kind: "stream", code: 200, headers, start: (sink) => new Watch(x, { output, options, filter, begin }, sink).start() };
 }
@@ -257,7 +257,7 @@ class Watch {
     this.#end();
   }
   #tell(change: CacheChange): void {
-    const event = this.#view.eventOf(change);
+    const event = this.#view.eventForChange(change);
     if (event !== undefined) this.#send(event, false);
   }
 
@@ -272,7 +272,7 @@ class Watch {
       return this.#write(this.#view.encodeTableEvent(event, true));
     }
     if (!isInitial) return this.#write(this.#view.encodeShared(event));
-    const text = this.#view.storedText(event);
+    const text = this.#view.encodeFromStoredString(event);
     if (text === undefined) this.#write(this.#view.encodeEvent(event));
     else this.#writeText(text);
   }
@@ -292,7 +292,7 @@ class Watch {
   /** The object cannot be decrypted: ends the watch with the error of its decoding. */
   #failWith(object: CachedObject): void {
     try {
-      object.object(storedObjects(this.#x.found.row).decode);
+      object.object(getStorageCodec(this.#x.found.row).decode);
     } catch (error) {
       this.#fail(error);
     }

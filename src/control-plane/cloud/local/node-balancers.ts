@@ -39,15 +39,15 @@ export class NodeBalancers {
   constructor(options: NodeBalancersOptions) {
     this.#options = options;
     const logFailure = ({ message }: Error): void => options.log.warn("cannot open the ports of load balancers", { why: message });
-    // The task runs again after `againMs` if it throws or resolves with false.
-    this.#task = new DelayedTask({ clock: options.clock, failed: logFailure, againMs: RETRY_MS, run: () => this.#reconcile() });
+    // The task runs again after `rerunDelayMs` if it throws or resolves with false.
+    this.#task = new DelayedTask({ clock: options.clock, onError: logFailure, rerunDelayMs: RETRY_MS, run: () => this.#reconcile() });
   }
   /** Resolves when the ports of all current Services are open or have failed to open. */
   async start(): Promise<void> {
     await this.#reconcile();
     if (this.#isClosed) return;
     const { informers, nodeName } = this.#options;
-    const scheduleReconcile = (): void => this.#task.after(DEBOUNCE_MS);
+    const scheduleReconcile = (): void => this.#task.scheduleAfter(DEBOUNCE_MS);
     const nodeChanged = (old: Node, current: Node): void => {
       if (current.metadata.name === nodeName && servesLoadBalancers(old) !== servesLoadBalancers(current)) scheduleReconcile();
     };

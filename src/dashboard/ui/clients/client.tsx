@@ -4,7 +4,7 @@ import type { ClientsFrame } from "../../server/feed/index.js";
 import { Icon } from "../parts/icon.jsx";
 import { showNotice } from "../parts/notices.jsx";
 import { sendFaultCommand } from "../parts/orders.js";
-import { age, formatNumber, pluralize } from "../parts/text.js";
+import { formatAge, formatNumber, pluralize } from "../parts/text.js";
 
 // The dashboard's detail view of one client, which is identified by its user name. `frame` is the server's latest update.
 // Its numbers cover the time since the masters (the control-plane processes) began to monitor their clients.
@@ -39,7 +39,7 @@ export function Client({ client, frame, mayHealFaults }: ClientProps) {
         <h2>{user}</h2>
         <p class="faint">
           {sides.length === 0 ? "not seen since monitoring began" : sides.map((side) => API_NAMES[side]).join(" and ")}
-          {lastSeenMs !== undefined && `, last active ${age(frame.atMs - lastSeenMs)} ago`}
+          {lastSeenMs !== undefined && `, last active ${formatAge(frame.atMs - lastSeenMs)} ago`}
         </p>
       </header>
       <dl class="figures">
@@ -71,7 +71,7 @@ function ActiveFault({ fault, mayHeal }: { readonly fault: FaultView; readonly m
   // This asks the dashboard's server to end the fault. `act` names the action to perform.
   const heal = (): void => void sendFaultCommand({ act: "end", id }).catch((error: Error) => showNotice(error.message, "bad"));
   // `leftMs` is the time until the fault expires. It is undefined if the fault has no time limit.
-  const remainingTime = leftMs === undefined ? "until healed" : `${age(leftMs)} left`;
+  const remainingTime = leftMs === undefined ? "until healed" : `${formatAge(leftMs)} left`;
   return (
     <li>
       <span>
@@ -116,7 +116,7 @@ function Violations({ client, frame }: Omit<ClientProps, "mayHealFaults">) {
             </span>
             <span class="faint">
               {count > 1 && `${formatNumber(count)} times, last `}
-              {age(frame.atMs - atMs)} ago
+              {formatAge(frame.atMs - atMs)} ago
             </span>
           </li>
         ))}
@@ -157,7 +157,7 @@ function Watches({ watches }: Pick<ClientView, "watches">) {
                 <td class={heldEvents === 0 ? "number faint" : "number warn"}>{formatNumber(heldEvents)}</td>
                 <td>{selection.trim() || <span class="faint">all</span>}</td>
                 <td>{master}</td>
-                <td class="number">{age(openMs)}</td>
+                <td class="number">{formatAge(openMs)}</td>
               </tr>
             ))}
           </tbody>

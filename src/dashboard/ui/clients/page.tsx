@@ -5,7 +5,7 @@ import { CLIENT_FAULTS_PATH, type ClientsFrame } from "../../server/feed/index.j
 import { Command } from "../parts/copy.jsx";
 import { useFrame } from "../parts/follow.js";
 import { useRights } from "../parts/rights.js";
-import { age as formatAge, pluralize } from "../parts/text.js";
+import { formatAge, pluralize } from "../parts/text.js";
 import { linkToClient, query, setQuery } from "../route.js";
 import { FaultForm } from "./aim.jsx";
 import { Client, maxWatchLagMs } from "./client.jsx";

@@ -1,6 +1,6 @@
 import type { About } from "../../server/feed/index.js";
 import { useFetchedJson } from "../parts/asked.js";
-import { age } from "../parts/text.js";
+import { formatAge } from "../parts/text.js";
 import { saveReport } from "./report.js";
 import "./doctor.css";
 
@@ -41,7 +41,7 @@ export function Page() {
           {about.certificates.map((c) => (
             <li key={c.file}>
               <code>{c.file}</code> {c.subject}:{" "}
-              <b class={c.untilMs - Date.now() < SOON_MS ? "bad" : "good"}>{age(c.untilMs - Date.now())} left</b>, until{" "}
+              <b class={c.untilMs - Date.now() < SOON_MS ? "bad" : "good"}>{formatAge(c.untilMs - Date.now())} left</b>, until{" "}
               {new Date(c.untilMs).toLocaleDateString()}
             </li>
           ))}

@@ -11,7 +11,7 @@ const UNITS = [
   ["s", 1],
 ] as const;
 /** As kubectl writes ages: the largest unit, and the next one while that is small. */
-export function age(ms: number): string {
+export function formatAge(ms: number): string {
   const seconds = Math.max(0, Math.floor(ms / 1_000));
   const i = UNITS.findIndex(([, size]) => seconds >= size);
   const [unit, size] = UNITS[i] ?? ["s", 1];

@@ -1,5 +1,5 @@
 import type { MemberFrame, QuorumFrame } from "../../server/feed/index.js";
-import { age, formatNumber, megabytes } from "../parts/text.js";
+import { formatAge, formatNumber, megabytes } from "../parts/text.js";
 
 /** Entries that are drawn of each log: the newest ones. */
 const SHOWN = 24;
@@ -66,7 +66,7 @@ function Row({ member: { name, state, isElsewhere, now }, last }: { readonly mem
       </td>
       <td class="number">{formatNumber(last - now.appliedIndex)}</td>
       <td class="number">{megabytes(now.rssBytes)}</td>
-      <td class="number">{age(now.upMs)}</td>
+      <td class="number">{formatAge(now.upMs)}</td>
     </tr>
   );
 }

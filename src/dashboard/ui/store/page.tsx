@@ -2,7 +2,7 @@ import { useState } from "preact/hooks";
 import type { KeyHistory, KeyLevel, LeaseFrame, StoreFrame } from "../../server/feed/index.js";
 import { useFetchedJson } from "../parts/asked.js";
 import { useFrame } from "../parts/follow.js";
-import { age, formatNumber, megabytes, pluralize } from "../parts/text.js";
+import { formatAge, formatNumber, megabytes, pluralize } from "../parts/text.js";
 import { query, setQuery } from "../route.js";
 import "./store.css";
 
@@ -150,7 +150,7 @@ function Leases() {
           <li key={id}>
             <span class="mono">{id}</span>{" "}
             <meter min={0} max={grantedSeconds} value={Math.max(0, ttlSeconds)} aria-label={`Time left of ${id}`} /> expires in{" "}
-            {age(ttlSeconds * 1_000)}, {pluralize(keys.length, "key")}
+            {formatAge(ttlSeconds * 1_000)}, {pluralize(keys.length, "key")}
           </li>
         ))}
       </ul>

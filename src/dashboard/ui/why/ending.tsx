@@ -1,7 +1,7 @@
 import { useEffect, useState } from "preact/hooks";
 import { fetchJson } from "../api.js";
 import { knownKinds, pathOf } from "../parts/kinds.js";
-import { age } from "../parts/text.js";
+import { formatAge } from "../parts/text.js";
 
 interface Metadata {
   readonly namespace?: string;
@@ -45,7 +45,7 @@ export function Ending() {
               {kind} {item.metadata.namespace ? `${item.metadata.namespace}/` : ""}
               {item.metadata.name}
             </b>{" "}
-            for {age(Date.now() - Date.parse(item.metadata.deletionTimestamp ?? ""))}
+            for {formatAge(Date.now() - Date.parse(item.metadata.deletionTimestamp ?? ""))}
             {reasonsOf(item).map((reason) => (
               <span key={reason}>{reason}</span>
             ))}

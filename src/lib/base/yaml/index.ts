@@ -5,6 +5,6 @@ export {
   readYamlSteps,
   YAML_NESTING_MAX,
   YAML_TOKENS_MAX,
-  type YamlRead,
   type YamlReadError,
+  type YamlReadResult,
 } from "./read.js";

@@ -36,7 +36,7 @@ export interface YamlReadError {
   readonly line: number;
   readonly col: number;
 }
-export type YamlRead = { readonly kind: "document"; readonly document: Document; readonly lines: LineCounter } | YamlReadError;
+export type YamlReadResult = { readonly kind: "document"; readonly document: Document; readonly lines: LineCounter } | YamlReadError;
 
 interface YamlOptions
   extends Pick<ParseOptions, "uniqueKeys">,
@@ -49,10 +49,10 @@ interface YamlOptions
 }
 
 /** Parses one document synchronously. `runAll` runs the generator to completion. */
-export const readYaml = (text: string, options: YamlOptions = {}): YamlRead => runAll(readYamlSteps(text, options));
+export const readYaml = (text: string, options: YamlOptions = {}): YamlReadResult => runAll(readYamlSteps(text, options));
 
 /** Like `readYaml`, but as a generator that yields regularly, so that the caller can let the event loop run. */
-export function* readYamlSteps(text: string, { keepsLoneCr = false, ...options }: YamlOptions = {}): Steps<YamlRead> {
+export function* readYamlSteps(text: string, { keepsLoneCr = false, ...options }: YamlOptions = {}): Steps<YamlReadResult> {
   const parsed = yield* parseTokens(keepsLoneCr ? text : normalizeLoneCr(text), 1);
   return parsed.kind === "fault" ? parsed : withoutStackTraces(() => composeFirst(parsed, options));
 }
@@ -153,7 +153,7 @@ function firstError({ errors }: Document): YAMLError | undefined {
   return errors.find(({ code, pos }) => code === "BAD_SCALAR_START" && pos[0] === first?.pos[0]) ?? first;
 }
 
-function composeFirst(parsed: Tokens, { further = "refused", ...options }: YamlOptions): YamlRead {
+function composeFirst(parsed: Tokens, { further = "refused", ...options }: YamlOptions): YamlReadResult {
   const { tokens, lines, text } = parsed;
   const documents = new Composer(options).compose(tokens, true, text.length);
   // The `true` above makes the composer yield a document even for empty input.

@@ -2,7 +2,7 @@ import * as fs from "node:fs";
 import { connect, createServer, type Server } from "node:net";
 import { join } from "node:path";
 import type { DiskLock, DiskLockHeld } from "../index.js";
-import { formatRef, type ProcessRef, parseRef, refOf, stateOf } from "../process/index.js";
+import { formatRef, getProcessRef, type ProcessRef, parseRef, stateOf } from "../process/index.js";
 import { call, callIfPresent, diskError } from "./errno.js";
 
 /** Names the owner, for the error message when the lock is taken; on Linux and Windows it is not the lock itself. */
@@ -90,7 +90,7 @@ async function lockByFile(directory: string, platform: string): Promise<DiskLock
   }
 }
 
-const ownerText = (platform?: string): string => `${formatRef(refOf(process.pid, platform))}\n`;
+const ownerText = (platform?: string): string => `${formatRef(getProcessRef(process.pid, platform))}\n`;
 
 async function writeOwner(directory: string): Promise<void> {
   const path = join(directory, OWNER_FILE);

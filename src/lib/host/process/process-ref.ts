@@ -31,7 +31,7 @@ const lookOn = (platform: string): Look => {
 };
 
 /** Returns the pid alone if the process has ended, or if the system does not provide its start: `stateOf` never takes it for running. */
-export function refOf(pid: number, platform: string = process.platform): ProcessRef {
+export function getProcessRef(pid: number, platform: string = process.platform): ProcessRef {
   return identify(pid, platform) ?? { pid, startedAt: "" };
 }
 

@@ -79,8 +79,8 @@ export function reloadCertificatesPeriodically(options: CertificateReloadOptions
   const { readPki, keys, api, host, intervalMs = CLUSTER_LIMITS.CERTIFICATE_CHECK_INTERVAL_MS } = options;
   const reloadTask = new DelayedTask({
     clock: host.clock,
-    failed: ({ message }) => host.log.warn("cannot reload the API's certificates", { why: message }),
-    againMs: intervalMs,
+    onError: ({ message }) => host.log.warn("cannot reload the API's certificates", { why: message }),
+    rerunDelayMs: intervalMs,
     run: async () => {
       keys.apply(readPki(), api);
       // A `DelayedTask` repeats until `run` reports that the work is done. Reloading is never done, so it continues until `stop`.
@@ -88,6 +88,6 @@ export function reloadCertificatesPeriodically(options: CertificateReloadOptions
       return isDone;
     },
   });
-  reloadTask.after(intervalMs);
+  reloadTask.scheduleAfter(intervalMs);
   return reloadTask;
 }

@@ -1,6 +1,6 @@
 import { totalmem } from "node:os";
 import { MessageChannel, type MessagePort, Worker } from "node:worker_threads";
-import { bundled, connectedMajority, mastersDown } from "../../../cluster/processes/index.js";
+import { bundledScriptPath, connectedMajority, mastersDown } from "../../../cluster/processes/index.js";
 import type { InjectorResponse } from "../../../faults/injector/index.js";
 import type { FaultView } from "../../../faults/table/index.js";
 import type { Log } from "../../../lib/host/index.js";
@@ -70,7 +70,7 @@ function startWorker(args: ApiArguments, storePort: MessagePort): Worker {
   const memoryCounters = new ThreadTotals(currentThreadName);
   getMemoryBudget().shareWith(memoryCounters);
   const workerData = { args, store: storePort, totals: memoryCounters.buffer };
-  const scriptPath = bundled("api-thread.js");
+  const scriptPath = bundledScriptPath("api-thread.js");
   return new Worker(scriptPath, { workerData, transferList: [storePort], resourceLimits });
 }
 

@@ -208,14 +208,14 @@ function stepAsideWhenUnhealthy({ name, health, host }: ServeApiOptions, targets
       for (const listener of sharedListeners) listener.setSuspended(true);
       api.stepAside(why);
       // Stop the control loops, and release their leader-election Leases through a healthy master.
-      loops.setAside(true);
+      loops.setSuspended(true);
       others.withReadyClient((client) => releaseLeases(client, name)).catch(logReleaseFailure);
     },
     resumeServing: () => {
       // Accept requests and connections again, and let the control loops compete for leadership.
       api.comeBack();
       for (const listener of sharedListeners) listener.setSuspended(false);
-      loops.setAside(false);
+      loops.setSuspended(false);
     },
   });
 }

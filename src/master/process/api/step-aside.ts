@@ -72,8 +72,8 @@ export class StepAside {
     this.#options = options;
     const { clock, log } = options.host;
     const failed = ({ message }: Error): void => log.error("cannot step aside", { why: message });
-    // The task runs again after `againMs` if it fails or resolves with false.
-    this.#probeTask = new DelayedTask({ clock, failed, againMs: PROBE_INTERVAL_MS, run: () => this.#probeOthers() });
+    // The task runs again after `rerunDelayMs` if it fails or resolves with false.
+    this.#probeTask = new DelayedTask({ clock, onError: failed, rerunDelayMs: PROBE_INTERVAL_MS, run: () => this.#probeOthers() });
     this.#observer = options.health.onChange(() => this.#onHealthChanged());
     this.#onHealthChanged();
   }
@@ -92,7 +92,7 @@ export class StepAside {
     }
     this.#healthChangedMs = host.clock.monotonicMs();
     this.#outage ??= { beganMs: this.#healthChangedMs, watchesEndedMs: this.#healthChangedMs, goawayTimer: undefined };
-    this.#probeTask.after(health.sickness === "diskStalled" ? DISK_GRACE_MS : 0);
+    this.#probeTask.scheduleAfter(health.sickness === "diskStalled" ? DISK_GRACE_MS : 0);
   }
   #endOutage(): void {
     this.#outage?.goawayTimer?.cancel();

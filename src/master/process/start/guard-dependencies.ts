@@ -38,13 +38,13 @@ export function buildGuardDependencies(context: MasterStartContext, options: Gua
   return {
     host,
     flags: buildGuardFlags(context, options),
-    times: deriveTimeouts(cluster.store),
+    timeouts: deriveTimeouts(cluster.store),
     peerRequests: {
       request: (url, call) => callPeerPort(url, { ...call, security }),
       fetchEtcdVersion: (url, timeoutMs) => probeEtcdVersion(url, { security, timeoutMs }),
     },
     // What this machine knows about the member, such as whether it has run here before.
-    machine: createHostRecords(context),
+    hostRecords: createHostRecords(context),
     messageContext: buildMessageContext(context),
     // The guard uses these dependencies to inspect the member's WAL and backend without starting the member.
     createScanDeps: ({ id, clusterId, members: seeds, isInitialMember }) => ({

@@ -69,7 +69,7 @@ export class OldMasterNotifier {
    * serving, the older cluster keeps the address. Otherwise a recovery test could take over production's address during an
    * outage.
    */
-  get isContested(): boolean {
+  get mustYieldVirtualIp(): boolean {
     const areAllContacted = this.#oldMasters?.length === 0 || this.#uncontactedUrls?.size === 0;
     // A pending decision means that this cluster may itself have been replaced, in which case this member has to stop.
     const mayBeReplaced = this.#guard.replacementDetector.hasPendingDecision;
@@ -116,7 +116,7 @@ export class OldMasterNotifier {
       // The peer runs an older version of Trimast, which does not support the notification. Report the split brain if the peer's
       // cluster still has a quorum.
       const hasQuorum = (await peerClient.fetchMemberList(peerUrl, LINEARIZABLE_LIST_QUERY)) !== undefined;
-      if (hasQuorum) replacementDetector.report({ kind: "predecessor", at: name });
+      if (hasQuorum) replacementDetector.recordRival({ kind: "predecessor", at: name });
     } else if (peerStatus.overruled.includes(record.clusterId)) {
       // `overruled` lists the replacement clusters that an operator has told the peer to ignore, so the peer keeps serving.
       // The stored field `goesOn` marks such a peer in the record.

@@ -3,7 +3,7 @@ import { join, resolve } from "node:path";
 import { divideGroupOf, type GroupStarter, groupStarter } from "../../../lib/host/cgroups/index.js";
 import { requireExecution } from "../../../lib/host/folders/index.js";
 import type { Clock } from "../../../lib/host/index.js";
-import { identify, isAlive, type ProcessRef, refOf, reviveRef, signal } from "../../../lib/host/process/index.js";
+import { getProcessRef, identify, isAlive, type ProcessRef, reviveRef, signal } from "../../../lib/host/process/index.js";
 import { hasEnded, runProgram, signalChild, startProgram, waitForEnd } from "../../../lib/host/programs/index.js";
 import { CriError } from "../../cri/api/index.js";
 import { pauseProgram } from "./pause-program.js";
@@ -29,7 +29,7 @@ const LOOK_AGAIN_MS = 5;
  */
 export async function holdNamespaces(directory: string, clock: Clock): Promise<HeldNamespaces> {
   const namespaces = await findOrMake(directory, clock);
-  await writeFile(join(directory, USERS), JSON.stringify([...(await otherUsers(directory)), refOf(process.pid)]));
+  await writeFile(join(directory, USERS), JSON.stringify([...(await otherUsers(directory)), getProcessRef(process.pid)]));
   return namespaces;
 }
 async function findOrMake(directory: string, clock: Clock): Promise<HeldNamespaces> {

@@ -16,7 +16,7 @@ export interface ApiAccessOptions {
 }
 
 /** Checks tokens and permissions with API reviews, as a kubelet does, and caches the answers. */
-export class ApiAccess implements Access {
+export class ApiReviewAuthorizer implements Access {
   readonly #o: ApiAccessOptions;
   readonly #decisions: KeptAnswers<boolean>;
   readonly #tokens: KeptAnswers<Caller | undefined>;

@@ -59,7 +59,7 @@ export class NodeAgent {
       this.#again();
       return true;
     };
-    this.#keeping = new DelayedTask({ clock: options.clock, run, failed, againMs: LEASE_RENEW_MS });
+    this.#keeping = new DelayedTask({ clock: options.clock, run, onError: failed, rerunDelayMs: LEASE_RENEW_MS });
   }
 
   /** Resolves when the API knows the node. */
@@ -92,11 +92,11 @@ export class NodeAgent {
 
   /** The node's conditions have changed: tell it now. */
   tell(): void {
-    this.#keeping.after(0);
+    this.#keeping.scheduleAfter(0);
   }
   #again(): void {
     const isNew = !this.#isReady && this.#rounds++ < FIRST_ROUNDS;
-    this.#keeping.after(isNew ? FIRST_ROUND_MS : LEASE_RENEW_MS);
+    this.#keeping.scheduleAfter(isNew ? FIRST_ROUND_MS : LEASE_RENEW_MS);
   }
   async #keep(): Promise<void> {
     await this.#renewLease();

@@ -75,7 +75,7 @@ function volumeNodeName({ spec }: PersistentVolume): string {
 
 const HOLLOW_ROOT = "/hollow";
 /** Hollow nodes store nothing: a volume exists only as a PV, which pods on any hollow node can use. */
-export const hollowNodeBackend = (isHollowNodeName: (nodeName: string) => boolean): VolumeBackend => ({
+export const hollowVolumeBackend = (isHollowNodeName: (nodeName: string) => boolean): VolumeBackend => ({
   hostName: () => "hollow",
   servesNode: (name) => name === "" || isHollowNodeName(name),
   create: async (claim) => ({ path: `${HOLLOW_ROOT}/${volumeNameOf(claim)}`, label: ["trimast.dev/hollow", "true"] }),

@@ -32,7 +32,7 @@ export interface ProvisionerOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Log;
-  readonly places: VolumeBackend;
+  readonly backend: VolumeBackend;
   /** Whether the nodes are hollow. */
   readonly hollow: boolean;
 }
@@ -51,7 +51,7 @@ const QUIET_TRIES = 10;
  * gets one.
  */
 export async function startProvisioner(options: ProvisionerOptions): Promise<Provisioner> {
-  const { client, clock, log, places: backend } = options;
+  const { client, clock, log, backend } = options;
   await retryOnUnknownOutcome(() => ensureClass(client, options.hollow));
   const informers = new InformerFactory(options);
   const claims = informers.of<PersistentVolumeClaim>(RESOURCES.persistentVolumeClaims);
@@ -137,11 +137,7 @@ const unless =
     if (!expected(error)) throw error;
   };
 
-async function provision(
-  { client, places: backend }: ProvisionerOptions,
-  claim: PersistentVolumeClaim,
-  events: CoreEventRecorder,
-): Promise<void> {
+async function provision({ client, backend }: ProvisionerOptions, claim: PersistentVolumeClaim, events: CoreEventRecorder): Promise<void> {
   const about = referenceTo({ ...claim, apiVersion: "v1", kind: "PersistentVolumeClaim" });
   const storageClass = await client.resource<StorageClass>(RESOURCES.storageClasses).get(claim.spec.storageClassName ?? "");
   const place = await backend.create(claim).catch((error: Error) => {
@@ -154,7 +150,7 @@ async function provision(
   events.event(about, "Normal", "ProvisioningSucceeded", `Successfully provisioned volume ${volumeNameOf(claim)}`);
 }
 
-async function remove({ client, places: backend }: ProvisionerOptions, volume: PersistentVolume): Promise<void> {
+async function remove({ client, backend }: ProvisionerOptions, volume: PersistentVolume): Promise<void> {
   await backend.remove(volume);
   const { name, uid } = volume.metadata;
   await client.resource(RESOURCES.persistentVolumes).delete(name, { preconditions: { uid } }).catch(unless(isNotFound));

@@ -2,7 +2,7 @@
 // stages by different rules, and data directories and backups may still contain such files, so this module keeps the old parser
 // as a fallback.
 import { isObject, type Json, type JsonObject } from "../../../kube/meta/index.js";
-import { parseEarlierYaml } from "../../../kube/schema/index.js";
+import { parseLegacyYaml } from "../../../kube/schema/index.js";
 import { STAGES_MAX } from "./limits.js";
 import { type Next, POD_STATES, type Stage } from "./stages.js";
 import { API_VERSION, EXIT_CODE_MAX, NEXT_KINDS, parseStages } from "./stages-file.js";
@@ -48,7 +48,7 @@ const canonicalJson = (stages: readonly Stage[]): string =>
 function parseLegacyStages(text: string): readonly Stage[] | undefined {
   const documents = text.split(/^---\s*$/m).filter((part) => part.trim() !== "");
   try {
-    return documents.length > STAGES_MAX ? undefined : documents.map((document) => readStage(parseEarlierYaml(document)));
+    return documents.length > STAGES_MAX ? undefined : documents.map((document) => readStage(parseLegacyYaml(document)));
   } catch {
     return undefined;
   }

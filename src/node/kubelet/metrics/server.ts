@@ -3,7 +3,7 @@ import { type ApiObject, InformerFactory, type RestClient, timeText } from "../.
 import { type Random, utf8 } from "../../../lib/base/index.js";
 import type { Clock, Log } from "../../../lib/host/index.js";
 import type { IncomingRequest } from "../../../lib/http/types.js";
-import { ApiAccess } from "../access/reviews.js";
+import { ApiReviewAuthorizer } from "../access/reviews.js";
 import type { Access } from "../access/types.js";
 import { listenForClients } from "../listener.js";
 import { buildMetricsResponse, type Document, isUsageRequest, parseMetricsRequest, refusal } from "./documents.js";
@@ -48,7 +48,7 @@ export async function serveMetrics(options: MetricsOptions): Promise<MetricsServ
   let { ca } = options.tls;
   const useAuthorities = (): void => listener.setTls({ ...options.tls, ca: [ca, ...trust.authorities] });
   const trust = new Trust(options, useAuthorities);
-  const access = new ApiAccess({ client, clock, frontProxy: () => trust.proxy });
+  const access = new ApiReviewAuthorizer({ client, clock, frontProxy: () => trust.proxy });
   const listener = await listenForClients({ host: options.host, port: 0, tls: options.tls }, async (request) => {
     const { code, body } = (await refuseCaller(access, request)) ?? (await documentOf(request.url));
     return { kind: "bytes", code, headers: new Map([["content-type", "application/json"]]), body: [utf8(JSON.stringify(body))] };

@@ -130,7 +130,7 @@ function mountsOf(
     volumeMounts: volumeMounts.map(({ name, mountPath, readOnly }) => ({
       name,
       mountPath,
-      ...(readOnly ? { readOnly, recursiveReadOnly: run?.readOnlyBelow.includes(mountPath) ? "Enabled" : "Disabled" } : {}),
+      ...(readOnly ? { readOnly, recursiveReadOnly: run?.recursiveReadOnlyPaths.includes(mountPath) ? "Enabled" : "Disabled" } : {}),
     })),
   };
 }

@@ -59,7 +59,9 @@ function reportedRuns(status: ContainerStatus, requestedImage: string): readonly
     image: status.image,
     imageId: status.imageID,
     requestedImage,
-    readOnlyBelow: (status.volumeMounts ?? []).filter((mount) => mount.recursiveReadOnly === "Enabled").map((mount) => mount.mountPath),
+    recursiveReadOnlyPaths: (status.volumeMounts ?? [])
+      .filter((mount) => mount.recursiveReadOnly === "Enabled")
+      .map((mount) => mount.mountPath),
     user: user && { uid: user.uid, gid: user.gid, supplementalGroups: user.supplementalGroups ?? [] },
   }));
 }

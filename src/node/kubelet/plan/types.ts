@@ -24,7 +24,7 @@ export interface ContainerRun {
   /** As the pod named it when the run began. */
   readonly requestedImage: string;
   /** Paths of mounts that are read-only with all that is mounted below them. */
-  readonly readOnlyBelow: readonly string[];
+  readonly recursiveReadOnlyPaths: readonly string[];
   readonly user: { readonly uid: number; readonly gid: number; readonly supplementalGroups: readonly number[] } | undefined;
 }
 export interface ObservedSandbox {

@@ -75,7 +75,7 @@ export class PodObserver {
       message: status.state === "running" ? "" : await this.#messageOf(pod, container, status),
       image: status.image,
       imageId: status.imageRef,
-      readOnlyBelow: status.mounts.filter((mount) => mount.isReadOnlyBelow === true).map((mount) => mount.containerPath),
+      recursiveReadOnlyPaths: status.mounts.filter((mount) => mount.isReadOnlyBelow === true).map((mount) => mount.containerPath),
       user: status.user,
     };
     this.#known.set(run.id, run);

@@ -27,13 +27,18 @@ export class StaticPods {
   constructor(options: StaticPodsOptions) {
     this.#o = options;
     const failed = (error: Error): void => options.log.warn("cannot read the static pod directory", { why: error.message });
-    this.#reading = new DelayedTask({ clock: options.clock, failed, againMs: READ_MS, run: () => this.#read().then(() => false) });
+    this.#reading = new DelayedTask({
+      clock: options.clock,
+      onError: failed,
+      rerunDelayMs: READ_MS,
+      run: () => this.#read().then(() => false),
+    });
   }
 
   /** Resolves when the pods that are there now are known. */
   async start(): Promise<void> {
     await this.#read();
-    this.#reading.after(READ_MS);
+    this.#reading.scheduleAfter(READ_MS);
   }
   stop(): void {
     this.#reading.stop();
@@ -69,7 +74,7 @@ export class StaticPods {
   #watch(): void {
     if (this.#watcher !== undefined) return;
     try {
-      this.#watcher = watch(this.#o.directory, () => this.#reading.after(SETTLE_MS));
+      this.#watcher = watch(this.#o.directory, () => this.#reading.scheduleAfter(SETTLE_MS));
       this.#watcher.on("error", () => this.#unwatch());
     } catch {
       // There is no such folder yet: the next reading looks again.

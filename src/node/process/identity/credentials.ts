@@ -133,14 +133,14 @@ export function startCredentialRenewal(credentials: HttpsOptions, options: Renew
     options.failed?.();
     options.log.warn("cannot renew the node's certificate", { why: message });
   };
-  // A `DelayedTask` runs again after `againMs` as long as `run` resolves to false or fails.
+  // A `DelayedTask` runs again after `rerunDelayMs` as long as `run` resolves to false or fails.
   const renewalTask = new DelayedTask({
     clock: options.clock,
-    failed,
-    againMs: RENEWAL_CHECK_MS,
+    onError: failed,
+    rerunDelayMs: RENEWAL_CHECK_MS,
     run: () => renewIfDue(credentials, options, RENEW_FRACTION).then(() => false),
   });
-  renewalTask.after(RENEWAL_CHECK_MS);
+  renewalTask.scheduleAfter(RENEWAL_CHECK_MS);
   return renewalTask;
 }
 /**
@@ -156,11 +156,11 @@ export function watchKubeconfig(
   let lastFailure = "";
   const pollTask = new DelayedTask({
     clock,
-    failed: ({ message }) => {
+    onError: ({ message }) => {
       if (message !== lastFailure) log.warn("cannot reload the kubeconfig", { file: kubeconfig, why: message });
       lastFailure = message;
     },
-    againMs: pollMs,
+    rerunDelayMs: pollMs,
     run: async () => {
       const text = readFileSync(kubeconfig, "utf8");
       // If `clientOptions.credentials` is set, the kubeconfig refers to separate certificate files. Those may have changed
@@ -173,7 +173,7 @@ export function watchKubeconfig(
       return false;
     },
   });
-  if (clientOptions.cert !== undefined) pollTask.after(pollMs);
+  if (clientOptions.cert !== undefined) pollTask.scheduleAfter(pollMs);
   return pollTask;
 }
 /** Renews the certificate unless more than the given fraction of its lifetime is left. */

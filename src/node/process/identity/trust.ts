@@ -55,11 +55,11 @@ export class NodeKeyRotator {
   constructor(options: NodeKeyRotatorOptions) {
     this.#options = options;
     const logFailure = ({ message }: Error): void => options.log.debug("cannot report a problem with the cluster's keys", { why: message });
-    this.#task = new DelayedTask({ clock: options.clock, failed: logFailure, againMs: RETRY_MS_MAX, run: () => this.#reconcile() });
+    this.#task = new DelayedTask({ clock: options.clock, onError: logFailure, rerunDelayMs: RETRY_MS_MAX, run: () => this.#reconcile() });
     const onConfigMap = (map: ConfigMap): void => {
       this.#configMap = map;
       this.#failures = 0;
-      this.#task.after(0);
+      this.#task.scheduleAfter(0);
     };
     this.#informers = new InformerFactory(options);
     this.#informers
@@ -89,7 +89,7 @@ export class NodeKeyRotator {
       this.#confirmedRequest = requested;
     } catch (error) {
       const { message } = error as Error;
-      this.#task.after(Math.min(RETRY_MS_MAX, RETRY_MS * 2 ** this.#failures));
+      this.#task.scheduleAfter(Math.min(RETRY_MS_MAX, RETRY_MS * 2 ** this.#failures));
       this.#failures++;
       if (this.#failures === QUIET_ATTEMPTS) log.warn("cannot apply the cluster's key changes", { why: message });
       if (this.#failures >= QUIET_ATTEMPTS && requested !== undefined)

@@ -38,8 +38,8 @@ export class PodRoutes {
     const { clock, log, nodes, network } = options;
     this.#tunnel = new Tunnel(network, options);
     const failed = (error: Error): void => log.warn("cannot update routes to other nodes' pods", { why: error.message });
-    this.#task = new DelayedTask({ clock, failed, againMs: RECHECK_MS, run: () => this.#apply() });
-    const changed = (): void => this.#task.after(GATHER_MS);
+    this.#task = new DelayedTask({ clock, onError: failed, rerunDelayMs: RECHECK_MS, run: () => this.#apply() });
+    const changed = (): void => this.#task.scheduleAfter(GATHER_MS);
     const isMoved = (old: Node, now: Node): boolean => peersAt(old).map(textOf).join() !== peersAt(now).map(textOf).join();
     this.#stopListening = nodes.addHandlers({ add: changed, delete: changed, update: (old, now) => isMoved(old, now) && changed() });
   }

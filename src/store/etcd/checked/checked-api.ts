@@ -2,7 +2,7 @@ import type { AuthApi, CallContext, EtcdApi } from "../api/index.js";
 import type { Lifetime } from "./lifetime.js";
 import * as requests from "./requests.js";
 import type { KvApi, KvAuthApi } from "./types.js";
-import { integer, lease, member, text, type Validator } from "./validators.js";
+import { integer, requireLeaseId, requireMemberId, requireString, type Validator } from "./validators.js";
 import { checkedWatch } from "./watch.js";
 
 // Wraps the store's etcd API for programs that embed the store. Their calls bypass protobuf decoding, so the arguments
@@ -41,15 +41,15 @@ export function checkedApi(api: EtcdApi, lifetime: Lifetime): KvApi {
     compact: wrap("compact", requests.compact),
     watch: checkedWatch(api, lifetime),
     leaseGrant: wrap("leaseGrant", requests.leaseGrant),
-    leaseRevoke: wrap("leaseRevoke", lease, "id"),
-    leaseKeepAlive: wrap("leaseKeepAlive", lease, "id"),
+    leaseRevoke: wrap("leaseRevoke", requireLeaseId, "id"),
+    leaseKeepAlive: wrap("leaseKeepAlive", requireLeaseId, "id"),
     leaseTimeToLive: wrap("leaseTimeToLive", requests.leaseTimeToLive),
     leaseLeases: wrap("leaseLeases", noArgument),
     memberList: wrap("memberList", requests.memberList),
     memberAdd: wrap("memberAdd", requests.memberAdd),
-    memberRemove: wrap("memberRemove", member, "id"),
+    memberRemove: wrap("memberRemove", requireMemberId, "id"),
     memberUpdate: wrap("memberUpdate", requests.memberUpdate),
-    memberPromote: wrap("memberPromote", member, "id"),
+    memberPromote: wrap("memberPromote", requireMemberId, "id"),
     auth: createCheckedAuthApi(api.auth, lifetime),
     alarm: wrap("alarm", requests.alarm),
     status: wrap("status", noArgument),
@@ -57,7 +57,7 @@ export function checkedApi(api: EtcdApi, lifetime: Lifetime): KvApi {
     hash: wrap("hash", noArgument),
     hashKv: wrap("hashKv", integer, "revision"),
     snapshot: (context) => streamWhileAlive(lifetime, () => api.snapshot(requests.context(context, "snapshot: context"))),
-    moveLeader: wrap("moveLeader", member, "target"),
+    moveLeader: wrap("moveLeader", requireMemberId, "target"),
     downgrade: wrap("downgrade", requests.downgrade),
   };
 }
@@ -70,16 +70,16 @@ function createCheckedAuthApi(auth: AuthApi, lifetime: Lifetime): KvAuthApi {
     status: wrap("status", noArgument),
     authenticate: wrap("authenticate", requests.credentials),
     userAdd: wrap("userAdd", requests.userAdd),
-    userGet: wrap("userGet", text, "name"),
+    userGet: wrap("userGet", requireString, "name"),
     userList: wrap("userList", noArgument),
-    userDelete: wrap("userDelete", text, "name"),
+    userDelete: wrap("userDelete", requireString, "name"),
     userChangePassword: wrap("userChangePassword", requests.passwordChange),
     userGrantRole: wrap("userGrantRole", requests.roleOfUser),
     userRevokeRole: wrap("userRevokeRole", requests.roleOfUser),
-    roleAdd: wrap("roleAdd", text, "role"),
-    roleGet: wrap("roleGet", text, "role"),
+    roleAdd: wrap("roleAdd", requireString, "role"),
+    roleGet: wrap("roleGet", requireString, "role"),
     roleList: wrap("roleList", noArgument),
-    roleDelete: wrap("roleDelete", text, "role"),
+    roleDelete: wrap("roleDelete", requireString, "role"),
     roleGrantPermission: wrap("roleGrantPermission", requests.rolePermission),
     roleRevokePermission: wrap("roleRevokePermission", requests.roleRange),
   };

@@ -28,14 +28,14 @@ import {
   flag,
   id,
   integer,
-  lease,
   listOf,
-  member,
   number,
   oneOf,
   record,
+  requireLeaseId,
+  requireMemberId,
   requireObject,
-  text,
+  requireString,
   throwTypeError,
   type Validator,
   withDefault,
@@ -44,7 +44,7 @@ import {
 // One validator for each request of the etcd API, for programs that embed the store. Each checks the caller's object
 // and fills in the defaults that protobuf decoding would supply. A validator takes a value and its path for error messages, such as
 // "request.success[0].key". Of the imported validators, `record` checks an object field by field, `flag` accepts a boolean, and `id`,
-// `lease` and `member` accept 64-bit IDs.
+// `requireLeaseId` and `requireMemberId` accept 64-bit IDs.
 
 const falseByDefault = withDefault(flag, false);
 const zeroByDefault = withDefault(integer, 0);
@@ -70,11 +70,11 @@ const nonNegativeInteger: Validator<number> = (value, path) =>
   integer(value, path) >= 0 ? integer(value, path) : throwTypeError(path, "0 or more", value);
 
 export const context = record({
-  requestId: optional(text),
-  user: optional(text),
+  requestId: optional(requireString),
+  user: optional(requireString),
   authRevision: optional(nonNegativeInteger),
-  token: optional(text),
-  commonName: optional(text),
+  token: optional(requireString),
+  commonName: optional(requireString),
   deadlineMonotonicMs: optional(number),
   signal: optional(signal),
   caller: optional(caller),
@@ -104,7 +104,7 @@ const putFields = record<PutRequest>({
   kind: kind("put"),
   key: bytes,
   value: bytes,
-  lease: withDefault(lease, NO_LEASE),
+  lease: withDefault(requireLeaseId, NO_LEASE),
   prevKv: falseByDefault,
   ignoreValue: falseByDefault,
   ignoreLease: falseByDefault,
@@ -124,7 +124,7 @@ const TARGETS: Readonly<Record<CompareTarget["kind"], Validator<CompareTarget>>>
   create: numericTarget,
   mod: numericTarget,
   value: record({ kind: oneOf("value"), value: bytes }),
-  lease: record({ kind: oneOf("lease"), lease }),
+  lease: record({ kind: oneOf("lease"), lease: requireLeaseId }),
   // The protobuf decoder produces this kind if the target matches none of the values of etcd's CompareTarget enum.
   mismatch: record({ kind: oneOf("mismatch") }),
 };
@@ -176,26 +176,30 @@ export const watchCreate = record<WatchCreateRequest>({
   fragment: falseByDefault,
 });
 
-export const leaseGrant = record<LeaseGrantRequest>({ id: withDefault(lease, NO_LEASE), ttl: integer });
-export const leaseTimeToLive = record({ id: lease, keys: falseByDefault });
+export const leaseGrant = record<LeaseGrantRequest>({ id: withDefault(requireLeaseId, NO_LEASE), ttl: integer });
+export const leaseTimeToLive = record({ id: requireLeaseId, keys: falseByDefault });
 
 export const memberList = record({ linearizable: falseByDefault });
-export const memberAdd = record({ peerUrls: listOf(text), isLearner: falseByDefault });
-export const memberUpdate = record({ id: member, peerUrls: listOf(text) });
+export const memberAdd = record({ peerUrls: listOf(requireString), isLearner: falseByDefault });
+export const memberUpdate = record({ id: requireMemberId, peerUrls: listOf(requireString) });
 
 export const alarm = record<AlarmRequest>({
   action: oneOf("get", "activate", "deactivate"),
-  memberId: withDefault(member, NO_MEMBER),
+  memberId: withDefault(requireMemberId, NO_MEMBER),
   alarm: withDefault(oneOf("none", "nospace", "corrupt"), "none"),
 });
-export const downgrade = record({ action: oneOf("validate", "enable", "cancel"), version: withDefault(text, "") });
+export const downgrade = record({ action: oneOf("validate", "enable", "cancel"), version: withDefault(requireString, "") });
 
-export const credentials = record<Credentials>({ name: text, password: text });
-export const passwordChange = record<PasswordChange>({ name: text, password: text, hashedPassword: optional(text) });
-export const userAdd = record<UserAddRequest>({ name: text, password: text, noPassword: falseByDefault });
+export const credentials = record<Credentials>({ name: requireString, password: requireString });
+export const passwordChange = record<PasswordChange>({
+  name: requireString,
+  password: requireString,
+  hashedPassword: optional(requireString),
+});
+export const userAdd = record<UserAddRequest>({ name: requireString, password: requireString, noPassword: falseByDefault });
 /** Validates a request to grant a role to a user, or to revoke it. */
-export const roleOfUser = record<RoleOfUser>({ user: text, role: text });
+export const roleOfUser = record<RoleOfUser>({ user: requireString, role: requireString });
 const permission = record<Permission>({ type: oneOf("read", "write", "readwrite", "unknown"), ...KEY_RANGE_FIELDS });
-export const rolePermission = record<RolePermission>({ role: text, permission: optional(permission) });
+export const rolePermission = record<RolePermission>({ role: requireString, permission: optional(permission) });
 /** Validates a request to revoke a role's permission for a key range. */
-export const roleRange = record<RoleRange>({ role: text, ...KEY_RANGE_FIELDS });
+export const roleRange = record<RoleRange>({ role: requireString, ...KEY_RANGE_FIELDS });

@@ -18,13 +18,13 @@ export function throwTypeError(path: string, expected: string, value: unknown): 
 }
 
 /** Rejects lone surrogates, which have no UTF-8 encoding and would be stored as a different string. */
-export const text: Validator<string> = (value, path) =>
+export const requireString: Validator<string> = (value, path) =>
   typeof value === "string" && value.isWellFormed() ? value : throwTypeError(path, "a well-formed string", value);
 
 /** Checks the tag instead of using `instanceof`, because test runners and `node:vm` have their own Uint8Array class. */
 const isBytes = (value: unknown): value is Bytes => ArrayBuffer.isView(value) && Reflect.get(value, Symbol.toStringTag) === "Uint8Array";
 export const bytes: Validator<Bytes> = (value, path) => {
-  if (typeof value === "string") return utf8(text(value, path));
+  if (typeof value === "string") return utf8(requireString(value, path));
   return isBytes(value) ? Buffer.from(value) : throwTypeError(path, "a string or a Uint8Array", value);
 };
 
@@ -46,8 +46,8 @@ export const id: Validator<bigint> = (value, path) =>
   typeof value === "bigint" && value >= -(2n ** 63n) && value < 2n ** 64n
     ? BigInt.asIntN(64, value)
     : throwTypeError(path, "a bigint of 64 bits, such as 1n", value);
-export const lease: Validator<LeaseId> = (value, path) => leaseId(id(value, path));
-export const member: Validator<MemberId> = (value, path) => memberId(id(value, path));
+export const requireLeaseId: Validator<LeaseId> = (value, path) => leaseId(id(value, path));
+export const requireMemberId: Validator<MemberId> = (value, path) => memberId(id(value, path));
 
 export const callback = <F>(value: unknown, path: string): F =>
   typeof value === "function" ? (value as F) : throwTypeError(path, "a function", value);

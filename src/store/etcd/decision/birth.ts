@@ -39,9 +39,9 @@ export function checkFirstStart(identity: Identity, evidence: Evidence): CheckRe
 export function checkNotStartedBefore({ id, isInitialMember, isRestored }: Identity, { machineRecord }: Evidence): CheckResult {
   // The record of a member that was added later counts only if it has the same ID, because a member can rejoin under a new ID.
   if (machineRecord !== undefined && (isInitialMember || machineRecord.id === hexId(id)))
-    return rejectStart({ rule: "ranBefore", id, says: "machine" });
+    return rejectStart({ rule: "ranBefore", id, evidenceSource: "machine" });
   // A restore writes the member's data, so the directory of a restored member cannot be empty either.
-  return isRestored ? rejectStart({ rule: "ranBefore", id, says: "restore" }) : undefined;
+  return isRestored ? rejectStart({ rule: "ranBefore", id, evidenceSource: "restore" }) : undefined;
 }
 
 /** Rejects a bootstrap if the data directory of another member on this host (a sibling) belongs to a different cluster. */
@@ -80,7 +80,7 @@ function checkPeerMemberLists({ id, clusterId, isInitialMember }: Identity, evid
   const lists = [...locallyReadLists, ...linearizableLists];
   // A lagging peer may still list the member as unstarted, so one peer that lists it as started is enough.
   if (lists.some((list) => list.clusterId === clusterId && hasStarted(list.members.find((m) => m.id === id))))
-    return rejectStart({ rule: "ranBefore", id, says: "peer" });
+    return rejectStart({ rule: "ranBefore", id, evidenceSource: "peer" });
   // A peer that has no database (applied state) returns an empty list, which is no evidence about this member.
   const isOtherCluster = (list: MemberList): boolean =>
     list.clusterId !== clusterId || (list.members.length > 0 && !includesMember(list, id));

@@ -150,7 +150,7 @@ export interface PeerQuery {
 }
 
 /** The replies so far, by topic and URL. Undefined means that the peer did not respond, which is no evidence of anything. */
-export type Replies = { readonly [T in QueryTopic]: ReadonlyMap<string, PeerResponses[T] | undefined> };
+export type ResponsesByTopic = { readonly [T in QueryTopic]: ReadonlyMap<string, PeerResponses[T] | undefined> };
 
 /** Everything that is known so far. `decideStart` either decides, or requests more evidence and is then called again. */
 export interface Evidence {
@@ -161,7 +161,7 @@ export interface Evidence {
   readonly survey?: DirectoryScan;
   /** The other members on this machine. This too is absent until `decideStart` requests it. */
   readonly siblings?: readonly Sibling[];
-  readonly replies: Replies;
+  readonly replies: ResponsesByTopic;
   /** False once the timeout for waiting for peers has expired. */
   readonly mayWait: boolean;
 }

@@ -1,6 +1,6 @@
 import type { MemberId } from "../../../lib/base/index.js";
 import type { Member } from "../api/index.js";
-import type { Identity, Replies } from "./evidence.js";
+import type { Identity, ResponsesByTopic } from "./evidence.js";
 import type { QueryPeers } from "./outcome.js";
 import { collectMemberLists, followUpQueries, hasMajorityWithout, type PeerMemberList, requestMissingReplies } from "./peers.js";
 
@@ -34,9 +34,9 @@ export interface DisconnectedVotersInput {
    * Whether to follow up reports in `removedBy` that do not prove the removal. The caller sets it only during startup, before any client
    * is served, and only if no peer has announced a --force-new-cluster, because an announced one is handled elsewhere.
    */
-  readonly isStarting: boolean;
+  readonly checksUnprovenRemoval: boolean;
   /** The replies received so far, by query and peer URL. The caller has already sent MEMBER_LIST_QUERY to the disconnected voters. */
-  readonly replies: Replies;
+  readonly replies: ResponsesByTopic;
 }
 
 /** A `PeerMemberList` is used here to identify the peer that returned it. In a decision to stop, `rule` selects the error message. */
@@ -44,9 +44,14 @@ export type DisconnectedVotersDecision =
   /** The caller must send these queries, and call again with the replies. */
   | QueryPeers
   /** This member missed a restore: the `foreign` voters now form another cluster. `peerWithLeader` is a voter of that cluster. */
-  | { readonly kind: "stop"; readonly rule: "missedRestore"; readonly foreign: readonly PeerMemberList[]; readonly working: PeerMemberList }
+  | {
+      readonly kind: "stop";
+      readonly rule: "missedRestore";
+      readonly foreign: readonly PeerMemberList[];
+      readonly peerWithLeader: PeerMemberList;
+    }
   /** The cluster continues without this member. `removingPeers` have removed it and have a leader. */
-  | { readonly kind: "stop"; readonly rule: "leftBehind"; readonly by: readonly PeerMemberList[] }
+  | { readonly kind: "stop"; readonly rule: "leftBehind"; readonly removingPeers: readonly PeerMemberList[] }
   /** The member keeps running. The caller logs the `foreign` voters, which belong to other clusters. */
   | { readonly kind: "goOn"; readonly foreign: readonly PeerMemberList[] };
 
@@ -64,7 +69,7 @@ export function decideOnDisconnectedVoters(input: DisconnectedVotersInput): Disc
   // removal may mean that the reporting peer has used --force-new-cluster, which versions of Trimast before 0.5.0 do not announce. The
   // member therefore stops if such a peer has a leader.
   const peersReportingRemoval =
-    input.isStarting && !isRemovalProven(input) ? lists.filter(({ memberId }) => input.removedBy.includes(memberId)) : [];
+    input.checksUnprovenRemoval && !isRemovalProven(input) ? lists.filter(({ memberId }) => input.removedBy.includes(memberId)) : [];
   const pendingQueries = requestMissingReplies(
     replies,
     followUpQueries([...foreignNeededForQuorum, ...peersReportingRemoval], LINEARIZABLE_LIST_QUERY),
@@ -78,9 +83,11 @@ export function decideOnDisconnectedVoters(input: DisconnectedVotersInput): Disc
   // whether it was restored is assumed to have been.
   const mayBeRestored = foreignNeededForQuorum.some(({ url }) => replies[STATUS_QUERY].get(url)?.isRestored !== false);
   if (foreignWithLeader !== undefined && (mayBeRestored || input.hasNoUniqueData))
-    return { kind: "stop", rule: "missedRestore", foreign, working: foreignWithLeader };
+    return { kind: "stop", rule: "missedRestore", foreign, peerWithLeader: foreignWithLeader };
   const removersWithLeader = peersReportingRemoval.filter(hasLeader);
-  return removersWithLeader.length > 0 ? { kind: "stop", rule: "leftBehind", by: removersWithLeader } : { kind: "goOn", foreign };
+  return removersWithLeader.length > 0
+    ? { kind: "stop", rule: "leftBehind", removingPeers: removersWithLeader }
+    : { kind: "goOn", foreign };
 }
 
 /**

@@ -29,13 +29,17 @@ type RejectionDetails =
       readonly version: string;
     }
   /**
-   * The member has run before, but its data is gone. `says` names the source that says so:
+   * The member has run before, but its data is gone. `evidenceSource` names the source that says so:
    * - "machine": a record that the host keeps outside the data directory.
    * - "restore": the member was restored from a backup, which always writes data.
    * - "peer": a peer lists the member as started.
    * - "directory": a marker in the data directory, left after a peer reported that the member had data before.
    */
-  | { readonly rule: "ranBefore"; readonly id: MemberAndClusterId["id"]; readonly says: "machine" | "restore" | "peer" | "directory" }
+  | {
+      readonly rule: "ranBefore";
+      readonly id: MemberAndClusterId["id"];
+      readonly evidenceSource: "machine" | "restore" | "peer" | "directory";
+    }
   /**
    * The member would bootstrap a cluster, but the member in `at` already belongs to a different one. That is either a peer or a sibling
    * (a member whose data directory is on the same host).
@@ -67,7 +71,7 @@ type RejectionDetails =
    * A new cluster, created by --force-new-cluster or `trimast recover`, has replaced this member's cluster. A marker file in the data
    * directory records this.
    */
-  | { readonly rule: "replaced"; readonly mark: ReplacedMarker };
+  | { readonly rule: "replaced"; readonly marker: ReplacedMarker };
 
 /** The reason why a member does not start. `StartGuard` turns it into an error message. */
 export type StartRejection = RejectionDetails & { readonly rule: StartRule };

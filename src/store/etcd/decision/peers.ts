@@ -1,6 +1,6 @@
 import type { MemberId } from "../../../lib/base/index.js";
 import type { Member } from "../api/index.js";
-import type { Evidence, MemberList, PeerQuery, QueryTopic, Replies } from "./evidence.js";
+import type { Evidence, MemberList, PeerQuery, QueryTopic, ResponsesByTopic } from "./evidence.js";
 import type { QueryPeers } from "./outcome.js";
 import { canElect, type DataLoss, decodeNextVoters } from "./standing.js";
 
@@ -11,7 +11,7 @@ import { canElect, type DataLoss, decodeNextVoters } from "./standing.js";
 // - "standing" asks for the peer's status report, which says among other things whether the peer has lost log entries.
 // - "etcd" asks for the etcd version, and gets a response only if the peer is an etcd server instead of a Trimast member.
 //
-// `Replies` has one map for each topic, from a peer's URL to its response. The value is undefined if the peer did not respond.
+// `ResponsesByTopic` has one map for each topic, from a peer's URL to its response. The value is undefined if the peer did not respond.
 
 export type Peer = Pick<Member, "name" | "peerUrls">;
 
@@ -21,7 +21,7 @@ export interface PeerMemberList extends MemberList {
   readonly url: string;
 }
 
-export const NO_REPLIES: Replies = { members: new Map(), quorum: new Map(), standing: new Map(), etcd: new Map() };
+export const NO_REPLIES: ResponsesByTopic = { members: new Map(), quorum: new Map(), standing: new Map(), etcd: new Map() };
 
 export const collectPeerUrls = (peers: readonly Peer[]): readonly string[] => peers.flatMap(({ peerUrls }) => peerUrls);
 export const queriesForUrls = (urls: readonly string[], topic: QueryTopic): readonly PeerQuery[] =>
@@ -34,13 +34,17 @@ export const followUpQueries = (lists: readonly PeerMemberList[], topic: QueryTo
  * Returns a request that tells the caller to send the queries that have no entry in `replies` yet. Returns undefined if all of the
  * queries have already been sent.
  */
-export function requestMissingReplies(replies: Replies, ...queryLists: readonly (readonly PeerQuery[])[]): QueryPeers | undefined {
+export function requestMissingReplies(replies: ResponsesByTopic, ...queryLists: readonly (readonly PeerQuery[])[]): QueryPeers | undefined {
   const queries = queryLists.flat().filter(({ topic, url }) => !replies[topic].has(url));
   return queries.length === 0 ? undefined : { kind: "ask", queries };
 }
 
 /** Returns one list for each peer that has responded. */
-export function collectMemberLists(replies: Replies, topic: "members" | "quorum", peers: readonly Peer[]): readonly PeerMemberList[] {
+export function collectMemberLists(
+  replies: ResponsesByTopic,
+  topic: "members" | "quorum",
+  peers: readonly Peer[],
+): readonly PeerMemberList[] {
   return peers.flatMap(({ name, peerUrls }) =>
     peerUrls
       .flatMap((url) => {
@@ -91,7 +95,7 @@ export interface LocalVoter {
  * Whether the responding peers and the local member could elect a leader. It uses the peers' member lists, which may be
  * newer than the local one. Peers that run older Trimast versions do not report data loss, and are assumed to vote normally.
  */
-export function canElectWith(replies: Replies, lists: readonly PeerMemberList[], localVoter: LocalVoter): boolean {
+export function canElectWith(replies: ResponsesByTopic, lists: readonly PeerMemberList[], localVoter: LocalVoter): boolean {
   const losses = new Map(lists.map(({ memberId, url }) => [memberId, replies.standing.get(url)?.loss ?? "none"]));
   if (localVoter.loss !== undefined) losses.set(localVoter.id, localVoter.loss);
   // A member that lost the tail of its log may have lost a membership change with it, so take a pending change from any

@@ -65,9 +65,9 @@ function decideWithIdentity(identity: Identity, evidence: Evidence, mayForce: bo
   const restoreCheck = checkNotFromBeforeRestore(identity, evidence);
   if (restoreCheck !== undefined) return restoreCheck;
   if (mayForce) return decideForceNewCluster(identity, evidence);
-  // `wasWiped` means that a peer has reported that this member had another data directory before, whose data is lost. `says`
+  // `wasWiped` means that a peer has reported that this member had another data directory before, whose data is lost. `evidenceSource`
   // names the source of that information for the error message. Here the source is a marker file in the data directory.
-  if (directory.wasWiped) return rejectStart({ rule: "ranBefore", id: identity.id, says: "directory" });
+  if (directory.wasWiped) return rejectStart({ rule: "ranBefore", id: identity.id, evidenceSource: "directory" });
   return checkForceNotRepeated(identity, evidence) ?? checkMissingLog(identity, evidence) ?? restartUnlessReplaced(identity, evidence);
 }
 
@@ -160,7 +160,7 @@ function restartUnlessReplaced(identity: Identity, { directory, replies }: Evide
     if (pendingQueries !== undefined) return pendingQueries;
     const statuses = marker.urls.map((url) => replies[STATUS_QUERY].get(url));
     const overrulingPeer = statuses.find((status) => isFromOwnCluster(identity, status) && status.overruled.includes(marker.id));
-    if (overrulingPeer === undefined) return rejectStart({ rule: "replaced", mark: marker });
+    if (overrulingPeer === undefined) return rejectStart({ rule: "replaced", marker });
     effects.push({ kind: "overrule", id: marker.id, by: overrulingPeer.name });
   }
   return { kind: "restart", identity, effects };

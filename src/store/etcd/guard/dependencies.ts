@@ -85,9 +85,9 @@ export interface MessageContext {
 export interface GuardDeps {
   readonly host: Pick<Host, "clock" | "disk" | "log">;
   readonly flags: StartupFlags;
-  readonly times: MemberTimeouts;
+  readonly timeouts: MemberTimeouts;
   readonly peerRequests: PeerRequestSender;
-  readonly machine: HostRecords;
+  readonly hostRecords: HostRecords;
   readonly messageContext: MessageContext;
   /** Returns the dependencies for reading the member's WAL and data without starting it. The scan ignores --force-new-cluster. */
   createScanDeps(identity: Identity): ScanDeps;

@@ -31,7 +31,7 @@ export async function readDirectory(deps: GuardDeps): Promise<DirectoryFacts> {
   const owner = hasTermAndVote ? termAndVote.identity : await readWalOwner(deps, identityFile === "damaged");
   // `deps.machine` provides what the host process has already found out about the directory. `hasLogDisk` is true if the WAL is
   // configured to be outside the data directory, usually on a separate disk.
-  const { hasData, hasLogDisk } = deps.machine;
+  const { hasData, hasLogDisk } = deps.hostRecords;
   return {
     owner: owner && { id: memberId(owner.memberId), clusterId: clusterId(owner.clusterId) },
     identityFile,

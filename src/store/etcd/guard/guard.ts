@@ -73,7 +73,7 @@ export class StartGuard {
    */
   async onMemberOpened(member: StoreMember): Promise<void> {
     const deps = this.#deps;
-    deps.machine.recordStart(deps.identity);
+    deps.hostRecords.recordStart(deps.identity);
     if (this.#startKind === "force") await this.#recordForceNewCluster();
     const { peerClient } = this;
     // A marker file named `overruled-<id>` tells this member to ignore the successor with that ID and keep running.
@@ -123,7 +123,7 @@ export class StartGuard {
    */
   onMemberRemoved(): void {
     // `removed` is the callback that tells the host process to stop this member.
-    const { host, machine, removed: stopMember, onRule } = this.#deps;
+    const { host, hostRecords: machine, removed: stopMember, onRule } = this.#deps;
     const opened = this.#opened;
     this.#isRemovalPending = opened === undefined;
     const recordRemoval = async (isProven: boolean): Promise<void> => {
@@ -147,7 +147,7 @@ export class StartGuard {
 
   /** --force-new-cluster overrides any earlier record that this member was removed or that its cluster was replaced. */
   async #recordForceNewCluster(): Promise<void> {
-    const { host, machine } = this.#deps;
+    const { host, hostRecords: machine } = this.#deps;
     await removeDisposableFile(host.disk, REMOVED_FILE);
     // A marker file named `replaced-<id>` prevents the member from starting, unless `overruled-<id>` exists too.
     for (const id of findMarkedIds(await host.disk.list("."), "replaced"))

@@ -9,7 +9,7 @@ import {
   type PeerResponses,
   type PeerStatus,
   type QueryTopic,
-  type Replies,
+  type ResponsesByTopic,
 } from "../decision/index.js";
 import type { PeerRequest, PeerRequestSender } from "./dependencies.js";
 
@@ -67,11 +67,11 @@ export class PeerQueryClient {
    * - "standing": the peer's status report.
    * - "etcd": the peer's version, if it is a real etcd and not a Trimast member.
    */
-  async queryAll(earlierResponses: Replies, queries: readonly PeerQuery[], listTimeoutMs?: number): Promise<Replies> {
+  async queryAll(earlierResponses: ResponsesByTopic, queries: readonly PeerQuery[], listTimeoutMs?: number): Promise<ResponsesByTopic> {
     const queryTopic = async <T extends QueryTopic>(topic: T, query: (url: string) => Promise<PeerResponses[T] | undefined>) => {
       const urls = new Set(queries.flatMap((peerQuery) => (peerQuery.topic === topic ? [peerQuery.url] : [])));
       const responses = await Promise.all([...urls].map(async (url) => [url, await query(url)] as const));
-      const existing: Replies[T] = earlierResponses[topic];
+      const existing: ResponsesByTopic[T] = earlierResponses[topic];
       return new Map([...existing, ...responses]);
     };
     const [members, quorum, standing, etcd] = await Promise.all([

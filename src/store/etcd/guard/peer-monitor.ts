@@ -150,7 +150,7 @@ export class PeerMonitor {
         ...removalReports,
         identity,
         hasNoUniqueData,
-        isStarting: isStarting && !hasSeenForceNewCluster,
+        checksUnprovenRemoval: isStarting && !hasSeenForceNewCluster,
         replies,
       });
       // The member may keep running. `foreign` lists the voters that now belong to another cluster.
@@ -164,11 +164,11 @@ export class PeerMonitor {
       this.#guardDeps.onRule?.(decision.rule);
       // "leftBehind" means that some peers have removed this member, and have a leader without it.
       if (decision.rule === "leftBehind") {
-        const { by: removingPeers } = decision;
+        const { removingPeers } = decision;
         throw this.#removedByPeersError(removingPeers);
       }
       // Otherwise this member has missed a restore from a backup, and the other voters now form another cluster with its own leader.
-      const { foreign: foreignPeers, working: peerWithLeader } = decision;
+      const { foreign: foreignPeers, peerWithLeader } = decision;
       throw this.#otherClusterError(foreignPeers, peerWithLeader);
     }
   }
@@ -228,7 +228,7 @@ export class PeerMonitor {
     const suspects = [...new Set([...rejectedByThisMember, ...rejectingThisMember])];
     // The detector calls a second bootstrap "founding", and `at` names the peer on which it was found.
     for (const id of suspects.filter((suspectId) => this.#suspects.includes(suspectId)))
-      replacementDetector.report({ kind: "founding", at: member.state.members.get(id)?.name || hexId(id) });
+      replacementDetector.recordRival({ kind: "founding", at: member.state.members.get(id)?.name || hexId(id) });
     this.#suspects = suspects;
   }
 }

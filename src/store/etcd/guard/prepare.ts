@@ -27,7 +27,7 @@ const WAIT_MESSAGES = {
  * that it requests until it has decided. It then applies the decision's side effects.
  */
 export async function prepareStart(deps: GuardDeps): Promise<StartDecision> {
-  const { host, flags, machine, decide = decideStart } = deps;
+  const { host, flags, hostRecords: machine, decide = decideStart } = deps;
   const peerClient = new PeerQueryClient(deps.peerRequests);
   let evidence: Evidence = {
     flags,
@@ -48,7 +48,7 @@ export async function prepareStart(deps: GuardDeps): Promise<StartDecision> {
     if (request.kind === "readSiblings") return { siblings: await machine.readSiblings() };
     // The remaining kind is "wait". Warn the first time, pause, and discard the replies so that the peers are queried again.
     if (waitDeadlineMs === undefined) host.log.warn(WAIT_MESSAGES[request.rule], {});
-    const deadlineMs = waitDeadlineMs ?? host.clock.monotonicMs() + deps.times.requestMs;
+    const deadlineMs = waitDeadlineMs ?? host.clock.monotonicMs() + deps.timeouts.requestMs;
     waitDeadlineMs = deadlineMs;
     await new Promise<void>((resolve) => host.clock.after(RETRY_DELAY_MS, resolve));
     return { replies: NO_REPLIES, mayWait: host.clock.monotonicMs() < deadlineMs };
@@ -77,7 +77,7 @@ async function applyEffect(effect: Effect, { host, messageContext }: GuardDeps):
       // been used, by creating the marker file that makes later startups ignore it.
       const isFlagSet = true;
       const markerExists = false;
-      return updateForcedMarker(host.disk, { isAsked: isFlagSet, hasActed: markerExists });
+      return updateForcedMarker(host.disk, { isFlagSet, markerExists });
     }
     case "overrule":
       // --force-new-cluster or `trimast recover` has created a new cluster (with the ID `effect.id`) to replace this member's

@@ -27,7 +27,7 @@ const RIVAL_EXPIRY_MS = 10_000;
 const RIVALS_MAX = 16;
 
 /** A rival is a second cluster that is running at the same time as this one. */
-export interface CompetingCluster {
+export interface RivalCluster {
   /**
    * - "successor": it was created to replace this cluster.
    * - "predecessor": this cluster was created to replace it.
@@ -39,14 +39,14 @@ export interface CompetingCluster {
 }
 
 const CHOOSE_ONE_CLUSTER_FIX = "unless this is a drill, stop the masters of one cluster, and add them to the other";
-const SPLIT_MESSAGES = {
+const RIVAL_MESSAGES = {
   successor: { what: "a cluster that was created from this one is also running", fix: CHOOSE_ONE_CLUSTER_FIX },
   predecessor: { what: "the cluster that this one replaces is still running", fix: CHOOSE_ONE_CLUSTER_FIX },
   founding: {
     what: "it was bootstrapped twice, and both clusters have accepted writes",
     fix: "find the members that started with an empty directory, and stop them. Then mount their disks, or add them as new members",
   },
-} as const satisfies Record<CompetingCluster["kind"], { readonly what: string; readonly fix: string }>;
+} as const satisfies Record<RivalCluster["kind"], { readonly what: string; readonly fix: string }>;
 
 /** A cluster that was created from this one by --force-new-cluster or by `trimast recover`. */
 interface SuccessorCluster {
@@ -82,7 +82,7 @@ export class ReplacementDetector {
   readonly #overruledSuccessorIds: Set<string>;
   /** The decisions that are pending or have stopped this member, by the successor's ID. */
   readonly #decisions = new Map<string, Promise<void>>();
-  readonly #rivalsByKey = new Map<string, CompetingCluster & { readonly lastSeenMs: number }>();
+  readonly #rivalsByKey = new Map<string, RivalCluster & { readonly lastSeenMs: number }>();
   #rejectReplaced: (error: unknown) => void = () => {};
   #hasSeenForcedSuccessor = false;
 
@@ -98,7 +98,7 @@ export class ReplacementDetector {
   }
 
   /** The rival clusters that were seen recently, for `trimast status`. */
-  get rivals(): readonly CompetingCluster[] {
+  get rivals(): readonly RivalCluster[] {
     return [...this.#rivalsByKey.values()].filter((rival) => this.#isRecent(rival)).map(({ kind, at }) => ({ kind, at }));
   }
   get hasPendingDecision(): boolean {
@@ -131,7 +131,7 @@ export class ReplacementDetector {
 
   /** Exchanges status reports with a peer that does not belong to this cluster, or no longer does. */
   async exchangeStatus(peer: PeerMemberList): Promise<PeerStatus | undefined> {
-    const { machine: hostRecords, identity } = this.#guardDeps;
+    const { hostRecords, identity } = this.#guardDeps;
     const ownStatus = await this.buildStatus().catch(() => undefined);
     const peerStatus = ownStatus && (await this.#peerClient.fetchStatus(peer.url, ownStatus));
     if (ownStatus !== undefined && peerStatus !== undefined) this.#processPeerStatus(peerStatus, ownStatus);
@@ -144,7 +144,7 @@ export class ReplacementDetector {
 
   async buildStatus(): Promise<PeerStatus> {
     const member = this.#member;
-    const { machine: hostRecords, identity, messageContext, host } = this.#guardDeps;
+    const { hostRecords, identity, messageContext, host } = this.#guardDeps;
     const recoveryRecord = await hostRecords.readRecovery(member);
     const quorumAgeMs = member.quorum.ageMs;
     return {
@@ -168,12 +168,12 @@ export class ReplacementDetector {
   }
 
   /** Records a rival cluster, and logs an error unless it was already seen recently. */
-  report(rival: CompetingCluster): void {
+  recordRival(rival: RivalCluster): void {
     for (const [key, existing] of this.#rivalsByKey) if (!this.#isRecent(existing)) this.#rivalsByKey.delete(key);
     const key = `${rival.kind} ${rival.at}`;
     if (!this.#rivalsByKey.has(key)) {
       if (this.#rivalsByKey.size >= RIVALS_MAX) return;
-      const { what, fix } = SPLIT_MESSAGES[rival.kind];
+      const { what, fix } = RIVAL_MESSAGES[rival.kind];
       this.#guardDeps.host.log.error(`the cluster may be split: ${what}`, { at: rival.at, fix });
     }
     this.#rivalsByKey.set(key, { ...rival, lastSeenMs: this.#member.nowMs() });
@@ -195,10 +195,10 @@ export class ReplacementDetector {
     // running. The cluster ID therefore counts only if the peer's cluster was never recovered, or is a known ancestor of this one.
     const mayBeAncestor = peerStatus.recovery === undefined || ownStatus.recovery?.ancestors.includes(peerStatus.clusterId) === true;
     const ownIds = [...(mayBeAncestor ? [ownStatus.clusterId] : []), ...incarnations.map(({ id = 0n }) => hexId(id))];
-    if (ownIds.some((id) => peerStatus.overruled.includes(id))) this.report({ kind: "predecessor", at: peerStatus.name });
+    if (ownIds.some((id) => peerStatus.overruled.includes(id))) this.recordRival({ kind: "predecessor", at: peerStatus.name });
     // A member that has lost its key-value state cannot tell whether its own cluster was recovered, so it must not decide.
     // `trustsRecoveries` is false if peers are not authenticated with the cluster's CA, or if this cluster is still being created.
-    if (isSuccessorOf(peerStatus, ownStatus) && this.#member.hasState && this.#guardDeps.machine.trustsRecoveries())
+    if (isSuccessorOf(peerStatus, ownStatus) && this.#member.hasState && this.#guardDeps.hostRecords.trustsRecoveries())
       this.#decideOnSuccessor({
         id: peerStatus.clusterId,
         memberName: peerStatus.name,
@@ -283,7 +283,7 @@ export class ReplacementDetector {
    * successor's age is unknown, in which case the decision is only a guess.
    */
   async #overruleSuccessor({ id, memberName, ageMs }: SuccessorCluster): Promise<void> {
-    this.report({ kind: "successor", at: memberName });
+    this.recordRival({ kind: "successor", at: memberName });
     if (ageMs === undefined || this.#overruledSuccessorIds.has(id)) return;
     this.#overruledSuccessorIds.add(id);
     this.#guardDeps.onRule?.("keptQuorum");

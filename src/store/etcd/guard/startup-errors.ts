@@ -82,7 +82,7 @@ export function createStartupError(rejection: StartRejection, context: ErrorCont
       return quorumNotLostError(rejection, context.messageContext);
     // A new cluster, created by --force-new-cluster or `trimast recover`, has replaced this member's cluster.
     case "replaced": {
-      const { id: newClusterId, what: description } = rejection.mark;
+      const { id: newClusterId, what: description } = rejection.marker;
       return replacedError(
         context.messageContext,
         newClusterId,
@@ -105,7 +105,7 @@ const adviceContext = (id: MemberId, { flags, messageContext }: ErrorContext): A
  * ("machine"), another member ("peer"), an earlier report by another member that is recorded in the data directory
  * ("directory"), or a restore ("restore").
  */
-function lostDataError({ id, says: evidenceSource }: RejectionByRule<"ranBefore">, context: ErrorContext): Error {
+function lostDataError({ id, evidenceSource }: RejectionByRule<"ranBefore">, context: ErrorContext): Error {
   const { name, dataDir, rejoinFix } = context.messageContext;
   if (evidenceSource === "machine") return context.messageContext.createMissingDataError();
   if (evidenceSource === "directory") return createWipedDirectoryError(adviceContext(id, context));

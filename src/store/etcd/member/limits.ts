@@ -93,7 +93,7 @@ export const HASH_RECORDS = 5_000;
 
 /** After this many health checks with slow reads, a leader looks for a member that is closer to a majority by NEARER_FACTOR. */
 export const SLOW_CHECKS_MIN = 2;
-export const NEARER_FACTOR = 1.5;
+export const ROUND_TRIP_SPEEDUP_MIN = 1.5;
 /** Election timeouts between two searches for a closer member. */
 export const SEARCH_INTERVAL_ELECTION_TIMEOUTS = 5;
 
@@ -144,4 +144,4 @@ check(PROPOSAL_BYTES_MAX + 3 * PROPOSAL_BATCH_BYTES <= FRAME_BYTES_MAX, "an entr
 check(STAGGER_MS > JITTER_MS, "a later rank must not overtake an earlier one by jitter");
 check(CHECKPOINT_BYTES < KEEP_BYTES, "a follower slightly behind must catch up from the log, not from a snapshot");
 /** A leader whose disk has stalled for this many election timeouts hands over even to a member whose disk is slow. */
-export const HANGING_DISK_ELECTION_TIMEOUTS = 4;
+export const DISK_STALL_ELECTION_TIMEOUTS_MAX = 4;

@@ -221,11 +221,11 @@ export class StoreMember {
       answerMs: this.times.answerMs,
       clusterVersion: () => this.state.members.clusterVersion,
       limits: localLimits(config),
-      starts: this.#starts,
+      boots: this.#starts,
       incarnation: this.incarnation,
       peerUrls: config.advertisePeerUrls,
       followsMoves: config.followsMoves === true,
-      hearsStrangers: () => !this.#leadership.isLeaderKnown,
+      acceptsNonMembers: () => !this.#leadership.isLeaderKnown,
       wasRemoved: (id) => this.state.members.wasRemoved(id),
       handlers: {
         receive: (messages) => this.#receive(messages),

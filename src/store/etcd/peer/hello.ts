@@ -63,13 +63,13 @@ export interface HelloOptions {
   /** This member's configured limits, such as its storage quota. */
   readonly limits: Readonly<Limits>;
   /** This member's current boot, and the recorded boots of its peers. */
-  readonly starts: BootRecords;
+  readonly boots: BootRecords;
   readonly incarnation: IncarnationChecker;
   /**
    * Whether to accept peers that have the right cluster ID but are not in the member list. This is true while this member knows no
    * leader, because its list may then be outdated.
    */
-  readonly hearsStrangers: () => boolean;
+  readonly acceptsNonMembers: () => boolean;
   /**
    * A removed member learns of its removal from the handshake, because it may have been offline and no longer receives
    * the log.
@@ -78,7 +78,7 @@ export interface HelloOptions {
 }
 
 export function encodeHelloFrame(
-  { self, clusterId, speaks, limits, starts: boots, incarnation }: HelloOptions,
+  { self, clusterId, speaks, limits, boots, incarnation }: HelloOptions,
   toId: MemberId,
   extraFields: HelloInit,
 ): Bytes {
@@ -103,7 +103,7 @@ export function checkIncomingHello(options: HelloOptions, hello: Hello, { isMemb
   if (hello.toId !== options.self) return "member ID mismatch";
   if (options.wasRemoved(memberId(hello.memberId))) return REMOVED;
   // A peer that is not in the member list must send its URLs, or this member could not connect back to it.
-  const acceptsNonMember = (): boolean => options.hearsStrangers() && hello.peerUrls.length > 0;
+  const acceptsNonMember = (): boolean => options.acceptsNonMembers() && hello.peerUrls.length > 0;
   if (!isMember && !acceptsNonMember()) return "unknown member";
   return (
     checkIncarnation(options, hello) ||
@@ -116,7 +116,7 @@ export function checkIncomingHello(options: HelloOptions, hello: Hello, { isMemb
  * True if the sender of this handshake rejects this member's current boot. A peer that has found a boot to conflict with its record
  * sends that boot back in `hello.denied`.
  */
-export const rejectsOwnBoot = ({ starts: boots, clusterId, self, wasRemoved }: HelloOptions, hello: Hello): boolean =>
+export const rejectsOwnBoot = ({ boots, clusterId, self, wasRemoved }: HelloOptions, hello: Hello): boolean =>
   hello.denied !== undefined &&
   !areDifferentBoots(hello.denied, boots.own) &&
   hello.clusterId === clusterId &&
@@ -135,7 +135,7 @@ export interface RejectionReport {
  * Encodes the directory tag that is recorded for a peer. It sends the tag plus one, because a tag may be 0, which protobuf cannot
  * distinguish from an absent field.
  */
-export function seenTagField({ starts: boots }: HelloOptions, id: MemberId): Pick<HelloInit, "seenTag"> {
+export function seenTagField({ boots }: HelloOptions, id: MemberId): Pick<HelloInit, "seenTag"> {
   return { seenTag: (boots.seenTag(id) ?? -1) + 1 };
 }
 export const readRejectionReport = ({ start, seenTag }: Hello): RejectionReport => ({
@@ -166,7 +166,7 @@ function checkIncarnation({ incarnation }: HelloOptions, { memberId: id, lineage
   return lineage === undefined ? NO_INCARNATION : OTHER_INCARNATION;
 }
 
-function checkVersionAndBoot({ clusterVersion, starts: boots }: HelloOptions, hello: Hello): string {
+function checkVersionAndBoot({ clusterVersion, boots }: HelloOptions, hello: Hello): string {
   const { speaks: peerMaxVersion, start: boot, memberId: id } = hello;
   if (peerMaxVersion < clusterVersion()) return TOO_OLD;
   return boot === undefined || boots.isCurrent(memberId(id), boot) ? "" : OLD_COPY;

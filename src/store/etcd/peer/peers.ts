@@ -476,7 +476,7 @@ export class Peers {
 
   /** Records only the start of the process at the member's address. No other process receives Raft messages, so none can vote or acknowledge. */
   #confirmStart(peer: Peer, start: Start | undefined): void {
-    if (start !== undefined) this.#options.starts.record(peer.id, start);
+    if (start !== undefined) this.#options.boots.record(peer.id, start);
     for (const [link, caller] of [...peer.incoming]) if (areDifferentBoots(start, caller)) link.close();
   }
 

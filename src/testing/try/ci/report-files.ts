@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import type { PlanResult } from "../types.js";
-import { toKnownFailureLines } from "./symptoms.js";
+import { toAcceptFileLines } from "./symptoms.js";
 
 // Writes the result files that CI jobs collect from `trimast try`, which tests a controller by injecting faults.
 
@@ -18,7 +18,7 @@ export function saveFindings(findingsFile: string, results: readonly PlanResult[
   // A plan describes the faults of one run, and `outcome` is how that run ended. The `verdict` is final: it is not "failed" if the failure
   // could not be reproduced or is already known.
   const lines = results.flatMap(({ plan, verdict, outcome }) =>
-    verdict === "failed" && outcome.kind === "failed" ? toKnownFailureLines(plan, outcome.finding) : [],
+    verdict === "failed" && outcome.kind === "failed" ? toAcceptFileLines(plan, outcome.finding) : [],
   );
   if (lines.length > 0) writeFileSync(findingsFile, `${[...new Set(lines)].sort().join("\n")}\n`);
 }

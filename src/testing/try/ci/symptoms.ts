@@ -83,7 +83,7 @@ const symptomsWithTarget = (plan: ExecutedPlan, finding: Finding): readonly stri
   );
 
 /** Returns the lines that the user must add to the `--accept` file to accept this finding. */
-export const toKnownFailureLines = (plan: ExecutedPlan, finding: Finding): readonly string[] =>
+export const toAcceptFileLines = (plan: ExecutedPlan, finding: Finding): readonly string[] =>
   symptomsWithTarget(plan, finding).map((symptom) => `${plan.kind} ${symptom}`);
 
 /** The contents of the `--accept` file. Each line is a fault kind (or `*` for any), followed by a symptom. */

@@ -32,7 +32,7 @@ describe.each([
     expect(before.equals(object.value)).toBe(true);
     expect(object.size).toBe(before.length);
     expect(object.object(decode)).toEqual({ ...HEAD, ...item });
-    expect(utf8Text(object.storedJson(decode) as Bytes)).toBe(JSON.stringify({ ...HEAD, ...item }));
+    expect(utf8Text(object.storedJsonBytes(decode) as Bytes)).toBe(JSON.stringify({ ...HEAD, ...item }));
     const inList = object.storedItem(decode) ?? "";
     expect(typeof inList === "string" ? inList : utf8Text(Buffer.concat(inList))).toBe(JSON.stringify(item));
   });

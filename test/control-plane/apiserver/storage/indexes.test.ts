@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { CachedObject } from "../../../../src/control-plane/apiserver/storage/cached-object.js";
 import { matchLabel, matchNodeName, UNKNOWN } from "../../../../src/control-plane/apiserver/storage/indexed-fields.js";
 import { Indexes } from "../../../../src/control-plane/apiserver/storage/indexes.js";
-import { INDEXED_AT_ONCE, INDEXES_MAX } from "../../../../src/control-plane/apiserver/storage/limits.js";
+import { INDEX_BUILD_BATCH_SIZE, INDEXES_MAX } from "../../../../src/control-plane/apiserver/storage/limits.js";
 import { Subscribers } from "../../../../src/control-plane/apiserver/storage/subscribers.js";
 import { utf8 } from "../../../../src/lib/base/index.js";
 
@@ -14,7 +14,7 @@ const onNode = (name: string, nodeName: string) => pod(name, {}, { nodeName });
 const FOREIGN = stored("foreign", '{ "spec": { "nodeName": "a" } }');
 
 describe("a facet is read without decoding", () => {
-  const [name, node] = [matchLabel("name", "").facet, matchNodeName("").facet];
+  const [name, node] = [matchLabel("name", "").field, matchNodeName("").field];
   test.each([
     ["a label", name, pod("p", { labels: { a: "name", name: "x" } }), "x"],
     ["an empty label", name, pod("p", { labels: { name: "" } }), ""],
@@ -47,7 +47,7 @@ describe("an index", () => {
   }
 
   test("has what changed while it was built, and what cannot be told", async () => {
-    const many = Array.from({ length: INDEXED_AT_ONCE * 2 }, (_, i) => onNode(`m${1_000 + i}`, "elsewhere"));
+    const many = Array.from({ length: INDEX_BUILD_BATCH_SIZE * 2 }, (_, i) => onNode(`m${1_000 + i}`, "elsewhere"));
     const { indexes, change, namesOn } = open([
       onNode("a1", "a"),
       onNode("a2", "a"),
@@ -55,7 +55,7 @@ describe("an index", () => {
       ...many,
       ...["z1", "z2", "z3"].map((n) => onNode(n, "a")),
     ]);
-    const building = indexes.prepare(PODS, matchNodeName("a").facet);
+    const building = indexes.prepare(PODS, matchNodeName("a").field);
     expect(indexes.snapshot(PODS, matchNodeName("a"), ALL)).toBeUndefined();
     for (const name of ["a1", "z1"]) change(name);
     for (const name of ["a2", "z2"]) change(name, onNode(name, "b"));
@@ -70,7 +70,7 @@ describe("an index", () => {
   test("that was not used for the longest time gives way", async () => {
     const { indexes } = open([]);
     const terms = Array.from({ length: INDEXES_MAX + 1 }, (_, i) => matchLabel(`l${i}`, "x"));
-    for (const { facet } of terms.flatMap((term) => [term, ...terms.slice(0, 1)])) await indexes.prepare(PODS, facet);
+    for (const { field: facet } of terms.flatMap((term) => [term, ...terms.slice(0, 1)])) await indexes.prepare(PODS, facet);
     expect(terms.filter((term) => indexes.snapshot(PODS, term, ALL) === undefined)).toEqual([terms[1]]);
   });
 });

@@ -25,7 +25,7 @@ test("selectors of one namespace read no object of another, and push out no inde
   await cacher.indexing(ALL, term);
 
   const [own, namespacesRead, changed] = [`${ALL}own/`, new Set(), new Set()];
-  const read = (object: CachedObject) => namespacesRead.add(object.key.split("/")[3]) && term.facet.read(object);
+  const read = (object: CachedObject) => namespacesRead.add(object.key.split("/")[3]) && term.field.read(object);
   const terms = Array.from({ length: INDEXES_MAX + 1 }, (_, i) => ({ ...term, field: { id: `label ${i}`, read } }));
   for (const one of terms) {
     await cacher.indexing(own, one);

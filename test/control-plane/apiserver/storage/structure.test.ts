@@ -43,7 +43,7 @@ property([fc.array(thing, { minLength: 5, maxLength: 9 })])("indexes and subscri
   const indexes = new Indexes({ clock, all: () => objects, isCurrent: () => true });
   for (const [term, matches] of SELECTORS) {
     const scanned = objects.filter((_, i) => matches(things[i] as Thing)).map(({ key }) => key);
-    await indexes.prepare(PREFIX, term.facet);
+    await indexes.prepare(PREFIX, term.field);
     const indexed = [...(indexes.snapshot(PREFIX, term, { prefix: PREFIX, from: PREFIX })?.objects ?? [])].map(({ key }) => key);
     expect(indexed).toEqual(expect.arrayContaining(scanned));
     const [subscribers, delivered] = [new Subscribers(), [] as string[]];
@@ -57,7 +57,7 @@ property([thing])("JSON that is made without decoding is the object with its rev
   const decode = () => expect.unreachable();
   const whole = { ...object, metadata: { ...object.metadata, resourceVersion: String(REVISION) } };
   const { kind: _kind, apiVersion: _version, ...asItem } = whole;
-  const [json, item] = [cached(object).storedJson(decode), cached(object).storedItem(decode)];
+  const [json, item] = [cached(object).storedJsonBytes(decode), cached(object).storedItem(decode)];
   if (json !== undefined) expect(JSON.parse(utf8Text(json))).toEqual(whole);
   if (item !== undefined) expect(JSON.parse(typeof item === "string" ? item : utf8Text(concatBytes(item)))).toEqual(asItem);
   const isUsual = !("8080" in object) && object.metadata.name === "a" && object.metadata.uid !== undefined;

@@ -33,7 +33,7 @@ function runOf(name: string, end?: number, more: Partial<ContainerRun> = {}): re
     image: "i",
     imageId: "sha256:i",
     requestedImage: "i",
-    readOnlyBelow: [],
+    recursiveReadOnlyPaths: [],
     user: undefined,
     ...more,
   };

@@ -86,7 +86,7 @@ describe("a member without links", () => {
         voters,
         removedBy: [],
         hasNoUniqueData: false,
-        isStarting: true,
+        checksUnprovenRemoval: true,
         replies,
         ...more,
       });
@@ -113,7 +113,7 @@ describe("a member without links", () => {
     ["a peer with a quorum merely does not list it", { 2: WITHOUT }, {}, "goOn beside 0"],
     ["that peer has its removal on record", { 2: WITHOUT }, { removedBy: [id(2)] }, "leftBehind"],
     ["the same without a quorum", { 2: { members: voters.slice(1) } }, { removedBy: [id(2)] }, "goOn beside 0"],
-    ["the same while it serves", { 2: WITHOUT }, { removedBy: [id(2)], isStarting: false }, "goOn beside 0"],
+    ["the same while it serves", { 2: WITHOUT }, { removedBy: [id(2)], checksUnprovenRemoval: false }, "goOn beside 0"],
     ["both have it, so it stops as any removed member does", { 2: WITHOUT, 3: WITHOUT }, { removedBy: [id(2), id(3)] }, "goOn beside 0"],
   ])("%s", (_, peers, more, expected) => expect(judge(peers, more)).toBe(expected));
 });

@@ -10,7 +10,7 @@ import {
   type PeerQuery,
   type PeerResponses,
   type PeerStatus,
-  type Replies,
+  type ResponsesByTopic,
 } from "../../../../src/store/etcd/decision/index.js";
 
 /* Builds evidence for the tables. The member that decides is m1, and mN listens at "uN". */
@@ -47,8 +47,8 @@ function answerOf(peers: Peers, { topic, url }: PeerQuery): PeerResponses[keyof 
   return list(topic === "members" || peer?.quorum === true ? peer?.members : peer?.quorum);
 }
 
-export function withAnswers(replies: Replies, peers: Peers, questions: readonly PeerQuery[]): Replies {
-  const add = (all: Replies, one: PeerQuery) => ({
+export function withAnswers(replies: ResponsesByTopic, peers: Peers, questions: readonly PeerQuery[]): ResponsesByTopic {
+  const add = (all: ResponsesByTopic, one: PeerQuery) => ({
     ...all,
     [one.topic]: new Map<string, unknown>(all[one.topic]).set(one.url, answerOf(peers, one)),
   });

@@ -2,7 +2,7 @@ import { useEffect, useMemo } from "preact/hooks";
 import { Command } from "../../parts/copy.jsx";
 import { HOLLOW_LABEL, HollowNotice } from "../../parts/hollow.jsx";
 import { groupOf, type Kind, kindNamed, kinds, pathOf } from "../../parts/kinds.js";
-import { age } from "../../parts/text.js";
+import { formatAge } from "../../parts/text.js";
 import { linkTo } from "../../route.js";
 import { linkToObject, linkToSelected } from "../address.js";
 import { LiveTable } from "../list/rows.js";
@@ -74,7 +74,7 @@ function Facts({ kind, object }: TabProps) {
       {creationTimestamp !== "" && (
         <Fact name="Created">
           <time dateTime={creationTimestamp}>
-            {new Date(creationTimestamp).toLocaleString()} ({age(Date.now() - Date.parse(creationTimestamp))} ago)
+            {new Date(creationTimestamp).toLocaleString()} ({formatAge(Date.now() - Date.parse(creationTimestamp))} ago)
           </time>
         </Fact>
       )}
@@ -132,7 +132,7 @@ function Conditions({ object: { status } }: { readonly object: KubeObject }) {
         {(conditions as readonly Condition[]).slice(0, CONDITIONS_MAX).map((c) => (
           <li key={c.type}>
             <b>{c.type}</b> <span class={c.status === "Unknown" ? "warn" : ""}>{c.status}</span>{" "}
-            {c.lastTransitionTime && <time class="faint">{age(Date.now() - Date.parse(c.lastTransitionTime))}</time>}
+            {c.lastTransitionTime && <time class="faint">{formatAge(Date.now() - Date.parse(c.lastTransitionTime))}</time>}
             {(c.reason || c.message) && (
               <span class="faint">
                 {" "}

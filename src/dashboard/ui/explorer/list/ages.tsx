@@ -1,5 +1,5 @@
 import { signal } from "@preact/signals";
-import { age } from "../../parts/text.js";
+import { formatAge } from "../../parts/text.js";
 import type { Column, Row } from "./rows.js";
 
 /** Times that the server prints as ages, once. Here they go on. */
@@ -27,7 +27,7 @@ export function startOf({ name }: Column, row: Row, at: number): number | undefi
 }
 
 /** Grows by itself, without the rest of the table. */
-export const Age = ({ startMs }: { readonly startMs: number }) => <>{age(nowMs.value - startMs)}</>;
+export const Age = ({ startMs }: { readonly startMs: number }) => <>{formatAge(nowMs.value - startMs)}</>;
 
 export function Cell({ column, row, at }: { readonly column: Column; readonly row: Row; readonly at: number }) {
   const startMs = startOf(column, row, at);

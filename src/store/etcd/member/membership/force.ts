@@ -32,11 +32,11 @@ export const hasForceNewClusterMarker = async (disk: Disk): Promise<boolean> => 
  */
 export async function updateForcedMarker(
   disk: Disk,
-  { isAsked, hasActed }: { readonly isAsked: boolean; readonly hasActed: boolean },
+  { isFlagSet, markerExists }: { readonly isFlagSet: boolean; readonly markerExists: boolean },
 ): Promise<void> {
-  if (isAsked === hasActed) return;
+  if (isFlagSet === markerExists) return;
   // Only the existence of the file matters. Its text is a note for an operator who finds it.
-  if (isAsked) return disk.replaceFile(FORCED_FILE, utf8("--force-new-cluster has acted\n"));
+  if (isFlagSet) return disk.replaceFile(FORCED_FILE, utf8("--force-new-cluster has acted\n"));
   await removeDisposableFile(disk, FORCED_FILE);
   await disk.syncDirectory(".");
 }

@@ -41,12 +41,12 @@ export class SnapshotSender {
   readonly #options: SenderOptions;
   readonly #transfers = new Map<MemberId, Transfer>();
   readonly #backoffs = new Map<MemberId, Backoff>();
-  #nextStream: number;
+  #nextStreamId: number;
 
   constructor(options: SenderOptions) {
     this.#options = options;
     // Stream IDs start from the time, so that they do not repeat after a restart.
-    this.#nextStream = Math.floor(options.clock.wallMs()) * 1_000;
+    this.#nextStreamId = Math.floor(options.clock.wallMs()) * 1_000;
   }
 
   /** The number of transfers in progress. */
@@ -63,7 +63,7 @@ export class SnapshotSender {
   async send(to: MemberId): Promise<"received" | "failed"> {
     if (this.#transfers.has(to)) return "failed";
     const { backend, recordBytes, clock, log, fatal } = this.#options;
-    const transfer = new Transfer(this.#options, to, () => this.#nextStream++);
+    const transfer = new Transfer(this.#options, to, () => this.#nextStreamId++);
     this.#transfers.set(to, transfer);
     let snapshot: BackendSnapshot | undefined;
     try {
@@ -109,8 +109,8 @@ interface SentChunk {
 class Transfer {
   readonly #options: SenderOptions;
   readonly #to: MemberId;
-  readonly #newStream: () => number;
-  readonly #stream: number;
+  readonly #allocateStreamId: () => number;
+  readonly #streamId: number;
   /** Limits the unacknowledged bytes, as in TCP. `Pace` adjusts the limit (`bytes`) according to how quickly chunks are acknowledged. */
   readonly #congestionWindow: Pace;
   readonly #unacknowledged: SentChunk[] = [];
@@ -126,11 +126,11 @@ class Transfer {
   /** True if the receiver has rejected the snapshot, for example because its disk is too full. */
   isRefused = false;
 
-  constructor(options: SenderOptions, to: MemberId, newStream: () => number) {
+  constructor(options: SenderOptions, to: MemberId, allocateStreamId: () => number) {
     this.#options = options;
     this.#to = to;
-    this.#newStream = newStream;
-    this.#stream = newStream();
+    this.#allocateStreamId = allocateStreamId;
+    this.#streamId = allocateStreamId();
     const bytesMax = SNAPSHOT_CHUNK_BYTES * SNAPSHOT_WINDOW_CHUNKS;
     this.#congestionWindow = new Pace({
       bytesMin: SNAPSHOT_WINDOW_BYTES_MIN,
@@ -146,7 +146,7 @@ class Transfer {
   async run(snapshot: BackendSnapshot, sizeBytes: number): Promise<void> {
     const { peers, clock, chunkBytes } = this.#options;
     const nextChunkBytes = (): number => Math.min(chunkBytes, this.#congestionWindow.bytes / SNAPSHOT_WINDOW_CHUNKS);
-    for await (const chunk of splitIntoChunks(snapshot, { stream: this.#stream, sizeBytes }, nextChunkBytes)) {
+    for await (const chunk of splitIntoChunks(snapshot, { stream: this.#streamId, sizeBytes }, nextChunkBytes)) {
       const bytes = [...(chunk.key ?? []), ...(chunk.value ?? [])].reduce((sum, part) => sum + part.length, 0);
       this.#unacknowledged.push({ chunk, bytes, sentAt: clock.monotonicMs() });
       this.#bytesInFlight += bytes;
@@ -160,7 +160,7 @@ class Transfer {
     // `refused` holds the receiver's reason for rejecting the snapshot, and is empty otherwise.
     const isRefusal = response.refused !== "";
     if (this.#pendingEchoes.has(response.stream)) this.#resend();
-    else if (response.stream !== this.#stream) return;
+    else if (response.stream !== this.#streamId) return;
     else if (isRefusal) this.#onRefused(response);
     else this.#onAcknowledged(response);
     this.#wake();
@@ -220,7 +220,7 @@ class Transfer {
     // A receiver that still responds to pings gets an extra SNAPSHOT_CHUNK_MS_MAX to acknowledge a chunk.
     const isUnresponsive = now - Math.max(this.#lastPingResponseMs, this.#lastProgressMs) > stallTimeoutMs;
     if (isUnresponsive || now - this.#lastProgressMs > stallTimeoutMs + SNAPSHOT_CHUNK_MS_MAX) this.#failure = "no answer";
-    const stream = this.#newStream();
+    const stream = this.#allocateStreamId();
     this.#pendingEchoes.add(stream);
     // Send an echo. Its sequence number is not 0, because only chunk 0 can begin a new transfer.
     if (!peers.sendSnapshotChunk(this.#to, { stream, sequence: 1 })) this.#failure ??= this.#linkFailureReason(now);

@@ -78,7 +78,7 @@ export async function openStorage(deps: MemberDeps): Promise<OpenedStorage> {
  */
 async function recordForceFlag({ host, config, onRule }: MemberDeps, { wasForceNewClusterApplied }: MemberScan): Promise<void> {
   // A marker file records that the flag has taken effect. It is created if the flag is set, and removed otherwise.
-  await updateForcedMarker(host.disk, { isAsked: config.forceNewCluster, hasActed: wasForceNewClusterApplied });
+  await updateForcedMarker(host.disk, { isFlagSet: config.forceNewCluster, markerExists: wasForceNewClusterApplied });
   if (!config.forceNewCluster || !wasForceNewClusterApplied) return;
   // The flag is still set although it took effect at an earlier startup, so this startup has ignored it.
   onRule?.("forceSpent");

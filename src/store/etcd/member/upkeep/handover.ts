@@ -2,7 +2,7 @@ import { hexId, type MemberId } from "../../../../lib/base/index.js";
 import { CallKind } from "../../../../lib/wire/gen/trimast-peer.js";
 import type { Raft } from "../../../raft/types.js";
 import { ETCD_ERRORS } from "../../api/index.js";
-import { HANGING_DISK_ELECTION_TIMEOUTS, NEARER_FACTOR, SEARCH_INTERVAL_ELECTION_TIMEOUTS, SLOW_CHECKS_MIN } from "../limits.js";
+import { DISK_STALL_ELECTION_TIMEOUTS_MAX, ROUND_TRIP_SPEEDUP_MIN, SEARCH_INTERVAL_ELECTION_TIMEOUTS, SLOW_CHECKS_MIN } from "../limits.js";
 import type { Loop } from "../loop.js";
 import type { MemberDeps } from "../options.js";
 import type { LeadershipPort, StatePort } from "../ports.js";
@@ -70,7 +70,7 @@ export class LeaderTransferMonitor {
    */
   async #transferToFasterDisk(): Promise<void> {
     const member = this.#member;
-    const isStalledTooLong = member.nowMs() - this.#stalledSinceMs > HANGING_DISK_ELECTION_TIMEOUTS * member.parts.config.electionMs;
+    const isStalledTooLong = member.nowMs() - this.#stalledSinceMs > DISK_STALL_ELECTION_TIMEOUTS_MAX * member.parts.config.electionMs;
     if (isStalledTooLong) return this.#transferTo(this.pickTransferee(), "the leader's disk is stalled");
     if (this.#isAskingCandidates) return;
     this.#isAskingCandidates = true;
@@ -102,7 +102,7 @@ export class LeaderTransferMonitor {
       const [response, ownRoundTripMs] = await Promise.all([member.peers.call(id, { kind: CallKind.MAJORITY_ROUND_TRIP }), ownRoundTrip]);
       if (response === "unreachable" || response.error !== "" || ownRoundTripMs <= member.parts.config.electionMs / 2) return;
       const isCurrent = member.isLeader && member.status.term === term && !isChosen;
-      if (!isCurrent || response.roundTripMs * NEARER_FACTOR > ownRoundTripMs) return;
+      if (!isCurrent || response.roundTripMs * ROUND_TRIP_SPEEDUP_MIN > ownRoundTripMs) return;
       isChosen = true;
       this.#transferTo(id, "the links are slow");
     };

@@ -6,7 +6,7 @@ import {
   PROBE_RETRY_MS,
   PROBE_TICK_MS,
   SUSPECT_AFTER_MS,
-  WRITE_HOLD_MS_MAX,
+  WRITE_DELAY_MS_MAX,
 } from "./limits.js";
 
 export interface EndpointsOptions<Channel> {
@@ -110,7 +110,7 @@ export class Endpoints<Channel extends { close(): void }> {
       this.#heldWrites.delete(release);
       send();
     };
-    const timer = this.#options.clock.after(WRITE_HOLD_MS_MAX, release);
+    const timer = this.#options.clock.after(WRITE_DELAY_MS_MAX, release);
     this.#heldWrites.add(release);
     this.#startProbing();
     this.#sendDueProbes();

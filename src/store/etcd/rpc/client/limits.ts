@@ -22,13 +22,13 @@ export const FAILOVER_GRACE_MS = 200;
  * A write cannot safely be retried, because it may have been applied. So after a failover, a write that was already sent to the
  * previous endpoint waits up to this long for its response before it fails.
  */
-export const WRITE_LINGER_MS = 500;
+export const WAIT_AFTER_FAILOVER_MS = 500;
 /** The wait of WAIT_AFTER_FAILOVER_MS is cut short once the previous endpoint has been unresponsive for this long in total. */
-export const WRITE_SILENCE_MS_MAX = SUSPECT_AFTER_MS + FAILOVER_GRACE_MS + WRITE_LINGER_MS;
+export const UNANSWERED_PROBE_MS_MAX = SUSPECT_AFTER_MS + FAILOVER_GRACE_MS + WAIT_AFTER_FAILOVER_MS;
 /** Probe results expire after this time. */
 export const PROBE_RESULT_TTL_MS = 1_000;
 /** A new write is held back until an endpoint is known to be healthy. After this time it is sent anyway. */
-export const WRITE_HOLD_MS_MAX = 3_000;
+export const WRITE_DELAY_MS_MAX = 3_000;
 /** A stream that has delivered a response within this time is not failed over, because its traffic may be what delays the probes. */
 export const STREAM_SILENCE_MS = 2_000;
 /** Attempts per endpoint, for one call or for a watch whose streams keep ending early. */

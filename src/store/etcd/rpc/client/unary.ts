@@ -1,7 +1,7 @@
 import type { Clock, Timer } from "../../../../lib/host/index.js";
 import { asUnsent, type CallContext, EtcdError, GRPC, hasEnded, isUnavailable, RemoteError } from "../../api/index.js";
 import type { Endpoints } from "./endpoints.js";
-import { ATTEMPTS_PER_ENDPOINT, WRITE_HOLD_MS_MAX, WRITE_LINGER_MS, WRITE_SILENCE_MS_MAX } from "./limits.js";
+import { ATTEMPTS_PER_ENDPOINT, UNANSWERED_PROBE_MS_MAX, WAIT_AFTER_FAILOVER_MS, WRITE_DELAY_MS_MAX } from "./limits.js";
 
 export type Outcome<Response> = { readonly answer: Response } | { readonly error: unknown };
 
@@ -61,7 +61,7 @@ export class UnaryCall<Channel extends { close(): void }, Response> {
     endpoints.whenSafeToWrite(() => this.#send());
     // gRPC enforces the deadline only for a request that was sent, so a write whose deadline may pass while it is held back needs its
     // own timer.
-    if (this.#runningAttempts.size > 0 || this.#isSettled || remainingMs === undefined || remainingMs > WRITE_HOLD_MS_MAX) return;
+    if (this.#runningAttempts.size > 0 || this.#isSettled || remainingMs === undefined || remainingMs > WRITE_DELAY_MS_MAX) return;
     this.#deadline ??= clock.after(remainingMs, () => this.#finish({ error: new RemoteError(GRPC.deadlineExceeded, "Deadline exceeded") }));
   }
 
@@ -106,7 +106,7 @@ export class UnaryCall<Channel extends { close(): void }, Response> {
       if (isIdempotent && this.#hasAttemptsLeft) this.#scheduleAttempt();
       else
         giveUpTimer ??= clock.after(
-          Math.max(0, Math.min(WRITE_LINGER_MS, WRITE_SILENCE_MS_MAX - endpoints.pendingProbeMs(endpoint))),
+          Math.max(0, Math.min(WAIT_AFTER_FAILOVER_MS, UNANSWERED_PROBE_MS_MAX - endpoints.pendingProbeMs(endpoint))),
           giveUp,
         );
     });
