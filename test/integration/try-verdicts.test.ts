@@ -92,7 +92,10 @@ describe.skipIf(lacks(missingProgram("etcdctl")))("trimast try", () => {
       await put("members/me", "", await grant(60));
       await loop((value) => put("out", value));`;
     const { code, stdout } = await search("old-key", program, [...DEADLINE, "--only", "restart"]);
-    expect([code, stdout]).toEqual([1, expect.stringMatching(/old locks still exist: wrong behavior\n.*exited with 1.*1 of 3 plans failed/s)]);
+    expect([code, stdout]).toEqual([
+      1,
+      expect.stringMatching(/old locks still exist: wrong behavior\n.*exited with 1.*1 of 3 plans failed/s),
+    ]);
   });
 
   test.concurrent("names a race that only the later runs without faults show, and fails nothing for it", async ({ expect }) => {
