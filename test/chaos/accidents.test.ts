@@ -39,7 +39,7 @@ test
     await site.start();
     await Promise.all(site.machines.map((machine) => machine.stop("SIGTERM")));
     renameSync(log, `${second.disk}/away`);
-    expect(await startRefused()).toContain("mount its disk");
+    expect(await startRefused()).toContain("mount the disk that holds the Raft log");
     expect(existsSync(log)).toBe(false);
     renameSync(`${second.disk}/away`, log);
 

@@ -50,7 +50,8 @@ export const RECOVERY_BUGS = {
   birthOverState: {
     says: "a state without a log is taken for a new member's, and the history is applied again",
     seed: 2,
-    caughtAs: /states differ|CORRUPT|the log says|is lost|where the log has|later start|takes part|Contradiction|gave up a state/,
+    caughtAs:
+      /states differ|CORRUPT|the log says|is lost|where the log has|later start|run with newer data|takes part|Contradiction|gave up a state/,
     parts: (parts, node) => {
       if (hasLog(node) || node.store.meta === undefined) return parts;
       node.store.meta = undefined;
