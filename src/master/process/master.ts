@@ -186,9 +186,14 @@ interface StartResources {
 /** Returns undefined if this master has no API server or the cluster uses no virtual IP. */
 function createVipManager(
   { thread, vip }: StartResources,
-  managerOptions: Omit<VipManagerOptions, "assignment" | "isListening">,
+  oldMasterNotifier: OldMasterNotifier,
+  managerOptions: Omit<VipManagerOptions, "assignment" | "isListening" | "isContested">,
 ): VipManager | undefined {
-  return vip && thread && new VipManager({ ...managerOptions, assignment: vip, isListening: () => thread.frontFd() !== undefined });
+  // This master must not take the virtual IP while a cluster that this one has replaced may still be using it.
+  const isContested = (): boolean => oldMasterNotifier.mustYieldVirtualIp;
+  return (
+    vip && thread && new VipManager({ ...managerOptions, assignment: vip, isContested, isListening: () => thread.frontFd() !== undefined })
+  );
 }
 
 /** Sets up TLS and the peer network, and runs the startup safety checks, before the member is opened. */
@@ -256,9 +261,7 @@ async function runMaster(options: StartOptions, spec: MasterSpec, resources: Sta
   // The master's own components use this instance. It also works on a learner, and ignores the configured limit on learners.
   const internalStoreApi = new MasterApi(member, { learnersMax: MACHINE_LIMITS.MASTERS_MAX });
   const backups = createBackupScheduler(options, { member, api: storeApi, metrics, host });
-  // This master must not take the virtual IP while a cluster that this one has replaced may still be using it.
-  const isContested = (): boolean => oldMasterNotifier.mustYieldVirtualIp;
-  const vipManager = createVipManager(resources, { member, store: storeApi, host, electionMs: config.electionMs, isContested });
+  const vipManager = createVipManager(resources, oldMasterNotifier, { member, store: storeApi, host, electionMs: config.electionMs });
   // Stop the API thread before the member, because it needs the store to release its Leases.
   disposers.defer(() => Promise.all([thread?.stop().then(() => vipManager?.stop()), backups?.stop()]));
   disposers.use(faults.clients.store);
@@ -288,10 +291,8 @@ async function runMaster(options: StartOptions, spec: MasterSpec, resources: Sta
   const httpHandler = handleHttp({ member, api: storeApi, metrics });
   clientPorts = await openClientPorts(spec, security, { admit: localUserFilter, serving: rpcOptions, handle: httpHandler });
   metrics.traffic = () => sumTraffic(clientPorts.map((p) => p.traffic()));
-  const kubeApi = await thread?.startServer(
-    { member, methods: etcdMethods(internalStoreApi), nowMs: () => host.clock.monotonicMs() },
-    options.mayServe,
-  );
+  const storeServices = { member, methods: etcdMethods(internalStoreApi), nowMs: () => host.clock.monotonicMs() };
+  const kubeApi = await thread?.startServer(storeServices, options.mayServe);
   const { clusterDir } = launchMode;
   if (clusterDir !== undefined)
     startKeyMaintenance({ thread, dataDir: clusterDir, cluster, member, api: internalStoreApi, security, backups, host }, disposers);

@@ -22,8 +22,8 @@ function summaryOf(decision: Decision): string {
   if (!("effects" in decision)) throw new Error("no decision");
   const effects = decision.effects.map(({ kind }) => `, ${kind}`).join("");
   if (decision.kind === "refuse") {
-    const { rule, says, lists, finding } = decision.refusal as Record<string, unknown>;
-    return `refuse ${[rule, says ?? lists ?? finding].filter(Boolean).join(" ")}${effects}`;
+    const { rule, evidenceSource, lists, finding } = decision.refusal as Record<string, unknown>;
+    return `refuse ${[rule, evidenceSource ?? lists ?? finding].filter(Boolean).join(" ")}${effects}`;
   }
   const { identity } = decision;
   const role = `${identity.isInitialMember ? " founder" : ""}${identity.isRestored ? " restored" : ""}`;
