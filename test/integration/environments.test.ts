@@ -61,7 +61,8 @@ async function play({ user, folder, umask, variables, prepare, whileRunning, whi
   onTestFinished(() => project.close());
 
   const proxied = join(base, "proxied");
-  project.start([CLIENT, "proxy", `${proxyPort}`, proxied]);
+  // The proxy must outlive the whole journey, which on a busy machine takes longer than a single command may.
+  project.start([CLIENT, "proxy", `${proxyPort}`, proxied], {}, JOURNEY_MS_MAX);
   await until("the proxy listens", () => existsSync(proxied));
   await travel(project, {
     node: process.execPath,

@@ -53,9 +53,9 @@ export class Project {
     writeFileSync(this.path(name), content);
   }
 
-  start(args: readonly string[], env: Variables = {}): Running {
+  start(args: readonly string[], env: Variables = {}, timeoutMs = COMMAND_MS_MAX): Running {
     const [program = "", ...before] = this.shell.node;
-    const options = { cwd: this.directory, env: { ...this.shell.env, ...env }, timeout: COMMAND_MS_MAX };
+    const options = { cwd: this.directory, env: { ...this.shell.env, ...env }, timeout: timeoutMs };
     const child = spawn(program, [...before, ...args], { ...options, stdio: ["ignore", "pipe", "pipe"], killSignal: "SIGKILL" });
     this.#children.add(child);
     const output = { stdout: "", stderr: "" };
