@@ -69,7 +69,7 @@ export class WatchGate {
     this.#openedMs = host.clock.monotonicMs();
   }
 
-  get isClosed(): boolean {
+  get isOver(): boolean {
     return this.#isClosed;
   }
   /** True if the gate is holding back events in its buffer. */

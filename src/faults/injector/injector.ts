@@ -247,7 +247,7 @@ export class Injector {
     for (const activeFault of [...this.#dueFaults("watch", subject), ...this.#dueFaults("call", subject)]) {
       // A fault with a `revision` simulates a compaction, and applies only if it is the one that expires this watch.
       const isUnrelatedCompaction = activeFault.fault.revision !== undefined && activeFault !== compactionFault;
-      if (gate.isClosed || isUnrelatedCompaction) continue;
+      if (gate.isOver || isUnrelatedCompaction) continue;
       if (!activeFault.claimHit()) continue;
       gate.apply(activeFault);
       this.#reportHit(activeFault, subject);

@@ -235,8 +235,8 @@ export class StoreMember {
         },
         connected: () => {
           this.#loop.wake();
-          this.#spotCheck.onPeerConnected();
-          this.denials.onPeerConnected();
+          this.#spotCheck.linkCameUp();
+          this.denials.linkCameUp();
           void this.#distance.measure();
           this.#limits.check();
           this.#linkChanged(true);

@@ -122,7 +122,7 @@ export class HandshakeRejectionHandler {
    * Clears `isStartDenied` once every peer has accepted this boot. If the flag stayed set, the next boot would reuse the counter and
    * nonce, and peers could not tell the data directory from a copy that was taken now.
    */
-  onPeerConnected(): void {
+  linkCameUp(): void {
     if (this.#deps.hardStateFile.record.isStartDenied && this.#member.peers.views().every(({ up }) => up))
       this.#persistIsStartDenied(false);
   }

@@ -53,7 +53,7 @@ export class SpotCheck {
   }
 
   /** Called when a peer connects. It may have been restarted with other data, so the comparison is repeated. */
-  onPeerConnected(): void {
+  linkCameUp(): void {
     this.#lastCompleteIndex = -1;
   }
 
