@@ -40,7 +40,7 @@ export const DELIVERY_PAUSE_MS = 200;
 export const DELIVERY_PAUSES_MAX = 16;
 /** At most this many reads are remembered for each user and scope. */
 export const RECENT_READS_MAX = 2_000;
-/** At most this many pairs of user and scope are tracked. Further watches are not checked. */
+/** At most this many scopes are tracked for each user. Further watches are not checked. */
 export const SCOPES_PER_USER_MAX = 100_000;
 /** The commit times of this many revisions are remembered. Beyond that, the older half is dropped. */
 export const COMMIT_TIMES_MAX = 1_000_000;
