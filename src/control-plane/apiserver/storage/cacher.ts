@@ -10,7 +10,7 @@ import { Indexes } from "./indexes.js";
 import { ROOT, resourceOf, type Span, spanOf, spansBeside } from "./keys.js";
 import { LargeObjects } from "./large-objects.js";
 import { LateLoad, type LateParts } from "./late-load.js";
-import { CACHE_WAIT_MS, HISTORY_AT_START, INDEXED_OBJECTS_MIN, REWATCH_PAUSE_MS } from "./limits.js";
+import { CACHE_WAIT_MS, HISTORY_AT_START, INDEXED_OBJECTS_MIN, REVISION_OVERLAP_MS, REWATCH_PAUSE_MS } from "./limits.js";
 import { Locked } from "./locked.js";
 import { Packer } from "./packed.js";
 import { readPages } from "./pages.js";
@@ -20,7 +20,6 @@ import type { ObjectStore } from "./store.js";
 import { type Subscriber, Subscribers } from "./subscribers.js";
 import type { Stored } from "./types.js";
 
-const ignore = (): void => {};
 const NONE: readonly CachedObject[] = [];
 interface Amount {
   readonly objects: number;
@@ -64,8 +63,8 @@ export class Cacher {
   #revision = 0;
   #stream: WatchStream | undefined;
   #stopped = false;
-  /** The revision request in flight. */
-  #inFlight: Promise<void> = Promise.resolve();
+  /** The newest revision request, while it is in flight. */
+  #inFlight: Promise<number> | undefined;
   /** Reads that arrive while a revision request is in flight share this next one. */
   #next: Promise<boolean> | undefined;
   readonly #locked: Locked;
@@ -240,15 +239,35 @@ export class Cacher {
    * because the pending response may predate them. A request is sent at the end of the loop turn, for the reads of all connections.
    */
   current(): Promise<boolean> {
-    this.#next ??= this.#inFlight
+    this.#next ??= this.#waitForRequestInFlight()
       .then(() => new Promise<void>((resolve) => this.#clock.soon(resolve)))
       .then(() => {
         this.#next = undefined;
-        const revision = this.#store.currentRevision();
-        this.#inFlight = revision.then(ignore, ignore);
-        return revision.then((confirmed) => this.waitFor(confirmed));
+        return this.#requestRevision().then((confirmed) => this.waitFor(confirmed));
       });
     return this.#next;
+  }
+  /** Resolves when the revision request in flight has ended, or after `REVISION_OVERLAP_MS`. */
+  #waitForRequestInFlight(): Promise<void> {
+    const inFlight = this.#inFlight;
+    if (inFlight === undefined) return Promise.resolve();
+    return new Promise((resolve) => {
+      const timer = this.#clock.after(REVISION_OVERLAP_MS, resolve);
+      const ended = (): void => {
+        timer.cancel();
+        resolve();
+      };
+      inFlight.then(ended, ended);
+    });
+  }
+  #requestRevision(): Promise<number> {
+    const request = this.#store.currentRevision();
+    const ended = (): void => {
+      if (this.#inFlight === request) this.#inFlight = undefined;
+    };
+    this.#inFlight = request;
+    request.then(ended, ended);
+    return request;
   }
 
   /** Fills the cache at an older revision: as old as requested, or as the store's history allows. */

@@ -73,3 +73,8 @@ export const REQUEST_BUCKETS_SECONDS: readonly number[] = [
 ];
 /** Kinds with their operations. */
 export const REQUEST_SERIES_MAX = 5_000;
+/**
+ * Consistent reads wait at most this long for the revision request in flight before they send their own. Otherwise a read would take
+ * two round trips on a slow link, and could take twice the latency at which the store counts as unhealthy.
+ */
+export const REVISION_OVERLAP_MS = 50;

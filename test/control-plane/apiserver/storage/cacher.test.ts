@@ -162,6 +162,26 @@ describe("a resource that is loaded after the others", () => {
   });
 });
 
+test("a consistent read does not wait out a slow revision request that began before it, and still sees the newest write", async () => {
+  await cacher.start();
+  const currentRevision = store.currentRevision.bind(store);
+  let respond: (() => void) | undefined;
+  store.currentRevision = async () => {
+    store.currentRevision = currentRevision;
+    const old = await currentRevision();
+    await new Promise<void>((resolve) => {
+      respond = resolve;
+    });
+    return old;
+  };
+  const slowRead = cacher.current();
+  await until("the first request is in flight", () => respond !== undefined);
+  await create("a");
+  expect([await cacher.current(), shown()]).toEqual([true, ["a"]]);
+  respond?.();
+  expect(await slowRead).toBe(true);
+});
+
 test("an object that is rewritten in an unknown version is not reported as deleted", async () => {
   cacher = new Cacher(store, clock, SILENT, { unknown: (value) => (value.length > 2 ? "v9" : undefined) });
   const a = await create("a");
