@@ -121,11 +121,18 @@ async function ownApiClient(session: Session): Promise<void> {
   transport.close?.();
 }
 
+let kubectl: string | undefined;
+/** The search runs kubectl synchronously, which would stall all clients in this process if it were repeated during a fault. */
+const findKubectl = (): string | undefined => {
+  kubectl ??= clientProgram("kubectl", "1.35");
+  return kubectl;
+};
+
 /** As a shell's loop would: kubectl ends with its watch. */
 async function kubectlWatch({ subject, signal, served }: Session): Promise<void> {
   const args = ["--kubeconfig", subject.kubeconfig, "--cache-dir", `${subject.kubeconfig}.cache`, "get", "--raw", `${CONFIG_MAPS}?watch=1`];
   while (!signal.aborted) {
-    const child = spawn(clientProgram("kubectl", "1.35") as string, args, { signal, stdio: ["ignore", "pipe", "ignore"] });
+    const child = spawn(findKubectl() as string, args, { signal, stdio: ["ignore", "pipe", "ignore"] });
     child.stdout.on("data", (chunk) => chunk.includes('"MODIFIED"') && served());
     await new Promise((resolve) => child.on("error", () => {}).on("close", resolve));
     await wait(BEAT_MS);
@@ -191,7 +198,7 @@ export const CLIENTS: Readonly<Record<string, Client>> = {
   "our API client": { isPromised: true, copies: 4, run: ownApiClient },
   "new connections": { isPromised: true, copies: 2, run: newConnections },
   "etcd3, a lock": { isPromised: false, copies: 1, run: lockHolder },
-  "kubectl, a watch": { isPromised: false, copies: 4, run: kubectlWatch, canRun: () => clientProgram("kubectl", "1.35") !== undefined },
+  "kubectl, a watch": { isPromised: false, copies: 4, run: kubectlWatch, canRun: () => findKubectl() !== undefined },
   informer: { isPromised: false, copies: 4, run: informer },
   rollout: { isPromised: false, copies: 1, run: rollouts, canRun: ({ hasLoops }) => hasLoops },
 };

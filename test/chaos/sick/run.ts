@@ -29,6 +29,8 @@ export interface SickRow {
 /** Each sickness at each place, one after the other, with clients that were connected before. */
 export async function runSickChaos(subject: Subject, options: SickOptions): Promise<readonly SickRow[]> {
   const rows: SickRow[] = [];
+  // The first stack trace makes Node.js parse this program's source map. That stalls all clients, and must not count as a gap.
+  void new Error("load the source map").stack;
   try {
     await until("the API takes a write", () => call(subject, { method: "POST", path: CONFIG_MAPS, body: BEAT }));
     if (subject.hasLoops) await createRolled(subject);
