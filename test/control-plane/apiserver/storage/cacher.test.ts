@@ -1,12 +1,13 @@
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { Cacher, ObjectStore } from "../../../../src/control-plane/apiserver/storage/index.js";
-import { HISTORY_AT_START } from "../../../../src/control-plane/apiserver/storage/limits.js";
+import { HISTORY_AT_START, REVISION_OVERLAP_MS } from "../../../../src/control-plane/apiserver/storage/limits.js";
 import { revision, utf8 } from "../../../../src/lib/base/index.js";
 import { SILENT } from "../../../../src/lib/host/index.js";
 import { createNodeClock } from "../../../../src/lib/host/node/index.js";
 import { type MemoryMember, openInMemory } from "../../../../src/master/memory/index.js";
 import { putRequest, rangeRequest, type WatchSink } from "../../../../src/store/etcd/api/index.js";
 import { until } from "../../../kit/until.js";
+import { ManualClock, settle } from "../../../kube/client/manual-clock.js";
 
 const PREFIX = "/registry/configmaps/";
 const clock = createNodeClock();
@@ -162,24 +163,29 @@ describe("a resource that is loaded after the others", () => {
   });
 });
 
-test("a consistent read does not wait out a slow revision request that began before it, and still sees the newest write", async () => {
-  await cacher.start();
-  const currentRevision = store.currentRevision.bind(store);
-  let respond: (() => void) | undefined;
-  store.currentRevision = async () => {
-    store.currentRevision = currentRevision;
-    const old = await currentRevision();
-    await new Promise<void>((resolve) => {
-      respond = resolve;
-    });
-    return old;
-  };
-  const slowRead = cacher.current();
-  await until("the first request is in flight", () => respond !== undefined);
-  await create("a");
-  expect([await cacher.current(), shown()]).toEqual([true, ["a"]]);
-  respond?.();
-  expect(await slowRead).toBe(true);
+test("consistent reads share the next revision request, and wait only briefly for a slow one", async () => {
+  const manual = new ManualClock();
+  cacher = new Cacher(store, manual, SILENT);
+  const respond: ((revision: number) => void)[] = [];
+  store.currentRevision = () => new Promise((resolve) => respond.push(resolve));
+  const first = cacher.current();
+  await manual.advance(1);
+  const second = cacher.current();
+  await manual.advance(1);
+  const third = cacher.current();
+  await manual.advance(REVISION_OVERLAP_MS - 2);
+  expect(respond).toHaveLength(1);
+  await manual.advance(1);
+  expect(respond).toHaveLength(2);
+  // The first response may predate the later reads, so it must not end them.
+  respond[0]?.(0);
+  expect(await Promise.race([second, third, settle()])).toBeUndefined();
+  respond[1]?.(0);
+  expect(await Promise.all([first, second, third])).toEqual([true, true, true]);
+  // A read does not wait at all once no request is in flight.
+  void cacher.current();
+  await manual.advance(0);
+  expect(respond).toHaveLength(3);
 });
 
 test("an object that is rewritten in an unknown version is not reported as deleted", async () => {
