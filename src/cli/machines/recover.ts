@@ -59,13 +59,13 @@ function parseBump(flag: string | undefined): number | undefined {
 }
 
 /** Returns the warnings that are shown before the confirmation prompt. */
-function describeLosses({ name, others, backup, bump }: RecoveryPlan): readonly string[] {
+export function describeLosses({ name, others, backup, bump }: RecoveryPlan): readonly string[] {
   const removedMastersNote = `, without ${others.join(", ")}. If those masters can be started, start them instead of recovering. Otherwise, make sure that they are stopped and not just unreachable`;
   return [
     `${name} becomes the only master of a new cluster${others.length > 0 ? removedMastersNote : ""}`,
     backup === undefined
       ? `writes that ${name} has not received are lost: those made while it was down or disconnected, and the latest ones if they had not been replicated to it yet`
-      : `all writes after revision ${backup.revision} are lost; the backup was saved at ${backup.savedAt ?? "an unknown time"}`,
+      : `${describeLostWrites(backup)}; the backup was saved at ${backup.savedAt ?? "an unknown time"}`,
     ...(backup?.hasOtherKeys
       ? [
           "the backup's CA or token signing keys differ from this machine's, which are kept: " +
@@ -75,6 +75,14 @@ function describeLosses({ name, others, backup, bump }: RecoveryPlan): readonly 
     `the new revision will be the highest revision on this machine plus ${bump}. Clients may have seen higher revisions elsewhere: ` +
       "after a recovery or restore on another machine, give a larger --bump-revision",
   ];
+}
+
+function describeLostWrites({ revision, committedRevision }: NonNullable<RecoveryPlan["backup"]>): string {
+  const lost = `all writes after revision ${revision} are lost`;
+  if (committedRevision === revision) return lost;
+  return committedRevision === undefined
+    ? `${lost}, and earlier ones may be: it is unknown whether the backup's last revisions were committed`
+    : `${lost}, and those after revision ${committedRevision} may be, because the backup's later revisions are unconfirmed`;
 }
 
 function printEvent(event: RecoverEvent, dataDir: string, out: Out): void {
@@ -88,7 +96,7 @@ function printEvent(event: RecoverEvent, dataDir: string, out: Out): void {
   print(`the revision is raised to ${event.newRevision}; the highest revision known to this machine was ${event.highestKnownRevision}`);
 }
 
-function describeKeptWrites({ committedRevision, keptRevision }: Extract<RecoverEvent, { readonly kind: "replaced" }>): string {
+export function describeKeptWrites({ committedRevision, keptRevision }: Extract<RecoverEvent, { readonly kind: "replaced" }>): string {
   if (committedRevision === keptRevision) return `with all writes up to revision ${keptRevision}; later ones are lost`;
   const caveat = "the old cluster may have given those revisions to other writes, which are lost like all later ones";
   if (committedRevision === undefined)

@@ -3,6 +3,7 @@ import { hasOtherKeys } from "../../master/backups/index.js";
 import type { Report } from "../base/index.js";
 import { bootstrapCluster, type LaunchEvent, launchService } from "../machine/index.js";
 import type { JoinCommand } from "../tokens/index.js";
+import { findCommittedRevision } from "./committed-revision.js";
 import { prepareRecovery, type RecoverOptions, type RecoveryContext } from "./prepare.js";
 import { noDataError, type ReplaceEvent, replaceCluster } from "./replace.js";
 import { checkRecoveryIsNeeded } from "./survivors.js";
@@ -14,11 +15,17 @@ export interface RecoveryPlan {
   readonly others: readonly string[];
   /** How far the revision is raised, so that clients' cached revisions become invalid. */
   readonly bump: number;
-  /**
-   * The source backup, or undefined if the master continues with its own data. `hasOtherKeys` is true if the backup's
-   * CAs or service account key differ from those on this machine.
-   */
-  readonly backup: { readonly revision: number; readonly savedAt: string | undefined; readonly hasOtherKeys: boolean } | undefined;
+  /** The source backup, or undefined if the master continues with its own data. */
+  readonly backup: PlannedBackup | undefined;
+}
+
+interface PlannedBackup {
+  readonly revision: number;
+  /** The backup has all of its cluster's writes up to this revision. It is undefined if that is unknown. */
+  readonly committedRevision: number | undefined;
+  readonly savedAt: string | undefined;
+  /** True if the backup's CAs or service account key differ from those on this machine. */
+  readonly hasOtherKeys: boolean;
 }
 
 export interface RecoveryResult {
@@ -76,6 +83,7 @@ function describePlan({
   const others = localMaster.spec.masters.map((master) => master.name).filter((other) => other !== name);
   const backup = source && {
     revision: source.revision,
+    committedRevision: findCommittedRevision(source, source.cluster),
     savedAt: source.cluster?.savedAt,
     hasOtherKeys: source.cluster !== undefined && hasOtherKeys(dataDir, source.cluster),
   };
