@@ -142,6 +142,7 @@ describe("HTTP on the client port", () => {
     const took = 'grpc_server_handling_seconds_count{grpc_method="Put",grpc_service="etcdserverpb.KV",grpc_type="unary"}';
     expect(await read(took)).toBe(before.puts + 3);
     expect(await read("etcd_server_has_leader")).toBe(1);
+    expect((await get("/metrics")).body).toMatch(/^etcd_network_known_peers\{Local="(\w+)",Remote="\1"\} 1$/m);
     expect(await read("etcd_disk_wal_fsync_duration_seconds_count")).toBeGreaterThan(0);
     const ended =
       'grpc_server_handled_total{grpc_code="Canceled",grpc_method="Watch",grpc_service="etcdserverpb.Watch",grpc_type="bidi_stream"}';

@@ -155,7 +155,10 @@ const BACKUPS: readonly Row[] = [
 ];
 
 const NETWORK: readonly Row[] = [
-  gauge("etcd_network_known_peers", "Other members by id.", ({ member }) => perPeer(member, "Remote", () => 1)),
+  gauge("etcd_network_known_peers", "Members by id, including this one.", ({ member }) => [
+    { labels: { Local: hexId(member.id), Remote: hexId(member.id) }, value: 1 },
+    ...perPeer(member, "Remote", () => 1),
+  ]),
   gauge("etcd_network_active_peers", "1 while the link to the member is up.", ({ member }) => perPeer(member, "Remote", (v) => flag(v.up))),
   counter("etcd_network_peer_sent_bytes_total", "Bytes sent to a member.", ({ member }) => perPeer(member, "To", (v) => v.sentBytes)),
   counter("etcd_network_peer_received_bytes_total", "Bytes received from a member.", ({ member }) =>
