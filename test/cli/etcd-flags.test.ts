@@ -3,6 +3,7 @@ import { type CliError, toCliError } from "../../src/cli/errors.js";
 import { etcdVersion } from "../../src/cli/verbs/etcd.js";
 import { parseGoDuration } from "../../src/cluster/settings/index.js";
 import { ACCEPTED, REFUSED } from "../../src/compat/etcd/accepted.js";
+import { describeIgnoredGates } from "../../src/compat/etcd/feature-gates.js";
 import { etcdSettings, flagKind, SUPPORTED } from "../../src/compat/etcd/flags.js";
 import { buildMemberConfig } from "../../src/compat/etcd/member-config.js";
 import { OperationError } from "../../src/operations/base/index.js";
@@ -219,6 +220,14 @@ describe("etcd's flags", () => {
       ["--unsafe-no-fsync", "writes are synced all the same"],
       ["--enable-v2", "the API of etcd 2 is not there"],
       ["--max-wals", "the store is written in checkpoints of its own"],
+    ]);
+  });
+
+  test("each feature gate without an effect is logged", () => {
+    const { settings } = etcdSettings(["--feature-gates=SetMemberLocalAddr=true,InitialCorruptCheck=true,LeaseCheckpoint=false"], {});
+    expect(describeIgnoredGates(settings).map(({ fields }) => fields["flag"])).toEqual([
+      "--feature-gates=SetMemberLocalAddr",
+      "--feature-gates=LeaseCheckpoint",
     ]);
   });
 

@@ -4,6 +4,7 @@ import { isLoopback, VERSION } from "../../cluster/settings/index.js";
 import {
   ACCEPTED,
   COMMANDS,
+  describeIgnoredGates,
   type EtcdMemberConfig,
   etcdLog,
   etcdSettings,
@@ -33,7 +34,7 @@ export async function etcd(args: readonly string[], out: Out): Promise<ExitCode>
   const file = given.settings.get("config-file");
   const { settings, notes } = file ? await readConfigFile(file) : given;
   const log = etcdLog(settings);
-  for (const note of notes) log[note.level](note.message, note.fields);
+  for (const note of [...notes, ...describeIgnoredGates(settings)]) log[note.level](note.message, note.fields);
   const master = await prepareMember(settings, log);
   log.info("starting an etcd server", { name: master.name, "data-dir": master.dataDir, ...storeFlags(master.cluster.store) });
   warnOfPlainText(master, log);

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { readText } from "../../lib/host/text/index.js";
 import { OperationError } from "../../operations/base/index.js";
-import { etcdSettings, flagKind, type Note, type ParsedEtcd } from "./flags.js";
+import { etcdSettings, flagKind, type Note, noEffectNote, type ParsedEtcd } from "./flags.js";
 import { SECURITY_SECTIONS } from "./tls.js";
 
 /** etcd's own configuration file. As etcd has it: with a file, flags and variables count for nothing. */
@@ -26,7 +26,10 @@ export async function readConfigFile(file: string): Promise<ParsedEtcd> {
     if (isUnset(value)) return [];
     const section = SECURITY_SECTIONS[key];
     if (section !== undefined && typeof value === "object") return securityArgs(key, section, value as object);
-    if (key === SOCKET_OPTIONS) return [];
+    if (key === SOCKET_OPTIONS) {
+      notes.push(noEffectNote(key, "sockets have the default options of Node.js"));
+      return [];
+    }
     if (flagKind(key) === undefined) {
       // etcd passes over them in silence.
       notes.push({ level: "warn", message: "unknown key in the configuration file", fields: { key } });

@@ -1,32 +1,46 @@
 import { OperationError } from "../../operations/base/index.js";
-import { type EtcdSettings, isTrue, listOf } from "./flags.js";
+import { type EtcdSettings, isTrue, listOf, type Note, noEffectNote } from "./flags.js";
 
-/** etcd's feature gates, each with the flag that it stands for; "" where the feature is always on here, or there is nothing that it would change. */
-const GATES: Readonly<Record<string, string>> = {
-  InitialCorruptCheck: "experimental-initial-corrupt-check",
-  CompactHashCheck: "experimental-compact-hash-check-enabled",
-  LeaseCheckpoint: "",
-  LeaseCheckpointPersist: "",
-  FastLeaseKeepAlive: "",
-  PriorityRequest: "",
-  StopGRPCServiceOnDefrag: "",
-  TxnModeWriteWithSharedBuffer: "",
-  SetMemberLocalAddr: "",
-  AllAlpha: "",
-  AllBeta: "",
+/** A gate either sets the flag that older etcd releases have for it, or has no effect, in which case `instead` says what happens. */
+type Gate = { readonly flag: string } | { readonly instead: string };
+
+const LEASE_CHECKPOINTS: Gate = { instead: "the remaining time of long leases always survives a change of leader" };
+const ALL_GATES: Gate = { instead: "only gates that are named take effect" };
+const GATES: Readonly<Record<string, Gate>> = {
+  InitialCorruptCheck: { flag: "experimental-initial-corrupt-check" },
+  CompactHashCheck: { flag: "experimental-compact-hash-check-enabled" },
+  LeaseCheckpoint: LEASE_CHECKPOINTS,
+  LeaseCheckpointPersist: LEASE_CHECKPOINTS,
+  FastLeaseKeepAlive: { instead: "leases are always renewed in the same way" },
+  PriorityRequest: { instead: "the store has its own overload protection" },
+  StopGRPCServiceOnDefrag: { instead: "defragmentation does not block requests" },
+  TxnModeWriteWithSharedBuffer: { instead: "reads of a transaction need no buffer" },
+  SetMemberLocalAddr: {
+    instead: "the routing table chooses the source address of peer connections, and the peer certificate must name it",
+  },
+  AllAlpha: ALL_GATES,
+  AllBeta: ALL_GATES,
 };
 
-/** `--feature-gates A=true,B=false` as the flags of their own that older releases have. */
-export function withFeatureGates(settings: EtcdSettings): EtcdSettings {
-  const flags = listOf(settings.get("feature-gates")).flatMap((part): (readonly [string, string])[] => {
+function parseGates(settings: EtcdSettings): readonly { readonly name: string; readonly value: string; readonly gate: Gate }[] {
+  return listOf(settings.get("feature-gates")).map((part) => {
     const [name = "", value] = part.split("=");
     const fix = "--feature-gates InitialCorruptCheck=true";
-    if (!Object.hasOwn(GATES, name)) throw new OperationError("wrongValue", `unrecognized feature gate: ${name}`, { fix });
+    const gate = Object.hasOwn(GATES, name) ? GATES[name] : undefined;
+    if (gate === undefined) throw new OperationError("wrongValue", `unrecognized feature gate: ${name}`, { fix });
     if (value === undefined) throw new OperationError("wrongValue", `missing bool value for ${name}`, { fix });
     if (!isTrue(value) && !/^(0|f|false)$/i.test(value))
       throw new OperationError("wrongValue", `invalid value of ${name}=${value}`, { fix });
-    const flag = GATES[name] as string;
-    return flag === "" ? [] : [[flag, value]];
+    return { name, value, gate };
   });
+}
+
+/** Adds the flags that the entries of `--feature-gates A=true,B=false` stand for. */
+export function withFeatureGates(settings: EtcdSettings): EtcdSettings {
+  const flags = parseGates(settings).flatMap(({ gate, value }) => ("flag" in gate ? [[gate.flag, value] as const] : []));
   return flags.length === 0 ? settings : new Map([...settings, ...flags]);
 }
+
+/** Returns a log line for each entry of `--feature-gates` that has no effect. */
+export const describeIgnoredGates = (settings: EtcdSettings): readonly Note[] =>
+  parseGates(settings).flatMap(({ name, gate }) => ("instead" in gate ? [noEffectNote(`--feature-gates=${name}`, gate.instead)] : []));

@@ -186,10 +186,14 @@ const IGNORED_VARIABLES: ReadonlySet<string> = new Set([
 const meaningsOf = (names: Iterable<string>): readonly Note[] =>
   [...names].flatMap((name) => {
     const means = Object.hasOwn(ACCEPTED, name) ? ACCEPTED[name]?.means : undefined;
-    return means === undefined
-      ? []
-      : [{ level: "info", message: "the setting has no effect here", fields: { flag: `--${name}`, instead: means } }];
+    return means === undefined ? [] : [noEffectNote(`--${name}`, means)];
   });
+
+export const noEffectNote = (flag: string, instead: string): Note => ({
+  level: "info",
+  message: "the setting has no effect here",
+  fields: { flag, instead },
+});
 
 /** What the store's settings have come to, by the names of etcd's flags: numbers and texts, times in milliseconds. */
 export const storeFlags = (store: StoreSettings): LogFields =>

@@ -1,6 +1,7 @@
 export { ACCEPTED, REFUSED } from "./accepted.js";
 export { COMMANDS } from "./commands.js";
 export { readConfigFile } from "./config-file.js";
+export { describeIgnoredGates } from "./feature-gates.js";
 export { etcdSettings, SUPPORTED, storeFlags } from "./flags.js";
 export { etcdLog } from "./log.js";
 export type { EtcdMemberConfig } from "./member-config.js";
