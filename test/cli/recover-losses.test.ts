@@ -8,5 +8,6 @@ test.each([
 ])("recover claims no more than is known of a backup at revision 90 that is committed up to %s", (committedRevision, prompt, result) => {
   const backup = { revision: 90, committedRevision, savedAt: undefined, hasOtherKeys: false };
   expect(describeLosses({ name: "a", others: [], bump: 1, backup })[1]).toMatch(prompt);
-  expect(describeKeptWrites({ committedRevision, keptRevision: 90 })).toMatch(result);
+  const replaced = { kind: "replaced", name: "a", clusterId: "1", highestKnownRevision: 90, newRevision: 91, setAside: undefined } as const;
+  expect(describeKeptWrites({ ...replaced, committedRevision, keptRevision: 90 })).toMatch(result);
 });
