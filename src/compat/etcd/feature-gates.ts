@@ -1,20 +1,20 @@
 import { OperationError } from "../../operations/base/index.js";
+import { ACCEPTED } from "./accepted.js";
 import { type EtcdSettings, isTrue, listOf, type Note, noEffectNote } from "./flags.js";
 
-/** A gate either sets the flag that older etcd releases have for it, or has no effect, in which case `instead` says what happens. */
+/** A gate stands for the flag that older etcd releases have for it. One without a flag has no effect, and `instead` says what happens. */
 type Gate = { readonly flag: string } | { readonly instead: string };
 
-const LEASE_CHECKPOINTS: Gate = { instead: "the remaining time of long leases always survives a change of leader" };
 const ALL_GATES: Gate = { instead: "only gates that are named take effect" };
 const GATES: Readonly<Record<string, Gate>> = {
   InitialCorruptCheck: { flag: "experimental-initial-corrupt-check" },
   CompactHashCheck: { flag: "experimental-compact-hash-check-enabled" },
-  LeaseCheckpoint: LEASE_CHECKPOINTS,
-  LeaseCheckpointPersist: LEASE_CHECKPOINTS,
+  LeaseCheckpoint: { flag: "enable-lease-checkpoint" },
+  LeaseCheckpointPersist: { flag: "enable-lease-checkpoint-persist" },
   FastLeaseKeepAlive: { instead: "leases are always renewed in the same way" },
   PriorityRequest: { instead: "the store has its own overload protection" },
-  StopGRPCServiceOnDefrag: { instead: "defragmentation does not block requests" },
-  TxnModeWriteWithSharedBuffer: { instead: "reads of a transaction need no buffer" },
+  StopGRPCServiceOnDefrag: { flag: "stop-grpc-service-on-defrag" },
+  TxnModeWriteWithSharedBuffer: { flag: "txn-mode-write-with-shared-buffer" },
   SetMemberLocalAddr: {
     instead: "the routing table chooses the source address of peer connections, and the peer certificate must name it",
   },
@@ -43,4 +43,7 @@ export function withFeatureGates(settings: EtcdSettings): EtcdSettings {
 
 /** Returns a log line for each entry of `--feature-gates` that has no effect. */
 export const describeIgnoredGates = (settings: EtcdSettings): readonly Note[] =>
-  parseGates(settings).flatMap(({ name, gate }) => ("instead" in gate ? [noEffectNote(`--feature-gates=${name}`, gate.instead)] : []));
+  parseGates(settings).flatMap(({ name, gate }) => {
+    const instead = "flag" in gate ? ACCEPTED[gate.flag]?.means : gate.instead;
+    return instead === undefined ? [] : [noEffectNote(`--feature-gates=${name}`, instead)];
+  });
