@@ -131,28 +131,28 @@ src/store/raft/follower.ts:
       - "take: if («last > s.verified → last >= s.verified») s.verified = last;"
 
 src/store/etcd/decision/force.ts:
-  - why: "A blank survey has led to a birth before. The condition only narrows the type."
+  - why: "A blank scan has led to a first start before. The condition only narrows the type."
     mutants:
-      - "listOtherMembers: «survey.kind === \"used\" → true» ? (survey.members ?? []).filter((m) => m.id !== id) : [];"
-      - "listOtherMembers: survey.kind === \"used\" ? (survey.members ?? []).filter((m) => m.id !== id) : «[] → [\"Stryker was here\"]»;"
+      - "listOtherMembers: «scan.kind === \"used\" → true» ? (scan.members ?? []).filter((m) => m.id !== id) : [];"
+      - "listOtherMembers: scan.kind === \"used\" ? (scan.members ?? []).filter((m) => m.id !== id) : «[] → [\"Stryker was here\"]»;"
 
 src/store/etcd/decision/identity.ts:
-  - why: "A string has no `founders`."
+  - why: "A string has no `restoreFlagsClusterId`."
     mutants:
-      - "resolveIdentity: isRestored: «typeof file === \"object\" → true» && file.founders !== undefined,"
+      - "fromStoredIds: isRestored: «typeof identityFile === \"object\" → true» && identityFile.restoreFlagsClusterId !== undefined,"
 
 src/store/etcd/decision/peers.ts:
   - why: "An undefined loss gives no ballot."
     mutants:
       - "canElectWith: if («localVoter.loss !== undefined → true») losses.set(localVoter.id, localVoter.loss);"
 
-src/store/etcd/decision/standing.ts:
+src/store/etcd/decision/peer-status.ts:
   - why: "An empty block returns undefined too."
     mutants:
       - "decodePeerStatus: } catch «{ return undefined; } → {}»"
 
 src/store/etcd/decision/start.ts:
-  - why: "Without a log the directory has been surveyed, and a blank survey has led to a birth. The condition only narrows the type."
+  - why: "Without a log the directory has been scanned, and a blank scan has led to a first start. The condition only narrows the type."
     mutants:
-      - "checkMissingLog: if (directory.hasWal || «survey?.kind !== \"used\" → false» || survey.loss === undefined) return undefined;"
-      - "checkMissingLog: if (directory.hasWal || «survey?.kind → survey.kind» !== \"used\" || survey.loss === undefined) return undefined;"
+      - "checkMissingLog: if (directory.hasWal || «scan?.kind !== \"used\" → false») return undefined;"
+      - "checkMissingLog: if (directory.hasWal || «scan?.kind → scan.kind» !== \"used\") return undefined;"

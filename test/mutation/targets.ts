@@ -23,13 +23,13 @@ export const TARGETS: Readonly<Record<string, Target>> = {
   },
   decision: {
     sources: {
-      "src/store/etcd/decision/birth.ts": "all",
-      "src/store/etcd/decision/denial.ts": "all",
+      "src/store/etcd/decision/first-start.ts": "all",
+      "src/store/etcd/decision/boots.ts": "all",
       "src/store/etcd/decision/force.ts": "all",
       "src/store/etcd/decision/identity.ts": "all",
-      "src/store/etcd/decision/neighbours.ts": "all",
+      "src/store/etcd/decision/disconnected-voters.ts": "all",
       "src/store/etcd/decision/peers.ts": "all",
-      "src/store/etcd/decision/standing.ts": "all",
+      "src/store/etcd/decision/peer-status.ts": "all",
       "src/store/etcd/decision/start.ts": "all",
       "src/store/etcd/decision/succession.ts": "all",
     },

@@ -52,15 +52,15 @@ export function guardParts(
     timeouts: deriveTimeouts(config),
     peerRequests: callsOver(host),
     hostRecords: {
-      record: undefined,
+      machineRecord: undefined,
       hasData,
-      hasLogDisk: node.hasLogDisk,
+      hasSeparateWalDisk: node.hasLogDisk,
       readSiblings: async () => [],
       recordStart: () => {},
       recordForce: () => {},
       recordRemoval: () => {},
       readRecovery: async () => undefined,
-      trustsRecoveries: () => false,
+      trustsRecoveryReports: () => false,
       isRecoveredId: () => false,
     },
     messageContext: {

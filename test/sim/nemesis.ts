@@ -301,7 +301,7 @@ export class Nemesis {
     const [own, ...records] = await Promise.all([node, ...stage.nodes.filter((other) => other !== node)].map(recordOf));
     const earlier = this.#copies.get(node) ?? (this.#random.chance(1, 2) ? { copy: damage.EMPTY_COPY, starts: 0 } : undefined);
     if (earlier === undefined && typeof own === "object" && !this.#harmed.has(node)) {
-      this.#copies.set(node, { copy: damage.copyOf(node), starts: own.starts });
+      this.#copies.set(node, { copy: damage.copyOf(node), starts: own.bootCount });
       return this.#crash(node);
     }
     if (this.#operator.isChanging) return;
@@ -309,7 +309,7 @@ export class Nemesis {
     if (earlier === undefined || this.#isAnyHarmed() || !areStartsCompared || !this.#mayHarm(node)) return;
     this.#crash(node);
     // Only a member that remembers a later start can tell an old copy. A sync may be under way, so it must have known for a while.
-    const isKnown = records.every((record) => typeof record === "object" && (record.peers.get(node.id)?.count ?? 0) > earlier.starts);
+    const isKnown = records.every((record) => typeof record === "object" && (record.peerBoots.get(node.id)?.count ?? 0) > earlier.starts);
     const isWhole = isKnown && stage.nodes.every((other) => other.disk.isSynced("promise.1")) && this.#random.chance(2, 3);
     const harm: damage.Harm = () => {
       if (isWhole) damage.putBack(node, earlier.copy);

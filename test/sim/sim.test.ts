@@ -43,7 +43,7 @@ describe("whole clusters in virtual time", () => {
 
   test(`${STARTS_SEEDS} seeds of starts with lost disks, old flags, force and changes of members run clean`, REAL, async () => {
     const counts = await expectClean("starts", seedsFrom(0, STARTS_SEEDS));
-    const rules = ["ranBefore", "oldCopy", "otherFounding", "leftBehind", "removed", "quorumNotLost", "replaced", "keptQuorum"];
+    const rules = ["directoryWiped", "oldCopy", "secondBootstrap", "removedByPeers", "removed", "quorumNotLost", "replaced", "keptQuorum"];
     expect([...Object.keys(HISTORIES), ...rules.map((rule) => `rule ${rule}`)].filter((name) => !counts.has(name))).toEqual([]);
   });
 

@@ -220,7 +220,7 @@ export class World {
     const flags = flagsOf(node, hasOtherFlags ? { ...node.unit, members: [...node.unit.members, "m9"] } : node.unit, this.founders);
     const { life } = node;
     const removed = (): void => (node.life === life ? this.observer?.removed?.(node) : undefined);
-    const planned = { ...guardParts(node, flags, (identity) => withIdentity(parts, identity)), removed };
+    const planned = { ...guardParts(node, flags, (identity) => withIdentity(parts, identity)), onRemoved: removed };
     return StartGuard.check(this.#bug(node).guard?.(planned, node) ?? planned);
   }
 

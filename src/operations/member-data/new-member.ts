@@ -135,7 +135,7 @@ async function writeFiles(options: NewMember, source: MemberSource): Promise<Res
       backend,
       beginLog: async (start, hardState) => (await createWal({ disk, directory: "wal", log, identity, start, hardState })).close(),
     });
-    await writeIdentity(disk, { id: memberId, clusterId: members.clusterId, founders: foundersId });
+    await writeIdentity(disk, { id: memberId, clusterId: members.clusterId, restoreFlagsClusterId: foundersId });
     return { revision: loaded.state.mvcc.revision(), pairs, clusterId: hexId(members.clusterId), memberId: hexId(memberId) };
   } finally {
     await backend.close();

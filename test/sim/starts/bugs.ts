@@ -55,8 +55,8 @@ const withDirectory = (change: Partial<Evidence["directory"]>) =>
 /** The decision gets no answer to these questions. */
 const deafTo = (isLost: (url: string, evidence: Evidence) => boolean) =>
   deciding((evidence) => {
-    const members = new Map([...evidence.replies.members].map(([url, list]) => [url, isLost(url, evidence) ? undefined : list]));
-    return decideStart({ ...evidence, replies: { ...evidence.replies, members } });
+    const members = new Map([...evidence.replies.localMembers].map(([url, list]) => [url, isLost(url, evidence) ? undefined : list]));
+    return decideStart({ ...evidence, replies: { ...evidence.replies, localMembers: members } });
   });
 
 const TABLE = {
@@ -70,13 +70,13 @@ const TABLE = {
     says: "an empty founder that was stopped starts again while its peers are away",
     seed: 42,
     caughtAs: /takes writes as a second cluster/,
-    guard: forgetting({ isRetired: false, wasEmptied: false }),
+    guard: forgetting({ isRetired: false, wasWiped: false }),
   },
   anyWitnessRetires: {
     says: "a member is retired on the word of another founding",
     seed: 43,
     caughtAs: /the sound m\d is refused/,
-    member: ({ denials }) => void Object.assign(denials, { compareBoot: () => "continues" }),
+    member: ({ handshakeRejections }) => void Object.assign(handshakeRejections, { compareBoot: () => "continues" }),
   },
   retirementNotStored: {
     says: "an old copy takes part as soon as its witness is away",
@@ -88,7 +88,7 @@ const TABLE = {
     says: "a restart loop carries an old copy beyond the starts that its peers can compare",
     seed: 4,
     caughtAs: /is part of a quorum|lacks committed entry/,
-    guard: forgetting({ isStartDenied: false }),
+    guard: forgetting({ wasBootRejected: false }),
   },
   emptyDirectoryAges: {
     says: "an empty directory is believed once it has started more often than a hello can list",
@@ -100,9 +100,9 @@ const TABLE = {
     says: "an old copy takes a member that joined later for another founding",
     seed: 13,
     caughtAs: /though a member has refused it/,
-    member: ({ denials }) => {
-      const hear = denials.handleRejection.bind(denials);
-      denials.handleRejection = (from, witness) => hear(from, { ...witness, seenTag: undefined });
+    member: ({ handshakeRejections }) => {
+      const hear = handshakeRejections.handleRejection.bind(handshakeRejections);
+      handshakeRejections.handleRejection = (from, witness) => hear(from, { ...witness, recordedDirectoryTag: undefined });
     },
   },
   joinNeedsQuorum: {
@@ -111,11 +111,12 @@ const TABLE = {
     caughtAs: /though it completes a majority/,
     guard: deciding((evidence) => {
       const decision = decideStart(evidence);
-      const { members, quorum } = evidence.replies;
+      const { localMembers: members, linearizableMembers: quorum } = evidence.replies;
       const isOnlyOtherVoter = [...members.values()].some((list) => list?.members.filter(({ isLearner }) => !isLearner).length === 2);
       if (decision.kind !== "join" || isOnlyOtherVoter || [...quorum.values()].some(Boolean)) return decision;
-      if (quorum.size === 0) return { kind: "ask", queries: [...members.keys()].map((url) => ({ topic: "quorum", url })) };
-      return { kind: "refuse", refusal: { rule: "notAdded", lists: "none" }, effects: [] };
+      if (quorum.size === 0)
+        return { kind: "queryPeers", queries: [...members.keys()].map((url) => ({ topic: "linearizableMembers", url })) };
+      return { kind: "reject", rejection: { rule: "notAdded", listFreshness: "none" }, effects: [] };
     }),
   },
   joinAsksFlagsOnly: {
@@ -147,10 +148,10 @@ const TABLE = {
     seed: 10,
     caughtAs: /though no leader could be elected/,
     guard: deciding((evidence) => {
-      const standing = new Map([...evidence.replies.standing].map(([url, one]) => [url, one && { ...one, nextVoters: undefined }]));
-      const { survey } = evidence;
-      const unchanging = survey?.kind === "used" ? { survey: { ...survey, hasUncommittedConfChange: false } } : {};
-      return decideStart({ ...evidence, ...unchanging, replies: { ...evidence.replies, standing } });
+      const status = new Map([...evidence.replies.status].map(([url, one]) => [url, one && { ...one, nextVoters: undefined }]));
+      const { scan } = evidence;
+      const unchanging = scan?.kind === "used" ? { scan: { ...scan, hasUncommittedConfChange: false } } : {};
+      return decideStart({ ...evidence, ...unchanging, replies: { ...evidence.replies, status } });
     }),
   },
   replacementForgotten: {

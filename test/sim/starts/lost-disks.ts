@@ -87,7 +87,8 @@ export async function foundedTwice(site: Site): Promise<void> {
     for (const node of shuffled(random, empty)) if (node !== witness) await site.mount(node);
     return;
   }
-  const reportsSplit = ({ guard }: Node): boolean => guard?.replacementDetector.rivals.some(({ kind }) => kind === "founding") === true;
+  const reportsSplit = ({ guard }: Node): boolean =>
+    guard?.replacementDetector.rivalClusters.recent.some(({ kind }) => kind === "founding") === true;
   demand(await stage.waitFor(SERVICE_MS_MAX, () => reportsSplit(witness)), `${witness.name} does not report the split`);
   demand(await stage.waitFor(SERVICE_MS_MAX, () => reportsSplit(first)), "the second founding does not report the split");
   demand(await site.writesWithin(first, SERVICE_MS_MAX), "the second founding has taken a write, and does not go on");

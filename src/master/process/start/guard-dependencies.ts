@@ -18,8 +18,9 @@ import { enclosingClusterDir, type MasterStartContext, suggestFixForMaster } fro
 // so that lost data or another cluster's data cannot cause a split brain. The guard does no I/O itself, so that it can
 // run in simulation. This module builds its production dependencies: disk, network and error messages.
 
-/** `fatal` is called if the process must exit, and `removed` if the member has been removed from its cluster. */
-export interface GuardOptions extends Pick<GuardDeps, "fatal" | "removed"> {
+export interface GuardOptions extends Pick<GuardDeps, "fatal"> {
+  /** Called if the member has been removed from its cluster. */
+  readonly removed?: GuardDeps["onRemoved"];
   /** The same as etcd's --initial-cluster-state. */
   readonly initialState: "new" | "existing";
   /** How the master (the control-plane process that contains this member) was launched. */
@@ -60,7 +61,7 @@ export function buildGuardDependencies(context: MasterStartContext, options: Gua
       mvccRange: { from: MVCC_FROM, to: MVCC_TO },
     }),
     fatal: options.fatal,
-    removed: options.removed,
+    onRemoved: options.removed,
   };
 }
 

@@ -38,10 +38,9 @@ export function createHostRecords(context: MasterStartContext): HostRecords {
   const { dataDir } = context;
   const startRecord = findStartRecord(context);
   return {
-    record: startRecord,
+    machineRecord: startRecord,
     hasData: hasMemberData(dataDir),
-    // `hasLogDisk` is true if --wal-dir has placed the write-ahead log (WAL) outside the data directory, usually on a separate disk.
-    hasLogDisk: hasSeparateWalDir(dataDir),
+    hasSeparateWalDisk: hasSeparateWalDir(dataDir),
     readSiblings: async () => (await Promise.all(siblingDirectories(context).map(readSibling))).flat(),
     recordStart: ({ id, clusterId }) => {
       // The record is stored under the data directory's parent. If the parent is not the cluster directory, it may not belong to
@@ -59,7 +58,7 @@ export function createHostRecords(context: MasterStartContext): HostRecords {
     },
     recordRemoval: () => recordRemoval(dataDir),
     readRecovery: (member) => readOwnRecovery(context, member),
-    trustsRecoveries: () => canTrustRecoveryClaims(context),
+    trustsRecoveryReports: () => canTrustRecoveryClaims(context),
     // A recovery derives the new cluster ID from the old one, so the guard can also recognize a recovery by the two IDs.
     isRecoveredId: isDerivedByRecovery,
   };

@@ -10,10 +10,6 @@ import type { MasterStartContext } from "./start-context.js";
 
 /** The interval is short because old masters that come back keep serving until they are notified. */
 const NOTIFY_INTERVAL_MS = 1_000;
-/** The query for a peer's local member list, which includes its cluster ID. */
-const MEMBER_LIST_QUERY = "members";
-/** The query for the member list after a linearizable read. A peer responds only if its cluster has a quorum. */
-const LINEARIZABLE_LIST_QUERY = "quorum";
 
 /**
  * Prevents a split brain after `trimast recover` has created this cluster to replace another cluster. The masters of the replaced
@@ -56,7 +52,7 @@ export class OldMasterNotifier {
     // Once an old master has reported that it ignores the recovery, it stays in this list even while it is unreachable.
     const stillServing = (this.#oldMasters ?? []).filter(({ goesOn: ignoresRecovery }) => ignoresRecovery);
     const predecessors = stillServing.map((m) => ({ kind: "predecessor", at: m.name, address: hostOf(m.peerUrl) }) as const);
-    const detected = this.#guard.replacementDetector.rivals.map(
+    const detected = this.#guard.replacementDetector.rivalClusters.recent.map(
       // The kind "founding" means that members with empty data directories have bootstrapped a second cluster with the same ID.
       // `RivalStatus` has no such kind, so that cluster is reported as a successor with the flag `isSecondFounding`.
       ({ kind, at }): RivalStatus => (kind === "founding" ? { kind: "successor", at, isSecondFounding: true } : { kind, at }),
@@ -107,7 +103,7 @@ export class OldMasterNotifier {
     // If the address now belongs to a member of this cluster, it only has to be removed from the record, which every update does.
     const keepUnchanged = (masters: readonly OldMaster[]): readonly OldMaster[] => masters;
     if (this.#memberUrls().includes(peerUrl)) return this.#updateRecord(record, keepUnchanged);
-    const memberList = await peerClient.fetchMemberList(peerUrl, MEMBER_LIST_QUERY);
+    const memberList = await peerClient.fetchMemberList(peerUrl, "localMembers");
     if (memberList === undefined || memberList.clusterId === identity.clusterId) return;
     // This exchange is the notification. Each side reports the IDs of the clusters that it has replaced, from which both can tell
     // which cluster is newer.
@@ -115,8 +111,8 @@ export class OldMasterNotifier {
     if (peerStatus === undefined) {
       // The peer runs an older version of Trimast, which does not support the notification. Report the split brain if the peer's
       // cluster still has a quorum.
-      const hasQuorum = (await peerClient.fetchMemberList(peerUrl, LINEARIZABLE_LIST_QUERY)) !== undefined;
-      if (hasQuorum) replacementDetector.recordRival({ kind: "predecessor", at: name });
+      const hasQuorum = (await peerClient.fetchMemberList(peerUrl, "linearizableMembers")) !== undefined;
+      if (hasQuorum) replacementDetector.rivalClusters.record({ kind: "predecessor", at: name });
     } else if (peerStatus.overruled.includes(record.clusterId)) {
       // `overruled` lists the replacement clusters that an operator has told the peer to ignore, so the peer keeps serving.
       // The stored field `goesOn` marks such a peer in the record.

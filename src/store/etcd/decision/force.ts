@@ -1,6 +1,6 @@
 import type { Member } from "../api/index.js";
-import type { DirectoryScan, Evidence, Identity } from "./evidence.js";
-import { type CheckResult, type Decision, rejectStart } from "./outcome.js";
+import type { DirectoryScan, Evidence, Identity, MemberListTopic, UsedDirectoryScan } from "./evidence.js";
+import { type CheckResult, type Decision, type Effect, rejectStart } from "./outcome.js";
 import {
   canElectWith,
   collectMemberLists,
@@ -10,99 +10,89 @@ import {
   includesMember,
   knownPeers,
   type LocalVoter,
+  type PeerMemberList,
   queriesForUrls,
   requestMissingReplies,
 } from "./peers.js";
 
 // Decides whether a member may start with --force-new-cluster, which makes it the only member of its cluster.
 //
-// The functions do no I/O. If they need more information, they return a request for it, and are called again with the result in
-// `evidence`. They can request two things:
-// - A scan of the data directory, which loads the WAL and the applied state. The result is `evidence.survey`.
-// - Replies from peers. The query "members" returns the peer's local member list. The query "quorum" returns that list after a
-//   linearizable read, so a reply proves that the peer's cluster has a quorum.
-//
-// `rejectStart` takes codes that select the error message: `rule` names the violated rule, and `finding` says how it was violated.
-
-/** The decision that asks the caller to scan the data directory. */
-const requestDirectoryScan = (identity: Identity) => ({ kind: "survey", identity }) as const;
-/** The query for a peer's status report, which says whether the peer has lost log entries. */
-const STATUS_QUERY = "standing";
-
-/** Lists the other members in the applied state. The scan's kind is "used" if the directory holds a member's data. */
-const listOtherMembers = (survey: DirectoryScan, { id }: Identity): readonly Member[] =>
-  survey.kind === "used" ? (survey.members ?? []).filter((m) => m.id !== id) : [];
-
-const uniqueById = (members: readonly Member[]): readonly Member[] =>
-  members.filter((member) => members.find(({ id }) => id === member.id) === member);
+// The functions do no I/O. If they need a scan of the data directory or replies from peers, they return a request, and are called again
+// with the result in `evidence`.
 
 /** Rejects --force-new-cluster if it would split a cluster that has a quorum or can regain one, and allows it otherwise. */
 export function decideForceNewCluster(identity: Identity, evidence: Evidence): Decision {
-  const { survey, replies } = evidence;
-  if (survey?.kind !== "used") return requestDirectoryScan(identity);
-  // `logged` holds the members that appear in unapplied WAL entries, and the initial members if there is no applied state.
-  const unappliedMembers = survey.logged ?? [];
-  const storedMembers = [...listOtherMembers(survey, identity), ...unappliedMembers];
+  const { scan, replies } = evidence;
+  if (scan?.kind !== "used") return { kind: "scanDirectory", identity };
 
-  // Query every known peer. Replies from other clusters, and from this member itself, are ignored.
+  // Members that appear only in unapplied WAL entries are queried too, because they may be part of a quorum.
+  const storedMembers = [...listOtherMembers(scan, identity), ...(scan.unappliedMembers ?? [])];
   const peers = knownPeers(evidence, storedMembers);
-  const collectPeerLists = (query: "members" | "quorum") =>
-    collectMemberLists(replies, query, peers).filter(
-      ({ clusterId, memberId }) => clusterId === identity.clusterId && memberId !== identity.id,
-    );
-  const peerLists = collectPeerLists("members");
-  const quorumLists = collectPeerLists("quorum");
-  const peerListsWithoutSelf = peerLists.filter((list) => !includesMember(list, identity.id));
+  const isPeerInOwnCluster = ({ clusterId, memberId }: PeerMemberList) => clusterId === identity.clusterId && memberId !== identity.id;
+  const omitsThisMember = (list: PeerMemberList) => !includesMember(list, identity.id);
+  const peersThatReplied = (topic: MemberListTopic) => collectMemberLists(replies, topic, peers).filter(isPeerInOwnCluster);
+  const reachablePeers = peersThatReplied("localMembers");
+  // A linearizable read succeeds only with a leader. It can take seconds to fail, so it is requested only when a check needs it.
+  const peersWithLeader = peersThatReplied("linearizableMembers");
+
   const pendingQueries = requestMissingReplies(
     replies,
-    queriesForUrls(collectPeerUrls(peers), "members"),
-    followUpQueries(peerLists, STATUS_QUERY),
-    followUpQueries(peerListsWithoutSelf, "quorum"),
+    queriesForUrls(collectPeerUrls(peers), "localMembers"),
+    followUpQueries(reachablePeers, "status"),
+    followUpQueries(reachablePeers.filter(omitsThisMember), "linearizableMembers"),
   );
   if (pendingQueries !== undefined) return pendingQueries;
 
-  // Check 1: reject if a peer has a quorum in a cluster that no longer includes this member. The flag may have been left in this
-  // member's systemd unit, so also record it as used (the effect "spendForce"), which makes later startups ignore it. Otherwise,
-  // restarting this member while that cluster is down would create a second cluster.
-  const quorumListsWithoutSelf = quorumLists.filter((list) => !includesMember(list, identity.id));
-  if (quorumListsWithoutSelf.length > 0)
+  // Check 1: the cluster runs without this member. The flag may have been left in a systemd unit, so it is also marked as used.
+  // Otherwise, restarting this member while that cluster is down would create a second cluster.
+  const peersWithoutThisMember = peersWithLeader.filter(omitsThisMember);
+  if (peersWithoutThisMember.length > 0)
     return rejectStart(
-      { rule: "quorumNotLost", finding: "goesOnWithout", names: formatPeerNames(quorumListsWithoutSelf) },
-      { kind: "spendForce" },
+      { rule: "quorumNotLost", finding: "runsWithoutThisMember", peerNames: formatPeerNames(peersWithoutThisMember) },
+      { kind: "markForceUsed" },
     );
 
-  // Check 2: reject if this member and the reachable peers could elect a leader without the flag.
-  // `loss` says whether this member has lost log entries that it had acknowledged: "none", "possible" or "proven". The value undefined
-  // means that the member cannot vote at all, which is assumed if its WAL is missing. Starting it on trial would show whether it can
-  // vote, but is unsafe: if this directory is a copy, the peers would afterwards reject the original directory as outdated.
-  const self: LocalVoter = {
-    id: identity.id,
-    loss: evidence.directory.hasWal ? survey.loss : undefined,
-    hasUncommittedConfChange: survey.hasUncommittedConfChange,
-  };
-  if (canElectWith(replies, peerLists, self))
-    return rejectStart({ rule: "quorumNotLost", finding: "canElect", names: formatPeerNames(peerLists) });
+  // Check 2: this member and the reachable peers could elect a leader without the flag.
+  if (canElectWith(replies, reachablePeers, describeLocalVoter(identity, evidence, scan)))
+    return rejectStart({ rule: "quorumNotLost", finding: "canElect", peerNames: formatPeerNames(reachablePeers) });
 
-  // Check 3: reject if any peer has a leader right now.
-  const pendingLeaderQueries = requestMissingReplies(replies, followUpQueries(peerLists, "quorum"));
+  // Check 3: a peer has a leader right now.
+  const pendingLeaderQueries = requestMissingReplies(replies, followUpQueries(reachablePeers, "linearizableMembers"));
   if (pendingLeaderQueries !== undefined) return pendingLeaderQueries;
-  if (quorumLists.length > 0) return rejectStart({ rule: "quorumNotLost", finding: "hasLeader", names: formatPeerNames(quorumLists) });
+  if (peersWithLeader.length > 0)
+    return rejectStart({ rule: "quorumNotLost", finding: "hasLeader", peerNames: formatPeerNames(peersWithLeader) });
 
-  // The quorum is lost, so the flag is allowed. It removes all other members, so warn that any writes which only they have will be
-  // lost. The warning omits members whose removal was already committed, and points out those that did not reply (`silent`).
-  const alreadyRemovedIds = survey.gone;
-  const removed = uniqueById(storedMembers).filter(({ id }) => id !== identity.id && !alreadyRemovedIds?.includes(id));
-  const unreachableMembers = removed.filter(({ id }) => !peerLists.some(({ memberId }) => memberId === id));
-  return { kind: "force", identity, effects: removed.length > 0 ? [{ kind: "warnOfLoss", removed, silent: unreachableMembers }] : [] };
+  const membersToRemove = uniqueById(storedMembers).filter(({ id }) => id !== identity.id && !scan.removedMemberIds?.includes(id));
+  return { kind: "force", identity, effects: buildLossWarnings(membersToRemove, reachablePeers) };
 }
 
 /**
- * Handles a --force-new-cluster that has already taken effect in this data directory, and that is therefore not applied again. If
- * members have been added since, the startup is rejected (rule "forceSpent"). The etcd-compatible command line does not set
- * `rejectsRepeatedForce`, and only warns instead. Returns undefined if the startup may continue.
+ * A member without a WAL is left out of the election, which an undefined `loss` expresses. It could vote only after a normal startup,
+ * which is risky: if this directory is a copy, the peers would from then on reject the original directory as outdated.
  */
-export function checkForceNotRepeated(identity: Identity, { flags, survey }: Evidence): CheckResult {
-  if (!flags.forceNewCluster || !flags.rejectsRepeatedForce) return undefined;
-  if (survey === undefined) return requestDirectoryScan(identity);
-  return listOtherMembers(survey, identity).length > 0 ? rejectStart({ rule: "forceSpent" }) : undefined;
+function describeLocalVoter({ id }: Identity, { directory }: Evidence, scan: UsedDirectoryScan): LocalVoter {
+  return { id, loss: directory.hasWal ? scan.loss : undefined, hasUncommittedConfChange: scan.hasUncommittedConfChange };
 }
+
+/** Writes that only the removed members have are lost, so the operator is warned. */
+function buildLossWarnings(removed: readonly Member[], reachablePeers: readonly PeerMemberList[]): readonly Effect[] {
+  if (removed.length === 0) return [];
+  const unreachable = removed.filter(({ id }) => !reachablePeers.some(({ memberId }) => memberId === id));
+  return [{ kind: "warnOfLoss", removed, unreachable }];
+}
+
+/**
+ * Rejects the startup if --force-new-cluster is still set after it has taken effect, and members have been added since. The
+ * etcd-compatible command line turns this check off, and only warns. Returns undefined if the startup may continue.
+ */
+export function checkForceNotRepeated(identity: Identity, { flags, scan }: Evidence): CheckResult {
+  if (!flags.forceNewCluster || !flags.rejectsRepeatedForce) return undefined;
+  if (scan === undefined) return { kind: "scanDirectory", identity };
+  return listOtherMembers(scan, identity).length > 0 ? rejectStart({ rule: "forceAlreadyUsed" }) : undefined;
+}
+
+const listOtherMembers = (scan: DirectoryScan, { id }: Identity): readonly Member[] =>
+  scan.kind === "used" ? (scan.members ?? []).filter((m) => m.id !== id) : [];
+
+const uniqueById = (members: readonly Member[]): readonly Member[] =>
+  members.filter((member) => members.find(({ id }) => id === member.id) === member);

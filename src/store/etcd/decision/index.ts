@@ -6,11 +6,21 @@ export {
   type HandshakeRejection,
   nextNonce,
   type RecordedBoot,
-} from "./denial.js";
+} from "./boots.js";
+export { type DisconnectedVotersInput, decideOnDisconnectedVoters, isRemovalProven } from "./disconnected-voters.js";
 export type * from "./evidence.js";
 export { IDENTITY_FILE, REMOVED_FILE, WAL_DIRECTORY } from "./files.js";
-export { type DisconnectedVotersInput, decideOnDisconnectedVoters, isRemovalProven } from "./neighbours.js";
 export type { Decision, Effect, EvidenceRequest, StartDecision, StartRejection } from "./outcome.js";
+export { isEvidenceRequest } from "./outcome.js";
+export {
+  classifyLoss,
+  decodePeerStatus,
+  encodeNextVoters,
+  encodePeerStatus,
+  isFromOwnCluster,
+  PEER_STATUS_BYTES_MAX,
+  type PeerStatus,
+} from "./peer-status.js";
 export {
   collectMemberLists,
   collectPeerUrls,
@@ -22,15 +32,6 @@ export {
   queriesForUrls,
 } from "./peers.js";
 export { START_RULES, type StartRule } from "./rules.js";
-export {
-  classifyLoss,
-  decodePeerStatus,
-  encodeNextVoters,
-  encodePeerStatus,
-  isFromOwnCluster,
-  PEER_STATUS_BYTES_MAX,
-  type PeerStatus,
-} from "./standing.js";
 export { decideStart } from "./start.js";
 export { type StartRefusal, StartRefused } from "./start-refused.js";
 export { isSuccessorOf, provesOldClusterAlive } from "./succession.js";

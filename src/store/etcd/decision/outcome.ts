@@ -6,6 +6,24 @@ import type { StartRule } from "./rules.js";
 // data or splitting its cluster. The function does no I/O. It allows the startup, rejects it, or asks its caller to gather more
 // evidence and call it again.
 
+export type Decision = EvidenceRequest | RejectDecision | StartDecision;
+
+/** The result of one check: a request for more evidence, a rejection, or undefined if the check has passed. */
+export type CheckResult = EvidenceRequest | RejectDecision | undefined;
+
+/** The member may start. With "force", it turns its existing data into a single-member cluster (--force-new-cluster). */
+export interface StartDecision {
+  readonly kind: "bootstrap" | "join" | "restart" | "force";
+  readonly identity: Identity;
+  readonly effects: readonly Effect[];
+}
+
+export interface RejectDecision {
+  readonly kind: "reject";
+  readonly rejection: StartRejection;
+  readonly effects: readonly Effect[];
+}
+
 /** The peer whose reply caused the rejection. */
 interface ReportingPeer {
   readonly name: string;
@@ -18,55 +36,33 @@ type RejectionDetails =
   | { readonly rule: "removed" }
   /** The file with the member and cluster IDs is corrupt, and there is no Raft data to recover the IDs from. */
   | { readonly rule: "identityUnknown" }
-  /** The member was restored from a backup with different flags than it has now. `stored` has the IDs from its data directory. */
-  | { readonly rule: "otherConfiguration"; readonly stored: MemberAndClusterId }
+  /** The member was restored from a backup with different flags than it has now. */
+  | { readonly rule: "flagsChangedSinceRestore"; readonly storedIds: MemberAndClusterId }
   /** A peer is an upstream etcd server, whose peer protocol is incompatible with Trimast's. */
+  | { readonly rule: "etcdAmongMembers"; readonly foundAt: ReportingPeer; readonly version: string }
+  /** The member has run before, according to `evidenceSource`, but its data is gone. */
   | {
-      readonly rule: "etcdAmongMembers";
-      /** The peer at which etcd was found. */
-      readonly at: ReportingPeer;
-      /** The peer's etcd version. */
-      readonly version: string;
-    }
-  /**
-   * The member has run before, but its data is gone. `evidenceSource` names the source that says so:
-   * - "machine": a record that the host keeps outside the data directory.
-   * - "restore": the member was restored from a backup, which always writes data.
-   * - "peer": a peer lists the member as started.
-   * - "directory": a marker in the data directory, left after a peer reported that the member had data before.
-   */
-  | {
-      readonly rule: "ranBefore";
+      readonly rule: "directoryWiped";
       readonly id: MemberAndClusterId["id"];
-      readonly evidenceSource: "machine" | "restore" | "peer" | "directory";
+      readonly evidenceSource: "machineRecord" | "restore" | "peer" | "storedPeerReport";
     }
+  /** The member would bootstrap a cluster, but a peer or a sibling (a member on the same host) already belongs to a different one. */
+  | { readonly rule: "otherClusterExists"; readonly foundAt: ReportingPeer | Sibling; readonly clusterId: bigint }
   /**
-   * The member would bootstrap a cluster, but the member in `at` already belongs to a different one. That is either a peer or a sibling
-   * (a member whose data directory is on the same host).
-   */
-  | { readonly rule: "otherClusterExists"; readonly at: ReportingPeer | Sibling; readonly clusterId: bigint }
-  /**
-   * The member wants to join, but the peers' member lists have no entry for it, which `member add` would have created. `lists` tells
-   * how reliable that result is:
+   * The member wants to join, but the peers' member lists have no entry for it, which `member add` would have created.
    * - "none": no peer returned a member list.
    * - "stale": the lists may be out of date, so an unreachable peer may have the entry.
    * - "current": a list came from a linearizable read.
    */
-  | { readonly rule: "notAdded"; readonly lists: "none" | "stale" | "current" }
+  | { readonly rule: "notAdded"; readonly listFreshness: "none" | "stale" | "current" }
   /** The member's WAL is missing, and it is not safe to create a new one. */
   | { readonly rule: "logAbsent"; readonly id: MemberAndClusterId["id"] }
-  /** A sibling was restored from a backup, but this member still has its data from before the restore. `own` has this member's IDs. */
-  | { readonly rule: "olderDirectory"; readonly own: MemberAndClusterId; readonly sibling: Sibling }
+  /** A sibling was restored from a backup, but this member still has its data from before the restore. */
+  | { readonly rule: "predatesRestore"; readonly ownIds: MemberAndClusterId; readonly sibling: Sibling }
   /** --force-new-cluster is still set after it has taken effect. It may be used only once. */
-  | { readonly rule: "forceSpent" }
-  /**
-   * --force-new-cluster is set, but the existing cluster still works. `names` is a comma-separated list of the peers whose replies
-   * show this, such as "m2, m3". `finding` is what the replies showed:
-   * - "goesOnWithout": they have a quorum, and no longer list this member.
-   * - "canElect": enough of them are running to elect a leader.
-   * - "hasLeader": they have a leader.
-   */
-  | { readonly rule: "quorumNotLost"; readonly finding: "goesOnWithout" | "canElect" | "hasLeader"; readonly names: string }
+  | { readonly rule: "forceAlreadyUsed" }
+  /** --force-new-cluster is set, but the replies of `peerNames`, such as "m2, m3", show that the existing cluster still works. */
+  | { readonly rule: "quorumNotLost"; readonly finding: "runsWithoutThisMember" | "canElect" | "hasLeader"; readonly peerNames: string }
   /**
    * A new cluster, created by --force-new-cluster or `trimast recover`, has replaced this member's cluster. A marker file in the data
    * directory records this.
@@ -81,23 +77,17 @@ export type Effect =
   /** Saves the member and cluster IDs in the data directory. */
   | { readonly kind: "storeIdentity"; readonly ids: MemberAndClusterId }
   /** Records that --force-new-cluster has been used, so that it does not take effect again if the operator leaves it set. */
-  | { readonly kind: "spendForce" }
-  /**
-   * An operator can overrule the "replaced" rejection on one member, to keep the old cluster running. This effect records the same
-   * choice for this member. `id` is the ID of the new cluster to ignore, and `by` is the name of a peer that already ignores it.
-   */
-  | { readonly kind: "overrule"; readonly id: string; readonly by: string }
+  | { readonly kind: "markForceUsed" }
+  /** Records that this member ignores the cluster that was created to replace its own (the successor), as a peer already does. */
+  | { readonly kind: "overruleSuccessor"; readonly successorId: string; readonly peerName: string }
   /** Logs a warning that --force-new-cluster has no effect, because the data directory is empty. */
-  | { readonly kind: "warnOfIdleForce" }
-  /**
-   * Logs a warning that --force-new-cluster drops the members in `removed`, so that writes which only they had are lost. `silent` lists
-   * the members that did not respond to queries.
-   */
-  | { readonly kind: "warnOfLoss"; readonly removed: readonly Member[]; readonly silent: readonly Member[] };
+  | { readonly kind: "warnForceHasNoEffect" }
+  /** Logs a warning that --force-new-cluster removes members, so that writes which only they had are lost. */
+  | { readonly kind: "warnOfLoss"; readonly removed: readonly Member[]; readonly unreachable: readonly Member[] };
 
 /** Requests that the caller send these queries to peers, and call `decideStart` again with the replies. */
 export interface QueryPeers {
-  readonly kind: "ask";
+  readonly kind: "queryPeers";
   readonly queries: readonly PeerQuery[];
 }
 
@@ -105,38 +95,16 @@ export interface QueryPeers {
 export type EvidenceRequest =
   | QueryPeers
   /** Requests a scan of the member's WAL and applied state. */
-  | { readonly kind: "survey"; readonly identity: Identity }
+  | { readonly kind: "scanDirectory"; readonly identity: Identity }
   /** Requests the cluster IDs from the siblings' data directories. */
   | { readonly kind: "readSiblings" }
   /** Requests that the caller wait, discard the peers' replies and try again, because `rule` may be satisfied later. */
   | { readonly kind: "wait"; readonly rule: "notAdded" | "logAbsent" };
 
-/** The member must not start. `refusal` holds the reason. */
-export interface RejectDecision {
-  readonly kind: "refuse";
-  readonly refusal: StartRejection;
-  readonly effects: readonly Effect[];
-}
+export const isEvidenceRequest = (decision: Decision): decision is EvidenceRequest => !("effects" in decision);
 
-/**
- * The member may start. `kind` tells how:
- * - "birth": it bootstraps a new cluster.
- * - "join": it joins an existing cluster, with an empty data directory.
- * - "restart": it continues from its existing data.
- * - "force": it turns its existing data into a single-member cluster (--force-new-cluster).
- */
-export interface StartDecision {
-  readonly kind: "birth" | "join" | "restart" | "force";
-  readonly identity: Identity;
-  readonly effects: readonly Effect[];
-}
-
-export type Decision = EvidenceRequest | RejectDecision | StartDecision;
-/** The result of one check: a request for more evidence, a rejection, or undefined if the check has passed. */
-export type CheckResult = EvidenceRequest | RejectDecision | undefined;
-
-export const rejectStart = (refusal: StartRejection, ...effects: readonly Effect[]): RejectDecision => ({
-  kind: "refuse",
-  refusal,
+export const rejectStart = (rejection: StartRejection, ...effects: readonly Effect[]): RejectDecision => ({
+  kind: "reject",
+  rejection,
   effects,
 });

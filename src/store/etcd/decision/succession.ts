@@ -1,4 +1,4 @@
-import type { PeerStatus } from "./standing.js";
+import type { PeerStatus } from "./peer-status.js";
 
 // Decides which cluster must stop if an old one and its successor both run. A successor is a cluster that
 // --force-new-cluster or `trimast recover` created from the old one. The old cluster keeps running only if it had a
@@ -7,15 +7,15 @@ import type { PeerStatus } from "./standing.js";
 
 type ClusterOrigin = Pick<PeerStatus, "clusterId" | "recovery">;
 
-/**
- * Whether `trimast recover` created `candidate` to replace `other`. The caller must know that both use the same
- * credentials. A backup contains no cluster ID, so any recovered cluster is assumed to replace one that was never
- * recovered. Of two unrelated recoveries, the later one wins.
- */
+/** Whether `trimast recover` created `candidate` to replace `other`. The caller must know that both use the same credentials. */
 export function isSuccessorOf(candidate: ClusterOrigin, other: ClusterOrigin): boolean {
   if (candidate.recovery === undefined || candidate.clusterId === other.clusterId) return false;
-  if (other.recovery === undefined || candidate.recovery.ancestors.includes(other.clusterId)) return true;
-  return !other.recovery.ancestors.includes(candidate.clusterId) && candidate.recovery.ageMs < other.recovery.ageMs;
+  // A backup contains no cluster ID, so any recovered cluster is assumed to replace one that was never recovered.
+  if (other.recovery === undefined) return true;
+  if (candidate.recovery.ancestors.includes(other.clusterId)) return true;
+  if (other.recovery.ancestors.includes(candidate.clusterId)) return false;
+  // Of two unrelated recoveries, the later one wins.
+  return candidate.recovery.ageMs < other.recovery.ageMs;
 }
 
 /**

@@ -36,11 +36,11 @@ export interface Recovery {
 /** Gives access to what the host machine knows about the member, including the records that it keeps outside the data directory. */
 export interface HostRecords {
   /** The record that `recordStart` wrote when this member last ran on this host, or undefined if there is none. */
-  readonly record: MachineRecord | undefined;
+  readonly machineRecord: MachineRecord | undefined;
   /** True if the member's directory has any part of a WAL or of the key-value data. */
   readonly hasData: boolean;
   /** True if the WAL is configured to be on a separate disk. */
-  readonly hasLogDisk: boolean;
+  readonly hasSeparateWalDisk: boolean;
   /** Lists the data directories of the other members on this host. */
   readSiblings(): Promise<readonly Sibling[]>;
   /**
@@ -55,11 +55,11 @@ export interface HostRecords {
   /** Resolves with undefined unless `trimast recover` created this cluster. Rejects while the member cannot serve reads. */
   readRecovery(member: StoreMember): Promise<Recovery | undefined>;
   /**
-   * Whether to act on a peer's report that `trimast recover` has replaced this cluster. It is false if peers are not
-   * authenticated with the cluster's CA. It is also false while this cluster is still being created: its own recovery record is
-   * not stored yet, so the guard could not tell which of the two clusters is newer.
+   * Whether to act on a peer's report that `trimast recover` has replaced this cluster. It is false in two cases:
+   * - Peers are not authenticated with the cluster's CA.
+   * - This cluster is still being created. Until its own recovery record is stored, it is unknown which cluster is newer.
    */
-  trustsRecoveries(): boolean;
+  trustsRecoveryReports(): boolean;
   /**
    * Whether `id` is the cluster ID that `trimast recover` computes when it replaces the cluster `oldId`. Trimast 0.4.0 stores no
    * recovery record, so its recoveries can only be recognized by their IDs.
@@ -98,7 +98,7 @@ export interface GuardDeps {
   /** Called if the member must stop and the process must exit. */
   readonly fatal: (error: unknown) => void;
   /** Called when the member was removed from its cluster. The host should stop it. */
-  readonly removed?: (() => void) | undefined;
+  readonly onRemoved?: (() => void) | undefined;
 }
 
 /** The guard's dependencies once the member's identity has been determined. */

@@ -1,10 +1,12 @@
 import { clusterId, memberId } from "../../../lib/base/index.js";
 import { hasSegments, readIdentity, WalCorrupt, type WalIdentity } from "../../wal/index.js";
+import type { Member } from "../api/index.js";
 import { classifyLoss, type DirectoryFacts, type DirectoryScan, type Identity, REMOVED_FILE, WAL_DIRECTORY } from "../decision/index.js";
 import {
   FORCED_FILE,
   listMembersInEntries,
   listRemovedMemberIds,
+  type MemberScan,
   planStartup,
   readHardStateRecord,
   scanMemberStorage,
@@ -29,21 +31,16 @@ export async function readDirectory(deps: GuardDeps): Promise<DirectoryFacts> {
   // has to identify the member.
   const hasTermAndVote = termAndVote !== "absent" && termAndVote !== "damaged";
   const owner = hasTermAndVote ? termAndVote.identity : await readWalOwner(deps, identityFile === "damaged");
-  // `deps.machine` provides what the host process has already found out about the directory. `hasLogDisk` is true if the WAL is
-  // configured to be outside the data directory, usually on a separate disk.
-  const { hasData, hasLogDisk } = deps.hostRecords;
+  const { hasData, hasSeparateWalDisk } = deps.hostRecords;
   return {
-    owner: owner && { id: memberId(owner.memberId), clusterId: clusterId(owner.clusterId) },
+    idsInRaftData: owner && { id: memberId(owner.memberId), clusterId: clusterId(owner.clusterId) },
     identityFile,
-    // Unlike `hasWal`, this is also true if only an applied state or a damaged part of a WAL exists.
     hasData,
     hasWal,
-    hasSeparateWalDisk: hasLogDisk,
+    hasSeparateWalDisk,
     isRemoved: fileNames.includes(REMOVED_FILE),
-    // `wasEmptied` is stored with the term and vote if a peer has reported that the member had data before this directory was created.
-    wasWiped: hasTermAndVote && termAndVote.wasEmptied === true,
+    wasWiped: hasTermAndVote && termAndVote.wasWiped === true,
     wasForceNewClusterApplied: fileNames.includes(FORCED_FILE),
-    // These marker files record that --force-new-cluster or `trimast recover` has replaced this member's cluster with another.
     replacedBy: await readReplacedMarkers(disk, fileNames),
   };
 }
@@ -67,35 +64,33 @@ export async function scanDirectory(deps: GuardDeps, identity: Identity): Promis
   const storage = await scanMemberStorage(deps.createScanDeps(identity), { hooks: { onQuotaExceeded: () => {} } });
   const { onDisk, state: appliedState } = storage;
   await Promise.all([storage.wal?.close(), storage.store.close()]);
-  // The plan says what a startup would do with this data: "bootstrap" a new member, "resume", or "refuse" to start.
+
   const plan = planStartup(onDisk);
   if (plan.kind === "bootstrap") return { kind: "blank" };
+
   const members = appliedState?.members.list();
-  // A readable WAL consists of one or more sequences of consecutive entries (`runs`).
-  const entries = "runs" in onDisk.log ? onDisk.log.runs.flatMap((run) => run.entries) : [];
-  const unappliedEntries = entries.filter(({ index }) => index > (appliedState?.appliedIndex ?? 0));
-  // With no applied state, the member replays the WAL, starting from the cluster's initial members.
-  const initialMembers = appliedState === undefined ? (storage.initialMembers?.list() ?? []) : [];
-  const unappliedMembers = [...initialMembers, ...listMembersInEntries(unappliedEntries)];
-  // `members` is the membership in the applied state, and `logged` lists the members that may not have reached that state yet.
-  const usedDirectory = { kind: "used", members, logged: unappliedMembers } as const;
+  const usedDirectory = { kind: "used", members, unappliedMembers: listUnappliedMembers(storage) } as const;
   // If the member cannot start from this data, the extent of the data loss is unknown.
   if (plan.kind === "refuse") return { ...usedDirectory, loss: undefined, hasUncommittedConfChange: false, mayHaveLostEntries: true };
-  const hasUncommittedConfChange = plan.entries.some(({ kind, index }) => kind === "membership" && index > plan.hardState.commit);
-  const removedMemberIds = listRemovedMemberIds(plan.entries.filter(({ index }) => index <= plan.hardState.commit));
-  // `plan.state` says how the member obtains its applied state. If it can neither load the state nor rebuild it from the WAL, it must
-  // get a snapshot from the leader.
+
+  const { commit } = plan.hardState;
   const needsSnapshot = plan.state === "snapshot";
-  // `plan.floor` is set if the WAL may have lost acknowledged entries. It is the position that the member's log must reach again before
-  // the member votes normally.
-  const positionToRegain = plan.floor;
   return {
     ...usedDirectory,
-    // The data loss warning of --force-new-cluster omits the members in `gone`, because their removal is already committed.
-    gone: removedMemberIds,
-    // The data loss is "none", "possible" or "proven".
-    loss: classifyLoss(!needsSnapshot, positionToRegain),
-    hasUncommittedConfChange,
-    mayHaveLostEntries: positionToRegain !== undefined,
+    removedMemberIds: listRemovedMemberIds(plan.entries.filter(({ index }) => index <= commit)),
+    hasUncommittedConfChange: plan.entries.some(({ kind, index }) => kind === "membership" && index > commit),
+    // A log that may have lost acknowledged entries gets a floor: the position that it must reach again.
+    mayHaveLostEntries: plan.floor !== undefined,
+    loss: classifyLoss(!needsSnapshot, plan.floor),
   };
+}
+
+function listUnappliedMembers({ onDisk, state: appliedState, initialMembers }: MemberScan): readonly Member[] {
+  // A damaged WAL can have gaps, so its entries come in contiguous runs.
+  const entries = "runs" in onDisk.log ? onDisk.log.runs.flatMap((run) => run.entries) : [];
+  const appliedIndex = appliedState?.appliedIndex ?? 0;
+  const membersInEntries = listMembersInEntries(entries.filter(({ index }) => index > appliedIndex));
+  if (appliedState !== undefined) return membersInEntries;
+  // With no applied state, the member replays the WAL, starting from the cluster's initial members.
+  return [...(initialMembers?.list() ?? []), ...membersInEntries];
 }

@@ -12,11 +12,6 @@ import { ReplacementDetector } from "./replacement-detector.js";
 import { FORCE_FLAG } from "./startup-errors.js";
 import { StoppableTimers } from "./stoppable-timers.js";
 
-/** The value of `StartDecision.kind` for a member that bootstraps a new cluster. */
-const BOOTSTRAP = "birth";
-/** Each of the guard's safety rules has an ID, which is reported to tests. This rule stops a member that was removed from its cluster. */
-const REMOVED_MEMBER_RULE = "leftBehind";
-
 interface OpenedMember {
   readonly member: StoreMember;
   readonly api: MemberApi;
@@ -30,9 +25,6 @@ interface OpenedMember {
  * - `PeerMonitor` finds out whether disconnected voting members have removed this member or belong to another cluster.
  * - `ReplacementDetector` finds out whether --force-new-cluster or `trimast recover` has created a new cluster (a
  *   successor) that replaces this one.
- *
- * `deps.host` provides the clock, the logger and the data directory. `deps.machine` holds the records about this member that are kept
- * outside its data directory, so that they survive if the directory is wiped.
  *
  * The methods appear in the order in which they are called at startup.
  */
@@ -75,6 +67,7 @@ export class StartGuard {
     const deps = this.#deps;
     deps.hostRecords.recordStart(deps.identity);
     if (this.#startKind === "force") await this.#recordForceNewCluster();
+
     const { peerClient } = this;
     // A marker file named `overruled-<id>` tells this member to ignore the successor with that ID and keep running.
     const replacementDetector = new ReplacementDetector(deps, {
@@ -83,8 +76,8 @@ export class StartGuard {
       overruledSuccessorIds: findMarkedIds(await deps.host.disk.list("."), "overruled"),
     });
     const peerMonitor = new PeerMonitor(deps, { member, replacementDetector, peerClient, timers: this.#timers });
-    // From here on `handlePeerRequest` responds, even on a learner. A peer with an empty data directory asks whether that peer has run
-    // before, and a learner may be the only member that knows. `member.parts` holds the member's components and its configuration.
+
+    // From here on `handlePeerRequest` responds, even on a learner, which may be the only member to know that a wiped peer has run before.
     this.#opened = { member, api: new MemberApi(member, member.parts.config), replacementDetector, peerMonitor };
     if (this.#isRemovalPending) this.onMemberRemoved();
   }
@@ -104,13 +97,15 @@ export class StartGuard {
   async waitUntilSafeToServe(): Promise<void> {
     const { member, replacementDetector, peerMonitor } = assertDefined(this.#opened, "an open member");
     this.#isServingMemberList = true;
-    const hasJustQueriedPeers = this.#startKind === BOOTSTRAP || this.#startKind === "join";
+
+    const hasJustQueriedPeers = this.#startKind === "bootstrap" || this.#startKind === "join";
     const startCheck = hasJustQueriedPeers ? Promise.resolve() : peerMonitor.checkAtStart();
     // Avoid an unhandled rejection if this method throws before the promise is awaited.
     startCheck.catch(() => {});
     await waitForWorkOrLeader(member, startCheck);
     // If a successor has been detected, wait until it is decided whether this member may keep running. This throws if not.
     await replacementDetector.waitForDecisions();
+
     // Either promise rejects if a later check finds that the member must stop.
     Promise.race([startCheck.then(() => peerMonitor.keepChecking()), replacementDetector.replaced]).catch((error: unknown) => {
       if (!member.stopped) this.#deps.fatal(error);
@@ -122,23 +117,22 @@ export class StartGuard {
    * enough voters confirm it. It is then recorded on disk, because those voters may be down at the next startup.
    */
   onMemberRemoved(): void {
-    // `removed` is the callback that tells the host process to stop this member.
-    const { host, hostRecords: machine, removed: stopMember, onRule } = this.#deps;
     const opened = this.#opened;
     this.#isRemovalPending = opened === undefined;
+    if (opened === undefined) return;
+
+    const { host, hostRecords, onRemoved, onRule } = this.#deps;
     const recordRemoval = async (isProven: boolean): Promise<void> => {
-      // Tests set the `onRule` hook to observe which safety rule took effect.
-      onRule?.(REMOVED_MEMBER_RULE);
+      onRule?.("removedByPeers");
       if (!isProven) return;
       await host.disk.replaceFile(REMOVED_FILE, utf8("removed from its cluster\n"));
-      machine.recordRemoval();
+      hostRecords.recordRemoval();
     };
-    // `awaitRemoval` resolves when the member should stop, with true if its removal is proven.
-    opened?.peerMonitor
+    opened.peerMonitor
       .awaitRemoval()
       .then(recordRemoval)
       .catch((error: unknown) => host.log.error("cannot record the member's removal", { why: String(error) }))
-      .finally(() => (opened.member.stopped ? undefined : stopMember?.()));
+      .finally(() => (opened.member.stopped ? undefined : onRemoved?.()));
   }
 
   stop(): void {
@@ -147,13 +141,13 @@ export class StartGuard {
 
   /** --force-new-cluster overrides any earlier record that this member was removed or that its cluster was replaced. */
   async #recordForceNewCluster(): Promise<void> {
-    const { host, hostRecords: machine } = this.#deps;
+    const { host, hostRecords } = this.#deps;
     await removeDisposableFile(host.disk, REMOVED_FILE);
     // A marker file named `replaced-<id>` prevents the member from starting, unless `overruled-<id>` exists too.
     for (const id of findMarkedIds(await host.disk.list("."), "replaced"))
       await writeMarker(host, `overruled-${id}`, [`${FORCE_FLAG} was used here`]);
     // Mark the other members on this machine as removed, so that they cannot restart as the old cluster.
-    machine.recordForce();
+    hostRecords.recordForce();
   }
 }
 

@@ -2,4 +2,4 @@ export type { GuardDeps, HostRecords, MessageContext, PeerRequestSender } from "
 export { listMembers, StartGuard } from "./guard.js";
 export { readIdentityFile, writeIdentity } from "./identity-file.js";
 export { MEMBER_LIST_PATH, PEER_STATUS_PATH } from "./peer-client.js";
-export type { RivalCluster } from "./replacement-detector.js";
+export type { RivalCluster } from "./rival-clusters.js";

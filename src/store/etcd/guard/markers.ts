@@ -14,15 +14,12 @@ type MarkerKind = keyof typeof MARKER_PATTERNS;
 export const findMarkedIds = (fileNames: readonly string[], kind: MarkerKind): readonly string[] =>
   fileNames.flatMap((name) => MARKER_PATTERNS[kind].exec(name)?.[1] ?? []);
 
-/**
- * Reads the `replaced-` markers that are not overruled. Each file has the reason on its first line, which is returned as `what`,
- * followed by the peers' URLs.
- */
+/** Reads the `replaced-` markers that are not overruled. Each file has the reason on its first line, followed by the peers' URLs. */
 export function readReplacedMarkers(disk: Disk, fileNames: readonly string[]): Promise<readonly ReplacedMarker[]> {
   const overruled = findMarkedIds(fileNames, "overruled");
   const read = async (id: string): Promise<ReplacedMarker> => {
     const [reason = "", ...lines] = utf8Text((await disk.readFile(`replaced-${id}`)) ?? new Uint8Array()).split("\n");
-    return { id, what: reason, urls: lines.filter((line) => URL.canParse(line)) };
+    return { id, reason, peerUrls: lines.filter((line) => URL.canParse(line)) };
   };
   return Promise.all(findMarkedIds(fileNames, "replaced").flatMap((id) => (overruled.includes(id) ? [] : [read(id)])));
 }

@@ -4,21 +4,19 @@ import {
   decodePeerStatus,
   encodePeerStatus,
   type MemberList,
+  type MemberListTopic,
   PEER_STATUS_BYTES_MAX,
   type PeerQuery,
-  type PeerResponses,
+  type PeerReplies,
   type PeerStatus,
   type QueryTopic,
-  type ResponsesByTopic,
+  type RepliesByTopic,
 } from "../decision/index.js";
 import type { PeerRequest, PeerRequestSender } from "./dependencies.js";
 
 export const MEMBER_LIST_PATH = ClusterService.memberList.path;
 
-/**
- * The path at which members exchange status reports. Request and response are each a `PeerStatus` as JSON, and the
- * request may be empty. "Standing" is the name of this report in the peer protocol.
- */
+/** The path at which members exchange status reports. Request and response are each a `PeerStatus` as JSON. The request may be empty. */
 export const PEER_STATUS_PATH = "/trimast.Master/Standing";
 
 /** This timeout allows for a TLS handshake on a busy machine. Only an unresponsive peer takes this long: a closed port fails sooner. */
@@ -40,9 +38,9 @@ export class PeerQueryClient {
     this.#transport = transport;
   }
 
-  /** Fetches the peer's member list. With "quorum" the read is linearizable, so only a peer with a leader responds. */
-  async fetchMemberList(url: string, topic: "members" | "quorum", timeoutMs = MEMBER_LIST_TIMEOUT_MS): Promise<MemberList | undefined> {
-    const request = MemberListRequest.bytes({ linearizable: topic === "quorum" });
+  /** A linearizable read gets a response only from a peer that has a leader. */
+  async fetchMemberList(url: string, topic: MemberListTopic, timeoutMs = MEMBER_LIST_TIMEOUT_MS): Promise<MemberList | undefined> {
+    const request = MemberListRequest.bytes({ linearizable: topic === "linearizableMembers" });
     const bytes = await this.#call(url, { path: MEMBER_LIST_PATH, request, timeoutMs, answerBytesMax: MEMBER_LIST_BYTES_MAX });
     return bytes && decodeMemberList(bytes);
   }
@@ -59,28 +57,22 @@ export class PeerQueryClient {
     return bytes && decodePeerStatus(bytes);
   }
 
-  /**
-   * Sends all queries concurrently, and returns a copy of `earlierResponses` with the new responses added. Responses are grouped by the
-   * query's topic, and then by the peer's URL. The topic says what to ask for:
-   * - "members": the peer's member list.
-   * - "quorum": the same list, but read linearizably, which shows that the peer's cluster has a quorum.
-   * - "standing": the peer's status report.
-   * - "etcd": the peer's version, if it is a real etcd and not a Trimast member.
-   */
-  async queryAll(earlierResponses: ResponsesByTopic, queries: readonly PeerQuery[], listTimeoutMs?: number): Promise<ResponsesByTopic> {
-    const queryTopic = async <T extends QueryTopic>(topic: T, query: (url: string) => Promise<PeerResponses[T] | undefined>) => {
-      const urls = new Set(queries.flatMap((peerQuery) => (peerQuery.topic === topic ? [peerQuery.url] : [])));
-      const responses = await Promise.all([...urls].map(async (url) => [url, await query(url)] as const));
-      const existing: ResponsesByTopic[T] = earlierResponses[topic];
-      return new Map([...existing, ...responses]);
+  /** Sends all queries concurrently, and returns a copy of `earlierReplies` with the new replies added, by topic and peer URL. */
+  async queryAll(earlierReplies: RepliesByTopic, queries: readonly PeerQuery[], listTimeoutMs?: number): Promise<RepliesByTopic> {
+    const queryTopic = async <T extends QueryTopic>(topic: T, fetchReply: (url: string) => Promise<PeerReplies[T] | undefined>) => {
+      const urls = new Set(queries.filter((query) => query.topic === topic).map(({ url }) => url));
+      const replies = await Promise.all([...urls].map(async (url) => [url, await fetchReply(url)] as const));
+      const existing: RepliesByTopic[T] = earlierReplies[topic];
+      return new Map([...existing, ...replies]);
     };
-    const [members, quorum, standing, etcd] = await Promise.all([
-      queryTopic("members", (url) => this.fetchMemberList(url, "members", listTimeoutMs)),
-      queryTopic("quorum", (url) => this.fetchMemberList(url, "quorum")),
-      queryTopic("standing", (url) => this.fetchStatus(url)),
-      queryTopic("etcd", (url) => this.#transport.fetchEtcdVersion(url, ETCD_PROBE_TIMEOUT_MS)),
+
+    const [localMembers, linearizableMembers, status, etcdVersion] = await Promise.all([
+      queryTopic("localMembers", (url) => this.fetchMemberList(url, "localMembers", listTimeoutMs)),
+      queryTopic("linearizableMembers", (url) => this.fetchMemberList(url, "linearizableMembers")),
+      queryTopic("status", (url) => this.fetchStatus(url)),
+      queryTopic("etcdVersion", (url) => this.#transport.fetchEtcdVersion(url, ETCD_PROBE_TIMEOUT_MS)),
     ]);
-    return { members, quorum, standing, etcd };
+    return { localMembers, linearizableMembers, status, etcdVersion };
   }
 
   async #call(url: string, call: PeerRequest): Promise<Bytes | undefined> {

@@ -40,22 +40,23 @@ export interface PeerMonitorDeps {
   readonly timers: StoppableTimers;
 }
 
+interface CheckOptions {
+  readonly isStarting: boolean;
+  readonly memberListTimeoutMs?: number;
+}
+
 /**
  * Finds out why other voting members are not connected to this member, at startup and then periodically. They may belong to another
  * cluster now, or may have removed this member. In both cases this member may have to stop, which the checks signal by throwing
  * `StartRefused`, even after startup.
- *
- * In messages, a "master" is a control-plane process, which contains one store member. `rejoinFix` is the advice on how to add this
- * member to the cluster again.
  */
 export class PeerMonitor {
-  /** The member's identity, flags and logger, which all of the startup and split-brain checks (the guard) share. */
   readonly #guardDeps: GuardDepsWithIdentity;
   readonly #deps: PeerMonitorDeps;
   /** Addresses and cluster IDs that have already been logged. */
   readonly #loggedPeers = new Set<string>();
-  /** The peers that the previous check suspected of a second bootstrap (see `#reportSecondBootstrap`). */
-  #suspects: readonly MemberId[] = [];
+  /** The peers with which a handshake had been rejected at the previous check. */
+  #previousSuspects: readonly MemberId[] = [];
 
   constructor(guardDeps: GuardDepsWithIdentity, deps: PeerMonitorDeps) {
     this.#guardDeps = guardDeps;
@@ -84,27 +85,46 @@ export class PeerMonitor {
 
   /**
    * Called after a peer has reported this member's removal. Resolves when the member should stop, with true if the member has applied
-   * the removal itself or enough voters confirm it. A removal by --force-new-cluster is left to `ReplacementDetector`.
+   * the removal itself or enough voters confirm it.
    */
   async awaitRemoval(): Promise<boolean> {
     const { member, replacementDetector, timers } = this.#deps;
     const { host, messageContext } = this.#guardDeps;
     let hasLoggedSplit = false;
-    for (let leaderlessChecks = 0; leaderlessChecks < LEADERLESS_CHECKS_MAX; await timers.wait(REMOVAL_CHECK_EVERY_MS)) {
+    let leaderlessChecks = 0;
+    while (leaderlessChecks < LEADERLESS_CHECKS_MAX) {
       if (member.stopped) return false;
       const hasSeenForceNewCluster = replacementDetector.detectForceNewCluster();
       if (member.state.members.wasRemoved(member.id) || isRemovalProven(this.#collectRemovalReports())) return true;
-      if (hasSeenForceNewCluster) continue;
-      leaderlessChecks = member.status.leader === NO_MEMBER ? leaderlessChecks + 1 : 0;
-      if (leaderlessChecks > 0 || hasLoggedSplit) continue;
-      hasLoggedSplit = true;
-      host.log.error("a peer has removed this member, but the other members have not: the cluster may be split, keep this data directory", {
-        fix: "stop the master that was started with --force-new-cluster, and add it to this cluster again",
-      });
+
+      // After a --force-new-cluster, it is the replacement detector that decides whether the member stops.
+      if (!hasSeenForceNewCluster) {
+        const hasLeader = member.status.leader !== NO_MEMBER;
+        leaderlessChecks = hasLeader ? 0 : leaderlessChecks + 1;
+        if (hasLeader && !hasLoggedSplit) {
+          hasLoggedSplit = true;
+          this.#logPossibleSplit();
+        }
+      }
+      await timers.wait(REMOVAL_CHECK_EVERY_MS);
     }
+
     const why = `a peer has removed ${messageContext.name}, and there is no leader`;
     host.log.warn(`stopping: ${why}. No majority confirms the removal, so the next start checks again`, {});
     return false;
+  }
+
+  #logPossibleSplit(): void {
+    const { log } = this.#guardDeps.host;
+    log.error("a peer has removed this member, but the other members have not: the cluster may be split, keep this data directory", {
+      fix: "stop the master that was started with --force-new-cluster, and add it to this cluster again",
+    });
+  }
+
+  #disconnectedVoters(): readonly Member[] {
+    const { member } = this.#deps;
+    const connectedIds = new Set(member.peers.views().flatMap((view) => (view.up ? [view.id] : [])));
+    return this.#voters().filter(({ id }) => id !== member.id && !connectedIds.has(id));
   }
 
   #voters(): readonly Member[] {
@@ -114,38 +134,32 @@ export class PeerMonitor {
   #collectRemovalReports(): Pick<DisconnectedVotersInput, "voters" | "removedBy"> {
     const voters = this.#voters();
     const views = this.#deps.member.peers.views();
-    return { voters, removedBy: voters.flatMap(({ id }) => (views.some((view) => view.id === id && view.saysRemoved) ? [id] : [])) };
+    const reportsRemoval = (id: MemberId): boolean => views.some((view) => view.id === id && view.saysRemoved);
+    return { voters, removedBy: voters.map(({ id }) => id).filter(reportsRemoval) };
   }
 
-  async #check({
-    isStarting,
-    memberListTimeoutMs,
-  }: {
-    readonly isStarting: boolean;
-    readonly memberListTimeoutMs?: number;
-  }): Promise<void> {
+  async #check({ isStarting, memberListTimeoutMs }: CheckOptions): Promise<void> {
     const { member, replacementDetector, peerClient } = this.#deps;
     const { identity } = this.#guardDeps;
-    // `denials` handles the handshakes that peers reject. For that purpose it tracks whether this member has data to lose.
-    const handshakeRejections = member.denials;
-    const connected = new Set(member.peers.views().flatMap((view) => (view.up ? [view.id] : [])));
-    const disconnected = this.#voters().filter(({ id }) => id !== member.id && !connected.has(id));
-    let replies = await peerClient.queryAll(NO_REPLIES, queriesForUrls(collectPeerUrls(disconnected), "members"), memberListTimeoutMs);
-    // After --force-new-cluster or a recovery, members of the old cluster may restart and form a majority of their own. The detector
-    // must learn about the new cluster, so that it can stop this member in that case.
+    const disconnected = this.#disconnectedVoters();
+    let replies = await peerClient.queryAll(NO_REPLIES, queriesForUrls(collectPeerUrls(disconnected), "localMembers"), memberListTimeoutMs);
+
+    // A voter that has left this cluster may now be in one that replaces it. The detector must learn of that, or the remaining members
+    // could form a majority beside the new cluster.
     replacementDetector.detectForceNewCluster();
-    const lists = collectMemberLists(replies, "members", disconnected);
+    const lists = collectMemberLists(replies, "localMembers", disconnected);
     const listsWithoutSelf = lists.filter((list) => list.clusterId !== identity.clusterId || !includesMember(list, identity.id));
     await Promise.all(listsWithoutSelf.map((list) => replacementDetector.exchangeStatus(list)));
+
+    // Each round either reaches a decision, or fetches the further replies that the decision needs.
     for (;;) {
       // A single handshake reports both a --force-new-cluster and this member's removal, and it can arrive during any await. There must
       // be no await between these two reads, so that they are consistent.
       const hasSeenForceNewCluster = replacementDetector.detectForceNewCluster();
       const removalReports = this.#collectRemovalReports();
       await replacementDetector.waitForDecisions();
-      // If the member has never acknowledged a client write, or has just been restored from a backup, stopping it loses no data.
-      const { hasNoClientWrites } = handshakeRejections;
-      const hasNoUniqueData = hasNoClientWrites || this.#isFreshlyRestored();
+
+      const hasNoUniqueData = member.handshakeRejections.hasNoClientWrites || this.#isFreshlyRestored();
       const decision = decideOnDisconnectedVoters({
         ...removalReports,
         identity,
@@ -153,23 +167,15 @@ export class PeerMonitor {
         checksUnprovenRemoval: isStarting && !hasSeenForceNewCluster,
         replies,
       });
-      // The member may keep running. `foreign` lists the voters that now belong to another cluster.
-      if (decision.kind === "goOn") return this.#logPeersOfOtherClusters(decision.foreign);
-      // More replies from peers are needed for a decision.
-      if (decision.kind === "ask") {
+      if (decision.kind === "keepRunning") return this.#logPeersOfOtherClusters(decision.otherClusterVoters);
+      if (decision.kind === "queryPeers") {
         replies = await peerClient.queryAll(replies, decision.queries);
         continue;
       }
-      // The member must stop. `onRule` is a hook that lets tests observe the reason.
+
       this.#guardDeps.onRule?.(decision.rule);
-      // "leftBehind" means that some peers have removed this member, and have a leader without it.
-      if (decision.rule === "leftBehind") {
-        const { removingPeers } = decision;
-        throw this.#removedByPeersError(removingPeers);
-      }
-      // Otherwise this member has missed a restore from a backup, and the other voters now form another cluster with its own leader.
-      const { foreign: foreignPeers, peerWithLeader } = decision;
-      throw this.#otherClusterError(foreignPeers, peerWithLeader);
+      if (decision.rule === "removedByPeers") throw this.#removedByPeersError(decision.removingPeers);
+      throw this.#otherClusterError(decision.otherClusterVoters, decision.peerWithLeader);
     }
   }
 
@@ -187,9 +193,10 @@ export class PeerMonitor {
     });
   }
 
-  #otherClusterError(foreignPeers: readonly PeerMemberList[], peerWithLeader: PeerMemberList): StartRefused {
+  #otherClusterError(otherClusterVoters: readonly PeerMemberList[], peerWithLeader: PeerMemberList): StartRefused {
     const { identity, messageContext } = this.#guardDeps;
-    const clusters = `${formatPeerNames(foreignPeers)}: cluster ${hexId(peerWithLeader.clusterId)}; ${messageContext.dataDir}: cluster ${hexId(identity.clusterId)}`;
+    const peersCluster = `${formatPeerNames(otherClusterVoters)}: cluster ${hexId(peerWithLeader.clusterId)}`;
+    const clusters = `${peersCluster}; ${messageContext.dataDir}: cluster ${hexId(identity.clusterId)}`;
     if (this.#isFreshlyRestored()) {
       const what = `this master was restored, and the other masters belong to a different cluster (${clusters})`;
       const fix = `stop them and restore the same backup there, with the same flags; or, to keep their data instead: ${messageContext.rejoinFix}`;
@@ -199,12 +206,14 @@ export class PeerMonitor {
     return new StartRefused({ reason: "otherCluster", what, fix: messageContext.rejoinFix });
   }
 
-  #logPeersOfOtherClusters(foreignPeers: readonly PeerMemberList[]): void {
+  #logPeersOfOtherClusters(otherClusterVoters: readonly PeerMemberList[]): void {
     const { identity, flags, messageContext, host } = this.#guardDeps;
-    for (const { name, url, clusterId, members } of foreignPeers) {
+    for (const { name, url, clusterId, members } of otherClusterVoters) {
       const key = `${url} ${clusterId}`;
       if (this.#loggedPeers.has(key)) continue;
       this.#loggedPeers.add(key);
+
+      // If the other cluster is in use and this member has never run in it, the mistake is probably on this side.
       const listsThisMember = members.some((m) => m.peerUrls.some((peerUrl) => flags.peerUrls.includes(peerUrl)) && hasStarted(m));
       const isOtherClusterOlder = !identity.isRestored && !listsThisMember && members.some(hasStarted);
       const fix = isOtherClusterOlder
@@ -222,13 +231,13 @@ export class PeerMonitor {
    */
   #reportSecondBootstrap(): void {
     const { member, replacementDetector } = this.#deps;
-    // A handshake can be rejected ("denied") in either direction.
     const rejectedByThisMember = member.peers.views().flatMap(({ id, isDenied }) => (isDenied ? [id] : []));
-    const rejectingThisMember = member.denials.peersFromOtherBootstrap;
+    const rejectingThisMember = member.handshakeRejections.peersFromOtherBootstrap;
     const suspects = [...new Set([...rejectedByThisMember, ...rejectingThisMember])];
-    // The detector calls a second bootstrap "founding", and `at` names the peer on which it was found.
-    for (const id of suspects.filter((suspectId) => this.#suspects.includes(suspectId)))
-      replacementDetector.recordRival({ kind: "founding", at: member.state.members.get(id)?.name || hexId(id) });
-    this.#suspects = suspects;
+    for (const id of suspects.filter((suspectId) => this.#previousSuspects.includes(suspectId))) {
+      const peerName = member.state.members.get(id)?.name || hexId(id);
+      replacementDetector.rivalClusters.record({ kind: "founding", at: peerName });
+    }
+    this.#previousSuspects = suspects;
   }
 }

@@ -1,6 +1,14 @@
 import { unreachable } from "../../../lib/base/index.js";
 import type { Member } from "../api/index.js";
-import { decideStart, type Effect, type Evidence, type EvidenceRequest, NO_REPLIES, type StartDecision } from "../decision/index.js";
+import {
+  decideStart,
+  type Effect,
+  type Evidence,
+  type EvidenceRequest,
+  isEvidenceRequest,
+  NO_REPLIES,
+  type StartDecision,
+} from "../decision/index.js";
 import { updateForcedMarker } from "../member/index.js";
 import type { GuardDeps } from "./dependencies.js";
 import { readDirectory, scanDirectory } from "./directory.js";
@@ -10,10 +18,6 @@ import { PeerQueryClient } from "./peer-client.js";
 import { createStartupError, FORCE_FLAG } from "./startup-errors.js";
 
 const RETRY_DELAY_MS = 200;
-/**
- * The warning for each startup rule that can make the member wait: "logAbsent" applies if the WAL (the log) is missing, and "notAdded"
- * if no peer lists this member in its cluster yet.
- */
 const WAIT_MESSAGES = {
   logAbsent: "the log is missing: waiting for the other members",
   notAdded: "waiting for a peer that has this member in its member list",
@@ -27,44 +31,47 @@ const WAIT_MESSAGES = {
  * that it requests until it has decided. It then applies the decision's side effects.
  */
 export async function prepareStart(deps: GuardDeps): Promise<StartDecision> {
-  const { host, flags, hostRecords: machine, decide = decideStart } = deps;
+  const { host, flags, hostRecords, decide = decideStart } = deps;
   const peerClient = new PeerQueryClient(deps.peerRequests);
   let evidence: Evidence = {
     flags,
     directory: await readDirectory(deps),
-    // The host keeps this record outside the data directory. It shows that the member has run here before.
-    machineRecord: machine.record,
+    machineRecord: hostRecords.machineRecord,
     replies: NO_REPLIES,
-    // This becomes false when the timeout for waiting for peers has expired.
-    mayWait: true,
+    mayWaitForPeers: true,
   };
   let waitDeadlineMs: number | undefined;
+
   const gatherEvidence = async (request: EvidenceRequest): Promise<Partial<Evidence>> => {
-    // An "ask" request lists queries to send to the peers.
-    if (request.kind === "ask") return { replies: await peerClient.queryAll(evidence.replies, request.queries) };
-    // A "survey" is a full scan of the member's WAL and applied state. It is expensive, so it is made only on request.
-    if (request.kind === "survey") return { survey: await scanDirectory(deps, request.identity) };
-    // Siblings are the other members whose data directories are on this host. Read their cluster IDs.
-    if (request.kind === "readSiblings") return { siblings: await machine.readSiblings() };
-    // The remaining kind is "wait". Warn the first time, pause, and discard the replies so that the peers are queried again.
-    if (waitDeadlineMs === undefined) host.log.warn(WAIT_MESSAGES[request.rule], {});
-    const deadlineMs = waitDeadlineMs ?? host.clock.monotonicMs() + deps.timeouts.requestMs;
-    waitDeadlineMs = deadlineMs;
-    await new Promise<void>((resolve) => host.clock.after(RETRY_DELAY_MS, resolve));
-    return { replies: NO_REPLIES, mayWait: host.clock.monotonicMs() < deadlineMs };
+    switch (request.kind) {
+      case "queryPeers":
+        return { replies: await peerClient.queryAll(evidence.replies, request.queries) };
+      case "scanDirectory":
+        return { scan: await scanDirectory(deps, request.identity) };
+      case "readSiblings":
+        return { siblings: await hostRecords.readSiblings() };
+      case "wait":
+        if (waitDeadlineMs === undefined) {
+          host.log.warn(WAIT_MESSAGES[request.rule], {});
+          waitDeadlineMs = host.clock.monotonicMs() + deps.timeouts.requestMs;
+        }
+        await new Promise<void>((resolve) => host.clock.after(RETRY_DELAY_MS, resolve));
+        // The replies are discarded, so that the peers are queried again.
+        return { replies: NO_REPLIES, mayWaitForPeers: host.clock.monotonicMs() < waitDeadlineMs };
+    }
   };
+
   for (;;) {
     const decision = decide(evidence);
-    // Only final decisions have effects. Anything else is a request for more evidence.
-    if (!("effects" in decision)) {
+    if (isEvidenceRequest(decision)) {
       evidence = { ...evidence, ...(await gatherEvidence(decision)) };
       continue;
     }
+
     for (const effect of decision.effects) await applyEffect(effect, deps);
-    if (decision.kind !== "refuse") return decision;
-    // Tests use this callback to observe which rule rejected the startup.
-    deps.onRule?.(decision.refusal.rule);
-    throw createStartupError(decision.refusal, deps, peerClient.lastFailure);
+    if (decision.kind !== "reject") return decision;
+    deps.onRule?.(decision.rejection.rule);
+    throw createStartupError(decision.rejection, deps, peerClient.lastFailure);
   }
 }
 
@@ -72,29 +79,21 @@ async function applyEffect(effect: Effect, { host, messageContext }: GuardDeps):
   switch (effect.kind) {
     case "storeIdentity":
       return writeIdentity(host.disk, effect.ids);
-    case "spendForce": {
-      // --force-new-cluster may take effect only once, because it may stay in the member's systemd unit. Record that it has
-      // been used, by creating the marker file that makes later startups ignore it.
-      const isFlagSet = true;
-      const markerExists = false;
-      return updateForcedMarker(host.disk, { isFlagSet, markerExists });
-    }
-    case "overrule":
-      // --force-new-cluster or `trimast recover` has created a new cluster (with the ID `effect.id`) to replace this member's
-      // cluster. That normally prevents this member from starting, but an operator can overrule the replacement to keep the
-      // old cluster running. The peer named `effect.by` has already overruled it, so record the same choice for this member.
-      return writeMarker(host, `overruled-${effect.id}`, [`${effect.by} keeps running`]);
-    case "warnOfIdleForce":
-      // The flag is ignored on a first startup, because there is no existing data from which to create a cluster.
+    case "markForceUsed":
+      // --force-new-cluster may stay in the member's systemd unit. The marker file makes later startups ignore it.
+      return updateForcedMarker(host.disk, { isFlagSet: true, markerExists: false });
+    case "overruleSuccessor":
+      // A peer keeps running although a successor was created to replace this cluster. The marker file lets this member do the same.
+      return writeMarker(host, `overruled-${effect.successorId}`, [`${effect.peerName} keeps running`]);
+    case "warnForceHasNoEffect":
       return host.log.warn(`${FORCE_FLAG} has no effect: there is no data yet`, {});
     case "warnOfLoss": {
       // --force-new-cluster removes all other members, so writes that only they have received are lost.
-      // A member is "silent" if it did not respond to this member's queries.
-      const silentNames = formatMemberNames(effect.silent);
+      const unreachableNames = formatMemberNames(effect.unreachable);
       const removedNames = formatMemberNames(effect.removed);
-      const fix = `if ${silentNames} can still be started, keep their data: it may have the only copy of those writes`;
+      const fix = `if ${unreachableNames} can still be started, keep their data: it may have the only copy of those writes`;
       const message = `${FORCE_FLAG}: writes that reached ${removedNames} and are missing on ${messageContext.name} are lost`;
-      return host.log.warn(message, silentNames === "" ? {} : { silent: silentNames, fix });
+      return host.log.warn(message, unreachableNames === "" ? {} : { silent: unreachableNames, fix });
     }
     default:
       return unreachable(effect);

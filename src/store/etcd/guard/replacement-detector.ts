@@ -17,36 +17,11 @@ import type { StoreMember } from "../member/index.js";
 import type { GuardDepsWithIdentity } from "./dependencies.js";
 import { writeMarker } from "./markers.js";
 import { PEER_STATUS_TIMEOUT_MS, type PeerQueryClient } from "./peer-client.js";
+import { RivalClusters } from "./rival-clusters.js";
 import { replacedError } from "./startup-errors.js";
 
 // After a loss of quorum, an operator can create a successor: a new cluster that replaces the old one. If members of the old cluster
 // then come back, both clusters could accept writes. This module runs in every member, and prevents or reports such a split brain.
-
-/** `trimast status` shows a rival cluster for this long after the last contact with it. */
-const RIVAL_EXPIRY_MS = 10_000;
-const RIVALS_MAX = 16;
-
-/** A rival is a second cluster that is running at the same time as this one. */
-export interface RivalCluster {
-  /**
-   * - "successor": it was created to replace this cluster.
-   * - "predecessor": this cluster was created to replace it.
-   * - "founding": it was bootstrapped separately with the same cluster ID, for example by members that had lost their disks.
-   */
-  readonly kind: "successor" | "predecessor" | "founding";
-  /** The name of one of that cluster's members. */
-  readonly at: string;
-}
-
-const CHOOSE_ONE_CLUSTER_FIX = "unless this is a drill, stop the masters of one cluster, and add them to the other";
-const RIVAL_MESSAGES = {
-  successor: { what: "a cluster that was created from this one is also running", fix: CHOOSE_ONE_CLUSTER_FIX },
-  predecessor: { what: "the cluster that this one replaces is still running", fix: CHOOSE_ONE_CLUSTER_FIX },
-  founding: {
-    what: "it was bootstrapped twice, and both clusters have accepted writes",
-    fix: "find the members that started with an empty directory, and stop them. Then mount their disks, or add them as new members",
-  },
-} as const satisfies Record<RivalCluster["kind"], { readonly what: string; readonly fix: string }>;
 
 /** A cluster that was created from this one by --force-new-cluster or by `trimast recover`. */
 interface SuccessorCluster {
@@ -75,14 +50,13 @@ interface ReplacementDetectorDeps {
 export class ReplacementDetector {
   /** This promise rejects with a `StartRefused` error when this member must stop. It never resolves. */
   readonly replaced: Promise<never>;
-  /** The dependencies of the guard, which is the set of checks that keep a member from running with the wrong data or cluster. */
+  readonly rivalClusters: RivalClusters;
   readonly #guardDeps: GuardDepsWithIdentity;
   readonly #member: StoreMember;
   readonly #peerClient: PeerQueryClient;
   readonly #overruledSuccessorIds: Set<string>;
   /** The decisions that are pending or have stopped this member, by the successor's ID. */
   readonly #decisions = new Map<string, Promise<void>>();
-  readonly #rivalsByKey = new Map<string, RivalCluster & { readonly lastSeenMs: number }>();
   #rejectReplaced: (error: unknown) => void = () => {};
   #hasSeenForcedSuccessor = false;
 
@@ -90,6 +64,7 @@ export class ReplacementDetector {
     this.#guardDeps = guardDeps;
     this.#member = deps.member;
     this.#peerClient = deps.peerClient;
+    this.rivalClusters = new RivalClusters(guardDeps.host.log, () => deps.member.nowMs());
     this.#overruledSuccessorIds = new Set(deps.overruledSuccessorIds);
     this.replaced = new Promise((_, reject) => {
       this.#rejectReplaced = reject;
@@ -97,13 +72,10 @@ export class ReplacementDetector {
     this.replaced.catch(() => {});
   }
 
-  /** The rival clusters that were seen recently, for `trimast status`. */
-  get rivals(): readonly RivalCluster[] {
-    return [...this.#rivalsByKey.values()].filter((rival) => this.#isRecent(rival)).map(({ kind, at }) => ({ kind, at }));
-  }
   get hasPendingDecision(): boolean {
     return this.#decisions.size > 0;
   }
+
   /** Resolves when all decisions so far allow this member to keep running. */
   async waitForDecisions(): Promise<void> {
     await Promise.all(this.#decisions.values());
@@ -124,8 +96,10 @@ export class ReplacementDetector {
 
   /** Serves a peer's request for this member's status report. */
   async serveStatus(request: Uint8Array): Promise<Uint8Array> {
-    const [ownStatus, peerStatus] = [await this.buildStatus(), decodePeerStatus(request)];
+    const ownStatus = await this.buildStatus();
+    const peerStatus = decodePeerStatus(request);
     if (peerStatus !== undefined) this.#processPeerStatus(peerStatus, ownStatus);
+    // Processing the peer's report may have overruled another successor.
     return encodePeerStatus({ ...ownStatus, overruled: [...this.#overruledSuccessorIds] });
   }
 
@@ -135,6 +109,7 @@ export class ReplacementDetector {
     const ownStatus = await this.buildStatus().catch(() => undefined);
     const peerStatus = ownStatus && (await this.#peerClient.fetchStatus(peer.url, ownStatus));
     if (ownStatus !== undefined && peerStatus !== undefined) this.#processPeerStatus(peerStatus, ownStatus);
+
     // A cluster that Trimast 0.4.0 has recovered does not report the recovery. It is recognized by its cluster ID, which is derived
     // from the old ID, and its age is unknown.
     if (peerStatus?.recovery === undefined && hostRecords.isRecoveredId(peer.clusterId, identity.clusterId))
@@ -152,8 +127,6 @@ export class ReplacementDetector {
       clusterId: hexId(identity.clusterId),
       memberIds: member.state.members.list().map(({ id }) => hexId(id)),
       quorumAgeMs,
-      // Report whether this member has lost data: either its key-value state, or log entries that it had acknowledged. `raft.floor()`
-      // is defined while such entries may be missing.
       loss: classifyLoss(member.hasState, member.raft.floor()),
       overruled: [...this.#overruledSuccessorIds],
       // The recovered cluster is at least as old as its quorum, even if the wall clock was set back.
@@ -161,60 +134,47 @@ export class ReplacementDetector {
         ancestors: recoveryRecord.ancestors,
         ageMs: Math.max(quorumAgeMs, host.clock.wallMs() - recoveryRecord.beganWallMs),
       },
-      // During a membership change, these are the voters after the change.
       nextVoters: encodeNextVoters(member.raft.electorate()),
       isRestored: identity.isRestored,
     };
   }
 
-  /** Records a rival cluster, and logs an error unless it was already seen recently. */
-  recordRival(rival: RivalCluster): void {
-    for (const [key, existing] of this.#rivalsByKey) if (!this.#isRecent(existing)) this.#rivalsByKey.delete(key);
-    const key = `${rival.kind} ${rival.at}`;
-    if (!this.#rivalsByKey.has(key)) {
-      if (this.#rivalsByKey.size >= RIVALS_MAX) return;
-      const { what, fix } = RIVAL_MESSAGES[rival.kind];
-      this.#guardDeps.host.log.error(`the cluster may be split: ${what}`, { at: rival.at, fix });
-    }
-    this.#rivalsByKey.set(key, { ...rival, lastSeenMs: this.#member.nowMs() });
-  }
-
-  #isRecent({ lastSeenMs }: { readonly lastSeenMs: number }): boolean {
-    return this.#member.nowMs() - lastSeenMs <= RIVAL_EXPIRY_MS;
-  }
-
   #processPeerStatus(peerStatus: PeerStatus, ownStatus: PeerStatus): void {
-    // --force-new-cluster keeps the cluster ID. Each use of it instead begins an incarnation of the cluster, with an ID of its own.
-    // `describeTo` builds the handshake data for a given member. The list of incarnations in it is the same for every member.
+    const { name, clusterId, recovery } = peerStatus;
+    if (this.#isFromRunningPredecessor(peerStatus, ownStatus)) this.rivalClusters.record({ kind: "predecessor", at: name });
+
+    if (!isSuccessorOf(peerStatus, ownStatus)) return;
+    // A member that has lost its key-value state cannot tell whether its own cluster was recovered even later.
+    if (!this.#member.hasState) return;
+    if (this.#guardDeps.hostRecords.trustsRecoveryReports())
+      this.#decideOnSuccessor({ id: clusterId, memberName: name, createdBy: "recover", ageMs: recovery?.ageMs });
+  }
+
+  /**
+   * Whether this cluster is itself a successor, which the peer's cluster has overruled. While such a predecessor runs, this cluster does
+   * not claim the Kubernetes API's virtual IP.
+   */
+  #isFromRunningPredecessor(peerStatus: PeerStatus, ownStatus: PeerStatus): boolean {
+    // --force-new-cluster keeps the cluster ID, so such a successor is identified by an incarnation ID, which each use of the flag creates.
     const { incarnations = [] } = this.#member.incarnation.describeTo(this.#member.id);
-    // A peer that has overruled this cluster belongs to a predecessor that is still running. Its `overruled` list names this cluster by
-    // an incarnation ID after --force-new-cluster, and by the cluster ID after `trimast recover`.
-    //
-    // A cluster that is left over from a recovery drill may also have overruled this cluster's ID, although it is no predecessor.
-    // Mistaking it for one would be harmful, because this cluster does not claim the Kubernetes API's virtual IP while a predecessor is
-    // running. The cluster ID therefore counts only if the peer's cluster was never recovered, or is a known ancestor of this one.
+    if (incarnations.some(({ id = 0n }) => peerStatus.overruled.includes(hexId(id)))) return true;
+
+    // A successor from `trimast recover` is identified by its cluster ID. The test for an ancestor excludes a cluster that is left over
+    // from an earlier recovery drill, which may have overruled this one too.
     const mayBeAncestor = peerStatus.recovery === undefined || ownStatus.recovery?.ancestors.includes(peerStatus.clusterId) === true;
-    const ownIds = [...(mayBeAncestor ? [ownStatus.clusterId] : []), ...incarnations.map(({ id = 0n }) => hexId(id))];
-    if (ownIds.some((id) => peerStatus.overruled.includes(id))) this.recordRival({ kind: "predecessor", at: peerStatus.name });
-    // A member that has lost its key-value state cannot tell whether its own cluster was recovered, so it must not decide.
-    // `trustsRecoveries` is false if peers are not authenticated with the cluster's CA, or if this cluster is still being created.
-    if (isSuccessorOf(peerStatus, ownStatus) && this.#member.hasState && this.#guardDeps.hostRecords.trustsRecoveries())
-      this.#decideOnSuccessor({
-        id: peerStatus.clusterId,
-        memberName: peerStatus.name,
-        createdBy: "recover",
-        ageMs: peerStatus.recovery?.ageMs,
-      });
+    return mayBeAncestor && peerStatus.overruled.includes(ownStatus.clusterId);
   }
 
   #decideOnSuccessor(successorCluster: SuccessorCluster): void {
     const { id, ageMs: successorAgeMs } = successorCluster;
     if (this.#decisions.has(id) || this.#member.stopped) return;
+
     const ownEvidence = { quorumAgeMs: this.#member.quorum.ageMs, successorAgeMs, hasOverruled: this.#overruledSuccessorIds.has(id) };
     if (provesOldClusterAlive(ownEvidence)) {
       void this.#overruleSuccessor(successorCluster);
       return;
     }
+
     const decision = this.#consultOwnCluster(successorCluster).then(() => {
       this.#decisions.delete(id);
     });
@@ -227,7 +187,9 @@ export class ReplacementDetector {
    * kept its quorum. It uses one-off requests, because a member that has just started has no Raft connections yet.
    */
   async #consultOwnCluster(successorCluster: SuccessorCluster): Promise<void> {
-    const [guardDeps, member, startedAtMs] = [this.#guardDeps, this.#member, this.#member.nowMs()];
+    const guardDeps = this.#guardDeps;
+    const member = this.#member;
+    const startedAtMs = member.nowMs();
     const { id, ageMs } = successorCluster;
     const urls = member.state.members.list().flatMap((m) => (m.id === member.id ? [] : m.peerUrls));
     const confirmsOldCluster = async (url: string): Promise<boolean> => {
@@ -238,18 +200,18 @@ export class ReplacementDetector {
         provesOldClusterAlive({ ...peer, successorAgeMs, hasOverruled: peer.overruled.includes(id) })
       );
     };
-    const mayKeepRunning = (
-      await Promise.all([...urls.map(confirmsOldCluster), ageMs !== undefined && this.#majorityRunsOlderVersion()])
-    ).includes(true);
+
+    const isAgeKnown = ageMs !== undefined;
+    const reasonsToKeepRunning = await Promise.all([...urls.map(confirmsOldCluster), isAgeKnown && this.#majorityRunsOlderVersion()]);
     if (member.stopped) return;
-    if (mayKeepRunning) return this.#overruleSuccessor(successorCluster);
-    const what = describeReplacement(successorCluster, guardDeps.messageContext.name);
-    // `onRule` lets tests observe which decision was made.
+    if (reasonsToKeepRunning.includes(true)) return this.#overruleSuccessor(successorCluster);
+
+    const reason = describeReplacement(successorCluster, guardDeps.messageContext.name);
     guardDeps.onRule?.("replaced");
     // The marker file prevents this member from starting again. It is not written if the successor's age is unknown, because the
     // decision is then a guess.
-    if (ageMs !== undefined) await writeMarker(guardDeps.host, `replaced-${id}`, [what, ...urls]);
-    throw replacedError(guardDeps.messageContext, id, what);
+    if (isAgeKnown) await writeMarker(guardDeps.host, `replaced-${id}`, [reason, ...urls]);
+    throw replacedError(guardDeps.messageContext, id, reason);
   }
 
   /**
@@ -258,24 +220,26 @@ export class ReplacementDetector {
    */
   async #majorityRunsOlderVersion(): Promise<boolean> {
     const { identity } = this.#guardDeps;
-    const peerClient = this.#peerClient;
     const voters = this.#member.state.members.list().filter(({ isLearner }) => !isLearner);
-    const isOlderVersionWithLeader = async (url: string): Promise<boolean> => {
-      // A current version begins to serve its status report no later than its member list. A peer that serves the list but no report
-      // therefore runs an older version.
-      if (
-        (await peerClient.fetchMemberList(url, "members", PEER_STATUS_TIMEOUT_MS)) === undefined ||
-        (await peerClient.fetchStatus(url)) !== undefined
-      )
-        return false;
-      // With "quorum", the peer returns its member list only if its cluster has a leader.
-      const quorumList = await peerClient.fetchMemberList(url, "quorum");
-      return quorumList?.clusterId === identity.clusterId && includesMember(quorumList, identity.id);
-    };
     const checkVoter = async ({ peerUrls }: Member): Promise<boolean> =>
-      (await Promise.all(peerUrls.map(isOlderVersionWithLeader))).includes(true);
+      (await Promise.all(peerUrls.map((url) => this.#isOlderVersionWithLeader(url)))).includes(true);
     const results = await Promise.all(voters.filter(({ id }) => id !== identity.id).map(checkVoter));
-    return results.filter(Boolean).length > voters.length / 2;
+    const olderVoterCount = results.filter(Boolean).length;
+    return olderVoterCount > voters.length / 2;
+  }
+
+  async #isOlderVersionWithLeader(url: string): Promise<boolean> {
+    const { identity } = this.#guardDeps;
+    // Only an older version serves its member list but no status report. The list is requested first, because a current version
+    // that is still starting begins to serve its report no later than its list.
+    const localList = await this.#peerClient.fetchMemberList(url, "localMembers", PEER_STATUS_TIMEOUT_MS);
+    if (localList === undefined) return false;
+    const status = await this.#peerClient.fetchStatus(url);
+    if (status !== undefined) return false;
+
+    // A linearizable read succeeds only with a leader.
+    const currentList = await this.#peerClient.fetchMemberList(url, "linearizableMembers");
+    return currentList?.clusterId === identity.clusterId && includesMember(currentList, identity.id);
   }
 
   /**
@@ -283,7 +247,7 @@ export class ReplacementDetector {
    * successor's age is unknown, in which case the decision is only a guess.
    */
   async #overruleSuccessor({ id, memberName, ageMs }: SuccessorCluster): Promise<void> {
-    this.recordRival({ kind: "successor", at: memberName });
+    this.rivalClusters.record({ kind: "successor", at: memberName });
     if (ageMs === undefined || this.#overruledSuccessorIds.has(id)) return;
     this.#overruledSuccessorIds.add(id);
     this.#guardDeps.onRule?.("keptQuorum");

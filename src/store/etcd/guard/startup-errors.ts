@@ -3,9 +3,8 @@ import { IDENTITY_FILE, StartRefused, type StartRejection } from "../decision/in
 import { type AdviceContext, CannotRecover, createWipedDirectoryError, FORCED_FILE, WrongDirectory } from "../member/index.js";
 import type { GuardDeps, MessageContext } from "./dependencies.js";
 
-// Builds the errors that an operator sees when a member cannot start safely. Each describes the problem (`what`) and
-// how to fix it (`fix`). In messages, a "master" is a control-plane process, which contains one member of the etcd-compatible
-// store, and the "log" is that member's WAL. `rejoinFix` is the advice on how to add this member to its cluster again.
+// Builds the errors that an operator sees when a store member cannot start safely. Each describes the problem and how to fix it.
+// The messages call the control-plane process that contains the member a "master".
 
 /** Thrown if the data directory belongs to a member that was removed from its cluster. */
 export class MemberRemoved extends Error {
@@ -43,18 +42,17 @@ export function createStartupError(rejection: StartRejection, context: ErrorCont
       return new Error(
         `${IDENTITY_FILE} is damaged, and there is no log with this member's ID: move its data directory away, then remove the member and add it again`,
       );
-    // The flags differ from those with which the member was restored.
-    case "otherConfiguration":
+    case "flagsChangedSinceRestore":
       return new WrongDirectory(
-        `the data directory belongs to member ${hexId(rejection.stored.id)} of cluster ${hexId(rejection.stored.clusterId)}, which was restored with a different list of masters: use another data directory, or the configuration with which this directory was created`,
+        `the data directory belongs to member ${hexId(rejection.storedIds.id)} of cluster ${hexId(rejection.storedIds.clusterId)}, which was restored with a different list of masters: use another data directory, or the configuration with which this directory was created`,
       );
     case "etcdAmongMembers": {
-      const { at: peer, version } = rejection;
+      const { foundAt: peer, version } = rejection;
       return new EtcdAmongMembers(
         `${peer.name} at ${peer.url} runs etcd ${version}, and ${name} runs Trimast: they cannot be members of one cluster. Start all members with the same program`,
       );
     }
-    case "ranBefore":
+    case "directoryWiped":
       return lostDataError(rejection, context);
     case "otherClusterExists":
       return otherClusterError(rejection, context);
@@ -64,13 +62,12 @@ export function createStartupError(rejection: StartRejection, context: ErrorCont
     case "logAbsent":
       return new CannotRecover("logAbsent", "the log is missing", adviceContext(rejection.id, context));
     // Another member on this host (the sibling) was restored from a backup, but this member was not.
-    case "olderDirectory": {
-      const { own, sibling } = rejection;
-      const what = `${dataDir} holds data of cluster ${hexId(own.clusterId)}, from before a restore or from elsewhere; ${sibling.directory} belongs to cluster ${hexId(sibling.clusterId)}`;
+    case "predatesRestore": {
+      const { ownIds, sibling } = rejection;
+      const what = `${dataDir} holds data of cluster ${hexId(ownIds.clusterId)}, from before a restore or from elsewhere; ${sibling.directory} belongs to cluster ${hexId(sibling.clusterId)}`;
       return new StartRefused({ reason: "otherCluster", what, fix: rejoinFix });
     }
-    // --force-new-cluster has been used before. FORCED_FILE records this, so that the flag takes effect only once.
-    case "forceSpent": {
+    case "forceAlreadyUsed": {
       const fix = `start without ${FORCE_FLAG}; to force a second time, delete ${pathOf(FORCED_FILE)}`;
       return new StartRefused({
         reason: "force",
@@ -82,12 +79,8 @@ export function createStartupError(rejection: StartRejection, context: ErrorCont
       return quorumNotLostError(rejection, context.messageContext);
     // A new cluster, created by --force-new-cluster or `trimast recover`, has replaced this member's cluster.
     case "replaced": {
-      const { id: newClusterId, what: description } = rejection.marker;
-      return replacedError(
-        context.messageContext,
-        newClusterId,
-        description || `the cluster was replaced by a new cluster without ${name}`,
-      );
+      const { id, reason } = rejection.marker;
+      return replacedError(context.messageContext, id, reason || `the cluster was replaced by a new cluster without ${name}`);
     }
     default:
       return unreachable(rejection);
@@ -100,15 +93,11 @@ const adviceContext = (id: MemberId, { flags, messageContext }: ErrorContext): A
   advertisePeerUrls: flags.peerUrls,
 });
 
-/**
- * The member has run before, but its data is gone. `evidenceSource` is what shows that it has run: a record on this host
- * ("machine"), another member ("peer"), an earlier report by another member that is recorded in the data directory
- * ("directory"), or a restore ("restore").
- */
-function lostDataError({ id, evidenceSource }: RejectionByRule<"ranBefore">, context: ErrorContext): Error {
+/** The member's data is gone. The advice depends on the evidence that the member has run before. */
+function lostDataError({ id, evidenceSource }: RejectionByRule<"directoryWiped">, context: ErrorContext): Error {
   const { name, dataDir, rejoinFix } = context.messageContext;
-  if (evidenceSource === "machine") return context.messageContext.createMissingDataError();
-  if (evidenceSource === "directory") return createWipedDirectoryError(adviceContext(id, context));
+  if (evidenceSource === "machineRecord") return context.messageContext.createMissingDataError();
+  if (evidenceSource === "storedPeerReport") return createWipedDirectoryError(adviceContext(id, context));
   if (evidenceSource === "peer") {
     // The message starts like etcd's.
     const what = `member ${hexId(id)} has already been bootstrapped, but ${dataDir} holds no data`;
@@ -120,7 +109,7 @@ function lostDataError({ id, evidenceSource }: RejectionByRule<"ranBefore">, con
 
 /** The member would bootstrap a cluster, but a peer or another data directory on this host (`other`) belongs to a different one. */
 function otherClusterError(
-  { at: other, clusterId }: RejectionByRule<"otherClusterExists">,
+  { foundAt: other, clusterId }: RejectionByRule<"otherClusterExists">,
   { flags, messageContext: { name, rejoinFix } }: ErrorContext,
 ): Error {
   if ("url" in other) {
@@ -135,19 +124,15 @@ function otherClusterError(
   return new StartRefused({ reason: "otherCluster", what, fix });
 }
 
-/**
- * `memberListFreshness` describes the member lists that the peers returned: "current" if a quorum confirmed one of them, "stale"
- * if they may be outdated, and "none" if no peer responded.
- */
 function cannotJoinError(
-  { lists: memberListFreshness }: RejectionByRule<"notAdded">,
+  { listFreshness }: RejectionByRule<"notAdded">,
   { flags, messageContext: { name } }: ErrorContext,
   lastPeerError: string | undefined,
 ): Error {
   const urls = flags.peerUrls.join();
   const add = `add it first (etcdctl member add ${name} --peer-urls=${urls})`;
-  if (memberListFreshness === "current") return new CannotJoin(`the cluster has no member at ${urls}: ${add}`);
-  if (memberListFreshness === "stale")
+  if (listFreshness === "current") return new CannotJoin(`the cluster has no member at ${urls}: ${add}`);
+  if (listFreshness === "stale")
     return new CannotJoin(
       `the reachable members have no quorum, and cannot confirm that a member was added at ${urls}: start the other members, or ${add}`,
     );
@@ -156,21 +141,15 @@ function cannotJoinError(
   );
 }
 
-/**
- * --force-new-cluster is only for a cluster that has lost its quorum. `clusterState` says why this cluster has not: the peers
- * have a quorum and no longer list this member ("goesOnWithout"), can elect a leader ("canElect"), or have one ("hasLeader").
- */
-function quorumNotLostError(
-  { finding: clusterState, names: peerNames }: RejectionByRule<"quorumNotLost">,
-  { name, rejoinFix, pathOf }: MessageContext,
-): Error {
-  if (clusterState === "goesOnWithout")
+/** --force-new-cluster is only for a cluster that has lost its quorum. */
+function quorumNotLostError({ finding, peerNames }: RejectionByRule<"quorumNotLost">, { name, rejoinFix, pathOf }: MessageContext): Error {
+  if (finding === "runsWithoutThisMember")
     return new StartRefused({
       reason: "force",
       what: `${FORCE_FLAG}: the quorum is not lost: the cluster is running without ${name} (reported by ${peerNames})`,
       fix: `remove the flag; ${rejoinFix}. To force a new cluster anyway, stop the other masters and delete ${pathOf(FORCED_FILE)}`,
     });
-  const why = clusterState === "canElect" ? "the quorum is not lost, a majority can be reached" : "the cluster has a leader";
+  const why = finding === "canElect" ? "the quorum is not lost, a majority can be reached" : "the cluster has a leader";
   const forceAnyway = "To force a new cluster anyway, stop the other masters first";
   const fix = `start without ${FORCE_FLAG}; if this master cannot start that way: ${rejoinFix}. ${forceAnyway}`;
   return new StartRefused({ reason: "force", what: `${FORCE_FLAG}: ${why} (${peerNames})`, fix });

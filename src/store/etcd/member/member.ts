@@ -75,7 +75,7 @@ export class StoreMember {
   readonly health: Health;
   readonly quorum: QuorumMonitor;
   readonly incarnation: IncarnationTracker;
-  readonly denials: HandshakeRejectionHandler;
+  readonly handshakeRejections: HandshakeRejectionHandler;
   readonly counters: MemberCounters = newCounters();
   readonly #store: StateStore;
   readonly #wal: Wal;
@@ -140,7 +140,11 @@ export class StoreMember {
     this.#distance = new RoundTripMonitor(this, loop);
     this.quorum = new QuorumMonitor(this);
     this.incarnation = new IncarnationTracker(this, opened.lineage, fatal);
-    this.denials = new HandshakeRejectionHandler(this, { hardStateFile, isFirstBoot: opened.isFirstBoot, halt: () => this.#halt() });
+    this.handshakeRejections = new HandshakeRejectionHandler(this, {
+      hardStateFile,
+      isFirstBoot: opened.isFirstBoot,
+      halt: () => this.#halt(),
+    });
     this.peers = this.#createPeers();
     this.#watches = new WatchStreams(this, loop);
     const base = { parts, raft, state, store, wal, promise: hardStateFile, loop, counters, failed, fatal };
@@ -156,7 +160,7 @@ export class StoreMember {
     const install = installation.offer.bind(installation);
     const backoff = new Backoff(clock, REPAIR_BACKOFF);
     this.#receiver = new SnapshotReceiver({ backend: store, disk: host.disk, log, backoff, onRule: parts.onRule, install, fatal });
-    this.#repair = new Repair({ ...base, backoff, onStateLost: (error) => this.#stateLost(error) });
+    this.#repair = new Repair({ ...base, hardStateFile, backoff, onStateLost: (error) => this.#stateLost(error) });
     this.#limits = new LimitsReplicator(this);
     this.#spotCheck = new SpotCheck(this, () => this.#stepAside());
   }
@@ -217,7 +221,7 @@ export class StoreMember {
       log: host.log,
       self: config.id,
       clusterId: config.clusterId,
-      speaks: SUPPORTED_CLUSTER_VERSION,
+      maxClusterVersion: SUPPORTED_CLUSTER_VERSION,
       answerMs: this.times.answerMs,
       clusterVersion: () => this.state.members.clusterVersion,
       limits: localLimits(config),
@@ -236,14 +240,14 @@ export class StoreMember {
         connected: () => {
           this.#loop.wake();
           this.#spotCheck.linkCameUp();
-          this.denials.linkCameUp();
+          this.handshakeRejections.linkCameUp();
           void this.#distance.measure();
           this.#limits.check();
           this.#linkChanged(true);
         },
         unreachable: (peer) => this.#loop.enqueue({ kind: "unreachable", peer }),
         removed: () => this.#removal.learn(),
-        denied: (by, witness) => this.denials.handleRejection(by, witness),
+        denied: (by, witness) => this.handshakeRejections.handleRejection(by, witness),
         secondProcess: () => this.parts.onRule?.("secondProcessRefused"),
         call: (_from, call) => answerCall(this, call),
         snapshotChunk: (_from, chunk) => this.#receiver.receiveChunk(chunk),
@@ -532,7 +536,7 @@ export class StoreMember {
     const lastTerm = this.raft.termAt(lastIndex);
     // After a failed snapshot installation, Raft's log differs from the one on disk.
     if (lastTerm === undefined || this.#store.condition === "replacing") return;
-    await this.#promise.update({ cleanEnd: { index: lastIndex, term: lastTerm }, position: this.#wal.position() });
+    await this.#promise.update({ logEndAtShutdown: { index: lastIndex, term: lastTerm }, walPosition: this.#wal.position() });
   }
 
   async #handOver(): Promise<void> {

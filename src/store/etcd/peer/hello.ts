@@ -10,7 +10,7 @@ import {
 } from "../../../lib/wire/gen/trimast-peer.js";
 
 // Builds and checks the handshake (`Hello`) that members exchange when a peer connection opens. The checks return the reason for
-// rejecting the peer, or an empty string to accept it. Besides comparing IDs and versions, they guard against two dangers:
+// rejecting the peer, or ACCEPTED. Besides comparing IDs and versions, they guard against two dangers:
 //
 // - A member whose data directory was wiped or replaced by an old copy, and which may have forgotten its Raft votes. To detect this,
 //   each boot of a member has a counter and a random nonce. The member sends them in the handshake, and its peers record them and
@@ -20,6 +20,9 @@ import {
 
 /** Version of the peer protocol, whose frames are defined in proto/trimast/peer.proto. */
 export const PEER_PROTOCOL = 1;
+
+/** In a handshake, an empty reason means that the peer is accepted. It is falsy, so `a || b` yields the first rejection. */
+const ACCEPTED = "";
 
 /**
  * These are the reasons for rejecting a peer. Members that run other versions of Trimast compare REMOVED and OLD_COPY literally, so
@@ -37,13 +40,13 @@ export interface BootRecords {
   /** Identifies this member's current boot. */
   readonly own: Readonly<Boot>;
   /** False if the boot conflicts with the one that is recorded for that member. */
-  isCurrent(id: MemberId, boot: Boot): boolean;
+  isConsistent(id: MemberId, boot: Boot): boolean;
   record(id: MemberId, boot: Boot): void;
   /**
    * Returns the directory tag of that member's recorded boot. The tag is the part of the nonce that stays the same across boots, and so
    * identifies the data directory.
    */
-  seenTag(id: MemberId): number | undefined;
+  recordedDirectoryTag(id: MemberId): number | undefined;
 }
 
 export interface IncarnationChecker {
@@ -56,8 +59,8 @@ export interface IncarnationChecker {
 export interface HelloOptions {
   readonly self: MemberId;
   readonly clusterId: ClusterId;
-  /** The newest cluster version that this member supports. It is named after the handshake field in which it is sent. */
-  readonly speaks: number;
+  /** The newest cluster version that this member supports. */
+  readonly maxClusterVersion: number;
   /** The cluster's version. A peer that supports only older versions is rejected. */
   readonly clusterVersion: () => number;
   /** This member's configured limits, such as its storage quota. */
@@ -78,11 +81,11 @@ export interface HelloOptions {
 }
 
 export function encodeHelloFrame(
-  { self, clusterId, speaks, limits, boots, incarnation }: HelloOptions,
+  { self, clusterId, maxClusterVersion, limits, boots, incarnation }: HelloOptions,
   toId: MemberId,
   extraFields: HelloInit,
 ): Bytes {
-  const ownFields = { protocol: PEER_PROTOCOL, clusterId, memberId: self, speaks, limits, start: boots.own };
+  const ownFields = { protocol: PEER_PROTOCOL, clusterId, memberId: self, speaks: maxClusterVersion, limits, start: boots.own };
   return Frame.bytes({ hello: { ...ownFields, toId, lineage: incarnation.describeTo(toId), ...extraFields } });
 }
 
@@ -105,30 +108,28 @@ export function checkIncomingHello(options: HelloOptions, hello: Hello, { isMemb
   // A peer that is not in the member list must send its URLs, or this member could not connect back to it.
   const acceptsNonMember = (): boolean => options.acceptsNonMembers() && hello.peerUrls.length > 0;
   if (!isMember && !acceptsNonMember()) return "unknown member";
-  return (
-    checkIncarnation(options, hello) ||
-    checkVersionAndBoot(options, hello) ||
-    (areDifferentBoots(connectedBoot, hello.start) ? SECOND_PROCESS : "")
-  );
+
+  const reason = checkIncarnation(options, hello) || checkVersionAndBoot(options, hello);
+  if (reason !== ACCEPTED) return reason;
+  return areDifferentBoots(connectedBoot, hello.start) ? SECOND_PROCESS : ACCEPTED;
 }
 
 /**
  * True if the sender of this handshake rejects this member's current boot. A peer that has found a boot to conflict with its record
  * sends that boot back in `hello.denied`.
  */
-export const rejectsOwnBoot = ({ boots, clusterId, self, wasRemoved }: HelloOptions, hello: Hello): boolean =>
-  hello.denied !== undefined &&
-  !areDifferentBoots(hello.denied, boots.own) &&
-  hello.clusterId === clusterId &&
-  hello.toId === self &&
-  !wasRemoved(memberId(hello.memberId));
+export function rejectsOwnBoot({ boots, clusterId, self, wasRemoved }: HelloOptions, hello: Hello): boolean {
+  const deniesCurrentBoot = hello.denied !== undefined && !areDifferentBoots(hello.denied, boots.own);
+  const isForThisMember = hello.clusterId === clusterId && hello.toId === self;
+  return deniesCurrentBoot && isForThisMember && !wasRemoved(memberId(hello.memberId));
+}
 
 /** A peer that rejects this member's boot reports its own boot, and the directory tag that it has recorded for this member. */
 export interface RejectionReport {
   /** The current boot of the rejecting peer. */
   readonly start: Boot | undefined;
   /** The directory tag that the peer has recorded for this member. Trimast versions before 0.6.0 do not send it. */
-  readonly seenTag: number | undefined;
+  readonly recordedDirectoryTag: number | undefined;
 }
 
 /**
@@ -136,38 +137,46 @@ export interface RejectionReport {
  * distinguish from an absent field.
  */
 export function seenTagField({ boots }: HelloOptions, id: MemberId): Pick<HelloInit, "seenTag"> {
-  return { seenTag: (boots.seenTag(id) ?? -1) + 1 };
+  const tag = boots.recordedDirectoryTag(id);
+  return { seenTag: tag === undefined ? 0 : tag + 1 };
 }
+
 export const readRejectionReport = ({ start, seenTag }: Hello): RejectionReport => ({
   start,
-  seenTag: seenTag === 0 ? undefined : seenTag - 1,
+  recordedDirectoryTag: seenTag === 0 ? undefined : seenTag - 1,
 });
 
 export interface HelloResponseCheck {
   /** The reason why either side rejects the connection, or an empty string if both accept it. */
   readonly why: string;
   /** The peer's boot, if it conflicts with the recorded one. The peer is then running on a different data directory than before. */
-  readonly denied?: Boot | undefined;
+  readonly rejectedBoot?: Boot | undefined;
 }
 
-/** Checks the response to this member's own handshake. If the peer has rejected the handshake, `hello.refused` contains its reason. */
+/** Checks the response to this member's own handshake. If both sides reject the connection, the peer's reason is reported. */
 export function checkHelloResponse(options: HelloOptions, hello: Hello, expected: MemberId): HelloResponseCheck {
-  if (hello.clusterId !== options.clusterId) return { why: hello.refused || "cluster ID mismatch" };
-  // Check this even if the peer has rejected the handshake, because that is how a member learns of a --force-new-cluster.
-  const otherIncarnation = checkIncarnation(options, hello);
-  if (otherIncarnation !== "" || hello.memberId !== expected)
-    return { why: hello.refused || otherIncarnation || "a different member responded at this address" };
-  const rejection = checkVersionAndBoot(options, hello);
-  return { why: hello.refused || rejection, denied: rejection === OLD_COPY ? hello.start : undefined };
+  // The checks run even if the peer has refused, because `checkIncarnation` is how a member learns of a --force-new-cluster.
+  const ownCheck = checkResponder(options, hello, expected);
+  return { ...ownCheck, why: hello.refused || ownCheck.why };
+}
+
+function checkResponder(options: HelloOptions, hello: Hello, expected: MemberId): HelloResponseCheck {
+  if (hello.clusterId !== options.clusterId) return { why: "cluster ID mismatch" };
+  const incarnationReason = checkIncarnation(options, hello);
+  if (incarnationReason !== ACCEPTED) return { why: incarnationReason };
+  if (hello.memberId !== expected) return { why: "a different member responded at this address" };
+
+  const why = checkVersionAndBoot(options, hello);
+  return { why, rejectedBoot: why === OLD_COPY ? hello.start : undefined };
 }
 
 function checkIncarnation({ incarnation }: HelloOptions, { memberId: id, lineage }: Hello): string {
-  if (incarnation.admit(memberId(id), lineage)) return "";
+  if (incarnation.admit(memberId(id), lineage)) return ACCEPTED;
   return lineage === undefined ? NO_INCARNATION : OTHER_INCARNATION;
 }
 
 function checkVersionAndBoot({ clusterVersion, boots }: HelloOptions, hello: Hello): string {
   const { speaks: peerMaxVersion, start: boot, memberId: id } = hello;
   if (peerMaxVersion < clusterVersion()) return TOO_OLD;
-  return boot === undefined || boots.isCurrent(memberId(id), boot) ? "" : OLD_COPY;
+  return boot === undefined || boots.isConsistent(memberId(id), boot) ? ACCEPTED : OLD_COPY;
 }

@@ -455,7 +455,7 @@ export class Peers {
     this.#options.handlers.connected(peer.id);
   }
 
-  #turnedAway(peer: Peer, link: Link, hello: Hello | undefined, { why, denied }: HelloResponseCheck): void {
+  #turnedAway(peer: Peer, link: Link, hello: Hello | undefined, { why, rejectedBoot: denied }: HelloResponseCheck): void {
     const { clusterId, handlers, log } = this.#options;
     const reason = denied === undefined ? why : OTHER_DIRECTORY;
     if (reason !== peer.toldReason)

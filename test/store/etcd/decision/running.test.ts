@@ -31,10 +31,10 @@ test.each([
   { witness: "continues", isListed: true, holdsNothing: false, verdict: "stop oldCopy true" },
   { witness: "continues", isListed: false, holdsNothing: false, verdict: "stop oldCopy true" },
   { witness: "unknown", isListed: true, holdsNothing: false, verdict: "stop oldCopy false" },
-  { witness: "unknown", isListed: false, holdsNothing: false, verdict: "goOn otherFounding" },
-  { witness: "contradicts", isListed: true, holdsNothing: false, verdict: "goOn otherFounding" },
-  { witness: "unknown", isListed: false, holdsNothing: true, verdict: "stop ranBefore true" },
-  { witness: "contradicts", isListed: true, holdsNothing: true, verdict: "stop ranBefore false" },
+  { witness: "unknown", isListed: false, holdsNothing: false, verdict: "keepRunning secondBootstrap" },
+  { witness: "contradicts", isListed: true, holdsNothing: false, verdict: "keepRunning secondBootstrap" },
+  { witness: "unknown", isListed: false, holdsNothing: true, verdict: "stop directoryWiped true" },
+  { witness: "contradicts", isListed: true, holdsNothing: true, verdict: "stop directoryWiped false" },
 ] as const)("a denial by a witness that $witness, listed $isListed, of a member that holds nothing $holdsNothing: $verdict", (row) => {
   const { witness, isListed, holdsNothing, verdict } = row;
   expect(
@@ -56,7 +56,7 @@ test("a witness that has seen this very directory proves an old copy, whoever it
     isPeerAMember: false,
     hasNoClientWrites: false,
   });
-  expect(decision).toEqual({ kind: "stop", rule: "oldCopy", isFinal: true });
+  expect(decision).toEqual({ kind: "stop", rule: "oldCopy", isPermanent: true });
 });
 
 test("a directory keeps its tag, and one that always had another is not believed at any count", () => {
@@ -74,12 +74,12 @@ test("a directory keeps its tag, and one that always had another is not believed
 describe("a member without links", () => {
   const voters = [1, 2, 3].map((n) => started(n));
   const foreign = (more = {}) => ({ members: voters, clusterId: OTHER, ...more });
-  const [RESTORED, FOUNDED] = [{ standing: { isRestored: true } }, { standing: { isRestored: false } }];
+  const [RESTORED, FOUNDED] = [{ status: { isRestored: true } }, { status: { isRestored: false } }];
   const WITHOUT = { members: voters.slice(1), quorum: true } as const;
 
   function judge(peers: Peers, more: Partial<DisconnectedVotersInput>): string {
     const identity: Identity = { id: id(1), clusterId: OURS, members: [], isInitialMember: true, isRestored: false };
-    let replies = withAnswers(NO_REPLIES, peers, queriesForUrls(["u2", "u3"], "members"));
+    let replies = withAnswers(NO_REPLIES, peers, queriesForUrls(["u2", "u3"], "localMembers"));
     for (let round = 0; round < 3; round++) {
       const verdict = decideOnDisconnectedVoters({
         identity,
@@ -90,7 +90,7 @@ describe("a member without links", () => {
         replies,
         ...more,
       });
-      if (verdict.kind === "goOn") return `goOn beside ${verdict.foreign.length}`;
+      if (verdict.kind === "keepRunning") return `keepRunning beside ${verdict.otherClusterVoters.length}`;
       if (verdict.kind === "stop") return verdict.rule;
       replies = withAnswers(replies, peers, verdict.queries);
     }
@@ -98,23 +98,28 @@ describe("a member without links", () => {
   }
 
   test.each<[string, Peers, Partial<DisconnectedVotersInput>, string]>([
-    ["its peers are down", {}, {}, "goOn beside 0"],
+    ["its peers are down", {}, {}, "keepRunning beside 0"],
     ["a restored cluster works at both", { 2: foreign({ quorum: true, ...FOUNDED }), 3: foreign(RESTORED) }, {}, "missedRestore"],
     ["that cluster's release does not say", { 2: foreign({ quorum: true }), 3: foreign() }, {}, "missedRestore"],
-    ["that cluster has no quorum", { 2: foreign(RESTORED), 3: foreign(RESTORED) }, {}, "goOn beside 2"],
-    ["it works at one only", { 2: foreign({ quorum: true, ...RESTORED }) }, {}, "goOn beside 1"],
-    ["it was founded empty", { 2: foreign({ quorum: true, ...FOUNDED }), 3: foreign(FOUNDED) }, {}, "goOn beside 2"],
+    ["that cluster has no quorum", { 2: foreign(RESTORED), 3: foreign(RESTORED) }, {}, "keepRunning beside 2"],
+    ["it works at one only", { 2: foreign({ quorum: true, ...RESTORED }) }, {}, "keepRunning beside 1"],
+    ["it was founded empty", { 2: foreign({ quorum: true, ...FOUNDED }), 3: foreign(FOUNDED) }, {}, "keepRunning beside 2"],
     [
       "the same, and this member holds nothing",
       { 2: foreign({ quorum: true, ...FOUNDED }), 3: foreign(FOUNDED) },
       { hasNoUniqueData: true },
       "missedRestore",
     ],
-    ["a peer with a quorum merely does not list it", { 2: WITHOUT }, {}, "goOn beside 0"],
-    ["that peer has its removal on record", { 2: WITHOUT }, { removedBy: [id(2)] }, "leftBehind"],
-    ["the same without a quorum", { 2: { members: voters.slice(1) } }, { removedBy: [id(2)] }, "goOn beside 0"],
-    ["the same while it serves", { 2: WITHOUT }, { removedBy: [id(2)], checksUnprovenRemoval: false }, "goOn beside 0"],
-    ["both have it, so it stops as any removed member does", { 2: WITHOUT, 3: WITHOUT }, { removedBy: [id(2), id(3)] }, "goOn beside 0"],
+    ["a peer with a quorum merely does not list it", { 2: WITHOUT }, {}, "keepRunning beside 0"],
+    ["that peer has its removal on record", { 2: WITHOUT }, { removedBy: [id(2)] }, "removedByPeers"],
+    ["the same without a quorum", { 2: { members: voters.slice(1) } }, { removedBy: [id(2)] }, "keepRunning beside 0"],
+    ["the same while it serves", { 2: WITHOUT }, { removedBy: [id(2)], checksUnprovenRemoval: false }, "keepRunning beside 0"],
+    [
+      "both have it, so it stops as any removed member does",
+      { 2: WITHOUT, 3: WITHOUT },
+      { removedBy: [id(2), id(3)] },
+      "keepRunning beside 0",
+    ],
   ])("%s", (_, peers, more, expected) => expect(judge(peers, more)).toBe(expected));
 });
 

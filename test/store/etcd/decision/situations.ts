@@ -8,9 +8,9 @@ import {
   type MemberList,
   NO_REPLIES,
   type PeerQuery,
-  type PeerResponses,
+  type PeerReplies,
   type PeerStatus,
-  type ResponsesByTopic,
+  type RepliesByTopic,
 } from "../../../../src/store/etcd/decision/index.js";
 
 /* Builds evidence for the tables. The member that decides is m1, and mN listens at "uN". */
@@ -31,31 +31,31 @@ export interface Peer {
   /** Its cluster has a quorum. `true`: its own list is the current one. */
   readonly quorum?: true | readonly Member[];
   /** Absent for a release before 0.5.0. */
-  readonly standing?: Partial<PeerStatus>;
+  readonly status?: Partial<PeerStatus>;
   readonly etcd?: string;
 }
 export type Peers = Readonly<Record<number, Peer>>;
 
-function answerOf(peers: Peers, { topic, url }: PeerQuery): PeerResponses[keyof PeerResponses] | undefined {
+function answerOf(peers: Peers, { topic, url }: PeerQuery): PeerReplies[keyof PeerReplies] | undefined {
   const n = Number(url.slice(1));
   const peer = peers[n];
   const list = (members: readonly Member[] | undefined) =>
     members && { clusterId: peer?.clusterId ?? OURS, memberId: id(peer?.answersAs ?? n), members };
   const usual = { name: `m${n}`, clusterId: "c1", memberIds: ["1", "2", "3"], quorumAgeMs: 0, loss: "none", overruled: [] } as const;
-  if (topic === "standing") return peer?.standing && { ...usual, ...peer.standing };
-  if (topic === "etcd") return peer?.etcd;
-  return list(topic === "members" || peer?.quorum === true ? peer?.members : peer?.quorum);
+  if (topic === "status") return peer?.status && { ...usual, ...peer.status };
+  if (topic === "etcdVersion") return peer?.etcd;
+  return list(topic === "localMembers" || peer?.quorum === true ? peer?.members : peer?.quorum);
 }
 
-export function withAnswers(replies: ResponsesByTopic, peers: Peers, questions: readonly PeerQuery[]): ResponsesByTopic {
-  const add = (all: ResponsesByTopic, one: PeerQuery) => ({
+export function withAnswers(replies: RepliesByTopic, peers: Peers, questions: readonly PeerQuery[]): RepliesByTopic {
+  const add = (all: RepliesByTopic, one: PeerQuery) => ({
     ...all,
     [one.topic]: new Map<string, unknown>(all[one.topic]).set(one.url, answerOf(peers, one)),
   });
   return questions.reduce(add, replies);
 }
 
-export interface Situation extends Partial<Pick<Evidence, "survey" | "siblings">> {
+export interface Situation extends Partial<Pick<Evidence, "scan" | "siblings">> {
   readonly record?: MachineRecord | undefined;
   readonly flags?: Partial<Evidence["flags"]>;
   readonly directory?: Partial<Evidence["directory"]>;
@@ -65,7 +65,7 @@ export interface Situation extends Partial<Pick<Evidence, "survey" | "siblings">
 const ROUNDS_MAX = 20;
 
 /** Answers the inquiries as the guard does. `steps` names each of them, and the last one is the decision. */
-export function play({ peers = {}, survey, siblings = [], record, ...given }: Situation): { steps: string[]; decision: Decision } {
+export function play({ peers = {}, scan, siblings = [], record, ...given }: Situation): { steps: string[]; decision: Decision } {
   const steps: string[] = [];
   let evidence: Evidence = {
     flags: {
@@ -73,22 +73,24 @@ export function play({ peers = {}, survey, siblings = [], record, ...given }: Si
       ...{ identityFromData: false, forceNewCluster: false, rejectsRepeatedForce: false, ...given.flags },
     },
     directory: {
-      ...{ owner: undefined, identityFile: "absent", hasData: false, hasWal: false, hasSeparateWalDisk: false, isRemoved: false },
+      ...{ idsInRaftData: undefined, identityFile: "absent", hasData: false, hasWal: false, hasSeparateWalDisk: false, isRemoved: false },
       ...{ wasWiped: false, wasForceNewClusterApplied: false, replacedBy: [], ...given.directory },
     },
-    ...{ machineRecord: record, replies: NO_REPLIES, mayWait: true },
+    ...{ machineRecord: record, replies: NO_REPLIES, mayWaitForPeers: true },
   };
   while (steps.length < ROUNDS_MAX) {
     const decision = decideStart(evidence);
     if ("effects" in decision) return { steps, decision };
-    if (decision.kind === "ask") {
+    if (decision.kind === "queryPeers") {
       steps.push(...new Set(decision.queries.map(({ topic }) => topic)));
       evidence = { ...evidence, replies: withAnswers(evidence.replies, peers, decision.queries) };
       continue;
     }
     steps.push(decision.kind === "wait" ? `wait for ${decision.rule}` : decision.kind);
-    if (decision.kind === "survey" && survey === undefined) throw new Error("the directory is surveyed without need");
-    const more = { survey: { survey }, readSiblings: { siblings }, wait: { replies: NO_REPLIES, mayWait: false } }[decision.kind];
+    if (decision.kind === "scanDirectory" && scan === undefined) throw new Error("the directory is surveyed without need");
+    const more = { scanDirectory: { scan }, readSiblings: { siblings }, wait: { replies: NO_REPLIES, mayWaitForPeers: false } }[
+      decision.kind
+    ];
     evidence = { ...evidence, ...more } as Evidence;
   }
   throw new Error(`no decision after ${steps}`);

@@ -12,11 +12,11 @@ const hard = (t = 2, vote = 0n, commit = 25) => ({ term: term(t), vote, commit: 
 const POSITION = { segment: 3, batch: 50 };
 
 const record = (more: Partial<HardStateRecord> = {}): HardStateRecord => ({
-  ...{ identity: { clusterId: 1n, memberId: 1n }, term: term(2), vote: NO_MEMBER, starts: 4, nonces: [], peers: new Map() },
-  ...{ position: { segment: 3, batch: 40 }, cleanEnd: undefined, floor: undefined, installing: undefined },
+  ...{ identity: { clusterId: 1n, memberId: 1n }, term: term(2), vote: NO_MEMBER, bootCount: 4, nonces: [], peerBoots: new Map() },
+  ...{ walPosition: { segment: 3, batch: 40 }, logEndAtShutdown: undefined, floor: undefined, installingSnapshot: undefined },
   ...{ hasPeers: true, isRetired: false, raisedNoSpace: false, ...more },
 });
-const CLEAN = record({ cleanEnd: at(30), position: POSITION });
+const CLEAN = record({ logEndAtShutdown: at(30), walPosition: POSITION });
 
 function sound({ start = at(10), last = 30, hardState = hard(), position = POSITION, isTailInDoubt = false } = {}): WalOnDisk {
   const runs = [{ before: start, entries: entries(start.index + 1, last), hardState }];
@@ -62,13 +62,13 @@ const TABLE: Readonly<Record<string, readonly (readonly [string, Partial<DiskCon
     ["after a kill", {}, "load keep 30"],
     ["after a clean stop", { hardStateRecord: CLEAN }, "load keep 30"],
     ["an earlier release wrote last", { hardStateRecord: "absent" }, "load keep 30"],
-    ["an earlier release went on after a clean stop", { hardStateRecord: record({ cleanEnd: at(35) }) }, "load keep 30"],
+    ["an earlier release went on after a clean stop", { hardStateRecord: record({ logEndAtShutdown: at(35) }) }, "load keep 30"],
     ["a founder was killed before its first checkpoint", { log: FROM_BIRTH, state: EMPTY }, "replay keep 30"],
     ["a joiner has no snapshot yet", { log: sound({ start: at(0, 0), last: 0 }), state: EMPTY }, "snapshot keep 0"],
-    ["killed in an installation", { hardStateRecord: record({ installing: at(99) }), state: state(at(99)) }, "load reset 99"],
+    ["killed in an installation", { hardStateRecord: record({ installingSnapshot: at(99) }), state: state(at(99)) }, "load reset 99"],
     [
       "the same with a longer tail of an older term",
-      { hardStateRecord: record({ installing: at(20, 3) }), state: state(at(20, 3)) },
+      { hardStateRecord: record({ installingSnapshot: at(20, 3) }), state: state(at(20, 3)) },
       "load reset 20",
     ],
     ["the same under an earlier release", { hardStateRecord: "absent", state: state(at(20, 3)) }, "load reset 20"],
@@ -84,7 +84,7 @@ const TABLE: Readonly<Record<string, readonly (readonly [string, Partial<DiskCon
     ["the state is ahead of it", { state: state(at(35)) }, "load reset 35 lost 2/?"],
     [
       "the mark is of another installation",
-      { hardStateRecord: record({ installing: at(15) }), state: state(at(35)) },
+      { hardStateRecord: record({ installingSnapshot: at(15) }), state: state(at(35)) },
       "load reset 35 lost 2/?",
     ],
     ["its last batch is incomplete", { log: sound({ isTailInDoubt: true }) }, "load keep 30 doubt 2/?"],

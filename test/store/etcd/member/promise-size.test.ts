@@ -12,12 +12,17 @@ test("a promise record with every field at its largest fits its sector, and is r
       identity: { clusterId: id, memberId: id },
       term: large,
       vote: id,
-      starts: start.count,
-      position: { segment: large, batch: large },
+      bootCount: start.count,
+      walPosition: { segment: large, batch: large },
     },
-    ...{ cleanEnd: position, floor: { ...position, isProven: true }, installing: position, nonces: Array(NONCES_MAX).fill(start.nonce) },
-    ...{ hasOneTag: true, hasPeers: true, isRetired: true, wasEmptied: true, isStartDenied: true, raisedNoSpace: true },
-    peers: new Map(Array.from({ length: PEER_BOOTS_MAX }, (_, i) => [id - BigInt(i), start])),
+    ...{
+      logEndAtShutdown: position,
+      floor: { ...position, isProven: true },
+      installingSnapshot: position,
+      nonces: Array(NONCES_MAX).fill(start.nonce),
+    },
+    ...{ hasOneTag: true, hasPeers: true, isRetired: true, wasWiped: true, wasBootRejected: true, raisedNoSpace: true },
+    peerBoots: new Map(Array.from({ length: PEER_BOOTS_MAX }, (_, i) => [id - BigInt(i), start])),
   };
   const { disk } = new SimDisk({ random: seededRandom(1) });
   await new HardStateFile(disk, await readHardStateRecord(disk), record as never).update({});

@@ -89,12 +89,12 @@ export async function forceNewCluster(deps: MemberDeps, survivor: SurvivorStorag
     // those entries.
     floor: undefined,
     hasPeers: false,
-    // `isRetired` is set if a peer has proved that this data directory is an outdated copy or was wiped. `wasEmptied` is set in the
+    // `isRetired` is set if a peer has proved that this data directory is an outdated copy or was wiped. `wasWiped` is set in the
     // second case.
     isRetired: false,
-    wasEmptied: false,
+    wasWiped: false,
     // This map records the latest known boot of each peer.
-    peers: new Map(),
+    peerBoots: new Map(),
   });
   // `onRule` is a test hook. It receives the name of a rare code path, so that simulations can check that they have reached it.
   deps.onRule?.("forced");

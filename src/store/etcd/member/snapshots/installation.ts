@@ -99,7 +99,7 @@ export class Installation {
     const { wal, turn, promise, waiters, loop, failed } = this.#with;
     const applied = { index: meta.index, term: meta.term };
     const members = this.#membersOf(encoded);
-    if (!keepsLog) await promise.update({ installing: applied });
+    if (!keepsLog) await promise.update({ installingSnapshot: applied });
     await replacement.commit(checkpointMeta({ appliedIndex: applied.index, appliedTerm: applied.term, members }));
     if (!keepsLog) await wal.reset(applied, { ...turn.hardState, commit: applied.index });
     loop.add({ kind: "snapshotInstalled", snapshot: meta });

@@ -6,18 +6,15 @@ import type { Peers, RejectionReport } from "../../peer/index.js";
 import type { MemberDeps } from "../options.js";
 import type { ClockPort, StatePort } from "../ports.js";
 import type { MemberTimeouts } from "../timeouts.js";
-import type { HardStateFile } from "./hard-state-file.js";
+import type { HardStateFile, HardStateRecord } from "./hard-state-file.js";
 import { CannotRecover, createWipedDirectoryError } from "./refusals.js";
 
 /** The parts of the local store member that the handler uses. */
 export interface RejectedMember extends ClockPort, Pick<StatePort, "state"> {
-  /** The member's dependencies. `onRule` lets tests observe a decision, and `fatal` reports an error that must terminate the member. */
   readonly parts: Pick<MemberDeps, "config" | "onRule" | "fatal">;
   /** `floor()` returns a value only while the log may be missing entries that this member has acknowledged, for example after damage. */
   readonly raft: Pick<Raft, "status" | "floor">;
-  /** `views()` returns the state of the connection to each peer. */
   readonly peers: Pick<Peers, "views">;
-  /** `answerMs` is the timeout for a peer's answer, including the answer to a handshake. */
   readonly times: MemberTimeouts;
   /** False while the member has no key-value state, because the state was lost or is being replaced by a snapshot. */
   readonly hasState: boolean;
@@ -45,11 +42,7 @@ const TRACKED_PEERS_MAX = 16;
  * - The peer comes from another bootstrap: members that had lost their disks have formed a second cluster with the same cluster and
  *   member IDs. This member then keeps running.
  *
- * The outcome is persisted in the hard state file, which also holds the Raft term and vote. It has three flags for this:
- * - `isRetired`: the directory is certainly out of date, and the member must never boot from it again.
- * - `wasEmptied`: a retired directory was wiped, as opposed to being an old copy. This selects the error message for later boots.
- * - `isStartDenied`: a peer has rejected this boot, but the evidence is not conclusive. The next boot then reuses this boot's counter
- *   and nonce. Otherwise, each restart would raise the counter, until the peer no longer recognized the directory as out of date.
+ * The outcome is persisted in the hard state file, next to the Raft term and vote, so that a restart cannot get the member past it.
  */
 export class HandshakeRejectionHandler {
   readonly #member: RejectedMember;
@@ -78,6 +71,7 @@ export class HandshakeRejectionHandler {
     if (!hasState) return lastIndex === 0;
     // After a restart, any log entry that has not been applied yet could be a client write.
     if (!this.#deps.isFirstBoot && lastIndex > state.appliedIndex) return false;
+
     const { mvcc, auth, members } = state;
     const hasInitialMembership = members.list().every(({ id }) => parts.config.initialMembers.some((initial) => initial.id === id));
     const isUnwritten = mvcc.revision() === FIRST_REVISION && auth.revision === FIRST_REVISION && [...mvcc.leases()].length === 0;
@@ -86,18 +80,18 @@ export class HandshakeRejectionHandler {
 
   /** Checks whether a peer's boot is consistent with the last boot that this member has recorded for that peer. */
   compareBoot(id: MemberId, boot: Boot | undefined): BootContinuity {
-    return boot === undefined ? "unknown" : compareWithRecordedBoot(this.#deps.hardStateFile.record.peers.get(id), boot);
+    return boot === undefined ? "unknown" : compareWithRecordedBoot(this.#deps.hardStateFile.record.peerBoots.get(id), boot);
   }
 
-  /** Handles a rejection by the peer `from`. The report includes the peer's own boot, which the wire protocol calls `start`. */
-  handleRejection(from: MemberId, { start: boot, seenTag }: RejectionReport): void {
+  handleRejection(from: MemberId, { start: boot, recordedDirectoryTag }: RejectionReport): void {
     const { parts, state, hasState, stopped } = this.#member;
     const { hardStateFile, halt } = this.#deps;
     if (stopped) return;
+
     const isPeerAMember = !hasState || state.members.get(from) !== undefined;
-    // Part of every nonce is a tag that identifies the data directory. Compare the tag that the peer has recorded for this member
-    // (`seenTag`) with the tag in the nonce of the current boot, which comes first in `nonces`.
-    const hasSeenThisDirectory = seenTag === directoryTag(hardStateFile.record.nonces[0] ?? 0);
+    // Part of every nonce is a tag that identifies the data directory.
+    const [currentNonce = 0] = hardStateFile.record.nonces;
+    const hasSeenThisDirectory = recordedDirectoryTag === directoryTag(currentNonce);
     const decision = decideAfterRejection({
       peerContinuity: this.compareBoot(from, boot),
       hasSeenThisDirectory,
@@ -105,36 +99,36 @@ export class HandshakeRejectionHandler {
       hasNoClientWrites: this.hasNoClientWrites,
     });
     parts.onRule?.(decision.rule);
-    // The decision is to keep running ("goOn") only if the peer comes from another bootstrap.
-    if (decision.kind === "goOn") return this.#recordOtherBootstrap(from);
-    // `rule` names the reason for the decision. The rule "ranBefore" applies if the peer has seen this member run before, but the
-    // directory holds no client data. The directory must then have been wiped.
-    const wasWiped = decision.rule === "ranBefore";
+    if (decision.kind === "keepRunning") return this.#recordOtherBootstrap(from);
+
+    const wasWiped = decision.rule === "directoryWiped";
     const why = `member ${hexId(from)} has seen this member run with newer data`;
     const error = wasWiped ? createWipedDirectoryError(parts.config) : new CannotRecover("oldCopy", why, parts.config);
     halt();
-    // A decision is final if the evidence is conclusive.
-    const persistedOutcome = decision.isFinal ? { isRetired: true, wasEmptied: wasWiped } : { isStartDenied: true };
+
+    // A retired directory does not boot again. After a mere rejection, the next boot reuses this boot's counter and nonce. Otherwise each
+    // restart would raise the counter, until the peer no longer recognized the directory as out of date.
+    const persistedOutcome: Partial<HardStateRecord> = decision.isPermanent ? { isRetired: true, wasWiped } : { wasBootRejected: true };
     hardStateFile.update(persistedOutcome).then(() => parts.fatal(error), parts.fatal);
   }
 
   /**
-   * Clears `isStartDenied` once every peer has accepted this boot. If the flag stayed set, the next boot would reuse the counter and
+   * Clears `wasBootRejected` once every peer has accepted this boot. If the flag stayed set, the next boot would reuse the counter and
    * nonce, and peers could not tell the data directory from a copy that was taken now.
    */
   linkCameUp(): void {
-    if (this.#deps.hardStateFile.record.isStartDenied && this.#member.peers.views().every(({ up }) => up))
-      this.#persistIsStartDenied(false);
+    if (this.#deps.hardStateFile.record.wasBootRejected && this.#member.peers.views().every(({ up }) => up))
+      this.#persistWasBootRejected(false);
   }
 
   #recordOtherBootstrap(from: MemberId): void {
     if (this.#rejectedAtMs.has(from) || this.#rejectedAtMs.size < TRACKED_PEERS_MAX) this.#rejectedAtMs.set(from, this.#member.nowMs());
-    if (!this.#deps.hardStateFile.record.isStartDenied) this.#persistIsStartDenied(true);
+    if (!this.#deps.hardStateFile.record.wasBootRejected) this.#persistWasBootRejected(true);
   }
 
-  #persistIsStartDenied(isStartDenied: boolean): void {
+  #persistWasBootRejected(wasBootRejected: boolean): void {
     const { hardStateFile, halt } = this.#deps;
-    hardStateFile.update({ isStartDenied }).catch((error: unknown) => {
+    hardStateFile.update({ wasBootRejected }).catch((error: unknown) => {
       halt();
       this.#member.parts.fatal(error);
     });

@@ -19,8 +19,8 @@ export interface HardStateRecord {
   readonly identity: WalIdentity;
   readonly term: Term;
   readonly vote: MemberId;
-  /** The boot counter: the number of times that the member has booted from this directory. */
-  readonly starts: number;
+  /** The number of times that the member has booted from this directory. */
+  readonly bootCount: number;
   /** The nonces of the most recent boots, newest first. */
   readonly nonces: readonly number[];
   /**
@@ -29,21 +29,19 @@ export interface HardStateRecord {
    */
   readonly hasOneTag?: boolean;
   /** The WAL had been written at least up to this segment file and batch of entries. If it ends earlier, it was truncated. */
-  readonly position: WalPosition;
+  readonly walPosition: WalPosition;
   /** The term and index of the last log entry at a clean shutdown. The next boot clears it. */
-  readonly cleanEnd: LogPosition | undefined;
+  readonly logEndAtShutdown: LogPosition | undefined;
   /**
-   * This is set if the member may have lost log entries, and holds the highest term and index that it may have acknowledged. A candidate
-   * whose log ends below this floor may be missing committed entries. So until the member's own log reaches the floor again, its vote
-   * for such a candidate counts only if all voters vote for that candidate. `floor.isProven` is false if the missing data may be just a
-   * torn write that was never acknowledged.
+   * Set if the member may have lost log entries: the highest term and index that it may have acknowledged. Until its log reaches this
+   * floor again, Raft restricts its vote, so that it does not help to elect a leader that lacks committed entries.
    */
   readonly floor: Floor | undefined;
   /**
    * The term and index of the last snapshot that the member began to install. A crash during the installation can leave the key-value
    * state ahead of the log. If the state is at this position, that does not indicate a truncated log.
    */
-  readonly installing: LogPosition | undefined;
+  readonly installingSnapshot: LogPosition | undefined;
   /** True if the cluster has other voting members, so that this member can fetch a snapshot if it loses its key-value state. */
   readonly hasPeers: boolean;
   /**
@@ -52,16 +50,16 @@ export interface HardStateRecord {
    */
   readonly isRetired: boolean;
   /** Gives the reason for `isRetired`: true if the directory was wiped, and false if it is an old copy. */
-  readonly wasEmptied?: boolean;
+  readonly wasWiped?: boolean;
   /**
    * True if a peer has rejected the handshake of the last boot, but the evidence was not enough to set `isRetired`. The next boot then
    * reuses the counter and the nonce, so that restarting does not get the member past the peer's check.
    */
-  readonly isStartDenied?: boolean;
+  readonly wasBootRejected?: boolean;
   /** True if this member raised the NOSPACE alarm for its own disk, and is therefore responsible for clearing it. */
   readonly raisedNoSpace: boolean;
   /** The counter and nonce of each peer's latest known boot, against which this member checks the peer's handshakes. */
-  readonly peers: ReadonlyMap<MemberId, RecordedBoot>;
+  readonly peerBoots: ReadonlyMap<MemberId, RecordedBoot>;
 }
 
 export const HARD_STATE_FILES = ["promise.1", "promise.2"] as const;
@@ -74,17 +72,28 @@ export const PEER_BOOTS_MAX = 10;
 export const NONCES_MAX = 16;
 
 function encode(record: HardStateRecord, writeCount: number): Bytes {
-  const { identity, position, floor, peers } = record;
-  const peerBoots = [...peers].map(([id, boot]) => ({ memberId: id, ...boot }));
   const message = StoredPromise.bytes({
-    ...record,
-    ...identity,
-    ...position,
     writeCount,
-    floorIsProven: floor?.isProven,
-    peers: peerBoots,
+    ...record.identity,
+    term: record.term,
+    vote: record.vote,
+    starts: record.bootCount,
+    nonces: record.nonces,
+    hasOneTag: record.hasOneTag,
+    ...record.walPosition,
+    cleanEnd: record.logEndAtShutdown,
+    floor: record.floor,
+    floorIsProven: record.floor?.isProven,
+    installing: record.installingSnapshot,
+    hasPeers: record.hasPeers,
+    isRetired: record.isRetired,
+    wasEmptied: record.wasWiped,
+    isStartDenied: record.wasBootRejected,
+    raisedNoSpace: record.raisedNoSpace,
+    peers: [...record.peerBoots].map(([id, boot]) => ({ memberId: id, ...boot })),
   });
   check(message.length <= FILE_BYTES - HEADER_BYTES, "the hard state record must fit in one sector");
+
   const bytes = Buffer.alloc(FILE_BYTES);
   bytes.writeUInt16LE(message.length, CRC_BYTES);
   bytes.set(message, HEADER_BYTES);
@@ -106,25 +115,26 @@ function decode(stored: Bytes): RecordCopy | "damaged" {
   if (bytes.length !== FILE_BYTES || bytes.readUInt32LE(0) !== crc32c(bytes.subarray(CRC_BYTES))) return "damaged";
   const messageBytes = bytes.readUInt16LE(CRC_BYTES);
   if (messageBytes === 0) return "damaged";
+
   const message = StoredPromise.from(bytes.subarray(HEADER_BYTES, HEADER_BYTES + messageBytes));
   const floor = toLogPosition(message.floor);
   const record: HardStateRecord = {
     identity: { clusterId: message.clusterId, memberId: message.memberId },
     term: term(message.term),
     vote: memberId(message.vote),
-    starts: message.starts,
+    bootCount: message.starts,
     nonces: message.nonces,
     hasOneTag: message.hasOneTag,
-    position: { segment: message.segment, batch: message.batch },
-    cleanEnd: toLogPosition(message.cleanEnd),
+    walPosition: { segment: message.segment, batch: message.batch },
+    logEndAtShutdown: toLogPosition(message.cleanEnd),
     floor: floor && { ...floor, isProven: message.floorIsProven },
-    installing: toLogPosition(message.installing),
+    installingSnapshot: toLogPosition(message.installing),
     hasPeers: message.hasPeers,
     isRetired: message.isRetired,
-    wasEmptied: message.wasEmptied,
-    isStartDenied: message.isStartDenied,
+    wasWiped: message.wasEmptied,
+    wasBootRejected: message.isStartDenied,
     raisedNoSpace: message.raisedNoSpace,
-    peers: new Map(message.peers.map(({ memberId: id, count, nonce }) => [memberId(id), { count, nonce }])),
+    peerBoots: new Map(message.peers.map(({ memberId: id, count, nonce }) => [memberId(id), { count, nonce }])),
   };
   return { record, writeCount: message.writeCount };
 }
@@ -138,13 +148,14 @@ export interface StoredCopies {
   readonly unsound: readonly string[];
 }
 
+const isIntact = (copy: RecordCopy | "absent" | "damaged" | undefined): copy is RecordCopy => typeof copy === "object";
+
 export async function readHardStateRecord(disk: Disk): Promise<StoredCopies> {
   const copies = await Promise.all(HARD_STATE_FILES.map((path) => readCopy(disk, path)));
-  const [newest] = copies.filter((copy) => typeof copy !== "string").sort((a, b) => b.writeCount - a.writeCount);
-  const unsound = HARD_STATE_FILES.filter((_, i) => typeof copies[i] === "string");
-  return newest === undefined
-    ? { record: copies.includes("damaged") ? "damaged" : "absent", writeCount: 0, unsound }
-    : { ...newest, unsound };
+  const [newest] = copies.filter(isIntact).sort((a, b) => b.writeCount - a.writeCount);
+  const missingOrDamagedFiles = HARD_STATE_FILES.filter((_, i) => !isIntact(copies[i]));
+  if (newest !== undefined) return { ...newest, unsound: missingOrDamagedFiles };
+  return { record: copies.includes("damaged") ? "damaged" : "absent", writeCount: 0, unsound: missingOrDamagedFiles };
 }
 
 async function readCopy(disk: Disk, path: string): Promise<RecordCopy | "absent" | "damaged"> {

@@ -4,13 +4,7 @@ import type { MemberConfig } from "../options.js";
 import type { Refusal } from "./startup-plan.js";
 
 // The errors for a member that cannot start because its data directory is damaged or belongs to another member. Each
-// includes advice for the operator. A `Refusal` is the reason why the member must not start:
-// - "votesUnknown": its Raft term and vote are lost, so it could vote twice in one term.
-// - "oldCopy": a peer has seen it run with newer data than the directory now holds.
-// - "lineageUnknown": it cannot tell whether and when the cluster was restarted with --force-new-cluster. The files lineage.1 and
-//   lineage.2 record that.
-// - "logAbsent": its Raft log is missing but may come back, for example when a disk is mounted.
-// - "onlyLogLost", "onlyStateLost": the cluster's only copy of the log, or of the key-value state, is damaged.
+// includes advice for the operator.
 
 /**
  * The settings that the advice is built from. `rejoinFix` replaces the default instructions for replacing the member, and `forceFix`
@@ -69,10 +63,12 @@ export function buildAdvice(refusal: Refusal, config: AdviceContext): string {
       return `This member's earlier Raft votes are unknown: ${replaceAdvice}`;
     case "oldCopy":
       return `The directory was emptied or restored from an older copy, so this member has forgotten its votes and acknowledged entries: restore the directory that it last ran with, or ${replaceAdvice}`;
+    // The two lineage files record whether and when the cluster was restarted with --force-new-cluster.
     case "lineageUnknown":
       return `Nothing was changed: copy lineage.1 from another member, or ${replaceAdvice}. If there is no other member, delete lineage.1 and lineage.2`;
     case "logAbsent":
       return `Nothing was changed: mount the disk that holds the Raft log or restore the log's files, and start the member again. If the log is permanently lost, and the other members have a leader: ${replaceAdvice}. If there is no such leader, restore a snapshot, or force a single-member cluster: ${forceAdvice}`;
+    // In the last two cases, the cluster's only copy of the log or of the key-value state is damaged.
     case "onlyLogLost":
       return `Acknowledged writes may be missing, and no other member has them. Nothing was changed: repair the file, restore a snapshot, or continue with the readable entries: ${forceAdvice}`;
     case "onlyStateLost":

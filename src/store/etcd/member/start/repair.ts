@@ -14,19 +14,11 @@ import { CannotRecover } from "./refusals.js";
 // are quarantined (renamed), and are deleted only after the new state has been verified.
 
 export interface RepairDeps {
-  /**
-   * The parts from which the member was built: its host (clock, disk and log) and its configuration. `onRule` is an optional test hook.
-   * The member calls it with the name of each recovery action that it takes, so that tests can check that every action is exercised.
-   */
+  /** `onRule` lets tests observe which recovery actions the member takes. */
   readonly parts: Pick<MemberDeps, "host" | "config" | "walDirectory" | "onRule">;
-  /** Holds the member's state. */
   readonly store: StateStore;
   readonly raft: Pick<Raft, "floor" | "status">;
-  /**
-   * The file with Raft's hard state (the term and vote). This is not a JavaScript Promise: the name refers to the member's promise not
-   * to vote twice in a term. `record` is the file's current content, which also says whether the cluster has other members.
-   */
-  readonly promise: Pick<HardStateFile, "record">;
+  readonly hardStateFile: Pick<HardStateFile, "record">;
   /** The loop that feeds events to Raft. */
   readonly loop: Pick<Loop, "enqueue" | "isStopped">;
   readonly counters: MemberCounters;
@@ -59,12 +51,13 @@ export class Repair {
 
   /** Handles every error from the stored state. Corruption is repaired if there are other members. Any other error is fatal. */
   handleStateError(error: unknown): void {
-    const { parts, store, promise: hardStateFile, loop, counters, backoff, onStateLost, fatal } = this.#deps;
+    const { parts, store, hardStateFile, loop, counters, backoff, onStateLost, fatal } = this.#deps;
     if (!isCorruptionError(error)) return fatal(error);
     if (store.isDamaged || loop.isStopped) return;
     // A member without peers has the only copy of the state, so there is nowhere to fetch a new one from.
     if (!hardStateFile.record.hasPeers)
       return fatal(new CannotRecover("onlyStateLost", `the stored state is damaged: ${error.message}`, parts.config));
+
     parts.host.log.error("rebuilding the stored state from the other members", { why: `the stored state is damaged: ${error.message}` });
     counters.statesLost++;
     parts.onRule?.("stateGivenUp");
@@ -114,8 +107,8 @@ export class Repair {
   /** True if the new state is on disk and the log has regained all acknowledged entries. */
   #isFullyRepaired(): boolean {
     const { store, loop } = this.#deps;
-    // `checkpointed` describes the state that was last saved to disk. It is undefined if none has been saved.
-    const isDurable = (store.checkpointed?.appliedIndex ?? -1) >= this.#commitAtStart;
+    const { checkpointed } = store;
+    const isDurable = checkpointed !== undefined && checkpointed.appliedIndex >= this.#commitAtStart;
     return !loop.isStopped && this.#isStateUsable() && isDurable && this.#isLogComplete();
   }
 

@@ -21,8 +21,6 @@ import type { DiskContents, StateOnDisk, WalOnDisk } from "./startup-plan.js";
 // - the hard state record, which has the term and the vote, in two copies;
 // - the members with which the cluster was bootstrapped;
 // - the lineage, which is the list of all uses of --force-new-cluster on this cluster, also in two copies.
-//
-// The log and the state are reported as "sound" if they are intact, and as "damaged" if they are corrupt.
 
 export interface ScanDeps extends LoadDeps, Pick<MemberDeps, "walDirectory" | "openWal" | "openBackend" | "discardBackend"> {
   readonly host: Pick<MemberDeps["host"], "disk" | "log">;
@@ -54,15 +52,17 @@ export interface ScanOptions {
 /** Returns the IDs of the member that a directory belongs to, or undefined if no file in it has them. */
 export async function readMemberIdentity(disk: Disk, walDirectory: string): Promise<WalIdentity | undefined> {
   const { record } = await readHardStateRecord(disk);
-  // If the record is "absent" or "damaged", fall back to the IDs in the WAL's segment headers.
-  return typeof record === "string" ? readIdentity(disk, walDirectory) : record.identity;
+  // The WAL's segment headers have the IDs too.
+  return record === "absent" || record === "damaged" ? readIdentity(disk, walDirectory) : record.identity;
 }
 
 /** Reads the hard state record, the WAL and the state. I/O errors are thrown, whereas corruption is reported in the result. */
 export async function scanMemberStorage(deps: ScanDeps, options: ScanOptions): Promise<MemberScan> {
   const { host, config, walDirectory } = deps;
   const hardStateCopies = await readHardStateRecord(host.disk);
-  if (typeof hardStateCopies.record !== "string") checkIdentity(config, hardStateCopies.record.identity);
+  const { record } = hardStateCopies;
+  if (record !== "absent" && record !== "damaged") checkIdentity(config, record.identity);
+
   const storedInitialMembers = await readInitialMembers(host.disk, walDirectory);
   const legacyRebuildIndex = await readLegacyRebuildMarker(host.disk, walDirectory);
   const [lineageCopies, wasForceNewClusterApplied] = await Promise.all([readLineage(host.disk), hasForceNewClusterMarker(host.disk)]);
@@ -74,22 +74,29 @@ export async function scanMemberStorage(deps: ScanDeps, options: ScanOptions): P
     () => readState(deps, options.hooks),
     ({ stateOnDisk }) => stateOnDisk.kind === "damaged",
   );
-  const configured = config.initialMembers.length > 0 ? new ClusterMembers(config.clusterId, config.initialMembers) : undefined;
-  const initialMembers = storedInitialMembers?.clusterId === config.clusterId ? storedInitialMembers : configured;
-  const initialMembersSource = initialMembers === storedInitialMembers ? "stored" : "configured";
+
+  const { initialMembers, initialMembersSource } = chooseInitialMembers(storedInitialMembers, config);
   const onDisk: DiskContents = {
-    hardStateRecord: hardStateCopies.record,
+    hardStateRecord: record,
     log,
     state: stateOnDisk,
-    initialMembersSource: initialMembers === undefined ? "unknown" : initialMembersSource,
+    initialMembersSource,
     legacyRebuildIndex,
-    // `seeds` lists the members whose addresses are in the configuration. They are contacted before the log provides the membership.
     hasConfiguredPeers: config.seeds.some((m) => m.id !== config.id),
     isLineageDamaged: lineageCopies.lineage === "damaged",
-    // This is true if --force-new-cluster must be applied during this startup.
     isForced: config.forceNewCluster && !wasForceNewClusterApplied,
   };
   return { onDisk, hardStateCopies, wal, store, state, initialMembers, lineage: lineageCopies, wasForceNewClusterApplied };
+}
+
+/** Prefers the stored list, because the flags may have changed since the cluster was bootstrapped. */
+function chooseInitialMembers(
+  stored: ClusterMembers | undefined,
+  config: ScanDeps["config"],
+): Pick<MemberScan, "initialMembers"> & Pick<DiskContents, "initialMembersSource"> {
+  const configured = config.initialMembers.length > 0 ? new ClusterMembers(config.clusterId, config.initialMembers) : undefined;
+  if (stored?.clusterId === config.clusterId) return { initialMembers: stored, initialMembersSource: "stored" };
+  return { initialMembers: configured, initialMembersSource: configured === undefined ? "unknown" : "configured" };
 }
 
 /** Reads a second time after damage, because a checksum may also fail from a transient error between disk and memory. */
@@ -115,11 +122,10 @@ async function readLog(deps: ScanDeps, { onSegment }: ScanOptions): Promise<{ re
     const opened = await deps.openWal({ disk: host.disk, directory, log: host.log, deferRepair: true, onSegment });
     if (opened === "absent") return { log: { kind: "absent" } };
     const { wal, contents } = opened;
+    // The tail is in doubt if the last batch is incomplete. It may be a torn write, or may have been acknowledged and damaged later.
     const { start, entries, hardState, isTailInDoubt = false } = contents;
     checkIdentity(config, contents.identity);
-    // A damaged WAL may have gaps, so the result is a list of contiguous runs of entries, each with the position that precedes it
-    // (`before`). An intact WAL is a single run. `isTailInDoubt` is true if its last batch of entries is incomplete: that may be a
-    // torn write, or a batch that was acknowledged and damaged later.
+    // Entries are reported in contiguous runs, because a damaged WAL may have gaps. An intact WAL is a single run.
     const runs = [{ before: start, entries, hardState }];
     return { wal, log: { kind: "sound", start, runs, isEndKnown: true, isTailInDoubt, position: wal.position() } };
   } catch (error) {

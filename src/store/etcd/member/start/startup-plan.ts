@@ -189,23 +189,25 @@ interface LogEnd {
 function determineLogEnd(onDisk: DiskContents, base: LogPosition): LogEnd {
   const { log } = onDisk;
   const hardStateRecord = intactRecord(onDisk);
-  // The record's `cleanEnd` is the last entry at a clean shutdown. Older Trimast versions do not update it, so ignore it if the
+  // The record's `logEndAtShutdown` is the last entry at a clean shutdown. Older Trimast versions do not update it, so ignore it if the
   // log or the state has advanced since.
   const isRecordStale =
-    (log.kind !== "absent" && log.position.batch > (hardStateRecord?.position.batch ?? 0)) ||
-    base.index > (hardStateRecord?.cleanEnd?.index ?? 0);
-  const lastAtShutdown = isRecordStale ? undefined : hardStateRecord?.cleanEnd;
+    (log.kind !== "absent" && log.position.batch > (hardStateRecord?.walPosition.batch ?? 0)) ||
+    base.index > (hardStateRecord?.logEndAtShutdown?.index ?? 0);
+  const lastAtShutdown = isRecordStale ? undefined : hardStateRecord?.logEndAtShutdown;
   if (log.kind === "absent")
     return { lastEntry: lastAtShutdown, isIntact: false, mayHaveLostLastBatch: false, lossDescription: "the log is missing" };
   const lastRun = log.runs.at(-1);
   // `isEndKnown` is false if unreadable data follows the last run. `before` is the entry that precedes a run.
   const lastOnDisk = log.isEndKnown ? (lastRun?.entries.at(-1) ?? lastRun?.before) : undefined;
-  // The record's `installing` is the position of the last snapshot that the member began to install. If the member stopped during that
+  // `installingSnapshot` is the position of the last snapshot that the member began to install. If the member stopped during that
   // installation, the state may be ahead of the log without any loss.
   const wasInstallingSnapshot =
-    onDisk.state.kind === "sound" && isSamePosition(hardStateRecord?.installing, base) && !log.runs.some((run) => entriesAfter(run, base));
+    onDisk.state.kind === "sound" &&
+    isSamePosition(hardStateRecord?.installingSnapshot, base) &&
+    !log.runs.some((run) => entriesAfter(run, base));
   const lossDescription =
-    describeTruncation(log.position, hardStateRecord?.position) ??
+    describeTruncation(log.position, hardStateRecord?.walPosition) ??
     (wasInstallingSnapshot ? undefined : describeLogBehindState(lastOnDisk, base));
   if (lastOnDisk === undefined || lossDescription !== undefined)
     return { lastEntry: lastAtShutdown, isIntact: false, mayHaveLostLastBatch: false, lossDescription };

@@ -1,16 +1,15 @@
 import { check, NO_MEMBER } from "../../../../lib/base/index.js";
 import { removeDisposableFile, removeFailedRepairs } from "../../../disposal/index.js";
-import { DEFAULT_RAFT_LIMITS } from "../../../raft/index.js";
-import type { Entry, HardState, LogPosition, Raft, RaftConfig, RaftStart } from "../../../raft/types.js";
+import type { Entry, HardState, LogPosition, Raft, RaftStart } from "../../../raft/types.js";
 import { rewriteWal } from "../../../wal/index.js";
 import type { Wal, WalOptions, WalPosition } from "../../../wal/types.js";
 import { nextNonce } from "../../decision/index.js";
 import type { State } from "../applier.js";
-import { JITTER_MS, KEEP_BYTES, LEADERLESS_RETRY_MS, PROPOSAL_BYTES_MAX, STAGGER_MS, TICK_MS } from "../limits.js";
+import { KEEP_BYTES } from "../limits.js";
 import { localLimits } from "../membership/cluster-version.js";
 import { FORCED_FILE, forceNewCluster, type SurvivorStorage, updateForcedMarker } from "../membership/force.js";
 import { type Lineage, writeLineage } from "../membership/lineage.js";
-import { ClusterMembers, decodeChange } from "../membership/membership.js";
+import { ClusterMembers } from "../membership/membership.js";
 import type { MemberDeps } from "../options.js";
 import { checkpointMeta } from "../snapshots/checkpoints.js";
 import type { StateStore } from "../state-store.js";
@@ -18,6 +17,7 @@ import { REPLICATED_LIMITS_VERSION, SUPPORTED_CLUSTER_VERSION } from "../version
 import { HardStateFile, type HardStateRecord, NONCES_MAX } from "./hard-state-file.js";
 import { writeInitialMembers } from "./initial-members.js";
 import { loadState, type StateHooks } from "./load.js";
+import { buildRaftConfig } from "./raft-config.js";
 import { CannotRecover } from "./refusals.js";
 import { hasOtherVoters, legacyRebuildMarkerPath, type MemberScan, scanMemberStorage } from "./scan.js";
 import { BOOTSTRAP_SNAPSHOT, type DiskContents, EMPTY_LOG_POSITION, planStartup, type ResumePlan } from "./startup-plan.js";
@@ -29,9 +29,7 @@ import { BOOTSTRAP_SNAPSHOT, type DiskContents, EMPTY_LOG_POSITION, planStartup,
 //   truncated WAL can be detected.
 //
 // A member that may have lost acknowledged entries has a `floor`: the log position that its log must reach again. Until then,
-// its vote is restricted: it objects to candidates whose logs may be missing those entries, even if its own log is shorter.
-//
-// `onRule` is a hook for tests. It reports the ID of each startup rule that applies, and has no effect on the startup.
+// its vote is restricted, so that it does not help to elect a leader that lacks those entries.
 
 /** A member's open storage, and the Raft instance that was created from it. */
 interface StartedStorage {
@@ -60,6 +58,7 @@ export async function openStorage(deps: MemberDeps): Promise<OpenedStorage> {
   const scan = await scanMemberStorage(deps, { hooks, onSegment: async (position) => lateBinding.startup?.onSegment(position) });
   const startup = new Startup(deps, scan, hooks);
   lateBinding.startup = startup;
+
   try {
     const plan = planStartup(scan.onDisk);
     if (plan.kind === "refuse") throw new CannotRecover(plan.refusal, plan.why, deps.config);
@@ -81,11 +80,12 @@ async function recordForceFlag({ host, config, onRule }: MemberDeps, { wasForceN
   await updateForcedMarker(host.disk, { isFlagSet: config.forceNewCluster, markerExists: wasForceNewClusterApplied });
   if (!config.forceNewCluster || !wasForceNewClusterApplied) return;
   // The flag is still set although it took effect at an earlier startup, so this startup has ignored it.
-  onRule?.("forceSpent");
+  onRule?.("forceAlreadyUsed");
   const fix = `start without --force-new-cluster; to force a second time, delete the file ${FORCED_FILE} in this member's directory`;
   host.log.warn("--force-new-cluster has already taken effect", { fix });
 }
 
+/** Executes one startup plan, through either `bootstrap` or `resume`, and tracks the files that must be closed if that fails. */
 class Startup {
   readonly #deps: MemberDeps;
   readonly #hooks: StateHooks;
@@ -101,21 +101,17 @@ class Startup {
     this.#scan = scan;
     this.#store = scan.store;
     this.#wal = scan.wal;
-    // The scan has the lineage that was read from disk, or "damaged" if it was unreadable.
     const { lineage: storedLineage } = scan.lineage;
     this.#lineage = storedLineage === "damaged" ? [] : storedLineage;
-    // The record is stored in two copies. If neither is readable, `record` is the string "absent" or "damaged".
-    const { record } = scan.hardStateCopies;
-    this.#hardStateFile = new HardStateFile(
-      deps.host.disk,
-      scan.hardStateCopies,
-      typeof record === "string" ? createFirstRecord(deps, scan) : record,
-    );
+
+    const { record: storedRecord } = scan.hardStateCopies;
+    const record = storedRecord === "absent" || storedRecord === "damaged" ? createFirstRecord(deps, scan) : storedRecord;
+    this.#hardStateFile = new HardStateFile(deps.host.disk, scan.hardStateCopies, record);
   }
 
   /** Records the WAL's new end when the WAL begins a new segment file. */
   onSegment(position: WalPosition): Promise<void> {
-    return this.#hardStateFile.update({ position });
+    return this.#hardStateFile.update({ walPosition: position });
   }
 
   /** Ignores errors while closing, so that they do not hide the original error. */
@@ -132,11 +128,13 @@ class Startup {
     const hardState = { term: start.term, vote: NO_MEMBER, commit: start.index };
     const members = new ClusterMembers(config.clusterId, config.initialMembers);
     if (isInitialMember) members.clusterVersion = SUPPORTED_CLUSTER_VERSION;
+
     await host.disk.makeDirectory(walDirectory);
     if (isInitialMember) await writeInitialMembers(host.disk, walDirectory, members);
     // Create the WAL before the hard state record, because a record without a WAL counts as data loss.
     const wal = await createWal({ ...this.#walOptions(), identity: this.#hardStateFile.record.identity, start, hardState });
     this.#wal = wal;
+
     // A joining member has no state yet. Marking the state as "lost" makes it wait for a snapshot from the leader.
     if (!isInitialMember) this.#store.setCondition("lost");
     const state = await this.#emptyState(members, start);
@@ -144,19 +142,14 @@ class Startup {
     return this.#startRaft(wal, state, { hardState, base: start, entries: [], firstStart: isInitialMember, isStateLost: !isInitialMember });
   }
 
-  /**
-   * Starts from existing data, as the plan prescribes:
-   * - `plan.state` says how to obtain the state: "load" the checkpoint, "replay" the whole log, or wait for the leader's "snapshot".
-   * - `plan.log` says what to do with the WAL's files: "keep", "reset" or "rewrite" them.
-   * - `plan.base` is the log position of the checkpoint, or the start of the log if there is no usable checkpoint.
-   * - `plan.entries` are the log entries after `plan.base`.
-   */
+  /** Starts from existing data. Raft continues from `plan.base`: the checkpoint, or the start of the log if no checkpoint is usable. */
   async resume(plan: ResumePlan): Promise<StartedStorage> {
     const { host, config, walDirectory } = this.#deps;
     const scan = this.#scan;
     check(scan !== undefined, "a Startup object must be used only once");
     // Release the scan and its entries, because the WAL's callback keeps this object alive.
     this.#scan = undefined;
+
     const { hardState, floor, hasPeers, base, entries } = plan;
     reportDamage(this.#deps, plan, scan.onDisk);
     if (scan.lineage.needsRewrite) await writeLineage(host.disk, this.#lineage);
@@ -164,21 +157,17 @@ class Startup {
     if (floor !== undefined) await this.#hardStateFile.update({ term: hardState.term, vote: hardState.vote, floor, hasPeers });
     // Versions before 0.4.0 recorded an unfinished repair in a marker file. The floor now covers that case.
     if (scan.onDisk.legacyRebuildIndex !== undefined) await removeDisposableFile(host.disk, legacyRebuildMarkerPath(walDirectory));
+
     const wal = await this.#repairLog(plan, scan);
     const state = await this.#prepareState(plan, scan);
     await this.#recordBoot(wal, hardState, { floor, hasPeers });
-    // `isForced` is true if --force-new-cluster must be applied during this startup.
     if (scan.onDisk.isForced) return this.#forceNewCluster(wal, state, plan);
-    const { log } = scan.onDisk;
-    // An intact ("sound") WAL consists of a single contiguous run of entries.
-    const walEntries = plan.log === "keep" && plan.state === "load" && log.kind === "sound" ? (log.runs[0]?.entries ?? []) : [];
-    const retainedEntries = entriesToRetain(base, walEntries, config.keepEntries);
+
     return this.#startRaft(wal, state, {
       hardState,
       base,
       entries,
-      // Raft keeps these already applied entries only to send them to lagging followers.
-      applied: retainedEntries,
+      applied: selectEntriesForLaggingFollowers(plan, scan.onDisk, config.keepEntries),
       floor,
       firstStart: false,
       isStateLost: plan.state === "snapshot",
@@ -192,7 +181,7 @@ class Startup {
   async #repairLog({ log: action, base, entries, hardState }: ResumePlan, { onDisk }: MemberScan): Promise<Wal> {
     if (action === "rewrite") {
       this.#deps.onRule?.("logRewritten");
-      const recordedPosition = this.#hardStateFile.record.position;
+      const recordedPosition = this.#hardStateFile.record.walPosition;
       const actualPosition = onDisk.log.kind === "absent" ? recordedPosition : onDisk.log.position;
       // The new WAL's segment and batch numbers must continue after any that the old one has used.
       const after = {
@@ -216,18 +205,24 @@ class Startup {
     const store = this.#store;
     const { config, host, onRule } = this.#deps;
     if (plan.state === "load" && scan.state !== undefined) return this.#adoptLimitsFromFlags(scan.state);
-    if (plan.stateDamage !== undefined) store.markDamaged();
+
+    const isStateDamaged = plan.stateDamage !== undefined;
+    if (isStateDamaged) store.markDamaged();
+
     if (plan.state === "replay" && scan.initialMembers !== undefined) {
-      if (plan.stateDamage !== undefined) onRule?.("stateReplayed");
-      // Each earlier repair that failed has left a damaged copy of the state on disk. If the log is complete, it contains every
-      // write in those copies, so they can be deleted.
-      if (plan.stateDamage !== undefined && plan.floor === undefined)
+      if (isStateDamaged) onRule?.("stateReplayed");
+      // Each earlier repair that failed has left a damaged copy of the state on disk. A complete log contains every write in those
+      // copies, so they can be deleted.
+      const isLogComplete = plan.floor === undefined;
+      if (isStateDamaged && isLogComplete)
         await removeFailedRepairs(host.disk, ".", { readableUpTo: BOOTSTRAP_SNAPSHOT.index, logStartsAfter: plan.base.index });
       await store.quarantineIfDamaged();
-      // The empty state counts as usable ("sound"), because Raft will apply the whole log to it.
+      // The empty state is usable, because Raft will apply the whole log to it.
       store.setCondition("sound");
       return this.#adoptLimitsFromFlags(await this.#emptyState(scan.initialMembers, BOOTSTRAP_SNAPSHOT));
     }
+
+    // The member must wait for a snapshot from the leader.
     store.setCondition("lost");
     await store.closeIfDamaged();
     return this.#emptyState(new ClusterMembers(config.clusterId, []), EMPTY_LOG_POSITION);
@@ -250,15 +245,23 @@ class Startup {
     return state;
   }
 
-  /** Writes this boot to the hard state record. It clears `cleanEnd`, which only a clean shutdown sets (to the end of the log). */
+  /** Counts this boot and gives it a random nonce. Peers remember both, so that they can detect an outdated copy of the data directory. */
   #recordBoot(wal: Wal, { term, vote }: HardState, extraFields: Partial<HardStateRecord>): Promise<void> {
     const { record } = this.#hardStateFile;
     const nonces = [nextNonce(record.nonces[0], this.#deps.host.random.uint32()), ...record.nonces].slice(0, NONCES_MAX);
-    // Each boot increments a counter (`starts`) and adds a random nonce. Peers remember both, so that they can detect an outdated
-    // copy of the data directory. If a peer rejected the last boot (`isStartDenied`), do not advance them: a restart loop would
-    // otherwise push the conflicting nonce out of the history, and peers would accept the member.
-    const bootFields = record.isStartDenied ? { isStartDenied: false } : { starts: record.starts + 1, nonces };
-    return this.#hardStateFile.update({ term, vote, ...bootFields, position: wal.position(), cleanEnd: undefined, ...extraFields });
+    // If a peer rejected the last boot, its count and nonce are reused. A restart loop would otherwise push the conflicting nonce out of
+    // the history, and peers would accept the member.
+    const bootFields: Partial<HardStateRecord> = record.wasBootRejected
+      ? { wasBootRejected: false }
+      : { bootCount: record.bootCount + 1, nonces };
+    return this.#hardStateFile.update({
+      term,
+      vote,
+      ...bootFields,
+      walPosition: wal.position(),
+      logEndAtShutdown: undefined,
+      ...extraFields,
+    });
   }
 
   async #forceNewCluster(wal: Wal, state: State, plan: ResumePlan): Promise<StartedStorage> {
@@ -282,7 +285,7 @@ class Startup {
   #startRaft(wal: Wal, state: State, { base, ...start }: Omit<RaftStart, "snapshot"> & { readonly base: LogPosition }): StartedStorage {
     const snapshot = { ...base, membership: state.members.raftMembership() };
     // `returning` makes a restarted member request pre-votes soon, instead of waiting for a full election timeout.
-    const raft = this.#deps.createRaft(raftConfig(this.#deps), { ...start, snapshot, returning: !start.firstStart });
+    const raft = this.#deps.createRaft(buildRaftConfig(this.#deps), { ...start, snapshot, returning: !start.firstStart });
     const { hardState } = start;
     return {
       store: this.#store,
@@ -306,22 +309,18 @@ function createFirstRecord({ config }: MemberDeps, { onDisk: { log } }: MemberSc
     identity: { clusterId: config.clusterId, memberId: config.id },
     term: EMPTY_LOG_POSITION.term,
     vote: NO_MEMBER,
-    starts: 0,
+    bootCount: 0,
     nonces: [],
     // Each boot generates a nonce, whose upper 16 bits are its tag. All nonces of this directory will share one tag, which identifies it.
     hasOneTag: true,
-    position: log.kind === "absent" ? { segment: 0, batch: 0 } : log.position,
-    cleanEnd: undefined,
+    walPosition: log.kind === "absent" ? { segment: 0, batch: 0 } : log.position,
+    logEndAtShutdown: undefined,
     floor: undefined,
-    // No snapshot installation has begun.
-    installing: undefined,
+    installingSnapshot: undefined,
     hasPeers: false,
-    // A directory is retired when a peer finds it to be an outdated copy.
     isRetired: false,
-    // This member has not raised the NOSPACE alarm.
     raisedNoSpace: false,
-    // The boot counters and nonces that this member remembers for its peers.
-    peers: new Map(),
+    peerBoots: new Map(),
   };
 }
 
@@ -332,8 +331,8 @@ function reportDamage({ host: { log }, onRule }: MemberDeps, plan: ResumePlan, {
     log.error(`rebuilding the stored state from ${state === "replay" ? "the log" : "the other members"}`, { why: stateDamage });
   else if (state === "snapshot" && base.index > 0)
     log.error("rebuilding the stored state from the other members", { why: "it is missing" });
+
   if (logDamage === undefined && floor === undefined) return;
-  // `floor.isProven` below is false if the missing entries may be only a torn write that was never acknowledged.
   const fields = { why: logDamage ?? "an earlier start found entries missing" };
   if (floor === undefined) log.warn("repairing the log; no entry is lost", fields);
   else if (isForced) log.error("continuing without entries that may have been acknowledged", fields);
@@ -347,31 +346,20 @@ function reportDamage({ host: { log }, onRule }: MemberDeps, plan: ResumePlan, {
  * members are stopped together, their logs differ by a few entries, and without these the member that stopped first would need a
  * full snapshot.
  */
-function entriesToRetain(checkpoint: LogPosition, entries: readonly Entry[], countMax: number): readonly Entry[] {
-  const end = entries.findIndex((entry) => entry.index === checkpoint.index);
-  if (end < 0) return [];
-  let from = end;
-  for (let bytes = 0; from > 0 && end - from < countMax; from--) {
-    bytes += (entries[from] as Entry).data.length;
-    if (bytes > KEEP_BYTES) break;
-  }
-  return entries.slice(from, end + 1);
-}
+function selectEntriesForLaggingFollowers(plan: ResumePlan, { log }: DiskContents, countMax: number): readonly Entry[] {
+  const isStorageIntact = plan.log === "keep" && plan.state === "load" && log.kind === "sound";
+  if (!isStorageIntact) return [];
+  // An intact WAL consists of a single contiguous run of entries.
+  const entries = log.runs[0]?.entries ?? [];
+  const last = entries.findIndex((entry) => entry.index === plan.base.index);
+  if (last < 0) return [];
 
-function raftConfig({ config, host, onRule }: MemberDeps): RaftConfig {
-  const { id, electionMs, heartbeatMs, leaseReads } = config;
-  const ticks = (ms: number): number => Math.max(1, Math.round(ms / TICK_MS));
-  return {
-    id,
-    random: host.random.fork("raft"),
-    electionTicks: ticks(electionMs),
-    heartbeatTicks: ticks(heartbeatMs),
-    leaderlessRetryTicks: ticks(LEADERLESS_RETRY_MS),
-    staggerTicks: ticks(STAGGER_MS),
-    jitterTicks: ticks(JITTER_MS),
-    leaseReads,
-    decodeChange,
-    onRule,
-    limits: { ...DEFAULT_RAFT_LIMITS, proposalBytesMax: PROPOSAL_BYTES_MAX },
-  };
+  let first = last;
+  let bytes = 0;
+  while (first > 0 && last - first < countMax) {
+    bytes += (entries[first] as Entry).data.length;
+    if (bytes > KEEP_BYTES) break;
+    first--;
+  }
+  return entries.slice(first, last + 1);
 }

@@ -10,6 +10,7 @@ export interface RecordedBoot {
   readonly count: number;
   readonly nonce: number;
 }
+
 /** A boot as it is sent in the handshake, with the nonces of the preceding boots, newest first. */
 export interface AnnouncedBoot extends RecordedBoot {
   readonly earlierNonces: readonly number[];
@@ -24,6 +25,7 @@ const TAG_BITS = 16;
 
 /** Extracts the directory tag. It is part of the nonce, and not a separate field, so that older Trimast releases record it too. */
 export const directoryTag = (nonce: number): number => nonce >>> TAG_BITS;
+
 /** Returns the nonce for a new boot, which keeps the directory tag of the `last` nonce. `random` is a random 32-bit number. */
 export const nextNonce = (last: number | undefined, random: number): number =>
   last === undefined ? random : directoryTag(last) * 2 ** TAG_BITS + (random % 2 ** TAG_BITS);
@@ -43,13 +45,13 @@ export function compareWithRecordedBoot(
   // Check the tag first. Otherwise a wiped directory would be classified as "unknown" once it had been booted often enough.
   if (hasOneTag === true && directoryTag(nonce) !== directoryTag(recorded.nonce)) return "contradicts";
   if (count < recorded.count) return "contradicts";
-  // Look up the nonce that the peer claims to have used for the recorded boot.
+  // For example, if boot 5 is recorded and boot 7 is announced, the nonces are those of boots 7, 6, 5 and so on, and the third must match.
   const announcedNonce = [nonce, ...earlierNonces][count - recorded.count];
   if (announcedNonce === undefined) return "unknown";
   return announcedNonce === recorded.nonce ? "continues" : "contradicts";
 }
 
-/** The facts that this member knows after a peer has rejected its handshake. */
+/** What this member knows after a peer has rejected its handshake. */
 export interface HandshakeRejection {
   /** The result of the reverse check, in which this member compares the peer's boot with its own record of that peer. */
   readonly peerContinuity: BootContinuity;
@@ -61,26 +63,15 @@ export interface HandshakeRejection {
   readonly hasNoClientWrites: boolean;
 }
 
-/** The outcome of `decideAfterRejection`. `rule` names the case that applied. The cases are documented in RULES.md in this folder. */
 export type RejectionDecision =
-  /**
-   * The member must stop.
-   *
-   * - "ranBefore": the directory was wiped. It has no client writes, but a peer knows that the member ran before.
-   * - "oldCopy": the directory was replaced by an old copy.
-   *
-   * If `isFinal` is true, the decision is stored on disk, and the member never starts from this directory again. Otherwise the member
-   * can be restarted, and it stops again only if a peer rejects it again.
-   */
-  | { readonly kind: "stop"; readonly rule: "ranBefore" | "oldCopy"; readonly isFinal: boolean }
-  /** The member goes on running, because the peer belongs to another cluster, which was founded (bootstrapped) separately. */
-  | { readonly kind: "goOn"; readonly rule: "otherFounding" };
+  /** A permanent stop is stored on disk, so that the member does not start from this directory again. */
+  | { readonly kind: "stop"; readonly rule: "directoryWiped" | "oldCopy"; readonly isPermanent: boolean }
+  | { readonly kind: "keepRunning"; readonly rule: "secondBootstrap" };
 
 /**
- * Decides whether a member must stop after a peer has rejected its handshake. A rejection alone does not prove that this member's
- * directory is out of date. Cluster and member IDs are derived from flags, so members that have lost their disks can bootstrap a
- * second cluster with the same IDs, and the two clusters then reject each other. A member that has data must not be stopped by such a
- * cluster.
+ * Decides whether a member must stop after a peer has rejected its handshake. The fault may be the peer's. For example, all members start
+ * without their disks and bootstrap a second cluster. It has the same IDs as the first, because IDs are derived from flags. If one of
+ * them returns with its original disk, the others reject it, but it has the real data and must keep running.
  */
 export function decideAfterRejection({
   peerContinuity,
@@ -88,13 +79,20 @@ export function decideAfterRejection({
   isPeerAMember,
   hasNoClientWrites,
 }: HandshakeRejection): RejectionDecision {
-  // A member without client writes has nothing to lose by stopping, so its directory is treated as wiped. The decision is stored,
-  // because the member could otherwise be restarted while its peers are down, when nobody is there to reject it. It is not stored if
-  // the peer's boot also contradicts this member's record, because it is then unknown which of the two has its original directory.
-  if (hasNoClientWrites) return { kind: "stop", rule: "ranBefore", isFinal: peerContinuity !== "contradicts" };
-  // Either fact proves that the peer belongs to the same cluster, so its record is right and this directory is out of date.
-  if (peerContinuity === "continues" || hasSeenThisDirectory) return { kind: "stop", rule: "oldCopy", isFinal: true };
-  // The peer probably belongs to the same cluster, but there is no proof. Stop to be safe, but allow a later restart.
-  if (peerContinuity === "unknown" && isPeerAMember) return { kind: "stop", rule: "oldCopy", isFinal: false };
-  return { kind: "goOn", rule: "otherFounding" };
+  // A member without client writes loses nothing by stopping, so its directory is treated as wiped.
+  if (hasNoClientWrites) {
+    // Each side contradicts the other's record, so it is unknown which of them has its original directory.
+    if (peerContinuity === "contradicts") return { kind: "stop", rule: "directoryWiped", isPermanent: false };
+    // The stop is permanent, because the peers may be down at the next startup and unable to reject the member.
+    return { kind: "stop", rule: "directoryWiped", isPermanent: true };
+  }
+
+  // If either side recognizes the other's directory, they are in the same cluster, and the peer's record can be trusted.
+  const isCertainlySameCluster = peerContinuity === "continues" || hasSeenThisDirectory;
+  if (isCertainlySameCluster) return { kind: "stop", rule: "oldCopy", isPermanent: true };
+
+  const isProbablySameCluster = peerContinuity === "unknown" && isPeerAMember;
+  if (isProbablySameCluster) return { kind: "stop", rule: "oldCopy", isPermanent: false };
+
+  return { kind: "keepRunning", rule: "secondBootstrap" };
 }

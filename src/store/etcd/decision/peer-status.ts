@@ -1,8 +1,7 @@
 import { hexId, type MemberId, memberId, utf8, utf8Text } from "../../../lib/base/index.js";
 import { type Ballot, decideElection, type Electorate } from "../../raft/index.js";
 
-// Defines the JSON status report that store members request from each other (at the peer path /trimast.Master/Standing) when they
-// decide whether to start or to keep running.
+// Defines the JSON status report that store members request from each other when they decide whether to start or to keep running.
 //
 // For example, a member must stop if its cluster has been replaced by a successor, which is a new cluster that
 // --force-new-cluster or `trimast recover` created from the old cluster's data.
@@ -50,8 +49,10 @@ export function decodePeerStatus(bytes: Uint8Array): PeerStatus | undefined {
   try {
     const status = JSON.parse(utf8Text(bytes)) as PeerStatus;
     const { name, clusterId, memberIds, quorumAgeMs, overruled, nextVoters = [], recovery = { ageMs: 0, ancestors: [] } } = status;
-    const hasIds = [[clusterId], memberIds, overruled, recovery.ancestors, nextVoters === "unknown" ? [] : nextVoters].every(areIds);
-    return hasIds && typeof name === "string" && [quorumAgeMs, recovery.ageMs].every(Number.isFinite) ? status : undefined;
+    const idLists = [[clusterId], memberIds, overruled, recovery.ancestors, nextVoters === "unknown" ? [] : nextVoters];
+    const ages = [quorumAgeMs, recovery.ageMs];
+    const isValid = idLists.every(areIds) && typeof name === "string" && ages.every(Number.isFinite);
+    return isValid ? status : undefined;
   } catch {
     return undefined;
   }
@@ -73,9 +74,8 @@ export const decodeNextVoters = (next: PeerStatus["nextVoters"]): Electorate["ne
   next === "unknown" ? next : next?.map((id) => memberId(BigInt(`0x${id}`)));
 
 /**
- * Maps a member's data loss to the vote that it would cast for the candidate with the most up-to-date log. A member with a complete log
- * casts an ordinary Raft vote (`true`). A member that may have lost entries votes "doubt", and a member with a proven loss votes "loss".
- * The candidate wins in either of two cases:
+ * Trimast extends Raft's election for members that have lost data. Only a member with a complete log casts an ordinary vote (`true`).
+ * The others qualify theirs with "doubt" or "loss". The candidate with the most up-to-date log wins in either of two cases:
  * - A majority has cast ordinary votes.
  * - Every voter has voted, and fewer than a majority have voted "loss". Each committed entry was stored on a majority, so at least one
  *   voter should still have it.
