@@ -50,8 +50,7 @@ export const ERRORS = {
     EXIT.usage,
     "the data directory belongs to another set of masters",
     "A data directory records the masters that it was created with: names and peer addresses are part of the cluster's identity.",
-    // The problem "otherMasters" means that the configured masters differ from those in the data directory.
-    fixFor("otherMasters"),
+    fixFor("mastersMismatch"),
   ),
   TE0104: defineError(
     EXIT.failed,
@@ -130,8 +129,7 @@ export const ERRORS = {
     EXIT.failed,
     "the file system is not supported",
     "Masters need locks and Unix sockets in their data directory. Network file systems and shared folders may not support them.",
-    // The problem "unfitDisk" means that the data directory is on an unsupported file system.
-    fixFor("unfitDisk"),
+    fixFor("unsupportedFileSystem"),
   ),
   TE0118: defineError(
     EXIT.failed,

@@ -110,7 +110,7 @@ export async function withStore(flags: KvFlags, run: (call: Call) => Promise<Exi
     return await run({ api, context: { deadlineMonotonicMs: performance.now() + timeoutMs } });
   } catch (error) {
     const failure = toStoreOperationError(error, endpoints, timeoutMs);
-    const isLate = failure instanceof OperationError && failure.reason === "notServed";
+    const isLate = failure instanceof OperationError && failure.reason === "unavailable";
     throw isLate && (await isQuorumLost(endpoints, remotes)) ? new CliError("TE0401", failure.message, { cause: error }) : failure;
   } finally {
     api.close();

@@ -34,5 +34,5 @@ export function readMachineSetupFlags(flags: MachineSetupFlags): MachineSetupOpt
   // The systemd unit runs this same program. Here, `node` is the path of the Node.js executable, and `stayDownCode` is the exit code
   // after which systemd must not restart the service.
   const unit = { node: process.execPath, program: assertDefined(process.argv[1], "the path of the program"), stayDownCode: EXIT.stayDown };
-  return { dataDir, name: flags.name, address: flags.address, images, hasNode: flags.node, unit: flags.service ? unit : undefined };
+  return { dataDir, name: flags.name, address: flags.address, images, hasNode: flags.node, systemdUnit: flags.service ? unit : undefined };
 }

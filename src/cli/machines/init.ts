@@ -31,8 +31,7 @@ export async function init(flags: InitFlags, out: Out): Promise<ExitCode> {
 }
 
 function printEvent(event: InitEvent, dataDir: string, out: Out): void {
-  // Only two events have a `machine`: "founded" if this run created the cluster, and "foundedEarlier" if it existed.
   if (!("machine" in event)) return printSetupEvent(event, dataDir, out);
-  const status = event.kind === "founded" ? "has created a cluster" : "is a master already";
+  const status = event.kind === "clusterCreated" ? "has created a cluster" : "is a master already";
   out.print(ok(out.style, `${event.machine.name} at ${event.machine.address} ${status}   data ${dataDir}`));
 }

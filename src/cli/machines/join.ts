@@ -64,7 +64,7 @@ function readToken(flags: JoinFlags): JoinToken {
 
 /** Describes the role in the store's Raft cluster that a new master has joined as. */
 const JOINED_AS = {
-  member: "is a member",
+  existingMember: "is a member",
   learner: "has joined as a learner",
   replacement: "has replaced the unresponsive master of the same name, as a learner",
 };
@@ -77,9 +77,8 @@ function printEvent(event: JoinEvent, dataDir: string, out: Out): void {
     case "workerJoined":
       return print(`${event.machine.name} at ${event.machine.address} has joined as a worker`);
     case "masterJoined":
-      print(`${event.machine.name} at ${event.machine.address} ${JOINED_AS[event.as]}   data ${dataDir}`);
-      // `setAside` is the directory to which the machine's previous data was moved.
-      if (event.setAside !== undefined) print(`its earlier data is kept in ${event.setAside}`);
+      print(`${event.machine.name} at ${event.machine.address} ${JOINED_AS[event.joinedAs]}   data ${dataDir}`);
+      if (event.oldDataDir !== undefined) print(`its earlier data is kept in ${event.oldDataDir}`);
       return;
     // The masters have promoted or demoted themselves to keep the number of Raft voters odd.
     case "votersSettled":

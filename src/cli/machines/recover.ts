@@ -26,12 +26,12 @@ export interface RecoverFlags extends MachineSetupFlags {
 }
 
 export async function recover(flags: RecoverFlags, out: Out): Promise<ExitCode> {
-  const bump = parseBump(flags.bumpRevision);
+  const revisionBump = parseBump(flags.bumpRevision);
   const options = {
     ...readMachineSetupFlags(flags),
     from: flags.from === undefined ? undefined : resolve(flags.from),
     front: flags.front,
-    bump,
+    revisionBump,
   };
   const confirm = (plan: RecoveryPlan): Promise<boolean> => {
     for (const line of describeLosses(plan)) out.print(warn(out.style, line));
@@ -59,10 +59,10 @@ function parseBump(flag: string | undefined): number | undefined {
 }
 
 /** Returns the warnings that are shown before the confirmation prompt. */
-export function describeLosses({ name, others, backup, bump }: RecoveryPlan): readonly string[] {
-  const removedMastersNote = `, without ${others.join(", ")}. If those masters can be started, start them instead of recovering. Otherwise, make sure that they are stopped and not just unreachable`;
+export function describeLosses({ name, droppedMasters, backup, revisionBump }: RecoveryPlan): readonly string[] {
+  const removedMastersNote = `, without ${droppedMasters.join(", ")}. If those masters can be started, start them instead of recovering. Otherwise, make sure that they are stopped and not just unreachable`;
   return [
-    `${name} becomes the only master of a new cluster${others.length > 0 ? removedMastersNote : ""}`,
+    `${name} becomes the only master of a new cluster${droppedMasters.length > 0 ? removedMastersNote : ""}`,
     backup === undefined
       ? `writes that ${name} has not received are lost: those made while it was down or disconnected, and the latest ones if they had not been replicated to it yet`
       : `${describeLostWrites(backup)}; the backup was saved at ${backup.savedAt ?? "an unknown time"}`,
@@ -72,7 +72,7 @@ export function describeLosses({ name, others, backup, bump }: RecoveryPlan): re
             "run trimast rotate tokens afterwards, to renew the tokens in Secrets",
         ]
       : []),
-    `the new revision will be the highest revision on this machine plus ${bump}. Clients may have seen higher revisions elsewhere: ` +
+    `the new revision will be the highest revision on this machine plus ${revisionBump}. Clients may have seen higher revisions elsewhere: ` +
       "after a recovery or restore on another machine, give a larger --bump-revision",
   ];
 }

@@ -22,9 +22,8 @@ export interface TokenFlags {
 /** Only the command goes to standard output, so that a script can run it on the other machine. */
 export async function tokenCreate(flags: TokenFlags, out: Out): Promise<ExitCode> {
   const options = { ttlMs: parseTtl(flags), dataDir: dataDirOf(flags.dataDir, process.env) };
-  // `invitation.command` is the command line with which the other machine joins.
-  const { invitation, server } = await createToken(options, flags.worker ? "worker" : "master");
-  out.print(flags.output === "json" ? JSON.stringify(invitation) : invitation.command);
+  const { joinCommand, server } = await createToken(options, flags.worker ? "worker" : "master");
+  out.print(flags.output === "json" ? JSON.stringify(joinCommand) : joinCommand.command);
   warnIfLoopback(options.dataDir, server, out);
   return EXIT.done;
 }

@@ -80,7 +80,9 @@ const resolveDestination = async (flags: RestoreFlags): Promise<RestoreDestinati
   member: flags.name,
   wantsAutoPorts: isAutoPorts(readFlagOrEnv(flags.ports, "ports", EMPTY_ENV)),
   // --config and --masters request a different configuration for the new cluster.
-  cluster: hasConfigOrMastersOption(flags) ? await readRequestedCluster(flags) : undefined,
+  requestedCluster: hasConfigOrMastersOption(flags)
+    ? await readRequestedCluster(flags).then(({ requested, ...source }) => ({ ...source, spec: requested }))
+    : undefined,
   // If the restore is interrupted, the next startup tells the user to repeat this command.
   command: formatCommandLine(),
 });

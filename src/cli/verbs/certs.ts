@@ -22,14 +22,14 @@ export async function certs(flags: CertsFlags, out: Out): Promise<ExitCode> {
   if (open !== undefined)
     throw new CliError("TE0102", `${stripHttpScheme(open)} in ${from} is not a loopback address`, { fix: CLUSTER_TLS_FIX });
   const dataDir = chosenDataDir(flags.dataDir, process.env) ?? DEFAULT_DATA_DIR;
-  const { source, added, kubeconfig, storeClient: client } = issueCertificates({ spec, folder: flags.out, dataDir });
+  const { caSourceDir, addedMasters, kubeconfig, storeClient: client } = issueCertificates({ spec, folder: flags.out, dataDir });
   out.print(
-    source === undefined
+    caSourceDir === undefined
       ? warn(out.style, "a new cluster's authorities: keep the folder, certificates of later machines are made with it")
-      : ok(out.style, `the authorities are those of ${source}`),
+      : ok(out.style, `the authorities are those of ${caSourceDir}`),
   );
   for (const { name } of spec.masters) out.print(ok(out.style, `${join(flags.out, name)}: copy it to the data directory of ${name}`));
-  for (const name of added)
+  for (const name of addedMasters)
     out.print(
       `    if the cluster runs without ${name}: trimast rejoin ${name} --config FILE --data-dir DIR on its machine, before its first start`,
     );

@@ -50,16 +50,20 @@ export async function reset(flags: LifecycleFlags, out: Out): Promise<ExitCode> 
     out.print(warn(out.style, "nothing was deleted"));
     return EXIT.failed;
   }
-  const { stopped, volumes, kept } = result;
-  const how = stopped > 0 ? ` (${stopped} master${stopped === 1 ? "" : "s"} stopped)` : "";
-  out.print(ok(out.style, describeDeletion(`${dataDir}${how}`, kept)));
+  const { stoppedMasterCount, volumes, keptFiles } = result;
+  const how = stoppedMasterCount > 0 ? ` (${stoppedMasterCount} master${stoppedMasterCount === 1 ? "" : "s"} stopped)` : "";
+  out.print(ok(out.style, describeDeletion(`${dataDir}${how}`, keptFiles)));
   if (volumes.length > 0) out.print(ok(out.style, `deleted ${listVolumes(volumes)}`));
   out.print(addDataDirToHint("    next: trimast up", dataDir));
   return EXIT.done;
 }
 
 /** Call this after all processes of the directory have ended. */
-export async function deleteCluster(dataDir: string, files: Pick<DeleteOptions, "names" | "lastFile">, out: Out): Promise<void> {
+export async function deleteCluster(
+  dataDir: string,
+  files: Pick<DeleteOptions, "masterNames" | "fileToDeleteLast">,
+  out: Out,
+): Promise<void> {
   const kept = await deleteClusterFiles({ dataDir, ...files, removeContext: () => removeContextOrWarn(dataDir, out) });
   out.print(ok(out.style, describeDeletion(dataDir, kept)));
 }

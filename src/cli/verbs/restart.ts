@@ -19,7 +19,7 @@ export async function restart(names: readonly string[], { rolling = false, ...fl
 
 function printEvent(event: RestartEvent, dataDir: string, out: Out): void {
   if (event.kind === "restarted") {
-    const versionNote = event.release === null ? "" : `, and runs ${event.release}`;
+    const versionNote = event.version === null ? "" : `, and runs ${event.version}`;
     out.print(ok(out.style, `${event.name} restarted${versionNote}   ${Math.round(event.tookMs)} ms`));
   } else if (event.kind === "restartsDone") {
     // `event.view` is the cluster's status after the last restart.

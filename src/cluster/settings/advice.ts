@@ -85,13 +85,13 @@ const ADVICE = {
     other: "stop the other process, or configure another port",
   }),
   /** The disk is unfit for a data directory, because its file system does not support locks or Unix sockets. */
-  unfitDisk: () => ({
+  unsupportedFileSystem: () => ({
     up: "use a directory on a local disk: trimast up --data-dir /var/tmp/$(id -un)/trimast",
     run: "set TMPDIR to a directory on a local disk",
     other: "move the data directory to a local disk",
   }),
   /** The data directory belongs to other masters: it was created with different master names or peer addresses. */
-  otherMasters: () => ({
+  mastersMismatch: () => ({
     up: "trimast up --data-dir OTHER, or trimast reset to start afresh",
     other: "use the configuration that the data directory was created with, or another --data-dir",
   }),

@@ -66,17 +66,17 @@ export const startMaster = internal.startMaster as unknown as (options: MasterOp
  * Prepares a data directory for a member that the cluster has just added.
  * @deprecated Run `trimast join` instead.
  */
-export const becomeMember = memberData.becomeMember;
+export const becomeMember = memberData.resetToNewMember;
 /**
  * Reads the member ID and the cluster ID from a member's directory.
  * @deprecated This is an internal step of `trimast join` and `trimast recover`. Run those commands instead.
  */
-export const storedIds = memberData.storedIds;
+export const storedIds = memberData.readStoredIds;
 /**
  * Takes a snapshot of a stopped master's data, without contacting the other members.
  * @deprecated Run `trimast recover` instead.
  */
-export const snapshotAlone = memberData.snapshotAlone;
+export const snapshotAlone = memberData.snapshotStoppedMember;
 /**
  * Restores a backup, and makes a stopped master the only member of a new cluster.
  * @deprecated Run `trimast recover` instead.

@@ -14,7 +14,7 @@ export {
 } from "./join/token.js";
 export * as MACHINE_LIMITS from "./limits.js";
 export { FREE_SPACE_POLL_MS, NODE_RESTART_MS_MAX, NODE_RESTART_MS_MIN, SERVICE_STOP_MS_MAX, START_FREE_BYTES_MIN } from "./limits.js";
-export { addJoiningMember, JoinRejectedError, retryMembershipChange } from "./membership-changes.js";
+export { addJoiningMember, JoinRejectedError, retryStoreRequest } from "./membership-changes.js";
 export { MembershipReconciler } from "./membership-reconciler.js";
 export { checkRecoveryIsSafe, fetchMemberStatuses } from "./recovery.js";
 export {

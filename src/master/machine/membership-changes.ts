@@ -24,7 +24,7 @@ const TRANSIENT_CODES: ReadonlySet<EtcdCode> = new Set([
  * Retries a membership change until it is accepted. `change` must reread the member list each time, because an attempt that timed out may have
  * been applied.
  */
-export async function retryMembershipChange<T>(
+export async function retryStoreRequest<T>(
   change: (context: CallContext) => Promise<T>,
   attemptMs = MEMBERSHIP_CHANGE_MS_MAX / 2,
 ): Promise<T> {
@@ -72,7 +72,7 @@ export async function addJoiningMember(
   const { name, peerUrls } = candidate;
   // This is kept across attempts, because a retry no longer sees a member that an earlier attempt has removed.
   let replacedSameName: Member | undefined;
-  return retryMembershipChange(async (context) => {
+  return retryStoreRequest(async (context) => {
     const { header, members } = await etcd.memberList(context, { linearizable: true });
     const decision = decideJoin(candidate, members, isDisconnected);
     if (decision.kind === "refuse") throw new JoinRejectedError(decision.why);

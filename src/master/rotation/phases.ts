@@ -60,9 +60,9 @@ export interface RotationProgress {
 }
 export type NextAction =
   | { readonly kind: "wait"; readonly on: "masters" | "objects" | "nodes"; readonly pending: readonly PendingTarget[] }
-  | { readonly kind: "rewrite"; readonly objects: Exclude<PhaseTasks["objects"], "none"> }
+  | { readonly kind: "updateObjects"; readonly objects: Exclude<PhaseTasks["objects"], "none"> }
   /** Asks the nodes to confirm the phase. */
-  | { readonly kind: "ask"; readonly nodes: Exclude<PhaseTasks["nodes"], "none"> }
+  | { readonly kind: "notifyNodes"; readonly nodes: Exclude<PhaseTasks["nodes"], "none"> }
   /** "grace" waits out the grace period, "pause" stops because the phase `until` is complete, and "finish" completes the rotation. */
   | { readonly kind: "grace" | "pause" | "finish" }
   | { readonly kind: "begin"; readonly phase: Phase };
@@ -75,11 +75,11 @@ export function decideNextAction({ kind, phase, until, masters, objects, nodes, 
   const tasks = TASKS_BY_PHASE[kind][phase];
   if (masters.length > 0) return { kind: "wait", on: "masters", pending: masters };
   if (tasks.objects !== "none") {
-    if (objects === undefined) return { kind: "rewrite", objects: tasks.objects };
+    if (objects === undefined) return { kind: "updateObjects", objects: tasks.objects };
     if (objects.length > 0) return { kind: "wait", on: "objects", pending: objects };
   }
   if (tasks.nodes !== "none") {
-    if (nodes === undefined) return { kind: "ask", nodes: tasks.nodes };
+    if (nodes === undefined) return { kind: "notifyNodes", nodes: tasks.nodes };
     if (nodes.length > 0) return { kind: "wait", on: "nodes", pending: nodes };
   }
   const next = PHASES[PHASES.indexOf(phase) + 1];

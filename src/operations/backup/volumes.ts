@@ -35,10 +35,11 @@ export async function saveVolumes(snapshot: string, dataDir: string, shouldArchi
 
 /** Returns a volume's path relative to the data directory: "node/NODE/claims/NAME". */
 export const volumePath = ({ node, name }: LocalVolume): string => join(claimsFolder(node), name);
+
 /** Lists the paths to archive: each volume, and the JSON file next to it that records its PVC. */
 const pathsToArchive = (dataDir: string, volumes: readonly LocalVolume[]) => ({
   base: dataDir,
-  paths: volumes.map(volumePath).flatMap((path) => [path, ...[`${path}.json`].filter((file) => existsSync(join(dataDir, file)))]),
+  paths: volumes.map(volumePath).flatMap((path) => (existsSync(join(dataDir, `${path}.json`)) ? [path, `${path}.json`] : [path])),
 });
 
 /** Returns whether images were pushed to the cluster's built-in registry. Backups do not include them. */

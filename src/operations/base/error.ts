@@ -1,11 +1,6 @@
 import type { Fix } from "../../cluster/settings/index.js";
 
-/**
- * The reason why an operation failed. The CLI maps each reason to an error code, an explanation and a default suggested fix.
- *
- * A master is a control plane process, which runs a member of the etcd-compatible store and usually an API server. In the names below,
- * the prefix "other" means a mismatch with the expected value, and "unfit" means that a requirement is not met.
- */
+/** The reason why an operation failed. The CLI maps each reason to an error code, an explanation and a default suggested fix. */
 export type Reason =
   /** The command was invoked incorrectly. */
   | "usage"
@@ -16,7 +11,7 @@ export type Reason =
   /** A listen address is not a loopback address, which is allowed only with TLS. */
   | "notLoopback"
   /** The configured master names or peer addresses do not match those with which the data directory was created. */
-  | "otherMasters"
+  | "mastersMismatch"
   /** A master or another component could not start. */
   | "startFailed"
   /** The data or WAL directory belongs to a different cluster or member. */
@@ -40,15 +35,15 @@ export type Reason =
   /** A file or directory cannot be read or written, because of its permissions or a read-only mount. */
   | "notWritable"
   /** The file system does not support locks or Unix sockets, which masters need in their data directory. */
-  | "unfitDisk"
+  | "unsupportedFileSystem"
   /** A restore into the data directory was interrupted or is still running. */
   | "unfinishedRestore"
   /** A master has run before, but its data directory is empty now. */
   | "lostData"
   /** The masters do not all belong to the same cluster. */
-  | "otherCluster"
-  /** This machine cannot add the virtual IP to its network interface. Clients reach the API of all masters at that IP (setting `front`). */
-  | "cannotHoldFront"
+  | "clusterMismatch"
+  /** This machine cannot add the API's virtual IP to its network interface. */
+  | "cannotAssignVirtualIp"
   /** No cluster is running in the data directory. */
   | "notRunning"
   | "noSuchMaster"
@@ -59,7 +54,7 @@ export type Reason =
   /** The command requires the cluster to be stopped. */
   | "clusterRunning"
   /** A process runs a different Trimast version than the CLI. */
-  | "otherRelease"
+  | "versionMismatch"
   /** The cluster version cannot be raised yet, for example because a member still runs an older version. */
   | "upgradeBlocked"
   /** The preconditions for rotating keys and certificates are not met. */
@@ -74,7 +69,7 @@ export type Reason =
   /** The command timed out while waiting for a condition. */
   | "notReady"
   /** A request to the store or the API server timed out, or the server was unavailable. */
-  | "notServed"
+  | "unavailable"
   /** A master or a node that this command started has exited. */
   | "processEnded"
   /** None of the store's client endpoints accepts a connection. */
@@ -114,8 +109,7 @@ export type Reason =
   | "machineNeeded"
   /** `trimast recover` was rejected, because it is only for a cluster that has permanently lost a majority of its masters. */
   | "recoveryNotNeeded"
-  /** The machine failed a preflight check. */
-  | "machineUnfit";
+  | "preflightFailed";
 
 /** The expected failure of an operation (the logic behind a CLI command such as `up`, `join` or `restore`). */
 export class OperationError extends Error {

@@ -15,12 +15,12 @@ export interface IssueOptions {
 
 export interface IssuedCertificates {
   /** The directory that the CAs come from. Undefined if they are new. */
-  readonly source: string | undefined;
+  readonly caSourceDir: string | undefined;
   /**
    * The names of the masters for which this run added a subfolder, using CAs that already existed. These masters may not have
    * joined the cluster yet. The list is empty if the CAs are new.
    */
-  readonly added: readonly string[];
+  readonly addedMasters: readonly string[];
   readonly kubeconfig: string | undefined;
   /** The paths of the TLS files for an etcd client such as etcdctl. */
   readonly storeClient: { readonly ca: string; readonly cert: string; readonly key: string } | undefined;
@@ -33,7 +33,7 @@ export interface IssuedCertificates {
 export function issueCertificates({ spec, folder, dataDir }: IssueOptions): IssuedCertificates {
   mkdirSync(folder, { recursive: true, mode: CLUSTER_LIMITS.DIRECTORY_MODE });
   const existingNames = readdirSync(folder);
-  const source = makeMachineFolders(spec, { out: folder, from: [...existingNames.map((name) => join(folder, name)), dataDir] });
+  const caSourceDir = makeMachineFolders(spec, { out: folder, from: [...existingNames.map((name) => join(folder, name)), dataDir] });
   const names = spec.masters.map(({ name }) => name);
   const firstMasterDir = join(folder, names[0] ?? "");
   const writeOutputFile = (name: string, text: string): string => {
@@ -43,8 +43,8 @@ export function issueCertificates({ spec, folder, dataDir }: IssueOptions): Issu
   // Issue a client certificate for the etcd-compatible store. There is none if the store does not use the cluster's etcd CA.
   const etcdCredentials = storeClient(firstMasterDir);
   return {
-    source,
-    added: source === undefined ? [] : names.filter((name) => !existingNames.includes(name)),
+    caSourceDir,
+    addedMasters: caSourceDir === undefined ? [] : names.filter((name) => !existingNames.includes(name)),
     kubeconfig: existsSync(kubeconfigPath(firstMasterDir))
       ? writeOutputFile("kubeconfig", readFileSync(kubeconfigPath(firstMasterDir), "utf8"))
       : undefined,

@@ -17,8 +17,8 @@ const SYNC_PROBES = 20;
 
 /** The level "bad" means that a start would fail. */
 export type Finding = { readonly level: "ok" | "warn" | "bad"; readonly text: string };
-const good = (text: string): Finding => ({ level: "ok", text });
-const careful = (text: string): Finding => ({ level: "warn", text });
+const ok = (text: string): Finding => ({ level: "ok", text });
+const warn = (text: string): Finding => ({ level: "warn", text });
 
 export interface DoctorOptions {
   readonly dataDir: string;
@@ -28,65 +28,67 @@ export interface DoctorOptions {
 
 export async function diagnose({ dataDir, env }: DoctorOptions): Promise<readonly Finding[]> {
   return [
-    good(`trimast v${VERSION}, node ${process.version}, ${platform()} ${release()} ${process.arch}`),
-    nodeVersion(),
-    good(`${cpus().length} processors, ${gigabytes(totalmem())} memory, ${gigabytes(freemem())} free`),
-    clock(),
-    disk(dataDir),
-    await openFiles(),
-    await ipv6(),
-    proxies(env),
-    ...(await ports(dataDir)),
-    await running(dataDir),
-    ...(await forContainers()),
+    ok(`trimast v${VERSION}, node ${process.version}, ${platform()} ${release()} ${process.arch}`),
+    checkNodeVersion(),
+    ok(`${cpus().length} processors, ${gigabytes(totalmem())} memory, ${gigabytes(freemem())} free`),
+    checkClock(),
+    checkDisk(dataDir),
+    await checkOpenFileLimit(),
+    await checkIpv6(),
+    checkProxies(env),
+    ...(await checkPorts(dataDir)),
+    await describeCluster(dataDir),
+    ...(await checkContainerSupport()),
   ];
 }
 
 /** The node that runs containers is optional, so nothing here keeps the masters from starting. */
-async function forContainers(): Promise<readonly Finding[]> {
+async function checkContainerSupport(): Promise<readonly Finding[]> {
   const { checkMachine } = await import("../../node/containers/index.js");
   const checks = await checkMachine();
-  const works = checks.flatMap(({ level, text }) => (level === "ok" ? [text] : []));
-  const rest = checks.filter(({ level }) => level !== "ok");
-  const why = { bad: "no containers: ", limited: "containers: " } as const;
-  return [
-    ...(works.length === 0 ? [] : [good(`for containers: ${works.join(", ")}`)]),
-    ...rest.map(({ level, text, fix }) =>
-      careful(`${level === "ok" ? "" : why[level]}${text}${fix === undefined ? "" : `   fix: ${asRoot(fix)}`}`),
-    ),
-  ];
+  const passed = checks.filter(({ level }) => level === "ok").map(({ text }) => text);
+  const findings = passed.length === 0 ? [] : [ok(`for containers: ${passed.join(", ")}`)];
+  for (const { level, text, fix } of checks) {
+    if (level === "ok") continue;
+    const prefix = level === "bad" ? "no containers" : "containers";
+    const advice = fix === undefined ? "" : `   fix: ${asRoot(fix)}`;
+    findings.push(warn(`${prefix}: ${text}${advice}`));
+  }
+  return findings;
 }
+
 const asRoot = (command: string): string => (process.getuid?.() === 0 ? command : `sudo ${command}`);
 
 const gigabytes = (bytes: number): string => `${(bytes / 1024 ** 3).toFixed(1)} GB`;
 
-function nodeVersion(): Finding {
+function checkNodeVersion(): Finding {
   const [major = 0, minor = 0] = process.versions.node.split(".").map(Number);
   // Earlier versions cannot `require` an ES module, such as jose.
-  const enough = major === 20 ? minor >= 19 : major > 22 || (major === 22 && minor >= 12);
-  return enough
-    ? good("Node is new enough (20.19)")
+  const isSupported = (major === 20 && minor >= 19) || (major === 22 && minor >= 12) || major > 22;
+  return isSupported
+    ? ok("Node is new enough (20.19)")
     : { level: "bad", text: `Node ${process.versions.node} is not enough: 20.19 or later, or 22.12 or later is needed` };
 }
 
-/** No decision depends on the wall clock. One that is far from this program's build date is surely wrong. */
-function clock(): Finding {
+/** Warns if the clock shows a year before this program was written. */
+function checkClock(): Finding {
   const now = new Date();
-  return now.getFullYear() < 2025 ? careful(`the clock says ${now.toISOString()}`) : good(`clock ${now.toISOString()}`);
+  return now.getFullYear() < 2025 ? warn(`the clock says ${now.toISOString()}`) : ok(`clock ${now.toISOString()}`);
 }
 
 /** Measures fdatasync, because every acknowledged write waits for one. */
-function disk(dataDir: string): Finding {
-  const place = existingFolder(dataDir);
+function checkDisk(dataDir: string): Finding {
+  const folder = existingFolder(dataDir);
   try {
-    return diskSpeed(place);
+    return measureSyncLatency(folder);
   } catch (error) {
     if (classifyWriteFailure(error) === undefined) throw error;
-    return { level: "bad", text: `disk: nothing can be written in ${place}: ${(error as Error).message}` };
+    return { level: "bad", text: `disk: nothing can be written in ${folder}: ${(error as Error).message}` };
   }
 }
-function diskSpeed(place: string): Finding {
-  const directory = mkdtempSync(join(place, ".trimast-doctor-"));
+
+function measureSyncLatency(parent: string): Finding {
+  const directory = mkdtempSync(join(parent, ".trimast-doctor-"));
   try {
     const file = openSync(join(directory, "sync"), "w");
     const times: number[] = [];
@@ -99,85 +101,76 @@ function diskSpeed(place: string): Finding {
     closeSync(file);
     const sorted = times.sort((a, b) => a - b);
     const median = sorted[Math.floor(sorted.length / 2)] ?? 0;
-    const free = statfsSync(directory);
-    const text = `disk: fdatasync ${median.toFixed(2)} ms (median), ${(sorted.at(-1) ?? 0).toFixed(2)} ms (slowest); ${gigabytes(free.bavail * free.bsize)} free`;
-    return median > SLOW_SYNC_MS ? careful(`${text}: every write waits for it`) : good(text);
+    const slowest = sorted.at(-1) ?? 0;
+    const { bavail, bsize } = statfsSync(directory);
+    const text = `disk: fdatasync ${median.toFixed(2)} ms (median), ${slowest.toFixed(2)} ms (slowest); ${gigabytes(bavail * bsize)} free`;
+    return median > SLOW_SYNC_MS ? warn(`${text}: every write waits for it`) : ok(text);
   } finally {
     rmSync(directory, { recursive: true, force: true });
   }
 }
 
-function openFiles(): Promise<Finding> {
-  if (platform() === "win32") return Promise.resolve(good("open files: no limit to look at"));
+function checkOpenFileLimit(): Promise<Finding> {
+  if (platform() === "win32") return Promise.resolve(ok("open files: no limit to look at"));
   return new Promise((resolve) => {
     execFile("/bin/sh", ["-c", "ulimit -n"], (error, stdout) => {
       const limit = stdout.trim();
-      if (error) resolve(careful("open files: limit unknown"));
-      else
-        resolve(
-          limit !== "unlimited" && Number(limit) < 1_024
-            ? careful(`open files: ${limit} (raise it: ulimit -n 65536)`)
-            : good(`open files: ${limit}`),
-        );
+      if (error) return resolve(warn("open files: limit unknown"));
+      const isTooLow = limit !== "unlimited" && Number(limit) < 1_024;
+      resolve(isTooLow ? warn(`open files: ${limit} (raise it: ulimit -n 65536)`) : ok(`open files: ${limit}`));
     });
   });
 }
 
-function ipv6(): Promise<Finding> {
+function checkIpv6(): Promise<Finding> {
   return new Promise((resolve) => {
     const server = createServer();
-    server.once("error", () => resolve(good("IPv6 loopback: no (IPv4 is enough)")));
-    server.listen({ host: "::1", port: 0 }, () => server.close(() => resolve(good("IPv6 loopback: yes"))));
+    server.once("error", () => resolve(ok("IPv6 loopback: no (IPv4 is enough)")));
+    server.listen({ host: "::1", port: 0 }, () => server.close(() => resolve(ok("IPv6 loopback: yes"))));
   });
 }
 
 const PROXY_USES = { https: "registries", http: "registries without TLS", grpc: "stores that --endpoints names" } as const;
 
-function proxies(env: NodeJS.ProcessEnv): Finding {
+function checkProxies(env: NodeJS.ProcessEnv): Finding {
   const uses = Object.entries(PROXY_USES).flatMap(([protocol, use]) => {
     const proxy = configuredProxy(protocol as Protocol, env);
     if (proxy === undefined) return [];
     const url = URL.canParse(proxy) ? new URL(proxy) : undefined;
     const isUsable = url?.protocol === "http:" || (url?.protocol === "https:" && protocol !== "grpc");
-    // The URL may contain a password.
-    return [
-      { isUsable, text: `${use}: ${url === undefined ? "no URL" : `${url.protocol}//${url.host}`}${isUsable ? "" : " (not supported)"}` },
-    ];
+    // Show only the scheme and the host, because the URL may contain a password.
+    const shownUrl = url === undefined ? "no URL" : `${url.protocol}//${url.host}`;
+    return [{ isUsable, text: `${use}: ${shownUrl}${isUsable ? "" : " (not supported)"}` }];
   });
-  if (uses.length === 0) return good("no proxies");
+  if (uses.length === 0) return ok("no proxies");
   const text = `proxies for ${uses.map((use) => use.text).join("; for ")}. Trimast reaches this machine and its cluster directly; kubectl does so only for loopback and NO_PROXY`;
-  return uses.every((use) => use.isUsable) ? good(text) : careful(`${text}   fix: name a proxy as http://HOST:PORT`);
+  return uses.every((use) => use.isUsable) ? ok(text) : warn(`${text}   fix: name a proxy as http://HOST:PORT`);
 }
 
-async function ports(dataDir: string): Promise<readonly Finding[]> {
+async function checkPorts(dataDir: string): Promise<readonly Finding[]> {
   const file = readClusterFile(dataDir);
   const spec: ClusterSpec = file?.spec ?? defaultClusterSpec(3);
-  const here = spec.masters.filter((master) => !isRemoteMaster(dataDir, master));
-  const taken = await findPortsInUse(here);
-  if (taken.length === 0)
-    return [
-      good(
-        `ports free: ${here
-          .flatMap((m) => [...m.clientUrls, ...m.peerUrls])
-          .map((url) => url.replace(/^http:\/\//, ""))
-          .join(", ")}`,
-      ),
-    ];
-  const living = file === undefined ? [] : listLiveMasters(file);
-  // Where the system does not tell which process has a port, a master that answers has its own.
-  const answering = new Set((await Promise.all(living.map(async (m) => ((await statusOf(m)) ? [m.name] : [])))).flat());
-  return taken.map((t) => {
-    const owner = ownerOfPort(t.port);
-    const isOurs = owner === undefined ? answering.has(t.member) : living.some((m) => m.pid === owner.pid);
-    if (isOurs) return good(`port ${t.port}: ${t.member}, which runs`);
-    return careful(
-      `port ${t.port} (${t.member}) is used by ${describePortOwner(t.port)}: ${advise("portInUse", detectClusterKind(dataDir))}`,
-    );
+  const localMasters = spec.masters.filter((master) => !isRemoteMaster(dataDir, master));
+  const portsInUse = await findPortsInUse(localMasters);
+  if (portsInUse.length === 0) {
+    const addresses = localMasters.flatMap((m) => [...m.clientUrls, ...m.peerUrls]).map((url) => url.replace(/^http:\/\//, ""));
+    return [ok(`ports free: ${addresses.join(", ")}`)];
+  }
+
+  const liveMasters = file === undefined ? [] : listLiveMasters(file);
+  const statuses = await Promise.all(liveMasters.map((master) => statusOf(master)));
+  const respondingNames = new Set(liveMasters.filter((_, i) => statuses[i]).map((m) => m.name));
+  return portsInUse.map(({ port, member }) => {
+    const owner = ownerOfPort(port);
+    // If the OS does not report the port's owner, assume that a responding master owns the ports configured for it.
+    const isUsedByMaster = owner === undefined ? respondingNames.has(member) : liveMasters.some((m) => m.pid === owner.pid);
+    if (isUsedByMaster) return ok(`port ${port}: ${member}, which runs`);
+    return warn(`port ${port} (${member}) is used by ${describePortOwner(port)}: ${advise("portInUse", detectClusterKind(dataDir))}`);
   });
 }
 
-async function running(dataDir: string): Promise<Finding> {
-  if (!existsSync(join(dataDir, "cluster.json"))) return good(`no cluster in ${dataDir}`);
+async function describeCluster(dataDir: string): Promise<Finding> {
+  if (!existsSync(join(dataDir, "cluster.json"))) return ok(`no cluster in ${dataDir}`);
   const { quorum } = await observeWholeCluster(dataDir);
-  return good(`cluster in ${dataDir}: ${quorum.up} of ${quorum.members} up, leader ${quorum.leader ?? "none"}`);
+  return ok(`cluster in ${dataDir}: ${quorum.up} of ${quorum.members} up, leader ${quorum.leader ?? "none"}`);
 }

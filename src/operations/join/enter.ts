@@ -9,6 +9,7 @@ import {
   writeMachineFile,
 } from "../../cluster/directory/index.js";
 import { installSharedKeys, prepareCertificates } from "../../cluster/pki/index.js";
+import type { ClusterSpec } from "../../cluster/settings/index.js";
 import type { HttpsOptions } from "../../kube/client/index.js";
 import { hexId, omitUndefined } from "../../lib/base/index.js";
 import { type JoinToken, type MasterJoinResponse, settingsPath, type WorkerJoinResponse } from "../../master/machine/index.js";
@@ -35,10 +36,7 @@ import { checkSecuritySettingsForJoin } from "./protections.js";
 
 export interface JoinContext {
   readonly dataDir: string;
-  /**
-   * The new contents of machine.json, in the phase "joining" and without the settings that the cluster will send. Its `token` holds the
-   * ID of the join token, and `claim`, a random secret that lets this machine, and no other, use that token again for a retry.
-   */
+  /** The new contents of machine.json, in the phase "joining" and without the settings that the cluster will send. */
   readonly machine: MachineFile & Required<Pick<MachineFile, "token">>;
   /** The join token that the user passed to the command. */
   readonly token: JoinToken;
@@ -51,13 +49,10 @@ export type JoinStepEvent =
   | {
       readonly kind: "masterJoined";
       readonly machine: MachineFile;
-      /**
-       * How the master joined the store. "member" means that it was still in the member list. "learner" means that it was added as a
-       * new learner. "replacement" means that it was added as a learner in place of an unreachable master with the same name.
-       */
-      readonly as: "member" | "learner" | "replacement";
+      /** A "replacement" is a learner that takes the place of an unreachable master with the same name. */
+      readonly joinedAs: "existingMember" | "learner" | "replacement";
       /** The directory to which the member's earlier data was moved, or undefined if nothing was moved. */
-      readonly setAside: string | undefined;
+      readonly oldDataDir: string | undefined;
     };
 
 export async function joinAsWorker({ dataDir, machine, endpoint }: JoinContext, report: Report<JoinStepEvent>): Promise<MachineFile> {
@@ -88,43 +83,53 @@ export async function joinAsMaster(
   report: Report<JoinStepEvent>,
 ): Promise<MachineFile> {
   const { name, address } = machine;
-  const { becomeMember } = await import("../member-data/index.js");
+  const { resetToNewMember } = await import("../member-data/index.js");
   const directory = masterDirectory(dataDir, name);
   const memberId = await findUsableMemberId(directory);
-  const previous = readMachineFile(dataDir);
-  // machine.json has `settings` only if a cluster has admitted this machine as a master before.
-  const wasMaster = previous?.settings !== undefined;
-  // Determine the configuration (spec) that such a master has used so far, to check later that joining does not weaken its security.
-  // It comes from settings.yaml or, if that file is missing, from the spec that was recorded at the last startup.
-  const configured = wasMaster && existsSync(settingsPath(dataDir)) ? await resolveCheckedSettings(dataDir, previous) : undefined;
-  const previousSpec = configured?.spec ?? (wasMaster ? readLastSpec(dataDir) : undefined);
+  const existingMaster = readExistingMaster(dataDir);
+  const previousSettings = existingMaster && (await readPreviousSettings(dataDir, existingMaster));
 
-  // 1. Save the claim secret before sending it, so that a retry after a crash can send the same one.
-  if (wasMaster) {
-    // Change nothing else, so that the master can keep running until the cluster has responded. In particular, keep the old token ID
-    // ("" if there is none): a rerun treats the join as finished if it finds the phase "ready" together with the new token's ID.
-    writeMachineFile(dataDir, { ...previous, token: { ...machine.token, id: previous.token?.id ?? "" } });
-  } else {
-    writeMachineFile(dataDir, machine);
-  }
-  // `proof` is an HMAC in the token, which shows that the token was created on a master.
-  const request = { role: "master", name, address, proof: token.proof ?? "", claim: machine.token.claim } as const;
+  // 1. Claim the token with a random secret, so that only this machine can use it again. The secret is saved before it is sent,
+  // because a retry after a crash must send the same one.
+  const { claim } = machine.token;
+  writeMachineFile(dataDir, existingMaster === undefined ? machine : withClaim(existingMaster, claim));
+  const request = { role: "master", name, address, proof: token.proof ?? "", claim } as const;
   const response = await sendJoinRequest<MasterJoinResponse>(endpoint, { ...request, ...omitUndefined({ memberId }) });
-  const warnings = [...(configured?.warnings ?? []), ...(await checkSecuritySettingsForJoin(dataDir, response, previousSpec))];
-  for (const text of warnings) report({ kind: "warning", text });
+  const securityWarnings = await checkSecuritySettingsForJoin(dataDir, response, previousSettings?.spec);
+  for (const text of [...(previousSettings?.warnings ?? []), ...securityWarnings]) report({ kind: "warning", text });
 
-  // 2. Save `machine`, whose phase is "joining". The service then cannot start, so settings, keys and data can be replaced safely.
+  // 2. Enter the phase "joining". The service then cannot start, so settings, keys and data can be replaced safely.
   const joining = writeMachineFile(dataDir, { ...machine, settings: response.settings });
   await stopService(dataDir);
   await writeSettingsAndKeys(dataDir, joining, response);
-  // Unless the cluster still lists this member, move its old data aside and write the new member ID.
-  const oldDataDir = response.isMember ? undefined : await becomeMember(directory, response);
+  const oldDataDir = response.isMember ? undefined : await resetToNewMember(directory, response);
 
-  // 3. Mark the setup as complete, which allows the service to start.
+  // 3. Enter the phase "ready", which allows the service to start.
   const ready = writeMachineFile(dataDir, { ...joining, phase: { kind: "ready" } });
   const newMemberRole = response.hasReplaced ? "replacement" : "learner";
-  report({ kind: "masterJoined", machine: ready, as: response.isMember ? "member" : newMemberRole, setAside: oldDataDir });
+  report({ kind: "masterJoined", machine: ready, joinedAs: response.isMember ? "existingMember" : newMemberRole, oldDataDir });
   return ready;
+}
+
+/** Returns machine.json if this machine has been a master before. Only then does the file contain a cluster's settings. */
+function readExistingMaster(dataDir: string): MachineFile | undefined {
+  const machine = readMachineFile(dataDir);
+  return machine?.settings === undefined ? undefined : machine;
+}
+
+/** Reads the settings that a master has used so far. Joining must not make them less secure. */
+async function readPreviousSettings(
+  dataDir: string,
+  master: MachineFile,
+): Promise<{ readonly spec: ClusterSpec | undefined; readonly warnings: readonly string[] }> {
+  if (existsSync(settingsPath(dataDir))) return resolveCheckedSettings(dataDir, master);
+  return { spec: readLastSpec(dataDir), warnings: [] };
+}
+
+/** Changes only the claim. The phase stays as it is, so that the master can keep running until the cluster has responded. */
+function withClaim(master: MachineFile, claim: string): MachineFile {
+  // Keep the old token ID. If a rerun found the new ID in the phase "ready", it would conclude that the join had finished.
+  return { ...master, token: { id: master.token?.id ?? "", claim } };
 }
 
 /**
@@ -132,10 +137,10 @@ export async function joinAsMaster(
  * vote twice.
  */
 async function findUsableMemberId(directory: string): Promise<string | undefined> {
-  const ids = await (await import("../member-data/index.js")).storedIds(directory);
+  const { readStoredIds } = await import("../member-data/index.js");
+  const ids = await readStoredIds(directory);
   if (ids === undefined) return undefined;
-  // A member saves its ID in a "start record" when it starts. That file is outside the member's directory, so it still shows that the
-  // member once had a WAL after the WAL is lost.
+  // A member records each start outside its directory. If it has started before but has no WAL now, the WAL was lost.
   const hasLostWal = !hasTrimastWal(directory) && readStartRecord(directory)?.id === hexId(ids.id);
   return hasLostWal ? undefined : hexId(ids.id);
 }

@@ -14,7 +14,7 @@ import { inTemporaryDirectory } from "../machine/index.js";
 /** A connection to an existing master whose CA matches the token. */
 export interface JoinEndpoint {
   /** Requests are authenticated with the bootstrap token. */
-  readonly access: HttpsOptions;
+  readonly clientOptions: HttpsOptions;
   readonly kubeconfig: string;
   /** The local IP address from which this machine reaches that master. */
   readonly localAddress: string;
@@ -44,7 +44,7 @@ export async function connectToJoinEndpoint(server: string, token: JoinToken): P
     try {
       // This fetches the master's CA, throws unless it matches the hash in the token, and writes a kubeconfig that trusts it.
       const kubeconfig = readFileSync(await ensureBootstrapKubeconfig({ server, token: token.nodeToken, root }), "utf8");
-      return { access: fromKubeconfig(kubeconfig, { directory: root }), kubeconfig, localAddress };
+      return { clientOptions: fromKubeconfig(kubeconfig, { directory: root }), kubeconfig, localAddress };
     } catch (error) {
       throw new OperationError("cannotJoin", (error as Error).message, { cause: error });
     }
@@ -63,11 +63,11 @@ function findLocalAddress(server: string): Promise<string> {
   });
 }
 
-export function sendJoinRequest<JoinResponse>({ access }: JoinEndpoint, request: JoinRequest): Promise<JoinResponse> {
+export function sendJoinRequest<JoinResponse>({ clientOptions }: JoinEndpoint, request: JoinRequest): Promise<JoinResponse> {
   const signal = AbortSignal.timeout(3 * MACHINE_LIMITS.MEMBERSHIP_CHANGE_MS_MAX);
-  return withClient(access, "trimast", (client) =>
+  return withClient(clientOptions, "trimast", (client) =>
     client.json<JoinResponse>({ method: "POST", path: JOIN_PATH, body: request, signal }),
-  ).catch((error: unknown) => Promise.reject(toJoinError(access.server, error)));
+  ).catch((error: unknown) => Promise.reject(toJoinError(clientOptions.server, error)));
 }
 
 function toJoinError(server: string, error: unknown): OperationError {

@@ -45,17 +45,29 @@ export type JoinEvent =
  * member.
  */
 export async function joinMachine(options: JoinOptions, report: Report<JoinEvent>): Promise<void> {
-  const { dataDir, token, unit: systemdUnit } = options;
+  const { dataDir, systemdUnit } = options;
+  const machine = await ensureJoined(options, report);
+  if (machine.role === "worker") {
+    const credentials = await enrollWorker(dataDir, machine);
+    await launchService({ dataDir, machine, systemdUnit, credentials }, report);
+    return;
+  }
+
+  await deleteUsedToken(options, report);
+  const isServiceUp = await launchService({ dataDir, machine, systemdUnit }, report);
+  if (isServiceUp) report({ kind: "votersSettled", view: await waitForVoters(dataDir) });
+}
+
+/** Joins the cluster, unless an earlier run with the same token has done so. Returns the machine's setup, as saved in machine.json. */
+async function ensureJoined(options: JoinOptions, report: Report<JoinEvent>): Promise<MachineFile> {
   const existing = readJoinedMachineFile(options);
-  const hasAlreadyJoined = existing?.phase.kind === "ready" && existing.token?.id === token.id && !(await isRemoved(dataDir, existing));
-  const joinInRole = options.role === "master" ? joinAsMaster : joinAsWorker;
-  const machine = hasAlreadyJoined ? existing : await joinInRole(await prepareJoin(options, existing), report);
-  if (hasAlreadyJoined) report({ kind: "joinedEarlier", name: machine.name });
-  if (machine.role === "master") await deleteUsedToken(options, report);
-  // A worker requests its node certificate here, unless it already has one.
-  const nodeCredentials = machine.role === "worker" ? await enrollWorker(dataDir, machine) : undefined;
-  const isServiceUp = await launchService({ dataDir, machine, unit: systemdUnit, ...omitUndefined({ access: nodeCredentials }) }, report);
-  if (isServiceUp && machine.role === "master") report({ kind: "votersSettled", view: await waitForVoters(dataDir) });
+  const hasJoinedWithThisToken = existing?.phase.kind === "ready" && existing.token?.id === options.token.id;
+  if (hasJoinedWithThisToken && !(await isRemoved(options.dataDir, existing))) {
+    report({ kind: "joinedEarlier", name: existing.name });
+    return existing;
+  }
+  const context = await prepareJoin(options, existing);
+  return options.role === "master" ? joinAsMaster(context, report) : joinAsWorker(context, report);
 }
 
 /** Returns true if `trimast remove` has removed this machine. It must then join again, to replace its revoked certificate. */
@@ -70,8 +82,11 @@ const isRemoved = async (dataDir: string, { role, name }: MachineFile): Promise<
  */
 function readJoinedMachineFile(options: JoinOptions): MachineFile | undefined {
   const machine = readMachineFile(options.dataDir);
-  // A master has `settings` once a cluster has admitted it, and keeps them if it later joins again.
-  if (machine === undefined || (machine.phase.kind === "joining" && machine.settings === undefined)) return undefined;
+  if (machine === undefined) return undefined;
+  // A master receives the cluster's settings when it is admitted, and keeps them if it later joins again.
+  const isAwaitingAdmission = machine.phase.kind === "joining" && machine.settings === undefined;
+  if (isAwaitingAdmission) return undefined;
+
   throwIfUninstalling(machine);
   // The error names the flag that differs, and the role is selected by --worker.
   if (machine.role !== options.role) throw alreadySetUpError(machine, "--worker");
@@ -84,10 +99,13 @@ async function prepareJoin(options: JoinOptions, existing: MachineFile | undefin
   const { dataDir, token, server, role } = options;
   const endpoint = await connectToJoinEndpoint(server, token);
   if (existing !== undefined) throwIfOtherCluster(dataDir, existing, endpoint);
+
   const existingSetup = existing && { name: existing.name, hasNode: existing.node !== undefined };
   const stillHasPreviousAddress = listLocalAddresses().some(({ address }) => address === existing?.address);
-  const setup = chooseMachineSetup({ ...options, ...existingSetup }, stillHasPreviousAddress ? existing?.address : endpoint.localAddress);
-  await runPreflightChecks(dataDir, setup, options.unit);
+  const defaultAddress = stillHasPreviousAddress ? existing?.address : endpoint.localAddress;
+  const setup = chooseMachineSetup({ ...options, ...existingSetup }, defaultAddress);
+  await runPreflightChecks(dataDir, setup, options.systemdUnit);
+
   const previousToken = readMachineFile(dataDir)?.token;
   const machine = {
     formatVersion: MACHINE_FORMAT,
@@ -101,22 +119,24 @@ async function prepareJoin(options: JoinOptions, existing: MachineFile | undefin
   return { dataDir, machine, token, endpoint };
 }
 
-/**
- * Guards against running the command on a machine that belongs to a different cluster, as indicated by a different CA.
- * The new CA is accepted if the machine may simply have missed a CA rotation: for a master, if the server is one of its
- * known peers, and for a worker, if its service has been stopped.
- */
-function throwIfOtherCluster(dataDir: string, { role, name, phase }: MachineFile, { access }: JoinEndpoint): void {
+/** Guards against running the command on a machine that belongs to a different cluster, as indicated by a different CA. */
+function throwIfOtherCluster(dataDir: string, { role, name, phase }: MachineFile, endpoint: JoinEndpoint): void {
+  const { server, ca: serverCa } = endpoint.clientOptions;
   const kubeconfig = role === "master" ? kubeconfigPath(dataDir) : joinKubeconfigPath(dataDir);
-  if (!existsSync(kubeconfig) || phase.kind === "joining" || isRemovedMaster(dataDir, name)) return;
-  // A CA pin is a hash that identifies the CA. `access` holds the URL and the CA of the server that is being joined.
-  if (computeCaPin(readKubeconfig(kubeconfig).ca ?? "") === computeCaPin(access.ca ?? "")) return;
-  const isKnownMaster = readClusterFile(dataDir)?.spec.masters.some((m) => m.name !== name && m.apiUrl === access.server) === true;
-  const mayAcceptNewCa = role === "master" ? isKnownMaster : readServiceProcesses(dataDir).service === undefined;
-  if (mayAcceptNewCa) return;
+  const belongsToCluster = existsSync(kubeconfig) && phase.kind !== "joining" && !isRemovedMaster(dataDir, name);
+  if (!belongsToCluster) return;
+  const hasSameCa = computeCaPin(readKubeconfig(kubeconfig).ca ?? "") === computeCaPin(serverCa ?? "");
+  if (hasSameCa) return;
+
+  // The CA also differs if the machine has missed a CA rotation. A master assumes so if the server is one of its known peers.
+  const isKnownPeer = readClusterFile(dataDir)?.spec.masters.some((m) => m.name !== name && m.apiUrl === server);
+  if (role === "master" && isKnownPeer) return;
+  // On a worker, the operator accepts the new CA by stopping the service first.
+  if (role === "worker" && readServiceProcesses(dataDir).service === undefined) return;
+
   throw new OperationError(
     "wrongMachineState",
-    `this machine is already set up as ${role} "${name}", and its cluster CA differs from that of ${access.server}`,
+    `this machine is already set up as ${role} "${name}", and its cluster CA differs from that of ${server}`,
     {
       fix:
         role === "master"

@@ -5,18 +5,19 @@ import { exitedAfterStartError } from "../observe/index.js";
 
 /** Converts an error about a master (a control-plane process) into an OperationError. Other errors are returned unchanged. */
 function toOperationError(dataDir: string, error: unknown): unknown {
-  // `failure.refusal` is set if a safety check rejected the startup. Such an error has its own message, so it is not converted.
-  if (error instanceof MasterFailed && error.failure.refusal === undefined)
-    return new OperationError(error.failure.code === "locked" ? "locked" : "startFailed", error.message, {
-      fix: `see ${dataDir}/logs/${error.master}.log`,
-    });
-  // `MasterEnded` means that the process was started, but has already exited.
+  if (error instanceof MasterFailed) {
+    // If a safety check has refused the startup, the error already carries its own message and advice.
+    if (error.failure.refusal !== undefined) return error;
+    const reason = error.failure.code === "locked" ? "locked" : "startFailed";
+    return new OperationError(reason, error.message, { fix: `see ${dataDir}/logs/${error.master}.log` });
+  }
   if (error instanceof MasterEnded) return exitedAfterStartError(dataDir, [error.master]);
-  if (!(error instanceof MasterStuck)) return error;
-  // The master has timed out, either while exiting (`during` is "end") or while starting.
-  return error.during === "end"
-    ? new OperationError("noResponse", error.message)
-    : new OperationError("notReady", error.message, { fix: `see ${dataDir}/logs` });
+  if (error instanceof MasterStuck) {
+    const isStuckExiting = error.during === "end";
+    if (isStuckExiting) return new OperationError("noResponse", error.message);
+    return new OperationError("notReady", error.message, { fix: `see ${dataDir}/logs` });
+  }
+  return error;
 }
 
 /**

@@ -18,12 +18,17 @@ import { OperationError } from "../base/index.js";
 import { discardVolumes } from "../restore/index.js";
 import { stopAll } from "./stop.js";
 
+const NODE_EXIT_TIMEOUT_MS = 30_000;
+const NODE_POLL_MS = 200;
+/** The name of the control socket of a foreground `trimast up`. */
+const SUPERVISOR_SOCKET_NAME = "run";
+
 export interface DeleteOptions {
   readonly dataDir: string;
   /** The masters whose folders are in the directory. */
-  readonly names: readonly string[];
+  readonly masterNames: readonly string[];
   /** This file is deleted last, so that the directory is still recognized if the command is interrupted and rerun. */
-  readonly lastFile: string;
+  readonly fileToDeleteLast: string;
   /** Removes the cluster's context from the user's kubeconfig files. */
   readonly removeContext: () => Promise<void>;
 }
@@ -32,30 +37,41 @@ export interface ResetOptions extends Pick<DeleteOptions, "dataDir" | "removeCon
   readonly confirm: (volumes: readonly LocalVolume[]) => Promise<boolean>;
 }
 
-/** `stopped` counts the masters that were running, and `kept` lists the files that were not deleted. */
 export type ResetResult =
   | { readonly kind: "noCluster" }
   | { readonly kind: "declined" }
-  | { readonly kind: "deleted"; readonly stopped: number; readonly volumes: readonly LocalVolume[]; readonly kept: readonly string[] };
+  | {
+      readonly kind: "deleted";
+      readonly stoppedMasterCount: number;
+      readonly volumes: readonly LocalVolume[];
+      readonly keptFiles: readonly string[];
+    };
 
 /** Implements `trimast reset`: it stops a local cluster, and deletes its data, logs, keys and settings. */
 export async function resetCluster({ dataDir, confirm, removeContext }: ResetOptions): Promise<ResetResult> {
-  const names = readMasterNames(dataDir) ?? readRestoringMasterNames(dataDir);
-  if (names === undefined) return { kind: "noCluster" };
+  const masterNames = readMasterNames(dataDir) ?? readRestoringMasterNames(dataDir);
+  if (masterNames === undefined) return { kind: "noCluster" };
   const volumes = localVolumes(dataDir);
   if (!(await confirm(volumes))) return { kind: "declined" };
-  const stopped = await stopAll(dataDir).catch((error: unknown) => {
+
+  const stoppedMasterCount = await stopAll(dataDir).catch((error: unknown) => {
     if (error instanceof ClusterFileBroken) return 0;
     throw error;
   });
-  return { kind: "deleted", stopped, volumes, kept: await deleteClusterFiles({ dataDir, names, lastFile: "cluster.json", removeContext }) };
+  const keptFiles = await deleteClusterFiles({ dataDir, masterNames, fileToDeleteLast: "cluster.json", removeContext });
+  return { kind: "deleted", stoppedMasterCount, volumes, keptFiles };
 }
 
 /**
  * Deletes a cluster's files. Call this after all of its processes have exited. Resolves with the files that were kept
  * because Trimast did not create them.
  */
-export async function deleteClusterFiles({ dataDir, names, lastFile, removeContext }: DeleteOptions): Promise<readonly string[]> {
+export async function deleteClusterFiles({
+  dataDir,
+  masterNames,
+  fileToDeleteLast,
+  removeContext,
+}: DeleteOptions): Promise<readonly string[]> {
   await removeLocalNodes(dataDir);
   // Remove the volumes that an interrupted restore has left in its staging folder.
   await discardVolumes(dataDir, {});
@@ -63,13 +79,14 @@ export async function deleteClusterFiles({ dataDir, names, lastFile, removeConte
   // Free the name that `--name` registered for this cluster.
   unregisterClusterName(dataDir);
   // Remove the control sockets explicitly, because one with a very long path is created outside the directory.
-  // The socket "run" belongs to the supervisor, a foreground `trimast up`.
-  for (const name of [...names, "run"]) rmSync(controlSocketPath(dataDir, name), { force: true });
-  const expectedLayout = clusterFolder(names);
-  const remaining = removeTrimastFiles(dataDir, expectedLayout, lastFile);
-  const unrelated = listUnrelatedFiles(dataDir, expectedLayout);
-  // Prefer the paths of the unrelated files, because `remaining` lists only the top-level entries that contain them.
-  return remaining.length > 0 && unrelated.length > 0 ? unrelated : remaining;
+  for (const name of [...masterNames, SUPERVISOR_SOCKET_NAME]) rmSync(controlSocketPath(dataDir, name), { force: true });
+
+  const expectedLayout = clusterFolder(masterNames);
+  const keptTopLevelEntries = removeTrimastFiles(dataDir, expectedLayout, fileToDeleteLast);
+  const unrelatedPaths = listUnrelatedFiles(dataDir, expectedLayout);
+  if (keptTopLevelEntries.length === 0) return [];
+  // Prefer a full path such as "m1/notes.txt" to its top-level entry "m1".
+  return unrelatedPaths.length > 0 ? unrelatedPaths : keptTopLevelEntries;
 }
 
 /**
@@ -89,8 +106,6 @@ async function removeLocalNodes(dataDir: string): Promise<void> {
     await pause(NODE_POLL_MS);
   }
 }
-const NODE_EXIT_TIMEOUT_MS = 30_000;
-const NODE_POLL_MS = 200;
 
 /** Returns the names of the directory's masters, or undefined if it has no cluster. */
 function readMasterNames(dataDir: string): readonly string[] | undefined {
@@ -116,6 +131,7 @@ function readMasterNames(dataDir: string): readonly string[] | undefined {
  */
 function readRestoringMasterNames(dataDir: string): readonly string[] | undefined {
   const marker = readRestoreMarker(dataDir);
-  // The entry "." means that the directory is that of a single member, and not of a cluster.
-  return typeof marker === "object" && !marker.members.includes(".") ? marker.members : undefined;
+  if (typeof marker !== "object") return undefined;
+  const isSingleMemberDirectory = marker.members.includes(".");
+  return isSingleMemberDirectory ? undefined : marker.members;
 }

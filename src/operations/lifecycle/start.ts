@@ -12,7 +12,13 @@ import {
 import { type ClusterView, findLinkProblems, hasQuorum, pollUntil, startMasters } from "../../cluster/members/index.js";
 import { ProcessStartTimeoutError, processPlans, startProcess } from "../../cluster/processes/index.js";
 import { OperationError, type Report, type Warning } from "../base/index.js";
-import { observeLocalCluster, parseMasterNames, requireClusterFile, StartedProcesses, throwIfOriginalIsRunning } from "../observe/index.js";
+import {
+  observeLocalCluster,
+  parseMasterNames,
+  requireClusterFile,
+  StartedProcesses,
+  throwIfCopyOfRunningCluster,
+} from "../observe/index.js";
 import { storedSettingsWarnings, syncSchedulerConfigCopy } from "../start/index.js";
 import { wrapMasterError } from "./master-errors.js";
 import { type NodeEvent, splitNodeAndMasterNames, startNodes } from "./nodes.js";
@@ -47,9 +53,9 @@ export interface StartOptions {
  */
 export async function startCluster({ dataDir, names, all, report }: StartOptions): Promise<void> {
   throwIfRestoreUnfinished(dataDir);
-  // If this data directory was copied from another cluster and has the same peer addresses, that cluster must not be running.
-  throwIfOriginalIsRunning(dataDir);
+  throwIfCopyOfRunningCluster(dataDir);
   const file = requireClusterFile(dataDir);
+
   const runningNames = new Set(listLiveMasters(file).map((m) => m.name));
   const { nodes, masters } = splitNodeAndMasterNames(dataDir, file, names);
   const requested = all ? file.spec.masters.map((m) => m.name) : parseMasterNames(file.spec, masters);
@@ -57,22 +63,40 @@ export async function startCluster({ dataDir, names, all, report }: StartOptions
     throw new OperationError("usage", "start needs the name of a master or node, or --all", { fix: "trimast start --all" });
   for (const name of requested) if (runningNames.has(name)) report({ kind: "alreadyRunning", name });
   const stoppedNames = selectLocalMembers(dataDir, file, requested, { hasExplicitNames: !all }).filter((n) => !runningNames.has(n));
+
+  const started = await startStoppedMasters(dataDir, file, stoppedNames, report);
+  if (!all) {
+    const nodeProcessNames = await startNodes(dataDir, nodes, report);
+    started.add(...nodeProcessNames);
+  } else if (await hasQuorumOnceConnected(dataDir, report)) {
+    await startStoppedComponents(dataDir, started, report);
+  }
+
+  report({ kind: "startsDone", view: await observeLocalCluster(dataDir) });
+  started.throwIfAnyExited();
+}
+
+/** Starts the named masters. Returns a tracker of their processes, so that the command can fail if one of them exits later. */
+async function startStoppedMasters(
+  dataDir: string,
+  file: ClusterFile,
+  names: readonly string[],
+  report: Report<StartEvent>,
+): Promise<StartedProcesses> {
   const beganMs = performance.now();
   // A master that has lost its data must not keep the others from starting. Skip it now, and fail for it once the others are running.
-  const startableNames = stoppedNames.filter((name) => !hasLostData(dataDir, name));
+  const startableNames = names.filter((name) => !hasLostData(dataDir, name));
   const startSettings = await readStartSettings(dataDir, file);
   for (const text of await storedSettingsWarnings({ ...file, spec: startSettings.spec })) report({ kind: "warning", text });
-  // Track the processes that this command starts, so that it can fail if one of them exits.
+
   const started = new StartedProcesses(dataDir);
   await wrapMasterError(dataDir, startMasters(dataDir, startSettings, startableNames));
   started.add(...startableNames);
   started.throwIfAnyExited();
   for (const name of startableNames) report({ kind: "masterStarted", name, tookMs: performance.now() - beganMs });
-  throwIfDataLost(dataDir, file.spec, stoppedNames);
-  if (!all) started.add(...(await startNodes(dataDir, nodes, report)));
-  if (all && (await hasQuorumOnceConnected(dataDir, report))) await startStoppedComponents(dataDir, started, report);
-  report({ kind: "startsDone", view: await observeLocalCluster(dataDir) });
-  started.throwIfAnyExited();
+
+  throwIfDataLost(dataDir, file.spec, names);
+  return started;
 }
 
 const CONNECT_TIMEOUT_MS = 30_000;
@@ -84,14 +108,17 @@ const CONNECT_POLL_MS = 500;
  */
 async function hasQuorumOnceConnected(dataDir: string, report: Report<StartEvent>): Promise<boolean> {
   // Returns undefined while the answer is not known yet, which makes `pollUntil` try again.
-  const checkQuorum = async (): Promise<{ readonly hasQuorum: boolean } | undefined> => {
+  const checkQuorum = async (): Promise<boolean | undefined> => {
     const { quorum, members } = await observeLocalCluster(dataDir);
-    const isConnecting = !hasQuorum(quorum) && findLinkProblems(members).some(({ kind }) => kind === "noConnection");
-    return isConnecting ? undefined : { hasQuorum: hasQuorum(quorum) };
+    if (hasQuorum(quorum)) return true;
+    const isConnecting = findLinkProblems(members).some(({ kind }) => kind === "noConnection");
+    return isConnecting ? undefined : false;
   };
-  const first = await checkQuorum();
-  if (first === undefined) report({ kind: "connecting" });
-  return (first ?? (await pollUntil(CONNECT_TIMEOUT_MS, checkQuorum, CONNECT_POLL_MS)))?.hasQuorum === true;
+  const firstResult = await checkQuorum();
+  if (firstResult !== undefined) return firstResult;
+
+  report({ kind: "connecting" });
+  return (await pollUntil(CONNECT_TIMEOUT_MS, checkQuorum, CONNECT_POLL_MS)) ?? false;
 }
 
 /**

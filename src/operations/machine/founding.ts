@@ -1,10 +1,11 @@
 import { type MachineFile, masterDirectory, writeMachineFile } from "../../cluster/directory/index.js";
 import { pollUntil } from "../../cluster/members/index.js";
 import { kubeconfigPath, prepareCertificates } from "../../cluster/pki/index.js";
+import type { ClusterSpec } from "../../cluster/settings/index.js";
 import { type HttpsOptions, readKubeconfig } from "../../kube/client/index.js";
 import { hexId } from "../../lib/base/index.js";
 import { SILENT } from "../../lib/host/index.js";
-import { retryMembershipChange, updateRecoveryRecord } from "../../master/machine/index.js";
+import { retryStoreRequest, updateRecoveryRecord } from "../../master/machine/index.js";
 import { OperationError } from "../base/index.js";
 import { createJoinCommand, type JoinCommand } from "../tokens/index.js";
 import { readLocalMaster, recordSpec } from "./settings.js";
@@ -15,7 +16,7 @@ const API_READY_TIMEOUT_MS = 120_000;
 const INITIAL_TOKEN_COUNT = 2;
 
 /**
- * Founds (bootstraps) a new cluster for `trimast init` and `trimast recover`, and then marks the machine as ready in machine.json.
+ * Bootstraps a new cluster for `trimast init` and `trimast recover`, and then marks the machine as ready in machine.json.
  *
  * The cluster's first master (control-plane process) runs inside this process, just long enough to create join tokens for the next
  * machines. Afterwards the systemd service runs it. Only this function may create a new Raft log. The service must not, or it would
@@ -27,14 +28,11 @@ export async function bootstrapCluster(dataDir: string, { recovery, ...machine }
   const { name, apiUrl: server = "" } = master;
   prepareCertificates(dataDir, spec, [master]);
   recordSpec(dataDir, spec);
+
   const { startMaster } = await import("../../master/process/index.js");
   let onFatalError: (error: unknown) => void = () => {};
-  // This short run does not need these settings: `front` is the API address that all masters share, `holdFront` makes the masters
-  // hold that address as a virtual IP, and `backups` schedules backups.
-  const { front: _front, holdFront: _holdFront, backups: _backups, ...bootstrapSpec } = spec;
   const runningMaster = await startMaster({
-    // Run no control loops (controllers and scheduler).
-    cluster: { ...bootstrapSpec, loops: [], dashboard: "off" },
+    cluster: toBootstrapSpec(spec),
     name,
     dataDir: masterDirectory(dataDir, name),
     clusterDir: dataDir,
@@ -44,20 +42,22 @@ export async function bootstrapCluster(dataDir: string, { recovery, ...machine }
     log: SILENT,
     fatal: (error) => onFatalError(error),
   }).catch((error: unknown) => Promise.reject(new MasterStartError(name, error)));
+
   const joinTokens: JoinCommand[] = [];
   try {
-    // Wait for the `serving` promise, which resolves when the API server is ready. A fatal error or the timeout ends the wait early.
+    // Wait until the API server is ready. A fatal error or the timeout ends the wait early.
     await new Promise((resolve, reject) => {
       onFatalError = reject;
       setTimeout(reject, API_READY_TIMEOUT_MS, new OperationError("notReady", `the API of ${name} did not become ready`)).unref();
       runningMaster.serving?.then(resolve, reject);
     });
-    // `recovery` is set by `trimast recover`, and lists the IDs and masters of the clusters that the new cluster replaces. Save it in
-    // the store, so that an old master that comes back can be told that its cluster was replaced.
-    const record = recovery && { ...recovery, clusterId: hexId(runningMaster.member.parts.config.clusterId) };
-    // Despite its name, `retryMembershipChange` can retry any store request while the store is temporarily unavailable.
-    if (record !== undefined)
-      await retryMembershipChange((context) => updateRecoveryRecord(runningMaster.api, { ...context, user: "root" }, () => record));
+
+    if (recovery !== undefined) {
+      // After `trimast recover`, record which clusters this one replaces, so that an old master that comes back can be told so.
+      const record = { ...recovery, clusterId: hexId(runningMaster.member.parts.config.clusterId) };
+      await retryStoreRequest((context) => updateRecoveryRecord(runningMaster.api, { ...context, user: "root" }, () => record));
+    }
+
     const clientOptions = { ...readKubeconfig(kubeconfigPath(dataDir)), server };
     while (joinTokens.length < INITIAL_TOKEN_COUNT) joinTokens.push(await createJoinTokenWithRetry(dataDir, clientOptions));
   } finally {
@@ -66,6 +66,11 @@ export async function bootstrapCluster(dataDir: string, { recovery, ...machine }
   }
   writeMachineFile(dataDir, { ...machine, phase: { kind: "ready" } });
   return joinTokens;
+}
+
+/** Turns off what the short bootstrap run does not need: the shared API address, backups, controllers, scheduler and dashboard. */
+function toBootstrapSpec({ front: _front, holdFront: _holdFront, backups: _backups, ...spec }: ClusterSpec): ClusterSpec {
+  return { ...spec, loops: [], dashboard: "off" };
 }
 
 /** Retries, because on a slow machine the API server is busy creating its initial objects for a while after it reports ready. */

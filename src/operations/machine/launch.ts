@@ -13,6 +13,7 @@ import type { UnitCommand } from "./place.js";
 
 /** A master that has joined must receive the whole store before it is ready. */
 const READY_TIMEOUT_MS = 10 * 60_000;
+const POLL_MS = 200;
 
 export type LaunchEvent =
   | { readonly kind: "unitStarted" }
@@ -24,15 +25,18 @@ export interface LaunchOptions {
   readonly dataDir: string;
   readonly machine: MachineFile;
   /** The command of the systemd unit. If it is undefined, no unit is installed. */
-  readonly unit: UnitCommand | undefined;
+  readonly systemdUnit: UnitCommand | undefined;
   /** The credentials for reading the Node object. A master defaults to the administrator's. */
-  readonly access?: HttpsOptions;
+  readonly credentials?: HttpsOptions;
 }
 
 /** Starts the service, and waits until its master and node are ready. Returns false if the user has to start the service. */
-export async function launchService({ dataDir, machine, unit, access }: LaunchOptions, report: Report<LaunchEvent>): Promise<boolean> {
-  if (unit !== undefined && hasSystemd()) {
-    await installUnit({ dataDir, ...unit }).catch((error: Error) => {
+export async function launchService(
+  { dataDir, machine, systemdUnit, credentials }: LaunchOptions,
+  report: Report<LaunchEvent>,
+): Promise<boolean> {
+  if (systemdUnit !== undefined && hasSystemd()) {
+    await installUnit({ dataDir, ...systemdUnit }).catch((error: Error) => {
       throw new OperationError("startFailed", `the service cannot be started: ${error.message}`, {
         fix: `systemctl status ${SYSTEMD_UNIT_NAME}`,
       });
@@ -49,7 +53,7 @@ export async function launchService({ dataDir, machine, unit, access }: LaunchOp
     report({ kind: "ready", part: "master", name });
   }
   if (runsNode) {
-    await waitUntilReady(dataDir, `node ${name}`, () => isNodeReady(access ?? readKubeconfig(kubeconfigPath(dataDir)), name));
+    await waitUntilReady(dataDir, `node ${name}`, () => isNodeReady(credentials ?? readKubeconfig(kubeconfigPath(dataDir)), name));
     report({ kind: "ready", part: "node", name });
   }
   return true;
@@ -60,27 +64,34 @@ const UNSTABLE_MS_MAX = 60_000;
 /** The service counts as running stably once its process has been up for this long. */
 const STABLE_AFTER_MS = UNSTABLE_MS_MAX / 2;
 
-async function waitUntilReady(dataDir: string, subject: string, isReady: () => Promise<boolean>): Promise<void> {
-  let lastProcess = { pid: 0, sinceMs: performance.now() };
-  let lastStableMs = performance.now();
-  const outcome = await pollUntil(
-    READY_TIMEOUT_MS,
-    async () => {
-      const pid = readServiceProcesses(dataDir).service?.pid ?? 0;
-      const nowMs = performance.now();
-      if (pid !== lastProcess.pid) lastProcess = { pid, sinceMs: nowMs };
-      const isStable = pid !== 0 && nowMs - lastProcess.sinceMs > STABLE_AFTER_MS;
-      if (isStable) lastStableMs = nowMs;
-      if (await isReady()) return "ready";
-      return nowMs - lastStableMs > UNSTABLE_MS_MAX ? "unstable" : undefined;
-    },
-    POLL_MS,
-  );
-  const why = outcome === "unstable" ? "its service does not stay up" : "it may still be catching up";
-  if (outcome !== "ready")
-    throw new OperationError("notReady", `${subject} is not ready: ${why}`, { fix: `journalctl -u ${SYSTEMD_UNIT_NAME}` });
+/** Returns a function to call at each poll. It tracks the service's PID, and returns true once the service is stopped or crash-looping. */
+function createInstabilityCheck(dataDir: string): () => boolean {
+  let lastPid: number | undefined;
+  let pidChangedAtMs = performance.now();
+  let lastStableAtMs = performance.now();
+  return () => {
+    const pid = readServiceProcesses(dataDir).service?.pid;
+    const nowMs = performance.now();
+    if (pid !== lastPid) pidChangedAtMs = nowMs;
+    lastPid = pid;
+    const isStable = pid !== undefined && nowMs - pidChangedAtMs > STABLE_AFTER_MS;
+    if (isStable) lastStableAtMs = nowMs;
+    return nowMs - lastStableAtMs > UNSTABLE_MS_MAX;
+  };
 }
-const POLL_MS = 200;
+
+async function waitUntilReady(dataDir: string, subject: string, isReady: () => Promise<boolean>): Promise<void> {
+  const checkInstability = createInstabilityCheck(dataDir);
+  const poll = async (): Promise<"ready" | "unstable" | undefined> => {
+    const isUnstable = checkInstability();
+    if (await isReady()) return "ready";
+    return isUnstable ? "unstable" : undefined;
+  };
+  const outcome = await pollUntil(READY_TIMEOUT_MS, poll, POLL_MS);
+  if (outcome === "ready") return;
+  const reason = outcome === "unstable" ? "its service does not stay up" : "it may still be catching up";
+  throw new OperationError("notReady", `${subject} is not ready: ${reason}`, { fix: `journalctl -u ${SYSTEMD_UNIT_NAME}` });
+}
 
 export function isNodeReady(credentials: HttpsOptions, name: string): Promise<boolean> {
   return withClient(credentials, "trimast", (client) => client.resource<Node>(RESOURCES.nodes).get(name)).then(

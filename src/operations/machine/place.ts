@@ -28,7 +28,7 @@ export interface MachineSetupOptions {
   readonly images?: readonly string[] | undefined;
   readonly hasNode: boolean;
   /** The command of the systemd unit. If it is undefined, no unit is installed. */
-  readonly unit: UnitCommand | undefined;
+  readonly systemdUnit: UnitCommand | undefined;
 }
 export type UnitCommand = Omit<UnitOptions, "dataDir">;
 /** `link` is the network interface that has the address. `node` is absent if the machine runs no pods. */
@@ -50,7 +50,7 @@ function resolveLocalAddress(address: string | undefined): LinkAddress {
   const match = address === undefined ? chooseDefaultAddress(localAddresses) : localAddresses.find((local) => local.address === address);
   if (match !== undefined) return match;
   if (address === undefined)
-    throw new OperationError("machineUnfit", "this machine has no address that other machines can reach", {
+    throw new OperationError("preflightFailed", "this machine has no address that other machines can reach", {
       fix: "to run a cluster on a single machine, use trimast up",
     });
   const problem = isIP(address) === 0 ? "is not an IP address" : "is not a local address that other machines can reach";
@@ -108,24 +108,24 @@ export async function runPreflightChecks(dataDir: string, setup: MachineSetup, u
 
 function checkCanInstallUnit(dataDir: string, { program }: UnitCommand): void {
   if (unitOwnership(dataDir) === "other")
-    throw new OperationError("machineUnfit", `${UNIT_PATH} exists, and was not written for ${dataDir}`, {
+    throw new OperationError("preflightFailed", `${UNIT_PATH} exists, and was not written for ${dataDir}`, {
       fix: "remove it, or add --no-service",
     });
   if (realpathSync(program).includes("/_npx/"))
-    throw new OperationError("machineUnfit", "npx runs this command from a cache, which a service cannot rely on", {
+    throw new OperationError("preflightFailed", "npx runs this command from a cache, which a service cannot rely on", {
       fix: "install the package with npm install --global",
     });
 }
 
 async function checkCanRunNode(): Promise<void> {
   if (process.platform !== "linux" || process.getuid?.() !== 0)
-    throw new OperationError("machineUnfit", "the machine's node needs root on Linux", {
+    throw new OperationError("preflightFailed", "the machine's node needs root on Linux", {
       fix: "repeat the command with sudo, or add --no-node",
     });
   const { checkMachine } = await import("../../node/containers/index.js");
   const problem = (await checkMachine()).find(({ level }) => level === "bad");
   if (problem !== undefined)
-    throw new OperationError("machineUnfit", `no pods can run here: ${problem.text}`, {
+    throw new OperationError("preflightFailed", `no pods can run here: ${problem.text}`, {
       fix: `${problem.fix ?? "trimast doctor"}; or add --no-node`,
     });
 }

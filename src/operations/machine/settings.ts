@@ -15,16 +15,13 @@ import {
   withSettingsFile,
 } from "../../master/machine/index.js";
 import { OperationError } from "../base/index.js";
-import { readSchedulerWarnings, readStoredCluster, validateNewlyReferencedFiles } from "../start/index.js";
+import { readSchedulerWarnings, readStoredCluster, validateNewlyReferencedFiles, validateReferencedFiles } from "../start/index.js";
 
 // This module reads and validates the settings of a master (control-plane process) that was set up with `trimast init` or `join`.
 // Three files in the data directory are involved:
 // - machine.json (`MachineFile`) holds the settings that the cluster was created with.
 // - settings.yaml holds the operator's overrides. Applying them yields the complete configuration, a `ClusterSpec`.
 // - cluster.json holds the `ClusterSpec` of the last startup.
-//
-// The setting `front` is the URL at which clients reach the Kubernetes API. If the setting `holdFront` is true, the URL's host is a
-// virtual IP, which the masters assign to one of their own machines, as kube-vip does.
 
 /** Throws if this machine cannot assign the cluster's virtual IP, or if a file that the settings refer to is missing. */
 export function throwIfSettingsUnusable(spec: ClusterSpec): void {
@@ -48,11 +45,8 @@ export interface LocalMaster {
 export async function readLocalMaster(dataDir: string, machine: MachineFile, members?: readonly ListedMaster[]): Promise<LocalMaster> {
   const settings = await withSettingsFile(assertDefined(machine.settings, "a master's settings"), settingsPath(dataDir));
   const master = buildMasterSpec(settings, machine.name, machine.address);
-  return {
-    settings,
-    master,
-    spec: buildClusterSpec(settings, master, members ?? toListedMasters(readLastSpec(dataDir) ?? { masters: [] })),
-  };
+  const masters = members ?? toListedMasters(readLastSpec(dataDir) ?? { masters: [] });
+  return { settings, master, spec: buildClusterSpec(settings, master, masters) };
 }
 
 /**
@@ -82,10 +76,8 @@ export async function validateMachineSettingsFile(dataDir: string, machine: Mach
 export async function checkCanRestart(dataDir: string, machine: MachineFile): Promise<void> {
   const { spec } = await resolveCheckedSettings(dataDir, machine);
   throwIfSettingsUnusable(spec);
-  // Without previous settings to compare with, every file counts as new and is checked.
-  await validateNewlyReferencedFiles(spec, /* previous */ undefined);
-  // `loops` lists the control loops that the master runs. This call throws if the scheduler's configuration file is invalid. Its
-  // warnings do not prevent a restart, so they are discarded.
+  await validateReferencedFiles(spec);
+  // This call throws if the scheduler's configuration file is invalid. Its warnings do not prevent a restart, so they are discarded.
   if (spec.loops?.includes("scheduler")) await readSchedulerWarnings(spec.schedulerConfig);
 }
 
@@ -100,11 +92,10 @@ export function readLastSpec(dataDir: string): ClusterSpec | undefined {
  * security setting.
  */
 export function recordSpec(dataDir: string, spec: ClusterSpec): void {
-  // `origin` records where the spec came from, for use in messages.
   updateClusterFile(dataDir, (file) => ({ formatVersion: 1, masters: [], ...file, spec, origin: machineFilePath(dataDir) }));
 }
 
-/** Returns the settings that make `ip`, the value of the --front flag, the virtual IP of the Kubernetes API. */
+/** Returns the settings for `--front IP`. The masters then hold that address as the API's virtual IP, as kube-vip does. */
 export function virtualIpSettings(ip: string, ports: MasterSettings["ports"]): Pick<MasterSettings["cluster"], "front" | "holdFront"> {
   if (isIP(ip) === 0)
     throw new OperationError("wrongValue", `--front ${ip}: must be an IP address`, {

@@ -2,7 +2,7 @@ export { type Imported, type ImportOptions, importEtcd } from "./import.js";
 export type { NewMember, Restored } from "./new-member.js";
 export type { Rejoined, RejoinOptions } from "./rejoin.js";
 export { rejoinMember } from "./rejoin.js";
-export { becomeMember, recoverMember, type StoppedMaster, snapshotAlone, storedIds } from "./replacement.js";
+export { readStoredIds, recoverMember, resetToNewMember, type StoppedMaster, snapshotStoppedMember } from "./replacement.js";
 export { type Replayed, type ReplayOptions, replayRecording } from "./replay.js";
 export {
   type BackupFacts,

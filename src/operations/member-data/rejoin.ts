@@ -42,7 +42,7 @@ export async function rejoinMember(options: RejoinOptions): Promise<Rejoined> {
   return whileLocked(dataDir, async () => {
     const { id, clusterId, replaced } = (await findUnstartedMember(options)) ?? (await replaceMember(options));
     const setAsideDir = moveDataAside(dataDir);
-    // The new member is normally added as a learner. `wantsVote` makes it promote itself to a voter once it has caught up.
+    // A new member normally starts as a learner. This one is to promote itself to a voter once it has caught up.
     await writeIdentity(await createNodeDisk(dataDir), { id, clusterId, wantsVote: true });
     return { id: hexId(id), clusterId: hexId(clusterId), removedId: replaced && hexId(replaced.id), setAside: setAsideDir };
   });
@@ -51,17 +51,22 @@ export async function rejoinMember(options: RejoinOptions): Promise<Rejoined> {
 /** The master's new entry in the cluster's member list. `replaced` is its previous entry, if that was removed. */
 type MemberEntry = MemberAndClusterId & { readonly replaced?: Member | undefined };
 
-/**
- * Finds a member that an interrupted call added but that never started. The read is not linearizable, because the cluster may have no
- * quorum: if the learner limit was reached, the member was added as a voter, and a cluster of two voters needs both of them.
- */
+/** Finds a member that an interrupted call added but that never started. Its ID is safe to use, because it has never voted. */
 async function findUnstartedMember({ api, master, dataDir, timeoutMs }: RejoinOptions): Promise<MemberEntry | undefined> {
+  // This read must work without a quorum. If the learner limit was reached, the interrupted call added a voter, and a cluster of two
+  // voters has no quorum until that voter starts.
   const { header, members } = await api.memberList({ deadlineMonotonicMs: performance.now() + timeoutMs }, { linearizable: false });
   const entry = members.find((m) => hasPeerUrl(m, master.advertisePeerUrls));
-  // As in etcd, a member has no name until it has started. The start record is a file outside the data directory that holds the ID of
-  // the member that last ran in that directory. If it has this entry's ID, the member has started, even if the list does not show it yet.
-  if (entry?.name !== "" || readStartRecord(dataDir)?.id === hexId(entry.id)) return undefined;
-  return (await mayHaveWalOf(dataDir, entry)) ? undefined : { id: entry.id, clusterId: header.clusterId };
+  if (entry === undefined || (await mayHaveStarted(dataDir, entry))) return undefined;
+  return { id: entry.id, clusterId: header.clusterId };
+}
+
+async function mayHaveStarted(dataDir: string, member: Member): Promise<boolean> {
+  // As in etcd, a member publishes its name when it starts.
+  if (member.name !== "") return true;
+  // The member list may not show the name yet, so also check the files that a start leaves on this machine.
+  const lastStartedId = readStartRecord(dataDir)?.id;
+  return lastStartedId === hexId(member.id) || mayHaveWalOf(dataDir, member);
 }
 
 /** Returns false if the directory has no member data, or if its WAL is known to belong to a different member. */
@@ -85,8 +90,8 @@ async function replaceMember({ api, master, timeoutMs }: RejoinOptions): Promise
     throw new JoinRejectedError(
       `the cluster already has a member named ${master.name} at ${sameNameMember.peerUrls.join()} (ID ${hexId(sameNameMember.id)})`,
     );
-  // `addJoiningMember` replaces a member only if `isDisconnected` is true for it. The old member qualifies, because this master is
-  // stopped.
+
+  // Only a disconnected member may be replaced. The old member is disconnected, because this master is stopped.
   const isDisconnected = (name: string): boolean => name === stoppedMember?.name;
   return addJoiningMember({ name: stoppedMember?.name || master.name, peerUrls }, { etcd: api, isDisconnected, attemptMs: timeoutMs });
 }

@@ -58,21 +58,21 @@ export function moveDataAside(memberDirectory: string): string | undefined {
 }
 
 /** Reads the member and cluster IDs from the WAL or, before a joining master's first startup, from identity.json. */
-export async function storedIds(memberDirectory: string): Promise<MemberAndClusterId | undefined> {
+export async function readStoredIds(memberDirectory: string): Promise<MemberAndClusterId | undefined> {
   if (!existsSync(memberDirectory)) return undefined;
   const disk = await createNodeDisk(memberDirectory);
   const walIdentity = await readMemberIdentity(disk, WAL_DIRECTORY).catch(() => undefined);
   if (walIdentity !== undefined) return { id: memberId(walIdentity.memberId), clusterId: clusterId(walIdentity.clusterId) };
   const file = await readIdentityFile(disk);
-  // A string says why the file could not be read.
-  return typeof file === "string" ? undefined : file;
+  const isUnreadable = typeof file === "string";
+  return isUnreadable ? undefined : file;
 }
 
 /**
  * Prepares the directory for a member that the cluster has just added, by writing its hexadecimal IDs to identity.json. Resolves with
  * the folder to which any old data was moved.
  */
-export function becomeMember(
+export function resetToNewMember(
   directory: string,
   ids: { readonly memberId: string; readonly clusterId: string },
 ): Promise<string | undefined> {
@@ -86,63 +86,75 @@ export function becomeMember(
   });
 }
 
+const NO_FILES = /^$/;
+/** The files that may be deleted when the scratch folders are cleared: only a member's own files, and only inside "old" and "new". */
+const SCRATCH_LAYOUT: OwnedFolder = { files: NO_FILES, folders: [[/^(old|new)$/, MEMBER_FOLDER]] };
+
 /**
  * Runs `work` in a scratch folder: "old" for a copy of the member's current data, or "new" for data that is being restored. The folder
  * never holds the only copy of anything, so it is cleared before and after.
  */
 async function inScratchDirectory<T>(dataDir: string, name: "old" | "new", work: (directory: string) => Promise<T>): Promise<T> {
   const parent = join(dataDir, "recovering");
-  // Only known member files in the two scratch folders are deleted. `files: /^$/` matches none of the files in `parent` itself.
-  const scratchFiles: OwnedFolder = { files: /^$/, folders: [[/^(old|new)$/, MEMBER_FOLDER]] };
-  const fileToDeleteLast = "LOCK";
   const clear = (): void => {
-    removeTrimastFiles(parent, scratchFiles, fileToDeleteLast);
+    removeTrimastFiles(parent, SCRATCH_LAYOUT, /* fileToDeleteLast */ "LOCK");
   };
   clear();
   mkdirSync(join(parent, name), { recursive: true, mode: CLUSTER_LIMITS.DIRECTORY_MODE });
   return work(join(parent, name)).finally(clear);
 }
 
-/** `backend` holds the key-value data. The files `promise.1` and `promise.2` hold the Raft term and vote. */
-const MEMBER_FILES = [WAL_DIRECTORY, "backend", "promise.1", "promise.2"];
+const TERM_AND_VOTE_FILES = ["promise.1", "promise.2"];
+const MEMBER_FILES = [WAL_DIRECTORY, "backend", ...TERM_AND_VOTE_FILES];
 
 /**
- * Takes a snapshot of one stopped member without a quorum, and passes it to `save`. The snapshot includes every entry in the member's
- * WAL, committed or not, because any of them may have been acknowledged to a client. The entries are applied by forcing a
- * single-member cluster on a copy of the data, so the original stays usable. `save` also gets the last revision that the member
- * knew to be committed. Revisions after that one are uncertain, because the other members may have used them for different writes.
+ * Consumes a snapshot. `committedRevision` is the last revision that the member knew to be committed. Later revisions in the snapshot
+ * are uncertain, because the other members may have used them for different writes.
  */
-export function snapshotAlone<T>(
-  stoppedMaster: StoppedMaster,
-  save: (chunks: AsyncIterable<SnapshotChunk>, committedRevision: number) => Promise<T>,
-): Promise<T> {
+type SaveSnapshot<T> = (chunks: AsyncIterable<SnapshotChunk>, committedRevision: number) => Promise<T>;
+
+/**
+ * Takes a snapshot of one stopped member without a quorum. The snapshot includes every entry in the member's WAL, committed or not,
+ * because any of them may have been acknowledged to a client. It is taken from a copy of the data, so the original stays usable.
+ */
+export function snapshotStoppedMember<T>(stoppedMaster: StoppedMaster, save: SaveSnapshot<T>): Promise<T> {
   const directory = masterDirectory(stoppedMaster.dataDir, stoppedMaster.master.name);
-  const { cluster, master, log } = stoppedMaster;
-  const copyAndSave = async (copy: string): Promise<T> => {
-    const ids = await storedIds(directory);
+  const copyAndSave = async (copyDir: string): Promise<T> => {
+    const ids = await readStoredIds(directory);
     if (ids === undefined) throw new Error(`${directory} has no log that can be read`);
     if (!hasMemberData(directory)) throw new Error(`${directory} holds no data`);
     for (const name of MEMBER_FILES.filter((file) => existsSync(join(directory, file))))
-      cpSync(join(directory, name), join(copy, name), { recursive: true, dereference: true });
-    const host = { clock: createNodeClock(), random: createNodeRandom(), disk: await createNodeDisk(copy), net: NO_NET, log };
-    const standaloneOptions = { cluster, forceNewCluster: true, start: { kind: "standalone", identityFromData: true } } as const;
-    const config = memberConfig(standaloneOptions, master, { ...ids, members: [], isInitialMember: false, isRestored: false });
-    // A fatal error in the member must reject the promise `saved`, which can only be created once the member is open.
-    let rejectSaved: (error: unknown) => void = () => {};
-    const options = { cluster, dataDir: copy, faults: new MasterFaults(), fatal: (error: unknown) => rejectSaved(error) };
-    let committedRevision = 0;
-    const onForceNewCluster = (state: { readonly committedRevision: number }): void => {
-      committedRevision = state.committedRevision;
-    };
-    const member = await openMember(options, { host, config, onForceNewCluster, metrics: new Metrics() });
-    const saved = new Promise<T>((resolve, reject) => {
-      rejectSaved = reject;
-      save(new MemberApi(member).snapshot({ user: "root" }), committedRevision).then(resolve, reject);
-    });
-    // There is no other member to transfer the leadership to.
-    return saved.finally(() => member.stop({ transfer: false }));
+      cpSync(join(directory, name), join(copyDir, name), { recursive: true, dereference: true });
+    return snapshotCopy(stoppedMaster, copyDir, ids, save);
   };
   return whileLocked(directory, () => inScratchDirectory(stoppedMaster.dataDir, "old", copyAndSave));
+}
+
+/** Opens the copy as a single-member cluster, like `etcd --force-new-cluster`. That applies its whole WAL before the snapshot is taken. */
+async function snapshotCopy<T>(
+  { cluster, master, log }: StoppedMaster,
+  copyDir: string,
+  ids: MemberAndClusterId,
+  save: SaveSnapshot<T>,
+): Promise<T> {
+  const host = { clock: createNodeClock(), random: createNodeRandom(), disk: await createNodeDisk(copyDir), net: NO_NET, log };
+  const standaloneOptions = { cluster, forceNewCluster: true, start: { kind: "standalone", identityFromData: true } } as const;
+  const config = memberConfig(standaloneOptions, master, { ...ids, members: [], isInitialMember: false, isRestored: false });
+
+  let onFatalError: (error: unknown) => void = () => {};
+  const options = { cluster, dataDir: copyDir, faults: new MasterFaults(), fatal: (error: unknown) => onFatalError(error) };
+  let committedRevision = 0;
+  const onForceNewCluster = (state: { readonly committedRevision: number }): void => {
+    committedRevision = state.committedRevision;
+  };
+  const member = await openMember(options, { host, config, onForceNewCluster, metrics: new Metrics() });
+
+  const saved = new Promise<T>((resolve, reject) => {
+    onFatalError = reject;
+    save(new MemberApi(member).snapshot({ user: "root" }), committedRevision).then(resolve, reject);
+  });
+  // There is no other member to transfer the leadership to.
+  return saved.finally(() => member.stop({ transfer: false }));
 }
 
 export interface RecoveredMember extends Restored {

@@ -8,6 +8,6 @@ export {
   requireClusterFile,
   requireLocalProcess,
   requireRunningKubeconfigPath,
-  throwIfOriginalIsRunning,
+  throwIfCopyOfRunningCluster,
   withRemoteMembers,
 } from "./view.js";

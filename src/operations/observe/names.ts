@@ -16,10 +16,9 @@ export function requireMasterName(
   const names = [...masters, ...nodes];
   // Some commands accept "leader" in place of a master's name.
   const suggestion = nearest(name, [...names, "leader"]);
-  throw new OperationError(
-    "noSuchMaster",
-    `no master ${nodes.length > 0 ? "or node " : ""}named ${name}: there are ${names.join(", ")}${suggestion === undefined ? "" : `. Did you mean ${suggestion}?`}`,
-  );
+  const hint = suggestion === undefined ? "" : `. Did you mean ${suggestion}?`;
+  const noun = nodes.length > 0 ? "master or node" : "master";
+  throw new OperationError("noSuchMaster", `no ${noun} named ${name}: there are ${names.join(", ")}${hint}`);
 }
 
 /** Validates a list of arguments, each of which may have several names separated by commas. */

@@ -60,7 +60,7 @@ export const copiedDirectoryError = (reason: Reason, problem: string, original: 
  * Throws if the directory is a copy of a running cluster's data directory. A copy has the original's addresses and keys, so its
  * requests would reach the original cluster, and its masters would join it.
  */
-export function throwIfOriginalIsRunning(dataDir: string): void {
+export function throwIfCopyOfRunningCluster(dataDir: string): void {
   const file = readClusterFile(dataDir);
   if (file?.copiedFrom === undefined) return;
   const original = readClusterFile(file.copiedFrom);

@@ -26,20 +26,14 @@ import { unitOwnership } from "../service/index.js";
 //
 // A master's settings come from two files. machine.json (`MachineFile`) has the settings that the cluster was created with, and the
 // operator can override them in settings.yaml.
-//
-// The "front" is the API address that all masters share. If the setting `holdFront` is true, the masters provide that address themselves,
-// as a virtual IP that one of them assigns to its network interface.
 
 export interface RecoverOptions extends MachineSetupOptions {
   /** The absolute path of a backup. Without it, the cluster continues with this master's own data. */
   readonly from?: string | undefined;
-  /**
-   * The value of --front, which sets the front address to a new virtual IP, or false for --no-front, which removes the address. If this
-   * is undefined, the existing setting is kept.
-   */
+  /** A new virtual IP for the API (--front), or false to remove the shared API address (--no-front). Undefined keeps the setting. */
   readonly front?: string | false | undefined;
   /** How far the revision is raised above the highest known one, like etcdutl's --bump-revision. */
-  readonly bump?: number | undefined;
+  readonly revisionBump?: number | undefined;
 }
 
 /** The backup from which the cluster is recovered. It consists of two files. */
@@ -47,7 +41,7 @@ export interface SourceBackup {
   /** The path of the store's snapshot. */
   readonly path: string;
   /** The cluster's settings and keys, from the file `<path>.cluster`. It is undefined if that file is missing. */
-  readonly cluster: ClusterBackup | undefined;
+  readonly settingsAndKeys: ClusterBackup | undefined;
   readonly revision: number;
 }
 
@@ -60,10 +54,9 @@ export interface RecoveryContext {
   readonly localMaster: LocalMaster;
   /** The backup to restore, or undefined if the master's own data is used. */
   readonly sourceBackup: SourceBackup | undefined;
-  /** How far the revision is raised. This is `RecoverOptions.bump` or its default. */
   readonly revisionBump: number;
   /** The command for the systemd unit that is to be installed, or undefined to install none. */
-  readonly unit: UnitCommand | undefined;
+  readonly systemdUnit: UnitCommand | undefined;
 }
 
 /**
@@ -71,29 +64,33 @@ export interface RecoveryContext {
  * setting.
  */
 export async function prepareRecovery(options: RecoverOptions, report: Report<Warning>): Promise<RecoveryContext> {
-  const { dataDir, bump = CLUSTER_LIMITS.RESTORE_REVISION_BUMP } = options;
+  const { dataDir, revisionBump = CLUSTER_LIMITS.RESTORE_REVISION_BUMP } = options;
   const existing = readMachineFile(dataDir);
-  // If an earlier recovery was interrupted, continue with the backup that it used.
-  const from = options.from ?? (existing?.phase.kind === "recovering" ? existing.phase.backup : undefined);
-  const source = from === undefined ? undefined : await readSourceBackup(from);
-  const machine = applyFrontFlag(
-    existing === undefined ? prepareNewMachine(options, source) : prepareExistingMachine(existing, options),
-    options,
-  );
+  const isNewMachine = existing === undefined;
+
+  const backupOfInterruptedRun = existing?.phase.kind === "recovering" ? existing.phase.backup : undefined;
+  const backupPath = options.from ?? backupOfInterruptedRun;
+  const sourceBackup = backupPath === undefined ? undefined : await readSourceBackup(backupPath);
+  const backupSpec = sourceBackup?.settingsAndKeys?.spec;
+
+  const baseMachine = isNewMachine ? prepareNewMachine(options, sourceBackup) : prepareExistingMachine(existing, options);
+  const machine = applyFrontFlag(baseMachine, options);
   // Install the systemd unit only on a new machine, or if Trimast itself wrote the existing unit for this data directory.
-  const mayInstallUnit = existing === undefined || unitOwnership(dataDir) === "own";
-  const unit = mayInstallUnit ? options.unit : undefined;
-  await runPreflightChecks(dataDir, machine, unit);
+  const mayInstallUnit = isNewMachine || unitOwnership(dataDir) === "own";
+  const systemdUnit = mayInstallUnit ? options.systemdUnit : undefined;
+  await runPreflightChecks(dataDir, machine, systemdUnit);
+
   // A new machine takes the list of old masters from the backup. Otherwise `readLocalMaster` reads it from the data directory.
-  const mastersFromBackup = existing === undefined ? toListedMasters(source?.cluster?.spec ?? { masters: [] }) : undefined;
+  const mastersFromBackup = isNewMachine ? toListedMasters(backupSpec ?? { masters: [] }) : undefined;
   const localMaster = await readLocalMaster(dataDir, machine, mastersFromBackup);
-  validateRecoverySettings(options, machine, localMaster);
+  throwIfFileOverridesFrontFlag(options, machine, localMaster.spec);
+  throwIfMasterCannotStart(localMaster.spec);
   const warnings = [
     ...(await validateMachineSettingsFile(dataDir, machine)),
-    ...(await compareSecurityWithBackup(dataDir, localMaster.spec, source?.cluster?.spec)),
+    ...(await compareSecurityWithBackup(dataDir, localMaster.spec, backupSpec)),
   ];
   for (const text of warnings) report({ kind: "warning", text });
-  return { dataDir, previousMachineFile: existing, machine, localMaster, sourceBackup: source, revisionBump: bump, unit };
+  return { dataDir, previousMachineFile: existing, machine, localMaster, sourceBackup, revisionBump, systemdUnit };
 }
 
 /**
@@ -126,7 +123,7 @@ export async function compareSecurityWithBackup(
 async function readSourceBackup(path: string): Promise<SourceBackup> {
   const { revision } = await readBackupInfo(path);
   try {
-    return { path, revision, cluster: readClusterBackup(path) };
+    return { path, revision, settingsAndKeys: readClusterBackup(path) };
   } catch (error) {
     throw new OperationError("clusterBackupUnreadable", (error as Error).message, {
       fix: "copy both files of the backup again",
@@ -152,11 +149,11 @@ function prepareNewMachine(options: RecoverOptions, source: SourceBackup | undef
     throw new OperationError("wrongMachineState", "this machine was not set up as a master with trimast init or trimast join", {
       fix: "trimast recover --from BACKUP",
     });
-  if (source.cluster === undefined)
+  if (source.settingsAndKeys === undefined)
     throw new OperationError("clusterBackupUnreadable", `${source.path}.cluster is missing, and it contains the cluster's keys`, {
       fix: "copy both files of the backup",
     });
-  const settings = deriveMasterSettings(source.cluster.spec);
+  const settings = deriveMasterSettings(source.settingsAndKeys.spec);
   // A string is the reason why the settings cannot be used.
   if (typeof settings === "string")
     throw new OperationError("wrongMachineState", `the backup's cluster cannot be recovered here: ${settings}`, {
@@ -169,27 +166,29 @@ function prepareNewMachine(options: RecoverOptions, source: SourceBackup | undef
 function applyFrontFlag(machine: MachineFile, { front }: RecoverOptions): MachineFile {
   const { settings } = machine;
   if (front === undefined || settings === undefined) return machine;
-  // Both flags discard the old front settings.
+  // Both flags discard the old shared API address, and whether the masters hold it as a virtual IP.
   const { front: _front, holdFront: _holdFront, ...others } = settings.cluster;
   const cluster = front === false ? others : { ...others, ...virtualIpSettings(front, settings.ports) };
   return { ...machine, settings: { ...settings, cluster } };
 }
 
-function validateRecoverySettings(options: RecoverOptions, machine: MachineFile, { spec }: LocalMaster): void {
-  // `machine` has the result of --front or --no-front, and `spec` additionally has settings.yaml applied. The file must not override
-  // the flag.
-  const fileChangesAddress = spec.front !== machine.settings?.cluster.front;
-  const fileDisablesVirtualIp = options.front !== false && !spec.holdFront;
-  if (options.front !== undefined && (fileChangesAddress || fileDisablesVirtualIp))
-    throw new OperationError("wrongValue", `--front or --no-front conflicts with spec.front in ${settingsPath(options.dataDir)}`, {
+/** Throws if settings.yaml, which is part of `effectiveSpec`, undoes what --front or --no-front has set in `machine`. */
+function throwIfFileOverridesFrontFlag({ front, dataDir }: RecoverOptions, machine: MachineFile, effectiveSpec: ClusterSpec): void {
+  if (front === undefined) return;
+  const fileChangesAddress = effectiveSpec.front !== machine.settings?.cluster.front;
+  const fileDisablesVirtualIp = front !== false && !effectiveSpec.holdFront;
+  if (fileChangesAddress || fileDisablesVirtualIp)
+    throw new OperationError("wrongValue", `--front or --no-front conflicts with spec.front in ${settingsPath(dataDir)}`, {
       fix: "leave one of them out",
     });
+}
+
+function throwIfMasterCannotStart(spec: ClusterSpec): void {
   try {
     throwIfSettingsUnusable(spec);
   } catch (error) {
-    // FrontRefused means that this machine cannot assign the virtual IP to itself.
     if (!(error instanceof FrontRefused)) throw error;
-    throw new OperationError("cannotHoldFront", error.message, {
+    throw new OperationError("cannotAssignVirtualIp", error.message, {
       fix: "add --front IP, with an unused address of this machine's subnet, or --no-front",
     });
   }

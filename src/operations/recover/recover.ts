@@ -12,9 +12,9 @@ import { checkRecoveryIsNeeded } from "./survivors.js";
 export interface RecoveryPlan {
   readonly name: string;
   /** The old masters that will not be part of the new cluster. */
-  readonly others: readonly string[];
+  readonly droppedMasters: readonly string[];
   /** How far the revision is raised, so that clients' cached revisions become invalid. */
-  readonly bump: number;
+  readonly revisionBump: number;
   /** The source backup, or undefined if the master continues with its own data. */
   readonly backup: PlannedBackup | undefined;
 }
@@ -48,14 +48,17 @@ export async function recoverMachine(
   report: Report<RecoverEvent>,
 ): Promise<RecoveryResult | undefined> {
   const recovery = await prepareRecovery(options, report);
-  const { dataDir, machine, unit: systemdUnit } = recovery;
-  // `machine` is the contents of machine.json. Its setup phase is "founding" if an earlier run replaced the store's data, but was
-  // interrupted before it had bootstrapped the new cluster. Reuse that data unless this run specifies a backup or a revision bump.
-  const isReplaced = machine.phase.kind === "founding" && options.from === undefined && options.bump === undefined;
-  const recoveredMachine = isReplaced ? writeMachineFile(dataDir, machine) : await confirmAndReplace(recovery, confirm, report);
+  const { dataDir, machine, systemdUnit } = recovery;
+
+  // An earlier run may have replaced the store's data, and then been interrupted before it had bootstrapped the new cluster.
+  const isDataReplaced = machine.phase.kind === "founding";
+  const requestsOtherData = options.from !== undefined || options.revisionBump !== undefined;
+  const canResume = isDataReplaced && !requestsOtherData;
+  const recoveredMachine = canResume ? writeMachineFile(dataDir, machine) : await confirmAndReplace(recovery, confirm, report);
   if (recoveredMachine === undefined) return undefined;
+
   const joinCommands = await bootstrapCluster(dataDir, recoveredMachine);
-  await launchService({ dataDir, machine: recoveredMachine, unit: systemdUnit }, report);
+  await launchService({ dataDir, machine: recoveredMachine, systemdUnit }, report);
   return { joinCommands, oldMasters: recoveredMachine.recovery?.oldMasters ?? [] };
 }
 
@@ -64,28 +67,23 @@ async function confirmAndReplace(
   confirm: Confirm,
   report: Report<ReplaceEvent>,
 ): Promise<MachineFile | undefined> {
-  const { dataDir, previousMachineFile: existing, machine, localMaster, sourceBackup: source } = recovery;
+  const { dataDir, previousMachineFile, machine, localMaster, sourceBackup } = recovery;
   const directory = masterDirectory(dataDir, machine.name);
-  if (source === undefined && !hasMemberData(directory)) throw noDataError(recovery, `${directory} holds no data`);
+  const usesOwnData = sourceBackup === undefined;
+  if (usesOwnData && !hasMemberData(directory)) throw noDataError(recovery, `${directory} holds no data`);
   // A new machine has no TLS keys yet, so it uses those in the backup to query the old masters.
-  const keys = existing === undefined ? source?.cluster : undefined;
-  const statuses = await checkRecoveryIsNeeded({ dataDir, localMaster, keys, usesOwnData: source === undefined });
+  const backupWithKeys = previousMachineFile === undefined ? sourceBackup?.settingsAndKeys : undefined;
+  const statuses = await checkRecoveryIsNeeded({ dataDir, localMaster, backupWithKeys, usesOwnData });
   return (await confirm(describePlan(recovery))) ? replaceCluster(recovery, statuses, report) : undefined;
 }
 
-function describePlan({
-  dataDir,
-  machine: { name },
-  localMaster,
-  sourceBackup: source,
-  revisionBump: bump,
-}: RecoveryContext): RecoveryPlan {
-  const others = localMaster.spec.masters.map((master) => master.name).filter((other) => other !== name);
-  const backup = source && {
-    revision: source.revision,
-    committedRevision: findCommittedRevision(source, source.cluster),
-    savedAt: source.cluster?.savedAt,
-    hasOtherKeys: source.cluster !== undefined && hasOtherKeys(dataDir, source.cluster),
+function describePlan({ dataDir, machine, localMaster, sourceBackup, revisionBump }: RecoveryContext): RecoveryPlan {
+  const droppedMasters = localMaster.spec.masters.map((master) => master.name).filter((name) => name !== machine.name);
+  const backup = sourceBackup && {
+    revision: sourceBackup.revision,
+    committedRevision: findCommittedRevision(sourceBackup, sourceBackup.settingsAndKeys),
+    savedAt: sourceBackup.settingsAndKeys?.savedAt,
+    hasOtherKeys: sourceBackup.settingsAndKeys !== undefined && hasOtherKeys(dataDir, sourceBackup.settingsAndKeys),
   };
-  return { name, others, bump, backup };
+  return { name: machine.name, droppedMasters, revisionBump, backup };
 }

@@ -15,7 +15,7 @@ import { installBackupKeys, listBackups, readClusterBackup, saveBackup } from ".
 import { toListedMasters, toOldMasters } from "../../master/machine/index.js";
 import { OperationError, type Report, type Warning } from "../base/index.js";
 import { recordSpec } from "../machine/index.js";
-import { readBackupInfo, recoverMember, type StoppedMaster, snapshotAlone, storedIds } from "../member-data/index.js";
+import { readBackupInfo, readStoredIds, recoverMember, type StoppedMaster, snapshotStoppedMember } from "../member-data/index.js";
 import { stopService } from "../service/index.js";
 import { findCommittedRevision } from "./committed-revision.js";
 import { collectRecoveryInfoFromBackups } from "./inheritance.js";
@@ -57,49 +57,45 @@ export async function replaceCluster(
   statuses: readonly MasterStatus[],
   report: Report<ReplaceEvent>,
 ): Promise<MachineFile> {
-  // `sourceBackup` is set if a backup was passed with --from, or was recorded by an interrupted run.
   const { dataDir, machine, localMaster, sourceBackup, revisionBump } = context;
   const oldClusterId = await findOldClusterId(context);
-  const knownState = collectKnownState(context, statuses, oldClusterId);
+  const knownInfo = collectRecoveryInfo(context, statuses, oldClusterId);
+  const knownRevision = Math.max(machine.knownRevision ?? 0, ...statuses.map(({ revision }) => revision));
 
-  // 1. Enter the phase "recovering". The system service cannot start in this phase, so the data does not change while it is backed
-  // up. The phase also records the ID of the cluster that is being replaced, because a rerun needs it.
-  writeMachineFile(dataDir, {
-    ...machine,
-    ...knownState,
-    phase: { kind: "recovering", ...omitUndefined({ backup: sourceBackup?.path, replaces: oldClusterId }) },
-  });
+  // 1. Enter the phase "recovering". The system service cannot start in this phase, so the data does not change while it is backed up.
+  writeMachineFile(dataDir, { ...machine, knownRevision, recovery: knownInfo, phase: recoveringPhase(sourceBackup?.path, oldClusterId) });
   await stopService(dataDir);
-  // A backup may include the cluster's settings, certificates and private keys (`cluster`), in addition to the store's data.
-  if (sourceBackup?.cluster !== undefined) installBackupKeys(dataDir, sourceBackup.cluster);
-  const backupPath = await backUpLocalData(context, report);
-  const backupInfo = await readBackupInfo(backupPath);
-  const committedRevision = findCommittedRevision({ path: backupPath, revision: backupInfo.revision }, readClusterBackup(backupPath));
-  // The backups on this machine may contain a higher revision, and may list more masters of the old cluster.
-  const { revision: highestBackupRevision, recoveryInfo } = await collectRecoveryInfoFromBackups(
-    { dataDir, localMaster, knownInfo: knownState.recovery, restoredBackup: backupInfo },
-    report,
-  );
-  const highestRevision = Math.max(knownState.knownRevision, highestBackupRevision);
-  const nextMachineFile = { ...machine, recovery: recoveryInfo, knownRevision: highestRevision + revisionBump };
+  if (sourceBackup?.settingsAndKeys !== undefined) installBackupKeys(dataDir, sourceBackup.settingsAndKeys);
+  if (sourceBackup !== undefined) await saveOwnDataIfPossible(context, report);
+  const backupPath = sourceBackup?.path ?? (await saveOwnDataOrAbort(context, report));
+  const restoredBackup = await readBackupInfo(backupPath);
+  const keptRevision = restoredBackup.revision;
+  const committedRevision = findCommittedRevision({ path: backupPath, revision: keptRevision }, readClusterBackup(backupPath));
 
-  // 2. Record the backup's path. The member's directory is about to be overwritten, so a rerun must read the backup
-  // instead.
-  writeMachineFile(dataDir, {
-    ...nextMachineFile,
-    phase: { kind: "recovering", backup: backupPath, ...omitUndefined({ replaces: oldClusterId }) },
-  });
-  const revisionIncrease = nextMachineFile.knownRevision - backupInfo.revision;
-  const member = await recoverMember(toStoppedMaster(context), backupPath, oldClusterId, revisionIncrease);
+  // The backups on this machine may contain a higher revision, and may list more masters of the old cluster.
+  const fromBackups = await collectRecoveryInfoFromBackups({ dataDir, localMaster, knownInfo, restoredBackup }, report);
+  const highestKnownRevision = Math.max(knownRevision, fromBackups.revision);
+  const targetRevision = highestKnownRevision + revisionBump;
+  const nextMachineFile = { ...machine, recovery: fromBackups.recoveryInfo, knownRevision: targetRevision };
+
+  // 2. Record the backup's path. The member's directory is about to be overwritten, so a rerun must read the backup instead.
+  writeMachineFile(dataDir, { ...nextMachineFile, phase: recoveringPhase(backupPath, oldClusterId) });
+  const member = await recoverMember(toStoppedMaster(context), backupPath, oldClusterId, targetRevision - keptRevision);
   // Save the settings with this master as the only one, because the next startup compares its settings with the saved ones.
   recordSpec(dataDir, { ...localMaster.spec, masters: [localMaster.master] });
 
-  // 3. The data is complete. Enter the phase "founding", which means that only the bootstrap of the new cluster remains to be done.
+  // 3. Record that the data is complete, so that a rerun only bootstraps the new cluster.
   const recoveredMachine = writeMachineFile(dataDir, { ...nextMachineFile, phase: { kind: "founding" } });
-  const revisions = { keptRevision: backupInfo.revision, highestKnownRevision: highestRevision, newRevision: member.revision };
-  report({ kind: "replaced", name: machine.name, clusterId: member.clusterId, setAside: member.setAside, committedRevision, ...revisions });
+  const revisions = { committedRevision, keptRevision, highestKnownRevision, newRevision: member.revision };
+  report({ kind: "replaced", name: machine.name, clusterId: member.clusterId, setAside: member.setAside, ...revisions });
   return recoveredMachine;
 }
+
+/** The phase stores the two values that a rerun needs. */
+const recoveringPhase = (backupPath: string | undefined, oldClusterId: string | undefined): MachineFile["phase"] => ({
+  kind: "recovering",
+  ...omitUndefined({ backup: backupPath, replaces: oldClusterId }),
+});
 
 const toStoppedMaster = ({ dataDir, localMaster }: RecoveryContext): StoppedMaster => ({
   dataDir,
@@ -108,74 +104,66 @@ const toStoppedMaster = ({ dataDir, localMaster }: RecoveryContext): StoppedMast
   log: SILENT,
 });
 
-/**
- * Returns the old cluster's ID. The ID in machine.json takes precedence, because after an interrupted run the member's
- * directory may already have the new ID. The record that the master wrote at its last startup is the last resort.
- */
 async function findOldClusterId({ dataDir, machine: { name, phase } }: RecoveryContext): Promise<string | undefined> {
   const directory = masterDirectory(dataDir, name);
-  const ids = await storedIds(directory);
-  const recordedId = phase.kind === "recovering" ? phase.replaces : undefined;
-  const storedId = ids && hexId(ids.clusterId);
-  return recordedId ?? storedId ?? readStartRecord(directory)?.clusterId;
+  const storedIds = await readStoredIds(directory);
+  // After an interrupted run, the member's directory may already have the new ID, so the ID in machine.json takes precedence.
+  if (phase.kind === "recovering" && phase.replaces !== undefined) return phase.replaces;
+  if (storedIds !== undefined) return hexId(storedIds.clusterId);
+  // The member's data is lost or unreadable, but the master has also recorded the ID at its last startup.
+  return readStartRecord(directory)?.clusterId;
 }
 
 /**
- * Returns two fields for machine.json. `knownRevision` is the highest known revision. `recovery` lists the replaced clusters and their
- * masters, so that an old master that comes back can be told that its cluster was replaced. The information comes from the settings, from
- * the masters that responded, and from an earlier run of `trimast recover`.
+ * Lists the clusters that this and earlier recoveries replace, and all of their known masters. An old master that comes back can then be
+ * told that its cluster was replaced.
  */
-function collectKnownState(
+function collectRecoveryInfo(
   { machine, localMaster, sourceBackup }: RecoveryContext,
   statuses: readonly MasterStatus[],
   oldClusterId: string | undefined,
-): { readonly recovery: RecoveryInfo; readonly knownRevision: number } {
-  const { ancestors = [], oldMasters = [] } = machine.recovery ?? {};
-  const listedMasters = [
-    ...[localMaster.spec, sourceBackup?.cluster?.spec ?? localMaster.spec].flatMap(toListedMasters),
-    ...statuses.flatMap(({ members = [] }) => members),
-  ];
+): RecoveryInfo {
+  const earlierClusterIds = machine.recovery?.ancestors ?? [];
+  const earlierMasters = machine.recovery?.oldMasters ?? [];
+  const backupSpec = sourceBackup?.settingsAndKeys?.spec ?? localMaster.spec;
+  const configuredMasters = [localMaster.spec, backupSpec].flatMap(toListedMasters);
+  const reportedMasters = statuses.flatMap(({ members = [] }) => members);
   return {
-    knownRevision: Math.max(machine.knownRevision ?? 0, ...statuses.map(({ revision }) => revision)),
-    recovery: {
-      beganWallMs: Date.now(),
-      // `ancestors` lists the IDs of all clusters that this and earlier recoveries have replaced, newest first.
-      ancestors: oldClusterId === undefined ? ancestors : [oldClusterId, ...ancestors],
-      oldMasters: [...toOldMasters(listedMasters), ...oldMasters],
-    },
+    beganWallMs: Date.now(),
+    ancestors: oldClusterId === undefined ? earlierClusterIds : [oldClusterId, ...earlierClusterIds],
+    oldMasters: [...toOldMasters([...configuredMasters, ...reportedMasters]), ...earlierMasters],
   };
 }
 
-/**
- * Backs up the master's own data, and returns the path of the backup to restore. That is `sourceBackup` if it is set, and
- * otherwise the backup that was just taken. No backup is taken if `sourceBackup` is set and the member's data is missing or may have
- * been partly overwritten by an interrupted run.
- */
-async function backUpLocalData(context: RecoveryContext, report: Report<ReplaceEvent>): Promise<string> {
-  const { dataDir, previousMachineFile, machine, localMaster, sourceBackup } = context;
-  const { name, phase } = machine;
-  const isPartlyReplaced = phase.kind === "recovering" && phase.backup !== undefined;
-  if (sourceBackup !== undefined && (isPartlyReplaced || !hasMemberData(masterDirectory(dataDir, name)))) return sourceBackup.path;
-  try {
-    // Take the snapshot without a quorum, by starting a single-member cluster on a copy of the data. It therefore includes Raft
-    // entries that the member did not know to be committed.
-    const { path } = await snapshotAlone(toStoppedMaster(context), (chunks, committedRevision) =>
-      saveBackup({ dataDir, name, reason: "recovery", chunks, committedRevision, file: { spec: localMaster.spec } }),
-    );
-    report({ kind: "ownDataSaved", name, path });
-    return sourceBackup?.path ?? path;
-  } catch (error) {
-    const text = `the data of ${name} cannot be saved: ${(error as Error).message}`;
-    if (sourceBackup === undefined) {
-      // There is nothing to restore, so undo the change to machine.json.
-      writeMachineFile(dataDir, previousMachineFile ?? machine);
-      throw noDataError(context, `${text}. Nothing was changed, but the service is stopped`);
-    }
-    // The user's backup is restored instead, so this is not fatal. The unreadable files are moved aside unchanged.
-    report({ kind: "warning", text });
-    return sourceBackup.path;
-  }
+/** Backs up the master's own data as a precaution, before another backup is restored in its place. */
+async function saveOwnDataIfPossible(context: RecoveryContext, report: Report<ReplaceEvent>): Promise<void> {
+  const { name, phase } = context.machine;
+  const mayBePartlyOverwritten = phase.kind === "recovering" && phase.backup !== undefined;
+  if (mayBePartlyOverwritten || !hasMemberData(masterDirectory(context.dataDir, name))) return;
+  // A failure is not fatal, because the unreadable files are later moved aside unchanged.
+  await saveOwnData(context, report).catch((error: Error) => report({ kind: "warning", text: describeSaveFailure(name, error) }));
 }
+
+/** Backs up the master's own data in order to restore it. If that fails, there is nothing to restore, so machine.json is reverted. */
+function saveOwnDataOrAbort(context: RecoveryContext, report: Report<ReplaceEvent>): Promise<string> {
+  const { dataDir, previousMachineFile, machine } = context;
+  return saveOwnData(context, report).catch((error: Error) => {
+    writeMachineFile(dataDir, previousMachineFile ?? machine);
+    throw noDataError(context, `${describeSaveFailure(machine.name, error)}. Nothing was changed, but the service is stopped`);
+  });
+}
+
+/** Returns the new backup's path. The backup is taken without a quorum, so it includes Raft entries that may be uncommitted. */
+async function saveOwnData(context: RecoveryContext, report: Report<ReplaceEvent>): Promise<string> {
+  const { dataDir, machine, localMaster } = context;
+  const { path } = await snapshotStoppedMember(toStoppedMaster(context), (chunks, committedRevision) =>
+    saveBackup({ dataDir, name: machine.name, reason: "recovery", chunks, committedRevision, file: { spec: localMaster.spec } }),
+  );
+  report({ kind: "ownDataSaved", name: machine.name, path });
+  return path;
+}
+
+const describeSaveFailure = (name: string, error: Error): string => `the data of ${name} cannot be saved: ${error.message}`;
 
 /** Creates the error for a master whose own data is missing or unreadable. It suggests restoring the newest backup instead. */
 export function noDataError({ dataDir, localMaster: { spec } }: RecoveryContext, problem: string): OperationError {

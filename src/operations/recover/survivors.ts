@@ -14,7 +14,7 @@ interface RecoveryCheckOptions {
   readonly dataDir: string;
   readonly localMaster: LocalMaster;
   /** The backup from which to take the TLS keys if the machine has none yet. */
-  readonly keys: ClusterBackup | undefined;
+  readonly backupWithKeys: ClusterBackup | undefined;
   /** True if the cluster is recovered from this master's data, and false if it is recovered from a backup. */
   readonly usesOwnData: boolean;
 }
@@ -26,7 +26,7 @@ interface RecoveryCheckOptions {
 export async function checkRecoveryIsNeeded({
   dataDir,
   localMaster: { spec, master },
-  keys: backupWithKeys,
+  backupWithKeys,
   usesOwnData,
 }: RecoveryCheckOptions): Promise<readonly MasterStatus[]> {
   const file: ClusterFile = { formatVersion: 1, spec, origin: "", masters: [] };

@@ -1,22 +1,19 @@
-import { isHealthy } from "../../cluster/control/index.js";
 import { isNetworkedCluster, readMachineFile } from "../../cluster/directory/index.js";
-import { type ClusterView, hasQuorum, type MemberView, majority } from "../../cluster/members/index.js";
+import { type ClusterView, hasQuorum, type MemberView } from "../../cluster/members/index.js";
 import { containerNodes, nodeGroupsOf } from "../../cluster/processes/index.js";
 import { type Node, type PersistentVolume, RESOURCES } from "../../kube/api/index.js";
 import { deleteByName, type HttpsOptions } from "../../kube/client/index.js";
-import { nearest, omitUndefined } from "../../lib/base/index.js";
+import { nearest } from "../../lib/base/index.js";
 import { createNodeClock } from "../../lib/host/node/index.js";
 import { releaseLeases } from "../../master/loops/index.js";
-import { forgetOldMaster, hostOf, isNameBound, releaseNodeName, retryMembershipChange } from "../../master/machine/index.js";
+import { forgetOldMaster, hostOf, isNameBound, releaseNodeName, retryStoreRequest } from "../../master/machine/index.js";
 import { drainNode, findStrandedClaims, withClient } from "../../node/process/index.js";
 import { Catalog } from "../../node/registry/catalog/index.js";
-import type { CallContext, Member } from "../../store/etcd/api/index.js";
-import { RemoteEtcd } from "../../store/etcd/rpc/client/index.js";
 import { OperationError, type Report, type Warning } from "../base/index.js";
 import { isNodeReady, waitForVoters } from "../machine/index.js";
 import { findAdminClientOptions } from "../observe/api/index.js";
 import { observeWholeCluster } from "../observe/index.js";
-import { tlsFor } from "../store-tls/index.js";
+import { removeMember, throwIfQuorumWouldBeLost, withStoreClients } from "./membership.js";
 
 export interface RemoveOptions {
   readonly dataDir: string;
@@ -57,30 +54,37 @@ export async function removeMachine(options: RemoveOptions, report: Report<Remov
   const { dataDir, name } = options;
   const view = await observeWholeCluster(dataDir);
   checkClusterAllowsRemoval(dataDir, view, name);
-  // A member that never started has no name, and is shown with its address.
-  const master = view.members.find(
-    (m) => m.state !== "removed" && (m.name === name || (m.name === m.peerUrl && hostOf(m.peerUrl) === name)),
-  );
+  const master = view.members.find((m) => m.state !== "removed" && hasNameOrAddress(m, name));
   if (master !== undefined) throwIfQuorumWouldBeLost(view, master);
-  const admin = await findAdminClientOptions(
-    dataDir,
-    view.members.filter((m) => m !== master),
-  );
+
+  const remainingMasters = view.members.filter((m) => m !== master);
+  const admin = await findAdminClientOptions(dataDir, remainingMasters);
   const { items: nodeObjects } = await withClient(admin, "trimast", (client) => client.resource<Node>(RESOURCES.nodes).listAll());
   const nodeNames = nodeObjects.map(({ metadata }) => metadata.name);
+  const hasNode = nodeNames.includes(name);
   const hasKeyBinding = await withClient(admin, "trimast", (client) => isNameBound(client, name));
+
   const wasOldMaster = master === undefined && (await forgetIfOldMaster(dataDir, view, name));
   if (wasOldMaster) report({ kind: "oldMasterForgotten", name });
-  if (master === undefined && !nodeNames.includes(name) && !hasKeyBinding) {
+  const isInCluster = master !== undefined || hasNode || hasKeyBinding;
+  if (!isInCluster) {
     if (wasOldMaster) return "oldMaster";
     throw unknownMachineError(name, [...view.members.map((m) => m.name), ...nodeNames]);
   }
+
   const volumes = await withClient(admin, "trimast", (client) => client.resource<PersistentVolume>(RESOURCES.persistentVolumes).listAll());
   checkStrandedClaims(options, findStrandedClaims(name, nodeObjects, volumes.items), report);
-  await runRemoval({ ...options, view, master, admin, hasNode: nodeNames.includes(name), hasKeyBinding }, report);
+  await runRemoval({ ...options, view, master, admin, hasNode, hasKeyBinding }, report);
+
   if (readMachineFile(dataDir)?.name === name) return "thisMachine";
   if (master !== undefined) report({ kind: "votersSettled", view: await waitForVoters(dataDir) });
   return "otherMachine";
+}
+
+function hasNameOrAddress({ name, peerUrl }: MemberView, nameOrAddress: string): boolean {
+  // A member that never started has no name yet, and is listed under its peer URL.
+  const isUnnamed = name === peerUrl;
+  return name === nameOrAddress || (isUnnamed && hostOf(peerUrl) === nameOrAddress);
 }
 
 /**
@@ -91,6 +95,7 @@ async function runRemoval(removal: RemovalContext, report: Report<RemoveEvent>):
   const { dataDir, name, view, master, admin, hasNode, hasKeyBinding } = removal;
   const isRunning = master === undefined ? await isNodeReady(admin, name) : master.status !== undefined;
   if (isRunning && hasNode) await drain(removal, report);
+
   await withStoreClients(dataDir, view, async (connectTo) => {
     const others = connectTo(view.members.filter((m) => m !== master));
     if (master !== undefined) {
@@ -98,8 +103,9 @@ async function runRemoval(removal: RemovalContext, report: Report<RemoveEvent>):
       report({ kind: "memberRemoved", name: master.name });
     }
     // Also remove the master from the built-in image registry, which tracks the masters that hold its blobs.
-    await retryMembershipChange(() => new Catalog(others, createNodeClock()).forget(name));
+    await retryStoreRequest(() => new Catalog(others, createNodeClock()).forget(name));
   });
+
   // Release its leader election Leases, which a removed master can no longer do itself.
   if (master !== undefined) await withClient(admin, "trimast", (client) => releaseLeases(client, name));
   // Revoke the certificate before deleting the Node, or a running kubelet would register it again.
@@ -109,15 +115,16 @@ async function runRemoval(removal: RemovalContext, report: Report<RemoveEvent>):
   report({ kind: "nodeDeleted", name });
 }
 
-/** Lists the names of the masters, the nodes with real containers and the simulated nodes that `trimast up` starts here. */
-const namesStartedByUp = (dataDir: string, { file, members }: ClusterView): readonly string[] => [
-  ...[...members, ...containerNodes(dataDir, file.spec)].map(({ name }) => name),
-  // These are the simulated nodes, which are numbered.
-  ...nodeGroupsOf(file).flatMap(({ first, count }) => Array.from({ length: count }, (_, i) => `node-${first + i}`)),
-];
+/** Lists the names of the masters and nodes that `trimast up` starts on this machine. */
+function namesStartedByUp(dataDir: string, { file, members }: ClusterView): readonly string[] {
+  const containerNodeNames = containerNodes(dataDir, file.spec).map(({ name }) => name);
+  const simulatedNodeNames = nodeGroupsOf(file).flatMap(({ first, count }) => Array.from({ length: count }, (_, i) => `node-${first + i}`));
+  return [...members.map(({ name }) => name), ...containerNodeNames, ...simulatedNodeNames];
+}
 
 function checkClusterAllowsRemoval(dataDir: string, view: ClusterView, name: string): void {
-  if (!isNetworkedCluster(view.file.spec) && namesStartedByUp(dataDir, view).includes(name))
+  const isSingleMachineCluster = !isNetworkedCluster(view.file.spec);
+  if (isSingleMachineCluster && namesStartedByUp(dataDir, view).includes(name))
     throw new OperationError("wrongMachineState", `the masters of ${dataDir} are all on this machine, and ${name} starts with them`, {
       fix: "for a node: kubectl delete node NAME",
     });
@@ -129,27 +136,6 @@ function checkClusterAllowsRemoval(dataDir: string, view: ClusterView, name: str
         fix: "start the others; if a majority is lost for good: trimast recover",
       },
     );
-}
-
-const isVoter = ({ status }: MemberView): boolean => status !== undefined && status.role !== "learner";
-
-function throwIfQuorumWouldBeLost({ members, quorum }: ClusterView, leaving: MemberView): void {
-  // `quorum.members` is the number of voters.
-  if (!isVoter(leaving)) return;
-  const healthy = members.filter((m) => m !== leaving && isHealthy(m.status));
-  if (quorum.members === 1 && healthy.length === 0)
-    throw new OperationError("machineNeeded", `${leaving.name} is the only master that could keep the cluster running`, {
-      fix: "to delete the whole cluster, run: trimast uninstall",
-    });
-  if (quorum.members === 1 || healthy.filter(isVoter).length >= majority(quorum.members - 1)) return;
-  const down = members.filter((m) => m.state !== "removed" && !isHealthy(m.status)).map((m) => m.name);
-  throw new OperationError(
-    "machineNeeded",
-    `without ${leaving.name} there would be no quorum, because these masters are unhealthy: ${down.join(", ")}`,
-    {
-      fix: `first start the unhealthy masters, or remove them: trimast remove ${down[0] ?? "NAME"}`,
-    },
-  );
 }
 
 /** Throws, or warns with --force, if PVCs have their only copy on the machine. */
@@ -181,43 +167,6 @@ async function drain({ admin, name, force }: RemovalContext, report: Report<Remo
   report({ kind: "warning", text: `${name} is not drained: ${drainFailure}` });
 }
 
-type ConnectToMembers = (members: readonly MemberView[]) => RemoteEtcd;
-
+/** Drops the name from the masters that `trimast recover` has replaced. Returns false if it was not one of them. */
 const forgetIfOldMaster = (dataDir: string, view: ClusterView, name: string): Promise<boolean> =>
-  withStoreClients(dataDir, view, (connectTo) =>
-    retryMembershipChange((context) => forgetOldMaster(connectTo(view.members), context, name)),
-  );
-
-async function withStoreClients<T>(dataDir: string, { file }: ClusterView, work: (connectTo: ConnectToMembers) => Promise<T>): Promise<T> {
-  const clients: RemoteEtcd[] = [];
-  const connectTo: ConnectToMembers = (members) => {
-    const responding = members.filter(({ status }) => status !== undefined);
-    // Prefer voters, because a learner rejects membership changes. If only a learner is left, it is about to be
-    // promoted.
-    const endpoints = (responding.some(isVoter) ? responding.filter(isVoter) : members).map((m) => m.clientUrl || m.peerUrl);
-    const client = new RemoteEtcd({ endpoints, ignoreProxy: true, ...omitUndefined({ tls: tlsFor({}, endpoints, { dataDir, file }) }) });
-    clients.push(client);
-    return client;
-  };
-  return work(connectTo).finally(() => {
-    for (const client of clients) client.close();
-  });
-}
-
-/**
- * Removes the store member. If it is the only voter, a learner is promoted first. A removed leader transfers its
- * leadership itself.
- */
-async function removeMember({ members, quorum }: ClusterView, master: MemberView, connectTo: ConnectToMembers): Promise<void> {
-  const others = connectTo(members.filter((m) => m !== master));
-  const successor = quorum.members === 1 && isVoter(master) ? members.find((m) => m !== master && isHealthy(m.status)) : undefined;
-  const leavingClient = connectTo([master]);
-  const findMember = async (context: CallContext, client: RemoteEtcd, { name, peerUrl }: MemberView): Promise<Member | undefined> =>
-    (await client.memberList(context, { linearizable: true })).members.find((m) => m.name === name || m.peerUrls.includes(peerUrl));
-  await retryMembershipChange(async (context) => {
-    const learner = successor && (await findMember(context, leavingClient, successor));
-    if (learner?.isLearner) await leavingClient.memberPromote(context, learner.id);
-    const member = await findMember(context, others, master);
-    if (member !== undefined) await others.memberRemove(context, member.id);
-  });
-}
+  withStoreClients(dataDir, view, (connectTo) => retryStoreRequest((context) => forgetOldMaster(connectTo(view.members), context, name)));

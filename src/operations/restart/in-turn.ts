@@ -18,26 +18,27 @@ export interface RestartedEvent {
   readonly kind: "restarted";
   readonly name: string;
   /** The Trimast version that the process runs now, or null if it is unknown. */
-  readonly release: string | null;
+  readonly version: string | null;
   readonly tookMs: number;
 }
 
-/**
- * Normally the process is ready again, and `release` is the Trimast version that it runs. The outcome is "deleted" if the process is a
- * worker whose Node object was deleted during the restart.
- */
-type RestartOutcome = "deleted" | { readonly release: string | null };
+type RestartOutcome =
+  | { readonly kind: "ready"; readonly version: string | null }
+  /** The process is a worker whose Node object was deleted during the restart. */
+  | { readonly kind: "nodeDeleted" };
+
+/** The state of the new process after a restart. */
+export type RestartProgress = { readonly kind: "noResponse" } | { readonly kind: "starting" } | RestartOutcome;
 
 /** A process that can be restarted, by this command or by the service that runs it. */
 export interface Restartable {
   readonly name: string;
   readonly restart: () => Promise<unknown>;
   /**
-   * Polled after `restart` until it returns an outcome. "silent" means that the new process has not responded yet, and
-   * "starting" that it responds but is not ready. If this function is absent, `restart` itself waits for readiness. `beganMs` is the
-   * value of `performance.now()` just before the restart.
+   * This is polled after `restart`, with the value that `performance.now()` had just before it. If it is absent, `restart` itself waits
+   * for readiness.
    */
-  readonly progress?: (beganMs: number) => Promise<"silent" | "starting" | RestartOutcome>;
+  readonly checkProgress?: (beganMs: number) => Promise<RestartProgress>;
 }
 
 interface RestartContext {
@@ -57,8 +58,8 @@ export async function restartSequentially(processes: readonly Restartable[], con
     const beganMs = performance.now();
     await target.restart();
     const outcome = await waitUntilReady(target, beganMs, context);
-    if (outcome === "deleted") report({ kind: "warning", text: `${target.name} was deleted meanwhile` });
-    else report({ kind: "restarted", name: target.name, release: outcome.release, tookMs: performance.now() - beganMs });
+    if (outcome.kind === "nodeDeleted") report({ kind: "warning", text: `${target.name} was deleted meanwhile` });
+    else report({ kind: "restarted", name: target.name, version: outcome.version, tookMs: performance.now() - beganMs });
   }
 }
 
@@ -72,24 +73,24 @@ async function waitUntilSafeToStop(name: string, { dataDir, started, report }: R
   const safety = await pollUntil(SAFE_TO_STOP_TIMEOUT_MS, checkStop, POLL_MS);
   if (safety === "onlyVoter") report({ kind: "warning", text: `${name} is the only voter: writes wait while it restarts` });
   else if (safety !== "safe")
-    // The error code says that the cluster still needs this master's machine, in this case for its quorum.
     throw new OperationError("machineNeeded", `${name} was not restarted: the quorum would be lost`, {
       fix: "trimast status shows what to fix first. If a pause in writes is acceptable, restart one master by its name, without --rolling",
     });
 }
 
-async function waitUntilReady({ name, progress }: Restartable, beganMs: number, { started }: RestartContext): Promise<RestartOutcome> {
+async function waitUntilReady({ name, checkProgress }: Restartable, beganMs: number, { started }: RestartContext): Promise<RestartOutcome> {
   let lastResponseMs = performance.now();
-  const poll = async () => {
+  const poll = async (): Promise<RestartOutcome | "unresponsive" | undefined> => {
     started.throwIfAnyExited();
-    const state = (await progress?.(beganMs)) ?? { release: null };
-    if (state === "starting") lastResponseMs = performance.now();
-    const isDone = state !== "silent" && state !== "starting";
-    const hasTimedOut = performance.now() - lastResponseMs > NO_RESPONSE_TIMEOUT_MS;
-    return isDone || hasTimedOut ? state : undefined;
+    if (checkProgress === undefined) return { kind: "ready", version: null };
+    const progress = await checkProgress(beganMs);
+    if (progress.kind === "ready" || progress.kind === "nodeDeleted") return progress;
+    if (progress.kind === "starting") lastResponseMs = performance.now();
+    return performance.now() - lastResponseMs > NO_RESPONSE_TIMEOUT_MS ? "unresponsive" : undefined;
   };
-  const state = await pollUntil(READY_TIMEOUT_MS, poll, POLL_MS);
-  if (typeof state === "object" || state === "deleted") return state;
+  const outcome = await pollUntil(READY_TIMEOUT_MS, poll, POLL_MS);
+  const hasTimedOut = outcome === undefined || outcome === "unresponsive";
+  if (!hasTimedOut) return outcome;
   throw new OperationError("notReady", `${name} has not come back: the remaining processes were not restarted`, {
     fix: "see its log: journalctl -u trimast on its machine, or the logs folder in the data directory",
   });

@@ -16,7 +16,7 @@ import type { Restartable } from "./in-turn.js";
 const API_TIMEOUT_MS = 30_000;
 const POLL_MS = 500;
 
-/** The `run` annotation holds the instance ID. A node process sets it only if a systemd service will restart the process. */
+/** A node process publishes its instance ID only if a systemd service will restart the process. */
 const readInstanceId = ({ metadata }: Node): string | undefined => metadata.annotations?.[NODE_ANNOTATIONS.run];
 
 /** Returns why a node cannot be restarted from here, with advice, or undefined if it can. */
@@ -37,13 +37,12 @@ export async function findWorkers(
 ): Promise<readonly Restartable[]> {
   const hasNoApiServer = clusterFile.spec.masters.every((m) => m.apiUrl === undefined);
   if (hasNoApiServer) return [];
-  const adminOptions =
-    (await pollUntil(API_TIMEOUT_MS, () => findAdminClientOptions(dataDir).catch(() => undefined), POLL_MS)) ??
-    (await findAdminClientOptions(dataDir));
-  // "trimast" is the client's user agent. The selector excludes simulated nodes, which have no process of their own.
+  const adminOptions = await waitForApiServer(dataDir);
+  // The selector excludes simulated nodes, which have no process of their own.
   const { items } = await withClient(adminOptions, "trimast", (client) =>
     client.resource<Node>(RESOURCES.nodes).listAll({ labelSelector: REAL_NODES_SELECTOR }),
   );
+
   // The nodes on this machine are restarted with its masters. So is the node on any machine whose systemd service runs `trimast serve`,
   // because that command runs both a master and a node, under the same name.
   const restartedWithMasters = [...localNodes, ...members.filter(({ status }) => status?.service === "serve")].map(({ name }) => name);
@@ -54,6 +53,12 @@ export async function findWorkers(
     else report({ kind: "warning", text: `node ${node.metadata.name} is not restarted: ${why}` });
   }
   return workers;
+}
+
+async function waitForApiServer(dataDir: string): Promise<HttpsOptions> {
+  const adminOptions = await pollUntil(API_TIMEOUT_MS, () => findAdminClientOptions(dataDir).catch(() => undefined), POLL_MS);
+  // After the timeout, try once more and let the error reach the user.
+  return adminOptions ?? findAdminClientOptions(dataDir);
 }
 
 /**
@@ -71,19 +76,18 @@ function restartableByAnnotation(adminOptions: HttpsOptions, originalNode: Node)
       ).catch((error: unknown) => {
         if (!isNotFound(error)) throw error;
       }),
-    // The caller polls this after `restart`. "silent" means that no new process has reported yet, and "starting" that the new process
-    // is not ready. Once it is ready, the result holds its Trimast version.
-    progress: async () => {
+    checkProgress: async () => {
       // If the request fails for another reason than a deleted Node, treat the Node as unchanged and poll again.
       const node = await withClient(adminOptions, "trimast", (client) => client.resource<Node>(RESOURCES.nodes).get(name)).catch(
         (error: unknown) => (isNotFound(error) ? undefined : originalNode),
       );
-      if (node === undefined) return "deleted";
+      if (node === undefined) return { kind: "nodeDeleted" };
       const version = getNodeVersion(node);
-      // An unchanged ID means that the old process is still running, except after a downgrade: older versions report no
-      // version and leave the ID in place.
-      if (readInstanceId(node) === readInstanceId(originalNode) && version !== null) return "silent";
-      return isReady(node) ? { release: version } : "starting";
+      // After a downgrade, the new process may be too old to publish an instance ID. It then reports no version either.
+      const isDowngraded = version === null;
+      const isNewProcess = readInstanceId(node) !== readInstanceId(originalNode) || isDowngraded;
+      if (!isNewProcess) return { kind: "noResponse" };
+      return isReady(node) ? { kind: "ready", version } : { kind: "starting" };
     },
   };
 }

@@ -34,8 +34,8 @@ export interface RecordedSettings {
  * (control-plane processes).
  */
 export interface RequestedCluster {
-  readonly requested: ClusterSpec;
-  /** True if `requested` is from the user's own file (`--config`). Only such a file may weaken a security setting. */
+  readonly spec: ClusterSpec;
+  /** True if the spec is from the user's own file (`--config`). Only such a file may weaken a security setting. */
   readonly isFromFile: boolean;
   /** The path of the user's file or of the built-in default, for use in messages. */
   readonly origin: string;
@@ -43,20 +43,20 @@ export interface RequestedCluster {
 
 export interface PlanInput {
   /** The settings of the cluster that already exists in the target directory. If they are set, the restore is in place. */
-  readonly directory?: RecordedSettings | undefined;
+  readonly existing?: RecordedSettings | undefined;
   /** True if the directory does not have the backup's CA, so that it may hold an unrelated cluster. */
   readonly mayBeOtherCluster?: boolean;
   /** The settings that were saved with the backup, if any. */
   readonly backup?: RecordedSettings | undefined;
   /** The cluster that the user requested, with `--config` or by choosing a number of masters. It is undefined without a request. */
-  readonly cluster?: RequestedCluster | undefined;
+  readonly requested?: RequestedCluster | undefined;
   /**
    * True if only one member is restored. It will be started by `trimast master`, which takes its settings only from its
    * configuration file.
    */
   readonly isOneMember?: boolean;
   /** True if free ports are to be chosen automatically (`--ports auto`). */
-  readonly wantsAuto?: boolean;
+  readonly wantsAutoPorts?: boolean;
 }
 
 /** The restored cluster's `spec`, with `warnings` to print. `origin` is the path of the file that the spec is based on. */
@@ -69,140 +69,126 @@ const DEFAULT_MASTER_COUNT = 3;
 const CONFLICTING_SETTINGS = "file";
 
 /** Returns the spec in the user's own configuration file, or undefined if the user gave no file. */
-const specFromUserFile = (cluster: RequestedCluster | undefined): ClusterSpec | undefined =>
-  cluster?.isFromFile ? cluster.requested : undefined;
+const specFromUserFile = (requested: RequestedCluster | undefined): ClusterSpec | undefined =>
+  requested?.isFromFile ? requested.spec : undefined;
 
 /**
  * Determines the settings of the restored cluster. Has no side effects. Throws SettingsRefused if a security setting
  * would be lost.
  */
 export function planRestore(input: PlanInput): RestorePlan {
-  const { directory, backup, cluster } = input;
-  // The result is compared with these settings: those of the existing cluster, or else those of the backup.
-  const previous = directory === undefined ? backup : withSettingsRequiredByData(directory, input);
-  const plan = resolveSettings(input, previous);
+  const { existing, backup, requested } = input;
+  // The restored cluster continues from the settings of the existing cluster, or else from those of the backup.
+  const previous = existing === undefined ? backup : withSettingsRequiredByData(existing, input);
+  const plan = input.isOneMember ? resolveMemberSettings(input) : resolveClusterSettings(input, previous);
   if (previous === undefined) return { ...plan, warnings: [] };
-  // This throws if a security setting is weakened, unless the user's file permits that. It returns the keys that the file weakens
-  // without listing them in `spec.unset`, which is how a file declares that a setting is removed on purpose.
-  const weakened = checkWeakenedSettings({
-    previous: previous.spec,
-    next: plan.spec,
-    file: specFromUserFile(cluster),
-  });
-  // A setting that has changed back to its default was not carried over.
-  const droppedKeys = changedKeys(previous.spec, plan.spec).flatMap(({ key, isDefault }) => (isDefault ? [key] : []));
-  const settingsSource = directory === undefined ? "backup" : "directory";
-  const gainsEncryption =
-    directory !== undefined &&
-    directory.spec.encryptionConfig !== previous.spec.encryptionConfig &&
-    plan.spec.encryptionConfig !== undefined;
-  const warnings = [
-    ...(droppedKeys.length === 0
-      ? []
-      : [`settings of the ${settingsSource}'s cluster that are not carried over: ${droppedKeys.join(", ")}`]),
-    ...weakened
-      .filter((key) => !droppedKeys.includes(key))
-      .map((key) => `the file changes ${key}: the cluster is less restricted than before`),
-    ...(gainsEncryption ? [`the backup's data is encrypted, so the cluster gets an encryptionConfig: ${plan.spec.encryptionConfig}`] : []),
-  ];
-  return { ...plan, warnings: [...warnings, ...compareWithBackup(input, plan.spec)] };
+
+  // This throws if a security setting is weakened without the user's consent, and returns the weakened keys that only need a warning.
+  const weakenedKeys = checkWeakenedSettings({ previous: previous.spec, next: plan.spec, file: specFromUserFile(requested) });
+  const warnings = [...describeChanges(input, previous.spec, plan.spec, weakenedKeys), ...compareWithBackup(input, plan.spec)];
+  return { ...plan, warnings };
 }
 
-/**
- * For an in-place restore, compares the new settings with the backup's, and returns warnings. Weaker settings are normally
- * allowed, because the operator may have relaxed them since the backup. If the directory may hold an unrelated cluster, this
- * throws unless the user's file chooses the weaker settings.
- */
-function compareWithBackup({ directory, backup, cluster, mayBeOtherCluster }: PlanInput, next: ClusterSpec): readonly string[] {
-  if (directory === undefined || backup === undefined) return [];
-  const userSpec = specFromUserFile(cluster);
-  const weakened = findWeakened({ previous: backup.spec, next, file: userSpec }).join(", ");
-  if (weakened === "") return [];
-  if (mayBeOtherCluster && userSpec === undefined)
+function describeChanges(
+  { existing }: PlanInput,
+  previous: ClusterSpec,
+  next: ClusterSpec,
+  weakenedKeys: readonly string[],
+): readonly string[] {
+  const warnings: string[] = [];
+
+  // A setting that has changed back to its default was not carried over.
+  const droppedKeys = changedKeys(previous, next).flatMap(({ key, isDefault }) => (isDefault ? [key] : []));
+  const source = existing === undefined ? "backup" : "directory";
+  if (droppedKeys.length > 0) warnings.push(`settings of the ${source}'s cluster that are not carried over: ${droppedKeys.join(", ")}`);
+
+  for (const key of weakenedKeys)
+    if (!droppedKeys.includes(key)) warnings.push(`the file changes ${key}: the cluster is less restricted than before`);
+
+  const takesEncryptionFromBackup = existing !== undefined && existing.spec.encryptionConfig !== previous.encryptionConfig;
+  if (takesEncryptionFromBackup && next.encryptionConfig !== undefined)
+    warnings.push(`the backup's data is encrypted, so the cluster gets an encryptionConfig: ${next.encryptionConfig}`);
+  return warnings;
+}
+
+/** An in-place restore keeps the existing cluster's settings, so this checks whether they are weaker than the backup's. */
+function compareWithBackup({ existing, backup, requested, mayBeOtherCluster }: PlanInput, next: ClusterSpec): readonly string[] {
+  if (existing === undefined || backup === undefined) return [];
+  const userSpec = specFromUserFile(requested);
+  const change = { previous: backup.spec, next, file: userSpec };
+  const weakenedKeys = findWeakened(change).join(", ");
+  if (weakenedKeys === "") return [];
+
+  // If it is the same cluster, a warning is enough, because the operator may have relaxed the settings since the backup.
+  const warning = `the backup's cluster was more restricted than this one, in ${weakenedKeys}`;
+  if (!mayBeOtherCluster) return [warning];
+
+  // Otherwise the user must choose the weaker settings in a configuration file.
+  if (userSpec === undefined)
     throw new SettingsRefused(
       CONFLICTING_SETTINGS,
-      `the directory's cluster may be unrelated to the backup's, and its settings would weaken the backup's ${weakened}`,
+      `the directory's cluster may be unrelated to the backup's, and its settings would weaken the backup's ${weakenedKeys}`,
       "restore into a new --data-dir, which gets the backup's settings; or choose the settings with --config FILE",
     );
-  if (mayBeOtherCluster) checkWeakenedSettings({ previous: backup.spec, next, file: userSpec });
-  return [`the backup's cluster was more restricted than this one, in ${weakened}`];
+  checkWeakenedSettings(change);
+  return [warning];
 }
 
 /**
- * Returns the directory's settings plus those that the backup's data depends on: its Secrets may be encrypted, and its Services
+ * Returns the existing settings plus those that the backup's data depends on: its Secrets may be encrypted, and its Services
  * may have IPv6 addresses.
  */
-function withSettingsRequiredByData(directory: RecordedSettings, { backup, cluster }: PlanInput): RecordedSettings {
-  const directoryEncryption = directory.spec.encryptionConfig;
+function withSettingsRequiredByData(existing: RecordedSettings, { backup, requested }: PlanInput): RecordedSettings {
+  const existingEncryption = existing.spec.encryptionConfig;
   const backupEncryption = backup?.spec.encryptionConfig;
-  const isChosenByUser =
-    cluster?.requested.encryptionConfig !== undefined || cluster?.requested.unset?.includes("encryptionConfig") === true;
-  if (directoryEncryption !== undefined && backupEncryption !== undefined && directoryEncryption !== backupEncryption && !isChosenByUser)
+  const isConflict = existingEncryption !== undefined && backupEncryption !== undefined && existingEncryption !== backupEncryption;
+  const isChosenByUser = requested?.spec.encryptionConfig !== undefined || requested?.spec.unset?.includes("encryptionConfig");
+  if (isConflict && !isChosenByUser)
     throw new SettingsRefused(
       CONFLICTING_SETTINGS,
-      `the backup was encrypted with ${backupEncryption}, and the directory's cluster uses ${directoryEncryption}, which may lack its keys`,
+      `the backup was encrypted with ${backupEncryption}, and the directory's cluster uses ${existingEncryption}, which may lack its keys`,
       "add --config FILE, with an encryptionConfig that has the backup's keys",
     );
   const required = omitUndefined({
-    encryptionConfig: directoryEncryption ?? backupEncryption,
+    encryptionConfig: existingEncryption ?? backupEncryption,
     dualStack: backup?.spec.dualStack || undefined,
   });
-  return { ...directory, spec: { ...directory.spec, ...required } };
+  return { ...existing, spec: { ...existing.spec, ...required } };
 }
 
-/**
- * Computes the settings as the command that will start the cluster would: `trimast master` for a single member, and otherwise
- * `trimast up`. `resolveSpec` accepts earlier settings in two ways:
- * - `stored` treats the restore as a restart of that cluster, which keeps its masters, addresses and TLS settings.
- * - `inherited` only supplies values for the settings that the request does not specify.
- */
-function resolveSettings(
-  { directory, cluster, isOneMember, wantsAuto: wantsAutoPorts = false }: PlanInput,
-  previous: RecordedSettings | undefined,
-): RestorePlan {
-  const builtInDefault: RequestedCluster = {
-    requested: defaultClusterSpec(DEFAULT_MASTER_COUNT),
-    isFromFile: false,
-    origin: defaultConfigPath(DEFAULT_MASTER_COUNT),
-  };
-  const { requested: requestedSpec, isFromFile, origin } = cluster ?? builtInDefault;
-  if (isOneMember) {
-    // Without a request, a single member keeps the settings in its directory. It never uses the backup's.
-    const stored = cluster === undefined ? directory : undefined;
-    if (stored !== undefined)
-      return { ...resolveSpec({ command: "master", requested: stored.spec, isFromFile: false, stored }), origin: stored.origin };
-    // `trimast master` reads all its settings from a file, so even the built-in default is passed as a file. With `isFromFile: false`,
-    // `resolveSpec` would use only its list of masters.
-    return { ...resolveSpec({ command: "master", requested: requestedSpec, isFromFile: true }), origin };
+const defaultRequest = (): RequestedCluster => ({
+  spec: defaultClusterSpec(DEFAULT_MASTER_COUNT),
+  isFromFile: false,
+  origin: defaultConfigPath(DEFAULT_MASTER_COUNT),
+});
+
+/** Resolves the settings of a single member as `trimast master` will when it starts that member. The backup's settings play no part. */
+function resolveMemberSettings({ existing, requested }: PlanInput): RestorePlan {
+  if (requested === undefined && existing !== undefined) {
+    const resolution = resolveSpec({ command: "master", requested: existing.spec, isFromFile: false, stored: existing });
+    return { ...resolution, origin: existing.origin };
   }
-  // There are no earlier settings, so only the request or the built-in default applies.
-  if (previous === undefined)
-    return { ...resolveSpec({ command: "up", requested: requestedSpec, isFromFile, wantsAuto: wantsAutoPorts, inherited: {} }), origin };
-  // The user requested nothing, so the earlier settings are kept.
-  if (cluster === undefined)
-    return {
-      ...resolveSpec({ command: "up", requested: previous.spec, isFromFile: false, wantsAuto: wantsAutoPorts, stored: previous }),
-      origin: previous.origin,
-    };
-  // There are both earlier settings and a request. The request may change the masters, their addresses and TLS, so the earlier
-  // settings are passed as `inherited`.
-  const targetSpec = isFromFile ? requestedSpec : withInheritedTls(previous.spec, requestedSpec);
-  return {
-    ...resolveSpec({
-      command: "up",
-      requested: targetSpec,
-      isFromFile,
-      wantsAuto: wantsAutoPorts,
-      inherited: inheritedSettings(previous.spec),
-    }),
-    origin,
-  };
+  // `trimast master` reads all its settings from a file, so even the built-in default counts as one, and is used in full.
+  const { spec, origin } = requested ?? defaultRequest();
+  return { ...resolveSpec({ command: "master", requested: spec, isFromFile: true }), origin };
 }
 
-/**
- * Returns the settings that carry over to a new set of masters, unless the user's file overrides them or lists them in
- * `spec.unset`. A `SettingsLayer` is a flat, partial set of settings.
- */
+/** Resolves the settings of a whole cluster as `trimast up` will when it starts that cluster. */
+function resolveClusterSettings({ requested, wantsAutoPorts = false }: PlanInput, previous: RecordedSettings | undefined): RestorePlan {
+  const upOptions = { command: "up", wantsAuto: wantsAutoPorts } as const;
+  const { spec, isFromFile, origin } = requested ?? defaultRequest();
+  if (previous === undefined) return { ...resolveSpec({ ...upOptions, requested: spec, isFromFile, inherited: {} }), origin };
+
+  // Without a request, the restore is like a restart of the previous cluster, which keeps its masters, addresses and TLS settings.
+  if (requested === undefined)
+    return { ...resolveSpec({ ...upOptions, requested: previous.spec, isFromFile: false, stored: previous }), origin: previous.origin };
+
+  // A request may change all of those, so the previous settings only fill in what it leaves out.
+  const targetSpec = isFromFile ? spec : withInheritedTls(previous.spec, spec);
+  return { ...resolveSpec({ ...upOptions, requested: targetSpec, isFromFile, inherited: inheritedSettings(previous.spec) }), origin };
+}
+
+/** Returns the settings that carry over to a new set of masters, unless the user's file overrides or unsets them. */
 const inheritedSettings = (spec: ClusterSpec): SettingsLayer => ({
   // The roles select the components that the masters run.
   roles: deriveRoles(spec),

@@ -27,9 +27,7 @@ import { planRestore, type RequestedCluster } from "./plan.js";
 
 // This is the read-only first step of `trimast snapshot restore` and of an import from etcd. A snapshot contains only the
 // store's data, so this step finds the cluster's settings and its keys (CA certificates and private keys), and checks the
-// target directory. Trimast saves the settings and keys in a `.cluster` file next to each snapshot, whose content is a
-// `ClusterBackup`. A `ClusterFile` is a different file: it describes the cluster that exists in a data directory. A master is a
-// control-plane process. Each master runs one store member, which has the master's name.
+// target directory. Trimast saves the settings and keys in a `.cluster` file next to each snapshot.
 
 /** The target directory and the requested shape of the restored cluster. */
 export interface RestoreDestination {
@@ -40,7 +38,7 @@ export interface RestoreDestination {
    */
   readonly from?: string | undefined;
   /** The configuration that the user has requested for the restored cluster, if any. */
-  readonly cluster?: RequestedCluster | undefined;
+  readonly requestedCluster?: RequestedCluster | undefined;
   /** Restores only this member. The others are on other machines. */
   readonly member?: string | undefined;
   /** True for `--ports auto`, which gives the restored cluster free ports. */
@@ -65,64 +63,63 @@ export interface PreparedRestore {
   /** The names of the members to restore into this directory. */
   readonly memberNames: readonly string[];
   /** Undefined if no keys and settings were found for the snapshot. */
-  readonly source: KeysSource | undefined;
+  readonly keysSource: KeysSource | undefined;
   /** The existing cluster in the directory, if the restore is in place. */
   readonly existingCluster: ClusterFile | undefined;
 }
 
 /** Reads the settings that were saved with the snapshot and those in the target directory, and runs all checks. It writes nothing. */
 export async function prepareRestore(snapshotPath: string, destination: RestoreDestination): Promise<PreparedRestore> {
-  const { dataDir, cluster: requestedCluster, member, wantsAutoPorts } = destination;
-  // `trimast init` and `trimast join` install a system service with its own data directory. Such a directory has a different
-  // recovery procedure, and `advise` returns the instructions for that procedure.
+  const { dataDir, requestedCluster, member, wantsAutoPorts } = destination;
   if (isMachineDirectory(dataDir))
     throw new OperationError("wrongMachineState", `${dataDir} belongs to the service that trimast init or trimast join installed`, {
       fix: `${advise("allDataLost", detectClusterKind(dataDir))}; to restore into a second cluster, specify another --data-dir`,
     });
-  const source = readKeysSource(snapshotPath, destination);
+  const keysSource = readKeysSource(snapshotPath, destination);
   const existingCluster = readClusterFile(dataDir);
   if (existingCluster && listLiveMasters(existingCluster).length > 0)
     throw new OperationError("clusterRunning", `the cluster in ${dataDir} is still running`);
-  const backup = source && { ...source.backup, origin: source.path };
-  const isOneMember = member !== undefined;
-  const caFile = ["ca.crt", "etcd-ca.crt"].find((name) => backup?.keys[name] !== undefined);
-  // A matching CA proves that the directory belongs to the cluster that was backed up, and `validateTargetDirectory` rejects a
-  // different CA. If the directory has no CA to compare, it may belong to an unrelated cluster.
-  const mayBeOtherCluster = caFile !== undefined && !existsSync(join(dataDir, "pki", caFile));
+
   // Merge the settings of the directory's existing cluster, of the backup and of the user's request.
+  const isOneMember = member !== undefined;
   const plan = planRestore({
-    directory: existingCluster,
-    mayBeOtherCluster,
-    backup,
-    cluster: requestedCluster,
+    existing: existingCluster,
+    backup: keysSource && { ...keysSource.backup, origin: keysSource.path },
+    requested: requestedCluster,
+    mayBeOtherCluster: lacksCaToCompare(dataDir, keysSource?.backup),
     isOneMember,
-    wantsAuto: wantsAutoPorts,
+    wantsAutoPorts,
   });
   const spec = wantsAutoPorts && !isOneMember ? await withFreePorts(plan.spec) : plan.spec;
   const memberNames = isOneMember ? [requireMasterName(spec, member)] : spec.masters.map(({ name }) => name);
   const provenance = buildProvenance(spec, { ...plan, ...(wantsAutoPorts && { ports: "auto" }) });
-  const prepared = { spec, origin: plan.origin, provenance, warnings: plan.warnings, memberNames, source, existingCluster };
+  const prepared = { spec, origin: plan.origin, provenance, warnings: plan.warnings, memberNames, keysSource, existingCluster };
+
   validateTargetDirectory(dataDir, prepared);
   // Skip the file checks for a single member: the restore does not save its settings, and the user copies its certificates later.
   if (isOneMember) return prepared;
-  const localSpec = { ...spec, masters: spec.masters.filter((m) => !isRemoteMaster(dataDir, m)) };
-  // Settings may refer to files, such as an encryption configuration. If this restore adds a file that the previous settings did not
-  // refer to, all files are validated, and a missing or invalid file is an error.
-  const previousSpec = (existingCluster ?? backup)?.spec;
-  await validateNewlyReferencedFiles(localSpec, previousSpec);
-  // Files that are only inherited from the backup may not have been copied to this machine yet, so they cause only a warning.
-  const fileWarnings = await checkInheritedFiles(localSpec, existingCluster?.spec);
+  const fileWarnings = await checkReferencedFiles(dataDir, prepared);
   return { ...prepared, warnings: [...plan.warnings, ...fileWarnings] };
 }
 
-/**
- * Checks the files that the backup's settings refer to. Returns a warning if one is missing or invalid, because the user
- * can copy it to this machine after the restore.
- */
-function checkInheritedFiles(spec: ClusterSpec, previous: ClusterSpec | undefined): Promise<readonly string[]> {
+/** Returns true if the backup has a CA but the directory has none. Nothing then shows whether both belong to the same cluster. */
+function lacksCaToCompare(dataDir: string, backup: ClusterBackup | undefined): boolean {
+  const caFile = ["ca.crt", "etcd-ca.crt"].find((name) => backup?.keys[name] !== undefined);
+  return caFile !== undefined && !existsSync(join(dataDir, "pki", caFile));
+}
+
+/** Checks the files that the settings refer to, such as an encryption configuration. Returns warnings. */
+async function checkReferencedFiles(dataDir: string, { spec, existingCluster, keysSource }: PreparedRestore): Promise<readonly string[]> {
+  const localSpec = { ...spec, masters: spec.masters.filter((m) => !isRemoteMaster(dataDir, m)) };
+
+  // If this restore adds a file to the previous settings, a missing or invalid file is an error.
+  const previousSpec = (existingCluster ?? keysSource?.backup)?.spec;
+  await validateNewlyReferencedFiles(localSpec, previousSpec);
+
+  // Check again, this time counting the backup's files as new. They cause only a warning, because the user can copy them here later.
   const fix =
     "copy the file to this machine before starting the cluster, or start it with a --config file that lists the setting in spec.unset";
-  return validateNewlyReferencedFiles(spec, previous).then(
+  return validateNewlyReferencedFiles(localSpec, existingCluster?.spec).then(
     () => [],
     (error: Error) => [`the cluster keeps the backup's settings, and cannot start yet: ${error.message}   fix: ${fix}`],
   );
@@ -142,7 +139,7 @@ function readKeysSource(snapshotPath: string, { from, dataDir }: RestoreDestinat
   }
 }
 
-function validateTargetDirectory(dataDir: string, { spec, memberNames, source }: PreparedRestore): void {
+function validateTargetDirectory(dataDir: string, { spec, memberNames, keysSource }: PreparedRestore): void {
   // A restore keeps a marker file in the directory until it has finished. The marker lists the members being restored.
   const marker = readRestoreMarker(dataDir);
   const hasReadableMarker = marker !== "absent" && marker !== "unreadable";
@@ -158,8 +155,8 @@ function validateTargetDirectory(dataDir: string, { spec, memberNames, source }:
         omitUndefined({ fix: marker.command }),
       );
   }
-  if (source && hasOtherKeys(dataDir, source.backup))
-    throw new OperationError("directoryNotEmpty", `${join(dataDir, "pki")} holds other keys than ${source.path}`, {
+  if (keysSource && hasOtherKeys(dataDir, keysSource.backup))
+    throw new OperationError("directoryNotEmpty", `${join(dataDir, "pki")} holds other keys than ${keysSource.path}`, {
       fix:
         `choose another --data-dir, or move ${shellQuote(join(dataDir, "pki"))} away; ` +
         `to keep the existing keys, add --from ${shellQuote(dataDir)}`,

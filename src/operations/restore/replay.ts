@@ -73,6 +73,5 @@ function throwReplayError(error: unknown): never {
  */
 async function buildReplaySpec(): Promise<ClusterSpec> {
   const spec = await withFreePorts(defaultClusterSpec(1));
-  // `loops` lists the control loops to run, such as the controllers and the scheduler.
   return { ...spec, loops: [], nodes: 0, historyMs: HISTORY_MS };
 }

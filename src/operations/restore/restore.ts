@@ -24,8 +24,7 @@ import { restoreInto } from "./target.js";
 
 // This module creates a cluster's data directory from a snapshot (`trimast snapshot restore`) or from an etcd data
 // directory. Both contain only the store's data. Trimast saves the cluster's settings, its PKI (CA certificates and private
-// keys) and the list of its saved volumes separately, in a `.cluster` file next to each snapshot. `prepareRestore` reads
-// that file, or a data directory with the same information, and returns its contents as `source.backup`.
+// keys) and the list of its saved volumes separately, in a `.cluster` file next to each snapshot.
 
 export interface RestoredCluster<Member extends RestoredMember = RestoredMember> {
   /** The revision and IDs of each restored store member, by name. */
@@ -60,7 +59,7 @@ export async function restoreSnapshot(options: SnapshotOptions): Promise<Restore
   let { bumpRevision } = options;
   const restored = await writeCluster(options, prepared, {
     // Skip volumes when restoring a single member, because its machine may not be the one that they were saved on.
-    stageVolumes: async () => (member === undefined ? stageVolumes(file, dataDir, prepared.source?.backup.volumes ?? []) : NO_VOLUMES),
+    stageVolumes: async () => (member === undefined ? stageVolumes(file, dataDir, prepared.keysSource?.backup.volumes ?? []) : NO_VOLUMES),
     stageMember: async (newMember) => {
       // Bump the revision for Kubernetes data. Otherwise running kubelets and controllers would watch from revisions
       // that the store has not reached, and miss changes.
@@ -77,13 +76,13 @@ export interface EtcdOptions extends RestoreDestination {
 }
 
 /**
- * Imports the data directory of a stopped etcd. If no Trimast settings were found for it (`source` is undefined), the new
- * cluster runs only the store, without a Kubernetes API server or simulated nodes.
+ * Imports the data directory of a stopped etcd. If no Trimast keys and settings were found for it, the new cluster runs only the
+ * store, without a Kubernetes API server or simulated nodes.
  */
 export async function importEtcdDirectory(options: EtcdOptions): Promise<RestoredCluster<ImportedMember>> {
   const { etcdDirectory, etcdWalDirectory } = options;
   const prepared = await prepareRestore(etcdDirectory, options);
-  const spec = prepared.source === undefined ? { ...withoutApi(prepared.spec), nodes: 0 } : prepared.spec;
+  const spec = prepared.keysSource === undefined ? { ...withoutApi(prepared.spec), nodes: 0 } : prepared.spec;
   const { importEtcd } = await import("../member-data/index.js");
   const steps: StagingSteps<ImportedMember> = {
     stageVolumes: async () => NO_VOLUMES,
@@ -114,46 +113,44 @@ function writeCluster<Member extends RestoredMember>(
   steps: StagingSteps<Member>,
 ): Promise<RestoredCluster<Member>> {
   const { dataDir, command } = destination;
-  const { spec, memberNames, source, warnings } = prepared;
+  const { spec, memberNames, keysSource, warnings } = prepared;
   return restoreInto(dataDir, { command, members: memberNames }, async (transaction) => {
     const stagedVolumes = await steps.stageVolumes();
     const replaces = replacedClusterId(spec, destination);
     const memberOptions = { cluster: spec, log: SILENT, stageOnly: true, ...omitUndefined({ replaces }) };
     const members = new Map<string, Member>();
     for (const name of memberNames) members.set(name, await steps.stageMember({ ...memberOptions, name, dataDir: join(dataDir, name) }));
+
     transaction.publish();
     const volumes = await stagedVolumes.publish(transaction);
-    if (source) installBackupKeys(dataDir, source.backup);
+    if (keysSource) installBackupKeys(dataDir, keysSource.backup);
     // Do not save the settings if only one member is restored. `trimast up` starts every member that they list on this
     // machine, so it would create empty duplicates of the members that belong on other machines.
     if (destination.member === undefined) saveSettings(dataDir, prepared);
-    // The start record is a file which says that the member has had data, so that a later loss of that data is detected.
+    // Record that each member has data, as its first startup would, so that a later loss of that data is detected.
     for (const [name, { memberId, clusterId }] of members) writeStartRecord(join(dataDir, name), { id: memberId, clusterId });
-    const simulatedNodeCount = addedNodeGroups(prepared).reduce((sum, { count }) => sum + count, spec.nodes ?? 0);
-    return { members, spec, hollowNodes: simulatedNodeCount, sourcePath: source?.path, hasKeys: hasKeys(dataDir), volumes, warnings };
+
+    const hollowNodes = addedNodeGroups(prepared).reduce((sum, { count }) => sum + count, spec.nodes ?? 0);
+    return { members, spec, hollowNodes, sourcePath: keysSource?.path, hasKeys: hasKeys(dataDir), volumes, warnings };
   });
 }
 
-/**
- * Returns the ID of the cluster that previously ran in this directory. It is an input to the new cluster ID, so that the two
- * differ. Returns undefined unless all members are restored here: every member must compute the same new ID, and another
- * machine may not know the old one. (`spec.masters` lists the control-plane processes, each of which runs one member.)
- */
+/** Returns the ID of the cluster that previously ran in this directory. It is an input to the new cluster ID, so that the two differ. */
 function replacedClusterId(spec: ClusterSpec, { dataDir, member }: RestoreDestination): string | undefined {
-  if (member !== undefined || spec.masters.some((m) => hasRemoteMasters(spec, m))) return undefined;
+  // Every member must compute the same new ID, and a member that is restored on another machine may not know the old one.
+  const hasMembersElsewhere = member !== undefined || spec.masters.some((m) => hasRemoteMasters(spec, m));
+  if (hasMembersElsewhere) return undefined;
   return spec.masters.map((m) => readStartRecord(join(dataDir, m.name))?.clusterId).find((id) => id !== undefined);
 }
 
 /** Returns the groups of simulated nodes that were added after the cluster was created. */
-const addedNodeGroups = ({ existingCluster, source }: PreparedRestore): readonly NodeGroup[] =>
-  (existingCluster ?? source?.backup)?.addedNodes ?? [];
+const addedNodeGroups = ({ existingCluster, keysSource }: PreparedRestore): readonly NodeGroup[] =>
+  (existingCluster ?? keysSource?.backup)?.addedNodes ?? [];
 
 const hasKeys = (dataDir: string): boolean => ["ca.crt", "ca.key", "sa.key"].every((name) => existsSync(join(pkiDirectory(dataDir), name)));
 
 /** Writes the settings to cluster.json in the data directory. */
 function saveSettings(dataDir: string, prepared: PreparedRestore): void {
-  // `origin` names the file that the settings were read from. `provenance` records for each setting whether it came from a
-  // configuration file, or from a flag or default.
   const { origin, provenance, existingCluster } = prepared;
   const spec = withSchedulerConfig(dataDir, prepared);
   const metadata = {
@@ -171,8 +168,8 @@ function saveSettings(dataDir: string, prepared: PreparedRestore): void {
  * writes the backed-up contents into the data directory and points the spec at that copy. A copy that belongs to an existing
  * cluster is not overwritten.
  */
-function withSchedulerConfig(dataDir: string, { spec, source, existingCluster }: PreparedRestore): ClusterSpec {
-  const savedConfig = source?.backup.schedulerConfig;
+function withSchedulerConfig(dataDir: string, { spec, keysSource, existingCluster }: PreparedRestore): ClusterSpec {
+  const savedConfig = keysSource?.backup.schedulerConfig;
   if (spec.schedulerConfig === undefined || savedConfig === undefined || existsSync(spec.schedulerConfig)) return spec;
   if (existingCluster !== undefined && existsSync(schedulerCopyPath(dataDir))) return spec;
   return { ...spec, schedulerConfig: writeSchedulerConfigCopy(dataDir, savedConfig) };

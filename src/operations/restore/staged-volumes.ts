@@ -37,6 +37,7 @@ export async function stageVolumes(snapshotPath: string, dataDir: string, record
     const volumes = recordedVolumes.filter((volume) => !existsSync(join(dataDir, volumePath(volume))));
     return volumes.length === 0 ? NO_VOLUMES : { publish: async () => ({ kind: "missing", volumes }) };
   }
+
   const { readVolumeIndex, unpackVolumes } = await importContainersModule();
   const index = await readVolumeIndex(archive).catch(throwVolumesError);
   const paths = index.paths.filter((path) => VOLUME_PATH.test(path));
@@ -47,6 +48,7 @@ export async function stageVolumes(snapshotPath: string, dataDir: string, record
     });
   if (index.snapshot !== checksumOf(snapshotPath))
     throw new OperationError("volumesFailed", `${archive} was written with another snapshot than ${snapshotPath}`);
+
   const staging = join(dataDir, STAGING_FOLDER);
   const alreadyStagedPath = index.paths.find((path) => existsSync(join(staging, path)));
   if (alreadyStagedPath !== undefined) throw new OperationError("volumesFailed", `${join(staging, alreadyStagedPath)} already exists`);
@@ -60,12 +62,14 @@ async function publish(dataDir: string, paths: readonly string[], transaction: R
   const staging = resolve(dataDir, STAGING_FOLDER);
   await syncVolumeFolders([staging]);
   transaction.recordVolumes(Object.fromEntries(paths.map((path) => [path, volumeFingerprint(join(staging, path))])));
+
   const folders = [...new Set(paths.map((path) => dirname(path)))];
   for (const folder of folders) {
     mkdirSync(join(dataDir, folder), { recursive: true, mode: CLUSTER_LIMITS.DIRECTORY_MODE });
     const staged = paths.filter((path) => dirname(path) === folder).map((path) => join(staging, path));
     await moveVolumes(staged, resolve(dataDir, folder));
   }
+
   await removeVolumes([staging]);
   await syncVolumeFolders([resolve(dataDir), ...folders.map((folder) => resolve(dataDir, folder))]);
   return { kind: "restored", volumes: localVolumes(dataDir) };

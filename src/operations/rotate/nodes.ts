@@ -34,22 +34,30 @@ export async function requestNodeRotation(
   client: RestClient,
   { rotation, nodeScope, skipped, ca }: NodeRotationOptions,
 ): Promise<NodeRotationStatus> {
-  const { id, phase, next } = rotation;
-  // `next.ca`, which nodes receive as `authority`, is the hash of the new CA's public key. It is undefined if only the token signing
-  // key is rotated.
-  const request: RotationRequest = { step: `${id}/${phase}`, phase, ...(next.ca === undefined ? {} : { authority: next.ca }) };
-  const annotations = { [ROTATION_ANNOTATION]: JSON.stringify(request) };
-  const maps = configMapClient(client);
-  const map = await maps.get(CA_BUNDLE_CONFIG_MAP.name).catch(ignoreNotFound);
-  if (map === undefined) await maps.create({ metadata: { ...CA_BUNDLE_CONFIG_MAP, annotations }, data: { "ca.crt": ca } });
-  else if (map.metadata.annotations?.[ROTATION_ANNOTATION] !== annotations[ROTATION_ANNOTATION])
-    await maps.patch(CA_BUNDLE_CONFIG_MAP.name, "merge", { metadata: { annotations } });
+  const { id, phase, next: newKeyHashes } = rotation;
+  // There is no new CA if only the token signing key is rotated.
+  const request: RotationRequest = {
+    step: `${id}/${phase}`,
+    phase,
+    ...(newKeyHashes.ca === undefined ? {} : { authority: newKeyHashes.ca }),
+  };
+  await publishRequest(client, request, ca);
+
   const { items } = await client.resource<Node>(RESOURCES.nodes).listAll();
   const nodes = items.filter((node) => (nodeScope === "all" || !isHollowNode(node)) && !skipped.includes(node.metadata.name));
   const pending = nodes
     .filter(({ metadata }) => metadata.annotations?.[ROTATION_ANNOTATION] !== request.step)
     .map(({ metadata }) => ({ name: metadata.name, problem: metadata.annotations?.[ROTATION_PROBLEM_ANNOTATION] }));
   return { pending, count: nodes.length, hasRealNodes: nodes.some((node) => !isHollowNode(node)) };
+}
+
+async function publishRequest(client: RestClient, request: RotationRequest, ca: string): Promise<void> {
+  const annotations = { [ROTATION_ANNOTATION]: JSON.stringify(request) };
+  const configMaps = configMapClient(client);
+  const existing = await configMaps.get(CA_BUNDLE_CONFIG_MAP.name).catch(ignoreNotFound);
+  if (existing === undefined) await configMaps.create({ metadata: { ...CA_BUNDLE_CONFIG_MAP, annotations }, data: { "ca.crt": ca } });
+  else if (existing.metadata.annotations?.[ROTATION_ANNOTATION] !== annotations[ROTATION_ANNOTATION])
+    await configMaps.patch(CA_BUNDLE_CONFIG_MAP.name, "merge", { metadata: { annotations } });
 }
 
 export async function clearNodeRotationRequest(client: RestClient): Promise<void> {

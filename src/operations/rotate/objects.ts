@@ -16,10 +16,12 @@ const fromBase64 = (text: string | undefined): string => Buffer.from(text ?? "",
 
 const secretsIn = (client: RestClient, namespace?: string) => client.resource<Secret>(RESOURCES.secrets, namespace);
 const configMapsIn = (client: RestClient, namespace?: string) => client.resource<ConfigMap>(RESOURCES.configMaps, namespace);
+
 async function listTokenSecrets(client: RestClient): Promise<readonly Secret[]> {
   const { items } = await secretsIn(client, "").listAll({ fieldSelector: "type=kubernetes.io/service-account-token" });
   return items.filter(({ data }) => data?.["token"]);
 }
+
 /** An immutable Secret can only be changed by recreating it, so the rotation waits for the user to do that. */
 const immutableSecretProblem = ({ metadata }: Secret): PendingTarget => ({
   name: `Secret ${metadata.namespace}/${metadata.name}`,
@@ -63,45 +65,70 @@ export async function publishBundles(
   { phase, next: newKeyHashes }: Rotation,
   bundles: Bundles,
 ): Promise<readonly PendingTarget[]> {
-  // A bundle is current if it contains the new CA. In the last phase, "drop", it must contain no other CA.
-  const isCurrent = (pem: string | undefined, newCaHash = newKeyHashes.ca): boolean => {
-    const hashes = readBundle(pem ?? "").map(publicKeyHash);
-    return hashes.some((hash) => hash === newCaHash) && (phase !== "drop" || hashes.every((hash) => hash === newCaHash));
-  };
+  // Only the rotation's last phase drops the old CA.
+  const mayContainOldCa = phase !== "drop";
+  const ca = { pem: bundles.ca, newCaHash: newKeyHashes.ca, mayContainOldCa };
+  const frontProxyCa = { pem: bundles.frontProxyCa, newCaHash: newKeyHashes["front-proxy-ca"] ?? newKeyHashes.ca, mayContainOldCa };
   // The master (control-plane process) that uses the data directory updates the bundles there as the rotation advances.
-  if (!isCurrent(bundles.ca))
+  if (!isCurrent(ca.pem, ca))
     throw new Error("the data directory does not have the rotation's current keys, because the master that uses it is not running");
-  const rewrite = ({ metadata }: ConfigMap, data: object): Promise<unknown> =>
-    configMapsIn(client, metadata.namespace).patch(metadata.name, "merge", { data }).catch(ignoreNotFound);
-  // Update the ConfigMap kube-root-ca.crt, which exists in every namespace.
-  const { items: rootCaMaps } = await configMapsIn(client, "").listAll({ fieldSelector: `metadata.name=${CA_BUNDLE_CONFIG_MAP.name}` });
-  for (const map of rootCaMaps) if (!isCurrent(map.data?.[CA_KEY])) await rewrite(map, { [CA_KEY]: bundles.ca });
 
-  const [clientCa, proxyCa] = ["client-ca-file", "requestheader-client-ca-file"];
-  const authenticationMap = await configMapsIn(client, SYSTEM_NAMESPACE).get("extension-apiserver-authentication").catch(ignoreNotFound);
-  if (
-    authenticationMap &&
-    !(isCurrent(authenticationMap.data?.[clientCa]) && isCurrent(authenticationMap.data?.[proxyCa], newKeyHashes["front-proxy-ca"]))
-  )
-    await rewrite(authenticationMap, { [clientCa]: bundles.ca, [proxyCa]: bundles.frontProxyCa });
+  await updateRootCaConfigMaps(client, ca);
+  await updateAuthenticationConfigMap(client, ca, frontProxyCa);
+  await updateClusterInfo(client, ca);
+  return updateTokenSecrets(client, ca);
+}
 
+/** A CA bundle to publish, and the conditions under which an object's copy counts as current. */
+interface DesiredBundle {
+  readonly pem: string;
+  readonly newCaHash: string | undefined;
+  readonly mayContainOldCa: boolean;
+}
+
+function isCurrent(pem: string | undefined, { newCaHash, mayContainOldCa }: DesiredBundle): boolean {
+  const hashes = readBundle(pem ?? "").map(publicKeyHash);
+  const isNewCa = (hash: string): boolean => hash === newCaHash;
+  return hashes.some(isNewCa) && (mayContainOldCa || hashes.every(isNewCa));
+}
+
+const patchConfigMap = (client: RestClient, { metadata }: ConfigMap, data: object): Promise<unknown> =>
+  configMapsIn(client, metadata.namespace).patch(metadata.name, "merge", { data }).catch(ignoreNotFound);
+
+/** Updates kube-root-ca.crt in every namespace. */
+async function updateRootCaConfigMaps(client: RestClient, ca: DesiredBundle): Promise<void> {
+  const { items } = await configMapsIn(client, "").listAll({ fieldSelector: `metadata.name=${CA_BUNDLE_CONFIG_MAP.name}` });
+  for (const map of items) if (!isCurrent(map.data?.[CA_KEY], ca)) await patchConfigMap(client, map, { [CA_KEY]: ca.pem });
+}
+
+async function updateAuthenticationConfigMap(client: RestClient, ca: DesiredBundle, frontProxyCa: DesiredBundle): Promise<void> {
+  const map = await configMapsIn(client, SYSTEM_NAMESPACE).get("extension-apiserver-authentication").catch(ignoreNotFound);
+  if (map === undefined) return;
+  if (isCurrent(map.data?.["client-ca-file"], ca) && isCurrent(map.data?.["requestheader-client-ca-file"], frontProxyCa)) return;
+  await patchConfigMap(client, map, { "client-ca-file": ca.pem, "requestheader-client-ca-file": frontProxyCa.pem });
+}
+
+async function updateClusterInfo(client: RestClient, ca: DesiredBundle): Promise<void> {
   const clusterInfo = await configMapsIn(client, "kube-public").get("cluster-info").catch(ignoreNotFound);
-  const kubeconfig = clusterInfo?.data?.["kubeconfig"] ?? "";
-  const embedded = /certificate-authority-data: (\S+)/.exec(kubeconfig)?.[1];
-  if (clusterInfo !== undefined && embedded !== undefined && !isCurrent(fromBase64(embedded)))
-    await rewrite(clusterInfo, { kubeconfig: kubeconfig.replace(embedded, toBase64(bundles.ca)) });
+  if (clusterInfo === undefined) return;
+  const kubeconfig = clusterInfo.data?.["kubeconfig"] ?? "";
+  const embeddedCa = /certificate-authority-data: (\S+)/.exec(kubeconfig)?.[1];
+  if (embeddedCa === undefined || isCurrent(fromBase64(embeddedCa), ca)) return;
+  await patchConfigMap(client, clusterInfo, { kubeconfig: kubeconfig.replace(embeddedCa, toBase64(ca.pem)) });
+}
 
-  // Each token Secret also contains a copy of the CA bundle.
-  const outdated = (await listTokenSecrets(client)).filter(({ data }) => !isCurrent(fromBase64(data?.[CA_KEY])));
+/** Updates the copy of the CA bundle in each token Secret. Returns the immutable Secrets that the user must recreate. */
+async function updateTokenSecrets(client: RestClient, ca: DesiredBundle): Promise<readonly PendingTarget[]> {
+  const bundleIn = ({ data }: Secret): string => fromBase64(data?.[CA_KEY]);
+  const outdated = (await listTokenSecrets(client)).filter((secret) => !isCurrent(bundleIn(secret), ca));
+  const patch = { data: { [CA_KEY]: toBase64(ca.pem) } };
   for (const { metadata } of outdated.filter(({ immutable }) => !immutable))
-    await secretsIn(client, metadata.namespace)
-      .patch(metadata.name, "merge", { data: { [CA_KEY]: toBase64(bundles.ca) } })
-      .catch(ignoreNotFound);
+    await secretsIn(client, metadata.namespace).patch(metadata.name, "merge", patch).catch(ignoreNotFound);
+
   // An immutable Secret that the user recreated earlier in the rotation contains both the old and the new CA. It is accepted even
-  // in the "drop" phase, so that the user does not have to recreate it a second time.
-  const isMissingNewCa = ({ data }: Secret): boolean =>
-    !readBundle(fromBase64(data?.[CA_KEY])).some((entry) => publicKeyHash(entry) === newKeyHashes.ca);
-  return outdated.filter((secret) => secret.immutable && isMissingNewCa(secret)).map(immutableSecretProblem);
+  // in the last phase, so that the user does not have to recreate it a second time.
+  const hasNewCa = (secret: Secret): boolean => isCurrent(bundleIn(secret), { ...ca, mayContainOldCa: true });
+  return outdated.filter((secret) => secret.immutable && !hasNewCa(secret)).map(immutableSecretProblem);
 }
 
 /** Deletes all bootstrap tokens, because a removed machine could use one to obtain a node certificate from the new CA. */

@@ -29,7 +29,11 @@ import {
   withCurrentAddress,
 } from "../machine/index.js";
 import { requireClusterFile } from "../observe/index.js";
-import { buildNodeArguments, isDiskFull, readServiceProcesses, recordProcess, superviseNode, waitForDiskSpace } from "../service/index.js";
+import { buildNodeArguments, isDiskFull, readServiceProcesses, recordProcess, superviseNode } from "../service/index.js";
+import { isMasterNeeded, runNodeUntilDiskHasSpace } from "./full-disk.js";
+
+/** Returns the instructions for adding a master back to a cluster that was created with `trimast init`. */
+const rejoinAdvice = (): string => advise("memberLost", "init");
 
 /**
  * Implements `trimast serve`, the long-running service of a machine that `trimast init` or `join` has set up. The
@@ -42,90 +46,31 @@ export async function serveMachine(dataDir: string, log: Log): Promise<never> {
     throw new OperationError("locked", `process ${service.pid} already serves ${dataDir}`, { fix: "systemctl status trimast" });
   const machine = readReadyMachine(dataDir);
   recordProcess(dataDir, "service", process.pid);
+
+  // On a full disk, let the node free space first by evicting pods. That needs a quorum without this machine's master.
   if (machine.node !== undefined && isDiskFull(dataDir) && !(await isMasterNeeded(dataDir, machine)))
     await runNodeUntilDiskHasSpace(dataDir, machine, log, /* minWaitMs */ 0);
-  if (machine.role === "master")
-    await serveMaster(dataDir, machine, log).catch(async (error: unknown) => {
-      const isOutOfSpace = error instanceof OperationError ? error.reason === "diskFull" : classifyWriteFailure(error) === "noRoom";
-      if (isOutOfSpace) {
-        log.error("the master cannot start", { why: (error as Error).message });
-        await runNodeUntilDiskHasSpace(dataDir, machine, log, MACHINE_LIMITS.FULL_DISK_RETRY_MS);
-      }
-      throw new MasterStartError(machine.name, error);
-    });
-  else {
-    const currentMachine = watchMachineAddress(dataDir, machine, log);
-    for (const name of ["SIGTERM", "SIGINT"]) process.on(name, () => process.exit(0));
-    await superviseNode(dataDir, () => buildNodeArguments(dataDir, currentMachine), log);
-  }
+
+  if (machine.role === "worker") await serveWorker(dataDir, machine, log);
+  else await serveMaster(dataDir, machine, log).catch((error: unknown) => handleMasterStartFailure(dataDir, machine, log, error));
   return new Promise(() => {});
-}
-
-/**
- * Returns true if no other master reports a leader. Without a quorum the node cannot evict pods to free space, so this
- * master must try to start despite the full disk.
- */
-async function isMasterNeeded(dataDir: string, machine: MachineFile): Promise<boolean> {
-  if (machine.role !== "master") return false;
-  const { spec } = await readLocalMaster(dataDir, machine);
-  const { createStatusFetcher } = await import("../observe/remote/index.js");
-  // The fetcher expects the contents of cluster.json. Only `spec` matters here, so the other fields are placeholders.
-  const fetchStatus = createStatusFetcher(dataDir, { formatVersion: 1, spec, origin: "", masters: [] });
-  const urls = spec.masters.flatMap(({ name, advertiseClientUrls }) => (name === machine.name ? [] : advertiseClientUrls.slice(0, 1)));
-  const statuses = await Promise.all(urls.map((url) => fetchStatus(url)));
-  return !statuses.some((status) => status !== undefined && status.leader !== "");
-}
-
-/**
- * Runs the node without the master. The node can free disk space by evicting pods and deleting volumes through the other masters.
- * Once there is space and at least `minWaitMs` has passed, this process exits, so that the service manager restarts it. The
- * restart is needed because the node probes its file system's features at startup, which fails on a full disk. Returns
- * immediately if running the node would not help.
- */
-async function runNodeUntilDiskHasSpace(dataDir: string, storedMachine: MachineFile, log: Log, minWaitMs: number): Promise<void> {
-  const spec = storedMachine.role === "master" ? (await readLocalMaster(dataDir, storedMachine)).spec : undefined;
-  if (storedMachine.node === undefined || spec?.masters.length === 1 || isRemovedMaster(dataDir, storedMachine.name)) return;
-  log.warn("the disk is full: only the node runs until space is freed", {
-    dataDir,
-    fix: "delete the pod and the PVC that filled it, or other files",
-  });
-  for (const name of ["SIGTERM", "SIGINT"]) process.on(name, () => process.exit(0));
-  // `spec.front` is the URL of the cluster's virtual IP, which must not be mistaken for the machine's own address.
-  void superviseNode(dataDir, () => buildNodeArguments(dataDir, withCurrentAddress(storedMachine, spec?.front), spec), log);
-  await waitForDiskSpace(dataDir, minWaitMs);
-  log.info("disk space is available again, exiting to restart", { dataDir });
-  process.exit(0);
 }
 
 /** Reads machine.json, and throws unless `trimast init` or `join` has finished setting up the machine. */
 function readReadyMachine(dataDir: string): MachineFile {
   const machine = readMachineFile(dataDir);
   if (machine?.phase.kind === "ready") return machine;
-  // `advise("memberLost", "init")` returns the instructions for replacing a lost member of a cluster created with `trimast init`.
   const { what: message, fix } = findUnfinishedSetup(dataDir) ?? {
     what: `${dataDir} is not the data directory of trimast init or join`,
-    fix: `trimast init, or ${advise("memberLost", "init")}`,
+    fix: `trimast init, or ${rejoinAdvice()}`,
   };
   throw new OperationError("wrongMachineState", message, { fix });
 }
 
-/**
- * Saves and returns the machine's current IP address. If the address changes later, the process exits so that it
- * restarts with the new one. The cluster's virtual IP, which a master may hold, never counts as the machine's address.
- */
-function watchMachineAddress(dataDir: string, storedMachine: MachineFile, log: Log, virtualIpUrl?: string): MachineFile {
-  const machine = withCurrentAddress(storedMachine, virtualIpUrl);
-  if (machine !== storedMachine) {
-    writeMachineFile(dataDir, machine);
-    log.warn("the machine's address has changed since the last start", { from: storedMachine.address, to: machine.address });
-  }
-  const addressTimer = setInterval(() => {
-    if (withCurrentAddress(machine, virtualIpUrl) === machine) return;
-    clearInterval(addressTimer);
-    log.warn("the machine's address has changed: exiting to restart", { from: machine.address });
-    process.kill(process.pid, "SIGTERM");
-  }, MACHINE_LIMITS.ADDRESS_POLL_MS);
-  return machine;
+async function serveWorker(dataDir: string, machine: MachineFile, log: Log): Promise<void> {
+  const currentMachine = watchMachineAddress(dataDir, machine, log);
+  for (const name of ["SIGTERM", "SIGINT"]) process.on(name, () => process.exit(0));
+  await superviseNode(dataDir, () => buildNodeArguments(dataDir, currentMachine), log);
 }
 
 async function serveMaster(dataDir: string, storedMachine: MachineFile, log: Log): Promise<void> {
@@ -135,17 +80,18 @@ async function serveMaster(dataDir: string, storedMachine: MachineFile, log: Log
   const { spec, master, settings } = localMaster;
   const { name } = master;
   const { runMaster } = await import("../../master/process/index.js");
-  const { storedIds } = await import("../member-data/index.js");
+  const { readStoredIds } = await import("../member-data/index.js");
   const directory = masterDirectory(dataDir, name);
+
   throwIfCannotServe(dataDir, localMaster);
-  // A master that has just joined has no data yet, but `storedIds` finds its member and cluster IDs. If both the data and the IDs are
-  // missing, the data was lost.
-  if (!hasMemberData(directory) && (await storedIds(directory)) === undefined) throw lostDataError(dataDir, spec, name);
+  // A master that has just joined has no data yet, but it has stored IDs. If both are missing, the data was lost.
+  if (!hasMemberData(directory) && (await readStoredIds(directory)) === undefined) throw lostDataError(dataDir, spec, name);
   // TLS fails if the system clock is behind the certificates' validity period, as it can be just after boot.
   await waitForClock({ dataDir, clock: createNodeClock(), log });
   for (const warning of await validateMachineSettingsFile(dataDir, machine)) log.warn(warning);
   prepareCertificates(dataDir, spec, [master]);
   recordSpec(dataDir, spec);
+
   const socket = controlSocketPath(dataDir, name);
   const onControlSocketReady = (): void => {
     // Record this master's process in cluster.json. The record has the start time as well as the pid, because pids are reused.
@@ -169,6 +115,7 @@ async function serveMaster(dataDir: string, storedMachine: MachineFile, log: Log
     log,
     onControlSocketReady,
   );
+
   // Import this now, because a package upgrade deletes the running version's files.
   const { createStatusFetcher } = await import("../observe/remote/index.js");
   new MembershipReconciler({
@@ -181,12 +128,40 @@ async function serveMaster(dataDir: string, storedMachine: MachineFile, log: Log
 function throwIfCannotServe(dataDir: string, { master }: LocalMaster): void {
   if (isRemovedMaster(dataDir, master.name))
     throw new OperationError("wrongMachineState", `${master.name} was removed from its cluster`, {
-      fix: `trimast uninstall; or, to bring it back: ${advise("memberLost", "init")}`,
+      fix: `trimast uninstall; or, to bring it back: ${rejoinAdvice()}`,
     });
   // Without the shared keys, startup would generate new CAs, which the other masters would reject.
   const missing = findMissingSharedKeyFile(dataDir, master);
   if (missing !== undefined)
     throw new OperationError("certificatesMissing", `${master.name} needs ${missing}, which all masters share`, {
-      fix: advise("memberLost", "init"),
+      fix: rejoinAdvice(),
     });
+}
+
+async function handleMasterStartFailure(dataDir: string, machine: MachineFile, log: Log, error: unknown): Promise<never> {
+  const isOutOfSpace = error instanceof OperationError ? error.reason === "diskFull" : classifyWriteFailure(error) === "noRoom";
+  if (isOutOfSpace) {
+    log.error("the master cannot start", { why: (error as Error).message });
+    await runNodeUntilDiskHasSpace(dataDir, machine, log, MACHINE_LIMITS.FULL_DISK_RETRY_MS);
+  }
+  throw new MasterStartError(machine.name, error);
+}
+
+/**
+ * Saves and returns the machine's current IP address. If the address changes later, the process exits so that it
+ * restarts with the new one. The cluster's virtual IP, which a master may hold, never counts as the machine's address.
+ */
+function watchMachineAddress(dataDir: string, storedMachine: MachineFile, log: Log, virtualIpUrl?: string): MachineFile {
+  const machine = withCurrentAddress(storedMachine, virtualIpUrl);
+  if (machine !== storedMachine) {
+    writeMachineFile(dataDir, machine);
+    log.warn("the machine's address has changed since the last start", { from: storedMachine.address, to: machine.address });
+  }
+  const addressTimer = setInterval(() => {
+    if (withCurrentAddress(machine, virtualIpUrl) === machine) return;
+    clearInterval(addressTimer);
+    log.warn("the machine's address has changed: exiting to restart", { from: machine.address });
+    process.kill(process.pid, "SIGTERM");
+  }, MACHINE_LIMITS.ADDRESS_POLL_MS);
+  return machine;
 }

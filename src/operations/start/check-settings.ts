@@ -16,6 +16,9 @@ function referencedFiles(spec: ClusterSpec): readonly unknown[] {
   ];
 }
 
+/** Validates all files that the settings refer to. `spec` must list only the masters of this machine. */
+export const validateReferencedFiles = (spec: ClusterSpec): Promise<void> => validateNewlyReferencedFiles(spec, undefined);
+
 /**
  * Validates the files that the settings refer to, if any of them is not in `previous`. Call this before saving the
  * settings: a saved security setting cannot simply be removed again, so a broken file would block every later startup.

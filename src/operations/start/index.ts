@@ -1,5 +1,5 @@
 export { apiCertificateSource, validateApiDirectory } from "./api-directory.js";
-export { validateNewlyReferencedFiles } from "./check-settings.js";
+export { validateNewlyReferencedFiles, validateReferencedFiles } from "./check-settings.js";
 export {
   fullPlace,
   prepareUndo,

@@ -17,13 +17,10 @@ export async function storedSettingsWarnings(cluster: Cluster): Promise<readonly
   return [requestLimitWarning(store) ?? [], ...schedulerWarnings, ...(await stagesWarnings(cluster))].flat();
 }
 
-/**
- * Returns warnings about stage files, in which a user defines how pods behave on simulated nodes. Each entry of
- * `addedNodes` is a group of nodes with its own stage files. Files that older versions stored have no `isStrict` flag, and
- * are parsed leniently. Each warning starts with the group's nodes, such as "node-1 to node-3".
- */
-async function stagesWarnings({ addedNodes = [] }: Cluster): Promise<readonly string[]> {
-  const groups = addedNodes.filter(({ stages }) => stages.some((file) => !file.isStrict));
+/** Returns warnings about stage files, in which a user defines how pods behave on a group of simulated nodes. */
+async function stagesWarnings({ addedNodes: nodeGroups = [] }: Cluster): Promise<readonly string[]> {
+  // Only the files that older versions stored are parsed leniently, so only they can have warnings.
+  const groups = nodeGroups.filter(({ stages }) => stages.some((file) => !file.isStrict));
   // Return early to avoid loading the node's code.
   if (groups.length === 0) return [];
   const { stagesOf } = await import("../../node/process/index.js");

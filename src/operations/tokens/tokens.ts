@@ -62,21 +62,19 @@ export interface TokenOptions {
   readonly ttlMs: number | undefined;
 }
 
-/**
- * Creates a token for `trimast join`. Returns the token with its join command (`invitation`), and the URL of the API server that
- * the new machine will contact (`server`).
- */
+/** Creates a token for `trimast join`. Also returns the URL of the API server that the new machine will contact. */
 export async function createToken(
   { dataDir, ttlMs }: TokenOptions,
   role: JoinCommand["role"],
-): Promise<{ readonly invitation: JoinCommand; readonly server: string }> {
+): Promise<{ readonly joinCommand: JoinCommand; readonly server: string }> {
   const { spec } = requireClusterFile(dataDir);
   if (role === "master") checkMastersCanJoin(dataDir, deriveMasterSettings(spec));
   const clientOptions = await findAdminClientOptions(dataDir);
   // If the API server listens on loopback, other machines must use the URL of the load balancer in front of it, if there is one.
   const loadBalancerUrl = spec.front;
-  const server = (isLoopback(hostOf(clientOptions.server)) ? loadBalancerUrl : undefined) ?? clientOptions.server;
-  return { invitation: await createJoinCommand(dataDir, { ...clientOptions, server }, role, ttlMs), server };
+  const useLoadBalancer = isLoopback(hostOf(clientOptions.server)) && loadBalancerUrl !== undefined;
+  const server = useLoadBalancer ? loadBalancerUrl : clientOptions.server;
+  return { joinCommand: await createJoinCommand(dataDir, { ...clientOptions, server }, role, ttlMs), server };
 }
 
 export interface NodeToken {
@@ -107,16 +105,15 @@ export async function createNodeToken({ dataDir, ttlMs }: TokenOptions): Promise
   };
 }
 
-function checkMastersCanJoin(dataDir: string, settings: ReturnType<typeof deriveMasterSettings>): void {
-  // The proof in a master token is derived from the etcd CA's key, so it is undefined if that key is missing.
-  const hasKey = computeMasterProof(dataDir, { bearer: "", expiration: "" }) !== undefined;
-  const keyProblem = hasKey ? undefined : "pki/etcd-ca.key is missing on this machine";
-  // `deriveMasterSettings` returns a string if the cluster does not support joining. The string is the reason.
-  const why = typeof settings === "string" ? settings : keyProblem;
-  if (why !== undefined)
-    throw new OperationError("wrongMachineState", `this cluster does not accept more masters: ${why}`, {
+function checkMastersCanJoin(dataDir: string, settingsOrProblem: ReturnType<typeof deriveMasterSettings>): void {
+  const rejection = (problem: string): OperationError =>
+    new OperationError("wrongMachineState", `this cluster does not accept more masters: ${problem}`, {
       fix: "trimast token create --worker",
     });
+  // The HMAC in a master token is derived from the etcd CA's key, so computing one for a dummy token shows whether that key is here.
+  const hasEtcdCaKey = computeMasterProof(dataDir, { bearer: "", expiration: "" }) !== undefined;
+  if (typeof settingsOrProblem === "string") throw rejection(settingsOrProblem);
+  if (!hasEtcdCaKey) throw rejection("pki/etcd-ca.key is missing on this machine");
 }
 
 const SECRETS_PATH = `/api/v1/namespaces/${TOKEN_SECRETS.namespace}/secrets`;

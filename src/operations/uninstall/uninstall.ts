@@ -21,11 +21,8 @@ export interface UninstallOptions {
   /** Removes only the service and the pods. */
   readonly keepData: boolean;
   readonly confirm: (plan: UninstallPlan) => Promise<boolean>;
-  /**
-   * Deletes the data directory's files, like `trimast reset`. `names` lists the masters whose folders are in the directory.
-   * `lastFile` is deleted after all other files.
-   */
-  readonly deleteFiles: (deletion: { readonly names: readonly string[]; readonly lastFile: string }) => Promise<void>;
+  /** Deletes the data directory's files, like `trimast reset`. */
+  readonly deleteFiles: (deletion: { readonly masterNames: readonly string[]; readonly fileToDeleteLast: string }) => Promise<void>;
 }
 
 export type StoredData =
@@ -73,7 +70,7 @@ export async function uninstallMachine(options: UninstallOptions, report: Report
     return { kind: "dataKept", name };
   }
   // Delete machine.json last, so that a rerun after an interruption still recognizes the directory.
-  await options.deleteFiles({ names: [name], lastFile: "machine.json" });
+  await options.deleteFiles({ masterNames: [name], fileToDeleteLast: "machine.json" });
   return { kind: "deleted", name, mayBeListed: mayStillBeListed(view, machine) };
 }
 
@@ -85,7 +82,6 @@ function throwIfQuorumWouldBeLost({ members, quorum }: ClusterView, { name }: Ma
   const localStatus = members.find((m) => m.name === name)?.status;
   const hasOthers = members.some((m) => m.name !== name && m.status !== undefined);
   const isHealthyVoter = isHealthy(localStatus) && localStatus.role !== "learner";
-  // `canLose` is the number of voters that may still fail without a loss of quorum.
   const cannotLoseVoter = hasQuorum(quorum) && quorum.canLose === 0;
   if (isHealthyVoter && hasOthers && cannotLoseVoter)
     throw new OperationError("machineNeeded", `the other masters would have no quorum without ${name}`, {

@@ -30,12 +30,13 @@ export interface UpgradeOptions {
 export async function raiseClusterVersion({ members, timeoutMs, confirm, report }: UpgradeOptions): Promise<Versions | "declined"> {
   const { member, versions } = await findRespondingMember(members, timeoutMs ?? REQUEST_TIMEOUT_MS);
   if (versions.clusterVersion >= versions.newestVersion) return versions;
-  // `blockers` names the members that run an older release or are not reachable.
   if (versions.blockers.length > 0)
     throw upgradeBlockedError(`not running this release, or not reachable: ${versions.blockers.join(", ")}`);
   if (!(await confirm())) return "declined";
+
   const backups = await backUpAll(members, { required: member, timeoutMs: timeoutMs ?? BACKUP_TIMEOUT_MS }, report);
   for (const { name, path } of backups) report({ kind: "backupSaved", name, path });
+
   const raiseTimeoutMs = timeoutMs ?? RAISE_TIMEOUT_MS;
   return callFinishUpgrade(member, { dryRun: false, timeoutMs: raiseTimeoutMs }).catch((error: unknown) => {
     if (error instanceof RemoteError && error.code === GRPC.failedPrecondition) throw upgradeBlockedError(error.message);
@@ -80,11 +81,10 @@ async function backUpAll(
       admin.close();
     }
   };
-  // A result has `why` if the backup failed, and an empty `path` if backups are disabled.
   const results = (await Promise.all(members.map(backUp))).flat();
-  const failed = results.find(({ why }) => why !== "");
-  if (failed !== undefined)
-    throw new OperationError("upgradeBlocked", `${failed.name} cannot save a backup first: ${failed.why}`, { fix: failed.fix });
+  for (const { name, why: failure, fix } of results)
+    if (failure !== "") throw new OperationError("upgradeBlocked", `${name} cannot save a backup first: ${failure}`, { fix });
+  // A member on which backups are disabled returns no path.
   return results.filter(({ path }) => path !== "");
 }
 
@@ -97,16 +97,23 @@ async function findRespondingMember(
   try {
     return await Promise.any(attempts);
   } catch (failure) {
-    const errors: readonly unknown[] = (failure as AggregateError).errors;
     const endpoints = members.flatMap((member) => member.endpoints);
-    const isUnimplemented = (error: unknown): boolean => error instanceof RemoteError && error.code === GRPC.unimplemented;
-    const outdatedEndpoints = endpoints.filter((_, index) => isUnimplemented(errors[index]));
-    const rejection = errors.find((error) => error instanceof EtcdError && !isUnavailable(error));
-    if (rejection === undefined && outdatedEndpoints.length > 0)
-      throw upgradeBlockedError(`not running this release: ${outdatedEndpoints.join(", ")}`);
-    const isUnreachable = (error: unknown): boolean => error instanceof RemoteError && error.code === GRPC.unavailable;
-    throw toStoreOperationError(rejection ?? errors.find((error) => !isUnreachable(error)) ?? errors[0], endpoints, timeoutMs);
+    throw chooseMostUsefulError((failure as AggregateError).errors, endpoints, timeoutMs);
   }
 }
+
+/** Chooses what to report after the request has failed on every endpoint. */
+function chooseMostUsefulError(errors: readonly unknown[], endpoints: readonly string[], timeoutMs: number): unknown {
+  const rejection = errors.find((error) => error instanceof EtcdError && !isUnavailable(error));
+  if (rejection !== undefined) return toStoreOperationError(rejection, endpoints, timeoutMs);
+
+  const outdatedEndpoints = endpoints.filter((_, index) => hasGrpcCode(errors[index], GRPC.unimplemented));
+  if (outdatedEndpoints.length > 0) return upgradeBlockedError(`not running this release: ${outdatedEndpoints.join(", ")}`);
+
+  const errorOfReachableMember = errors.find((error) => !hasGrpcCode(error, GRPC.unavailable));
+  return toStoreOperationError(errorOfReachableMember ?? errors[0], endpoints, timeoutMs);
+}
+
+const hasGrpcCode = (error: unknown, code: number): boolean => error instanceof RemoteError && error.code === code;
 
 const upgradeBlockedError = (why: string): OperationError => new OperationError("upgradeBlocked", why);

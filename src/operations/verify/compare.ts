@@ -52,6 +52,7 @@ function withCache(replica: Replica): Replica {
   };
   return { ...replica, hashAt };
 }
+
 const hashError = ({ name }: Replica, revision: number, cause: unknown): Error =>
   new Error(`${name} returned no hash for revision ${revision}: ${errorMessage(cause)}`, { cause });
 
@@ -81,6 +82,7 @@ async function comparePair(a: Replica, b: Replica): Promise<Outcome> {
 }
 
 const includesMember = ({ a, b }: ComparedPair, name: string): boolean => a.name === name || b.name === name;
+
 const peersWithOutcome = (pairs: readonly ComparedPair[], name: string, kind: Outcome["kind"]): readonly string[] =>
   pairs
     .filter((pair) => includesMember(pair, name) && pair.outcome.kind === kind)
@@ -90,9 +92,13 @@ const peersWithOutcome = (pairs: readonly ComparedPair[], name: string, kind: Ou
 /** Returns a majority of members that agree with each other and differ from this member, or undefined if there is none. */
 function findDisagreeingMajority(pairs: readonly ComparedPair[], name: string, voterCount: number): readonly string[] | undefined {
   const differingPeers = peersWithOutcome(pairs, name, "different");
-  return differingPeers
-    .map((candidate) => differingPeers.filter((other) => other === candidate || peersWithOutcome(pairs, candidate, "same").includes(other)))
-    .find((group) => group.length * 2 > voterCount);
+  const isMajority = (group: readonly string[]): boolean => group.length > voterCount / 2;
+  for (const peer of differingPeers) {
+    const withSameData = [peer, ...peersWithOutcome(pairs, peer, "same")];
+    const group = differingPeers.filter((other) => withSameData.includes(other));
+    if (isMajority(group)) return group;
+  }
+  return undefined;
 }
 
 const rebuildFix = ({ name, directory = "DATA-DIR" }: Replica): string =>
@@ -106,23 +112,21 @@ const COMPARE_FIX = "verify again while all members run";
  * were not compared.
  */
 export function evaluateComparisons(replicas: readonly Replica[], pairs: readonly ComparedPair[], voterCount: number): readonly Check[] {
-  const outvoted = new Set(
-    replicas.map(({ name }) => name).filter((name) => findDisagreeingMajority(pairs, name, voterCount) !== undefined),
-  );
-  const remainingPairs = pairs.filter(({ a, b }) => !outvoted.has(a.name) && !outvoted.has(b.name));
+  // A member that differs from a majority is wrong. If the other members still differ, it is impossible to tell which of them is right.
+  const isOutvoted = ({ name }: Replica): boolean => findDisagreeingMajority(pairs, name, voterCount) !== undefined;
+  const remainingPairs = pairs.filter(({ a, b }) => !isOutvoted(a) && !isOutvoted(b));
   const unresolvedDifferences = reasonsFor(remainingPairs, "different");
   if (unresolvedDifferences.length > 0)
     return checksFor(
       CLUSTER_SUBJECT,
       unsoundFinding("data", `the members' data differ, and no majority agrees: ${unresolvedDifferences.join("; ")}`, NO_MAJORITY_FIX),
     );
+
   return replicas.flatMap((replica) => {
     const majority = findDisagreeingMajority(pairs, replica.name, voterCount);
     if (majority === undefined) return checksFor(replica.name, agreementFinding(replica.name, remainingPairs));
-    const [why] = reasonsFor(
-      pairs.filter((pair) => includesMember(pair, replica.name)),
-      "different",
-    );
+    const memberPairs = pairs.filter((pair) => includesMember(pair, replica.name));
+    const [why] = reasonsFor(memberPairs, "different");
     return checksFor(
       replica.name,
       unsoundFinding("data", `differs from the majority (${majority.join(", ")}): ${why}`, rebuildFix(replica)),
@@ -133,14 +137,18 @@ export function evaluateComparisons(replicas: readonly Replica[], pairs: readonl
 const reasonsFor = (pairs: readonly ComparedPair[], kind: "different" | "unknown"): readonly string[] =>
   pairs.flatMap(({ outcome }) => (outcome.kind === kind ? [outcome.why] : []));
 
+/** Reports up to which revision, and with which peers, a member is known to agree. */
 function agreementFinding(name: string, pairs: readonly ComparedPair[]): Finding {
   const memberPairs = pairs.filter((pair) => includesMember(pair, name));
-  const revisions = memberPairs.flatMap(({ outcome }) => (outcome.kind === "same" ? [outcome.revision] : []));
-  const [why = "no other member's data is available"] = reasonsFor(memberPairs, "unknown");
-  if (revisions.length === 0) return unknownFinding("data", `not compared: ${why}`, COMPARE_FIX);
-  const upTo = Math.max(...revisions);
-  const newest = memberPairs.filter(({ outcome }) => outcome.kind === "same" && outcome.revision === upTo);
-  return soundFinding("data", `the same as on ${peersWithOutcome(newest, name, "same").join(", ")}, up to revision ${upTo}`);
+  const agreedRevisions = memberPairs.flatMap(({ outcome }) => (outcome.kind === "same" ? [outcome.revision] : []));
+  if (agreedRevisions.length === 0) {
+    const why = reasonsFor(memberPairs, "unknown")[0] ?? "no other member's data is available";
+    return unknownFinding("data", `not compared: ${why}`, COMPARE_FIX);
+  }
+  const highestRevision = Math.max(...agreedRevisions);
+  const pairsAtHighest = memberPairs.filter(({ outcome }) => outcome.kind === "same" && outcome.revision === highestRevision);
+  const agreeingPeers = peersWithOutcome(pairsAtHighest, name, "same");
+  return soundFinding("data", `the same as on ${agreeingPeers.join(", ")}, up to revision ${highestRevision}`);
 }
 
 /** A single member has no peer to compare with, but hashing it still reads every record. */

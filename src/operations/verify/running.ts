@@ -1,13 +1,5 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import { hexId, type MemberId } from "../../lib/base/index.js";
-import {
-  type CallContext,
-  EtcdError,
-  type HashKvResult,
-  type Member,
-  type StatusResult,
-  type WithHeader,
-} from "../../store/etcd/api/index.js";
+import { type CallContext, EtcdError, type Member, type StatusResult, type WithHeader } from "../../store/etcd/api/index.js";
 import type { RemoteEtcd } from "../../store/etcd/rpc/client/index.js";
 import {
   type Check,
@@ -19,15 +11,11 @@ import {
   unknownFinding,
   unsoundFinding,
 } from "./checks.js";
-import type { Replica } from "./compare.js";
 import { alarmFinding } from "./findings.js";
 import { memberNameById } from "./stopped.js";
 
 // This is the part of `trimast verify` that checks running members through the etcd API: their status, their membership and their alarms.
-// It also prepares the comparison of their KV hashes.
-//
-// A `Finding` is the result of examining one aspect, such as "status". `checksFor` attaches it to a subject (a member's name, or the whole
-// cluster), which makes it a `Check`: one line of the report.
+// Each result (a finding) is attached to a member or to the whole cluster, and becomes one line of the report (a check).
 
 export interface ConnectOptions {
   /** Connects to one member at the given URLs. The caller closes the client. */
@@ -37,14 +25,23 @@ export interface ConnectOptions {
 }
 
 type Status = WithHeader<StatusResult>;
+
 interface SuccessfulProbe {
   readonly kind: "responding";
   readonly urls: readonly string[];
   readonly api: RemoteEtcd;
   readonly status: Status;
 }
+
+interface FailedProbe {
+  readonly kind: "unreachable";
+  readonly urls: readonly string[];
+  readonly error: unknown;
+}
+
 /** The result of requesting the status from an endpoint. */
-type ProbeResult = SuccessfulProbe | { readonly kind: "unreachable"; readonly urls: readonly string[]; readonly error: unknown };
+type ProbeResult = SuccessfulProbe | FailedProbe;
+
 export interface RunningMember extends SuccessfulProbe {
   readonly name: string;
 }
@@ -58,10 +55,7 @@ export interface RunningCluster {
   readonly comparable: readonly RunningMember[];
 }
 
-/** The minimum timeout for a hash request, which reads the whole store. */
-const HASH_TIMEOUT_MS_MIN = 120_000;
-const CATCH_UP_POLL_MS = 50;
-const deadlineIn = (ms: number): CallContext => ({ deadlineMonotonicMs: performance.now() + ms });
+export const deadlineIn = (ms: number): CallContext => ({ deadlineMonotonicMs: performance.now() + ms });
 const byName = (a: Member, b: Member): number => a.name.localeCompare(b.name);
 const isResponding = (probe: ProbeResult): probe is SuccessfulProbe => probe.kind === "responding";
 
@@ -83,17 +77,12 @@ export async function inspectRunning(
   const initialProbes = await Promise.all(
     endpoints.map(async ({ name, url }) => ({ ...(await probeStatus([url], connectOptions)), name })),
   );
-  const responding = initialProbes.flatMap((entry) => (entry.kind === "responding" ? [entry] : []));
-  // Reports the endpoints that did not respond. Those that belong to a known member are skipped, because `inspectMember` reports them.
-  const unreachableChecks = (isMemberUrl: (url: string) => boolean): readonly Check[] =>
-    initialProbes.flatMap((entry) =>
-      entry.kind === "unreachable" && !entry.urls.some(isMemberUrl)
-        ? checksFor(entry.name, noResponseFinding(entry.urls, entry.error))
-        : [],
-    );
-  // Builds the result for the cases in which the member list is unavailable, so that no individual member can be inspected.
-  const resultWithoutMembers = (...checks: readonly Check[]): RunningCluster => ({
-    checks: [...unreachableChecks(() => false), ...checks],
+  const responding = initialProbes.filter((probe) => probe.kind === "responding");
+  const unreachable = initialProbes.filter((probe) => probe.kind === "unreachable");
+
+  // Without a member list, no individual member can be inspected.
+  const resultWithoutMembers = (...clusterFindings: readonly Finding[]): RunningCluster => ({
+    checks: [...unreachable.flatMap(unreachableChecks), ...checksFor(CLUSTER_SUBJECT, ...clusterFindings)],
     members: undefined,
     clusterId: undefined,
     comparable: [],
@@ -101,35 +90,37 @@ export async function inspectRunning(
   const clusterId = responding[0]?.status.header.clusterId;
   if (clusterId === undefined) return resultWithoutMembers();
   if (responding.some(({ status }) => status.header.clusterId !== clusterId))
-    return resultWithoutMembers(...checksFor(CLUSTER_SUBJECT, severalClustersFinding(responding)));
+    return resultWithoutMembers(severalClustersFinding(responding));
   const members = await listMembers(responding, connectOptions);
   if (members instanceof Error)
-    return resultWithoutMembers(
-      ...checksFor(CLUSTER_SUBJECT, unknownFinding("status", `cannot list the members: ${members.message}`, adviceForError(members))),
-    );
-  const inspected = await Promise.all(
-    members
-      .filter((m) => !isStopped(m))
-      .sort(byName)
-      .map((m) => inspectMember(m, initialProbes, connectOptions)),
-  );
-  const comparable = inspected.flatMap(({ running }) => running ?? []);
+    return resultWithoutMembers(unknownFinding("status", `cannot list the members: ${members.message}`, adviceForError(members)));
+
+  const membersToInspect = members.filter((m) => !isStopped(m)).sort(byName);
+  const inspected = await Promise.all(membersToInspect.map((m) => inspectMember(m, initialProbes, connectOptions)));
+  const comparable = inspected.flatMap((entry) => entry.comparable ?? []);
+
+  // The endpoints that belong to no member have not been reported yet.
+  const isMemberUrl = (url: string): boolean => members.some((m) => m.clientUrls.some((clientUrl) => isSameUrl(clientUrl, url)));
+  const unreachableNonMembers = unreachable.filter(({ urls }) => !urls.some(isMemberUrl));
+  const respondingNonMembers = responding.filter(({ status }) => !members.some((m) => m.id === status.header.memberId));
   const checks = [
     ...inspected.flatMap((entry) => entry.checks),
-    ...unreachableChecks((url) => members.some((m) => m.clientUrls.some((clientUrl) => isSameUrl(clientUrl, url)))),
-    ...responding.flatMap(({ name, status }) =>
-      members.some((m) => m.id === status.header.memberId) ? [] : checksFor(name, NOT_A_MEMBER_FINDING),
-    ),
+    ...unreachableNonMembers.flatMap(unreachableChecks),
+    ...respondingNonMembers.flatMap(({ name }) => checksFor(name, NOT_A_MEMBER_FINDING)),
     ...(await alarmChecks(comparable, members, connectOptions)),
   ];
   return { checks, members, clusterId, comparable };
 }
+
+const unreachableChecks = ({ name, urls, error }: FailedProbe & { readonly name: string }): readonly Check[] =>
+  checksFor(name, noResponseFinding(urls, error));
 
 const NOT_A_MEMBER_FINDING = unsoundFinding(
   "status",
   "responds, but is not in the cluster's member list",
   "stop it. If it should be a member, add it to the cluster again",
 );
+
 /** The user may have given `endpoint` without a scheme, as in "10.0.0.1:2379". */
 const isSameUrl = (url: string, endpoint: string): boolean => url === endpoint || url.replace(/^\w+:\/\//, "") === endpoint;
 
@@ -147,8 +138,10 @@ const adviceForError = (error: unknown): string =>
   error instanceof EtcdError && AUTH_ERROR_CODES.has(error.code)
     ? "authenticate as the store's root user: --user root --password-file FILE"
     : "start the member or check its log, then verify again. A member does not open its client port while it waits for data from its peers";
+
 /** grpc-js appends "Resolution note:" to its error messages even if the note is empty. */
 const withoutEmptyNote = (message: string): string => message.replace(/\. Resolution note: $/, "");
+
 const noResponseFinding = (urls: readonly string[], error: unknown): Finding =>
   unknownFinding("status", `no status from ${urls.join(", ")}: ${withoutEmptyNote(errorMessage(error))}`, adviceForError(error));
 
@@ -166,14 +159,15 @@ async function listMembers(responding: readonly SuccessfulProbe[], { timeoutMs }
   return failure;
 }
 
-/** Checks one member's status. The result includes `running` only if the member's data can be compared with that of the others. */
+/** Checks one member's status, and also returns the member if its data can be compared with that of the others. */
 async function inspectMember(
   member: Member,
   initialProbes: readonly ProbeResult[],
   connectOptions: ConnectOptions,
-): Promise<{ readonly checks: readonly Check[]; readonly running?: RunningMember }> {
+): Promise<{ readonly checks: readonly Check[]; readonly comparable?: RunningMember }> {
   const name = member.name || hexId(member.id);
   const withSingleFinding = (finding: Finding) => ({ checks: checksFor(name, finding) });
+
   // Prefer the endpoints that the user specified, because the advertised URLs may not be reachable from here.
   const probeById = initialProbes.find((entry) => isResponding(entry) && entry.status.header.memberId === member.id);
   if (probeById === undefined && member.clientUrls.length === 0)
@@ -185,11 +179,12 @@ async function inspectMember(
   if (memberProbe.kind === "unreachable") return withSingleFinding(noResponseFinding(memberProbe.urls, memberProbe.error));
   if (memberProbe.status.header.memberId !== member.id)
     return withSingleFinding(wrongMemberFinding(memberProbe.urls, memberProbe.status.header.memberId));
+
   // Alarms are left out here, because `alarmChecks` reports them.
   const problems = memberProbe.status.errors.filter((error) => !error.includes("alarm:"));
   const checks = checksFor(name, statusFinding(memberProbe.status, problems));
   const isRepairing = problems.some((error) => error.includes("repairing"));
-  return isRepairing ? { checks } : { checks, running: { ...memberProbe, name } };
+  return isRepairing ? { checks } : { checks, comparable: { ...memberProbe, name } };
 }
 
 const wrongMemberFinding = (urls: readonly string[], id: MemberId): Finding =>
@@ -221,50 +216,4 @@ async function alarmChecks(
   const all = (await Promise.all(running.filter(({ status }) => !status.isLearner).map(fetchAlarms))).flat();
   // Every voter returns the alarms of the whole cluster, so remove the duplicates.
   return all.filter((check, index) => all.findIndex((other) => other.subject === check.subject && other.detail === check.detail) === index);
-}
-
-/**
- * Returns a `Replica` for each running member: a handle with which its data can be hashed at a revision that the members have in common.
- * Lagging members get time to catch up. A member that does not catch up in time is compared at its own latest revision.
- */
-export async function prepareReplicas(
-  running: readonly RunningMember[],
-  connectOptions: ConnectOptions,
-): Promise<readonly Omit<Replica, "directory">[]> {
-  // Waiting for index 0 only refreshes the status.
-  const current = await Promise.all(running.map((member) => waitForIndex(member, 0, connectOptions)));
-  const newestIndex = Math.max(0, ...current.map(({ status }) => status.raftAppliedIndex));
-  const hasCaughtUp = ({ status }: RunningMember): boolean => status.raftAppliedIndex >= newestIndex;
-  const all = await Promise.all(
-    current.map((member) => (hasCaughtUp(member) ? member : waitForIndex(member, newestIndex, connectOptions))),
-  );
-  const commonRevision = Math.min(...all.filter(hasCaughtUp).map(({ status }) => status.header.revision));
-  return all.map(({ name, api, status: { header, raftAppliedIndex } }) => ({
-    name,
-    appliedIndex: raftAppliedIndex,
-    revision: header.revision,
-    compareRevision: Math.min(commonRevision, header.revision),
-    hashAt: (revision) => fetchHash(api, revision, Math.max(connectOptions.timeoutMs, HASH_TIMEOUT_MS_MIN)),
-  }));
-}
-
-/** Returns the member with its status once it has applied `index`, or with its last status at the timeout. */
-async function waitForIndex(member: RunningMember, index: number, { timeoutMs }: ConnectOptions): Promise<RunningMember> {
-  const deadlineMs = performance.now() + timeoutMs;
-  for (let last = member; ; await sleep(CATCH_UP_POLL_MS)) {
-    // If the member has become unreachable, the hash request will report that.
-    const status = await member.api.status(deadlineIn(timeoutMs)).catch(() => undefined);
-    if (status === undefined) return last;
-    last = { ...member, status };
-    if (status.raftAppliedIndex >= index || performance.now() > deadlineMs) return last;
-  }
-}
-
-async function fetchHash(api: RemoteEtcd, revision: number, timeoutMs: number): Promise<HashKvResult> {
-  const result = await api.hashKv(deadlineIn(timeoutMs), revision);
-  if (result.header.revision !== revision) return result;
-  // At the compaction revision, a member may return a hash that it cached before compacting, which would differ from
-  // that of a restarted member. Revision 0 (the current one) bypasses the cache.
-  const current = await api.hashKv(deadlineIn(timeoutMs), 0);
-  return current.header.revision === revision ? current : result;
 }

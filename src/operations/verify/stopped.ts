@@ -48,8 +48,8 @@ export interface StoppedMember {
   readonly name: string;
   readonly findings: readonly Finding[];
   readonly ids?: Ids;
-  /** Set only if the backend is intact. `replica` is the member's key-value data, for comparing its hash with other members'. */
-  readonly loaded?: { readonly replica: Replica; readonly members: readonly Member[] };
+  /** The backend's contents, for the comparison with other members. It is absent if the backend is damaged. */
+  readonly intactData?: { readonly replica: Replica; readonly members: readonly Member[] };
 }
 
 const WAL_DIRECTORY = "wal";
@@ -57,7 +57,7 @@ type LoadedState = NonNullable<MemberScan["state"]>;
 
 /**
  * Inspects a member's directory without modifying it. LevelDB writes even when it is only read, so the backend is opened as
- * a temporary copy, which `copies` owns. The caller must keep `copies` open for as long as it uses `loaded.replica`.
+ * a temporary copy, which `copies` owns. The caller must keep `copies` open for as long as it uses `intactData`.
  */
 export async function inspectStopped(memberDir: MemberDirectory, copies: BackendCopies): Promise<StoppedMember> {
   const { name, directory } = memberDir;
@@ -68,10 +68,7 @@ export async function inspectStopped(memberDir: MemberDirectory, copies: Backend
   return { name, findings: [unknownFinding("directory", `${directory} changed while it was read`, fix)] };
 }
 
-/**
- * Converts an error of the inspection to a finding. `StartRefused` (starting would be unsafe) and `WrongDirectory` (the data
- * belongs to another member or cluster) would also be thrown at startup.
- */
+/** Converts an error of the inspection to a finding. The first two kinds of error would also be thrown at startup. */
 function failureFinding(error: unknown): Finding {
   if (error instanceof StartRefused) return unsoundFinding("start", `the next startup will fail: ${error.refusal.what}`, error.refusal.fix);
   if (error instanceof WrongDirectory) return unsoundFinding("start", `the next startup will fail: ${error.message}`);
@@ -84,34 +81,36 @@ async function inspect(memberDir: MemberDirectory, copies: BackendCopies): Promi
   const { name, directory, configured } = memberDir;
   throwIfRestoreUnfinished(directory);
   if (configured !== undefined) throwIfDataLost(dirname(directory), configured.cluster, [name]);
-  // Opening a disk would create the directory.
-  if (statSync(directory, { throwIfNoEntry: false }) === undefined)
-    return { name, findings: [noDataFinding(toAdviceTarget(memberDir, configuredIds(memberDir)?.id ?? memberId(0n)))] };
+
+  // Handle a missing directory first, because `createNodeDisk` would create it.
+  if (statSync(directory, { throwIfNoEntry: false }) === undefined) {
+    const id = configuredIds(memberDir)?.id ?? memberId(0n);
+    return { name, findings: [noDataFinding(toAdviceTarget(memberDir, id))] };
+  }
+
   const disk = readOnlyDisk(await createNodeDisk(directory));
   const ids = await resolveIds(memberDir, disk);
   if (ids === undefined) return { name, findings: [unsoundFinding("directory", UNKNOWN_MEMBER_DETAIL, UNKNOWN_MEMBER_FIX)] };
   const scan = await readMemberDirectory(memberDir, { disk, ids, copies });
   await scan.wal?.close();
+
   const { state } = scan;
   const member = toAdviceTarget(memberDir, ids.id, state?.members.get(ids.id));
-  // `hasLogDisk` means that the WAL is configured to be outside the member's directory, usually on a separate disk.
   const findings = [
-    ...describeMemberScan(scan, { member, areFlagsKnown: configured !== undefined, hasLogDisk: hasSeparateWalDir(directory) }),
+    ...describeMemberScan(scan, { member, areFlagsKnown: configured !== undefined, hasSeparateWalDir: hasSeparateWalDir(directory) }),
     ...(await unfinishedRepairFindings(disk)),
     ...(state === undefined ? [] : alarmFindings(state)),
   ];
-  const loaded = state && { replica: toReplica({ ...memberDir, name: member.name }, state), members: state.members.list() };
-  return { name: member.name, findings, ids, ...(loaded === undefined ? {} : { loaded }) };
+  if (state === undefined) return { name: member.name, findings, ids };
+  const intactData = { replica: toReplica({ ...memberDir, name: member.name }, state), members: state.members.list() };
+  return { name: member.name, findings, ids, intactData };
 }
 
 const UNKNOWN_MEMBER_DETAIL = "the member's ID cannot be read from the WAL or from the term and vote files (promise.1 and promise.2)";
 const UNKNOWN_MEMBER_FIX =
   "if the cluster has other members, remove this member, move its directory away and add it again. Otherwise, restore a snapshot";
 
-/**
- * Collects what a finding needs in order to suggest a fix for this member. `rejoinFix` explains how to add the member to its
- * cluster again, and `forceFix` how to force a new cluster from it after the quorum is lost.
- */
+/** Collects what a finding needs to suggest a fix, such as the commands that rejoin this member or force a new cluster from it. */
 function toAdviceTarget({ name, directory, configured }: MemberDirectory, id: MemberId, stored?: Member): AdviceTarget {
   const advertisePeerUrls = configured?.master.advertisePeerUrls ?? stored?.peerUrls ?? ["PEER-URL"];
   if (configured === undefined) return { id, name: stored?.name || name, advertisePeerUrls };
@@ -138,17 +137,18 @@ function configuredIds({ configured }: MemberDirectory): Ids | undefined {
   };
 }
 
-/**
- * Returns the IDs that startup would use. For a bootstrap member of a single-machine cluster they are derived from the
- * configuration. Otherwise they are read from the term and vote files or from the WAL, with the configuration as a fallback.
- */
+/** Returns the IDs that startup would use. */
 async function resolveIds(memberDir: MemberDirectory, disk: Disk): Promise<Ids | undefined> {
   const { configured } = memberDir;
   // Only a member that joined later or was restored has an identity file. Its IDs cannot be derived from the configuration.
   const hasIdentityFile = (await disk.readFile(IDENTITY_FILE)) !== undefined;
-  const isSingleMachine = configured !== undefined && !hasRemoteMasters(configured.cluster, configured.master);
   const derivedIds = hasIdentityFile ? undefined : configuredIds(memberDir);
+
+  // An initial member of a single-machine cluster always uses the IDs from the configuration.
+  const isSingleMachine = configured !== undefined && !hasRemoteMasters(configured.cluster, configured.master);
   if (isSingleMachine && !hasIdentityFile) return derivedIds;
+
+  // Any other member prefers the IDs in its term and vote files or in its WAL.
   const storedIds = await readMemberIdentity(disk, WAL_DIRECTORY).catch((error: unknown) => {
     if (error instanceof WalCorrupt) return undefined;
     throw error;

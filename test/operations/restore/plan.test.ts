@@ -11,13 +11,14 @@ function file(keys: object) {
     metadata: { name: "c" },
     spec: { masters: MASTERS, ...keys },
   });
-  return { requested: parseClusterConfig(text, "/c.yaml"), isFromFile: true, origin: "c.yaml" };
+  return { spec: parseClusterConfig(text, "/c.yaml"), isFromFile: true, origin: "c.yaml" };
 }
 function recorded(keys: object) {
-  const resolved = resolveSpec({ command: "up", ...file(keys) });
+  const { spec: requested, ...source } = file(keys);
+  const resolved = resolveSpec({ command: "up", requested, ...source });
   return { spec: resolved.spec, provenance: buildProvenance(resolved.spec, resolved), origin: "c.yaml" };
 }
-const THREE = { requested: defaultClusterSpec(3), isFromFile: false, origin: "three-masters.yaml" };
+const THREE = { spec: defaultClusterSpec(3), isFromFile: false, origin: "three-masters.yaml" };
 const FILES = { encryptionConfig: "/enc.yaml", admissionConfig: "/admission.yaml", auditPolicy: "/audit.yaml" };
 const TLS = { tls: { cluster: true } };
 const OPEN = recorded({ allowedUsers: "*" });
@@ -40,53 +41,55 @@ const ALL = "encryption admission audit tls";
 
 describe("the settings of a restored cluster", () => {
   test.each<[string, PlanInput, string]>([
-    ["in place", { directory: PROTECTED, backup: OPEN }, ALL],
-    ["in place, on other masters", { directory: PROTECTED, backup: OPEN, cluster: THREE }, ALL],
-    ["in place, with a file", { directory: PROTECTED, backup: OPEN, cluster: file(TLS) }, ALL],
-    ["in place, one member", { directory: PROTECTED, backup: OPEN, isOneMember: true }, ALL],
-    ["in place, from an encrypted backup", { directory: OPEN, backup: PROTECTED }, "encryption open"],
-    ["in place, from a dual-stack backup", { directory: OPEN, backup: recorded({ dualStack: true }) }, "open dualStack"],
-    ["in place, with a file that chooses the keys", { directory: PROTECTED, backup: ENCRYPTED, cluster: file({ ...FILES, ...TLS }) }, ALL],
+    ["in place", { existing: PROTECTED, backup: OPEN }, ALL],
+    ["in place, on other masters", { existing: PROTECTED, backup: OPEN, requested: THREE }, ALL],
+    ["in place, with a file", { existing: PROTECTED, backup: OPEN, requested: file(TLS) }, ALL],
+    ["in place, one member", { existing: PROTECTED, backup: OPEN, isOneMember: true }, ALL],
+    ["in place, from an encrypted backup", { existing: OPEN, backup: PROTECTED }, "encryption open"],
+    ["in place, from a dual-stack backup", { existing: OPEN, backup: recorded({ dualStack: true }) }, "open dualStack"],
+    ["in place, with a file that chooses the keys", { existing: PROTECTED, backup: ENCRYPTED, requested: file({ ...FILES, ...TLS }) }, ALL],
     ["elsewhere", { backup: PROTECTED }, ALL],
-    ["elsewhere, on other masters", { backup: PROTECTED, cluster: THREE }, ALL],
-    ["elsewhere, with a file that adds TLS", { backup: OPEN, cluster: file(TLS) }, "tls"],
-    ["elsewhere, with a file that removes TLS", { backup: PROTECTED, cluster: file({ unset: ["tls"] }) }, "encryption admission audit"],
-    ["elsewhere, with a file that removes encryption", { backup: ENCRYPTED, cluster: file({ unset: ["encryptionConfig"] }) }, ""],
+    ["elsewhere, on other masters", { backup: PROTECTED, requested: THREE }, ALL],
+    ["elsewhere, with a file that adds TLS", { backup: OPEN, requested: file(TLS) }, "tls"],
+    ["elsewhere, with a file that removes TLS", { backup: PROTECTED, requested: file({ unset: ["tls"] }) }, "encryption admission audit"],
+    ["elsewhere, with a file that removes encryption", { backup: ENCRYPTED, requested: file({ unset: ["encryptionConfig"] }) }, ""],
     ["from a snapshot alone", {}, ""],
   ])("%s", (_, input, traits) => expect(traitsOf(planRestore(input).spec)).toBe(traits));
 
   test.each<[string, PlanInput, string]>([
-    ["a file without the directory's TLS", { directory: PROTECTED, backup: OPEN, cluster: file({}) }, "the cluster has tls"],
-    ["a file without the backup's TLS", { backup: PROTECTED, cluster: file({}) }, "the cluster has tls"],
+    ["a file without the directory's TLS", { existing: PROTECTED, backup: OPEN, requested: file({}) }, "the cluster has tls"],
+    ["a file without the backup's TLS", { backup: PROTECTED, requested: file({}) }, "the cluster has tls"],
     [
       "other masters for the user's certificates",
-      { backup: recorded({ tls: { client: { certFile: "/c", keyFile: "/k" } } }), cluster: THREE },
+      { backup: recorded({ tls: { client: { certFile: "/c", keyFile: "/k" } } }), requested: THREE },
       "tls",
     ],
-    ["two different encryption files", { directory: PROTECTED, backup: ENCRYPTED }, "may lack its keys"],
-    ["one member whose file lacks encryption", { backup: ENCRYPTED, cluster: file({}), isOneMember: true }, "has encryptionConfig"],
+    ["two different encryption files", { existing: PROTECTED, backup: ENCRYPTED }, "may lack its keys"],
+    ["one member whose file lacks encryption", { backup: ENCRYPTED, requested: file({}), isOneMember: true }, "has encryptionConfig"],
     ["one member without a file", { backup: recorded({ auditPolicy: "/a" }), isOneMember: true }, "auditPolicy"],
-    ["one encrypted member in a plain directory", { directory: OPEN, backup: ENCRYPTED, isOneMember: true }, "encryptionConfig"],
+    ["one encrypted member in a plain directory", { existing: OPEN, backup: ENCRYPTED, isOneMember: true }, "encryptionConfig"],
   ])("refuses %s", (_, input, message) => expect(() => planRestore(input)).toThrow(message));
 
   test.each<[string, PlanInput, readonly string[]]>([
-    ["nothing", { directory: PROTECTED, backup: OPEN }, []],
-    ["a wider grant", { directory: recorded({}), backup: OPEN, cluster: file({ allowedUsers: "*" }) }, ["less restricted"]],
-    ["the backup's encryption", { directory: recorded({}), backup: ENCRYPTED }, ["/old.yaml"]],
+    ["nothing", { existing: PROTECTED, backup: OPEN }, []],
+    ["a wider grant", { existing: recorded({}), backup: OPEN, requested: file({ allowedUsers: "*" }) }, ["less restricted"]],
+    ["the backup's encryption", { existing: recorded({}), backup: ENCRYPTED }, ["/old.yaml"]],
   ])("warns of %s", (_, input, parts) => expect(planRestore(input).warnings).toEqual(parts.map((part) => expect.stringContaining(part))));
 });
 
 test("a directory with weaker settings than the backup gets a warning, and is refused if it may hold another cluster", () => {
-  const input = { directory: OPEN, backup: PROTECTED };
+  const input = { existing: OPEN, backup: PROTECTED };
   expect(planRestore(input).warnings.join()).toContain("more restricted than this one, in tls, admissionConfig, auditPolicy, allowedUsers");
   expect(() => planRestore({ ...input, mayBeOtherCluster: true })).toThrow("would weaken the backup's tls, admissionConfig");
-  expect(() => planRestore({ ...input, mayBeOtherCluster: true, cluster: file({}) })).toThrow("the cluster has tls");
-  expect(planRestore({ ...input, mayBeOtherCluster: true, cluster: file({ ...FILES, ...TLS }) }).spec.auditPolicy).toBe(FILES.auditPolicy);
+  expect(() => planRestore({ ...input, mayBeOtherCluster: true, requested: file({}) })).toThrow("the cluster has tls");
+  expect(planRestore({ ...input, mayBeOtherCluster: true, requested: file({ ...FILES, ...TLS }) }).spec.auditPolicy).toBe(
+    FILES.auditPolicy,
+  );
 });
 
 test("a directory that runs containers without the backup's seccomp profile gets a warning", () => {
   const { spec, ...rest } = recorded({ runtime: "containers" });
   const { seccompDefault: _, ...withoutProfile } = spec;
-  const { warnings } = planRestore({ directory: { origin: rest.origin, spec: withoutProfile }, backup: recorded({}) });
+  const { warnings } = planRestore({ existing: { origin: rest.origin, spec: withoutProfile }, backup: recorded({}) });
   expect(warnings).toEqual([expect.stringContaining("seccompDefault")]);
 });

@@ -5,7 +5,7 @@ import { fixFor } from "../../../cluster/settings/index.js";
 import { findReady, type HttpsOptions, readKubeconfig } from "../../../kube/client/index.js";
 import { parseHostAndPort } from "../../../lib/base/index.js";
 import { OperationError } from "../../base/index.js";
-import { observeWholeCluster, requireClusterFile, throwIfOriginalIsRunning } from "../index.js";
+import { observeWholeCluster, requireClusterFile, throwIfCopyOfRunningCluster } from "../index.js";
 
 // These functions find an API server, and the administrator's credentials for it, for commands that call the Kubernetes
 // API.
@@ -28,7 +28,7 @@ export function readAdminClientOptions(dataDir: string): HttpsOptions {
   if (requireClusterFile(dataDir).spec.masters.every((m) => m.apiUrl === undefined))
     throw new OperationError("usage", `no API is served in ${dataDir}`, { fix: fixFor("noApi") });
   // If this data directory is a copy and the original cluster is running, the kubeconfig would connect to the original.
-  throwIfOriginalIsRunning(dataDir);
+  throwIfCopyOfRunningCluster(dataDir);
   return readKubeconfig(kubeconfigPath(dataDir));
 }
 
@@ -49,5 +49,5 @@ export async function findAdminClientOptions(dataDir: string, candidates?: reado
   const otherMembers = members.filter((m) => m.state !== "running");
   const server = (await findReadyUrl(localMembers)) ?? (await findReadyUrl(otherMembers));
   if (server !== undefined) return { ...clientOptions, server };
-  throw new OperationError("notServed", `no master's API is ready (tried: ${members.map((m) => m.name).join(", ")})`);
+  throw new OperationError("unavailable", `no master's API is ready (tried: ${members.map((m) => m.name).join(", ")})`);
 }

@@ -6,12 +6,10 @@ import { httpsTransport, RestClient } from "../../../kube/client/index.js";
 import { createNodeClock } from "../../../lib/host/node/index.js";
 import { getApiUrl, readAdminClientOptions } from "./admin.js";
 
-/**
- * The Trimast version of each node, as `trimast status` prints it in the field `release`. Simulated (hollow) nodes are only counted
- * for each version. Null means unknown. Readiness is unknown while the cluster has no quorum, because nodes cannot report it then.
- */
+/** The Trimast version (release) of each node, for `trimast status`. A value is null if it is unknown. */
 export interface NodeVersions {
   readonly real: readonly { readonly name: string; readonly ready: boolean | null; readonly release: string | null }[];
+  /** Hollow nodes, which are simulated as in kubemark, are only counted for each version. */
   readonly hollow: readonly { readonly count: number; readonly release: string | null }[];
 }
 
@@ -24,37 +22,62 @@ const LEGACY_RUNTIME_VERSIONS = ["trimast://0.1.0", "hollow://1"];
 function parseTrimastVersion(runtime: string, annotatedVersion?: string): string | null {
   const [name, version] = runtime.split("://");
   if (LEGACY_RUNTIME_VERSIONS.includes(runtime)) return null;
-  return (name === "trimast" || name === "hollow" ? version : annotatedVersion) ?? null;
+  const isBuiltInRuntime = name === "trimast" || name === "hollow";
+  return (isBuiltInRuntime ? version : annotatedVersion) ?? null;
 }
+
 export const getNodeVersion = ({ metadata, status }: Node): string | null =>
   parseTrimastVersion(status?.nodeInfo?.containerRuntimeVersion ?? "", metadata.annotations?.[NODE_ANNOTATIONS.release]);
+
 export const isReady = ({ status }: Node): boolean => status?.conditions?.some((c) => c.type === "Ready" && c.status === "True") === true;
 
-/**
- * Lists the nodes from one master's watch cache, which needs no quorum. It prefers a healthy master, and then a local
- * one. Rejects after a timeout.
- */
-export async function listNodeVersions(dataDir: string, { file, members }: ClusterView): Promise<NodeVersions> {
-  const rank = ({ state, status }: MemberView): number => (isHealthy(status) ? 0 : 2) + (state === "running" ? 0 : 1);
-  const [master] = members.filter((m) => m.status !== undefined && getApiUrl(file.spec, m) !== undefined).sort((a, b) => rank(a) - rank(b));
+/** Lists the nodes from one master's watch cache, which needs no quorum. Rejects after a timeout. */
+export async function listNodeVersions(dataDir: string, view: ClusterView): Promise<NodeVersions> {
+  const master = chooseMaster(view);
   if (master === undefined) throw new Error("no master with an API responds");
-  const transport = httpsTransport({ ...readAdminClientOptions(dataDir), server: getApiUrl(file.spec, master) ?? "" });
+  const transport = httpsTransport({ ...readAdminClientOptions(dataDir), server: getApiUrl(view.file.spec, master) ?? "" });
   const client = new RestClient({ transport, clock: createNodeClock(), userAgent: "trimast" });
-  const list = { method: "GET", path: "/api/v1/nodes", signal: AbortSignal.timeout(LIST_TIMEOUT_MS) } as const;
-  const [{ items }, { rows }] = await Promise.all([
-    client.json<{ readonly items: readonly Node[] }>({ ...list, query: { resourceVersion: "0", labelSelector: REAL_NODES_SELECTOR } }),
-    // There may be thousands of hollow nodes, and a table row is much smaller than a Node. Its last cell is the runtime
-    // version.
-    client.json<{ readonly rows: readonly { readonly cells: readonly unknown[] }[] | null }>({
-      ...list,
+
+  const listRequest = { method: "GET", path: "/api/v1/nodes", signal: AbortSignal.timeout(LIST_TIMEOUT_MS) } as const;
+  const [realNodes, hollowNodeTable] = await Promise.all([
+    client.json<{ readonly items: readonly Node[] }>({
+      ...listRequest,
+      query: { resourceVersion: "0", labelSelector: REAL_NODES_SELECTOR },
+    }),
+    // There may be thousands of hollow nodes, and a table row is much smaller than a Node.
+    client.json<NodeTable>({
+      ...listRequest,
       accept: "application/json;as=Table;v=v1;g=meta.k8s.io",
       query: { resourceVersion: "0", labelSelector: "trimast.dev/hollow=true", includeObject: "None" },
     }),
   ]).finally(() => client.close());
-  const versions = (rows ?? []).map(({ cells }) => parseTrimastVersion(String(cells.at(-1))));
-  const isUpToDate = isHealthy(master.status);
+
+  // An unhealthy master's cache may be stale. Without a quorum, for example, nodes cannot report their readiness.
+  const isReadinessKnown = isHealthy(master.status);
   return {
-    real: items.map((node) => ({ name: node.metadata.name, ready: isUpToDate ? isReady(node) : null, release: getNodeVersion(node) })),
-    hollow: [...new Set(versions)].map((release) => ({ release, count: versions.filter((candidate) => candidate === release).length })),
+    real: realNodes.items.map((node) => ({
+      name: node.metadata.name,
+      ready: isReadinessKnown ? isReady(node) : null,
+      release: getNodeVersion(node),
+    })),
+    hollow: countByVersion(hollowNodeTable),
   };
+}
+
+/** Chooses a responding master with an API server. It prefers a healthy master, and then one that runs on this machine. */
+function chooseMaster({ file, members }: ClusterView): MemberView | undefined {
+  const responding = members.filter((m) => m.status !== undefined && getApiUrl(file.spec, m) !== undefined);
+  const healthy = responding.filter((m) => isHealthy(m.status));
+  const candidates = healthy.length > 0 ? healthy : responding;
+  return candidates.find((m) => m.state === "running") ?? candidates[0];
+}
+
+/** The table of `kubectl get nodes -o wide`. The last cell of a row is the container runtime version. */
+interface NodeTable {
+  readonly rows: readonly { readonly cells: readonly unknown[] }[] | null;
+}
+
+function countByVersion({ rows }: NodeTable): NodeVersions["hollow"] {
+  const versions = (rows ?? []).map(({ cells }) => parseTrimastVersion(String(cells.at(-1))));
+  return [...new Set(versions)].map((release) => ({ release, count: versions.filter((version) => version === release).length }));
 }

@@ -6,17 +6,13 @@ const NO_QUORUM_CODES: ReadonlySet<string> = new Set(["noLeader", "timeout", "ti
 const UNAVAILABLE = 14;
 const DEADLINE_EXCEEDED = 4;
 
-/**
- * Turns the failure of a call to the store into an OperationError. Its code is "notServed" if the store did not complete the
- * request in time, "noEndpoint" if no endpoint could be reached, and "storeRefused" if the store rejected the request. Any
- * other error is returned unchanged.
- */
+/** Turns the failure of a call to the store into an OperationError. Any other error is returned unchanged. */
 export function toStoreOperationError(error: unknown, endpoints: readonly string[], timeoutMs: number): unknown {
   if (error instanceof EtcdError && NO_QUORUM_CODES.has(error.code))
-    return new OperationError("notServed", error.message, { cause: error });
+    return new OperationError("unavailable", error.message, { cause: error });
   if (!(error instanceof RemoteError)) return error;
   if (error.code === UNAVAILABLE) return new OperationError("noEndpoint", `no answer from ${endpoints.join(", ")}`, { cause: error });
   if (error.code === DEADLINE_EXCEEDED)
-    return new OperationError("notServed", `no answer within ${timeoutMs} ms from ${endpoints.join(", ")}`, { cause: error });
+    return new OperationError("unavailable", `no answer within ${timeoutMs} ms from ${endpoints.join(", ")}`, { cause: error });
   return new OperationError("storeRefused", error.message, { cause: error });
 }

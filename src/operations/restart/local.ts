@@ -1,0 +1,60 @@
+import type { ClusterFile } from "../../cluster/directory/index.js";
+import { findLiveSupervisor } from "../../cluster/directory/index.js";
+import { restartMasters } from "../../cluster/members/index.js";
+import { killNodesKeepingPods } from "../../cluster/processes/index.js";
+import { VERSION } from "../../cluster/settings/index.js";
+import { OperationError, type Report } from "../base/index.js";
+import { readStartSettings, type StartEvent, startStoppedComponents, wrapMasterError } from "../lifecycle/index.js";
+import { observeLocalCluster, requireClusterFile, type StartedProcesses, throwIfCopyOfRunningCluster } from "../observe/index.js";
+import { storedSettingsWarnings, validateReferencedFiles } from "../start/index.js";
+
+// These steps of `trimast restart` apply to a cluster that `trimast up` has started on this machine. No service manager runs its
+// masters (control-plane processes) and nodes, so the CLI stops and starts them itself.
+
+/** Throws if the named masters would not come back, because a file that their settings refer to has become invalid since startup. */
+export async function checkSettingsBeforeRestart(
+  dataDir: string,
+  file: ClusterFile,
+  names: readonly string[],
+  report: Report<StartEvent>,
+): Promise<void> {
+  const { spec } = await readStartSettings(dataDir, file);
+  if (names.length > 0) {
+    const masters = spec.masters.filter((m) => names.includes(m.name));
+    await validateReferencedFiles({ ...spec, masters });
+  }
+  for (const text of await storedSettingsWarnings({ ...file, spec })) report({ kind: "warning", text });
+}
+
+export async function restartLocalMasters(dataDir: string, names: readonly string[], started: StartedProcesses): Promise<void> {
+  throwIfCopyOfRunningCluster(dataDir);
+  await wrapMasterError(dataDir, restartMasters(dataDir, await readStartSettings(dataDir, requireClusterFile(dataDir)), names));
+  started.add(...names);
+  const supervisor = findLiveSupervisor(requireClusterFile(dataDir));
+  if (supervisor !== undefined) await throwIfVersionDiffers(dataDir, names, supervisor.pid);
+}
+
+/**
+ * Throws if a master came back with a different version. A supervisor (a foreground `trimast up`) starts masters from its own
+ * installation, which may differ from this command's.
+ */
+async function throwIfVersionDiffers(dataDir: string, names: readonly string[], supervisorPid: number): Promise<void> {
+  const { members } = await observeLocalCluster(dataDir);
+  const other = members.find(({ name, status }) => names.includes(name) && status !== undefined && status.version !== VERSION);
+  if (other === undefined) return;
+  const version = other.status?.version;
+  const versionText = version === undefined ? "an older release" : `release ${version}`;
+  throw new OperationError(
+    "versionMismatch",
+    `trimast up (pid ${supervisorPid}) restarted ${other.name} with ${versionText}, but this command is from release ${VERSION}`,
+  );
+}
+
+/** Restarts this machine's node processes, whose containers keep running. Does nothing if a foreground `trimast up` supervises them. */
+export async function restartAllLocalNodes(dataDir: string, started: StartedProcesses, report: Report<StartEvent>): Promise<void> {
+  const file = requireClusterFile(dataDir);
+  if (findLiveSupervisor(file) !== undefined) return;
+  // Kill them, because a graceful stop would shut their pods down. The new processes adopt the running containers.
+  await killNodesKeepingPods(file);
+  await startStoppedComponents(dataDir, started, report);
+}

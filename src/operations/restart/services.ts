@@ -1,0 +1,71 @@
+import { existsSync } from "node:fs";
+import { argumentsPath, detectClusterKind, isMachineDirectory, isNetworkedCluster } from "../../cluster/directory/index.js";
+import { type ClusterView, type MemberView, STATUS_TIMEOUT_MS } from "../../cluster/members/index.js";
+import { advise } from "../../cluster/settings/index.js";
+import { omitUndefined } from "../../lib/base/index.js";
+import { GRPC } from "../../store/etcd/api/index.js";
+import { RemoteAdmin, RemoteError } from "../../store/etcd/rpc/client/index.js";
+import { OperationError } from "../base/index.js";
+import { requireClusterFile } from "../observe/index.js";
+import { tlsFor } from "../store-tls/index.js";
+
+// A master (control-plane process) that runs under a service manager such as systemd must be restarted through it, or there would be
+// two processes for one master. `trimast restart` therefore only asks such a master to exit, and its service starts it again.
+
+/** Returns whether a service manager runs the cluster's masters. */
+export function isRunByServices(dataDir: string, { file, members }: ClusterView): boolean {
+  const isSetUpByInitOrJoin = isMachineDirectory(dataDir);
+  if (isSetUpByInitOrJoin) return true;
+  const isLoopbackOnly = !isNetworkedCluster(file.spec);
+  if (isLoopbackOnly) return false;
+  return members.some((member) => hasServiceManager(dataDir, member));
+}
+
+function hasServiceManager(dataDir: string, { name, state, status }: MemberView): boolean {
+  if (state !== "running") return false;
+  if (status?.service !== undefined) return true;
+  // Versions before 0.4.0 do not report their service. Assume one unless the CLI has launched the master, which leaves this file.
+  const wasLaunchedByCli = existsSync(argumentsPath(dataDir, name));
+  return !wasLaunchedByCli;
+}
+
+/**
+ * Returns a function that makes the master exit, so that its service starts the installed version. If the master cannot
+ * be restarted that way, this throws immediately, before any other master has been stopped.
+ */
+export function prepareServiceRestart(dataDir: string, { name, status, clientUrl }: MemberView): () => Promise<void> {
+  if (status === undefined)
+    throw new OperationError("wrongMasterState", `${name} does not answer: nothing was restarted`, {
+      fix: `${advise("mastersDown", detectClusterKind(dataDir))}. If a master is permanently lost, trimast status shows what to do`,
+    });
+  if (status.service === undefined)
+    throw new OperationError("wrongMasterState", `${name} runs an earlier release, or is not run by a service: nothing was restarted`, {
+      fix: adviseManualRestart(dataDir),
+    });
+
+  return async () => {
+    const tls = tlsFor({}, [clientUrl], { dataDir, file: requireClusterFile(dataDir) });
+    const admin = new RemoteAdmin({ endpoints: [clientUrl], ignoreProxy: true, ...omitUndefined({ tls }) });
+    await admin
+      .restart({ deadlineMonotonicMs: performance.now() + 5 * STATUS_TIMEOUT_MS })
+      .catch((error: Error) => Promise.reject(toRestartError(name, error)))
+      .finally(() => admin.close());
+  };
+}
+
+function adviseManualRestart(dataDir: string): string {
+  const setupCommand = isMachineDirectory(dataDir) ? "init" : "master";
+  const advice = `${advise("needsRestart", setupCommand)}, on one machine at a time`;
+  if (setupCommand === "init") return advice;
+  return `${advice}. If you use the systemd unit from the 0.3.0 manual, run: systemctl restart trimast`;
+}
+
+/** A master responds with FAILED_PRECONDITION, and keeps running, if its settings would prevent it from starting again. */
+function toRestartError(name: string, error: Error): OperationError {
+  if (!(error instanceof RemoteError && error.code === GRPC.failedPrecondition))
+    return new OperationError("noResponse", `${name} did not accept the restart request: ${error.message}`);
+  return new OperationError("startFailed", error.message, {
+    fix: `correct that on the machine of ${name}, then repeat the command`,
+    cause: error,
+  });
+}
