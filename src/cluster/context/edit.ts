@@ -159,7 +159,7 @@ const listNames = (): readonly List[] => Object.keys(LISTS) as List[];
 /** Without a schema every value stays as it is written: `0123` is no number here. */
 function parse(text: string, file: string) {
   const read = readYaml(text, { schema: "failsafe" });
-  if (read.kind === "fault") throw new NotAKubeconfig(`${file} is not YAML: ${read.message} at line ${read.line}, column ${read.col}`);
+  if (read.kind === "error") throw new NotAKubeconfig(`${file} is not YAML: ${read.message} at line ${read.line}, column ${read.col}`);
   const { document } = read;
   if (document.contents === null || (isScalar(document.contents) && document.contents.value === ""))
     document.contents = document.createNode({});

@@ -42,7 +42,7 @@ interface Source {
 function readFile<K extends Keys>(text: string, { file, place }: Source, keys: K): Values<K> {
   const read = readYaml(text);
   const error: YamlFile["error"] = (position, message) => new ConfigError(file, position, message);
-  if (read.kind === "fault") throw error(read, read.message);
+  if (read.kind === "error") throw error(read, read.message);
   return readSection({ file: place, lines: read.lines, error }, read.document.contents, section(keys), "the file").values;
 }
 

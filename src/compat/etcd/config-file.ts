@@ -8,7 +8,7 @@ import { SECURITY_SECTIONS } from "./tls.js";
 export async function readConfigFile(file: string): Promise<ParsedEtcd> {
   if (!existsSync(file)) throw new OperationError("wrongSettings", `error loading config file ${file}: no such file`);
   const read = (await import("../../lib/base/yaml/index.js")).readYaml(readText(file));
-  if (read.kind === "fault")
+  if (read.kind === "error")
     throw new OperationError("wrongSettings", `error loading config file ${file}: line ${read.line}: ${read.message}`);
   const content: unknown = read.document.toJS() ?? {};
   if (typeof content !== "object" || content === null || Array.isArray(content))

@@ -22,7 +22,7 @@ const OPTION_NAMES = ["namespace", "force", "fieldManager", "fieldValidation", "
 /** Splits multi-document YAML, and parses each document as YAML 1.1, as the API server does. */
 function parseDocuments(text: string): readonly unknown[] {
   const parsed = readYamlDocuments(text);
-  const hasSyntaxError = parsed.kind === "fault";
+  const hasSyntaxError = parsed.kind === "error";
   if (hasSyntaxError) throw new SyntaxError(`apply: invalid YAML in line ${parsed.line}: ${parsed.message}`);
   return parsed.documents.flatMap(({ range }, index) => {
     // The `yaml` package gives a document's range as the offsets [start, end of the value, end including comments].

@@ -162,10 +162,10 @@ export function* parseYamlSteps(body: Bytes | string, { keepsLoneCr = false } = 
     uniqueKeys: false,
     logLevel: "silent",
     version: "1.1",
-    further: "ignored",
+    extraDocuments: "ignored",
     keepsLoneCr,
   });
-  if (read.kind === "fault")
+  if (read.kind === "error")
     throw broken(`line ${read.line}: ${FAULT_MESSAGES.get(read.code) ?? read.code.toLowerCase().replaceAll("_", " ")}`);
   yield;
   const { document, lines } = read;

@@ -1,9 +1,11 @@
 import type { Clock } from "./clock.js";
 
-// A server process that was suspended finds old requests in its sockets when it resumes, and reads each one before it sees that the
-// client has disconnected. Executing such a create could resurrect an object that the client has since created and deleted through
-// another server. This module therefore delays the first writes to the store after an idle period by a few turns (iterations) of the
-// event loop, so that writes from disconnected clients can be dropped.
+// A server process that was suspended finds old requests in its sockets when it resumes. It reads each request before it sees that the
+// client has disconnected. For example, a client sends a create to the suspended server, gives up, and then creates and deletes the
+// object through another server. Executing the old request would bring the object back.
+//
+// The first writes after an idle period therefore wait for a few turns of the event loop, so that those of disconnected clients can be
+// dropped.
 
 /** After this long without a write, the process may have been suspended. Clients take longer than this to give up on a server. */
 const IDLE_MS = 250;
@@ -35,16 +37,22 @@ export class IdleWriteDelay {
 
   /** Calls `write` after enough turns to have noticed a disconnect of its client. Writes keep their order. */
   defer(write: () => void): void {
-    const last = this.#waiting.at(-1);
-    // `clock.soon` schedules a callback for the next turn, like `setImmediate`.
-    if (last === undefined) this.#clock.soon(this.#nextTurn);
-    const waitsOnlyForOrder = last !== undefined && this.#lastWriteMs >= this.#backlogEndMs;
-    this.#waiting.push({ untilTurn: waitsOnlyForOrder ? last.untilTurn : this.#turn + DISCONNECT_TURNS, write });
+    if (this.#waiting.length === 0) this.#clock.soon(this.#nextTurn);
+    this.#waiting.push({ untilTurn: this.#chooseTurn(), write });
+  }
+
+  #chooseTurn(): number {
+    const previous = this.#waiting.at(-1);
+    const isBacklogOver = this.#lastWriteMs >= this.#backlogEndMs;
+    // A write that arrives after the backlog is fresh. It waits only so that it does not overtake the previous one.
+    if (previous !== undefined && isBacklogOver) return previous.untilTurn;
+    return this.#turn + DISCONNECT_TURNS;
   }
 
   readonly #nextTurn = (): void => {
     this.#turn++;
-    const due = this.#waiting.splice(0, this.#waiting.findLastIndex(({ untilTurn }) => untilTurn <= this.#turn) + 1);
+    const dueCount = this.#waiting.findLastIndex(({ untilTurn }) => untilTurn <= this.#turn) + 1;
+    const due = this.#waiting.splice(0, dueCount);
     if (this.#waiting.length > 0) this.#clock.soon(this.#nextTurn);
     for (const { write } of due) write();
   };

@@ -12,10 +12,7 @@ type Pems = string | readonly string[];
 /** Size of the cache of verified certificates. Verifying a chain takes longer than the handshake, and most clients reconnect. */
 const CERTIFICATE_CACHE_MAX = 1_000;
 
-/**
- * The client certificate of each connection. In a `ClientCertificateInfo`, `fromMs` and `untilMs` bound the period in which the
- * certificate and its chains are valid, and `authorities` has the IDs of the trusted CAs that it chains to.
- */
+/** Holds the verification result of each connection whose client presented a certificate. */
 const CERTIFICATES = new WeakMap<Socket, ClientCertificateInfo>();
 /** For each connection with a trusted certificate, a function that verifies it again and updates `CERTIFICATES`. */
 const REVERIFIERS = new WeakMap<Socket, () => void>();
@@ -43,7 +40,10 @@ export class ClientCaVerifier {
     this.#trusted = readBundle([pems].flat().join("\n"));
     this.#verified.clear();
     const ids = new Set(this.#trusted.map(authorityId));
-    for (const socket of this.#sockets) if (!getClientCertificate(socket)?.authorities?.every((id) => ids.has(id))) socket.destroy();
+    for (const socket of this.#sockets) {
+      const isStillTrusted = getClientCertificate(socket)?.authorities?.every((id) => ids.has(id));
+      if (!isStillTrusted) socket.destroy();
+    }
   }
 
   /** Call this after the TLS handshake. It verifies against the current CAs, which may have changed since the handshake began. */
@@ -76,6 +76,7 @@ export class ClientCaVerifier {
   #verify(socket: TLSSocket, peer: PeerCertificate): ClientCertificateInfo | undefined {
     const chainsByCa = longestLivedChains(this.#chains.verify(socket, this.#trusted, { nowMs: Date.now(), usage: "client" }));
     const chains = [...chainsByCa.values()].sort((a, b) => a.length - b.length);
+    // The longest chain ends at the topmost trusted CA, which is reported as the root.
     const [leaf, ...issuers] = chains.at(-1) ?? [];
     if (leaf === undefined) return undefined;
     const certificate = {
@@ -84,6 +85,7 @@ export class ClientCaVerifier {
       isTrusted: true,
       keyHash: publicKeyHash(leaf),
       authorities: [...chainsByCa.keys()],
+      // The result holds only while every certificate in these chains is valid.
       fromMs: Math.max(...chains.flat().map(({ validFrom }) => Date.parse(validFrom))),
       untilMs: earliestExpiryMs(chains.flat()),
     };

@@ -50,7 +50,7 @@ export function http2Session(at: At): (events: SessionEvents, out: Http2Socket) 
       streamsMax: limits.streamsMax,
       handlers: {
         begin: (exchange) => {
-          at.leaving.noteHttp2(session);
+          at.leaving.trackHttp2(session);
           const request = new Http2Request(exchange, facts, out);
           at.handle(request)
             .then((answer) => request.answer(answer))
@@ -60,7 +60,7 @@ export function http2Session(at: At): (events: SessionEvents, out: Http2Socket) 
         ...events,
       },
     });
-    socket.once("close", () => at.leaving.forgetHttp2(session));
+    socket.once("close", () => at.leaving.untrackHttp2(session));
     return session;
   };
 }

@@ -7,19 +7,17 @@ import type { HttpServerSession } from "../wire/http/index.js";
 
 /**
  * Drains the connections of one listener: it prompts their clients to reconnect, so that they may reach another server.
- * Requests in progress are completed. There are two modes:
- * - One-time draining: `sendAway()` drains the connections that are open now. Later connections are served normally.
- * - Lasting draining: while `isLasting` is true, every connection is drained when its next request arrives.
+ * Requests in progress are completed.
  */
 export class ConnectionDrainer {
   readonly #http2 = new Set<HttpServerSession>();
   /** Maps each HTTP/1.1 connection to its response in progress, or to undefined while the connection is idle. */
   readonly #http1 = new Map<Socket, ServerResponse | undefined>();
-  /** Enables lasting draining: while this is true, every connection, including a new one, is closed after its next request. */
+  /** While this is true, draining lasts: every connection, including a new one, is closed after its next request. */
   isLasting = false;
 
   /** Starts tracking the server's HTTP/1.1 connections, so that they can be drained later. Upgraded connections are not drained. */
-  followHttp1(server: Http1Server): void {
+  trackHttp1(server: Http1Server): void {
     server.on("connection", (socket: Socket) => socket.once("close", () => this.#http1.delete(socket)));
     server.prependListener("request", ({ socket }: IncomingMessage, response: ServerResponse) => {
       if (this.isLasting) response.shouldKeepAlive = false;
@@ -35,12 +33,12 @@ export class ConnectionDrainer {
    * Starts tracking an HTTP/2 connection, or drains it immediately if `isLasting` is true. Call this for each request, not on
    * connect, so that GOAWAY never rejects a connection's first request.
    */
-  noteHttp2(session: HttpServerSession): void {
+  trackHttp2(session: HttpServerSession): void {
     if (this.isLasting) session.connection.drain();
     else this.#http2.add(session);
   }
-  /** Stops tracking an HTTP/2 connection that has closed. */
-  forgetHttp2(session: HttpServerSession): void {
+
+  untrackHttp2(session: HttpServerSession): void {
     this.#http2.delete(session);
   }
 

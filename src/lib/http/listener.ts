@@ -48,7 +48,7 @@ function listenOne(options: ListenerOptions, at: TakenAddress): Promise<Listener
   const http2 = new Http2Sockets({ nowMs: () => clock.monotonicMs(), keepAlive, bytesMax: limits.connectionsBytesMax });
   const http1 = http1Server(options);
   const leaving = new ConnectionDrainer();
-  leaving.followHttp1(http1);
+  leaving.trackHttp1(http1);
   const sockets = new OpenSockets(limits.connectionsMax);
   const authorities = new ClientCaVerifier(options.tls.ca);
   const server = tls.createServer({

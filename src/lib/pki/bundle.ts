@@ -18,7 +18,7 @@ export const writeBundle = (certificates: readonly X509Certificate[]): string =>
 export const privateKeyPems = (pem: string): readonly string[] =>
   pemBlocks(pem).flatMap(({ type, bytes }) => (type.endsWith("PRIVATE KEY") ? [writePem(type, bytes)] : []));
 
-/** SHA-256 of the public key, in hexadecimal digits. It stays the same when a CA's certificate is renewed. A string is a private key's PEM. */
+/** Returns the SHA-256 of the public key in hex, which stays the same when a CA's certificate is renewed. `source` may be a key in PEM. */
 export function publicKeyHash(source: X509Certificate | KeyObject | string): string {
   const keyOrPem = source instanceof X509Certificate ? source.publicKey : source;
   const key = typeof keyOrPem === "string" ? createPublicKey(keyOrPem) : keyOrPem;

@@ -9,8 +9,8 @@ const LIST_OPTIONS = { timeoutMs: NFT_TIMEOUT_MS, outputBytesMax: 256 * 1024 * 1
 interface DesiredTable {
   /** Commands that create the whole table, or replace it. */
   readonly commands: () => string;
-  /** Caches the table as nft lists it. */
-  listing?: string;
+  /** Caches what `nft list table` prints if the table is intact. */
+  expectedListing?: string;
 }
 
 /** Maintains an nftables table that other programs may remove or change, as Debian's nftables.service does at each reload. */
@@ -21,7 +21,7 @@ export class ManagedNftTable {
   readonly #ruleset: Ruleset;
   readonly #serial = new SerialQueue();
   #desired: DesiredTable | undefined;
-  #isMissing = false;
+  #isOutOfSync = false;
   /** The count of other programs' nftables transactions when the table was last replaced or verified. */
   #verifiedExternalCount: number | undefined;
 
@@ -31,9 +31,9 @@ export class ManagedNftTable {
     this.id = id;
   }
 
-  /** Returns whether the desired rules are known to be missing from the kernel, because they were changed, removed or not loaded. */
-  get isMissing(): boolean {
-    return this.#isMissing;
+  /** True if the kernel's table is known to differ from the desired one, because it was changed, removed or not loaded. */
+  get isOutOfSync(): boolean {
+    return this.#isOutOfSync;
   }
   /**
    * Sets the desired table. `commands` returns the nft commands that create the whole table. `changes` optionally has the nft commands
@@ -41,7 +41,7 @@ export class ManagedNftTable {
    */
   write(commands: () => string, changes?: string): Promise<void> {
     return this.#serial.run(async () => {
-      const canApplyDelta = changes !== undefined && this.#desired !== undefined && !this.#isMissing;
+      const canApplyDelta = changes !== undefined && this.#desired !== undefined && !this.#isOutOfSync;
       if (canApplyDelta && changes === "") return;
       const desired = { commands };
       this.#desired = desired;
@@ -51,7 +51,7 @@ export class ManagedNftTable {
   remove(): Promise<void> {
     return this.#serial.run(async () => {
       this.#desired = undefined;
-      this.#isMissing = false;
+      this.#isOutOfSync = false;
       // The table may not exist.
       await this.#ruleset.load(`delete table ${this.id}\n`).catch(() => {});
     });
@@ -62,27 +62,32 @@ export class ManagedNftTable {
     if (this.#desired === undefined) return false;
     // Compare only after another program has changed the ruleset: with thousands of Services it takes seconds, and blocks their updates.
     const externalCount = await this.#ruleset.countExternalTransactions();
-    if (externalCount !== undefined && externalCount === this.#verifiedExternalCount && !this.#isMissing) return false;
+    const isRulesetUntouched = externalCount !== undefined && externalCount === this.#verifiedExternalCount;
+    if (isRulesetUntouched && !this.#isOutOfSync) return false;
+
+    // Both are read in one task of the queue, so that no write can come between them.
     const snapshot = await this.#serial.run(async () => this.#desired && { desired: this.#desired, listing: await this.#list() });
     if (snapshot === undefined) return false;
     const { desired, listing } = snapshot;
-    if (listing !== undefined && !this.#isMissing) {
+    if (listing !== undefined && !this.#isOutOfSync) {
       // This runs outside the queue, so that changes of Services need not wait for it.
-      desired.listing ??= await this.#listInScratchNamespace(desired);
-      if (listing === desired.listing) {
+      desired.expectedListing ??= await this.#listInScratchNamespace(desired);
+      if (listing === desired.expectedListing) {
         this.#verifiedExternalCount = externalCount;
         return false;
       }
     }
+
+    // A write or a removal may have changed the desired table during the comparison, so it is read again.
     await this.#serial.run(async () => {
-      this.#isMissing = this.#desired !== undefined;
+      this.#isOutOfSync = this.#desired !== undefined;
       if (this.#desired !== undefined) await this.#replace(this.#desired);
     });
     return true;
   }
 
+  /** Returns undefined if the table does not exist. */
   async #list(): Promise<string | undefined> {
-    // Unlike `run`, `try` does not throw if the command fails, which it does if the table does not exist.
     const { exitCode, stdout } = await this.#network.try(["nft", `list table ${this.id}`], LIST_OPTIONS);
     return exitCode === 0 ? normalizeListing(stdout) : undefined;
   }
@@ -99,9 +104,9 @@ export class ManagedNftTable {
     try {
       await this.#ruleset.load(commands());
       this.#verifiedExternalCount = externalCount;
-      this.#isMissing = false;
+      this.#isOutOfSync = false;
     } catch (error) {
-      this.#isMissing = true;
+      this.#isOutOfSync = true;
       throw error;
     }
   }

@@ -42,7 +42,6 @@ export class StatusServer {
     const logListenFailure = ({ message }: Error): undefined => {
       log.info("cannot listen on the service proxy's metrics port; the kubelet still serves its metrics", { port, why: message });
     };
-    // `listenOnMachine` opens a real TCP port on the host.
     this.#listener = await listenOnMachine(network, { address: "127.0.0.1", port }, this.#sockets.accept).catch(logListenFailure);
     if (this.#isClosed) this.#listener?.close();
   }

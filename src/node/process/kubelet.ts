@@ -251,7 +251,10 @@ const isOfRoot = (runtime: RuntimeChoice): boolean =>
 
 /** The local cloud takes nodes for former ones of this machine if their folders are here. */
 const localCloud = ({ machineNodes, root }: KubeletArguments): NodeNetworkingOptions["cloud"] =>
-  machineNodes && { key: resolve(root), isFormer: (other) => !machineNodes().includes(other) && existsSync(join(root, other, "runtime")) };
+  machineNodes && {
+    nodesRoot: resolve(root),
+    isFormer: (other) => !machineNodes().includes(other) && existsSync(join(root, other, "runtime")),
+  };
 
 /** undefined: the services of an engine's pods are another program's. */
 async function engineTraffic(
@@ -268,7 +271,7 @@ async function engineTraffic(
     return undefined;
   }
   const group = linkGroup(resolve(root, place.nodeName));
-  const traffic = await carryTraffic({ ...place, runtime: { network, linkGroup: group, hasIpv6: hasIpv6(), lacksGroups: true } });
+  const traffic = await carryTraffic({ ...place, runtime: { network, linkGroup: group, hasIpv6: hasIpv6(), lacksLinkGroup: true } });
   cri.onPodStarted = () => traffic.markLinks();
   // Those of pods that were started meanwhile.
   await traffic.markLinks();

@@ -16,10 +16,10 @@ interface AnnotatorOptions extends InformerFactoryOptions {
 /**
  * Keeps two annotations on this process's Node up to date:
  *
- * - `release` holds the process's Trimast version, which `trimast status` shows.
- * - `run` holds a random ID that identifies this run of the process (the instance ID).
+ * - The process's Trimast version, which `trimast status` shows.
+ * - The instance ID, which is random and changes with each start of the process.
  *
- * To restart a remote worker, `trimast restart` copies the instance ID into a third annotation, `restart`. When this process
+ * To restart a remote worker, `trimast restart` copies the instance ID into a third annotation. When this process
  * sees its own ID there, it sends a restart request to its parent, the `trimast serve` process that supervises it.
  */
 export function startProcessAnnotations(

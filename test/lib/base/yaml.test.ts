@@ -13,7 +13,7 @@ const SHAPES = {
 
 test.each(Object.entries(SHAPES))("%s nest up to the limit, and deeper ones are refused before the stack overflows", (_, nested) => {
   expect(readYaml(nested(YAML_NESTING_MAX)).kind).toBe("document");
-  for (const depth of [YAML_NESTING_MAX + 1, 100_000]) expect(readYaml(nested(depth))).toMatchObject({ kind: "fault", code: "TOO_DEEP" });
+  for (const depth of [YAML_NESTING_MAX + 1, 100_000]) expect(readYaml(nested(depth))).toMatchObject({ kind: "error", code: "TOO_DEEP" });
 });
 
 test("configuration files name the limit and the line", () => {
@@ -24,6 +24,6 @@ test("configuration files name the limit and the line", () => {
 
 test("an empty text is a document, and a second document is refused unless the caller ignores it", () => {
   expect(readYaml("").kind).toBe("document");
-  expect(readYaml("a: 1\n---\nb: 2")).toMatchObject({ kind: "fault", code: "MULTIPLE_DOCS", line: 2 });
-  expect(readYaml("a: 1\n---\nb: 2", { further: "ignored" }).kind).toBe("document");
+  expect(readYaml("a: 1\n---\nb: 2")).toMatchObject({ kind: "error", code: "MULTIPLE_DOCS", line: 2 });
+  expect(readYaml("a: 1\n---\nb: 2", { extraDocuments: "ignored" }).kind).toBe("document");
 });

@@ -93,7 +93,7 @@ describe.skipIf(lacks(missingRoot() ?? missingProgram("nft", "unshare", "nsenter
   });
 
   test("makes the proxy unhealthy until it can be restored", async () => {
-    const health = new ProxyHealth(new MovableClock(), ["IPv4"], () => plane.table.isMissing);
+    const health = new ProxyHealth(new MovableClock(), ["IPv4"], () => plane.table.isOutOfSync);
     await nft("flush ruleset");
     const failing = vi.spyOn(network, "run").mockRejectedValue(new Error("out of memory"));
     await expect(plane.table.repair().finally(() => failing.mockRestore())).rejects.toThrow("out of memory");

@@ -59,7 +59,7 @@ async function bind(name: string, volumeMode: "Block" | "Filesystem", node = "n1
   const claim = await claims().create({ metadata: { name }, spec });
   const volumeName = volumeNameOf(claim);
   const path = join(root, volumeName);
-  await volumeFolder(root).create(volumeName, { claim: `default/${name}`, bytes: 0n, isDisk: false });
+  await volumeFolder(root).create(volumeName, { claim: `default/${name}`, bytes: 0n, isBlockDevice: false });
   // By hand, since the node makes disks only where it can attach them.
   if (volumeMode === "Block") {
     rmSync(path, { recursive: true });

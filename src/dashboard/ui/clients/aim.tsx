@@ -18,23 +18,23 @@ import { clusterInfo } from "../shell/about.js";
 import { API_NAMES } from "./client.jsx";
 import { availableFaults, type FormValues } from "./offers.js";
 
-// The dashboard's form for aiming a fault at one client, that is, injecting it into only that client's requests. A client is a program
-// that uses the cluster, and is identified by its user name. The cluster serves two APIs, and a fault's `side` selects one of them:
-// "api" is the Kubernetes API, and "store" is the etcd API.
+// The dashboard's form for injecting a fault into the requests of one client, which is identified by its user name.
+// A fault applies to one side of the cluster: the Kubernetes API ("api") or the etcd API ("store").
 
 /** The choices for `delayMs`, which applies only to faults that delay something, such as watch events. */
 const DELAYS_MS = [100, 500, 1_000, 3_000, 10_000, 30_000, 120_000];
 /** The choices for how long a fault lasts (`forMs`). With 0, it lasts until the user heals the client by removing the fault. */
 const DURATIONS_MS = [0, 5_000, 10_000, 30_000, 60_000, 600_000];
 const ADMIN_USER = "kubernetes-admin";
-const ALL_APIS: readonly Side[] = ["api", "store"];
+const ALL_SIDES: readonly Side[] = ["api", "store"];
 
 /** Shows the fault parameters, and a button for each fault that can be injected into this client. */
 export function FaultForm({ client }: { readonly client: ClientView }) {
-  // `client.sides` lists the APIs that the client is known to use.
-  const apis = client.sides.length > 0 ? client.sides : ALL_APIS;
+  const sides = client.sides.length > 0 ? client.sides : ALL_SIDES;
   const [storedValues, setValues] = useState<FormValues>({ user: client.user, side: "api", target: "", delayMs: 3_000, forMs: 0 });
-  const values = { ...storedValues, side: apis.includes(storedValues.side) ? storedValues.side : (apis[0] ?? "api") };
+  // The client may turn out not to use the side that was selected.
+  const selectedSide = sides.includes(storedValues.side) ? storedValues.side : (sides[0] ?? "api");
+  const values = { ...storedValues, side: selectedSide };
   const updateValues = (changes: Partial<FormValues>): void => setValues({ ...values, ...changes });
   const watchedResources = new Set(client.watches.filter(({ side }) => side === values.side).map(({ resource }) => resource));
   return (
@@ -46,11 +46,11 @@ export function FaultForm({ client }: { readonly client: ClientView }) {
         </p>
       )}
       <div class="choice">
-        {apis.length > 1 && (
+        {sides.length > 1 && (
           <label>
             In the
             <select value={values.side} onChange={({ currentTarget }) => updateValues({ side: currentTarget.value as Side, target: "" })}>
-              {apis.map((side) => (
+              {sides.map((side) => (
                 <option key={side} value={side}>
                   {API_NAMES[side]}
                 </option>
@@ -111,7 +111,6 @@ const DurationSelect = ({ label, optionsMs, value, onChange }: DurationSelectPro
 function FaultButton({ fault }: { readonly fault: ClientFault }) {
   const { kind, side, user, target, delayMs } = fault;
   const [isOpen, setOpen] = useState(false);
-  // The command "set" activates the fault. In the response, `hits` is the number of open watches that the fault affected immediately.
   const inject = (): void =>
     void sendFaultCommand({ act: "set", fault }).then(
       ({ hits = 0 }) => showNotice(`${user}: ${formatFault(fault)} ${hits > 0 ? "was applied to the client's open watches" : "is set"}`),

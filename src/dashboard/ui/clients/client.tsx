@@ -63,14 +63,12 @@ export function Client({ client, frame, mayHealFaults }: ClientProps) {
   );
 }
 
-/** Shows one injected fault, the number of requests that it has affected (`hits`), and a "Heal" button that removes the fault. */
+/** Shows one injected fault, the number of requests that it has hit, and a "Heal" button that removes the fault. */
 function ActiveFault({ fault, mayHeal }: { readonly fault: FaultView; readonly mayHeal: boolean }) {
   const { id, kind, side, hits, leftMs } = fault;
   // Each kind of fault has a separate description for each API.
   const description = getFaultDefinition(kind)[side];
-  // This asks the dashboard's server to end the fault. `act` names the action to perform.
   const heal = (): void => void sendFaultCommand({ act: "end", id }).catch((error: Error) => showNotice(error.message, "bad"));
-  // `leftMs` is the time until the fault expires. It is undefined if the fault has no time limit.
   const remainingTime = leftMs === undefined ? "until healed" : `${formatAge(leftMs)} left`;
   return (
     <li>
@@ -93,8 +91,7 @@ function ActiveFault({ fault, mayHeal }: { readonly fault: FaultView; readonly m
 }
 
 /**
- * Lists the client's violations of the "rules of conduct" (docs/faults.md). These are incorrect uses of the API, such as overwriting a
- * change that the client never saw. Each violation's `text` is a sentence without its subject, which is the client.
+ * Lists the client's incorrect uses of the API, such as overwriting a change that it never saw. docs/faults.md has these rules of conduct.
  */
 function Violations({ client, frame }: Omit<ClientProps, "mayHealFaults">) {
   const violations = client.conduct;
@@ -125,10 +122,7 @@ function Violations({ client, frame }: Omit<ClientProps, "mayHealFaults">) {
   );
 }
 
-/**
- * Lists the client's open watches. `heldEvents` counts the events that an injected fault is holding back, and `lagMs` is the age of the
- * oldest of them. `selection` holds the namespace and selectors of a Kubernetes watch, or the event filters of a store watch.
- */
+/** Lists the client's open watches. A watch's lag is the age of the oldest event that an injected fault is holding back. */
 function Watches({ watches }: Pick<ClientView, "watches">) {
   const visibleWatches = [...watches]
     .sort((a, b) => a.resource.localeCompare(b.resource) || b.openMs - a.openMs)

@@ -1,14 +1,13 @@
 import type { MemberFrame, QuorumFrame } from "../../server/feed/index.js";
 
-// Formats the state of the masters (control-plane processes, each with one store member) for the dashboard. The input is the
-// latest status update ("frame") from the dashboard's server. A master is remote (`isElsewhere`) if it runs on another machine
-// than that server.
+// Formats the state of the masters (control-plane processes) from the latest update that the dashboard's server has sent.
 
 /** Returns a master's state in one word, as `trimast status` shows it. */
-export function getDisplayState({ state, isElsewhere: isRemote, now: liveStatus }: MemberFrame): string {
+export function getDisplayState(member: MemberFrame): string {
   // A "sick" master is running but cannot serve.
-  if (liveStatus?.isSick) return "sick";
-  return isRemote && state === "unreachable" ? "unknown" : state;
+  if (member.now?.isSick) return "sick";
+  // A master on another machine may be running although the dashboard's server cannot reach it.
+  return member.isElsewhere && member.state === "unreachable" ? "unknown" : member.state;
 }
 
 export const remoteMasterNames = ({ members }: QuorumFrame): readonly string[] =>
@@ -23,11 +22,11 @@ export function summarizeQuorum(quorum: QuorumFrame): {
   readonly count: string;
   readonly tone: "good" | "warn" | "bad";
 } {
-  const { leader, up: upCount, voters, canLose: faultTolerance, members } = quorum;
-  const count = `${upCount} of ${voters} masters`;
+  const { leader, up, voters, canLose, members } = quorum;
+  const count = `${up} of ${voters} masters`;
   const hasRemoteMasters = remoteMasterNames(quorum).length > 0;
   if (leader === null) return { count, text: `${count}, ${hasRemoteMasters ? "quorum unknown from here" : "no quorum"}`, tone: "bad" };
-  const tone = upCount < voters || members.some((member) => member.now?.isSick) ? "warn" : "good";
+  const tone = up < voters || members.some((member) => member.now?.isSick) ? "warn" : "good";
   if (hasRemoteMasters) return { count, text: `${count} connected, health unknown from here`, tone };
-  return { count, text: `${count}, ${faultTolerance === 0 ? "the next failure stops writes" : `can lose ${faultTolerance}`}`, tone };
+  return { count, text: `${count}, ${canLose === 0 ? "the next failure stops writes" : `can lose ${canLose}`}`, tone };
 }

@@ -5,11 +5,8 @@ import { linkToClient } from "../route.js";
 import { speedUpWriteProbe } from "./pulse.js";
 
 /**
- * The dashboard's list of active faults, such as stopped masters and injected network faults. If the dashboard can repair a fault,
- * the entry has a `remedy`, which is shown as a button. Otherwise the entry shows `fix`, a command or advice for a manual repair.
- *
- * A remedy of the kind "client" ends a fault that was injected into a client's requests. Any other remedy applies an action (`act`),
- * such as "heal", to a master or a node.
+ * Lists what is broken in the cluster: stopped masters and nodes, network faults, and faults in a client's requests. An entry has a
+ * button if the dashboard can repair it, and otherwise a command or advice.
  */
 export function ActiveFaults({ broken: faults }: Pick<QuorumFrame, "broken">) {
   if (faults.length === 0) return null;

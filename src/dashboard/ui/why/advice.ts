@@ -18,15 +18,16 @@ export interface Shortage {
 }
 
 /** One scheduler plugin's reasons for rejecting a node. */
-export interface PluginRejection {
+export interface PluginRefusal {
   readonly plugin: string;
   readonly reasons: readonly string[];
   readonly shortages?: readonly Shortage[];
 }
-/** The scheduler's result for one node: the filter plugins that rejected it (`refusals`), and its scores with their total. */
+
+/** The scheduler's filter results and scores for one node. */
 export interface NodeResult {
   readonly node: string;
-  readonly refusals: readonly PluginRejection[];
+  readonly refusals: readonly PluginRefusal[];
   readonly scores: readonly { readonly plugin: string; readonly score: number }[];
   readonly total: number;
 }
@@ -45,27 +46,30 @@ const REMEDIES: Readonly<Record<string, (node: string) => string>> = {
   NodeName: () => "the pod is pinned to a node: remove spec.nodeName",
 };
 
-function adviseOnShortage({ resource, asked: requested, free, missing, allocatable, share: freeFraction, exceedsNode }: Shortage): string {
+function adviseOnShortage({ resource, asked, free, missing, allocatable, share, exceedsNode }: Shortage): string {
   if (resource === "pods") return `the node takes ${allocatable} pods and is full: delete one of them, or add a node`;
-  const lowerRequestAdvice = freeFraction > 0 ? `lower the pod's request of ${resource} from ${requested} to ${free} or less, or ` : "";
+  const lowerRequestAdvice = share > 0 ? `lower the pod's request of ${resource} from ${asked} to ${free} or less, or ` : "";
   if (exceedsNode)
-    return `${lowerRequestAdvice}add a node with at least ${requested} of ${resource}; even empty, this one has only ${allocatable}`;
+    return `${lowerRequestAdvice}add a node with at least ${asked} of ${resource}; even empty, this one has only ${allocatable}`;
   return `${lowerRequestAdvice}free ${missing} of ${resource} by deleting other pods there, or add a node`;
 }
 
 /** Lists everything that must change for one node, or for every node, to accept the pod. */
-export const listRemedies = (rejections: readonly PluginRejection[], node: string): readonly string[] =>
-  rejections.flatMap(({ plugin, reasons, shortages = [] }) =>
+export const listRemedies = (refusals: readonly PluginRefusal[], node: string): readonly string[] =>
+  refusals.flatMap(({ plugin, reasons, shortages = [] }) =>
     shortages.length > 0 ? shortages.map(adviseOnShortage) : [REMEDIES[plugin]?.(node) ?? `${plugin} says: ${reasons.join(", ")}`],
   );
 
-/** Returns the node with the fewest rejection reasons and, among those, the smallest shortage. */
+/** Returns the node with the fewest reasons for refusing the pod and, among those, the smallest shortage. */
 export function closestFittingNode(nodes: readonly NodeResult[]): NodeResult | undefined {
-  const countReasons = ({ refusals: rejections }: NodeResult): number => rejections.flatMap(({ reasons }) => reasons).length;
-  // Each shortage adds the fraction of the request that is missing, plus 1 if deleting other pods could not make enough room.
-  const shortageScore = ({ refusals: rejections }: NodeResult): number =>
-    rejections
-      .flatMap(({ shortages = [] }) => shortages)
-      .reduce((sum, { share: freeFraction, exceedsNode }) => sum + (exceedsNode ? 2 : 1) - freeFraction, 0);
-  return [...nodes].sort((a, b) => countReasons(a) - countReasons(b) || shortageScore(a) - shortageScore(b))[0];
+  const countReasons = ({ refusals }: NodeResult): number => refusals.flatMap(({ reasons }) => reasons).length;
+  const sumShortages = ({ refusals }: NodeResult): number =>
+    refusals.flatMap(({ shortages = [] }) => shortages).reduce((sum, shortage) => sum + weighShortage(shortage), 0);
+  return [...nodes].sort((a, b) => countReasons(a) - countReasons(b) || sumShortages(a) - sumShortages(b))[0];
+}
+
+/** A shortage weighs more if deleting other pods could not make enough room. */
+function weighShortage({ share, exceedsNode }: Shortage): number {
+  const missingShare = 1 - share;
+  return exceedsNode ? missingShare + 1 : missingShare;
 }

@@ -1,11 +1,11 @@
 import { useFetchedJson } from "../parts/asked.js";
-import { closestFittingNode, listRemedies, type NodeResult, type PluginRejection } from "./advice.js";
+import { closestFittingNode, listRemedies, type NodeResult, type PluginRefusal } from "./advice.js";
 
 /** As `trimast why --json` prints it. */
 interface Explanation {
   readonly node: string;
   readonly message: string;
-  readonly everywhere?: PluginRejection;
+  readonly everywhere?: PluginRefusal;
   readonly nodes: readonly NodeResult[];
 }
 
@@ -57,7 +57,7 @@ export function PodPlaces({ pod }: { readonly pod: string }) {
   );
 }
 
-function Refusal({ plugin, reasons, shortages = [] }: PluginRejection) {
+function Refusal({ plugin, reasons, shortages = [] }: PluginRefusal) {
   const lines = shortages.length > 0 ? shortages : reasons.map((reason) => ({ reason, text: "" }));
   return (
     <>

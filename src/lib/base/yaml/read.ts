@@ -28,8 +28,7 @@ const TOKENS_PER_YIELD = 1_000;
 
 /** Describes why the input was rejected. */
 export interface YamlReadError {
-  /** Marks the result as an error. Successful results have the kind "document" or "documents". */
-  readonly kind: "fault";
+  readonly kind: "error";
   /** The YAML library's error code, or TOO_DEEP or TOO_LONG. */
   readonly code: string;
   readonly message: string;
@@ -42,19 +41,19 @@ interface YamlOptions
   extends Pick<ParseOptions, "uniqueKeys">,
     Pick<DocumentOptions, "version" | "logLevel">,
     Pick<SchemaOptions, "schema"> {
-  /** How to handle further documents after the first. "ignored" skips them, and "refused" (the default) returns a MULTIPLE_DOCS error. */
-  readonly further?: "ignored" | "refused";
+  /** By default, a second document is a MULTIPLE_DOCS error. */
+  readonly extraDocuments?: "ignored" | "refused";
   /** If set, a CR without LF does not end a line, for compatibility with Trimast 0.3.0 and earlier. */
   readonly keepsLoneCr?: boolean;
 }
 
-/** Parses one document synchronously. `runAll` runs the generator to completion. */
+/** Parses one document synchronously. */
 export const readYaml = (text: string, options: YamlOptions = {}): YamlReadResult => runAll(readYamlSteps(text, options));
 
 /** Like `readYaml`, but as a generator that yields regularly, so that the caller can let the event loop run. */
 export function* readYamlSteps(text: string, { keepsLoneCr = false, ...options }: YamlOptions = {}): Steps<YamlReadResult> {
   const parsed = yield* parseTokens(keepsLoneCr ? text : normalizeLoneCr(text), 1);
-  return parsed.kind === "fault" ? parsed : withoutStackTraces(() => composeFirst(parsed, options));
+  return parsed.kind === "error" ? parsed : withoutStackTraces(() => composeFirst(parsed, options));
 }
 
 /** Parses all documents of a file, including empty ones. The nesting and token limits apply as in `readYaml`. */
@@ -62,7 +61,7 @@ export function readYamlDocuments(
   text: string,
 ): { readonly kind: "documents"; readonly documents: readonly Document[]; readonly lines: LineCounter } | YamlReadError {
   const parsed = runAll(parseTokens(normalizeLoneCr(text), Number.POSITIVE_INFINITY));
-  if (parsed.kind === "fault") return parsed;
+  if (parsed.kind === "error") return parsed;
   const { tokens, lines } = parsed;
   const documents = withoutStackTraces(() => [...new Composer().compose(tokens, true, text.length)]);
   const error = documents.map(firstError).find((first) => first !== undefined);
@@ -123,7 +122,7 @@ function withoutStackTraces<T>(compose: () => T): T {
 }
 
 const createError = (lines: LineCounter, offset: number, code: string, message: string): YamlReadError => ({
-  kind: "fault",
+  kind: "error",
   code,
   message,
   ...lines.linePos(offset),
@@ -153,7 +152,7 @@ function firstError({ errors }: Document): YAMLError | undefined {
   return errors.find(({ code, pos }) => code === "BAD_SCALAR_START" && pos[0] === first?.pos[0]) ?? first;
 }
 
-function composeFirst(parsed: Tokens, { further = "refused", ...options }: YamlOptions): YamlReadResult {
+function composeFirst(parsed: Tokens, { extraDocuments: further = "refused", ...options }: YamlOptions): YamlReadResult {
   const { tokens, lines, text } = parsed;
   const documents = new Composer(options).compose(tokens, true, text.length);
   // The `true` above makes the composer yield a document even for empty input.

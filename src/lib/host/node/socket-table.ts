@@ -62,10 +62,8 @@ export async function* findClients(connections: readonly AddressPairs[], read: R
     if (pendingByAddress.size === 0) return;
     for await (const rows of read(table)) {
       for (const columns of [...servers].flatMap((server) => findRowsWithAddress(rows, server))) {
-        const [index, inode] = [
-          pendingByAddress.get(`${columns[CLIENT_COLUMN]} ${columns[SERVER_COLUMN]}`),
-          columns[INODE_COLUMN] ?? CLOSED_INODE,
-        ];
+        const index = pendingByAddress.get(`${columns[CLIENT_COLUMN]} ${columns[SERVER_COLUMN]}`);
+        const inode = columns[INODE_COLUMN] ?? CLOSED_INODE;
         if (index === undefined || inode === CLOSED_INODE) continue;
         for (const { client, server } of connections[index] ?? []) pendingByAddress.delete(`${client} ${server}`);
         yield { index, uid: Number(columns[USER_COLUMN]), inode };
@@ -98,7 +96,8 @@ export function toAddressPairs({ remoteAddress = "", remotePort = 0, localAddres
     const formatAddress = (ip: Ip, port: number): string => `${hexAddress([...prefix, ...unmappedBytes(ip)])}:${hexPort(port)}`;
     return { client: formatAddress(remote, remotePort), server: formatAddress(local, localPort) };
   };
-  return unmappedBytes(remote).length === WORD_BYTES ? [formatPair([]), formatPair(MAPPED_PREFIX)] : [formatPair([])];
+  const isIpv4 = unmappedBytes(remote).length === WORD_BYTES;
+  return isIpv4 ? [formatPair([]), formatPair(MAPPED_PREFIX)] : [formatPair([])];
 }
 /** The tables omit IPv6 zones, such as %eth0 in fe80::1%eth0. */
 const parseIpWithoutZone = (address: string): Ip | undefined => parseIp(address.split("%", 1)[0] ?? "");

@@ -62,7 +62,7 @@ function hasProof(socket: Socket, firstChunk: Buffer, boundNs: bigint): boolean 
  * socket's owner. Both checks resolve to undefined to accept the connection, or to the reason for rejecting it. The check
  * consumes no data from the socket. This function must be called after the port is bound.
  */
-export function admitByProof(admit: AdmitSocket): AdmitSocket {
+export function admitByProof(admitBySocketOwner: AdmitSocket): AdmitSocket {
   const boundNs = process.hrtime.bigint();
   return (socket) =>
     new Promise((resolve) => {
@@ -72,8 +72,8 @@ export function admitByProof(admit: AdmitSocket): AdmitSocket {
         socket.off("readable", peek);
         resolve(rejectionReason);
       };
-      const fallBackToAdmit = (): void => {
-        if (!hasFallenBack) void admit(socket).then(finish);
+      const fallBackToSocketOwner = (): void => {
+        if (!hasFallenBack) void admitBySocketOwner(socket).then(finish);
         hasFallenBack = true;
       };
       const peek = (): void => {
@@ -81,9 +81,9 @@ export function admitByProof(admit: AdmitSocket): AdmitSocket {
         if (firstChunk === null) return finish("the connection is gone");
         socket.unshift(firstChunk);
         if (hasProof(socket, firstChunk, boundNs)) finish(undefined);
-        else fallBackToAdmit();
+        else fallBackToSocketOwner();
       };
-      const timer = setTimeout(fallBackToAdmit, PROOF_WAIT_MS).unref();
+      const timer = setTimeout(fallBackToSocketOwner, PROOF_WAIT_MS).unref();
       socket.once("readable", peek);
     });
 }

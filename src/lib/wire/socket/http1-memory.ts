@@ -60,7 +60,7 @@ class Http1MemoryAccount implements MemoryAccount {
   /** Counts a chunk of data from the socket, before Node parses it. */
   readonly countChunk = ({ length }: Buffer): void => {
     const request = this.#request;
-    const isBetweenRequests = request?.complete !== false;
+    const isBetweenRequests = request === undefined || request.complete;
     if (isBetweenRequests) {
       this.#partialHeadBytes += length;
     } else if (isChunked(request)) {
@@ -87,8 +87,12 @@ class Http1MemoryAccount implements MemoryAccount {
     const releaseRequest = (): void => {
       // The parser may retain trailers too, and `#parserMemory` does not track them. Close the connection to free them.
       if (request.rawTrailers.length > 0) return this.#socket.destroySoon();
-      if (this.#request === request && isChunked(request)) this.#partialHeadBytes = 0;
-      if (this.#request === request) this.#request = undefined;
+      const isLatestRequest = this.#request === request;
+      if (isLatestRequest) {
+        // The bytes that were counted as possible trailers were all part of the body.
+        if (isChunked(request)) this.#partialHeadBytes = 0;
+        this.#request = undefined;
+      }
       this.chargeRequestState(-bytes);
     };
     // The request's body may still be arriving after the response has ended.
@@ -102,10 +106,10 @@ class Http1MemoryAccount implements MemoryAccount {
   #finishHead({ url = "", rawHeaders }: IncomingMessage): number {
     let textBytes = url.length;
     for (const text of rawHeaders) textBytes += text.length;
-    // `rawHeaders` can understate what the parser has stored, because Node drops excess header lines, and answers some requests
-    // itself without emitting an event. Use the number of received bytes if it is greater. Exclude the last chunk from that
-    // number, because it may contain a body.
-    const bytes = Math.max(textBytes, this.#partialHeadBytes - this.#lastChunkBytes);
+    // The last chunk is left out, because it may contain a body.
+    const receivedBytes = this.#partialHeadBytes - this.#lastChunkBytes;
+    // The parser may have stored more than `rawHeaders` shows: Node drops excess header lines, and responds to some requests by itself.
+    const bytes = Math.max(textBytes, receivedBytes);
     const lines = rawHeaders.length / 2;
     this.#parserMemory.recordHead(lines, bytes);
     this.#partialHeadBytes = 0;

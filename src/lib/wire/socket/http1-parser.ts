@@ -9,8 +9,8 @@ const SLOTS = 32;
 /** Tracks an upper bound on the memory that one connection's parser retains. */
 export class ParserSlots {
   /**
-   * The heads that have not been completely overwritten, oldest first. Each has fewer lines than the one before. `cumulativeBytes` is
-   * the size of a head plus the sizes of all earlier heads in this list.
+   * The heads that may still occupy slots, oldest first. After heads of 20 and 5 lines, for example, both are listed, because the second
+   * has overwritten only 5 lines of the first. `cumulativeBytes` is the size of a head plus that of all earlier ones in this list.
    */
   readonly #heads: { readonly lines: number; readonly cumulativeBytes: number }[] = [];
 
@@ -19,6 +19,7 @@ export class ParserSlots {
   }
   recordHead(headerLines: number, bytes: number): void {
     const lines = Math.min(headerLines, SLOTS);
+    // The new head completely overwrites each earlier one that has no more lines.
     while ((this.#heads.at(-1)?.lines ?? Number.POSITIVE_INFINITY) <= lines) this.#heads.pop();
     this.#heads.push({ lines, cumulativeBytes: this.bytes + bytes });
   }

@@ -87,17 +87,18 @@ export class ResponseQueue {
     const previous = this.#progress;
     this.#progress = new Map();
     for (const account of this.#memory.accounts) {
-      // Each account tracks the memory of one connection. `lastReportedBytes` is its `heldBytes` as of the `recount` in `#poll`. Subtract
-      // the state of its open requests, such as their headers, because that memory is not freed when the client reads.
+      // The state of open requests, such as their headers, does not count, because it is not freed when the client reads.
       const bufferedBytes = account.lastReportedBytes - (account.requestStateBytes ?? 0);
       if (bufferedBytes < STALLED_BYTES_MIN) continue;
       const { heldBytes, sentBytes } = account;
       const last = previous.get(account);
-      const stalledMs = last?.heldBytes === heldBytes && last.sentBytes === sentBytes ? last.stalledMs + MEMORY_POLL_MS : 0;
-      if (stalledMs < STALLED_MS_MAX || this.#hasFreeMemory) this.#progress.set(account, { heldBytes, sentBytes, stalledMs });
-      else {
+      const isUnchanged = last !== undefined && last.heldBytes === heldBytes && last.sentBytes === sentBytes;
+      const stalledMs = isUnchanged ? last.stalledMs + MEMORY_POLL_MS : 0;
+      if (stalledMs >= STALLED_MS_MAX && !this.#hasFreeMemory) {
         this.#memory.unregister(account);
         account.disconnect();
+      } else {
+        this.#progress.set(account, { heldBytes, sentBytes, stalledMs });
       }
     }
   }

@@ -49,7 +49,7 @@ export function nodeDiskBackend(findFolder: (nodeName: string) => VolumeFolder |
         claim: `${metadata.namespace}/${metadata.name}`,
         bytes: storageBytesOf(spec.resources?.requests),
         // A block volume is stored as a disk image file, and any other volume as a directory.
-        isDisk: spec.volumeMode === "Block",
+        isBlockDevice: spec.volumeMode === "Block",
       };
       const created = await requireFolder(nodeName).create(volumeNameOf(claim), request);
       return "impossible" in created ? created : { path: created.path, label: [HOSTNAME_LABEL, nodeName] };

@@ -25,11 +25,9 @@ export function remoteVolumeFolder(client: RestClient, nodeName: string): Volume
     });
   };
   return {
-    create: async (name, { claim, bytes, isDisk }) => {
-      // `claim` identifies the PVC, and `isDisk` requests a block device.
-      const responseText = await call(name, "make", { claim, bytes: String(bytes), disk: String(isDisk) });
+    create: async (name, { claim, bytes, isBlockDevice }) => {
+      const responseText = await call(name, "make", { claim, bytes: String(bytes), disk: String(isBlockDevice) });
       const { path, impossible } = JSON.parse(responseText) as { readonly path?: unknown; readonly impossible?: unknown };
-      // `impossible` is the reason why the node can never provide this volume.
       if (typeof impossible === "string") return { impossible };
       if (typeof path !== "string" || !isVolumePath(path, name)) throw new Error(`node ${nodeName} returned an invalid volume path`);
       return { path };
@@ -63,7 +61,7 @@ export async function handleVolumeRequest(
     );
   switch (action) {
     case "make":
-      return respond(folder.create(name, { claim, bytes: BigInt(size), isDisk: query.get("disk") === "true" }));
+      return respond(folder.create(name, { claim, bytes: BigInt(size), isBlockDevice: query.get("disk") === "true" }));
     case "grow":
       return respond(folder.grow(name, BigInt(size)));
     case "note":

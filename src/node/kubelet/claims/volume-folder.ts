@@ -11,8 +11,11 @@ export type CreateVolumeResult = { readonly path: string } | { readonly impossib
  * `claim` identifies its PVC in the form NAMESPACE/NAME.
  */
 export interface VolumeFolder {
-  /** Creates the volume: a raw block device if `isDisk` is true (for a PVC with `volumeMode: Block`), and otherwise a directory. */
-  create(name: string, request: { readonly claim: string; readonly bytes: bigint; readonly isDisk: boolean }): Promise<CreateVolumeResult>;
+  /** Creates the volume: a raw block device if `isBlockDevice` is true (for a PVC with `volumeMode: Block`), and otherwise a directory. */
+  create(
+    name: string,
+    request: { readonly claim: string; readonly bytes: bigint; readonly isBlockDevice: boolean },
+  ): Promise<CreateVolumeResult>;
   /** Grows a block volume to at least `bytes`. It does not apply to directories, which have no size of their own. */
   grow(name: string, bytes: bigint): Promise<void>;
   /** Adds the metadata file that links a volume to its PVC. Volumes that older Trimast versions created have none. */
@@ -25,12 +28,12 @@ export interface VolumeFolder {
  * small metadata file next to each volume records its PVC.
  */
 export const volumeFolder = (root: string): VolumeFolder => ({
-  create: async (name, { claim, bytes, isDisk }) => {
+  create: async (name, { claim, bytes, isBlockDevice }) => {
     const path = join(root, name);
-    if (isDisk && !(await hasLoopDevices())) return { impossible: NO_LOOP_DEVICES };
+    if (isBlockDevice && !(await hasLoopDevices())) return { impossible: NO_LOOP_DEVICES };
     await mkdir(root, { recursive: true });
     await writeFile(volumeMetadataPath(path), formatVolumeMetadata(claim), { mode: 0o600 });
-    if (isDisk) await createSparseFile(path, bytes);
+    if (isBlockDevice) await createSparseFile(path, bytes);
     else {
       await mkdir(path, { recursive: true });
       // The pod may run as any user. This is safe because other local users cannot enter the parent directory.

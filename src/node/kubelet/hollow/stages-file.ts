@@ -25,8 +25,7 @@ const YAML_TRUE = /^(?:true|yes|y|on)$/i;
 export function parseStages(text: string, file: string): readonly Stage[] {
   const error: YamlFile["error"] = ({ line, col }, message) => new StageError(`${file}:${line}:${col}: ${message}`);
   const parsed = readYamlDocuments(text);
-  // The parser returns a YAML syntax error as a result of the kind "fault", with its line and column.
-  if (parsed.kind === "fault") throw error(parsed, parsed.message);
+  if (parsed.kind === "error") throw error(parsed, parsed.message);
   const documents = parsed.documents.filter(({ contents }) => !isEmpty(contents));
   if (documents.length > STAGES_MAX) throw new StageError(`${file}: ${documents.length} stages; at most ${STAGES_MAX}`);
   return documents.map((document) => {

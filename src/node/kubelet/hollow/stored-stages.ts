@@ -28,8 +28,7 @@ export function parseStoredStages(text: string, file: string): StoredStages {
     };
   } catch (error) {
     if (legacyStages === undefined) throw error;
-    // Only the old parser accepts the file. Use its result, and report the current parser's error as a warning, followed by
-    // a note that the file was parsed by the rules of version 0.3.0.
+    // Only the old parser accepts the file, so the current parser's error becomes a warning.
     return { stages: legacyStages, warning: `${(error as Error).message}. The stored text is read as by release 0.3.0` };
   }
 }

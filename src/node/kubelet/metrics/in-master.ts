@@ -20,12 +20,13 @@ export function createMetricsHandler(deps: {
 }): (url: string) => Promise<MetricsResponse> {
   const { client, clock } = deps;
   const kubelets = new Kubelets(deps);
-  // Returns the current time in the format of metav1.Time.
   const now = (): string => timeText(clock.wallMs());
   return async (url) => {
     const request = parseMetricsRequest("GET", url);
-    // Discovery and availability checks need no usage data. The parsed request has a `path` only if it names no resource.
-    if (!isUsageRequest(url) || "path" in request) return buildMetricsResponse(url, { nodes: () => [], pods: () => [], measured: [], now });
+    const namesNoResource = "path" in request;
+    // Discovery and availability checks need no usage data.
+    if (!isUsageRequest(url) || namesNoResource) return buildMetricsResponse(url, { nodes: () => [], pods: () => [], measured: [], now });
+
     const { items: nodes } = await client.resource<Node>(RESOURCES.nodes).list(CACHED);
     const hollowNodes = nodes.filter(isHollowNode);
     // A hollow node's usage is that of its pods.
@@ -35,10 +36,13 @@ export function createMetricsHandler(deps: {
     return buildMetricsResponse(url, { nodes: () => hollowNodes, pods: () => pods, measured, now });
   };
 }
-/**
- * Returns whether to scrape the node's kubelet. A Trimast node reports its optional features (add-ons), which must include
- * "metrics". An upstream kubelet reports none, and is scraped unless a label disables that. Nodes that are not ready are
- * skipped, because every response would wait for their timeout.
- */
-const shouldScrape = (node: Node): boolean =>
-  !isHollowNode(node) && isNodeReady(node) && (reportsAddons(node) ? hasAddon(node, "metrics") : !isAddonDisabled(node, "metrics"));
+
+function shouldScrape(node: Node): boolean {
+  if (isHollowNode(node)) return false;
+  // Every response would wait for the timeout of a node that is not ready.
+  if (!isNodeReady(node)) return false;
+  // A Trimast node reports which of its optional features (add-ons) are enabled.
+  if (reportsAddons(node)) return hasAddon(node, "metrics");
+  // An upstream kubelet is scraped unless a label disables that.
+  return !isAddonDisabled(node, "metrics");
+}

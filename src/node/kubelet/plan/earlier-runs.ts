@@ -30,14 +30,13 @@ export function restoreRunsFromStatus(pod: Pod, observed: Observed): Observed {
   return { ...observed, runs };
 }
 
-/**
- * Merges runs, newest first. A run from the status is added only if the runtime does not know it, and if it is older than
- * any run that has not exited yet.
- */
+/** Adds the runs that only the status knows to those of the runtime, and returns all of them, newest first. */
 function mergeRuns(runtimeRuns: readonly ContainerRun[], reported: readonly ContainerRun[]): readonly ContainerRun[] {
-  const isMissingFromRuntime = ({ id, attempt }: ContainerRun): boolean =>
-    runtimeRuns.every((run) => run.id !== id && run.attempt !== attempt && (run.state === "exited" || run.attempt > attempt));
-  const mergedRuns = [...runtimeRuns, ...reported.filter(isMissingFromRuntime)].sort((a, b) => b.attempt - a.attempt);
+  const isKnownToRuntime = ({ id, attempt }: ContainerRun): boolean => runtimeRuns.some((run) => run.id === id || run.attempt === attempt);
+  // The newest run determines the container's state, so a restored run must not sort before one that is still alive.
+  const hidesLiveRun = ({ attempt }: ContainerRun): boolean => runtimeRuns.some((run) => run.state !== "exited" && run.attempt < attempt);
+  const lostRuns = reported.filter((run) => !isKnownToRuntime(run) && !hidesLiveRun(run));
+  const mergedRuns = [...runtimeRuns, ...lostRuns].sort((a, b) => b.attempt - a.attempt);
   // A stale status may list old runs that the kubelet has since garbage-collected, so drop those.
   return mergedRuns.filter((run, i) => i < REPORTED_RUNS || runtimeRuns.includes(run));
 }
@@ -51,9 +50,8 @@ function reportedRuns(status: ContainerStatus, requestedImage: string): readonly
     sandboxId: "",
     attempt: status.restartCount - i,
     crashes: 0,
-    // The status does not record whether a restart of all of the pod's containers (the RestartAllContainers action) started this run.
+    // These two fields track the RestartAllContainers action, which the status does not record.
     isWithAll: false,
-    // Nor does it record the time of the last such restart that the kubelet knew of when it started this run.
     knownAllMs: undefined,
     state: "exited",
     image: status.image,

@@ -64,13 +64,17 @@ async function mount({ device, folder }: Disk, { fsType, isReadOnly, flags }: Di
       contentType === undefined || contentType === type ? error.message : `it holds ${contentType}, and the volume's fsType is ${type}`;
     throw new ConfigError(`cannot mount ${device}: ${why}`, { cause: error });
   });
-  if (existingMode === undefined || existingMode === mode) return;
-  await runProgram("mount", ["-o", mode === "ro" ? "remount,bind,ro" : "remount,rw", "--", folder], LONG_TIMEOUT).catch(
-    async (error: Error) => {
-      await runProgram("umount", [folder], LONG_TIMEOUT);
-      throw new ConfigError(`cannot mount ${device}: ${error.message}`, { cause: error });
-    },
-  );
+  if (existingMode !== undefined && existingMode !== mode) await remount({ device, folder }, mode);
+}
+
+/** Changes the mode of a mount. If that fails, it unmounts the folder, so that no pod gets the volume in the wrong mode. */
+async function remount({ device, folder }: Disk, mode: "ro" | "rw"): Promise<void> {
+  try {
+    await runProgram("mount", ["-o", mode === "ro" ? "remount,bind,ro" : "remount,rw", "--", folder], LONG_TIMEOUT);
+  } catch (error) {
+    await runProgram("umount", [folder], LONG_TIMEOUT);
+    throw new ConfigError(`cannot mount ${device}: ${(error as Error).message}`, { cause: error });
+  }
 }
 
 /** Returns the mode of the device's superblock, or undefined if it is not mounted. */
@@ -84,7 +88,7 @@ async function format(device: string, type: string): Promise<void> {
   const backupSuperblock = await findBackupSuperblock(device);
   if (backupSuperblock !== undefined)
     throw new ConfigError(
-      `${device} has a backup superblock of ${backupSuperblock.type}, so it will not be formatted: repair it with ${backupSuperblock.repair}, or run mkfs.${type} on it if its data may be erased`,
+      `${device} has a backup superblock of ${backupSuperblock.type}, so it will not be formatted: repair it with ${backupSuperblock.repairCommand}, or run mkfs.${type} on it if its data may be erased`,
     );
   await runProgram(`mkfs.${type}`, [...(FILE_SYSTEMS.get(type)?.mkfsOptions ?? []), device], LONG_TIMEOUT);
 }

@@ -17,7 +17,7 @@ interface SuperblockLayout {
   offsets(deviceBytes: number): readonly number[];
   isSuperblock(bytes: Buffer): boolean;
   /** The command that repairs this file system. */
-  readonly repair: string;
+  readonly repairCommand: string;
 }
 const LAYOUTS: readonly SuperblockLayout[] = [
   {
@@ -31,7 +31,7 @@ const LAYOUTS: readonly SuperblockLayout[] = [
     // The magic (s_magic, 0x38) has only two bytes, so s_log_block_size (0x18) and s_rev_level (0x4c) must be plausible
     // too.
     isSuperblock: (bytes) => bytes.readUInt16LE(0x38) === 0xef53 && bytes.readUInt32LE(0x18) <= 2 && bytes.readUInt32LE(0x4c) <= 1,
-    repair: "e2fsck",
+    repairCommand: "e2fsck",
   },
   {
     type: "XFS",
@@ -43,18 +43,18 @@ const LAYOUTS: readonly SuperblockLayout[] = [
       return [...sizes, XFS_GROUP_BLOCKS_MAX].map((size) => size * 4 * KIB);
     },
     isSuperblock: (bytes) => bytes.toString("latin1", 0, 4) === "XFSB",
-    repair: "xfs_repair",
+    repairCommand: "xfs_repair",
   },
   {
     type: "btrfs",
     offsets: () => [64 * MIB, 256 * GIB],
     isSuperblock: (bytes) => bytes.toString("latin1", 0x40, 0x48) === "_BHRfS_M",
-    repair: "btrfs rescue super-recover",
+    repairCommand: "btrfs rescue super-recover",
   },
 ];
 
 /** Finds a file system that blkid misses because its beginning is damaged. Rejects if the device cannot be read. */
-export async function findBackupSuperblock(device: string): Promise<Pick<SuperblockLayout, "type" | "repair"> | undefined> {
+export async function findBackupSuperblock(device: string): Promise<Pick<SuperblockLayout, "type" | "repairCommand"> | undefined> {
   const deviceBytes = Number((await runProgram("blockdev", ["--getsize64", device])).stdout);
   const file = await open(device);
   try {

@@ -43,18 +43,21 @@ export async function requestClientCertificate(
   return pair;
 }
 
-/**
- * Requests a certificate with a bootstrap token. It uses a new key when joining, or if a request for a new key is still
- * pending and may have been approved. If that is denied because the node's name is bound to the current key, it retries
- * with the current key. If the retry is denied too, it throws the first denial.
- */
+/** Requests a certificate with a bootstrap token, and chooses the key for it. */
 export async function requestWithToken(credentials: HttpsOptions, node: NodeIdentity & { readonly isJoining?: boolean }): Promise<Pair> {
   const { directory, isJoining } = node;
-  if (!isJoining && PENDING_CERT_FILES.readKey(directory) === undefined) return requestClientCertificate(credentials, node, "current");
-  return requestClientCertificate(credentials, node, "new").catch((error: unknown) => {
-    if (!(error instanceof CertificateRefused) || CLIENT_CERT_FILES.readKey(directory) === undefined) throw error;
-    return requestClientCertificate(credentials, node, "current").catch((retryError: unknown) =>
-      Promise.reject(retryError instanceof CertificateRefused ? error : retryError),
-    );
-  });
+  // A pending key is tried first, because its request may have been approved while the node was down.
+  const prefersNewKey = isJoining || PENDING_CERT_FILES.readKey(directory) !== undefined;
+  if (!prefersNewKey) return requestClientCertificate(credentials, node, "current");
+
+  try {
+    return await requestClientCertificate(credentials, node, "new");
+  } catch (firstError) {
+    // The new key is denied if the node's name is still bound to the current one.
+    const canUseCurrentKey = firstError instanceof CertificateRefused && CLIENT_CERT_FILES.readKey(directory) !== undefined;
+    if (!canUseCurrentKey) throw firstError;
+    return requestClientCertificate(credentials, node, "current").catch((retryError: unknown) => {
+      throw retryError instanceof CertificateRefused ? firstError : retryError;
+    });
+  }
 }

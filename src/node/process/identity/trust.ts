@@ -75,10 +75,7 @@ export class NodeKeyRotator {
     return this.#informers.stop();
   }
 
-  /**
-   * Applies the ConfigMap's CA bundle and rotation request. `DelayedTask` would retry at a fixed interval if this returned false. This
-   * method schedules its own retries with exponential backoff instead, so it returns true even after a failed attempt.
-   */
+  /** Applies the ConfigMap's CA bundle and rotation request. After a failure, it schedules a retry with exponential backoff. */
   async #reconcile(): Promise<boolean> {
     const { log, nodeNames } = this.#options;
     const requested = this.#configMap?.metadata.annotations?.[ROTATION_ANNOTATION];
@@ -96,6 +93,7 @@ export class NodeKeyRotator {
         // One Node is enough to report the problem, even if this process simulates many.
         await this.#annotate(nodeNames.slice(0, 1), { [ROTATION_PROBLEM_ANNOTATION]: message });
     }
+    // This turns off the task's own retry, which has a fixed interval.
     return true;
   }
 
@@ -104,13 +102,7 @@ export class NodeKeyRotator {
     const ca = this.#configMap?.data?.["ca.crt"];
     if (access.ca === undefined) return;
     if (ca && ca !== this.#adoptedBundle && ca !== access.ca) {
-      // Test the bundle with a request first. An outdated bundle, from a restored backup or a lagging API server, would leave this
-      // node permanently unable to verify the API server.
-      const { servers, ...rest } = access;
-      // Omit `servers`, the list of all API servers, so that a failed handshake does not trigger a failover to another API server.
-      await withClient({ ...rest, ca, server: servers?.current ?? rest.server }, "kubelet", (client) =>
-        client.json({ method: "GET", path: "/version" }),
-      );
+      await this.#testCaBundle(ca);
       if (realNode !== undefined) saveCaBundle({ kubeconfig, directory: realNode.directory }, ca);
       Object.assign(access, { ca });
     }
@@ -120,17 +112,23 @@ export class NodeKeyRotator {
   }
 
   /**
-   * Applies one phase of a rotation, and confirms it by annotating the Nodes. The phases are "trust" (accept the new keys too), "sign"
-   * (use them) and "drop" (reject the old ones).
+   * Throws unless the API server can be verified with this bundle. An outdated bundle, from a restored backup or a lagging API server,
+   * would lock the node out permanently.
    */
-  async #applyAndConfirmPhase(request: RotationRequest): Promise<void> {
-    const { phase } = request;
-    // The node confirms the phase by copying this ID, which has the form "ROTATION-ID/PHASE", into its annotation.
-    const requestId = request.step;
-    // This is the hash of the new CA's public key. It is undefined if the token signing key is being rotated instead.
-    const newCaKeyHash = request.authority;
-    // The errors below are printed by `trimast rotate` after this node's name, so "it" means this node.
+  async #testCaBundle(ca: string): Promise<void> {
+    // The list of all API servers is left out, so that a failed handshake does not trigger a failover.
+    const { servers, ...access } = this.#options.access;
+    const server = servers?.current ?? access.server;
+    await withClient({ ...access, ca, server }, "kubelet", (client) => client.json({ method: "GET", path: "/version" }));
+  }
+
+  /**
+   * Applies one phase of a rotation, and confirms it by annotating the Nodes. The phases are "trust" (accept the new keys too), "sign"
+   * (use them) and "drop" (reject the old ones). `trimast rotate` prints the errors after this node's name.
+   */
+  async #applyAndConfirmPhase({ phase, step, authority: newCaKeyHash }: RotationRequest): Promise<void> {
     const { access, nodeNames, realNode } = this.#options;
+    // A rotation of the token signing key has no new CA, and only needs the pods' tokens renewed.
     if (newCaKeyHash !== undefined) {
       const bundle = readBundle(access.ca ?? "");
       const newCas = bundle.filter((cert) => publicKeyHash(cert) === newCaKeyHash);
@@ -140,7 +138,7 @@ export class NodeKeyRotator {
       if (phase === "drop" && bundle.length > newCas.length) throw new Error("it still trusts the old CA");
     }
     await realNode?.renewVolumes();
-    await this.#annotate(nodeNames, { [ROTATION_ANNOTATION]: requestId, [ROTATION_PROBLEM_ANNOTATION]: null });
+    await this.#annotate(nodeNames, { [ROTATION_ANNOTATION]: step, [ROTATION_PROBLEM_ANNOTATION]: null });
   }
   async #replaceCertificates(newCas: readonly X509Certificate[]): Promise<void> {
     const { access, kubeconfig, realNode } = this.#options;
@@ -149,6 +147,8 @@ export class NodeKeyRotator {
     if (isSignedByOldCa(realNode?.serving.issued)) realNode?.serving.replace();
     if (isSignedByOldCa(access.cert) && realNode !== undefined && usesBootstrappedCertificate(access, realNode))
       await replaceKey(access, realNode);
+
+    // The phase cannot be confirmed while an old certificate remains, so these errors cause a retry.
     if (isSignedByOldCa(access.cert))
       throw new Error(`its certificate is signed by the old CA: replace ${kubeconfig} with a master's kubeconfig`);
     if (isSignedByOldCa(realNode?.serving.issued))

@@ -16,7 +16,7 @@ export interface IngressAndBalancerContext extends Pick<IngressOptions, "ownServ
   /** True if the node can use the kernel's packet filter (nftables). */
   readonly hasFilter: boolean;
   /** The pods' default gateway, which is the node's own address in its pod CIDR. */
-  readonly gateway: string;
+  readonly podGatewayIp: string;
   /** Registers a server to be closed with the node. */
   closeWithNode<T extends { close(): void }>(server: T): T;
 }
@@ -29,24 +29,27 @@ export async function openIngressAndBalancers(options: NodeNetworkingOptions, co
   const { addons, nodeName, runtime } = options;
   const { address, ipv6Address, hasFilter, closeWithNode } = context;
   const addresses = (): readonly string[] => [options.address, ipv6Address()].filter((ip) => ip !== undefined);
-  // Each `report` call adds to what the node publishes about its addresses and open ports on its Node object.
   addons.report({ addresses: addresses(), hasFilter });
   // Start the Ingress controller first. Otherwise new load balancers could take the ports that it had before a restart.
   if (addons.has("ingress")) await openIngress(options, context);
   if (addons.has("load-balancer")) {
     const events = new CoreEventRecorder({ ...options, component: "trimast-proxy", host: nodeName });
     closeWithNode({ close: () => void events.stop() });
-    const balancerOptions = { ...options, events, network: runtime.network, address };
-    await closeWithNode(
-      new NodeBalancers({ ...balancerOptions, report: (balancers) => addons.report({ balancers, addresses: addresses() }) }),
-    ).start();
+    const loadBalancers = new NodeBalancers({
+      ...options,
+      events,
+      network: runtime.network,
+      address,
+      report: (balancers) => addons.report({ balancers, addresses: addresses() }),
+    });
+    await closeWithNode(loadBalancers).start();
   }
   addons.markReportComplete();
 }
 
 async function openIngress(
   options: NodeNetworkingOptions,
-  { gateway, closeWithNode, ownServices, nodeTopology }: IngressAndBalancerContext,
+  { podGatewayIp, closeWithNode, ownServices, nodeTopology }: IngressAndBalancerContext,
 ): Promise<void> {
   const { client, log, addons, runtime } = options;
   const retryOptions = { clock: options.clock, server: options.servers.current, timeoutMs: ACCESS_REVIEW_TIMEOUT_MS };
@@ -69,7 +72,7 @@ async function openIngress(
       ownServices,
       nodeTopology,
       network: runtime.network,
-      ownAddress: gateway,
+      ownAddress: podGatewayIp,
       report: (ports) => addons.report(ports),
     }),
   );

@@ -41,7 +41,7 @@ export interface NodeNetworkingOptions {
 /** `isFormer(nodeName)` returns whether this machine had that node name before it was renamed. */
 interface LocalCloudSettings extends Pick<LocalCloudOptions, "isFormer"> {
   /** The directory that contains the nodes' state directories. Nodes with the same key share one instance of the provider. */
-  readonly key: string;
+  readonly nodesRoot: string;
 }
 
 /** The host side of the pods' network interfaces, for any container runtime. */
@@ -50,5 +50,5 @@ export interface PodNetworkInterfaces extends Pick<ContainerRuntime, "network" |
    * True if an external container engine created the interfaces, so that they are not yet in the Linux interface group
    * `linkGroup`, by which the node's nftables rules recognize pod traffic.
    */
-  readonly lacksGroups?: true;
+  readonly lacksLinkGroup?: true;
 }

@@ -146,14 +146,14 @@ export class Traffic {
     this.#changed.push(() => plane.remove());
     const secondPlane = second === undefined || !hasFilter ? undefined : this.#nftables({ ...own, ...second }, undefined, "IPv6");
     if (secondPlane !== undefined) this.#changed.push(() => secondPlane.remove());
-    if (runtime.lacksGroups) this.#marks = new LinkMarks({ network, group: runtime.linkGroup, range: own.range });
+    if (runtime.lacksLinkGroup) this.#marks = new LinkMarks({ network, group: runtime.linkGroup, range: own.range });
     await this.markLinks();
     this.#enforcePolicies(own, hasFilter);
     const places = ownServices({ gateway, apiPort: api.port, names });
     const proxy = new ServiceProxy({
       ...{ clock, log, informers, network, plane, secondPlane, nodeName, address },
       own: places,
-      lacksRules: () => this.#tables.some(({ isMissing }) => isMissing),
+      lacksRules: () => this.#tables.some(({ isOutOfSync }) => isOutOfSync),
       ports: PROXY_PORTS,
       expected: this.#expected(),
       portTaken: this.#tellTakenPorts(),
@@ -169,7 +169,7 @@ export class Traffic {
     const ipv6Address = (): string | undefined => (secondPlane !== undefined && network.isMachine ? secondMachineAddress() : undefined);
     const openPorts = (): Promise<void> => this.#openPorts(proxy, own, { address, ipv6Address, hasFilter, ownServices: places });
     const { cloud } = this.#options;
-    const turn = cloud && (await takeTurn(cloud.key));
+    const turn = cloud && (await takeTurn(cloud.nodesRoot));
     if (turn !== undefined) this.#serve({ close: () => turn.end() });
     if (turn === undefined || turn.isFirst) return openPorts();
     this.#options.addons.markReportComplete();
@@ -187,7 +187,7 @@ export class Traffic {
   async #openPorts(
     proxy: ServiceProxy,
     own: NodeRange,
-    place: Omit<IngressAndBalancerContext, "gateway" | "closeWithNode" | "nodeTopology">,
+    place: Omit<IngressAndBalancerContext, "podGatewayIp" | "closeWithNode" | "nodeTopology">,
   ): Promise<void> {
     const { podDialSocket, cloud } = this.#options;
     const { network } = this.#options.runtime;
@@ -199,7 +199,7 @@ export class Traffic {
     await openIngressAndBalancers(this.#options, {
       ...place,
       nodeTopology: () => proxy.place(),
-      gateway: own.gateway,
+      podGatewayIp: own.gateway,
       closeWithNode: (server) => this.#serve(server),
     });
     if (cloud !== undefined && !this.#isClosed) await this.#runCloud(cloud);
