@@ -7,9 +7,9 @@ export const NODE_ANNOTATIONS = {
    * The node's Trimast version. It is set only with an external container runtime; the built-in runtime already reports
    * it as the runtime version.
    */
-  release: "trimast.dev/release",
+  version: "trimast.dev/release",
   /** A random ID of the running node process. It is set only on workers, where the system service restarts the process when it exits. */
-  run: "trimast.dev/run",
+  instanceId: "trimast.dev/run",
   /**
    * `trimast restart` copies the `run` ID here to make that process exit. The next process has a new ID, so it ignores
    * the request.

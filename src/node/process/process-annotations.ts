@@ -30,7 +30,7 @@ export function startProcessAnnotations(
   // way, so their instance ID is null, which removes the annotation.
   const instanceId = process.env[WORKER_VARIABLE] === undefined ? null : randomUUID();
   // The built-in container runtime already reports the Trimast version as its own, so no annotation is needed then.
-  const desiredAnnotations = { [NODE_ANNOTATIONS.run]: instanceId, [NODE_ANNOTATIONS.release]: hasBuiltInRuntime ? null : VERSION };
+  const desiredAnnotations = { [NODE_ANNOTATIONS.instanceId]: instanceId, [NODE_ANNOTATIONS.version]: hasBuiltInRuntime ? null : VERSION };
   const nodes = informers.of<Node>(RESOURCES.nodes, { fieldSelector: `metadata.name=${nodeName}` });
   const patchRequest = { method: "PATCH", path: `/api/v1/nodes/${nodeName}`, contentType: "application/merge-patch+json" } as const;
   const syncAnnotations = async (): Promise<boolean> => {
@@ -52,7 +52,7 @@ export function startProcessAnnotations(
     stop: async () => {
       task.stop();
       // Remove the version annotation: after a downgrade, the older version would not update it.
-      const body = { metadata: { annotations: { [NODE_ANNOTATIONS.release]: null } } };
+      const body = { metadata: { annotations: { [NODE_ANNOTATIONS.version]: null } } };
       if (!hasBuiltInRuntime)
         await client.json({ ...patchRequest, body, signal: AbortSignal.timeout(CLEANUP_TIMEOUT_MS) }).catch(logFailure);
     },

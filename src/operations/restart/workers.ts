@@ -17,7 +17,7 @@ const API_TIMEOUT_MS = 30_000;
 const POLL_MS = 500;
 
 /** A node process publishes its instance ID only if a systemd service will restart the process. */
-const readInstanceId = ({ metadata }: Node): string | undefined => metadata.annotations?.[NODE_ANNOTATIONS.run];
+const readInstanceId = ({ metadata }: Node): string | undefined => metadata.annotations?.[NODE_ANNOTATIONS.instanceId];
 
 /** Returns why a node cannot be restarted from here, with advice, or undefined if it can. */
 export function whyNotRestartable(node: Node): string | undefined {

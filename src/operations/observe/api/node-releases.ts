@@ -27,7 +27,7 @@ function parseTrimastVersion(runtime: string, annotatedVersion?: string): string
 }
 
 export const getNodeVersion = ({ metadata, status }: Node): string | null =>
-  parseTrimastVersion(status?.nodeInfo?.containerRuntimeVersion ?? "", metadata.annotations?.[NODE_ANNOTATIONS.release]);
+  parseTrimastVersion(status?.nodeInfo?.containerRuntimeVersion ?? "", metadata.annotations?.[NODE_ANNOTATIONS.version]);
 
 export const isReady = ({ status }: Node): boolean => status?.conditions?.some((c) => c.type === "Ready" && c.status === "True") === true;
 
