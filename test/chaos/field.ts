@@ -60,7 +60,7 @@ export class Field {
       leader: async () => (await this.leader())?.name,
       kill: (name) => this.kill(find(name)),
       pause: (name) => this.pause(find(name)),
-      cut: (side) => this.cut(side.map(find)),
+      partition: (side) => this.cut(side.map(find)),
       slow: (name, delayMs) => this.slow(find(name), delayMs),
       heal: async () => {
         await this.healAll();

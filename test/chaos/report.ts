@@ -7,7 +7,7 @@ const FINDINGS_TOLD = 20;
 
 export function reportText(r: ChaosReport): string {
   const count = (...names: readonly string[]): number =>
-    r.faults.filter((f) => names.some((n) => f.name.startsWith(n))).reduce((sum, f) => sum + Math.max(1, f.who.length), 0);
+    r.faults.filter((f) => names.some((n) => f.name.startsWith(n))).reduce((sum, f) => sum + Math.max(1, f.victims.length), 0);
   const lost = r.findings.filter((f) => f.rule === "lost").length;
   const longest = Math.max(0, ...r.gaps.map(lengthOf));
   return [

@@ -20,7 +20,7 @@ async function play(seed: number, count: number, leader: string | undefined) {
   const names = Array.from({ length: count }, (_, i) => `m${i + 1}`);
   const cut = async (side: readonly string[]) => side.forEach(harm);
   const nemesis: Nemesis = new Nemesis({
-    masters: { names, leader: async () => leader, kill: harm, pause: harm, slow: harm, cut, heal: async () => harmed.clear() },
+    masters: { names, leader: async () => leader, kill: harm, pause: harm, slow: harm, partition: cut, heal: async () => harmed.clear() },
     attacks: MINORITY_ATTACKS,
     random: seededRandom(seed),
     harmMs: 100,
@@ -87,8 +87,8 @@ describe("the audit", () => {
   }
   test("finds a write that one master loses after it was checked, and counts it once", async () => {
     const check = auditOf(50_000, 2, 10_001, 10_002);
-    expect(await check({})).toMatchObject({ lost: 0, unknown: [] });
-    expect(await check({ compacted: 2 })).toMatchObject({ lost: 0, unknown: [] });
+    expect(await check({})).toMatchObject({ lost: 0, uncheckedReasons: [] });
+    expect(await check({ compacted: 2 })).toMatchObject({ lost: 0, uncheckedReasons: [] });
     await check({ revisions: [10_001, 10_002] });
     expect(await check({})).toMatchObject({ lost: 1, examples: [{ master: "m2", revision: 50_000 }] });
   });
@@ -103,6 +103,6 @@ describe("the audit", () => {
     }
   });
   test.each([{ compacted: 2 }, { isDown: true }])("does not know with %o", async (state) => {
-    expect(await auditOf(2, 3)(state)).toMatchObject({ lost: 0, unknown: [expect.any(String)] });
+    expect(await auditOf(2, 3)(state)).toMatchObject({ lost: 0, uncheckedReasons: [expect.any(String)] });
   });
 });

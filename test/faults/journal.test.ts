@@ -15,7 +15,14 @@ import { ClientStats } from "../../src/testing/chaos/client.js";
 
 const SUBJECT = { side: "store", user: "app", verb: "put", resource: "a", subresource: "", name: "" } as const;
 const READ = { kind: "read", shown: [] } as const;
-const REPORT = { seed: 1, startMs: 0, endMs: 5_000, faults: [], masterProblems: [], audit: { lost: 0, examples: [], unknown: [] } };
+const REPORT = {
+  seed: 1,
+  startMs: 0,
+  endMs: 5_000,
+  faults: [],
+  masterProblems: [],
+  audit: { lost: 0, examples: [], uncheckedReasons: [] },
+};
 
 const newTally = (faults: readonly FaultRecord[] = []) => new ClientStats(faults, () => Promise.reject(new Error("no master")));
 const response = (atMs: number, more = {}) => ({ kind: "response", isWrite: false, isError: false, atMs, source: "m1", ...more }) as const;
@@ -52,7 +59,7 @@ test.each(["full", "gone"])("a journal that is %s makes the verdicts unknown", (
   expect(text).toMatch(new RegExp(`watches could not be checked\n.*not all acknowledged writes could be checked.*\n.*${state}`));
 });
 
-const CUT = { name: "cut", who: ["m1"], startMs: 1_100, endMs: 3_900, healedMs: 4_100 };
+const CUT = { name: "cut", victims: ["m1"], startMs: 1_100, endMs: 3_900, healedMs: 4_100 };
 async function reportOf(tally: ClientStats, faults: readonly FaultRecord[]): Promise<string> {
   await tally.evaluateRemainingWatches(REPORT.endMs);
   return formatChaosReport(PLAIN, { ...REPORT, faults, journalProblem: undefined, client: tally.summary });

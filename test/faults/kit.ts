@@ -10,7 +10,7 @@ export async function virtualCluster(options: ClusterOptions = {}): Promise<Virt
 
 /** Those of connections are in outages.test.ts. */
 export const kindsOf = (side: Side): readonly FaultKind[] =>
-  FAULT_KINDS.filter((kind) => getFaultDefinition(kind)[side] !== undefined && getFaultDefinition(kind).at !== "connection");
+  FAULT_KINDS.filter((kind) => getFaultDefinition(kind)[side] !== undefined && getFaultDefinition(kind).injectionPoint !== "connection");
 
 /** How a call has ended so far, without waiting for it. */
 export function outcomeOf(call: Promise<unknown>): { state: string } {

@@ -52,7 +52,7 @@ function judge(steps: readonly Step[], { endSecond = 60, faults = [FAULT], unkno
   const verdicts = resumptions.map(({ verdict }) =>
     "count" in verdict ? `${verdict.kind} ${verdict.count} from ${verdict.first?.revision}` : verdict.kind,
   );
-  return { verdicts, resumptions, gapMs: ledger.gapsMs.get(0) };
+  return { verdicts, resumptions, gapMs: ledger.maxDelayMsByFault.get(0) };
 }
 
 describe("after its master was killed, a client", () => {

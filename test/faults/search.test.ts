@@ -15,8 +15,8 @@ import {
   type Item,
   idOf,
   isExtraLeasedKey,
-  type Phase,
   PLAN_KINDS,
+  type StepRecord,
 } from "../../src/faults/search/index.js";
 import { type ClientEvent, FAULT_KINDS, getFaultDefinition, LEASES, validateFault } from "../../src/faults/table/index.js";
 
@@ -29,7 +29,7 @@ const object = (resource: string, name: string, body = {}, metadata = {}): Item 
 });
 const key = (name: string, text: string, isLeased = false): Item => ({ resource: "", name, text, isLeased });
 const snapshot = (...items: readonly Item[]) => new Map(items.map((item) => [idOf(item), item]));
-const phase = (items: readonly Item[], more: Partial<Phase> = {}): Phase => ({
+const phase = (items: readonly Item[], more: Partial<StepRecord> = {}): StepRecord => ({
   snapshot: snapshot(...items),
   events: [],
   changes: [],
@@ -38,7 +38,7 @@ const phase = (items: readonly Item[], more: Partial<Phase> = {}): Phase => ({
   hasExited: false,
   ...more,
 });
-function referenceOf(run: (n: number) => readonly Phase[]): Baseline {
+function referenceOf(run: (n: number) => readonly StepRecord[]): Baseline {
   const learned = buildBaseline([1, 2, 3].map(run));
   if (learned.kind !== "agreed") throw new Error(JSON.stringify(learned));
   return learned.baseline;
@@ -116,7 +116,7 @@ describe("states", () => {
 
   test("of runs with different objects are no reference", () => {
     const learned = buildBaseline([1, 2, 3].map((n) => [phase([]), phase(n === 2 ? [key("a", "1")] : [])]));
-    expect(learned).toMatchObject({ kind: "differ", phase: 1 });
+    expect(learned).toMatchObject({ kind: "differ", step: 1 });
   });
 });
 
@@ -241,7 +241,7 @@ test("what only a hidden state leads to may be missing, but not be left over", (
       { after: to, do: "release", fault: { kind: "watch-expire", side: "api" } },
     ] as const;
     const isOmission = createOmissionCheck(reference, { kind: "watch-expire", text: "", actions });
-    const found = findDifferences(reference.checkpoints[to]?.snapshot ?? new Map(), snapshot(...actual), reference.rules);
+    const found = findDifferences(reference.expectedAfterStep[to]?.snapshot ?? new Map(), snapshot(...actual), reference.rules);
     return found.filter((one) => !isOmission(one)).map((one) => one.object);
   };
   expect(alarms(1, 2, [])).toEqual([]);
@@ -297,7 +297,7 @@ describe("plans", () => {
       new Set([...FAULT_KINDS, "down", "restart", "pause", "second-fault"]),
     );
     const problems = faultsOf([...plans, ...storePlans]).map((fault) =>
-      validateFault({ ...fault, user: "program", ...(getFaultDefinition(fault.kind).needs === "revision" && { revision: 1 }) }),
+      validateFault({ ...fault, user: "program", ...(getFaultDefinition(fault.kind).extraParameter === "revision" && { revision: 1 }) }),
     );
     expect(problems.filter(Boolean)).toEqual([]);
   });

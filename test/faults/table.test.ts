@@ -17,7 +17,7 @@ const FAULT: ClientFault = { kind: "write-error", side: "api", user: "app" };
 const WRITE: RequestAttributes = { side: "api", user: "app", verb: "update", resource: "pods", subresource: "", name: "default/a" };
 
 test.each(FAULT_KINDS)("%s can be set on the sides of its row, and has that row in docs/faults.md", (kind) => {
-  const { needs, api, store, finds } = getFaultDefinition(kind);
+  const { extraParameter: needs, api, store, finds } = getFaultDefinition(kind);
   const fault = { ...FAULT, kind, ...(needs === "delay" && { delayMs: 1 }), ...(needs === "revision" && { revision: 1 }) };
   for (const side of ["api", "store"] as const)
     expect(validateFault({ ...fault, side }) === undefined).toBe(getFaultDefinition(kind)[side] !== undefined);

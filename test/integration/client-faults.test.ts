@@ -116,7 +116,7 @@ describe.skipIf(lacks(missingUnless(KUBECTL, "kubectl"), missingProgram("etcdctl
       ["--user app stale-list --revision 999999", "only at revision"],
       ["--user app write-error --pid 2", "--pid is for the fault kill"],
       ["--user app server-away", "trimast kill NAME for each master"],
-      ...FAULT_KINDS.filter((kind) => getFaultDefinition(kind).at === "connection").map(
+      ...FAULT_KINDS.filter((kind) => getFaultDefinition(kind).injectionPoint === "connection").map(
         (kind) => [`--user app ${kind}`, "all clients"] as const,
       ),
       ["--user app kill", "kill needs --pid"],

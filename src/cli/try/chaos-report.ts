@@ -50,7 +50,7 @@ function faultLines(style: Style, report: ChaosReport): readonly string[] {
     new Date(fault.startMs).toISOString().slice(11, -1),
     `+${formatSpan(startMs, fault.startMs)}`,
     fault.name,
-    fault.who.join(",") || "unknown",
+    fault.victims.join(",") || "unknown",
     formatSpan(fault.startMs, fault.endMs),
     formatSpan(fault.endMs, fault.healedMs),
     ...clientCells(report, i),
@@ -177,7 +177,7 @@ function formatFinding(
 /** Formats the `audit`, which checks that every acknowledged write is in the masters' history. */
 function lossLines(style: Style, { audit, client, journalProblem }: ChaosReport): readonly string[] {
   // These are the reasons why a lost write may have gone unnoticed.
-  const uncertainties = [...(journalProblem === undefined ? [] : [journalProblem]), ...audit.unknown];
+  const uncertainties = [...(journalProblem === undefined ? [] : [journalProblem]), ...audit.uncheckedReasons];
   if (audit.lost > 0) {
     const examples = audit.examples.map(({ side, resource, name, isGone: isDeletion, revision, master }) => {
       // `side` is "api" for a write through the Kubernetes API. Otherwise the write used the etcd API.

@@ -90,7 +90,7 @@ function listFaults(flags: ClientFaultFlags, out: Out): ExitCode {
   if (setFlag !== undefined) throw new CliError("TE0001", `--${setFlag} requires a fault as an argument`, { fix: LIST_FAULTS_ADVICE });
   const rows = FAULT_KINDS.map((kind) => {
     // An effect is undefined if the fault does not exist on that side.
-    const { api: apiEffect, store: storeEffect, needs: extraParameter, at: injectionPoint } = getFaultDefinition(kind);
+    const { api: apiEffect, store: storeEffect, extraParameter, injectionPoint } = getFaultDefinition(kind);
     const sides = [apiEffect && "API", storeEffect && "store"].filter(Boolean).join(", ");
     // This command cannot set a fault that acts on a whole connection. `trimast try` can, because it starts a test cluster of its own.
     const restriction = injectionPoint === "connection" ? " (only in trimast try and in test clusters)" : "";
@@ -109,7 +109,7 @@ function parseFault([kind = "", ...rest]: readonly string[], flags: ClientFaultF
       fix: "trimast fault",
     });
   }
-  const { api: apiEffect, needs: extraParameter } = getFaultDefinition(kind);
+  const { api: apiEffect, extraParameter } = getFaultDefinition(kind);
   if (flags.user === undefined)
     throw new CliError("TE0001", "--user is required: the client to inject the fault for", { fix: "trimast clients" });
   const delayMs = extraParameter === "delay" ? parseDurationFlag(rest.pop(), "the delay") : undefined;

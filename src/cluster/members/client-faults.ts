@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import { rm } from "node:fs/promises";
 import { resolve } from "node:path";
 import { type ClientsView, mergeFaults, summarizeClients } from "../../faults/conduct/index.js";
-import type { InjectorRequest, InjectorResponse } from "../../faults/injector/index.js";
+import { createSetRequest, type InjectorRequest, type InjectorResponse } from "../../faults/injector/index.js";
 import {
   type ClientFault,
   type FaultKind,
@@ -19,8 +19,6 @@ import type { ClusterView, MemberView } from "./view.js";
 // A client fault is an error that is injected into the requests of one user, such as a failed write or an expired
 // watch, to test that client. These functions set, end and list such faults through the control socket of each master
 // (control-plane process) on this machine. Inside each master, a component called the injector applies the faults.
-//
-// A `ClusterView` is the observed state of the cluster. Its `members` are the masters, and `file.spec` holds the cluster's settings.
 
 /** Thrown if a fault is invalid or cannot be set. The fault is then not active on any master. */
 export class ClientFaultError extends Error {
@@ -53,54 +51,66 @@ export function describeClientFault(fault: FaultView): string {
 
 /** Sets the fault on all masters that run on this machine. If that fails for any of them, removes it from the others and throws. */
 export async function setClientFault(view: ClusterView, requested: ClientFault): Promise<FaultView> {
+  const fault = completeAndValidate(view, requested);
+  const masters = selectMasters(view, fault);
+  // The ID is derived from the fault's fields, so that setting the same fault again replaces the earlier one.
+  const id = [fault.kind, fault.side, fault.user, fault.target, fault.verb, fault.name].filter(Boolean).join(" ");
+
+  const responses = await sendFault(masters, id, fault, view.dataDir);
+  const failedIndex = responses.findIndex(({ status }) => status === "rejected");
+  const faultOfEachMaster = responses.filter((result) => result.status === "fulfilled").flatMap(({ value }) => value.set ?? []);
+  const [activeFault] = mergeFaults(faultOfEachMaster);
+  if (failedIndex >= 0 || activeFault === undefined) {
+    await endClientFault(view, id);
+    const { reason } = responses[failedIndex] as PromiseRejectedResult;
+    throw new ClientFaultError(describeInjectorError(masters[failedIndex]?.name ?? "", reason));
+  }
+
+  // A fault can use up its hits immediately, on watches that are already open. Masters of older versions do not share their hit
+  // counts, so another master would inject it again when the client reconnects.
+  if (isFinished(activeFault)) await endClientFault(view, id);
+  return activeFault;
+}
+
+/** A fault with a lasting effect, such as holding back watch events, must stay set after its last hit. */
+const isFinished = (fault: FaultView): boolean => fault.hits >= maxHits(fault) && !getFaultDefinition(fault.kind).hasLastingEffect;
+
+/** Some faults, such as an expired watch, refer to a revision. It defaults to the current one. */
+function completeAndValidate(view: ClusterView, requested: ClientFault): ClientFault {
   const currentRevision = Math.max(1, ...view.members.map(({ status }) => status?.revision ?? 0));
-  // Some faults, such as an expired watch, refer to a revision. It defaults to the current one.
-  const needsRevision = isFaultKind(requested.kind) && getFaultDefinition(requested.kind).needs === "revision";
+  const needsRevision = isFaultKind(requested.kind) && getFaultDefinition(requested.kind).extraParameter === "revision";
   const fault = needsRevision ? { revision: currentRevision, ...requested } : requested;
-  const isFutureRevision = (fault.revision ?? 0) > currentRevision;
-  const problem = validateFault(fault) ?? (isFutureRevision ? `the store is only at revision ${currentRevision}` : undefined);
+
+  const problem = validateFault(fault);
   if (problem !== undefined) throw new ClientFaultError(problem);
-  const isConnectionLevelFault = getFaultDefinition(fault.kind).at === "connection";
-  if (isConnectionLevelFault)
+  if ((fault.revision ?? 0) > currentRevision) throw new ClientFaultError(`the store is only at revision ${currentRevision}`);
+  if (getFaultDefinition(fault.kind).injectionPoint === "connection")
     throw new ClientFaultError(
       `${fault.kind} is only available in trimast try and the trimast/testing library: ${CONNECTION_FAULT_ALTERNATIVES[fault.kind]}`,
     );
-  // A fault's `side` says whether it targets clients of the store or of the Kubernetes API, which not every master serves.
-  const servesFaultTarget = ({ name }: MemberView): boolean =>
-    fault.side === "store" || view.file.spec.masters.some((m) => m.name === name && m.apiUrl !== undefined);
-  const masters = runningMembers(view).filter(servesFaultTarget);
-  if (masters.length === 0)
-    throw new ClientFaultError(
-      "no master on this machine is running the Kubernetes API; to target clients of the store, use a store fault (--store)",
-    );
-  // The ID is derived from the fault's fields, so that setting the same fault again replaces the earlier one.
-  const id = [fault.kind, fault.side, fault.user, fault.target, fault.verb, fault.name].filter(Boolean).join(" ");
-  // A fault can be limited to a number of hits in the whole cluster, so the masters count their hits in a shared file. Each master
-  // is told the file's path and the index of its own counter in that file.
-  const counterFile = masters.length > 1 && view.dataDir !== undefined ? resolve(view.dataDir, `fault-${randomUUID()}.tally`) : undefined;
+  return fault;
+}
+
+/** Every master serves the store, but only some may serve the Kubernetes API. */
+function selectMasters(view: ClusterView, fault: ClientFault): readonly MemberView[] {
+  const servesApi = ({ name }: MemberView): boolean =>
+    view.file.spec.masters.some((spec) => spec.name === name && spec.apiUrl !== undefined);
+  const masters = runningMembers(view).filter((master) => fault.side === "store" || servesApi(master));
+  if (masters.length > 0) return masters;
+  throw new ClientFaultError(
+    "no master on this machine is running the Kubernetes API; to target clients of the store, use a store fault (--store)",
+  );
+}
+
+async function sendFault(masters: readonly MemberView[], id: string, fault: ClientFault, dataDir: string | undefined) {
+  // A fault can be limited to a number of hits in the whole cluster, so the masters count their hits in a shared file.
+  const counterFile = masters.length > 1 && dataDir !== undefined ? resolve(dataDir, `fault-${randomUUID()}.tally`) : undefined;
   const responses = await Promise.allSettled(
-    masters.map((master, counterIndex) => {
-      const sharedCounterField = counterFile !== undefined && { tally: { file: counterFile, seat: counterIndex } };
-      return sendToInjector(master, { kind: "set", id, fault, ...sharedCounterField });
-    }),
+    masters.map((master, index) => sendToInjector(master, createSetRequest(id, fault, counterFile, index))),
   );
   // The masters keep the deleted file open until the fault ends.
   if (counterFile !== undefined) await rm(counterFile, { force: true });
-  const failedIndex = responses.findIndex(({ status }) => status === "rejected");
-  // The `set` field of each response describes the fault as that master has set it.
-  const [activeFault] = mergeFaults(responses.flatMap((result) => (result.status === "fulfilled" ? (result.value.set ?? []) : [])));
-  if (failedIndex >= 0 || activeFault === undefined) {
-    await endClientFault(view, id);
-    throw new ClientFaultError(
-      describeInjectorError(masters[failedIndex]?.name ?? "", (responses[failedIndex] as PromiseRejectedResult).reason),
-    );
-  }
-  // A fault can use up its hits immediately, on watches that are already open. End it in that case: masters that run older Trimast
-  // versions count hits separately, so another master would inject it again when the client reconnects. The exception is a fault that
-  // holds back a response or watch events for as long as it is active, because ending it would release them.
-  const holdsBackResponses = getFaultDefinition(activeFault.kind).holds === true;
-  if (activeFault.hits >= maxHits(activeFault) && !holdsBackResponses) await endClientFault(view, id);
-  return activeFault;
+  return responses;
 }
 
 function describeInjectorError(master: string, error: unknown): string {

@@ -65,7 +65,7 @@ export async function toResource({ request, info, user, work, trail }: Asking, p
     warnings: new Set(found.version.deprecation === undefined ? [] : [found.version.deprecation]),
   };
   try {
-    if (api.interceptor?.isActive) return await api.interceptor.request(x, (own) => handleRequest(own, parts.actions));
+    if (api.interceptor?.isActive) return await api.interceptor.interceptRequest(x, (own) => handleRequest(own, parts.actions));
     return await handleRequest(x, parts.actions);
   } catch (error) {
     throw x.warnings.size === 0 ? error : new RefusedWithWarnings(error, new Map(warningHeaders(x.warnings)));

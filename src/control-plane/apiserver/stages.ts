@@ -140,7 +140,7 @@ const authorizeRequest: Stage = (passage, { authorizers, api }) => {
   const settle = ({ kind, reason }: { readonly kind: string; readonly reason: string }): ApiResponse | undefined => {
     passage.trail?.decided(kind === "allow" ? "allow" : "forbid", reason);
     if (kind === "allow") return undefined;
-    api.interceptor?.denied(passage.user, passage.info);
+    api.interceptor?.onDenied(passage.user, passage.info);
     return refused(passage, refusal(attributes, reason));
   };
   const decision = decide(authorizers, attributes);
@@ -153,7 +153,7 @@ const aggregateRequest: Stage = ({ request, info, user, work }, { elsewhere }) =
 
 const routeRequest: Stage = (passage, parts) => {
   const { request, info, user } = passage;
-  if (!info.isResource && parts.api.interceptor?.isActive) parts.api.interceptor.path(info.path, user);
+  if (!info.isResource && parts.api.interceptor?.isActive) parts.api.interceptor.interceptNonResourceRequest(info.path, user);
   return info.isResource ? toResource(passage, parts) : toPath(request, info, user, [...parts.paths, ...parts.morePaths]);
 };
 /** Documents that can only be read. */

@@ -427,7 +427,7 @@ function assemble(options: ApiServerOptions, life: Life, more: More) {
 function reportedTo(interceptor: Api["interceptor"], request: ApiRequest, pending: Promise<ApiResponse>): Promise<ApiResponse> {
   if (!interceptor?.isActive) return pending;
   return pending.then((response) => {
-    interceptor.responded(request, response);
+    interceptor.onResponse(request, response);
     return response;
   });
 }

@@ -11,7 +11,7 @@ export interface Masters {
   kill(name: string): Promise<void>;
   pause(name: string): void;
   /** Partitions the network: drops all traffic between these masters and the others. Connections stay open. */
-  cut(minority: readonly string[]): Promise<void>;
+  partition(minority: readonly string[]): Promise<void>;
   slow(name: string, delayMs: number): Promise<void>;
   /** Resolves when all masters are running and connected, and accept writes. */
   heal(): Promise<void>;
@@ -54,8 +54,10 @@ type ChooseVictims = (context: AttackContext) => Promise<readonly string[]>;
  */
 const chooseLeader: ChooseVictims = async ({ masters }) => [(await masters.leader()) ?? assertDefined(masters.names[0], "a master")];
 const chooseOne: ChooseVictims = async ({ masters: { names }, random }) => [assertDefined(names[random.below(names.length)], "a master")];
-const chooseMinority: ChooseVictims = async ({ masters: { names }, random }) =>
-  shuffle(random, names).slice(0, 1 + random.below(Math.max(1, Math.floor((names.length - 1) / 2))));
+const chooseMinority: ChooseVictims = async ({ masters: { names }, random }) => {
+  const largestMinority = Math.max(1, Math.floor((names.length - 1) / 2));
+  return shuffle(random, names).slice(0, 1 + random.below(largestMinority));
+};
 
 /** Peers notice a kill immediately. They notice the other faults only after a timeout, so those last twice as long. */
 const KILL_DURATION_FACTOR = 1;
@@ -82,7 +84,7 @@ export const killAttack = defineAttack(KILL_DURATION_FACTOR, ({ masters }, victi
 const pauseAttack = defineAttack(SILENT_FAULT_DURATION_FACTOR, ({ masters }, victims) => {
   for (const name of victims) masters.pause(name);
 });
-const cutAttack = defineAttack(SILENT_FAULT_DURATION_FACTOR, ({ masters }, victims) => masters.cut(victims));
+const partitionAttack = defineAttack(SILENT_FAULT_DURATION_FACTOR, ({ masters }, victims) => masters.partition(victims));
 const slowAttack = defineAttack(SILENT_FAULT_DURATION_FACTOR, ({ masters, random }, victims) =>
   Promise.all(victims.map((name) => masters.slow(name, SLOW_MS_MIN + random.below(SLOW_MS_MAX - SLOW_MS_MIN)))),
 );
@@ -93,7 +95,7 @@ export const MINORITY_ATTACKS: readonly Attack[] = [
   killAttack("kill", 3, chooseMinority),
   pauseAttack("pause leader", 3, chooseLeader),
   pauseAttack("pause", 2, chooseMinority),
-  cutAttack("cut leader", 3, chooseLeader),
-  cutAttack("cut", 3, chooseMinority),
+  partitionAttack("cut leader", 3, chooseLeader),
+  partitionAttack("cut", 3, chooseMinority),
   slowAttack("slow", 2, chooseOne),
 ];

@@ -20,8 +20,8 @@ export interface AuditResult {
   readonly lost: number;
   /** Some of the lost writes. `master` is the first master whose history did not have the write, or else `NO_PARTICULAR_MASTER`. */
   readonly examples: readonly (AuditedWrite & { readonly master: string })[];
-  /** The reasons why some writes could not be checked, so that their fate is unknown. It is empty if the audit is complete. */
-  readonly unknown: readonly string[];
+  /** This is empty if every write could be checked. */
+  readonly uncheckedReasons: readonly string[];
 }
 
 /**
@@ -31,11 +31,10 @@ export interface AuditResult {
 const toWriteKey = ({ side, resource, name, revision }: AuditedWrite): string => `${revision} ${side === "api" ? resource : ""} ${name}`;
 
 /**
- * Finds lost writes whose revision was reused. A store that loses its newest writes assigns their revisions again. If a later write to
- * the same key gets the same revision, its history entry also matches the lost write, so a lookup in the history cannot reveal the loss.
- * The sign of this case is that two acknowledged writes have the same key and revision.
+ * A store that loses its newest writes assigns their revisions again. For example, it loses a put of key A at revision 7, and the next
+ * put of A also gets revision 7. The history then seems to contain the lost put, and only the two acknowledgments reveal the loss.
  */
-function* findOverwrittenRevisions(writes: readonly AuditedWrite[]): Generator<AuditedWrite> {
+function* findWritesWithReusedRevision(writes: readonly AuditedWrite[]): Generator<AuditedWrite> {
   const latest = new Map<string, AuditedWrite>();
   for (const write of writes) {
     const existing = latest.get(toWriteKey(write));
@@ -70,7 +69,7 @@ export class WriteAudit {
   }
 
   get result(): AuditResult {
-    return { lost: this.#lostCount, examples: this.#examples, unknown: [...this.#uncheckedReasons] };
+    return { lost: this.#lostCount, examples: this.#examples, uncheckedReasons: [...this.#uncheckedReasons] };
   }
   /**
    * Adds the writes of one request. Long keys are recorded truncated, so different keys in one transaction may have the same name and
@@ -85,18 +84,25 @@ export class WriteAudit {
     const newWrites = this.#pending;
     this.#pending = [];
     const writes = [...this.#lastVerified, ...newWrites].sort((a, b) => a.revision - b.revision);
-    const lost = new Map<AuditedWrite, string>();
+
+    const masterByLostWrite = new Map<AuditedWrite, string>();
+    const markLost = (write: AuditedWrite, master: string): void => {
+      if (!masterByLostWrite.has(write)) masterByLostWrite.set(write, master);
+    };
     for (const master of this.#masters) {
       try {
-        for await (const write of this.#findMissing(master, writes)) if (!lost.has(write)) lost.set(write, master);
+        for await (const write of this.#findMissing(master, writes)) markLost(write, master);
       } catch (error) {
         this.#uncheckedReasons.add(`the history of ${master} could not be read: ${(error as Error).message}`);
       }
     }
-    for (const write of findOverwrittenRevisions(writes)) if (!lost.has(write)) lost.set(write, NO_PARTICULAR_MASTER);
-    this.#lostCount += lost.size;
-    for (const [write, master] of lost) if (this.#examples.length < EXAMPLES_MAX) this.#examples.push({ ...write, master });
-    this.#lastVerified = new Set((newWrites.length > 0 ? newWrites : writes).filter((write) => !lost.has(write)));
+    for (const write of findWritesWithReusedRevision(writes)) markLost(write, NO_PARTICULAR_MASTER);
+
+    this.#lostCount += masterByLostWrite.size;
+    for (const [write, master] of masterByLostWrite) if (this.#examples.length < EXAMPLES_MAX) this.#examples.push({ ...write, master });
+
+    const newestWrites = newWrites.length > 0 ? newWrites : writes;
+    this.#lastVerified = new Set(newestWrites.filter((write) => !masterByLostWrite.has(write)));
   }
 
   async *#findMissing(master: string, writes: readonly AuditedWrite[]): AsyncGenerator<AuditedWrite> {

@@ -8,7 +8,7 @@ import { type Attack, type Masters, shuffle } from "./attacks.js";
 export interface FaultRecord {
   readonly name: string;
   /** The names of the affected masters (control-plane processes). */
-  who: readonly string[];
+  victims: readonly string[];
   readonly startMs: number;
   /** When the nemesis began to heal the fault. */
   endMs: number;
@@ -62,7 +62,7 @@ export class Nemesis {
     const { masters, random, harmMs, nowMs, wait } = this.#options;
     const record: FaultRecord = {
       name: attack.name,
-      who: [],
+      victims: [],
       startMs: nowMs(),
       endMs: Number.POSITIVE_INFINITY,
       healedMs: Number.POSITIVE_INFINITY,
@@ -71,7 +71,7 @@ export class Nemesis {
     const minDurationMs = (harmMs * attack.durationFactor) / 2;
     try {
       // `perform` injects the fault, and resolves with the names of the affected masters when it is time to heal them.
-      record.who = await attack.perform({ masters, random, wait, durationMs: minDurationMs + random.below(minDurationMs) });
+      record.victims = await attack.perform({ masters, random, wait, durationMs: minDurationMs + random.below(minDurationMs) });
       record.endMs = nowMs();
     } finally {
       await masters.heal();

@@ -1,9 +1,9 @@
-import type { ClientEvent, ClientsReport, FaultView, Side, WatchView } from "../table/index.js";
-import { type Misconduct, MisconductDetector } from "./conduct.js";
+import { type ClientEvent, type ClientsReport, type FaultView, isWriteError, type Side, type WatchView } from "../table/index.js";
+import { MisconductDetector } from "./conduct.js";
+import type { Misconduct } from "./misconduct.js";
 
 // Merges the reports of the masters (control-plane processes) about client activity into one summary for each user, which
-// the CLI and the dashboard show. A summary includes the client's violations of the rules for correct API use, such as
-// retrying without backoff. `MisconductDetector` finds them, and returns one `Misconduct` record for each violation.
+// the CLI and the dashboard show. A summary includes the client's misconduct: incorrect API use, such as retrying without backoff.
 
 /** Summarizes one user of the cluster across all masters. */
 export interface ClientView {
@@ -18,15 +18,15 @@ export interface ClientView {
   readonly watches: readonly (WatchView & { readonly master: string })[];
   /** The faults that have been injected into this user's requests to test the client. */
   readonly faults: readonly FaultView[];
-  /** Holds the latest violation for each rule and resource. `count` is the number of violations of that rule for that resource. */
+  /** Holds the latest misconduct for each rule and resource, and how often it occurred. */
   readonly conduct: readonly (Misconduct & { readonly count: number })[];
 }
 
 export interface ClientsView {
-  /** The counts and the violations cover the period since this time. It is absent if clients are not being observed. */
+  /** The counts and the misconduct cover the period since this time. It is absent if clients are not being observed. */
   readonly sinceMs?: number;
   /**
-   * The names of the masters that did not report. If there are any, no violations are reported, because the record of
+   * The names of the masters that did not report. If there are any, no misconduct is reported, because the record of
    * what each client has received is incomplete.
    */
   readonly unknown: readonly string[];
@@ -41,27 +41,36 @@ export interface MasterReport {
   readonly reports: readonly ClientsReport[] | undefined;
 }
 
-/**
- * Merges the copies of an injected fault that is set on several masters. Their hits (the requests that the fault
- * affected) are added up. `isTotal` is set on a copy whose hits come from a counter that the masters share. Such a count already
- * includes the hits on the other masters, so only the highest one is used.
- */
+/** Merges the copies of an injected fault that is set on several masters. */
 export function mergeFaults(faults: readonly FaultView[]): readonly FaultView[] {
-  return [...new Map(faults.map((fault) => [fault.id, fault])).values()].map(({ isTotal: _, ...fault }) => {
-    const copies = faults.filter(({ id }) => id === fault.id);
-    const sharedHits = Math.max(...copies.map(({ isTotal, hits }) => (isTotal ? hits : 0)));
-    return { ...fault, hits: copies.reduce((sum, { isTotal, hits }) => sum + (isTotal ? 0 : hits), sharedHits) };
-  });
+  const faultsById = new Map(faults.map((fault) => [fault.id, fault]));
+  return [...faultsById.values()].map(({ isTotal: _, ...fault }) => ({
+    ...fault,
+    hits: sumHits(faults.filter(({ id }) => id === fault.id)),
+  }));
+}
+
+/** Counts the requests that a fault affected. Masters that share a counter each report its total, which must count only once. */
+function sumHits(copies: readonly FaultView[]): number {
+  let sharedHits = 0;
+  let separateHits = 0;
+  for (const { isTotal, hits } of copies) {
+    if (isTotal) sharedHits = Math.max(sharedHits, hits);
+    else separateHits += hits;
+  }
+  return sharedHits + separateHits;
 }
 
 export function summarizeClients(masters: readonly MasterReport[]): ClientsView {
   const reports = masters.flatMap(({ master, reports: masterReports = [] }) => masterReports.map((report) => ({ master, ...report })));
   const unresponsiveMasters = masters.filter((entry) => entry.reports === undefined).map(({ master }) => master);
+
   // Before the last master began recording, the record of what clients were sent is incomplete.
   const sinceMs = Math.max(...reports.map((report) => report.sinceMs ?? Number.POSITIVE_INFINITY));
   const events = reports.flatMap((report) => report.events.filter(({ atMs }) => atMs >= sinceMs)).sort((a, b) => a.atMs - b.atMs);
   const detector = new MisconductDetector();
-  const violations = unresponsiveMasters.length > 0 ? [] : events.flatMap((event) => detector.check(event) ?? []);
+  const misconduct = unresponsiveMasters.length > 0 ? [] : events.flatMap((event) => detector.check(event) ?? []);
+
   const watches = reports.flatMap((report) => report.watches.map((watch) => ({ ...watch, master: report.master })));
   const faults = mergeFaults(reports.flatMap((report) => report.faults));
   const users = [...new Set([...events, ...watches, ...faults].map(({ user }) => user))].sort();
@@ -70,7 +79,7 @@ export function summarizeClients(masters: readonly MasterReport[]): ClientsView 
     return summarizeClient(user, ofUser(events), {
       watches: ofUser(watches),
       faults: ofUser(faults),
-      conduct: latestViolations(ofUser(violations)),
+      conduct: summarizeMisconduct(ofUser(misconduct)),
     });
   });
   const watchesLeftOut = reports.reduce((sum, report) => sum + report.watchesLeftOut, 0);
@@ -89,15 +98,15 @@ function summarizeClient(
     sides: [...new Set([...events, ...details.watches, ...details.faults].map(({ side }) => side))].sort(),
     reads: events.filter(({ kind }) => kind === "read").length,
     writes: writes.length,
-    failedWrites: writes.filter(({ outcome }) => outcome === "failed" || outcome === "refused").length,
+    failedWrites: writes.filter(isWriteError).length,
     ...(lastSeenMs !== undefined && { lastSeenMs }),
     ...details,
   };
 }
 
-export function latestViolations(violations: readonly Misconduct[]): ClientView["conduct"] {
+export function summarizeMisconduct(misconduct: readonly Misconduct[]): ClientView["conduct"] {
   const latest = new Map<string, ClientView["conduct"][number]>();
-  for (const item of violations) {
+  for (const item of misconduct) {
     const key = `${item.rule} ${item.resource}`;
     latest.set(key, { ...item, count: (latest.get(key)?.count ?? 0) + 1 });
   }

@@ -1,2 +1,3 @@
-export { type ClientsView, type ClientView, latestViolations, type MasterReport, mergeFaults, summarizeClients } from "./clients.js";
-export { type Misconduct, MisconductDetector, RETRIES_MAX, type Rule } from "./conduct.js";
+export { type ClientsView, type ClientView, type MasterReport, mergeFaults, summarizeClients, summarizeMisconduct } from "./clients.js";
+export { MisconductDetector, RETRIES_MAX } from "./conduct.js";
+export type { Misconduct, MisconductRule } from "./misconduct.js";

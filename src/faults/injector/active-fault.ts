@@ -12,17 +12,14 @@ import type { FaultCounters } from "./counters.js";
 export class ActiveFault {
   readonly id: string;
   readonly fault: ClientFault;
-  /**
-   * The fault's counters. `tally.hits` counts its hits, and `tally.stored` counts the matching writes that it skipped, and that were
-   * therefore stored. Several masters (control-plane processes) may share the counters, because a client may send requests to any master.
-   */
-  readonly tally: FaultCounters;
+  /** Several masters (control-plane processes) may share the counters, because a client may send requests to any master. */
+  readonly counters: FaultCounters;
   readonly #expiresAtMs: number | undefined;
-  /** The set is replaced with undefined once the fault has ended. */
-  #endListeners: Set<() => void> | undefined = new Set();
+  readonly #endListeners = new Set<() => void>();
+  #hasEnded = false;
 
-  constructor(id: string, fault: ClientFault, nowMs: number, tally: FaultCounters) {
-    this.tally = tally;
+  constructor(id: string, fault: ClientFault, nowMs: number, counters: FaultCounters) {
+    this.counters = counters;
     this.id = id;
     this.fault = fault;
     this.#expiresAtMs = fault.forMs === undefined ? undefined : nowMs + fault.forMs;
@@ -33,18 +30,18 @@ export class ActiveFault {
    * then learns whether a hit was left. The result is therefore capped.
    */
   get hits(): number {
-    return Math.min(this.tally.hits, maxHits(this.fault));
+    return Math.min(this.counters.hits, maxHits(this.fault));
   }
   /** The setters of `hits` and `skipped` exist for compatibility: the public API of version 0.4.0 let callers assign them. */
   set hits(count: number) {
-    this.tally.hits = count;
+    this.counters.hits = count;
   }
   /** Returns how many matching writes the fault has let pass before its first hit. */
   get skipped(): number {
-    return this.tally.stored;
+    return this.counters.skippedWrites;
   }
   set skipped(count: number) {
-    this.tally.stored = count;
+    this.counters.skippedWrites = count;
   }
   /** Returns whether the fault is still letting its first `skip` matching writes pass. */
   get isSkipping(): boolean {
@@ -52,7 +49,7 @@ export class ActiveFault {
   }
   /** Counts a hit and returns true, or returns false if none is left, for example because another master has just claimed the last. */
   claimHit(): boolean {
-    return this.tally.claimHit(maxHits(this.fault));
+    return this.counters.claimHit(maxHits(this.fault));
   }
   /** Returns whether the fault has used all of its hits. */
   get isSpent(): boolean {
@@ -63,8 +60,7 @@ export class ActiveFault {
    * effect even when it has no hits left, because it keeps withholding them until it ends.
    */
   get isUseless(): boolean {
-    const withholdsResponsesOrEvents = getFaultDefinition(this.fault.kind).holds;
-    return this.isSpent && !withholdsResponsesOrEvents;
+    return this.isSpent && !getFaultDefinition(this.fault.kind).hasLastingEffect;
   }
   /** Returns whether the fault should now hit this request. */
   isDue(request: RequestAttributes): boolean {
@@ -73,14 +69,14 @@ export class ActiveFault {
 
   /** Calls `run` when the fault ends, or immediately if it already has. Returns a function that cancels the callback. */
   whenEnded(run: () => void): () => void {
-    if (this.#endListeners === undefined) run();
-    this.#endListeners?.add(run);
-    return () => void this.#endListeners?.delete(run);
+    if (this.#hasEnded) run();
+    else this.#endListeners.add(run);
+    return () => void this.#endListeners.delete(run);
   }
   /** The promise form of `whenEnded`. It also resolves when `signal` is aborted, such as when the client cancels its request. */
   ended(signal?: AbortSignal): Promise<void> {
     return new Promise((resolve) => {
-      if (signal?.aborted || this.#endListeners === undefined) return resolve();
+      if (signal?.aborted || this.#hasEnded) return resolve();
       const done = (): void => {
         unsubscribe();
         signal?.removeEventListener("abort", done);
@@ -92,9 +88,10 @@ export class ActiveFault {
   }
   /** Ends the fault and notifies the listeners. */
   end(): void {
-    const listeners = this.#endListeners ?? [];
-    this.#endListeners = undefined;
-    this.tally.close();
+    const listeners = [...this.#endListeners];
+    this.#endListeners.clear();
+    this.#hasEnded = true;
+    this.counters.close();
     for (const listener of listeners) listener();
   }
 
@@ -102,6 +99,6 @@ export class ActiveFault {
   view(nowMs: number): FaultView {
     const leftMs = this.#expiresAtMs === undefined ? undefined : Math.max(0, Math.round(this.#expiresAtMs - nowMs));
     // `isTotal` tells the reader of the report that `hits` is the total for all masters, and not only for this one.
-    return { ...this.fault, id: this.id, hits: this.hits, ...omitUndefined({ leftMs, isTotal: this.tally.isShared || undefined }) };
+    return { ...this.fault, id: this.id, hits: this.hits, ...omitUndefined({ leftMs, isTotal: this.counters.isShared || undefined }) };
   }
 }

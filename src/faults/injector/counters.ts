@@ -5,16 +5,15 @@
 export interface FaultCounters {
   /** True if several masters (control-plane processes) share the counters, because a client may send its requests to any of them. */
   readonly isShared: boolean;
-  /** The number of hits so far. Callers may assign to `hits` and `stored` only if `isShared` is false. */
+  /** The number of hits so far. Callers may assign to `hits` and `skippedWrites` only if `isShared` is false. */
   hits: number;
-  /** The number of matching writes that were committed to the store. Some faults let the first few such writes pass. */
-  stored: number;
+  /** Some faults let the first few matching writes be stored before they hit. This counts those writes. */
+  skippedWrites: number;
   /** Counts a hit and returns true, or returns false if there have been `max` hits already. */
   claimHit(max: number): boolean;
   /** Counts the watches that are open when the fault is injected. Together they count as one hit, even across masters. */
-  countOpenWatches(): void;
-  /** Increments `stored`. */
-  countStored(): void;
+  countHitOnOpenWatches(): void;
+  countSkippedWrite(): void;
   close(): void;
 }
 
@@ -22,18 +21,18 @@ export interface FaultCounters {
 export class LocalFaultCounters implements FaultCounters {
   readonly isShared = false;
   hits = 0;
-  stored = 0;
+  skippedWrites = 0;
 
   claimHit(max: number): boolean {
     if (this.hits >= max) return false;
     this.hits++;
     return true;
   }
-  countOpenWatches(): void {
+  countHitOnOpenWatches(): void {
     this.hits++;
   }
-  countStored(): void {
-    this.stored++;
+  countSkippedWrite(): void {
+    this.skippedWrites++;
   }
   close(): void {}
 }

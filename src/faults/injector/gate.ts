@@ -37,7 +37,7 @@ export interface GateHost {
   /** Adds an entry to the injector's log of client activity. `subject` identifies the client and its request. */
   record(subject: RequestAttributes, details: EventDetails): void;
   /** Called once when the gate's watch has ended. */
-  closed(gate: WatchGate): void;
+  onClosed(gate: WatchGate): void;
 }
 
 interface BufferedBatch {
@@ -55,6 +55,7 @@ export class WatchGate {
   readonly #openedMs: number;
   /** Maps each fault that currently affects this watch, such as a delay, to a function that stops listening for the fault's end. */
   #ongoingFaults: Map<ActiveFault, () => void> | undefined;
+  /** The batches that are held back, oldest first. It is undefined while there are none. */
   #buffered: BufferedBatch[] | undefined;
   #bufferedBytes = 0;
   #timer: Timer | undefined;
@@ -84,7 +85,8 @@ export class WatchGate {
   /** Sends a batch to the client, or buffers it while a fault delays the watch. */
   pass(batch: EventBatch): void {
     if (this.#isClosed) return;
-    if (this.#buffered === undefined && this.#delayMsFor(batch) === 0) return this.#send(batch);
+    if (!this.isHolding && this.#delayMsFor(batch) === 0) return this.#send(batch);
+
     this.#buffered ??= [];
     this.#buffered.push({ batch, atMs: this.#host.clock.monotonicMs() });
     this.#bufferedBytes += batch.bytes;
@@ -105,6 +107,7 @@ export class WatchGate {
     if (kind === "watch-end" || kind === "watch-gone") return this.#terminate("cleanly", () => this.#controls.end());
     if (kind === "watch-reset") return this.#terminate("reset", () => this.#controls.reset());
     if (kind === "watch-expire") return this.#terminate("expired", () => this.#controls.expire(revision));
+
     const onFaultEnded = (): void => {
       this.#ongoingFaults?.delete(activeFault);
       this.#flushDue();
@@ -119,10 +122,13 @@ export class WatchGate {
     this.#isClosed = true;
     this.#timer?.cancel();
     for (const unsubscribe of this.#ongoingFaults?.values() ?? []) unsubscribe();
-    const firstUnsentRevision = this.#buffered?.find(({ batch }) => !batch.isInitial && batch.shown.length > 0)?.batch.shown[0]?.revision;
+
+    const firstUnsentChanges = this.#buffered?.find(({ batch }) => !batch.isInitial && batch.shown.length > 0);
+    const firstUnsentRevision = firstUnsentChanges?.batch.shown[0]?.revision;
     this.#buffered = undefined;
     this.#ongoingFaults = undefined;
-    this.#host.closed(this);
+    this.#host.onClosed(this);
+
     const { selection } = this.subject;
     this.#host.record(this.subject, {
       kind: "watch ended",
@@ -133,7 +139,7 @@ export class WatchGate {
     });
   }
 
-  /** Returns the watch's current state for status reports. `side` tells whether it is on the API server or on the store. */
+  /** Returns the watch's current state for status reports. */
   view(): WatchView {
     const { side, user, resource, selection } = this.subject;
     const nowMs = this.#host.clock.monotonicMs();

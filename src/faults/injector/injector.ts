@@ -11,7 +11,7 @@ import {
   type InjectionPoint,
   matchesRequest,
   type RequestAttributes,
-  type Response,
+  type ResponseEvent,
   validateFault,
   type WatchStart,
   type WatchSubject,
@@ -22,15 +22,16 @@ import { type GateHost, type WatchControls, WatchGate } from "./gate.js";
 import { Journal } from "./journal.js";
 import { FAULTS_MAX, REPORTED_WATCHES_MAX, SHARED_COUNTERS_POLL_MS } from "./limits.js";
 
-// Injects faults into the requests of chosen clients, to test how controllers cope with them. The API server and the etcd-compatible
-// store each have one injector, which they consult at fixed injection points while they handle a request, for example before and after
-// a write. Both servers run in masters (control-plane processes).
+// Injects faults into the requests of chosen clients, to test how controllers cope with them. In each master (control-plane process),
+// the API server and the etcd-compatible store each have one injector.
 //
-// - A fault is "set" when it is activated, and stays active until it is ended. To "heal" is to end all faults.
-// - A fault "hits" a request when it affects it. A fault may be limited to a number of hits.
-// - A `subject` describes a request: its user, verb and resource, and which of the two servers (`side`) received it.
-// - A gate (`WatchGate`) filters the events of one open watch, so that a fault can delay them or end the watch.
-// - The journal is an in-memory log of recent client activity, for reports.
+// For example, a test calls `set` with the fault "fail three writes of user X". Before each write, the server calls `take`, which
+// returns that fault if the request matches, and counts a hit. The server then fails the write. After the third hit, the fault ends.
+//
+// The events of each open watch pass through a `WatchGate`, so that a fault can delay them or end the watch.
+
+/** Watches are hit by the faults for watches, and by those for any call to the store. */
+const WATCH_INJECTION_POINTS: readonly InjectionPoint[] = ["watch", "call"];
 
 interface ApiUser {
   readonly name: string;
@@ -52,7 +53,7 @@ export class Injector {
   /** A test may set this to be notified of requests that authorization denies. */
   onDenied: ((user: string, request: string) => void) | undefined;
   /** A test may set this to count the responses to clients. Responses to masters and nodes are omitted. */
-  onResponse: ((response: Response) => void) | undefined;
+  onResponse: ((response: ResponseEvent) => void) | undefined;
   readonly #clock: Clock;
   readonly #activeFaults = new Map<string, ActiveFault>();
   /** The gates of all open watches. */
@@ -71,7 +72,7 @@ export class Injector {
     this.#clock = clock;
     this.#onChange = onChange;
     this.#journal = new Journal(clock, () => this.#updateIsActive());
-    this.#gateHost = { clock, record: (subject, details) => this.record(subject, details), closed: (gate) => this.#gates.delete(gate) };
+    this.#gateHost = { clock, record: (subject, details) => this.record(subject, details), onClosed: (gate) => this.#gates.delete(gate) };
   }
 
   // ---------------------------------------------------------------- for tests and commands
@@ -84,6 +85,7 @@ export class Injector {
       counters.close();
       throw new FaultRefused(problem ?? `the maximum of ${FAULTS_MAX} faults is already set: heal them first`);
     }
+
     this.end(id);
     const activeFault = new ActiveFault(id, fault, this.#clock.monotonicMs(), counters);
     // If several masters share the hit counters, poll them to notice hits on the other masters.
@@ -93,6 +95,7 @@ export class Injector {
     this.#journal.observe(fault.user);
     const timer = fault.forMs === undefined ? undefined : this.#clock.after(fault.forMs, () => this.end(id));
     activeFault.whenEnded(() => timer?.cancel());
+
     for (const listener of [...this.#faultSetListeners]) listener(activeFault);
     this.#hitOpenWatches(activeFault);
     return activeFault;
@@ -156,10 +159,7 @@ export class Injector {
       this.#listeners.size > 0 || this.#journal.observes(user) || [...this.#activeFaults.values()].some(({ fault }) => fault.user === user)
     );
   }
-  /**
-   * Adds an event to the journal and passes it to the listeners. `isOwn` is set if the request came from one of the cluster's own
-   * components, such as a master or a node.
-   */
+  /** Adds an event to the journal and passes it to the listeners. */
   record({ side, user, verb, resource, subresource, name, isOwn }: RequestAttributes, details: EventDetails): void {
     if (!this.isActive) return;
     const event = { side, user, verb, resource, subresource, name, ...(isOwn && { isOwn }), ...details, atMs: this.#clock.wallMs() };
@@ -174,7 +174,7 @@ export class Injector {
     return this.#dueFaults(at, subject).find((activeFault) => isApplicable(activeFault.fault.kind) && this.hit(activeFault, subject));
   }
   /** Returns whether a fault is waiting to hit this request at the given injection point. Unlike `take`, it does not count a hit. */
-  awaits(at: InjectionPoint, subject: RequestAttributes): boolean {
+  wouldHit(at: InjectionPoint, subject: RequestAttributes): boolean {
     return this.#dueFaults(at, subject).length > 0;
   }
   /**
@@ -183,9 +183,8 @@ export class Injector {
    */
   takeStored(subject: RequestAttributes): ActiveFault | undefined {
     const hitFault = this.take("stored write", subject);
-    // A fault's `tally` holds its counters: the number of hits, and the number of stored writes that it has skipped.
     for (const activeFault of this.#activeFaults.values())
-      if (matchesRequest(activeFault.fault, subject) && activeFault.isSkipping) activeFault.tally.countStored();
+      if (matchesRequest(activeFault.fault, subject) && activeFault.isSkipping) activeFault.counters.countSkippedWrite();
     return hitFault;
   }
   /** Counts a hit of the fault on this request and records it. Returns false if the fault has no hits left. */
@@ -221,17 +220,13 @@ export class Injector {
     this.#gates.add(gate);
     return gate;
   }
-  /**
-   * Completes `openWatch`: records that the watch has started, and applies the existing faults to it. The second argument has details
-   * for the journal, such as whether the client accepts etcd's fragmented watch responses.
-   */
+  /** Completes `openWatch`: records that the watch has started, and applies the existing faults to it. */
   begin(
     gate: WatchGate,
     { acceptsFragments, ...start }: Omit<WatchStart, "acceptsFragments"> & { readonly acceptsFragments?: boolean },
   ): void {
     if (!this.isActive) return;
     const { subject } = gate;
-    // `selection` describes which objects or keys are watched, and `after` is the revision after which the watch starts.
     const { selection, after } = subject;
     this.record(subject, {
       kind: "watch opened",
@@ -240,11 +235,15 @@ export class Injector {
       ...start,
       ...omitUndefined({ after, acceptsFragments: acceptsFragments || undefined }),
     });
-    const { present: currentRevision } = start;
+    this.#hitNewWatch(gate, start.present);
+  }
+
+  #hitNewWatch(gate: WatchGate, currentRevision: number | undefined): void {
+    const { subject } = gate;
     // An etcd watch may start at a future revision, so the current revision limits the simulated compaction only for API watches.
     const compactionFault = this.expiredFor(subject, subject.side === "api" ? currentRevision : undefined);
-    // The injection point "call" stands for any request to the store, which includes watches.
-    for (const activeFault of [...this.#dueFaults("watch", subject), ...this.#dueFaults("call", subject)]) {
+
+    for (const activeFault of WATCH_INJECTION_POINTS.flatMap((point) => this.#dueFaults(point, subject))) {
       // A fault with a `revision` simulates a compaction, and applies only if it is the one that expires this watch.
       const isUnrelatedCompaction = activeFault.fault.revision !== undefined && activeFault !== compactionFault;
       if (gate.isOver || isUnrelatedCompaction) continue;
@@ -255,19 +254,19 @@ export class Injector {
   }
 
   #hitOpenWatches(activeFault: ActiveFault): void {
-    const { at } = getFaultDefinition(activeFault.fault.kind);
-    const gates =
-      at === "watch" || at === "call" ? [...this.#gates].filter(({ subject }) => matchesRequest(activeFault.fault, subject)) : [];
+    const { fault } = activeFault;
+    if (!WATCH_INJECTION_POINTS.includes(getFaultDefinition(fault.kind).injectionPoint)) return;
+
+    const gates = [...this.#gates].filter(({ subject }) => matchesRequest(fault, subject));
     for (const gate of gates) gate.apply(activeFault);
     if (gates[0] === undefined) return;
     // All watches that are already open count as one hit together.
-    activeFault.tally.countOpenWatches();
+    activeFault.counters.countHitOnOpenWatches();
     this.#reportHit(activeFault, gates[0].subject);
   }
   #reportHit(activeFault: ActiveFault, subject: RequestAttributes): void {
     this.record(subject, { kind: "fault", fault: activeFault.id });
-    // Remove a fault that can have no further effect: it has no hits left, and is not of a kind that keeps withholding events or
-    // responses.
+    // This may have been the fault's last hit.
     if (activeFault.isUseless) this.end(activeFault.id);
     this.#onChange();
   }
@@ -287,7 +286,7 @@ export class Injector {
   /** Returns the faults of this injection point that match the request, have hits left, and are no longer skipping writes. */
   #dueFaults(at: InjectionPoint, subject: RequestAttributes): readonly ActiveFault[] {
     return [...this.#activeFaults.values()].filter(
-      (activeFault) => getFaultDefinition(activeFault.fault.kind).at === at && activeFault.isDue(subject),
+      (activeFault) => getFaultDefinition(activeFault.fault.kind).injectionPoint === at && activeFault.isDue(subject),
     );
   }
   #updateIsActive(): void {

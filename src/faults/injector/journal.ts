@@ -1,5 +1,5 @@
 import type { Clock, Timer } from "../../lib/host/index.js";
-import { type ClientEvent, type ClientsReport, isOwnComponent } from "../table/index.js";
+import { type ClientEvent, type ClientsReport, isClusterComponent } from "../table/index.js";
 import { JOURNAL_EVENTS_MAX, JOURNAL_OBJECTS_MAX, OBSERVE_MS } from "./limits.js";
 
 /** Counts the objects that the client received (`shown`) or wrote (`changed`), as an estimate of the event's memory use. */
@@ -34,11 +34,11 @@ export class Journal {
   }
   /** Returns whether this user's activity is currently being recorded. */
   observes(user: string): boolean {
-    return this.isOn && (!isOwnComponent(user) || this.#observedComponents.has(user));
+    return this.isOn && (!isClusterComponent(user) || this.#observedComponents.has(user));
   }
   /** Starts or extends the recording. If `user` is one of the cluster's own components, it is recorded too from now on. */
   observe(user?: string): void {
-    if (user !== undefined && isOwnComponent(user)) this.#observedComponents.add(user);
+    if (user !== undefined && isClusterComponent(user)) this.#observedComponents.add(user);
     this.#sinceMs ??= this.#clock.wallMs();
     this.#stopTimer?.cancel();
     this.#stopTimer = this.#clock.after(OBSERVE_MS, () => this.stop());

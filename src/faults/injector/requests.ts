@@ -21,6 +21,11 @@ export interface InjectorResponse {
   readonly reports: readonly ClientsReport[];
 }
 
+/** With a `counterFile`, the masters count the fault's hits together in that file, and each marks its own hits with its index. */
+export function createSetRequest(id: string, fault: ClientFault, counterFile: string | undefined, masterIndex: number): InjectorRequest {
+  return { kind: "set", id, fault, ...(counterFile !== undefined && { tally: { file: counterFile, seat: masterIndex } }) };
+}
+
 export function handleInjectorRequest(
   injector: Injector,
   request: InjectorRequest,

@@ -34,10 +34,10 @@ export const REOPEN_TIMEOUT_MS = 30_000;
  * 60 s after repeated failures.
  */
 export const REOPEN_TIMEOUT_AFTER_BACKOFF_MS = 90_000;
-/** A pause in a watch's deliveries of at least this length is remembered, because the client may have disconnected during it. */
-export const DELIVERY_PAUSE_MS = 200;
-/** At most this many pauses are remembered for each watch. */
-export const DELIVERY_PAUSES_MAX = 16;
+/** A period of at least this length in which a watch sends nothing is remembered, because the client may have disconnected during it. */
+export const IDLE_PERIOD_MS_MIN = 200;
+/** At most this many idle periods are remembered for each watch. */
+export const IDLE_PERIODS_MAX = 16;
 /** At most this many reads are remembered for each user and scope. */
 export const RECENT_READS_MAX = 2_000;
 /** At most this many scopes are tracked for each user. Further watches are not checked. */

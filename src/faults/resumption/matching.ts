@@ -66,31 +66,40 @@ export class EventCounter {
     const isInRange = hasKey(this.#scope, latin1(kv.key.subarray(0, COMPARED_BYTES_MAX)));
     const isTypeFilteredOut = this.#scope.omits?.includes(type);
     if (!isInRange || isTypeFilteredOut) return;
-    const isSelected = type === "put" && this.#matchesSelectors(kv.value);
-    const wasSelected = (type === "delete" || kv.version > 1) && this.#matchesSelectors(prevKv?.value);
-    if (isSelected === undefined || (!isSelected && wasSelected === undefined)) {
+
+    const existedBefore = type === "delete" || kv.version > 1;
+    const matchesNow = type === "put" ? this.#matchesSelectors(kv.value) : "no";
+    const matchedBefore = existedBefore ? this.#matchesSelectors(prevKv?.value) : "no";
+
+    // An object that does not match now still yields an event, a deletion, if it matched before.
+    const isDeletion = matchesNow === "no";
+    const isDelivered = isDeletion ? matchedBefore : matchesNow;
+    if (isDelivered === "no") return;
+    if (isDelivered === "unknown") {
       this.result = { ...this.result, unknown: "the watch's selector cannot be applied to the stored objects" };
       return;
     }
-    if (!isSelected && !wasSelected) return;
+
     const first = { key: utf8Text(kv.key.subarray(0, COMPARED_BYTES_MAX)), revision: kv.modRevision };
     const increment = (previous: EventCount): EventCount => ({ first, ...previous, count: previous.count + 1 });
     const { all, deletions } = this.result;
-    this.result = { ...this.result, all: increment(all), deletions: isSelected ? deletions : increment(deletions) };
+    this.result = { ...this.result, all: increment(all), deletions: isDeletion ? increment(deletions) : deletions };
   }
 
-  /** Returns undefined if the value is missing or encrypted, or if a selected field is not stored as a string. */
-  #matchesSelectors(value: Bytes | undefined): boolean | undefined {
-    if (!this.needsValues) return true;
+  /** The result is unknown if the value is missing or encrypted, or if a selected field is not stored as a string. */
+  #matchesSelectors(value: Bytes | undefined): "yes" | "no" | "unknown" {
+    if (!this.needsValues) return "yes";
     const object = value && parseObject(value);
-    if (object === undefined) return undefined;
-    if (!matchesLabels(this.#labels, valueAt(object, "metadata.labels") as Record<string, string> | undefined)) return false;
-    const terms = this.#fields.map(({ label, equal, value: expected }) => {
-      const actual = valueAt(object, label) ?? (EMPTY_BY_DEFAULT_FIELDS.includes(label) ? "" : undefined);
-      return typeof actual === "string" ? (actual === expected) === equal : undefined;
-    });
-    if (terms.includes(false)) return false;
-    return terms.includes(undefined) ? undefined : true;
+    if (object === undefined) return "unknown";
+    if (!matchesLabels(this.#labels, valueAt(object, "metadata.labels") as Record<string, string> | undefined)) return "no";
+
+    let hasUnknownField = false;
+    for (const { label: path, equal: mustBeEqual, value: operand } of this.#fields) {
+      const actual = valueAt(object, path) ?? (EMPTY_BY_DEFAULT_FIELDS.includes(path) ? "" : undefined);
+      if (typeof actual !== "string") hasUnknownField = true;
+      else if ((actual === operand) !== mustBeEqual) return "no";
+    }
+    return hasUnknownField ? "unknown" : "yes";
   }
 }
 
@@ -99,7 +108,7 @@ interface QueryCounter {
   readonly counter: EventCounter;
 }
 
-/** Evaluates many queries in one pass over the history. Single keys are indexed, because a client with many watches mostly watches those. */
+/** Evaluates many queries in one pass over the history. Single keys are indexed, because clients with many watches mostly watch those. */
 export class EventCounters {
   /** The counters are in the order of the queries. */
   readonly all: readonly QueryCounter[];
@@ -115,7 +124,8 @@ export class EventCounters {
 
   add(event: StoredEvent): void {
     const { key, modRevision } = event.kv;
-    for (const { query, counter } of [...this.#rangeCounters, ...(this.#byKey.get(latin1(key.subarray(0, COMPARED_BYTES_MAX))) ?? [])])
+    const keyCounters = this.#byKey.get(latin1(key.subarray(0, COMPARED_BYTES_MAX))) ?? [];
+    for (const { query, counter } of [...this.#rangeCounters, ...keyCounters])
       if (modRevision > query.after && modRevision <= query.through) counter.add(event);
   }
 }

@@ -1,5 +1,5 @@
 import type { ClientEvent, WatchEnd } from "../table/index.js";
-import { DELIVERY_PAUSE_MS, DELIVERY_PAUSES_MAX, REOPEN_TIMEOUT_AFTER_BACKOFF_MS, REOPEN_TIMEOUT_MS } from "./limits.js";
+import { IDLE_PERIOD_MS_MIN, IDLE_PERIODS_MAX, REOPEN_TIMEOUT_AFTER_BACKOFF_MS, REOPEN_TIMEOUT_MS } from "./limits.js";
 
 // A chaos run kills, pauses and partitions masters (control-plane processes) while the user's program runs, and checks that the program
 // resumes its watches at the right revision. Each master logs when a watch is opened, what it sends, and when it ends. This file holds
@@ -28,14 +28,14 @@ export interface WatchTermination {
   /** Says how the server or the client ended the watch. "killed" means that its master died. */
   readonly how: WatchEnd | "killed";
   /** The index, in the run's list of faults, of the fault that may have ended the watch. Undefined if no fault is a possible cause. */
-  readonly fault: number | undefined;
+  readonly faultIndex: number | undefined;
   /** The start and end of that fault, if there is one. */
-  readonly span: FaultSpan | undefined;
+  readonly faultSpan: FaultSpan | undefined;
   /**
    * The earliest time at which the client may have opened the successor. It can be long before `atMs`, because a paused master notices
    * only later that its client has disconnected.
    */
-  readonly fromMs: number;
+  readonly earliestReopenMs: number;
 }
 
 /** Describes how much of the store's history a watch has sent to its client. */
@@ -65,13 +65,10 @@ export class Watch {
    */
   priorCaughtUpRevision = 0;
   /** Maps each fault's index to the longest time that an event took from its commit to its delivery during that fault. */
-  readonly gapsMs = new Map<number, number>();
+  readonly maxDelayMsByFault = new Map<number, number>();
   #progress: Progress;
   #lastDeliveryMs: number;
-  /**
-   * Recent periods of at least DELIVERY_PAUSE_MS in which the watch sent nothing, for any reason. Each has the watch's progress during
-   * that period, because the client may have disconnected then.
-   */
+  /** The recent periods in which the watch sent nothing, each with the watch's progress at that time. */
   readonly #idlePeriods: (Progress & { readonly untilMs: number; readonly fromMs: number })[] = [];
 
   constructor(opening: WatchOpening) {
@@ -80,12 +77,14 @@ export class Watch {
     this.#lastDeliveryMs = opening.atMs;
   }
 
-  /**
-   * The watch's events come after this revision. It is the revision that the client requested (`after`), or else the master's revision
-   * at the time when the watch was opened (`present`).
-   */
+  /** The client asked for the events after this revision. It is undefined if the client gave none. */
+  get requestedRevision(): number | undefined {
+    return this.opening.after;
+  }
+
+  /** The watch's events come after this revision. By default, it is the master's revision when the watch was opened. */
   get startRevision(): number {
-    return this.opening.after ?? this.opening.present ?? 0;
+    return this.requestedRevision ?? this.opening.present ?? 0;
   }
 
   /** Returns how long the client may take to reopen this watch after it ends. */
@@ -93,33 +92,37 @@ export class Watch {
     return this.isResumedAfterFault ? REOPEN_TIMEOUT_AFTER_BACKOFF_MS : REOPEN_TIMEOUT_MS;
   }
 
-  /**
-   * Records that the master sent an event at this revision, or a progress notification if `isEvent` is false. If this ends an idle
-   * period, that period is saved for `progressAt`.
-   */
-  advance(revision: number, atMs: number, isEvent: boolean): void {
-    if (atMs - this.#lastDeliveryMs >= DELIVERY_PAUSE_MS)
+  recordEvent(revision: number, atMs: number): void {
+    this.#advance(revision, revision, atMs);
+  }
+
+  recordProgressNotification(revision: number, atMs: number): void {
+    this.#advance(this.#progress.lastEventRevision, revision, atMs);
+  }
+
+  #advance(lastEventRevision: number, revision: number, atMs: number): void {
+    if (atMs - this.#lastDeliveryMs >= IDLE_PERIOD_MS_MIN)
       this.#idlePeriods.push({ ...this.#progress, fromMs: this.#lastDeliveryMs, untilMs: atMs });
-    if (this.#idlePeriods.length > DELIVERY_PAUSES_MAX) this.#idlePeriods.shift();
-    const { lastEventRevision: sent, caughtUpRevision: position } = this.#progress;
-    this.#progress = { lastEventRevision: isEvent ? revision : sent, caughtUpRevision: Math.max(position, revision) };
+    if (this.#idlePeriods.length > IDLE_PERIODS_MAX) this.#idlePeriods.shift();
+
+    this.#progress = { lastEventRevision, caughtUpRevision: Math.max(this.#progress.caughtUpRevision, revision) };
     this.#lastDeliveryMs = atMs;
   }
 
   /**
-   * Returns how much a client that disconnected at `atMs` may have received. If that time is in a saved idle period, this is the progress
-   * during that period: a paused master may later send events to a client that has already reconnected elsewhere, and those must not
-   * count as received. For any other time, it is the latest progress.
+   * Returns how much a client that disconnected at `atMs` may have received. For example, a master sends revision 5 and is paused, and
+   * its client reconnects elsewhere. After the pause, the master sends revision 9 on the old connection. The client left during the idle
+   * period, so it has only revision 5. Outside the idle periods, the result is the latest progress.
    */
   progressAt(atMs: number): Progress {
-    const { lastEventRevision: sent, caughtUpRevision: position } =
-      this.#idlePeriods.find(({ fromMs, untilMs }) => fromMs <= atMs && atMs < untilMs) ?? this.#progress;
-    return { lastEventRevision: sent, caughtUpRevision: Math.max(position, this.priorCaughtUpRevision) };
+    const idlePeriod = this.#idlePeriods.find(({ fromMs, untilMs }) => fromMs <= atMs && atMs < untilMs);
+    const { lastEventRevision, caughtUpRevision } = idlePeriod ?? this.#progress;
+    return { lastEventRevision, caughtUpRevision: Math.max(caughtUpRevision, this.priorCaughtUpRevision) };
   }
 }
 
 export type EndedWatch = Watch & { readonly end: WatchTermination };
 
 /** Returns whether the server ended the watch because of a fault, so that the client has to reopen it. */
-export const isEndedByFault = ({ end: { how, fault } }: EndedWatch): boolean =>
-  how === "killed" || (fault !== undefined && how !== "by the client");
+export const isEndedByFault = ({ end }: EndedWatch): boolean =>
+  end.how === "killed" || (end.faultIndex !== undefined && end.how !== "by the client");

@@ -1,17 +1,16 @@
-import { flattenFields, isBookkeeping, isGenerationUnchecked, parseItem } from "./fields.js";
-import { isRolloutCounter, withoutFormerTemplates } from "./rollout-history.js";
-import { type Difference, type Item, idOf, type Snapshot } from "./types.js";
+import { flattenFields, isBookkeeping, isStaleObservedGeneration, parseItem } from "./fields.js";
+import { isRolloutCounter, withoutOldPodTemplates } from "./rollout-history.js";
+import { type Difference, type Item, idOf, isPlainKey, type Snapshot, WHOLE_OBJECT } from "./types.js";
 
-// Compares two snapshots of the cluster for `trimast try`, which tests a controller by injecting faults: the expected
-// state from a run without faults, and the actual state after a fault. Random names, UIDs and timestamps are normalized
-// first. An item is an API object or a plain etcd key. Items with random names cannot be matched one to one, so they are compared
-// in groups that have a normalized name, such as "pods/default/web-*". An item with a stable name is a group by itself.
-// In a `Difference`, `object` is the name of the group, and `path` is the field that differs, or "" if the number of items differs.
+// Compares two snapshots of the cluster for `trimast try`, which tests a controller by injecting faults: the expected state from a run
+// without faults, and the actual state after a fault. A snapshot's items are API objects and plain etcd keys.
+//
+// Items with random names cannot be matched one to one, so items are compared in groups. For example, the pods web-x7k2p and web-9qd4z
+// form the group "pods/default/web-*". An item that has the same name in every run is a group by itself.
 
 /** Holds the comparison rules that were learned from the runs without faults. */
 export interface ComparisonRules {
-  /** Returns whether an item's ID is the same in every run. Other items are grouped by resource, namespace, generateName and owner. */
-  readonly isStableId: (id: string) => boolean;
+  readonly occursInEveryRun: (id: string) => boolean;
   /**
    * Returns whether a field is excluded because it varies even without faults. A field that varies between a few enum
    * values is excluded only for those values.
@@ -22,24 +21,77 @@ export interface ComparisonRules {
 export const ABSENT = "(absent)";
 const LEASED_SUFFIX = " with a lease";
 
-/** Returns the group name for all keys that have this prefix and an etcd lease, such as "locks/* with a lease". */
-export const formatLeasedKeysLabel = (keyPrefix: string): string => `${keyPrefix}*${LEASED_SUFFIX}`;
 /**
- * Returns whether a key prefix has more leased keys than in the runs without faults, which suggests that a lock has two
- * holders. It returns false for a prefix that has no leased keys at all in the runs without faults.
+ * Returns the differences between two snapshots. It ignores the rollout history (old pod templates and rollout counters), which a fault
+ * may change harmlessly.
  */
-export const isExtraLeasedKey = ({ object, path, expected, isMissing }: Difference): boolean =>
-  object.endsWith(LEASED_SUFFIX) && path === "" && expected !== ABSENT && !isMissing;
+export function findDifferences(expected: Snapshot, actual: Snapshot, rules: ComparisonRules): readonly Difference[] {
+  const differences = findAllDifferences(withoutOldPodTemplates(expected), withoutOldPodTemplates(actual), rules);
+  return differences.filter(({ path }) => !isRolloutCounter(path));
+}
+
+/** Works like `findDifferences`, but also compares the rollout history. */
+export function findAllDifferences(expected: Snapshot, actual: Snapshot, rules: ComparisonRules): readonly Difference[] {
+  const expectedView = new NormalizedSnapshot(expected, rules);
+  const actualView = new NormalizedSnapshot(actual, rules);
+  const expectedGroups = expectedView.groupsDifferingFrom(actual);
+  const actualGroups = actualView.groupsDifferingFrom(expected);
+  const groupNames = [...new Set([...expectedGroups.keys(), ...actualGroups.keys()])].sort();
+
+  const differences = groupNames.flatMap((name) => {
+    const expectedItems = expectedGroups.get(name) ?? [];
+    const actualItems = actualGroups.get(name) ?? [];
+    if (expectedItems.length !== actualItems.length)
+      return [describeWrongCount(name, expectedView.countOf(name), actualView.countOf(name))];
+    return compareFields(name, expectedView.fieldsOf(expectedItems), actualView.fieldsOf(actualItems), rules);
+  });
+  return differences.sort((a, b) => reportOrderOf(a) - reportOrderOf(b));
+}
+
+/** Missing and surplus objects are reported first, and status fields last. */
+function reportOrderOf({ path }: Difference): number {
+  if (path === WHOLE_OBJECT) return 0;
+  return path.startsWith("status") ? 2 : 1;
+}
+
+type ValuesByPath = ReadonlyMap<string, string>;
+
+function compareFields(groupName: string, expectedFields: ValuesByPath, actualFields: ValuesByPath, rules: ComparisonRules): Difference[] {
+  const paths = new Set([...expectedFields.keys(), ...actualFields.keys()]);
+  return [...paths].flatMap((path) => {
+    const expected = expectedFields.get(path);
+    const actual = actualFields.get(path);
+    if (expected === actual || rules.isMasked(groupName, path, actual ?? ABSENT)) return [];
+    // An observedGeneration that lags even without faults may have any value after a fault.
+    if (isStaleObservedGeneration(path, expected)) return [];
+    return [{ object: groupName, path, expected: expected ?? ABSENT, actual: actual ?? ABSENT }];
+  });
+}
+
+const describeWrongCount = (groupName: string, expected: number, actual: number): Difference => ({
+  object: groupName,
+  path: WHOLE_OBJECT,
+  expected: formatCount(expected),
+  actual: formatCount(actual),
+  ...(actual < expected && { isMissing: true }),
+});
+
+function formatCount(count: number): string {
+  if (count === 0) return ABSENT;
+  return count === 1 ? "exists" : `${count} exist`;
+}
 
 interface Meta {
   readonly uid?: string;
   readonly generateName?: string;
   readonly ownerReferences?: readonly { readonly uid: string }[];
 }
+
 const metadataCache = new WeakMap<Item, Meta>();
+
 function readMetadata(item: Item): Meta {
-  const isPlainKey = item.resource === "";
-  const meta = metadataCache.get(item) ?? (isPlainKey ? {} : ((parseItem(item) as { readonly metadata?: Meta }).metadata ?? {}));
+  if (isPlainKey(item)) return {};
+  const meta = metadataCache.get(item) ?? (parseItem(item) as { readonly metadata?: Meta }).metadata ?? {};
   metadataCache.set(item, meta);
   return meta;
 }
@@ -58,44 +110,55 @@ class NormalizedSnapshot {
     this.#rules = rules;
   }
 
-  /** Returns the items that are missing or different in the other snapshot, grouped by their normalized names. */
+  /** Returns the items that are missing or different in the other snapshot, by group name. */
   groupsDifferingFrom(other: Snapshot): ReadonlyMap<string, readonly Item[]> {
     const groups = new Map<string, Item[]>();
     for (const [id, item] of this.#snapshot) {
       const counterpart = other.get(id);
-      // Bookkeeping items, such as Events and leader locks, are never compared.
-      if ((counterpart?.text === item.text && counterpart.isLeased === item.isLeased) || isBookkeeping(item)) continue;
-      if (counterpart !== undefined && isBookkeeping(counterpart)) continue;
-      const name = this.#stableName(item);
+      const isIdentical = counterpart?.text === item.text && counterpart.isLeased === item.isLeased;
+      if (isIdentical) continue;
+      // Events and leader election locks are never compared.
+      if (isBookkeeping(item) || (counterpart !== undefined && isBookkeeping(counterpart))) continue;
+
+      const name = this.#groupNameOf(item);
       groups.set(name, [...(groups.get(name) ?? []), item]);
     }
     return groups;
   }
-  /** Returns the number of items that have this normalized name. */
+  /** Returns the number of items in the group with this name. */
   countOf(name: string): number {
-    return [...this.#snapshot.values()].filter((item) => !isBookkeeping(item) && this.#stableName(item) === name).length;
+    return [...this.#snapshot.values()].filter((item) => !isBookkeeping(item) && this.#groupNameOf(item) === name).length;
   }
   /** Maps each field path to the values that `items` have in that field, sorted and joined with commas. */
   fieldsOf(items: readonly Item[]): ReadonlyMap<string, string> {
     const values = new Map<string, string[]>();
     for (const item of items)
-      for (const [path, value] of flattenFields(item, (uid) => this.#uidText(uid))) values.set(path, [...(values.get(path) ?? []), value]);
+      for (const [path, value] of flattenFields(item, (uid) => this.#describeUid(uid)))
+        values.set(path, [...(values.get(path) ?? []), value]);
     return new Map([...values].map(([path, all]) => [path, all.sort().join(", ")]));
   }
 
-  /** Returns the item's ID if it is stable, and otherwise a pattern such as "pods/default/web-* of statefulsets.apps/default/web". */
-  #stableName(item: Item, depth = 0): string {
-    if (!item.isLeased && this.#rules.isStableId(idOf(item))) return idOf(item);
-    const { generateName = "", ownerReferences: [ownerReference] = [] } = readMetadata(item);
+  /** Returns the item's ID, or a pattern such as "pods/default/web-* of statefulsets.apps/default/web". */
+  #groupNameOf(item: Item, depth = 0): string {
+    if (!item.isLeased && this.#rules.occursInEveryRun(idOf(item))) return idOf(item);
+
+    const { generateName = "", ownerReferences } = readMetadata(item);
+    const ownerReference = ownerReferences?.[0];
     const owner = ownerReference && depth < OWNER_DEPTH_MAX ? this.#itemByUid(ownerReference.uid) : undefined;
-    // generateName derives from the owner's name, so omit it if that name is random too.
-    const namePrefix = owner !== undefined && !this.#rules.isStableId(idOf(owner)) ? "" : generateName;
-    const name = `${item.name.slice(0, item.name.lastIndexOf("/") + 1)}${namePrefix}*`;
-    return `${idOf({ resource: item.resource, name })}${item.isLeased ? LEASED_SUFFIX : ""}${owner ? ` of ${this.#stableName(owner, depth + 1)}` : ""}`;
+
+    // generateName derives from the owner's name, so it is useless if that name is random too.
+    const hasRandomOwner = owner !== undefined && !this.#rules.occursInEveryRun(idOf(owner));
+    const namePrefix = hasRandomOwner ? "" : generateName;
+    const namespaceOrKeyPrefix = item.name.slice(0, item.name.lastIndexOf("/") + 1);
+
+    let groupName = idOf({ resource: item.resource, name: `${namespaceOrKeyPrefix}${namePrefix}*` });
+    if (item.isLeased) groupName += LEASED_SUFFIX;
+    if (owner !== undefined) groupName += ` of ${this.#groupNameOf(owner, depth + 1)}`;
+    return groupName;
   }
-  #uidText(uid: string): string {
+  #describeUid(uid: string): string {
     const item = this.#itemByUid(uid);
-    return item === undefined ? "<UID of no present object>" : `<UID of ${this.#stableName(item)}>`;
+    return item === undefined ? "<UID of no present object>" : `<UID of ${this.#groupNameOf(item)}>`;
   }
   #itemByUid(uid: string): Item | undefined {
     this.#byUid ??= new Map([...this.#snapshot.values()].map((item) => [readMetadata(item).uid, item]));
@@ -103,48 +166,9 @@ class NormalizedSnapshot {
   }
 }
 
-function formatCount(count: number): string {
-  if (count === 0) return ABSENT;
-  return count === 1 ? "exists" : `${count} exist`;
-}
+/** Returns the group name for all keys that have this prefix and an etcd lease, such as "locks/* with a lease". */
+export const formatLeasedKeysLabel = (keyPrefix: string): string => `${keyPrefix}*${LEASED_SUFFIX}`;
 
-const countDifference = (object: string, expected: number, actual: number): Difference => ({
-  object,
-  path: "",
-  expected: formatCount(expected),
-  actual: formatCount(actual),
-  ...(actual < expected && { isMissing: true }),
-});
-
-/**
- * Returns the differences between two snapshots: first missing and surplus objects, then differing fields. It ignores the rollout
- * history, which a fault may change harmlessly: old pod templates (ControllerRevisions and a Deployment's empty ReplicaSets), and
- * rollout counters such as the annotation deployment.kubernetes.io/revision.
- */
-export const findDifferences = (expected: Snapshot, actual: Snapshot, rules: ComparisonRules): readonly Difference[] =>
-  findAllDifferences(withoutFormerTemplates(expected), withoutFormerTemplates(actual), rules).filter(({ path }) => !isRolloutCounter(path));
-
-/** Works like `findDifferences`, but also compares the rollout history. */
-export function findAllDifferences(expected: Snapshot, actual: Snapshot, rules: ComparisonRules): readonly Difference[] {
-  const [expectedView, actualView] = [new NormalizedSnapshot(expected, rules), new NormalizedSnapshot(actual, rules)];
-  const [expectedGroups, actualGroups] = [expectedView.groupsDifferingFrom(actual), actualView.groupsDifferingFrom(expected)];
-  const unsorted = [...new Set([...expectedGroups.keys(), ...actualGroups.keys()])].sort().flatMap((object): readonly Difference[] => {
-    const [expectedItems = [], actualItems = []] = [expectedGroups.get(object), actualGroups.get(object)];
-    if (expectedItems.length !== actualItems.length)
-      return [countDifference(object, expectedView.countOf(object), actualView.countOf(object))];
-    const [expectedFields, actualFields] = [expectedView.fieldsOf(expectedItems), actualView.fieldsOf(actualItems)];
-    const paths = [...new Set([...expectedFields.keys(), ...actualFields.keys()])].filter(
-      (path) =>
-        expectedFields.get(path) !== actualFields.get(path) &&
-        !rules.isMasked(object, path, actualFields.get(path) ?? ABSENT) &&
-        // An observedGeneration is compared only if it equals metadata.generation in the expected state.
-        !isGenerationUnchecked(path, expectedFields.get(path)),
-    );
-    return paths.map((path) => ({ object, path, expected: expectedFields.get(path) ?? ABSENT, actual: actualFields.get(path) ?? ABSENT }));
-  });
-  const rank = ({ path }: Difference): number => {
-    if (path === "") return 0;
-    return path.startsWith("status") ? 2 : 1;
-  };
-  return unsorted.sort((a, b) => rank(a) - rank(b));
-}
+/** Returns whether a prefix that normally has leased keys now has too many, which suggests that a lock has two holders. */
+export const isExtraLeasedKey = ({ object, path, expected, isMissing }: Difference): boolean =>
+  object.endsWith(LEASED_SUFFIX) && path === WHOLE_OBJECT && expected !== ABSENT && !isMissing;

@@ -1,9 +1,8 @@
-import { type ClientEvent, concernsLeaseOrEvent, toRequestKey } from "../table/index.js";
+import { type ClientEvent, concernsLeaseOrEvent, isWriteError, toRequestKey } from "../table/index.js";
 import type { Baseline, Write } from "./baseline.js";
 
 // Tracks the failed writes of the controller that `trimast try` tests. A controller with a recent failure may be backing
-// off before a retry, so it must not be considered idle yet. Baseline runs have no faults, and each phase of a run is
-// one test step.
+// off before a retry, so it must not be considered idle yet.
 
 /**
  * Returns whether a later write replaces the failed one, so that no retry is expected. A failed creation has no name,
@@ -21,9 +20,7 @@ export class UnresolvedFailures {
   add(event: ClientEvent, atMs: number): void {
     // Writes of Kubernetes Leases and Events are ignored, because they are not part of the controller's work.
     if (event.kind !== "write" || concernsLeaseOrEvent(event)) return;
-    // "failed" means a 429 or 5xx response, and "refused" an error in the request itself, such as a conflict.
-    if (event.outcome === "refused" || event.outcome === "failed")
-      this.#unresolved.set(`${event.user} ${toRequestKey(event)}`, { write: event, atMs });
+    if (isWriteError(event)) this.#unresolved.set(`${event.user} ${toRequestKey(event)}`, { write: event, atMs });
     else for (const [key, { write }] of this.#unresolved) if (supersedes(event, write)) this.#unresolved.delete(key);
   }
   /** Returns the requests whose last failure was after `sinceMs`. */
@@ -33,13 +30,13 @@ export class UnresolvedFailures {
 }
 
 /**
- * Returns the requests that remained failed in this phase of every baseline run, such as creating an existing object.
+ * Returns the requests that remained failed in this test step of every run without faults, such as creating an existing object.
  * Such failures are normal for this controller, so the test does not wait for it to retry them.
  */
-export function findExpectedFailures({ runs }: Pick<Baseline, "runs">, phase: number): readonly string[] {
+export function findExpectedFailures({ runs }: Pick<Baseline, "runs">, step: number): readonly string[] {
   const [first = [], ...others] = runs.map((run) => {
     const failures = new UnresolvedFailures();
-    for (const event of run[phase]?.events ?? []) failures.add(event, 0);
+    for (const event of run[step]?.events ?? []) failures.add(event, 0);
     return failures.since(Number.NEGATIVE_INFINITY);
   });
   return first.filter((request) => others.every((requests) => requests.includes(request)));

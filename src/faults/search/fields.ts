@@ -1,5 +1,5 @@
 import { isRecord } from "../../lib/base/index.js";
-import type { Item } from "./types.js";
+import { type Item, isPlainKey } from "./types.js";
 
 // Flattens an item (an API object or a key of the store) into field paths and values, so that `trimast try` can compare
 // the states of two test runs. Values that differ between any two runs, such as timestamps, UIDs and IP addresses, are
@@ -65,44 +65,51 @@ function withSortedKeys(text: string): string {
   return isRecord(value) ? JSON.stringify(value, sorted) : text;
 }
 
+/** This is the common end of `conditions` and of names such as `nodeConditions`. */
+const CONDITIONS_SUFFIX = "onditions";
+
+/** An observedGeneration refers to the object itself only in these places. Elsewhere it may describe another object. */
+const isStatusOrCondition = (path: string): boolean =>
+  path === "status" || (path.startsWith("status.") && path.includes(`${CONDITIONS_SUFFIX}[`));
+
 const OBSERVED_GENERATION = "observedGeneration";
 /** The flattened value of an observedGeneration that is up to date. The number itself may differ between runs. */
 const GENERATION_UP_TO_DATE = "equal to metadata.generation";
-/**
- * Returns whether the field is an observedGeneration that is not up to date even without faults, and so need not be compared.
- * `expected` is the flattened value of the field in the run without faults.
- */
-export const isGenerationUnchecked = (path: string, expected: string | undefined): boolean =>
-  path.endsWith(`.${OBSERVED_GENERATION}`) && expected !== GENERATION_UP_TO_DATE;
+
+/** Returns whether the flattened field is an observedGeneration that is not up to date. */
+export const isStaleObservedGeneration = (path: string, value: string | undefined): boolean =>
+  path.endsWith(`.${OBSERVED_GENERATION}`) && value !== GENERATION_UP_TO_DATE;
 
 /**
- * Maps each field path of an item, such as "spec.containers[app].image", to its value. Each UID in a value is replaced with the result
- * of `nameOfUid`, which is the name of the object that has this UID, or a placeholder if no object has it. A reference to a deleted
- * object therefore differs from a valid reference.
+ * Maps each field path of an item, such as "spec.containers[app].image", to its value. With `replaceUid`, the caller can replace the
+ * UIDs in values with something that is the same in every run, such as the names of their objects.
  */
-export function flattenFields(item: Item, nameOfUid: (uid: string) => string): ReadonlyMap<string, string> {
+export function flattenFields(item: Item, replaceUid = (uid: string): string => uid): ReadonlyMap<string, string> {
   const fields = new Map<string, string>();
+  // A key with an etcd lease is typically a lock. Its value is not compared, because another replica may hold the lock after a fault.
+  if (item.isLeased || COUNT_ONLY_RESOURCES.has(item.resource)) return fields;
+
   const body = parseItem({ text: item.text.replace(TOKEN_VOLUME, "kube-api-access") });
   const generation = isRecord(body) && isRecord(body["metadata"]) ? body["metadata"]["generation"] : undefined;
+  const normalize = (text: string): string => withSortedKeys(text).replace(TIME, "<time>").replace(UUID, replaceUid);
+
   const visit = (value: unknown, path: string): void => {
-    if (Array.isArray(value)) for (const [key, inner] of withElementKeys(value, path)) visit(inner, `${path}[${key}]`);
-    else if (isRecord(value)) {
-      // Check observedGeneration only directly in `status` and in conditions. Elsewhere it may describe another object.
-      // Searching for "onditions" matches both `conditions` and names such as `nodeConditions`.
-      const isOwnStatus = path === "status" || (path.startsWith("status.") && path.includes("onditions["));
-      if (isOwnStatus && generation !== undefined && OBSERVED_GENERATION in value)
-        fields.set(
-          `${path}.${OBSERVED_GENERATION}`,
-          value[OBSERVED_GENERATION] === generation ? GENERATION_UP_TO_DATE : "behind metadata.generation",
-        );
-      for (const [key, inner] of Object.entries(value))
-        if (!CLUSTER_ASSIGNED_FIELDS.has(key)) visit(inner, path === "" ? key : `${path}.${key}`);
-    } else fields.set(path || "value", withSortedKeys(String(value)).replace(TIME, "<time>").replace(UUID, nameOfUid));
+    if (Array.isArray(value)) for (const [key, element] of withElementKeys(value, path)) visit(element, `${path}[${key}]`);
+    else if (isRecord(value)) visitObject(value, path);
+    else fields.set(path || "value", normalize(String(value)));
   };
-  // A key with an etcd lease is typically a lock. Its value is not compared, because another replica may hold the lock after a fault.
-  if (!item.isLeased && !COUNT_ONLY_RESOURCES.has(item.resource)) visit(body, "");
-  // API objects (items with a resource) are matched by name beforehand, and their names and UIDs may be random.
-  if (item.resource !== "") for (const identityField of ["metadata.name", "metadata.uid"]) fields.delete(identityField);
+  const visitObject = (object: Readonly<Record<string, unknown>>, path: string): void => {
+    if (isStatusOrCondition(path) && generation !== undefined && OBSERVED_GENERATION in object) {
+      const isUpToDate = object[OBSERVED_GENERATION] === generation;
+      fields.set(`${path}.${OBSERVED_GENERATION}`, isUpToDate ? GENERATION_UP_TO_DATE : "behind metadata.generation");
+    }
+    for (const [key, value] of Object.entries(object))
+      if (!CLUSTER_ASSIGNED_FIELDS.has(key)) visit(value, path === "" ? key : `${path}.${key}`);
+  };
+  visit(body, "");
+
+  // The name and UID of an API object may be random.
+  if (!isPlainKey(item)) for (const identityField of ["metadata.name", "metadata.uid"]) fields.delete(identityField);
   return fields;
 }
 
@@ -112,8 +119,8 @@ export function flattenFields(item: Item, nameOfUid: (uid: string) => string): R
  */
 function withElementKeys(list: readonly unknown[], path: string): readonly (readonly [string, unknown])[] {
   if (path.endsWith("finalizers")) return list.map((name) => [String(name), "present"]);
-  // "onditions" matches both `conditions` and names such as `nodeConditions`.
-  const keys = list.map((element) => (isRecord(element) ? element[path.endsWith("onditions") ? "type" : "name"] : undefined));
+  const keyField = path.endsWith(CONDITIONS_SUFFIX) ? "type" : "name";
+  const keys = list.map((element) => (isRecord(element) ? element[keyField] : undefined));
   const isKeyed = keys.every((key) => typeof key === "string") && new Set(keys).size === list.length;
   return list.map((element, i) => [String(isKeyed ? keys[i] : i), element]);
 }

@@ -2,16 +2,16 @@ export {
   type Baseline,
   type BaselineResult,
   buildBaseline,
-  type Checkpoint,
-  createOmissionCheck,
+  type ExpectedState,
   isSameWatch,
   keyPrefixOf,
-  requiredWatches,
   selectReconcileWrites,
 } from "./baseline.js";
-export { checkEarlyReadiness, findRunningPods, isUnrepaired, parseBody } from "./children.js";
+export { isUnrepaired } from "./child-plans.js";
+export { findRunningPods, parseBody } from "./children.js";
 export { ABSENT, type ComparisonRules, findAllDifferences, findDifferences, formatLeasedKeysLabel, isExtraLeasedKey } from "./compare.js";
 export { findExtraDeletions } from "./deletions.js";
+export { createOmissionCheck, requiredWatches } from "./expectations.js";
 export { findExpectedFailures, UnresolvedFailures } from "./failures.js";
 export { isBookkeeping, LEADER_ANNOTATION } from "./fields.js";
 export { compileInvariants, InvariantChecker, type Invariants } from "./invariants.js";
@@ -19,6 +19,7 @@ export * from "./kinds.js";
 export { expiresDuringDowntime, findGrantedLeases, type GrantedLease } from "./leases.js";
 export { checkLostUpdate } from "./lost-update.js";
 export { generatePlans } from "./plans.js";
+export { checkEarlyReadiness } from "./pod-plans.js";
 export type { Race } from "./races.js";
 export { findBrokenRelations } from "./relations.js";
 export * from "./types.js";

@@ -47,13 +47,18 @@ export class InvariantChecker {
   /** Returns the first violation. `changes` must consist of whole revisions, in order. */
   check(changes: readonly Change[]): Finding | undefined {
     const { programs, variables } = this.#invariants;
-    let changed = new Set<string>();
-    for (const [i, { revision, item, isGone: isDeleted }] of changes.entries()) {
-      if (isDeleted) this.#items.delete(idOf(item));
+    const changedResources = new Set<string>();
+    const readsChangedResource = ({ references }: Program): boolean =>
+      [...references].some((variable) => changedResources.has(variables.get(variable) ?? variable));
+
+    for (const [i, { revision, item, isGone }] of changes.entries()) {
+      if (isGone) this.#items.delete(idOf(item));
       else this.#items.set(idOf(item), item);
-      changed.add(item.resource);
-      if (changes[i + 1]?.revision === revision) continue;
-      for (const program of programs.filter(({ references }) => [...references].some((name) => changed.has(variables.get(name) ?? name)))) {
+      changedResources.add(item.resource);
+
+      const isLastOfRevision = changes[i + 1]?.revision !== revision;
+      if (!isLastOfRevision) continue;
+      for (const program of programs.filter(readsChangedResource)) {
         const problem = this.#findViolation(program);
         if (problem !== undefined)
           return {
@@ -62,7 +67,7 @@ export class InvariantChecker {
             differences: [],
           };
       }
-      changed = new Set();
+      changedResources.clear();
     }
     return undefined;
   }

@@ -1,58 +1,58 @@
 import { type ClientEvent, COMPETING_WRITER } from "../table/index.js";
 import { ABSENT } from "./compare.js";
 import { parseItem } from "./fields.js";
-import { type Change, type Finding, type Item, idOf } from "./types.js";
+import { type Change, type Difference, type Finding, type Item, idOf, isPlainKey } from "./types.js";
 
-// Detects lost updates in `trimast try`, which tests a controller by injecting faults. The `write-rival` fault simulates a competing
-// writer (the rival): it annotates an object just before the controller updates it. A correct controller handles the conflict and keeps
+// Detects lost updates in `trimast try`, which tests a controller by injecting faults. The `write-rival` fault simulates a rival
+// client that annotates an object just before the controller updates it. A correct controller handles the conflict and keeps
 // the annotation.
-//
-// An `Item` is a stored Kubernetes object or a plain etcd key, and a `Change` is one write to an item. The `events` are the
-// controller's requests.
 
 /** The annotation's value is the object's UID, so a copy of it on another object does not count. */
-function hasCompetingAnnotation(item: Item): boolean {
-  // An empty `resource` means a plain etcd key, which has no annotations.
-  if (item.resource === "" || !item.text.includes(COMPETING_WRITER.annotation)) return false;
+function hasRivalAnnotation(item: Item): boolean {
+  if (isPlainKey(item) || !item.text.includes(COMPETING_WRITER.annotation)) return false;
   const { metadata } = parseItem(item) as {
     readonly metadata: { readonly uid: string; readonly annotations?: Readonly<Record<string, string>> };
   };
   return metadata.annotations?.[COMPETING_WRITER.annotation] === metadata.uid;
 }
 
-/** The verdict is `open`, which means undecided, until the controller writes the object again. */
-export type LostUpdateVerdict = { readonly kind: "open" | "passed" } | { readonly kind: "lost"; readonly finding: Finding };
+export type LostUpdateVerdict = { readonly kind: "undecided" | "passed" } | { readonly kind: "lost"; readonly finding: Finding };
 
-/**
- * Checks what happened to the competing writer's annotation. The controller may delete the object, remove an annotation
- * that it has seen, or rewrite an object that it created. It must not drop the annotation by updating from a stale
- * version, or by blindly overwriting an object that it did not create.
- */
-export function checkLostUpdate(changes: readonly Change[], events: readonly ClientEvent[]): LostUpdateVerdict {
-  const competingChange = changes.find(({ item }) => hasCompetingAnnotation(item));
-  if (competingChange === undefined) return { kind: "open" };
-  const object = idOf(competingChange.item);
-  const writes = events
+/** Follows the rival's annotation through the store's history. The verdict is undecided until the controller writes the object again. */
+export function checkLostUpdate(history: readonly Change[], controllerEvents: readonly ClientEvent[]): LostUpdateVerdict {
+  const rivalChange = history.find(({ item }) => hasRivalAnnotation(item));
+  if (rivalChange === undefined) return { kind: "undecided" };
+
+  const object = idOf(rivalChange.item);
+  const writes = controllerEvents
     .filter((event) => event.kind === "write")
     .filter(({ resource, changed }) => changed.some(({ name }) => idOf({ resource, name }) === object));
   const findWrite = (change: Change) => writes.find(({ changed }) => changed.some(({ revision }) => revision === change.revision));
-  const laterChanges = changes.filter(({ item, revision }) => revision > competingChange.revision && idOf(item) === object);
-  const removal = laterChanges.find(({ item, isGone }) => isGone || !hasCompetingAnnotation(item));
-  // The annotation has survived. That proves something only if the controller has since written the object itself,
-  // rather than a subresource.
-  if (removal === undefined) return { kind: laterChanges.some((change) => findWrite(change)?.subresource === "") ? "passed" : "open" };
+  const laterChanges = history.filter(({ item, revision }) => revision > rivalChange.revision && idOf(item) === object);
+
+  const removal = laterChanges.find(({ item, isGone }) => isGone || !hasRivalAnnotation(item));
+  if (removal === undefined) {
+    // A write to a subresource, such as the status, could not have removed the annotation, and so proves nothing.
+    const hasWrittenMainResource = laterChanges.some((change) => findWrite(change)?.subresource === "");
+    return { kind: hasWrittenMainResource ? "passed" : "undecided" };
+  }
+
+  // Only an update by the controller can drop the annotation by accident.
   const write = findWrite(removal);
+  if (removal.isGone || write?.verb !== "update") return { kind: "passed" };
+
+  // The controller may remove an annotation that it has seen. If the request does not reveal whether it has, the controller gets the
+  // benefit of the doubt for the objects that it created.
   const isCreatedByController = writes.some(({ verb }) => verb === "create");
-  // `knowsRival` is true if the update was based on a version with the annotation, so that the controller removed it deliberately. It
-  // is undefined if the request does not show that. The update then passes only if the controller created the object.
-  if (removal.isGone || write?.verb !== "update" || (write.knowsRival ?? isCreatedByController)) return { kind: "passed" };
-  const difference = {
+  const isDeliberate = write.knowsRival ?? isCreatedByController;
+  if (isDeliberate) return { kind: "passed" };
+
+  const difference: Difference = {
     object,
     path: `metadata.annotations.${COMPETING_WRITER.annotation}`,
     expected: "kept",
     actual: ABSENT,
-    // This marks a difference that a dedicated check has found, as opposed to a comparison with a run without faults.
-    breaksRule: true as const,
+    breaksRule: true,
   };
   const text = "its update has undone a rival's write: after a conflict, read the object again and change that version";
   return { kind: "lost", finding: { kind: "state", text, differences: [difference] } };

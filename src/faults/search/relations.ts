@@ -1,6 +1,6 @@
 import { LEASES } from "../table/index.js";
 import { flattenFields, isBookkeeping, parseItem } from "./fields.js";
-import { type Difference, type Item, idOf, type Phase, type Snapshot } from "./types.js";
+import { type Difference, type Item, idOf, isPlainKey, type Snapshot, STARTUP_STEP, type StepRecord } from "./types.js";
 
 // `trimast try` tests a controller by running the same test steps with and without injected faults, and comparing the
 // resulting objects. Random values, such as generated passwords, differ in every run and cannot be compared directly.
@@ -8,20 +8,17 @@ import { type Difference, type Item, idOf, type Phase, type Snapshot } from "./t
 //
 // - Some fields are equal to each other, such as a password in a Secret and its copy in a ConfigMap.
 // - Some fields never change after they are set.
-//
-// A run is a list of phases: phase 0 is the controller's startup, and each further phase is one test step. Each phase
-// ends with a `Snapshot` of all items. An `Item` is an API object or a plain etcd key, and its `text` is the stored value.
 
 /** Identifies a field. `object` is the ID of an item, such as "secrets/shop/db", and `path` is for example "data.password". */
 type FieldRef = Pick<Difference, "object" | "path">;
 type FieldGroup = readonly FieldRef[];
 /** A field with its value in each run. */
 type FieldWithValues = FieldRef & { readonly values: readonly string[] };
-type Run = readonly Phase[];
+type Run = readonly StepRecord[];
 
 /** Relations between random values that hold in every run without faults. */
 export interface Relations {
-  /** Lists, for each phase, the groups of fields that have equal values. */
+  /** Lists, for each step, the groups of fields that have equal values. */
   readonly equal: readonly (readonly FieldGroup[])[];
   /** These fields keep their value for as long as their object exists. */
   readonly constant: readonly FieldRef[];
@@ -39,13 +36,12 @@ function fromBase64(text: string): string {
 }
 
 const valuesCache = new WeakMap<Item, ReadonlyMap<string, string>>();
-/** `flattenFields` can replace the UIDs in values, but here they are left unchanged. */
-const keepUid = (uid: string): string => uid;
+
 /** Maps each field path of the item to its value. A Secret's data is decoded, so that it matches the same string elsewhere. */
 function decodeFields(item: Item): ReadonlyMap<string, string> {
   const decode = ([path, value]: readonly [string, string]) =>
     [path, item.resource === "secrets" && path.startsWith("data.") ? fromBase64(value) : value] as const;
-  const values = valuesCache.get(item) ?? new Map([...flattenFields(item, keepUid)].map(decode));
+  const values = valuesCache.get(item) ?? new Map([...flattenFields(item)].map(decode));
   valuesCache.set(item, values);
   return values;
 }
@@ -53,13 +49,14 @@ function valueAt(snapshot: Snapshot | undefined, { object, path }: FieldRef): st
   const item = snapshot?.get(object);
   return item && decodeFields(item).get(path);
 }
+
 const parseObject = (item: Item) =>
-  // An item without a resource is a plain etcd key.
-  (item.resource === "" ? {} : parseItem(item)) as {
+  (isPlainKey(item) ? {} : parseItem(item)) as {
     readonly metadata?: { readonly uid?: string };
     readonly spec?: { readonly holderIdentity?: string };
   };
 const uidOf = (item: Item): string => parseObject(item).metadata?.uid ?? "";
+const leaseHolderOf = (item: Item): string => (item.resource === LEASES ? (parseObject(item).spec?.holderIdentity ?? "") : "");
 
 /**
  * Returns whether a value may be a counter or a timestamp, which differ between runs without being random. That applies to
@@ -68,23 +65,20 @@ const uidOf = (item: Item): string => parseObject(item).metadata?.uid ?? "";
 const mayBeCounterOrTime = (value: string): boolean =>
   (Number.isFinite(Number(value)) && !value.startsWith("0.")) || /\d\d:\d\d:\d\d/.test(value);
 
-/**
- * Takes the snapshots of the same phase from several runs, and returns the fields that have a different, random-looking
- * value in each run. Values that contain a UID or a Lease holder are excluded: UIDs are compared separately, and the
- * holder changes with every process.
- */
+/** Takes each run's snapshot of the same step, and returns the fields that have a different, random-looking value in each run. */
 function findRandomFields(snapshots: readonly Snapshot[]): readonly FieldWithValues[] {
-  const [first = new Map<string, Item>(), second] = snapshots;
+  const [first, second] = snapshots;
+  if (first === undefined || second === undefined) return [];
   // An item that is identical in the first two runs cannot contain a random value.
-  const differingItems = [...first.values()].filter((item) => second?.get(idOf(item))?.text !== item.text);
-  const uidsAndHolders = differingItems
-    .flatMap((item) => [uidOf(item), (item.resource === LEASES && parseObject(item).spec?.holderIdentity) || ""])
-    .filter(Boolean);
+  const differingItems = [...first.values()].filter((item) => second.get(idOf(item))?.text !== item.text);
+
+  // UIDs are checked by the ordinary comparison of snapshots, and a Lease's holder changes with every process.
+  const uidsAndHolders = differingItems.flatMap((item) => [uidOf(item), leaseHolderOf(item)]).filter(Boolean);
   const isRandom = (value: string): boolean =>
     value.length >= RANDOM_CHARS_MIN && !mayBeCounterOrTime(value) && !uidsAndHolders.some((id) => value.includes(id));
-  // Bookkeeping items, such as Events and leader locks, are never compared.
+
   return differingItems
-    .filter((item) => second !== undefined && !isBookkeeping(item))
+    .filter((item) => !isBookkeeping(item))
     .flatMap((item) => [...decodeFields(item).keys()].map((path) => ({ object: idOf(item), path })))
     .map((field) => ({ ...field, values: snapshots.map((snapshot) => valueAt(snapshot, field) ?? "") }))
     .filter(({ values }) => new Set(values).size === values.length && values.every(isRandom));
@@ -105,23 +99,35 @@ function neverChanges(run: Run, { object, path }: FieldRef): boolean {
 
 const formatField = ({ object, path }: FieldRef): string => `${object} ${path}`;
 
-/** Derives the relations from runs without faults. Fields for which `isIgnored` is true are left out of the groups of equal fields. */
+/** Derives the relations from runs without faults. */
 export function learnRelations(runs: readonly Run[], isIgnored: (difference: Difference) => boolean): Relations {
-  // `isIgnored` takes a `Difference`, so the field is passed with empty values.
-  const isRelevant = (field: FieldRef): boolean => !isIgnored({ ...field, expected: "", actual: "" });
-  const randomFieldsByPhase = (runs[0] ?? []).map((_, phase) => findRandomFields(runs.flatMap((run) => run[phase]?.snapshot ?? [])));
-  const equal = randomFieldsByPhase.map((fields) => {
-    // Two fields belong to the same group if their values are equal in every run.
-    const groups = new Map<string, FieldGroup>();
-    for (const { values, ...field } of fields.filter(isRelevant)) groups.set(values.join(), [...(groups.get(values.join()) ?? []), field]);
-    return [...groups.values()].filter((group) => group.length > 1);
-  });
-  // A value that the controller generates during startup, such as its webhook's certificate, need not be constant, because
-  // the controller may generate it again when a fault restarts it.
-  const startupValues = new Set(randomFieldsByPhase[0]?.map(({ values }) => values.join()));
-  const generatedAfterStartup = randomFieldsByPhase.flat().filter(({ values }) => !startupValues.has(values.join()));
-  const uniqueFields = new Map(generatedAfterStartup.map(({ object, path }) => [formatField({ object, path }), { object, path }]));
-  return { equal, constant: [...uniqueFields.values()].filter((field) => runs.every((run) => neverChanges(run, field))) };
+  const [firstRun = []] = runs;
+  const snapshotsAfter = (step: number): readonly Snapshot[] => runs.flatMap((run) => run[step]?.snapshot ?? []);
+  const randomFieldsByStep = firstRun.map((_, step) => findRandomFields(snapshotsAfter(step)));
+
+  const isCompared = (field: FieldRef): boolean => !isIgnored({ ...field, expected: "", actual: "" });
+  return {
+    equal: randomFieldsByStep.map((fields) => groupEqualFields(fields.filter(isCompared))),
+    constant: findGeneratedAfterStartup(randomFieldsByStep).filter((field) => runs.every((run) => neverChanges(run, field))),
+  };
+}
+
+/** Two fields belong to the same group if their values are equal in every run. */
+function groupEqualFields(fields: readonly FieldWithValues[]): readonly FieldGroup[] {
+  const groups = new Map<string, FieldGroup>();
+  for (const { values, ...field } of fields) {
+    const key = values.join();
+    groups.set(key, [...(groups.get(key) ?? []), field]);
+  }
+  return [...groups.values()].filter((group) => group.length > 1);
+}
+
+/** Values from the controller's startup, such as its webhook's certificate, may be generated again when a fault restarts it. */
+function findGeneratedAfterStartup(randomFieldsByStep: readonly (readonly FieldWithValues[])[]): readonly FieldRef[] {
+  const startupValues = new Set(randomFieldsByStep[STARTUP_STEP]?.map(({ values }) => values.join()));
+  const laterFields = randomFieldsByStep.flat().filter(({ values }) => !startupValues.has(values.join()));
+  const distinctFields = new Map(laterFields.map(({ object, path }) => [formatField({ object, path }), { object, path }]));
+  return [...distinctFields.values()];
 }
 
 /**
@@ -130,22 +136,25 @@ export function learnRelations(runs: readonly Run[], isIgnored: (difference: Dif
  */
 export function findBrokenRelations(
   { equal, constant }: Relations,
-  phase: number,
+  step: number,
   current: Snapshot,
   previousIdleState: Snapshot | undefined,
 ): readonly Difference[] {
-  const unequal = (equal[phase] ?? []).flatMap((group) => {
+  const unequal = (equal[step] ?? []).flatMap((group) => {
     const [first, ...others] = group.filter(({ object }) => current.has(object));
     if (first === undefined) return [];
     const mismatched = others.filter((field) => valueAt(current, field) !== valueAt(current, first));
     return mismatched.map((field) => ({ ...field, expected: `equal to ${formatField(first)}`, actual: "another value" }));
   });
+
   const changed = constant.filter((field) => {
-    const [before, now] = [previousIdleState?.get(field.object), current.get(field.object)];
-    const value = valueAt(previousIdleState, field);
-    return before && now && uidOf(before) === uidOf(now) && value !== undefined && value !== valueAt(current, field);
+    const previousItem = previousIdleState?.get(field.object);
+    const currentItem = current.get(field.object);
+    const isSameObject = previousItem && currentItem && uidOf(previousItem) === uidOf(currentItem);
+    const previousValue = valueAt(previousIdleState, field);
+    return isSameObject && previousValue !== undefined && previousValue !== valueAt(current, field);
   });
+
   const broken = [...unequal, ...changed.map((field) => ({ ...field, expected: "never changes", actual: "has changed" }))];
-  // `breaksRule` tells these violations apart from ordinary differences between the runs with and without faults.
   return broken.map((difference) => ({ ...difference, breaksRule: true }));
 }

@@ -20,12 +20,12 @@ const ROLLOUT_COUNTERS = new Set([
 export const isRolloutCounter = (path: string): boolean => ROLLOUT_COUNTERS.has(path);
 
 /** Returns whether the item only keeps a pod template for rollbacks: a ControllerRevision, or a Deployment's empty ReplicaSet. */
-function isFormerTemplate(item: Item): boolean {
+function isOldPodTemplate(item: Item): boolean {
   if (item.resource === "controllerrevisions.apps") return true;
   if (item.resource !== "replicasets.apps") return false;
   const { metadata, spec, status } = parseItem(item) as ObjectBody;
   return spec?.replicas === 0 && !status?.replicas && metadata?.ownerReferences?.[0]?.kind === "Deployment";
 }
 
-export const withoutFormerTemplates = (snapshot: Snapshot): Snapshot =>
-  new Map([...snapshot].filter(([, item]) => !isFormerTemplate(item)));
+export const withoutOldPodTemplates = (snapshot: Snapshot): Snapshot =>
+  new Map([...snapshot].filter(([, item]) => !isOldPodTemplate(item)));

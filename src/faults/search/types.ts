@@ -19,6 +19,7 @@ export interface Item {
 /** Holds all items at one moment, keyed by `idOf`. */
 export type Snapshot = ReadonlyMap<string, Item>;
 export const idOf = ({ resource, name }: Pick<Item, "resource" | "name">): string => (resource === "" ? name : `${resource}/${name}`);
+export const isPlainKey = ({ resource }: Item): boolean => resource === "";
 
 /** One write to an item. */
 export interface Change {
@@ -34,20 +35,23 @@ export interface WatchTarget {
   readonly resource: string;
 }
 
-/** Records the period from the start of a step until the controller was idle. Phase 0 is the controller's start. */
-export interface Phase {
-  /** The state at the end of the phase. */
+/** The user's test steps are numbered from 1. The controller's startup counts as the step before them. */
+export const STARTUP_STEP = 0;
+
+/** Records one step, from its start until the controller was idle. A run is an array of these, indexed by step. */
+export interface StepRecord {
+  /** The state at the end of the step. */
   readonly snapshot: Snapshot;
   /** The controller's requests and the watch events that it received. Other clients are left out. */
   readonly events: readonly ClientEvent[];
   readonly changes: readonly Change[];
-  /** Lists the watches that were open at the end of the phase. */
+  /** Lists the watches that were open at the end of the step. */
   readonly watches: readonly WatchTarget[];
-  /** The longest time for which the controller was idle in this phase before it became active again. */
+  /** The longest time for which the controller was idle in this step before it became active again. */
   readonly longestPauseMs: number;
-  /** The duration of the whole phase. */
+  /** The duration of the whole step. */
   readonly tookMs?: number;
-  /** True if the controller had exited with code 0 by the end of the phase. */
+  /** True if the controller had exited with code 0 by the end of the step. */
   readonly hasExited: boolean;
 }
 
@@ -112,14 +116,25 @@ type ChildAction =
   | { readonly do: "fail pod" | "evict pod" };
 
 /**
- * Says whether an action runs before a step, or after the step's command has exited. Steps are numbered from 1, and step 0 is the
- * controller's start. The number after the last step stands for the end of the run: in a test with two steps, that is `before: 3`.
+ * Says whether an action runs before a step, or after the step's command has exited. The number after the last step stands for the end
+ * of the run: in a test with two steps, that is `before: 3`.
  */
 export type ActionTiming = { readonly before: number } | { readonly after: number };
 
+export const injectBeforeStep = (step: number, fault: PlannedFault) => ({ before: step, do: "set", fault }) as const;
+
+/**
+ * Injects a fault that ends after `durationMs`. During startup, the time counts from the first request that the fault affects, so that
+ * a controller that starts slowly cannot miss it.
+ */
+export function injectTemporarily(step: number, fault: PlannedFault, durationMs: number): ActionTiming & Action {
+  if (step === STARTUP_STEP) return { ...injectBeforeStep(step, fault), lastsMs: durationMs };
+  return injectBeforeStep(step, { ...fault, forMs: durationMs });
+}
+
 export interface Plan {
   readonly kind: PlanKind;
-  /** The description that reports show for this plan. */
+  /** Describes the plan in a report about the controller, as in "it is down during step 2". */
   readonly text: string;
   readonly actions: readonly (ActionTiming & Action)[];
   /** Extra time that the controller gets to converge, because even a correct client has to wait for its timeouts and backoff. */
@@ -134,11 +149,14 @@ export interface Plan {
  */
 export const ASSUMED_DOWNTIME_SECONDS = 60;
 
+/** The `path` of a difference in which a whole object is missing or should not exist. */
+export const WHOLE_OBJECT = "";
+
 /** A field or an object that is not as expected. */
 export interface Difference {
   /** The ID of the object or key. */
   readonly object: string;
-  /** The path of the field, or "" if the whole object is missing or should not exist. */
+  /** The path of the field, or `WHOLE_OBJECT`. */
   readonly path: string;
   readonly expected: string;
   readonly actual: string;
@@ -171,14 +189,17 @@ export type FindingKind =
   | "step"
   /** The user's --check command failed. */
   | "check";
+
 export interface Finding {
   readonly kind: FindingKind;
   readonly text: string;
   readonly differences: readonly Difference[];
 }
+
 /** Returns whether the finding concerns only field values, so that no object is missing or unexpected. */
 export const hasOnlyFieldDifferences = ({ differences }: Finding): boolean =>
-  differences.length > 0 && differences.every(({ path }) => path !== "");
+  differences.length > 0 && differences.every(({ path }) => path !== WHOLE_OBJECT);
+
 /**
  * Returns whether the finding could also come from a race that occurs without faults: only values differ, and none of the
  * differences violates a built-in correctness rule.

@@ -1,10 +1,18 @@
 import { omitUndefined } from "../../lib/base/index.js";
-import { type FaultKind, formatShortDuration, getFaultDefinition, matchesRequest } from "../table/index.js";
-import { type Baseline, isSameWatch, keyPrefixOf, selectReconcileWrites, toSnapshotId, type Write } from "./baseline.js";
-import type { Plan, PlannedFault } from "./types.js";
+import {
+  type ClientEvent,
+  type FaultKind,
+  formatShortDuration,
+  getFaultDefinition,
+  isSupportedOn,
+  matchesRequest,
+} from "../table/index.js";
+import { type Baseline, firstRunOf, isSameWatch, keyPrefixOf, selectReconcileWrites, toSnapshotId, type Write } from "./baseline.js";
+import { injectBeforeStep, type Plan, type PlannedFault, STARTUP_STEP } from "./types.js";
 
 // Generates the fault plans with which `trimast try` injects a fault at one write of the controller under test. The writes are taken
-// from the baseline, which records several runs of the user's test steps without faults. Step 0 of a run is the controller's startup.
+// from the baseline, which records several runs of the user's test steps without faults. Each fault is injected before the controller
+// starts, and then waits for its write.
 
 /**
  * How long the watch event for the controller's own write is delayed. It is long enough that frameworks assume their
@@ -14,20 +22,20 @@ export const OWN_EVENT_DELAY_MS = 3_000;
 /** How long a write keeps failing in an outage plan. It is long enough to distinguish a tight retry loop from one that backs off. */
 const OUTAGE_MS = 1_000;
 
-type Trigger = Omit<PlannedFault, "kind">;
+type RequestFilter = Omit<PlannedFault, "kind">;
+
+/** A recorded write at which a fault can be injected. */
 export interface WriteTarget {
   readonly write: Write;
   /** Identifies the write as "the n-th update of this object". An index among all requests would not hit the same write in every run. */
-  readonly trigger: Trigger;
+  readonly filter: RequestFilter;
   /** Names the write in a plan's description, for example: write 2, "update configmaps/default/app" */
-  readonly text: string;
-  /** More writes follow in the same step, so this write leaves an intermediate state. */
-  readonly isIntermediate: boolean;
+  readonly label: string;
+  readonly hasLaterWriteInStep: boolean;
 }
 
 /**
- * Builds the description of a plan for each kind of fault. "Its" refers to the controller, and "a rival" is a simulated competing
- * writer. `write` is a WriteTarget's `text`, which contains a comma, so a second comma closes it when the sentence continues:
+ * Describes each kind of fault in the report about the controller, for example:
  *   its write 2, "create pods/default/a", fails
  * These descriptions are stored in users' plan files.
  */
@@ -38,7 +46,7 @@ const PLAN_TEXTS: Partial<Record<FaultKind, (write: string) => string>> = {
   "write-cut": (write) => `its ${write}, is stored and its stream is reset`,
   "write-error": (write) => `its ${write}, fails`,
   "write-throttle": (write) => `its ${write}, is refused: too many requests`,
-  // The write fails with a conflict, as if the rival had changed the object first.
+  // The next three faults simulate a rival client that writes the same object.
   "write-conflict": (write) => `a rival is faster than its ${write}`,
   "write-rival": (write) => `a rival annotates the object just before its ${write}`,
   // The watch event for the write reaches the controller late.
@@ -46,105 +54,87 @@ const PLAN_TEXTS: Partial<Record<FaultKind, (write: string) => string>> = {
   "kill-leader": (write) => `the leader is killed at its ${write}`,
 };
 
-/**
- * Returns the filters with which a fault selects this write. `write.side` is the server that received it: the Kubernetes API ("api")
- * or etcd, in which case `resource` is the key. An object name that differs between runs, such as a generated one, is left out of
- * the filters. A key that differs between runs is reduced to its prefix.
- */
-function createTrigger(write: Write, { rules }: Baseline): Trigger {
-  const { side, verb, resource, subresource, name } = write;
-  if (side === "api")
-    return {
-      side,
-      target: resource,
-      verb,
-      subresource,
-      ...omitUndefined({ name: rules.isStableId(toSnapshotId(write, name)) ? name : undefined }),
-    };
-  const target = rules.isStableId(resource) ? resource : keyPrefixOf(resource);
-  return { side, verb, ...omitUndefined({ target: target || undefined }) };
+export function createWritePlans(baseline: Baseline): readonly Plan[] {
+  const targets = findWriteTargets(baseline).toSorted((a, b) => priorityOfWrite(b) - priorityOfWrite(a));
+  const singleFaultPlans = Object.entries(PLAN_TEXTS).flatMap(([name, describe]) => {
+    const kind = name as FaultKind;
+    return targets
+      .filter(({ write }) => appliesToWrite(kind, write, baseline))
+      .map(({ filter, label }) => createSingleFaultPlan(kind, filter, describe(label)));
+  });
+
+  const isSimilar = (a: Write, b: Write): boolean => a.resource === b.resource && a.verb === b.verb;
+  const firstPerResourceAndVerb = targets.filter((target) => target === targets.find(({ write }) => isSimilar(write, target.write)));
+  return [...singleFaultPlans, ...firstPerResourceAndVerb.map(createOutagePlan)];
 }
 
-/** Returns the writes of the first run that the other runs made too. */
+function createSingleFaultPlan(kind: FaultKind, filter: RequestFilter, text: string): Plan {
+  const needsDelay = getFaultDefinition(kind).extraParameter === "delay";
+  const fault = { kind, ...filter, times: 1, ...(needsDelay && { delayMs: OWN_EVENT_DELAY_MS }) };
+  return { kind, text, actions: [injectBeforeStep(STARTUP_STEP, fault)] };
+}
+
+const createOutagePlan = ({ filter, label }: WriteTarget): Plan => ({
+  kind: "write-error",
+  text: `its ${label}, fails for ${formatShortDuration(OUTAGE_MS)}`,
+  actions: [{ ...injectBeforeStep(STARTUP_STEP, { kind: "write-error", ...filter }), lastsMs: OUTAGE_MS }],
+});
+
+/** Returns the writes of the first run that the other runs made too, except for Events and leader election. */
 export function findWriteTargets(baseline: Baseline): readonly WriteTarget[] {
-  const { runs, bookkeepingIds: locks } = baseline;
-  const storedWritesByRun = runs.map((run) =>
-    run.flatMap(({ events }) => events).filter((event) => event.kind === "write" && event.outcome === "stored"),
-  );
-  // Writes to bookkeeping objects, such as Events and leader election Leases, are not targeted.
-  const writesByStep = (runs[0] ?? []).map(({ events }) => selectReconcileWrites(events, locks));
+  const isStoredWrite = (event: ClientEvent): boolean => event.kind === "write" && event.outcome === "stored";
+  const storedWritesByRun = baseline.runs.map((run) => run.flatMap(({ events }) => events).filter(isStoredWrite));
+  const writesByStep = firstRunOf(baseline).map(({ events }) => selectReconcileWrites(events, baseline.bookkeepingIds));
+
   return writesByStep.flat().flatMap((write, i) => {
-    const trigger = createTrigger(write, baseline);
-    // `matchesRequest` needs a complete fault, but ignores its kind.
-    const matchesByRun = storedWritesByRun.map((events) =>
-      events.filter((event) => matchesRequest({ ...trigger, kind: "kill", user: event.user }, event)),
-    );
-    // The fault has to let this many matching writes pass before it reaches this one.
-    const skip = matchesByRun[0]?.indexOf(write) ?? 0;
-    if (matchesByRun.some((events) => events.length <= skip)) return [];
-    const object =
-      write.side === "api"
-        ? [write.resource, write.name || write.changed[0]?.name, write.subresource].filter(Boolean).join("/")
-        : write.resource;
-    const text = `write ${i + 1}, "${write.verb} ${object}"`;
-    return [{ write, trigger: { ...trigger, skip }, text, isIntermediate: !writesByStep.some((writes) => writes.at(-1) === write) }];
+    const filter = createRequestFilter(write, baseline);
+    const matchesFilter = (event: ClientEvent): boolean => matchesRequest({ ...filter, user: event.user }, event);
+    const matchesByRun = storedWritesByRun.map((writes) => writes.filter(matchesFilter));
+    const earlierMatchCount = matchesByRun[0]?.indexOf(write) ?? 0;
+    const isInEveryRun = matchesByRun.every((matches) => matches.length > earlierMatchCount);
+    if (!isInEveryRun) return [];
+
+    return {
+      write,
+      filter: { ...filter, skip: earlierMatchCount },
+      label: `write ${i + 1}, "${write.verb} ${formatObjectOrKey(write)}"`,
+      hasLaterWriteInStep: !writesByStep.some((writes) => writes.at(-1) === write),
+    };
   });
 }
 
-/** Returns whether this kind of fault applies to the write. */
-function appliesToWrite(kind: FaultKind, { write }: WriteTarget, { checkpoints }: Baseline): boolean {
-  // Some kinds of fault exist only for the Kubernetes API, or only for etcd.
-  if (getFaultDefinition(kind)[write.side] === undefined) return false;
+/** The filter must match in the next run too, so it omits a generated object name, and reduces a random etcd key to its prefix. */
+function createRequestFilter(write: Write, { rules }: Baseline): RequestFilter {
+  const { side, verb, resource, subresource, name } = write;
+  if (side === "api") {
+    const hasFixedName = rules.occursInEveryRun(toSnapshotId(write, name));
+    return { side, target: resource, verb, subresource, ...(hasFixedName && { name }) };
+  }
+  const keyOrPrefix = rules.occursInEveryRun(resource) ? resource : keyPrefixOf(resource);
+  return { side, verb, ...omitUndefined({ target: keyOrPrefix || undefined }) };
+}
+
+const formatObjectOrKey = ({ side, resource, name, changed, subresource }: Write): string =>
+  side === "api" ? [resource, name || changed[0]?.name, subresource].filter(Boolean).join("/") : resource;
+
+function appliesToWrite(kind: FaultKind, write: Write, { expectedAfterStep }: Baseline): boolean {
+  if (!isSupportedOn(kind, write.side)) return false;
   if (kind === "write-rival") return write.verb === "update" && write.subresource === "";
   if (kind === "write-conflict") return write.verb === "update" || write.verb === "patch" || write.comparesVersion === true;
-  // `echo-late` delays the watch event for the controller's own write, so the controller must watch what it wrote.
-  // Each checkpoint lists the watches that were open at the end of one step.
-  return kind !== "echo-late" || checkpoints.some(({ watches }) => watches.some((watch) => isSameWatch(watch, write)));
+  // The watch event for a write can be delayed only if the controller watches what it wrote.
+  if (kind === "echo-late") return expectedAfterStep.some(({ watches }) => watches.some((watch) => isSameWatch(watch, write)));
+  return true;
 }
 
 /**
  * Writes with a higher priority are tested first. Deletions and creations rank highest, because they cannot simply be repeated. Next
  * are writes that leave an intermediate state.
  */
-function priorityOfWrite({ write, isIntermediate }: WriteTarget): number {
+function priorityOfWrite({ write, hasLaterWriteInStep }: WriteTarget): number {
   let priority = 0;
   if (write.verb.startsWith("delete")) priority += 4;
   if (write.verb === "create") priority += 2;
-  if (isIntermediate) priority += 1;
+  if (hasLaterWriteInStep) priority += 1;
   if (write.subresource === "status") priority -= 1;
   return priority;
-}
-
-/**
- * Returns a plan for each write and each kind of fault that applies to it, followed by plans in which a write keeps failing for
- * OUTAGE_MS. Every fault is injected before the controller starts (`before: 0`), and then waits for its write.
- */
-export function createWritePlans(baseline: Baseline): readonly Plan[] {
-  const writeTargets = findWriteTargets(baseline).toSorted((a, b) => priorityOfWrite(b) - priorityOfWrite(a));
-  const singleFaultPlans = Object.entries(PLAN_TEXTS).flatMap(([name, describePlan]) => {
-    const kind = name as FaultKind;
-    const delay = getFaultDefinition(kind).needs === "delay" && { delayMs: OWN_EVENT_DELAY_MS };
-    return writeTargets
-      .filter((writeTarget) => appliesToWrite(kind, writeTarget, baseline))
-      .map(
-        ({ trigger, text }): Plan => ({
-          kind,
-          text: describePlan(text),
-          actions: [{ before: 0, do: "set", fault: { kind, ...trigger, times: 1, ...delay } }],
-        }),
-      );
-  });
-  const firstPerResourceAndVerb = writeTargets.filter(
-    ({ write }, i) =>
-      writeTargets.findIndex((writeTarget) => writeTarget.write.resource === write.resource && writeTarget.write.verb === write.verb) === i,
-  );
-  const outages = firstPerResourceAndVerb.map(({ trigger, text }): Plan => {
-    const fault = { kind: "write-error", ...trigger } as const;
-    return {
-      kind: fault.kind,
-      text: `its ${text}, fails for ${formatShortDuration(OUTAGE_MS)}`,
-      actions: [{ before: 0, do: "set", fault, lastsMs: OUTAGE_MS }],
-    };
-  });
-  return [...singleFaultPlans, ...outages];
 }

@@ -1,5 +1,5 @@
 import { type CallContext, type EtcdApi, EtcdError } from "../../store/etcd/api/index.js";
-import { FaultInjectingCalls, identifyUser, type StoreFaultDependencies } from "./calls.js";
+import { FaultInjectingCalls, identifyUser, type StoreFaultDependencies, takeNoLeaderFault } from "./calls.js";
 import { ResponseReporter } from "./responses.js";
 import { describeStoreCall, findFirstWrittenRange } from "./subjects.js";
 import { ExpiredTokens } from "./tokens.js";
@@ -62,8 +62,9 @@ export function withClientFaults(deps: StoreFaultDependencies): EtcdApi {
     leaseRevoke: (context, id) => {
       const user = findObservedUser(context);
       if (user === undefined) return api.leaseRevoke(context, id);
-      // `admit` applies the faults that precede any call: an expired token and a missing leader.
-      const revocation = calls.admit(describeStoreCall(user, "revoke"), context).then(() => api.leaseRevoke(context, id));
+      const revocation = calls
+        .injectTokenAndLeaderFaults(describeStoreCall(user, "revoke"), context)
+        .then(() => api.leaseRevoke(context, id));
       return trackWrite(context, revocation);
     },
     watch: (context, sink) => {
@@ -83,9 +84,8 @@ function openKeepAlive(deps: StoreFaultDependencies, context: CallContext, end: 
   const { api, injector } = deps;
   if (!context.requireLeader) return api.openKeepAlive?.(context, end);
   const user = identifyUser(deps, context);
-  // `take` returns a matching fault, if any, and counts this call against the fault's limit. Its first argument selects the faults that
-  // can affect any store call, which are the `no-leader` faults. "renew" is the verb by which faults match keep-alive calls.
-  if (injector.isActive && injector.take("call", describeStoreCall(user, "renew"))) throw new EtcdError("noLeader");
+  if (takeNoLeaderFault(injector, describeStoreCall(user, "renew"))) throw new EtcdError("noLeader");
+
   const storeStream = api.openKeepAlive?.(context, end);
   const stopListening = onNoLeader(deps, user, () => end(new EtcdError("noLeader")));
   return {

@@ -46,34 +46,38 @@ export interface StoreFaultDependencies {
   readonly api: EtcdApi;
   readonly injector: Injector;
   readonly clock: Clock;
-  /** The etcd member's authenticator. `on` is true if authentication is enabled. `identify` returns the caller, or a promise for it. */
-  readonly gate: { readonly on: boolean; identify(context: CallContext): Soon<{ readonly user: string } | undefined> };
+  /** `on` is true if etcd's authentication is enabled. `identify` returns the caller, or a promise for it. */
+  readonly authenticator: { readonly on: boolean; identify(context: CallContext): Soon<{ readonly user: string } | undefined> };
   /**
    * The user to which calls without credentials are attributed. Tests open a separate port for each client and set this,
    * to tell the clients apart. It defaults to system:anonymous.
    */
-  readonly portUser?: string;
+  readonly defaultUser?: string;
 }
 
-/**
- * Returns the user of a call's token or certificate, or "" if that cannot be determined yet. The call itself then waits, or is rejected.
- */
-export function identifyUser({ gate, portUser = ANONYMOUS_USER }: StoreFaultDependencies, context: CallContext): string {
-  if (!gate.on) return context.commonName || portUser;
+/** No fault targets this user. The call goes straight to the store, which makes it wait or rejects it. */
+const UNIDENTIFIED_USER = "";
+
+/** Returns the user of a call's token or certificate, if that can be determined without waiting. */
+export function identifyUser({ authenticator, defaultUser = ANONYMOUS_USER }: StoreFaultDependencies, context: CallContext): string {
+  if (!authenticator.on) return context.commonName || defaultUser;
   try {
-    const identity = gate.identify(context);
-    if (!(identity instanceof Promise)) return identity?.user ?? portUser;
+    const identity = authenticator.identify(context);
+    if (!(identity instanceof Promise)) return identity?.user ?? defaultUser;
     identity.catch(() => undefined);
-    return "";
+    return UNIDENTIFIED_USER;
   } catch {
-    return "";
+    return UNIDENTIFIED_USER;
   }
 }
+
+export const takeNoLeaderFault = (injector: Injector, attributes: RequestAttributes): ActiveFault | undefined =>
+  injector.isActive ? injector.take("call", attributes) : undefined;
 
 /** How long etcd lets a request wait for a leader, with its default election timeout. */
 const LEADER_WAIT_MS = 7_000;
 /** The errors with which faults at the point "write" reject a write. */
-const ERROR_CODES: Partial<Record<FaultKind, EtcdCode>> = {
+const WRITE_ERROR_CODES: Partial<Record<FaultKind, EtcdCode>> = {
   "kill-before": "timeout",
   "write-error": "timeoutLeaderFail",
   "write-throttle": "tooManyRequests",
@@ -98,14 +102,15 @@ export class FaultInjectingCalls {
     const { injector } = this.#deps;
     this.#checkToken(attributes, context);
     if (!request.serializable) await this.#injectNoLeader(attributes, context);
+
     // Clients request the later pages of a list with a limit and the first page's revision.
     const isPaged = request.limit > 0 && request.revision > 0;
     const activeFault = injector.take("read", attributes) ?? (isPaged ? injector.take("page", attributes) : undefined);
     if (activeFault !== undefined) throw new EtcdError(activeFault.fault.kind === "page-expire" ? "compacted" : "timeout");
+
     const result = await this.#deps.api.range(context, request);
     const returnedVersions = result.kvs.slice(0, OBJECTS_PER_EVENT_MAX).map(toObjectVersion);
     const { revision } = result.header;
-    // The log entry lists the key versions that the client received (`shown`), and the range and revision that were read.
     injector.record(attributes, {
       kind: "read",
       shown: returnedVersions,
@@ -128,28 +133,20 @@ export class FaultInjectingCalls {
     // The request log has a duration only for writes that stored nothing.
     const elapsed = () => ({ tookMs: clock.monotonicMs() - startMs });
     const writtenRange = findFirstWrittenRange(request);
-    const attributes = describeStoreCall(
-      user,
-      request.kind === "deleteRange" ? "delete" : request.kind,
-      writtenRange && formatRange(writtenRange),
-    );
     const isReadOnly = writtenRange === undefined;
-    const result = await this.#injectBeforeWrite(attributes, context, isReadOnly ? undefined : request)
+    const verb = request.kind === "deleteRange" ? "delete" : request.kind;
+    const attributes = describeStoreCall(user, verb, writtenRange && formatRange(writtenRange));
+
+    const result = await this.#injectBeforeWrite(attributes, context, request, isReadOnly)
       .then(execute)
       .catch((error: unknown) => {
-        // "failed" means a server error that may be transient, and "refused" an error in the request itself.
         injector.record(attributes, { kind: "write", outcome: isServerError(error) ? "failed" : "refused", changed: [], ...elapsed() });
         throw error;
       });
-    const { revision } = result.header;
-    // Record each range request in a transaction as a read, without the returned key versions. Only those in the executed
-    // branch have a result.
-    for (const [range, rangeResult] of listReadRanges(request, result)) {
-      const coverage = rangeResult && describeReadRange(range, rangeResult, revision);
-      injector.record(describeStoreCall(user, "txn", formatRange(range)), { kind: "read", shown: [], revision, ...coverage });
-    }
+    this.#recordTransactionReads(user, request, result);
     if (isReadOnly) return result;
-    const changed = listChanges(request, result, revision);
+
+    const changed = listChanges(request, result, result.header.revision);
     injector.record(attributes, {
       kind: "write",
       outcome: changed.length > 0 ? "stored" : "unchanged",
@@ -157,17 +154,27 @@ export class FaultInjectingCalls {
       ...(changed.length === 0 && elapsed()),
       ...(findVersionComparison(request) && { comparesVersion: true }),
     });
-    // `takeStored` is `take` for the point "stored write".
-    const activeFault = changed.length > 0 ? injector.takeStored(attributes) : undefined;
+    if (changed.length === 0) return result;
+
+    const activeFault = injector.takeStored(attributes);
     if (activeFault?.fault.kind === "write-timeout") throw new EtcdError("timeout");
     // The other faults at this point kill the client or the leader, so the response is withheld until the fault ends.
     if (activeFault !== undefined) await this.#waitForFaultEnd(activeFault, context);
     return result;
   }
 
+  /** Records each range request in a transaction as a read, without the returned keys. Only the executed branch has results. */
+  #recordTransactionReads(user: string, request: Write, result: WithHeader<OpResult>): void {
+    const { revision } = result.header;
+    for (const [range, rangeResult] of listReadRanges(request, result)) {
+      const coverage = rangeResult && describeReadRange(range, rangeResult, revision);
+      this.#deps.injector.record(describeStoreCall(user, "txn", formatRange(range)), { kind: "read", shown: [], revision, ...coverage });
+    }
+  }
+
   async grant(user: string, context: CallContext, request: Parameters<EtcdApi["leaseGrant"]>[1]): ReturnType<EtcdApi["leaseGrant"]> {
     const attributes = describeStoreCall(user, "grant");
-    await this.admit(attributes, context);
+    await this.injectTokenAndLeaderFaults(attributes, context);
     const result = await this.#deps.api.leaseGrant(context, request);
     this.#deps.injector.record(attributes, { kind: "lease granted", lease: hexId(result.id), ttlSeconds: result.ttl });
     return result;
@@ -187,7 +194,7 @@ export class FaultInjectingCalls {
   }
 
   /** Applies the faults that precede any call: an expired token and a missing leader. */
-  async admit(attributes: RequestAttributes, context: CallContext): Promise<void> {
+  async injectTokenAndLeaderFaults(attributes: RequestAttributes, context: CallContext): Promise<void> {
     this.#checkToken(attributes, context);
     await this.#injectNoLeader(attributes, context);
   }
@@ -202,25 +209,30 @@ export class FaultInjectingCalls {
     await this.#waitForFaultEnd(activeFault, context, LEADER_WAIT_MS);
   }
 
-  /** `write` is undefined for a read-only transaction. */
-  async #injectBeforeWrite(attributes: RequestAttributes, context: CallContext, write: Write | undefined): Promise<void> {
-    await this.admit(attributes, context);
-    if (write === undefined) return;
+  async #injectBeforeWrite(attributes: RequestAttributes, context: CallContext, write: Write, isReadOnly: boolean): Promise<void> {
+    await this.injectTokenAndLeaderFaults(attributes, context);
+    if (isReadOnly) return;
+
     const comparison = findVersionComparison(write);
     // A conflict can only be injected into a transaction that compares a key's version.
     const isApplicable = (kind: FaultKind): boolean => kind !== "write-conflict" || comparison !== undefined;
     const activeFault = this.#deps.injector.take("write", attributes, isApplicable);
+    if (activeFault === undefined) return;
+
     // `kill-before` holds the write back while the client is being killed, and then rejects it.
-    if (activeFault?.fault.kind === "kill-before") await this.#waitForFaultEnd(activeFault, context);
-    const errorCode = activeFault && ERROR_CODES[activeFault.fault.kind];
+    if (activeFault.fault.kind === "kill-before") await this.#waitForFaultEnd(activeFault, context);
+    const errorCode = WRITE_ERROR_CODES[activeFault.fault.kind];
     if (errorCode !== undefined) throw new EtcdError(errorCode);
-    if (activeFault === undefined || comparison === undefined) return;
-    // Cause a conflict by rewriting the compared key with its current value and lease, using the client's own
-    // permissions. Ignore errors: if the key is gone, the comparison fails anyway.
-    // `encoded` holds the bytes of the client's request, and must not be reused for this one.
+    if (comparison !== undefined) await this.#causeConflict(comparison.key, context);
+  }
+
+  /** Rewrites the key with its current value and lease, using the client's own permissions. */
+  #causeConflict(key: PutRequest["key"], context: CallContext): Promise<unknown> {
+    // The encoded bytes of the client's request must not be reused for this one.
     const { encoded: _, ...credentials } = context;
-    const conflictingPut = putRequest({ key: comparison.key, value: NO_BYTES, ignoreValue: true, ignoreLease: true });
-    await this.#deps.api.put(credentials, conflictingPut).catch(() => undefined);
+    const put = putRequest({ key, value: NO_BYTES, ignoreValue: true, ignoreLease: true });
+    // If the key is gone, the client's comparison fails anyway.
+    return this.#deps.api.put(credentials, put).catch(() => undefined);
   }
 
   /** Waits until the fault ends. Rejects if the call times out first. */

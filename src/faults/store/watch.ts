@@ -10,16 +10,13 @@ import {
 } from "../../store/etcd/api/index.js";
 import type { WatchGate } from "../injector/index.js";
 import type { ObjectVersion, WatchEnd, WatchStart, WatchSubject } from "../table/index.js";
-import { identifyUser, type StoreFaultDependencies } from "./calls.js";
+import { identifyUser, type StoreFaultDependencies, takeNoLeaderFault } from "./calls.js";
 import { describeStoreCall, formatRange, toObjectVersion, toScope } from "./subjects.js";
 
 // Injects faults into the store's etcd watch streams, to test how clients cope with them. The fault injector holds the faults that
 // are currently set, and keeps a journal of what each client did and received. It creates a `WatchGate` for each watcher. All of the
 // watcher's events pass through that gate, which records them in the journal, and which a fault can use to delay them or to end
-// the watch.
-//
-// A "subject" describes a request (its user, verb and key range). The injector matches faults against it, and a fault "hits" a
-// request when it affects it. While `injector.isActive` is false, no fault is set and nothing is recorded, so the gates are bypassed.
+// the watch. While the injector is inactive, no fault is set and nothing is recorded, so the gates are bypassed.
 
 /** A create request to which the store has not responded yet. */
 interface PendingCreate {
@@ -33,17 +30,14 @@ interface Watcher {
 
 /** Estimates the size of an event without its key and values. */
 const EVENT_BYTES = 64;
-/** Returns the key and revision of an event for the journal. `isGone` marks a key that was deleted. */
+
 const toEventVersion = (event: WatchEvent): ObjectVersion => ({
   ...toObjectVersion(event.kv),
   ...(event.type === "delete" && { isGone: true }),
 });
 const estimateBytes = ({ kv, prevKv }: WatchEvent): number => EVENT_BYTES + kv.key.length + kv.value.length + (prevKv?.value.length ?? 0);
 
-/**
- * Describes a new watch for the journal. `present` is the store's revision when the watch was opened. `scope` is the watched key
- * range, and its field `omits` lists the event types that the client has filtered out.
- */
+/** Describes a new watch for the journal: the current revision, the watched keys, and the event types that the client filters out. */
 function describeWatchStart(request: WatchCreateRequest, currentRevision: number): WatchStart {
   const keyRange = toScope(request);
   const omits = request.filters.map((filter) => (filter === "noPut" ? "put" : "delete"));
@@ -75,16 +69,15 @@ export class FaultInjectingWatchStream implements WatchStream {
     this.#deps = deps;
     this.#user = identifyUser(deps, context);
     this.#sink = sink;
-    const subject = describeStoreCall(this.#user, "watch");
-    // A `no-leader` fault simulates a member without a leader, which rejects streams that require one. `injector.take` returns a
-    // matching fault, if there is one, and counts a hit. "call" selects the faults that apply to any call, such as `no-leader`.
-    if (context.requireLeader && injector.isActive && injector.take("call", subject)) throw new EtcdError("noLeader");
+
+    // As in etcd, a member without a leader rejects streams that require one.
+    if (context.requireLeader && takeNoLeaderFault(injector, describeStoreCall(this.#user, "watch"))) throw new EtcdError("noLeader");
+
     this.#source = api.watch(context, {
       deliver: (response) => this.#deliver(response),
       // `deliverAlike` is an optional fast path that sends one response to many watchers.
       ...(sink.deliverAlike && { deliverAlike: (response, ids) => this.#deliverToMany(response, ids) }),
       closed: (error) => {
-        // The journal uses the reason "reset" for a watch that ended abruptly.
         const wasOpen = this.#markClosed("reset");
         if (wasOpen) sink.closed(error);
       },
@@ -96,9 +89,8 @@ export class FaultInjectingWatchStream implements WatchStream {
   create(request: WatchCreateRequest): void {
     const subject = {
       ...describeStoreCall(this.#user, "watch", formatRange(request)),
-      // `selection` holds the event filters, such as "noPut", so that the journal can tell apart watches of the same keys.
+      // The filters let the journal tell apart watches of the same keys.
       selection: request.filters.join(),
-      // `after` is the revision after which the watch starts. Without it, the watch starts at the current revision.
       ...(request.startRevision > 0 && { after: request.startRevision - 1 }),
     };
     this.#pendingCreates.push({ subject, request });
@@ -133,10 +125,14 @@ export class FaultInjectingWatchStream implements WatchStream {
     if (!this.#deps.injector.isActive) return this.#sink.deliver(response);
     const watcher = this.#watchers.get(response.watchId);
     if (watcher !== undefined) return this.#sendThroughGate(watcher, response);
-    // Drop late responses for an expired watcher. Also drop a progress notification for the whole stream while a gate
-    // holds events back, because it would promise that no older event follows.
-    const isBehind = this.#expired.has(response.watchId) || [...this.#watchers.values()].some(({ gate }) => gate.isHolding);
-    if (isBehind) return;
+
+    if (this.#expired.has(response.watchId)) return;
+    this.#deliverStreamProgress(response);
+  }
+
+  /** A progress notification for the whole stream promises that no older event follows, so it is dropped while events are held back. */
+  #deliverStreamProgress(response: WatchResponse): void {
+    if ([...this.#watchers.values()].some(({ gate }) => gate.isHolding)) return;
     if (response.events.length === 0) for (const { gate } of this.#watchers.values()) gate.noteProgress(response.header.revision);
     this.#sink.deliver(response);
   }
@@ -149,8 +145,7 @@ export class FaultInjectingWatchStream implements WatchStream {
     injector.onResponse?.({ kind: "response", isWrite: false, isError: false });
     if (pending === undefined || response.canceled || this.#isClosed) return;
     const gate = injector.openWatch(pending.subject, {
-      // A fault calls `end`, `reset` or `expire` to terminate the watch. The first two both close the whole stream with etcd's
-      // "server stopped" error, and differ only in the reason that the journal records.
+      // To the client, both look like a stopped server. They differ only in the reason that the journal records.
       end: () => this.#closeWithError("stopped", "cleanly"),
       reset: () => this.#closeWithError("stopped", "reset"),
       expire: (revision) => this.#expire(response, revision),
@@ -179,8 +174,7 @@ export class FaultInjectingWatchStream implements WatchStream {
     };
     const bytes = events.reduce((sum, event) => sum + estimateBytes(event), EVENT_BYTES);
     const progress = events.length === 0 ? response.header.revision : undefined;
-    // The gate calls `send` now, or later if a fault delays the watch. It then records the keys and revisions that the client
-    // received (`shown`). `isInitial` marks the initial state of a Kubernetes watch, which an etcd watch does not have.
+    // The gate calls `send` now, or later if a fault delays the watch.
     gate.pass({ shown: events.map(toEventVersion), isInitial: false, progress, bytes, send });
   }
 
@@ -215,10 +209,7 @@ export class FaultInjectingWatchStream implements WatchStream {
   }
 }
 
-/**
- * Subscribes to newly set faults. If one is a `no-leader` fault that should hit this user's streams now (`isDue`), it counts the hit
- * and calls `closeStream`. Returns a function that unsubscribes.
- */
+/** Calls `closeStream` whenever a `no-leader` fault is set for this user. Returns a function that unsubscribes. */
 export const onNoLeader = ({ injector }: StoreFaultDependencies, user: string, closeStream: () => void): (() => void) =>
   injector.onSet((activeFault) => {
     const subject = describeStoreCall(user, "stream");

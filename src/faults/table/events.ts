@@ -24,6 +24,7 @@ export interface ObjectVersion {
  * the request itself. "failed" is a 429 or 5xx, which may be transient.
  */
 export type Outcome = "stored" | "unchanged" | "refused" | "failed";
+export const isWriteError = ({ outcome }: { readonly outcome: Outcome }): boolean => outcome === "refused" || outcome === "failed";
 
 /** How a watch ended. The server closed it "cleanly", "reset" it, or reported its revision as "expired"; or the client closed it. */
 export type WatchEnd = "cleanly" | "reset" | "expired" | "by the client";
@@ -69,7 +70,7 @@ export interface WatchStart {
  * A response that was delivered before the client disconnected or timed out. The injector reports responses separately from events,
  * through its `onResponse` callback. `isError` means 429, 5xx or a gRPC equivalent.
  */
-export interface Response {
+export interface ResponseEvent {
   readonly kind: "response";
   readonly isWrite: boolean;
   readonly isError: boolean;
@@ -85,59 +86,69 @@ export interface WatchSubject extends RequestAttributes {
 
 /** Describes what occurred in an event. */
 export type EventDetails =
-  | {
-      readonly kind: "read";
-      /** The object versions that the response showed to the client. */
-      readonly shown: readonly ObjectVersion[];
-      /** For a list, this is the revision at which the objects were read. */
-      readonly revision?: number;
-      /** The client listed with resourceVersion=0, which allows the server to return stale data. */
-      readonly acceptsStale?: true;
-      /** The read is part of a paginated list. On the store side, this is set only from the second page on. */
-      readonly isPaged?: true;
-      /**
-       * The injector lowered the limit of this page, so that the client has to request another page, which a fault will then make
-       * fail. The shortened page itself does not count as a hit.
-       */
-      readonly isShortened?: true;
-      /** The range of keys that was read, and the revision at which it was read. */
-      readonly covers?: ReadCoverage;
-    }
-  /**
-   * "discovered" means that the client read a discovery document, whose path is in the event's `resource`. "new token" means that
-   * the client used a different auth token than in its previous call.
-   */
-  | { readonly kind: "discovered" | "new token" }
-  | {
-      readonly kind: "write";
-      readonly outcome: Outcome;
-      /** The object versions that the client wrote. */
-      readonly changed: readonly ObjectVersion[];
-      /** Describes the previous version of the object. It is set for deletions, and for updates without a resourceVersion. */
-      readonly replaced?: {
-        /** The revision of the object's last change. For an update, changes to only its status or metadata do not count. */
-        readonly revision: number;
-        /** The revision at which the object was created, like etcd's `create_revision`. */
-        readonly createdAt: number;
-      };
-      /** The write is an etcd transaction that compares a key's version or mod revision, so a concurrent write would make it fail. */
-      readonly comparesVersion?: true;
-      /**
-       * The `write-rival` fault simulates another client (the rival) that modifies the same object. This field is true if the
-       * client knew of the rival's change when it sent its update, which is the case if the managedFields in the request body
-       * include that change. It is absent if the body has no managedFields.
-       */
-      readonly knowsRival?: boolean;
-      /** For a successful write of a Kubernetes Lease, this is the Lease's holder after the write. */
-      readonly holder?: string;
-      /** For a write that stored nothing, this is the time from the arrival of the request to this event. */
-      readonly tookMs?: number;
-      readonly isDryRun?: true;
-    }
+  | ReadDetails
+  | WriteDetails
+  | WatchDetails
+  /** The client read a discovery document, whose path is in the event's `resource`. */
+  | { readonly kind: "discovered" }
+  /** The client used a different auth token than in its previous call. */
+  | { readonly kind: "new token" }
   | { readonly kind: "lease granted"; readonly lease: string; readonly ttlSeconds?: number }
   /** The client asked to renew an etcd lease. This is recorded even if the renewal fails. */
   | { readonly kind: "lease renewal"; readonly lease: string }
-  /** In this and the following events, `watch` is the ID of the watch, which is unique within one injector. */
+  /** The fault with this ID hit the request. */
+  | { readonly kind: "fault"; readonly fault: string }
+  /** The client's process restarted, and has lost everything that it was sent. */
+  | { readonly kind: "restarted" };
+
+type ReadDetails = {
+  readonly kind: "read";
+  /** The object versions that the response showed to the client. */
+  readonly shown: readonly ObjectVersion[];
+  /** For a list, this is the revision at which the objects were read. */
+  readonly revision?: number;
+  /** The client listed with resourceVersion=0, which allows the server to return stale data. */
+  readonly acceptsStale?: true;
+  /** The read is part of a paginated list. On the store side, this is set only from the second page on. */
+  readonly isPaged?: true;
+  /**
+   * The injector lowered the limit of this page, so that the client has to request another page, which a fault will then make
+   * fail. The shortened page itself does not count as a hit.
+   */
+  readonly isShortened?: true;
+  /** The range of keys that was read, and the revision at which it was read. */
+  readonly covers?: ReadCoverage;
+};
+
+type WriteDetails = {
+  readonly kind: "write";
+  readonly outcome: Outcome;
+  /** The object versions that the client wrote. */
+  readonly changed: readonly ObjectVersion[];
+  /** Describes the previous version of the object. It is set for deletions, and for updates without a resourceVersion. */
+  readonly replaced?: {
+    /** The revision of the object's last change. For an update, changes to only its status or metadata do not count. */
+    readonly revision: number;
+    /** The revision at which the object was created, like etcd's `create_revision`. */
+    readonly createdAt: number;
+  };
+  /** The write is an etcd transaction that compares a key's version or mod revision, so a concurrent write would make it fail. */
+  readonly comparesVersion?: true;
+  /**
+   * The `write-rival` fault simulates another client (the rival) that modifies the same object. This field is true if the
+   * client knew of the rival's change when it sent its update, which is the case if the managedFields in the request body
+   * include that change. It is absent if the body has no managedFields.
+   */
+  readonly knowsRival?: boolean;
+  /** For a successful write of a Kubernetes Lease, this is the Lease's holder after the write. */
+  readonly holder?: string;
+  /** For a write that stored nothing, this is the time from the arrival of the request to this event. */
+  readonly tookMs?: number;
+  readonly isDryRun?: true;
+};
+
+/** In these events, `watch` is the ID of the watch, which is unique within one injector. */
+type WatchDetails =
   | ({ readonly kind: "watch opened"; readonly watch?: number } & WatchStart & Pick<WatchSubject, "selection" | "after">)
   /** A watch sent the object versions in `shown`. `isInitial` means that they are existing objects, and not new changes. */
   | { readonly kind: "sent"; readonly watch?: number; readonly shown: readonly ObjectVersion[]; readonly isInitial?: true }
@@ -154,11 +165,7 @@ export type EventDetails =
       readonly unsent?: number;
       /** The watch reached the timeout that the client had requested. */
       readonly isTimeout?: true;
-    }
-  /** The fault with this ID hit the request. */
-  | { readonly kind: "fault"; readonly fault: string }
-  /** The client's process restarted, and has lost everything that it was sent. */
-  | { readonly kind: "restarted" };
+    };
 
 /** One thing that a client did or experienced. `atMs` is wall-clock time, so that the journals of several masters can be merged. */
 export type ClientEvent = RequestAttributes & EventDetails & { readonly atMs: number };
@@ -204,7 +211,7 @@ export interface ClientsReport {
  * Returns whether the user is one of the cluster's own components: a master, a node or a built-in controller. There are many of
  * them, so their requests are recorded only if a fault targets them.
  */
-export function isOwnComponent(user: string): boolean {
+export function isClusterComponent(user: string): boolean {
   if (user.startsWith("system:serviceaccount:")) return user.startsWith("system:serviceaccount:kube-system:");
   return user.startsWith("system:") && user !== "system:anonymous";
 }

@@ -1,4 +1,13 @@
-import { FAULT_KINDS, type FaultKind, getFaultDefinition, isDiscoveryPath, isFaultKind, killsClient, type Side } from "./kinds.js";
+import {
+  FAULT_KINDS,
+  type FaultKind,
+  getFaultDefinition,
+  isDiscoveryPath,
+  isFaultKind,
+  isSupportedOn,
+  killsClient,
+  type Side,
+} from "./kinds.js";
 
 // Describes, matches and validates client faults: failures that are injected into the requests of one user, to test how
 // a controller copes with them. A fault's `side` is the interface that it applies to: the Kubernetes API ("api") or the
@@ -52,30 +61,35 @@ const withoutStar = (key: string): string => (key.endsWith("*") ? key.slice(0, -
  * is enough that they overlap: "/locks/*" matches both "/locks/a" and "/locks/a/*".
  */
 export function isSameResource(side: Side, one: string, other: string): boolean {
-  if (one === other || side === "api") return one === other;
+  if (one === other) return true;
+  if (side === "api") return false;
   const covers = (range: string, key: string): boolean => range.endsWith("*") && key.startsWith(withoutStar(range));
   return covers(one, other) || covers(other, one);
 }
 
 /** Returns whether the call matches all filters of the fault. */
-export function matchesRequest(fault: ClientFault, request: RequestAttributes): boolean {
+export function matchesRequest(fault: Omit<ClientFault, "kind">, request: RequestAttributes): boolean {
   const { side, user, target, verb, subresource, name } = fault;
   if (side !== request.side || user !== request.user) return false;
-  if (target !== undefined && !isSameResource(side, side === "api" ? target : `${withoutStar(target)}*`, request.resource)) return false;
   return (
-    (verb ?? request.verb) === request.verb &&
-    (subresource ?? request.subresource) === request.subresource &&
-    (name ?? request.name) === request.name
+    (target === undefined || matchesTarget(side, target, request.resource)) &&
+    matchesIfSet(verb, request.verb) &&
+    matchesIfSet(subresource, request.subresource) &&
+    matchesIfSet(name, request.name)
   );
 }
 
-/**
- * Returns how many times the fault may hit. An explicit `times` always applies. Otherwise, kinds with `isOnce` hit once, unless the
- * fault has a duration. `token-expire` hits once even with a duration, because no real server would keep rejecting newly issued tokens.
- */
+const matchesIfSet = (filter: string | undefined, value: string): boolean => filter === undefined || filter === value;
+
+/** In the store, a target is always a key prefix, whether or not it ends in "*". */
+const matchesTarget = (side: Side, target: string, resource: string): boolean =>
+  isSameResource(side, side === "api" ? target : `${withoutStar(target)}*`, resource);
+
 export function maxHits({ kind, times, forMs }: ClientFault): number {
-  const hitsOnce = getFaultDefinition(kind).isOnce && (forMs === undefined || kind === "token-expire");
-  return times ?? (hitsOnce ? 1 : Number.POSITIVE_INFINITY);
+  if (times !== undefined) return times;
+  // Even if this fault has a duration, no real server would keep rejecting newly issued tokens.
+  if (kind === "token-expire") return 1;
+  return getFaultDefinition(kind).hitsOnceByDefault && forMs === undefined ? 1 : Number.POSITIVE_INFINITY;
 }
 
 const WRITE_VERBS: Readonly<Record<Side, readonly string[]>> = {
@@ -92,48 +106,55 @@ const CONFLICTABLE_VERBS: Readonly<Record<Side, readonly string[]>> = { api: ["u
 
 /** Returns why the fault is invalid, or undefined if it is valid. Types are checked too, because it may come from a file or JavaScript. */
 export function validateFault(fault: ClientFault): string | undefined {
-  const { kind, side, user, delayMs, revision, skip, times, forMs } = fault;
+  const { kind, side, user } = fault;
   if (!isFaultKind(kind)) return `unknown fault ${kind}; must be one of ${FAULT_KINDS.join(", ")}`;
   if (side !== "api" && side !== "store") return `${side} is neither "api" nor "store"`;
-  const definition = getFaultDefinition(kind);
-  // A definition has a description for each side that the kind supports.
-  if (definition[side] === undefined) return `${kind} applies only to ${SIDE_NAMES[side === "api" ? "store" : "api"]}`;
+  if (!isSupportedOn(kind, side)) return `${kind} applies only to ${SIDE_NAMES[side === "api" ? "store" : "api"]}`;
   if (typeof user !== "string" || user === "") return "a fault requires a user";
-  // `needs` names the extra parameter that this kind requires, if any. All other kinds must not have that parameter.
-  if ((definition.needs === "delay") !== (delayMs !== undefined)) return `${kind} ${delayMs === undefined ? "needs a" : "takes no"} delay`;
-  if ((definition.needs === "revision") !== (revision !== undefined))
-    return `${kind} ${revision === undefined ? "needs a" : "takes no"} revision`;
+  return validateExtraParameter(fault) ?? validateValues(fault) ?? validateFilters(fault) ?? validateTarget(fault) ?? validateEffect(fault);
+}
+
+function validateExtraParameter({ kind, delayMs, revision }: ClientFault): string | undefined {
+  const { extraParameter } = getFaultDefinition(kind);
+  if (extraParameter === "delay" && delayMs === undefined) return `${kind} needs a delay`;
+  if (extraParameter !== "delay" && delayMs !== undefined) return `${kind} takes no delay`;
+  if (extraParameter === "revision" && revision === undefined) return `${kind} needs a revision`;
+  if (extraParameter !== "revision" && revision !== undefined) return `${kind} takes no revision`;
+  return undefined;
+}
+
+function validateValues(fault: ClientFault): string | undefined {
+  const { delayMs, revision, skip, times, forMs } = fault;
   if (!isOptionalDuration(delayMs) || !isOptionalDuration(forMs)) return "a delay or a duration must be between 1 ms and 24 days";
   if (!isOptionalCount(skip, 0)) return "the number of writes to skip must be a whole number, at least 0";
   if (!isOptionalCount(times, 1) || !isOptionalCount(revision, 1)) return "a count or a revision must be a whole number, at least 1";
   if (![fault.target, fault.verb, fault.subresource, fault.name].every(isOptionalString))
     return "a resource, a key, a verb or a name must be a string";
-  return validateFilters(fault) ?? validateTarget(fault) ?? validateEffect(fault);
+  return undefined;
 }
 
-/** Returns the stage in the handling of a request at which this kind of fault hits. */
-const getInjectionPoint = (kind: FaultKind) => getFaultDefinition(kind).at;
+const isAnySet = (...values: readonly unknown[]): boolean => values.some((value) => value !== undefined);
 
 function validateFilters({ kind, side, target, verb, subresource, name, skip }: ClientFault): string | undefined {
-  const injectionPoint = getInjectionPoint(kind);
-  // A fault at "write" hits before the write is executed, and a fault at "stored write" after the write has been stored.
+  const { injectionPoint } = getFaultDefinition(kind);
   const isWrite = injectionPoint === "write" || injectionPoint === "stored write";
   const isApiRead = injectionPoint === "read" && side === "api";
-  // Faults for writes accept `verb`, `subresource`, `name` and `skip`. Faults for API reads accept all of them except `skip`. The
-  // remaining faults accept none of them.
   if (isApiRead && skip !== undefined) return `${kind} does not affect writes, so it cannot skip any`;
-  if (!isWrite && !isApiRead && (verb ?? subresource ?? name ?? skip) !== undefined)
+  if (!isWrite && !isApiRead && isAnySet(verb, subresource, name, skip))
     return `${kind} does not affect writes or API reads, so it does not accept a verb, a name or a number of writes to skip`;
-  if (side === "store" && (subresource ?? name) !== undefined) return "a store fault takes a key, not an object name";
+  if (side === "store" && isAnySet(subresource, name)) return "a store fault takes a key, not an object name";
+
   const [operation, verbs] = isWrite ? ["write", WRITE_VERBS[side]] : ["read", ["get", "list"]];
   if (verb !== undefined && !verbs.includes(verb)) return `${verb} is not a ${operation} verb; must be one of ${verbs.join(", ")}`;
-  if (name !== undefined && ((verb === "create" && subresource === undefined) || target === undefined))
+
+  const createsObject = verb === "create" && subresource === undefined;
+  if (name !== undefined && (createsObject || target === undefined))
     return "a name requires a resource, and cannot be used with the verb create";
   return undefined;
 }
 
 function validateTarget({ kind, side, target }: ClientFault): string | undefined {
-  const injectionPoint = getInjectionPoint(kind);
+  const { injectionPoint } = getFaultDefinition(kind);
   if (target === undefined) return undefined;
   if (injectionPoint === "discovery" && !isDiscoveryPath(target))
     return `${kind} takes a path such as /apis or /apis/apps/v1, not ${target}`;
@@ -148,10 +169,10 @@ function validateEffect({ kind, side, verb, name, times, forMs }: ClientFault): 
   if ((kind === "write-conflict" || kind === "write-rival") && verb !== undefined && !CONFLICTABLE_VERBS[side].includes(verb))
     return `a ${verb} cannot fail with a conflict; ${kind} applies to ${CONFLICTABLE_VERBS[side].join(", ")}`;
   if (name !== undefined && (verb === "deletecollection" || verb === "list")) return `a ${verb} has no name`;
-  if (kind === "goaway" && (times ?? forMs) !== undefined) return `${kind} hits once, and has neither a count nor a duration`;
+  if (kind === "goaway" && isAnySet(times, forMs)) return `${kind} hits once, and has neither a count nor a duration`;
   if ((killsClient(kind) || kind === "kill-leader") && (times ?? 1) > 1) return `${kind} hits once`;
   const lastsUntilRemoved =
-    kind === "no-leader" || kind === "watch-expire" || kind === "watch-gone" || getInjectionPoint(kind) === "connection";
+    kind === "no-leader" || kind === "watch-expire" || kind === "watch-gone" || getFaultDefinition(kind).injectionPoint === "connection";
   return lastsUntilRemoved && times !== undefined ? `${kind} lasts until it expires or is removed, so it has no count` : undefined;
 }
 

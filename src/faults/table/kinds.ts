@@ -27,8 +27,7 @@ export type InjectionPoint =
   | "connection";
 
 export interface FaultDefinition {
-  /** The point at which the fault is injected. */
-  readonly at: InjectionPoint;
+  readonly injectionPoint: InjectionPoint;
   /** Describes what a client of the Kubernetes API experiences. It is absent if the fault does not exist for that API. */
   readonly api?: string;
   /** Describes what a client of the store experiences. It is absent if the fault does not exist for the store. */
@@ -36,14 +35,14 @@ export interface FaultDefinition {
   /** Describes the bugs that the fault is designed to find. */
   readonly finds: string;
   /** Names the fault's extra parameter. A `delay` must be given, while a `revision` defaults to the store's current one. */
-  readonly needs?: "delay" | "revision";
+  readonly extraParameter?: "delay" | "revision";
   /** The fault hits once, unless a count or a duration is given. */
-  readonly isOnce?: true;
+  readonly hitsOnceByDefault?: true;
   /**
    * The fault's effect on what it has hit lasts until the fault is ended, for example because it withholds a response or watch
    * events. Such a fault is therefore kept after it has reached its limit of hits.
    */
-  readonly holds?: true;
+  readonly hasLastingEffect?: true;
 }
 
 /**
@@ -52,195 +51,195 @@ export interface FaultDefinition {
  */
 export const FAULTS = {
   kill: {
-    at: "stored write",
+    injectionPoint: "stored write",
     api: "the client is killed after a write is stored, before it gets the response",
     store: "the client is killed after a write is stored, before it gets the response",
     finds: "bugs in intermediate states",
-    isOnce: true,
-    holds: true,
+    hitsOnceByDefault: true,
+    hasLastingEffect: true,
   },
   "kill-before": {
-    at: "write",
+    injectionPoint: "write",
     api: "the client is killed during a write, and the write is not stored",
     store: "the client is killed during a write, and the write is not stored",
     finds: "duplicated external side effects",
-    isOnce: true,
-    holds: true,
+    hitsOnceByDefault: true,
+    hasLastingEffect: true,
   },
   "kill-leader": {
-    at: "stored write",
+    injectionPoint: "stored write",
     api: "the Raft leader is killed after a write is stored, before the response is sent",
     store: "the Raft leader is killed after a write is stored, before the response is sent",
     finds: "bugs during a real failover",
-    isOnce: true,
-    holds: true,
+    hitsOnceByDefault: true,
+    hasLastingEffect: true,
   },
   "write-timeout": {
-    at: "stored write",
+    injectionPoint: "stored write",
     api: "a write is stored, but the client gets 504",
     store: "a write is stored, but the client gets a timeout error",
     finds: "duplicates, retries that are not idempotent",
   },
   "write-cut": {
-    at: "stored write",
+    injectionPoint: "stored write",
     api: "a write is stored, but the request's stream is reset",
     finds: "duplicates, retries that are not idempotent",
   },
   "write-error": {
-    at: "write",
+    injectionPoint: "write",
     api: "a write is rejected with 500",
     store: "a write is not stored, and the client gets a timeout error",
     finds: "swallowed errors, retries without backoff",
   },
   "write-throttle": {
-    at: "write",
+    injectionPoint: "write",
     api: "a write is rejected with 429 and Retry-After",
     store: "a write is rejected because of too many requests",
     finds: "swallowed errors, retries without backoff",
   },
   "write-conflict": {
-    at: "write",
+    injectionPoint: "write",
     api: "a competing writer rewrites the object first, so that an update gets 409",
     store: "a competing writer rewrites the compared key first, so that a transaction fails",
     finds: "swallowed conflicts",
   },
   "write-rival": {
-    at: "write",
+    injectionPoint: "write",
     api: "a competing writer annotates the object first, so that an update gets 409",
     finds: "lost updates",
   },
   "echo-late": {
-    at: "write",
+    injectionPoint: "write",
     api: "the event for the client's write is delayed, while a competing writer rewrites the object or its owner",
     finds: "assuming that the cache already reflects the client's own writes",
-    needs: "delay",
-    isOnce: true,
+    extraParameter: "delay",
+    hitsOnceByDefault: true,
   },
   "watch-late": {
-    at: "watch",
+    injectionPoint: "watch",
     api: "watch events are delayed, but stay in order",
     store: "watch events are delayed, but stay in order",
     finds: "assuming that the caches of different kinds are in sync, decisions based on a stale cache",
-    needs: "delay",
-    holds: true,
+    extraParameter: "delay",
+    hasLastingEffect: true,
   },
   "watch-silent": {
-    at: "watch",
+    injectionPoint: "watch",
     api: "a watch stays open but delivers no events",
     store: "a watch stays open but delivers no events",
     finds: "stalled watches that are never restarted",
-    holds: true,
+    hasLastingEffect: true,
   },
   "watch-end": {
-    at: "watch",
+    injectionPoint: "watch",
     api: "a watch ends cleanly",
     store: "a watch stream ends as if the server had stopped",
     finds: "resuming from a wrong revision, watches that are never restarted",
-    isOnce: true,
+    hitsOnceByDefault: true,
   },
   "watch-reset": {
-    at: "watch",
+    injectionPoint: "watch",
     api: "a watch is reset",
     finds: "resuming from a wrong revision, watches that are never restarted",
-    isOnce: true,
+    hitsOnceByDefault: true,
   },
   "watch-expire": {
-    at: "watch",
+    injectionPoint: "watch",
     api: "a watch gets 410 as an event, and so does an attempt to resume it",
     store: "a watch is cancelled by a compaction, and so is an attempt to resume it",
     finds: "relying on seeing every change, mishandled informer tombstones, identifying objects by name instead of UID",
-    needs: "revision",
+    extraParameter: "revision",
   },
   "watch-gone": {
-    at: "watch",
+    injectionPoint: "watch",
     api: "a watch ends, and an attempt to resume it gets 410 as the HTTP status",
     finds: "relying on seeing every change, watches that are never restarted",
-    needs: "revision",
+    extraParameter: "revision",
   },
   "watch-fragments": {
-    at: "watch",
+    injectionPoint: "watch",
     store: "a watch that accepts fragmented responses gets each event in a separate fragment",
     finds: "acting on half a transaction",
   },
   "stale-list": {
-    at: "list",
+    injectionPoint: "list",
     api: "a list with resourceVersion=0 shows an older revision",
     finds: "acting on outdated objects after a restart",
-    needs: "revision",
+    extraParameter: "revision",
   },
   "renewals-withheld": {
-    at: "renewal",
+    injectionPoint: "renewal",
     api: "updates of Leases are not stored and get no response",
     store: "keep-alives do not renew the lease and get no response",
     finds: "two leaders at the same time",
-    holds: true,
+    hasLastingEffect: true,
   },
   "lease-end": {
-    at: "renewal",
+    injectionPoint: "renewal",
     store: "a lease is revoked at its next keep-alive",
     finds: "two leaders at the same time, relying on a lock that was lost",
-    isOnce: true,
+    hitsOnceByDefault: true,
   },
   "no-leader": {
-    at: "call",
+    injectionPoint: "call",
     store: "the member appears to have no leader: calls fail or wait, and watches end or deliver no events",
     finds: "swallowed errors, watches that are never restarted",
-    holds: true,
+    hasLastingEffect: true,
   },
   "read-error": {
-    at: "read",
+    injectionPoint: "read",
     api: "a get or a list fails with 500",
     store: "a read fails with a timeout error",
     finds: "errors mistaken for NotFound",
   },
   "page-error": {
-    at: "page",
+    injectionPoint: "page",
     api: "a paginated list gets fewer items than its limit, and the next page fails with 500",
     store: "a read of a later page (with a limit and a revision) fails with a timeout error",
     finds: "a partial list treated as complete",
   },
   "page-expire": {
-    at: "page",
+    injectionPoint: "page",
     api: "a paginated list gets fewer items than its limit, and the next page fails with 410",
     store: "a read of a later page (with a limit and a revision) fails because the revision is compacted",
     finds: "a partial list treated as complete, endless retries",
-    isOnce: true,
+    hitsOnceByDefault: true,
   },
   "discovery-error": {
-    at: "discovery",
+    injectionPoint: "discovery",
     api: "discovery requests fail with 503",
     finds: "discovery errors mistaken for missing CRDs",
   },
   "token-expire": {
-    at: "token",
+    injectionPoint: "token",
     store: "the client's auth token is rejected, so the client must log in again",
     finds: "clients that log in only once",
-    isOnce: true,
-    holds: true,
+    hitsOnceByDefault: true,
+    hasLastingEffect: true,
   },
   "server-away": {
-    at: "connection",
+    injectionPoint: "connection",
     api: "the client's connections are reset, and new ones are refused",
     store: "the client's connections are reset, and new ones are refused",
     finds: "clients that stop retrying",
   },
   "endpoint-down": {
-    at: "connection",
+    injectionPoint: "connection",
     store: "the client's connections are reset, and the endpoint that it used last refuses new ones",
     finds: "clients that do not fail over to another endpoint",
   },
   "connection-dead": {
-    at: "connection",
+    injectionPoint: "connection",
     api: "the client's open connections stop responding, even to pings, while new connections work",
     store: "the client's open connections stop responding, even to pings, while new connections work",
     finds: "clients that use neither keep-alive pings nor timeouts",
   },
   goaway: {
-    at: "connection",
+    injectionPoint: "connection",
     api: "the client's open connections accept no new requests (GOAWAY)",
     store: "the client's open connections accept no new requests (GOAWAY)",
     finds: "clients that never reconnect",
-    isOnce: true,
+    hitsOnceByDefault: true,
   },
 } as const satisfies Record<string, FaultDefinition>;
 
@@ -248,6 +247,7 @@ export type FaultKind = keyof typeof FAULTS;
 export const FAULT_KINDS = Object.keys(FAULTS) as readonly FaultKind[];
 export const isFaultKind = (text: string): text is FaultKind => Object.hasOwn(FAULTS, text);
 export const getFaultDefinition = (kind: FaultKind): FaultDefinition => FAULTS[kind];
+export const isSupportedOn = (kind: FaultKind, side: Side): boolean => getFaultDefinition(kind)[side] !== undefined;
 export const killsClient = (kind: string): boolean => kind === "kill" || kind === "kill-before";
 /** This fault's target is the path of a discovery document, not a resource. */
 export const targetsPath = (kind: string): boolean => kind === "discovery-error";

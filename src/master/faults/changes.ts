@@ -37,8 +37,11 @@ export async function readChangedKeys(member: StoreMember, { from, to }: Revisio
  */
 export async function countMatchingEvents(member: StoreMember, queries: readonly EventsQuery[]): Promise<readonly MatchingEvents[]> {
   await member.readable({ deadlineMonotonicMs: member.nowMs() + READ_MS_MAX });
-  const to = Math.min(Math.max(0, ...queries.map(({ through }) => through)), member.mvcc.revision());
-  const from = Math.max(Math.min(...queries.map(({ after }) => after)), member.mvcc.compactRevision(), to - COUNTED_REVISIONS_MAX) + 1;
+  const earliestQueried = Math.min(...queries.map(({ after }) => after));
+  const latestQueried = Math.max(0, ...queries.map(({ through }) => through));
+  const to = Math.min(latestQueried, member.mvcc.revision());
+  const from = Math.max(earliestQueried, member.mvcc.compactRevision(), to - COUNTED_REVISIONS_MAX) + 1;
+
   const counters = new EventCounters(queries);
   const range = { from, to, prevKv: counters.all.some(({ counter }) => counter.needsValues), signal: AbortSignal.timeout(READ_MS_MAX) };
   const compacted = await visitHistory(
@@ -48,7 +51,6 @@ export async function countMatchingEvents(member: StoreMember, queries: readonly
   );
   return counters.all.map(({ query, counter: { result } }) => {
     const mayBeIncomplete = from > query.after + 1 || compacted !== undefined;
-    // `unknown` holds the reason why the true counts are unknown.
     return mayBeIncomplete ? { ...result, unknown: "the history was compacted, or is too long" } : result;
   });
 }

@@ -4,8 +4,8 @@ import type { FaultCounters, SharedCountersLocation } from "../../faults/injecto
 // An injected client fault may be limited to a number of hits (affected requests) across all masters (control-plane processes) on a
 // machine. The masters count the hits in a shared file, in which each byte is one of the following markers.
 
-/** A write that matches the fault was committed. This count is used by faults that trigger only after a number of writes. */
-const COMMITTED_WRITE_MARKER = 0;
+/** The fault let a matching write pass, because it is set to trigger only after a number of writes. */
+const SKIPPED_WRITE_MARKER = 0;
 /** The fault hit watches that were already open. All such markers together count as one hit. */
 const OPEN_WATCHES_MARKER = 1;
 /** A master claims a hit by writing this value plus its index among the masters. */
@@ -27,7 +27,7 @@ class FileCounters implements FaultCounters {
   #fd: number | undefined;
   #offset = 0;
   #hits = 0;
-  #committedWrites = 0;
+  #skippedWrites = 0;
   #hasOpenWatches = false;
   /** The position of this master's latest claim among the claims of all masters. */
   #lastClaimPosition = 0;
@@ -42,10 +42,9 @@ class FileCounters implements FaultCounters {
     this.#readNewMarkers();
     return this.#hits;
   }
-  /** The number of client writes that matched the fault and were committed to the cluster's store. */
-  get stored(): number {
+  get skippedWrites(): number {
     this.#readNewMarkers();
-    return this.#committedWrites;
+    return this.#skippedWrites;
   }
   /** Counts a hit for this master, and returns true if it is among the first `max` hits on all masters. */
   claimHit(max: number): boolean {
@@ -54,12 +53,11 @@ class FileCounters implements FaultCounters {
     return this.#lastClaimPosition <= max;
   }
   /** Records that the fault hit the watches that were open when it was injected. */
-  countOpenWatches(): void {
+  countHitOnOpenWatches(): void {
     this.#append(OPEN_WATCHES_MARKER);
   }
-  /** Increments `stored`, the number of committed writes that matched the fault. */
-  countStored(): void {
-    this.#append(COMMITTED_WRITE_MARKER);
+  countSkippedWrite(): void {
+    this.#append(SKIPPED_WRITE_MARKER);
   }
   close(): void {
     if (this.#fd !== undefined) closeSync(this.#fd);
@@ -84,8 +82,10 @@ class FileCounters implements FaultCounters {
     }
   }
   #count(marker: number): void {
-    if (marker === COMMITTED_WRITE_MARKER) this.#committedWrites++;
-    else if (marker !== OPEN_WATCHES_MARKER || !this.#hasOpenWatches) this.#hits++;
+    const isRepeatedOpenWatches = marker === OPEN_WATCHES_MARKER && this.#hasOpenWatches;
+    if (marker === SKIPPED_WRITE_MARKER) this.#skippedWrites++;
+    else if (!isRepeatedOpenWatches) this.#hits++;
+
     if (marker === OPEN_WATCHES_MARKER) this.#hasOpenWatches = true;
     if (marker === this.#ownMarker) this.#lastClaimPosition = this.#hits;
   }

@@ -325,7 +325,7 @@ function buildRpcOptions(spec: MasterSpec, { member, storeApi, metrics, faults, 
   // `member.parts` exposes the dependencies and the configuration with which the member was opened.
   const { clock, log } = member.parts.host;
   // An injected fault applies to one user's requests. `member.gate` authenticates each request, and so determines its user.
-  const withFaults = withClientFaults({ api: storeApi, gate: member.gate, clock, injector: faults.clients.store });
+  const withFaults = withClientFaults({ api: storeApi, authenticator: member.gate, clock, injector: faults.clients.store });
   const methods = [...metrics.counted(etcdMethods(withFaults, new ResponseQueue(getMemoryBudget()), () => member.isLearner)), ...admin];
   return {
     ...withRequestMetrics(methods, { metrics, log, slowMs: spec.serving?.slowRequestMs }),

@@ -106,7 +106,6 @@ export async function runChaos({ dataDir, journalDir, seed, commandExited, inter
     masterProblems,
     journalProblem: reader.problem,
     client: clientStats.summary,
-    // `unknown` lists whatever the audit could not verify.
-    audit: { ...audit.result, unknown: [...audit.result.unknown, ...skippedChecks] },
+    audit: { ...audit.result, uncheckedReasons: [...audit.result.uncheckedReasons, ...skippedChecks] },
   };
 }

@@ -1,9 +1,9 @@
 import { adminAccess, kubeconfigText, readPki } from "../../cluster/pki/index.js";
 import type { ClusterSpec } from "../../cluster/settings/index.js";
 import { type FaultRecord, faultsDuring, type Gap } from "../../faults/chaos/index.js";
-import { latestViolations, type Misconduct, MisconductDetector } from "../../faults/conduct/index.js";
+import { type Misconduct, MisconductDetector, summarizeMisconduct } from "../../faults/conduct/index.js";
 import type { JournalEntry } from "../../faults/journal/index.js";
-import type { ClientEvent, Response } from "../../faults/table/index.js";
+import type { ClientEvent, ResponseEvent } from "../../faults/table/index.js";
 import { issue } from "../../lib/pki/index.js";
 import { type CountEvents, WatchStats, type WatchSummary } from "./watches.js";
 
@@ -46,7 +46,7 @@ export interface ClientSummary {
   readonly lastServedMs: number;
   readonly watches: WatchSummary;
   /** The violations of the rules for API use: the latest violation for each rule and resource, with a count. */
-  readonly conduct: ReturnType<typeof latestViolations>;
+  readonly conduct: ReturnType<typeof summarizeMisconduct>;
 }
 
 export const gapDurationMs = ({ startMs, endMs }: Gap): number => endMs - startMs;
@@ -72,7 +72,12 @@ export class ClientStats {
   }
 
   get summary(): ClientSummary {
-    return { ...this.#counts, requestGaps: this.#requestGaps, watches: this.#watches.summary, conduct: latestViolations(this.#violations) };
+    return {
+      ...this.#counts,
+      requestGaps: this.#requestGaps,
+      watches: this.#watches.summary,
+      conduct: summarizeMisconduct(this.#violations),
+    };
   }
   /** Processes the next entry of a master's journal. */
   add(entry: JournalEntry): void {
@@ -113,7 +118,7 @@ export class ClientStats {
     const violation = this.#misconductDetector.check(event);
     if (violation !== undefined && this.#violations.length < VIOLATIONS_MAX) this.#violations.push(violation);
   }
-  #addResponse({ isError, isWrite, atMs }: Response & { readonly atMs: number }): void {
+  #addResponse({ isError, isWrite, atMs }: ResponseEvent & { readonly atMs: number }): void {
     this.#counts.requests++;
     this.#counts.lastServedMs = atMs;
     if (isError) this.#counts.serverErrors++;

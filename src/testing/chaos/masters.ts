@@ -42,7 +42,7 @@ export class ClusterMasters implements Masters {
     signal(this.#findProcess(name), "SIGSTOP");
   }
   /** Partitions the masters in `side` from the others. */
-  async cut(side: readonly string[]): Promise<void> {
+  async partition(side: readonly string[]): Promise<void> {
     const others = this.names.filter((name) => !side.includes(name));
     for (const name of this.names) await this.#setNetworkFaults(name, { peers: side.includes(name) ? others : side, drop: true });
   }

@@ -95,7 +95,7 @@ export class WatchStats {
   }
 
   get summary(): WatchSummary {
-    const { openedCount: opened, gapsMs } = this.tracker;
+    const { openedCount: opened, maxDelayMsByFault: gapsMs } = this.tracker;
     const findings = [...this.#findings.values()];
     return { opened, verdicts: this.#verdicts, findings, byFault: this.#byFault, gapsMs, isComplete: this.#isComplete };
   }

@@ -53,7 +53,7 @@ export async function setFault(options: FaultOptions, injector: Injector, master
   // "endpoint-down" tests failover to another endpoint, so it needs a client with three endpoints. `requiredOption` is the option
   // with which a test creates the relays.
   const [relaysNeeded, requiredOption] = fields.kind === "endpoint-down" ? [3, "endpoints: 3"] : [1, "outages: true"];
-  const isConnectionFault = definition?.at === "connection";
+  const isConnectionFault = definition?.injectionPoint === "connection";
   if (isConnectionFault && ports.countRelays(side, fields.user) < relaysNeeded)
     throw new FaultRefused(
       `${fields.kind} needs dedicated ports for this client: first call env(), https() or grpc() with { user, ${requiredOption} }`,
@@ -69,7 +69,7 @@ export async function setFault(options: FaultOptions, injector: Injector, master
   const currentRevision = runningMaster.store.member.mvcc.revision();
   if ((fields.revision ?? 0) > currentRevision) throw new FaultRefused(`the store is only at revision ${currentRevision}`);
   // If this kind of fault requires a revision and the caller gave none, use the current one.
-  const revision = fields.revision ?? (definition?.needs === "revision" ? currentRevision : undefined);
+  const revision = fields.revision ?? (definition?.extraParameter === "revision" ? currentRevision : undefined);
   const [delayMs, forMs] = [delay, duration].map((time) => (time === undefined ? undefined : toMilliseconds(time)));
   const activeFault = injector.set({ ...fields, side, ...omitUndefined({ target, revision, name: objectName, delayMs, forMs }) });
   if (kill !== undefined) onFirstHit(injector, activeFault, kill);

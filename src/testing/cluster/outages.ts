@@ -86,7 +86,7 @@ async function openRelays(
     disposers.defer(() => relay.close());
   }
   const onFaultActivated = (activeFault: ActiveFault): void => {
-    const isConnectionFault = getFaultDefinition(activeFault.fault.kind).at === "connection";
+    const isConnectionFault = getFaultDefinition(activeFault.fault.kind).injectionPoint === "connection";
     if (!isConnectionFault || !matchesRequest(activeFault.fault, connectRequest)) return;
     const isClientConnected = lastUsedRelay !== undefined && relays.some(({ hasClients }) => hasClients);
     if (isClientConnected) {

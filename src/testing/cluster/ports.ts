@@ -153,7 +153,7 @@ export class Ports {
       },
       identify: (context: CallContext) => getServingMember().gate.identify(context),
     };
-    const api = withClientFaults({ api: etcd, injector, clock: world.clock, gate, portUser });
+    const api = withClientFaults({ api: etcd, injector, clock: world.clock, authenticator: gate, defaultUser: portUser });
     return openLoopbackPort({ api, member: getServingMember, nowMs: () => world.clock.monotonicMs() });
   }
 }

@@ -28,8 +28,7 @@ export class LostUpdateCheck {
     if (this.#recordCountAtLastCheck === recordCount) return undefined;
     this.#recordCountAtLastCheck = recordCount;
     const verdict = checkLostUpdate(history.changes, events);
-    // "open" means that it is too early to tell whether the annotation survives.
-    if (verdict.kind !== "open") this.isPending = false;
+    if (verdict.kind !== "undecided") this.isPending = false;
     return verdict.kind === "lost" ? verdict.finding : undefined;
   }
 }

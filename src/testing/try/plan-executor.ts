@@ -29,7 +29,8 @@ import { FIRST_REPLICA_USER, SECOND_REPLICA_USER, type Testbed } from "./testbed
 // also called for events from which recovery can begin, such as the end of a fault or a takeover by the second replica.
 
 /** Returns whether the action injects a fault that applies to whole connections, rather than to single requests. */
-const isConnectionFault = (action: Action): boolean => action.do === "set" && getFaultDefinition(action.fault.kind).at === "connection";
+const isConnectionFault = (action: Action): boolean =>
+  action.do === "set" && getFaultDefinition(action.fault.kind).injectionPoint === "connection";
 
 /** The log prints this after the replica's name, as in "NAME is killed, and starts again". */
 const KILLED_LOG_TEXT = "is killed";
@@ -125,8 +126,9 @@ export class PlanExecutor {
   }
   /** Counts the controller's reads that a fault made fail. Its webhook may then correctly reject a test step's request. */
   get failedReadCount(): number {
-    // `at` names the kind of request that a fault applies to.
-    const readFaults = this.#activeFaults.filter(({ fault }) => ["read", "page", "discovery"].includes(getFaultDefinition(fault.kind).at));
+    const readFaults = this.#activeFaults.filter(({ fault }) =>
+      ["read", "page", "discovery"].includes(getFaultDefinition(fault.kind).injectionPoint),
+    );
     return readFaults.reduce((sum, { hits }) => sum + hits, 0);
   }
   /**
@@ -276,7 +278,7 @@ export class PlanExecutor {
     const activeFault = this.#testbed.injector.set({
       ...fault,
       user: FIRST_REPLICA_USER,
-      ...(getFaultDefinition(fault.kind).needs === "revision" && { revision }),
+      ...(getFaultDefinition(fault.kind).extraParameter === "revision" && { revision }),
     });
     this.#activeFaults.push(activeFault);
     if (fault.forMs !== undefined) this.#trackTimedFault(activeFault);
@@ -332,7 +334,7 @@ export class PlanExecutor {
     if (durationAfterHitMs === undefined) return;
     this.#trackTimedFault(activeFault);
     // A connection fault may have hit already, because it resets the open connections when it is injected.
-    if (activeFault.hits > 0 && getFaultDefinition(fault.kind).at === "connection")
+    if (activeFault.hits > 0 && getFaultDefinition(fault.kind).injectionPoint === "connection")
       void this.#track(this.#endAfter(activeFault, durationAfterHitMs));
     else whenHit(() => this.#endAfter(activeFault, durationAfterHitMs));
   }

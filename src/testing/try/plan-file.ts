@@ -36,7 +36,7 @@ const isFault: Validator = (value) => {
   if (!isRecord(value) || !isFaultKind(String(value["kind"]))) return false;
   const fault = value as unknown as ClientFault;
   // A saved fault has no user and no revision, because they are filled in when the plan runs. Validate it with placeholders.
-  const needsRevision = getFaultDefinition(fault.kind).needs === "revision";
+  const needsRevision = getFaultDefinition(fault.kind).extraParameter === "revision";
   return validateFault({ ...fault, user: "placeholder", ...(needsRevision && { revision: 1 }) }) === undefined;
 };
 const optional =

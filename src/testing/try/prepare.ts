@@ -9,8 +9,8 @@ import {
   InvariantChecker,
   type Invariants,
   idOf,
-  type Phase,
   type Snapshot,
+  type StepRecord,
 } from "../../faults/search/index.js";
 import { assertDefined } from "../../lib/base/index.js";
 import type { SetupState } from "./ci/cached-baseline.js";
@@ -46,8 +46,8 @@ export class PreparedSearch {
   resources: readonly string[] = [];
   /** Holds, for each baseline run, the environment variables that the program received from the Deployment named by `--for`. */
   readonly containerEnvs: NodeJS.ProcessEnv[] = [];
-  /** The record of each baseline run. Phase 0 covers the startup of the program, and phase N covers step N. */
-  readonly #phasesByRun: (readonly Phase[])[] = [];
+  /** The record of each baseline run. Step 0 is the startup of the program. */
+  readonly #stepsByRun: (readonly StepRecord[])[] = [];
   #baseline: Baseline | undefined;
   /** How long the next baseline run waits without a change before it considers the program idle. */
   #idleThresholdMs: number;
@@ -67,13 +67,13 @@ export class PreparedSearch {
   /** Adds runs without faults to the baseline, and calls `onRunFinished` after each. Throws SearchAbortedError. */
   async recordBaseline(onRunFinished: (runs: number) => void = () => {}): Promise<void> {
     const { scenario, isParallel } = this.config;
-    const addRun = (): Promise<void> => this.#addRun().then(() => onRunFinished(this.#phasesByRun.length));
+    const addRun = (): Promise<void> => this.#addRun().then(() => onRunFinished(this.#stepsByRun.length));
     await addRun();
     if (isParallel) await awaitParallelRuns(Array.from({ length: BASELINE_RUNS - 1 }, addRun));
     else for (let count = 1; count < BASELINE_RUNS; count++) await addRun();
-    const result = buildBaseline([...this.#phasesByRun], (difference) => isIgnoredBy(scenario.ignore ?? [], difference));
+    const result = buildBaseline([...this.#stepsByRun], (difference) => isIgnoredBy(scenario.ignore ?? [], difference));
     if (result.kind === "differ") {
-      const message = `the runs without faults differ ${result.phase === 0 ? "after the program's start" : `after step ${result.phase}`}`;
+      const message = `the runs without faults differ ${result.step === 0 ? "after the program's start" : `after step ${result.step}`}`;
       const hint = "if the program pauses in its work, raise --quiet; otherwise make the steps produce the same result in every run";
       throw new SearchAbortedError(
         BASELINE_FAILED,
@@ -102,11 +102,11 @@ export class PreparedSearch {
     const testbed = await Testbed.open(this.config, this.invariants);
     try {
       const { phases, isPeriodic } = await runWithoutFaults(testbed, this.#idleThresholdMs);
-      this.#phasesByRun.push(phases);
+      this.#stepsByRun.push(phases);
       this.containerEnvs.push(testbed.containerEnv);
       if (isPeriodic) this.#isPeriodic = true;
       // Make the next run wait longer than the longest pause so far, so that it does not mistake a pause for the end of the work.
-      const pauseMs = this.#isPeriodic ? 0 : Math.max(...this.#phasesByRun.flat().map((phase) => phase.longestPauseMs));
+      const pauseMs = this.#isPeriodic ? 0 : Math.max(...this.#stepsByRun.flat().map((phase) => phase.longestPauseMs));
       this.#idleThresholdMs = Math.min(this.#maxIdleThresholdMs, Math.max(this.config.scenario.quietMs, PAUSE_FACTOR * pauseMs));
       // The resources that the steps or the program define are known only after a run.
       this.resources = testbed.history.resources;

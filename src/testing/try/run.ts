@@ -1,8 +1,8 @@
 import {
   type Baseline,
-  type Checkpoint,
   createOmissionCheck,
   type Difference,
+  type ExpectedState,
   type Finding,
   type FindingKind,
   findAllDifferences,
@@ -14,10 +14,10 @@ import {
   isSameWatch,
   isUnrepaired,
   mayBeRace,
-  type Phase,
   type Plan,
   requiredWatches,
   type Snapshot,
+  type StepRecord,
   selectReconcileWrites,
 } from "../../faults/search/index.js";
 import { formatShortDuration } from "../../faults/table/index.js";
@@ -93,7 +93,7 @@ interface PlanRun {
  */
 export class Run {
   /** A baseline run records one phase for the controller's start, and one for each step. */
-  readonly phases: Phase[] = [];
+  readonly phases: StepRecord[] = [];
   /**
    * True if the controller writes periodically (a heartbeat, for example), so that the longer idle threshold of a
    * baseline run was never reached.
@@ -325,8 +325,8 @@ export class Run {
     );
   }
   /** Returns what the baseline runs recorded at the end of the current step. */
-  get #checkpoint(): Checkpoint | undefined {
-    return this.#baseline?.checkpoints[this.#step];
+  get #checkpoint(): ExpectedState | undefined {
+    return this.#baseline?.expectedAfterStep[this.#step];
   }
   /**
    * Returns how long the controller must be quiet to count as idle. That is a little longer than its longest pause in
@@ -551,7 +551,7 @@ export class Run {
     // The scenario holds the user's settings. Its `restarts` is a boolean that allows restarts, while `replica.restarts` counts them.
     const { asPod = false, restarts: isRestartEnabled } = this.#testbed.config.scenario;
     // A controller that exits when its work is done is treated like a Job. `--as-pod` restarts it after every exit instead.
-    const isJob = !asPod && (this.#baseline?.isJob ?? replica.hasFinishedStarting);
+    const isJob = !asPod && (this.#baseline?.exitsWhenDone ?? replica.hasFinishedStarting);
     if (process.hasSucceeded && isJob) return;
     // A controller may exit on purpose to be restarted, for example with the certificate that it has just made.
     const shouldRestart =

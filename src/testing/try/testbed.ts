@@ -18,7 +18,7 @@ import {
   type ClientEvent,
   concernsLeaseOrEvent,
   formatFault,
-  isOwnComponent,
+  isClusterComponent,
   isResourceRequest,
   type ObjectVersion,
   type RequestAttributes,
@@ -437,7 +437,7 @@ export class Testbed {
 
   #onOtherUserEvent(event: ClientEvent): void {
     // A request from anyone other than the cluster's built-in components comes from the current test step.
-    if (!isOwnComponent(event.user) && isResourceRequest(event)) this.stepFirstRequestMs ??= this.nowMs;
+    if (!isClusterComponent(event.user) && isResourceRequest(event)) this.stepFirstRequestMs ??= this.nowMs;
   }
   #onEvent(event: ClientEvent): void {
     if (!isControllerUser(event.user)) return this.#onOtherUserEvent(event);

@@ -6,10 +6,12 @@ import { FAULT_KINDS, getFaultDefinition, validateFault } from "../../../src/fau
 test.each(["api", "store"] as const)("every fault of the table for the %s is offered, and can be set as it is offered", (side) => {
   const faults = availableFaults({ user: "app", side, target: "x", delayMs: 500, forMs: 10_000 }).flatMap(([, some]) => some);
   expect(faults.map(({ kind }) => kind).sort()).toEqual(
-    FAULT_KINDS.filter((kind) => getFaultDefinition(kind)[side] !== undefined && getFaultDefinition(kind).at !== "connection").sort(),
+    FAULT_KINDS.filter(
+      (kind) => getFaultDefinition(kind)[side] !== undefined && getFaultDefinition(kind).injectionPoint !== "connection",
+    ).sort(),
   );
   const problems = faults.flatMap(
-    (fault) => validateFault(getFaultDefinition(fault.kind).needs === "revision" ? { ...fault, revision: 7 } : fault) ?? [],
+    (fault) => validateFault(getFaultDefinition(fault.kind).extraParameter === "revision" ? { ...fault, revision: 7 } : fault) ?? [],
   );
   expect(problems).toEqual([]);
   expect(faults.filter(({ target }) => target === undefined).map(({ kind }) => kind)).toEqual(

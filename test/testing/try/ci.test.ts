@@ -146,7 +146,11 @@ describe("the reference in a plan's file", async () => {
     ["other", ["metadata.annotations.applied", "data.password"]],
   ])("judges a run after another setup: %s", (password, paths) => {
     const later = worldOf(2, password);
-    const { checkpoints, rules: lens, isIgnored } = assertDefined(unpackBaseline(packed, later.ground), "it fits").baseline;
+    const {
+      expectedAfterStep: checkpoints,
+      rules: lens,
+      isIgnored,
+    } = assertDefined(unpackBaseline(packed, later.ground), "it fits").baseline;
     const found = findDifferences(checkpoints[0]?.snapshot ?? new Map(), later.snapshot, lens);
     expect(found.filter((one) => !isIgnored(one)).map(({ path }) => path)).toEqual(paths);
   });

@@ -109,7 +109,7 @@ const referenceOf = (script: Script): Promise<Baseline> =>
     expect(await run.execute()).toEqual({ kind: "passed" });
     const learned = buildBaseline([run.phases]);
     if (learned.kind !== "agreed") throw new Error("one run differs from itself");
-    return { ...learned.baseline, rules: { isStableId: () => true, isMasked: () => true } };
+    return { ...learned.baseline, rules: { occursInEveryRun: () => true, isMasked: () => true } };
   });
 
 /** Of a program that does nothing. */
@@ -182,14 +182,14 @@ describe("after a failed write", () => {
 
 test("a heartbeat at the end of the patience is no alarm while the state is right", async () => {
   // A watch that does not come back keeps the run waiting until then.
-  const checkpoints = idle.checkpoints.map((one, step) =>
+  const checkpoints = idle.expectedAfterStep.map((one, step) =>
     step === 0 ? one : { ...one, watches: [{ side: "api", resource: "pods" } as const] },
   );
   const step = ({ stage, every, endStep }: Scene): void => {
     every(PATIENCE_MS / 4, () => stage.recordActivity());
     endStep();
   };
-  expect((await play([], { step }, { ...idle, checkpoints })).outcome).toEqual({ kind: "not reached" });
+  expect((await play([], { step }, { ...idle, expectedAfterStep: checkpoints })).outcome).toEqual({ kind: "not reached" });
 });
 
 describe("a step", () => {
@@ -351,14 +351,14 @@ describe("an alarm that could heal", () => {
 });
 
 test("a watch that stays away after the last step is an alarm", async () => {
-  const checkpoints = idle.checkpoints.map((one) => ({ ...one, watches: [{ side: "api", resource: "pods" } as const] }));
-  expect((await play([], {}, { ...idle, checkpoints })).outcome).toMatchObject({
+  const checkpoints = idle.expectedAfterStep.map((one) => ({ ...one, watches: [{ side: "api", resource: "pods" } as const] }));
+  expect((await play([], {}, { ...idle, expectedAfterStep: checkpoints })).outcome).toMatchObject({
     finding: { text: expect.stringContaining("pods stays away") },
   });
 });
 
 test.each([POLL_MS, 200, 2 * QUIET_MS])("a watch that is tried every %i ms against its expiry gets the same alarm", async (ms) => {
-  const checkpoints = idle.checkpoints.map((one) => ({ ...one, watches: [{ side: "api", resource: "pods" } as const] }));
+  const checkpoints = idle.expectedAfterStep.map((one) => ({ ...one, watches: [{ side: "api", resource: "pods" } as const] }));
   const step = ({ stage: { injector }, every, endStep }: Scene): void => {
     const subject = { ...createUserAttributes(FIRST_REPLICA_USER), verb: "watch", resource: "pods", selection: "", after: 1 };
     const controls = { end: () => {}, reset: () => {}, expire: () => {}, unreadBytes: () => 0 };
@@ -368,7 +368,7 @@ test.each([POLL_MS, 200, 2 * QUIET_MS])("a watch that is tried every %i ms again
     endStep();
   };
   const actions: Plan["actions"] = [{ before: 0, do: "set", fault: { kind: "watch-expire", side: "api" } }];
-  expect((await play(actions, { step }, { ...idle, checkpoints })).outcome).toMatchObject({
+  expect((await play(actions, { step }, { ...idle, expectedAfterStep: checkpoints })).outcome).toMatchObject({
     finding: { kind: "deaf", text: expect.stringContaining("pods stays away") },
   });
 });

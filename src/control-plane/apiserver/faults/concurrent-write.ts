@@ -4,14 +4,11 @@ import { type Bytes, NO_BYTES, utf8 } from "../../../lib/base/index.js";
 import { EtcdError, putRequest } from "../../../store/etcd/api/index.js";
 import { decodeAndConvert, getStorageCodec, keyOf, prefixOf } from "../registry/index.js";
 import { type Api, type Exchange, targetOf } from "../verbs/index.js";
+import { isPersisted, resourceTypeOf } from "./subjects.js";
 
 // Injects a concurrent write: a simulated competing writer changes an object just before the client under test does. This provokes
-// conflicts, and reveals clients that overwrite the changes of others. `COMPETING_WRITER` holds that writer's annotation key and field
-// manager name.
-//
-// An `Exchange` is the client's request, which has been authorized but not yet executed. The API server has a table of the resources
-// that it serves (`api.table`). Each `row` of that table is the definition of one resource, and `exchange.found.row` is the row that
-// was found for the request's URL.
+// conflicts, and reveals clients that overwrite the changes of others. An `Exchange` is the client's request, which has been authorized
+// but not yet executed.
 
 /** Gives the object that the request targets a new resourceVersion, without changing its content. */
 export const touchObject = (exchange: Exchange): Promise<void> => bumpResourceVersion(exchange.api, keyOf(targetOf(exchange)));
@@ -21,16 +18,27 @@ export const touchObject = (exchange: Exchange): Promise<void> => bumpResourceVe
  * be the admission webhook. If a real writer gets there first, there is no retry, because that write has the same effect.
  */
 export async function injectConcurrentWrite(exchange: Exchange): Promise<void> {
-  const resourceDefinition = exchange.found.row;
+  const resourceType = resourceTypeOf(exchange);
   const { registry, cacher } = exchange.api;
-  // `found` is undefined if the key does not exist.
   const { found: storedEntry } = await registry.store.get(keyOf(targetOf(exchange)));
   if (storedEntry === undefined) return;
-  const object = await decodeAndConvert(resourceDefinition, storedEntry);
+
+  const object = await decodeAndConvert(resourceType, storedEntry);
+  if (hasCompetingAnnotation(object)) return touchObject(exchange);
+
+  const { value } = await getStorageCodec(resourceType).encode(withCompetingAnnotation(object), exchange.work);
+  // Some resources, such as Events, are stored with a TTL.
+  const ttlSeconds = resourceType.stored?.ttlSeconds;
+  const result = await registry.store.update(storedEntry.key, storedEntry.revision, value, { ttlSeconds });
+  if (result.kind === "ok") await cacher.waitFor(result.revision);
+}
+
+/** The annotation's value is the object's UID, which distinguishes it from a copy that a controller made from another object. */
+const hasCompetingAnnotation = ({ metadata }: KubeObject): boolean =>
+  metadata.annotations?.[COMPETING_WRITER.annotation] === (metadata.uid ?? "");
+
+function withCompetingAnnotation(object: KubeObject): KubeObject {
   const { annotations, uid = "", managedFields = [] } = object.metadata;
-  // The annotation's value is the object's UID, which distinguishes it from a copy that a controller made from another object. If the
-  // object already has the annotation from an earlier injection, only its resourceVersion changes.
-  if (annotations?.[COMPETING_WRITER.annotation] === uid) return touchObject(exchange);
   const fieldsV1 = { "f:metadata": { "f:annotations": { [`f:${COMPETING_WRITER.annotation}`]: {} } } };
   const managedFieldsEntry = {
     manager: COMPETING_WRITER.manager,
@@ -44,13 +52,7 @@ export async function injectConcurrentWrite(exchange: Exchange): Promise<void> {
     annotations: { ...annotations, [COMPETING_WRITER.annotation]: uid },
     managedFields: [...managedFields, managedFieldsEntry],
   };
-  const codec = getStorageCodec(resourceDefinition);
-  // `exchange.work` carries the request's deadline and cancellation, like a context in Go.
-  const { value } = await codec.encode({ ...object, metadata }, exchange.work);
-  // Some resources, such as Events, are stored with a TTL.
-  const ttlSeconds = resourceDefinition.stored?.ttlSeconds;
-  const result = await registry.store.update(storedEntry.key, storedEntry.revision, value, { ttlSeconds });
-  if (result.kind === "ok") await cacher.waitFor(result.revision);
+  return { ...object, metadata };
 }
 
 /**
@@ -64,14 +66,15 @@ export function includesConcurrentWrite({ metadata }: KubeObject): boolean | und
 
 /** Gives the owner of the stored object `value` a new resourceVersion, which makes its controller reconcile again. */
 export async function touchOwner(exchange: Exchange, value: Bytes): Promise<void> {
-  const resourceDefinition = exchange.found.row;
-  const codec = getStorageCodec(resourceDefinition);
+  const codec = getStorageCodec(resourceTypeOf(exchange));
   const { ownerReferences = [], namespace = "" } = codec.decode(value).metadata;
   const owner = ownerReferences.find(({ controller }) => controller) ?? ownerReferences[0];
-  const ownerDefinition = owner && exchange.api.table.byKind(parseApiVersion(owner.apiVersion)?.group ?? "", owner.kind);
-  // Skip an owner whose kind is unknown or is not persisted in the store. Otherwise its key is its resource's key prefix plus its name.
-  if (owner !== undefined && ownerDefinition?.stored !== undefined)
-    await bumpResourceVersion(exchange.api, `${prefixOf({ row: ownerDefinition, namespace })}${owner.name}`);
+  if (owner === undefined) return;
+
+  const ownerType = exchange.api.table.byKind(parseApiVersion(owner.apiVersion)?.group ?? "", owner.kind);
+  if (ownerType === undefined || !isPersisted(ownerType)) return;
+  const ownerKey = `${prefixOf({ row: ownerType, namespace })}${owner.name}`;
+  await bumpResourceVersion(exchange.api, ownerKey);
 }
 
 /** Stores the same content under a new resourceVersion, as a storage migration does. Resolves once the watch cache has the event. */

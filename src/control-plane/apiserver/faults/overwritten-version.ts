@@ -4,6 +4,7 @@ import { type KeyValue, rangeRequest } from "../../../store/etcd/api/index.js";
 import { getStorageCodec } from "../registry/index.js";
 import type { StoredWrite } from "../storage/index.js";
 import type { Exchange } from "../verbs/index.js";
+import { resourceTypeOf } from "./subjects.js";
 
 /** At most this many versions are read to find the revision at which the content first appeared. */
 const VERSIONS_MAX = 16;
@@ -25,12 +26,16 @@ export async function findOverwrittenVersion(
       ({ kvs }) => kvs[0],
       () => undefined,
     );
-  // `exchange.found.row` describes the requested resource type, which determines how a stored value is decoded.
   const extractContent = (value: Bytes): Json => {
-    const { metadata: _metadata, status: _status, ...content } = getStorageCodec(exchange.found.row).decode(value);
+    const { metadata: _metadata, status: _status, ...content } = getStorageCodec(resourceTypeOf(exchange)).decode(value);
     return content as Json;
   };
-  let version = previousRevision === 0 ? undefined : await readVersionAt(previousRevision);
+
+  const isCreation = previousRevision === 0;
+  if (isCreation) return undefined;
+
+  // Walk back through the history until the content differs.
+  let version = await readVersionAt(previousRevision);
   for (let count = 0; version !== undefined && count < VERSIONS_MAX; count++) {
     const revisions = { revision: version.modRevision, createdAt: version.createRevision };
     if (exchange.info.verb !== "update" || revisions.revision === revisions.createdAt) return revisions;

@@ -1,30 +1,97 @@
-import type { Injector } from "../../../faults/injector/index.js";
-import { isDiscoveryPath, type RequestAttributes } from "../../../faults/table/index.js";
-import { expired, failure, internalError } from "../../../kube/meta/index.js";
-import type { RequestInfo } from "../chain/index.js";
+import { type Injector, OBJECTS_PER_EVENT_MAX } from "../../../faults/injector/index.js";
+import { isDiscoveryPath, type ObjectVersion, type RequestAttributes } from "../../../faults/table/index.js";
+import { expired, failure, internalError, StatusError } from "../../../kube/meta/index.js";
+import type { ApiResponse, RequestInfo } from "../chain/index.js";
+import { prefixOf } from "../registry/index.js";
+import { RevisionCompacted } from "../storage/index.js";
+import type { Exchange } from "../verbs/index.js";
+import { isTransientError } from "./errors.js";
+import { objectNameFromKey, resourceTypeOf, type Serve, toScope } from "./subjects.js";
 
-// Injects faults into gets, lists and discovery requests, to test how clients cope. The injector holds the faults that a test has set.
-// `Injector.take` returns a fault that matches the request's user, verb, resource and name, and counts it as triggered. Its first
-// argument is the injection point, such as "read", or "page" for the later pages of a list.
+// Injects faults into gets, lists and discovery requests, to test how clients cope, and records the object versions that each client
+// was shown. `injector.take(point, attributes)` uses up a matching fault that a test has set for that point of the request, if any.
+
+const SHORT_PAGE_ITEMS = 1;
 
 /** Throws if a fault rejects the read. */
 export function injectReadFaults(injector: Injector, attributes: RequestAttributes, { query }: RequestInfo): void {
   const isLaterPage = attributes.verb === "list" && Boolean(query.get("continue"));
-  const kind = (injector.take("read", attributes) ?? (isLaterPage ? injector.take("page", attributes) : undefined))?.fault.kind;
+  let activeFault = injector.take("read", attributes);
+  if (isLaterPage) activeFault ??= injector.take("page", attributes);
+
+  const kind = activeFault?.fault.kind;
   if (kind === "page-expire") throw expired("The provided continue parameter is too old, injected by the fault page-expire");
   if (kind !== undefined) throw internalError(`injected by the fault ${kind}`);
 }
 
-/** A list with resourceVersion=0 is served from the cache without pagination. */
-export const isPaginatedList = ({ query }: RequestInfo): boolean => Number(query.get("limit")) > 0 && query.get("resourceVersion") !== "0";
+export async function serveGet(injector: Injector, exchange: Exchange, attributes: RequestAttributes, serve: Serve): Promise<ApiResponse> {
+  let clientLearnedState = true;
+  try {
+    return await serve(exchange);
+  } catch (error) {
+    // An error such as 404 still tells the client the state of the object, but a 429 or 5xx does not.
+    clientLearnedState = !isTransientError(error);
+    throw error;
+  } finally {
+    const version = readCachedVersion(exchange, attributes.name);
+    const covers = { scope: toScope(exchange), revision: exchange.api.cacher.revision };
+    injector.record(attributes, { kind: "read", shown: [version], ...(clientLearnedState && { covers }) });
+  }
+}
 
-export const SHORT_PAGE_ITEMS = 1;
+/** The version in the watch cache is at least as new as the version in the response. */
+function readCachedVersion(exchange: Exchange, name: string): ObjectVersion {
+  const { api, info } = exchange;
+  const keyPrefix = prefixOf({ row: resourceTypeOf(exchange), namespace: info.namespace });
+  const cached = api.cacher.get(`${keyPrefix}${info.name}`);
+  return cached ? { name, revision: cached.revision } : { name, revision: api.cacher.revision, isGone: true };
+}
 
-/**
- * Lowers a list's limit, which a server is allowed to do. Otherwise lists in a small cluster would have only one page,
- * and a fault on a later page could never trigger.
- */
-export function withShortPage(info: RequestInfo): RequestInfo {
+export async function serveList(injector: Injector, exchange: Exchange, attributes: RequestAttributes, serve: Serve): Promise<ApiResponse> {
+  const limit = Number(exchange.info.query.get("limit"));
+  // A list with resourceVersion=0 is served from the watch cache, without pagination.
+  const acceptsStale = exchange.info.query.get("resourceVersion") === "0";
+  const isPaged = limit > 0 && !acceptsStale;
+  // Lists in a small cluster have only one page. If a fault targets a later page, force one by lowering the limit, as a server may.
+  const shouldShortenPage = isPaged && limit > SHORT_PAGE_ITEMS && injector.wouldHit("page", attributes);
+
+  const observedExchange: Exchange = {
+    ...exchange,
+    info: shouldShortenPage ? withShortPage(exchange.info) : exchange.info,
+    onListResult: (items, revision, hasMore) =>
+      injector.record(attributes, {
+        kind: "read",
+        shown: items
+          .slice(0, OBJECTS_PER_EVENT_MAX)
+          .map((item) => ({ name: objectNameFromKey(exchange, item.key), revision: item.revision })),
+        revision,
+        covers: { scope: toScope(exchange), revision, ...(hasMore && { isPartial: true }) },
+        ...(acceptsStale && { acceptsStale }),
+        ...(isPaged && { isPaged }),
+        ...(shouldShortenPage && hasMore && { isShortened: true }),
+      }),
+  };
+
+  const staleRevision = acceptsStale ? injector.take("list", attributes)?.fault.revision : undefined;
+  return staleRevision === undefined ? serve(observedExchange) : serveStaleList(observedExchange, staleRevision, serve);
+}
+
+/** Simulates a watch cache that is stuck at this revision. If the revision has been compacted, serves the list without the fault. */
+function serveStaleList(exchange: Exchange, revision: number, serve: Serve): Promise<ApiResponse> {
+  const query = new URLSearchParams(exchange.info.query);
+  query.set("resourceVersion", String(Math.min(revision, exchange.api.cacher.revision)));
+  query.set("resourceVersionMatch", "Exact");
+  // The real watch cache ignores the limit.
+  query.delete("limit");
+
+  return serve({ ...exchange, info: { ...exchange.info, query } }).catch((error: unknown) => {
+    const isCompacted = error instanceof RevisionCompacted || (error instanceof StatusError && error.status.reason === "Expired");
+    if (isCompacted) return serve(exchange);
+    throw error;
+  });
+}
+
+function withShortPage(info: RequestInfo): RequestInfo {
   const query = new URLSearchParams(info.query);
   query.set("limit", String(SHORT_PAGE_ITEMS));
   return { ...info, query };

@@ -1,16 +1,22 @@
 import { type RequestAttributes, type Scope, singleKeyScope, type WatchStart, type WatchSubject } from "../../../faults/table/index.js";
 import { COMPONENT_HEADER, groupResourceText } from "../../../kube/meta/index.js";
 import { latin1, nearest, utf8 } from "../../../lib/base/index.js";
-import type { ApiRequest } from "../chain/index.js";
+import type { ApiRequest, ApiResponse } from "../chain/index.js";
 import { prefixOf } from "../registry/index.js";
 import type { ResourceRow, ResourceTable } from "../resources/index.js";
 import type { Exchange } from "../verbs/index.js";
 
 // Converts API requests into the descriptions that the fault injector needs. The injector uses them to decide which faults
 // apply to a request, and to record which keys a client has read or is watching.
-//
-// Most functions take an `Exchange`, which is an authorized request together with its context. Its `found.row` is the
-// requested resource's entry in the API server's table of resources.
+
+/** Runs the normal handler for an `Exchange`, which is an authorized request together with its context. */
+export type Serve = (exchange: Exchange) => Promise<ApiResponse>;
+
+/** Returns the requested resource's row in the API server's table of resource types. */
+export const resourceTypeOf = (exchange: Exchange): ResourceRow => exchange.found.row;
+
+/** Some resources, such as TokenReviews, are never written to the store. */
+export const isPersisted = (row: ResourceRow): boolean => row.stored !== undefined;
 
 /** Extracts "namespace/name" or "name" from a storage key of the request's resource. */
 export const objectNameFromKey = ({ found: { row } }: Exchange, key: string): string => key.slice(prefixOf({ row, namespace: "" }).length);
@@ -29,15 +35,12 @@ export function toRequestAttributes({ api, info, found: { row }, user, request }
   const qualifiedName = namespace === "" ? name : `${namespace}/${name}`;
   const objectName = isCollection ? "" : qualifiedName;
   return {
-    // The injector also handles requests to the etcd store, whose side is "store".
     side: "api",
-    // The interceptor exists if fault injection is enabled. It knows the name by which faults refer to this user.
     user: api.interceptor?.clientNameOf(user) ?? user.name,
     verb,
     resource: groupResourceText(row),
     subresource,
     name: objectName,
-    // `isOwn` marks a request from one of the cluster's own components, such as the scheduler.
     ...(isFromCluster(request) && { isOwn: true }),
   };
 }
@@ -63,13 +66,18 @@ export function toWatchSubject(exchange: Exchange): WatchSubject {
 export function toScope({ found: { row }, info: { namespace, name, query } }: Exchange): Scope {
   const prefix = prefixOf({ row, namespace });
   const isSingleObject = name !== "" && (namespace !== "" || !row.namespaced);
-  // A `Scope` holds keys with one character per byte, hence the conversion of the name. The range of a collection ends at
-  // its prefix with the final "/" replaced by the next ASCII character, "0".
-  const keys = isSingleObject ? singleKeyScope(latin1(utf8(`${prefix}${name}`))) : { start: prefix, end: `${prefix.slice(0, -1)}0` };
+  const keys = isSingleObject ? singleKeyScope(toByteString(`${prefix}${name}`)) : toPrefixScope(prefix);
+
   const [labels, fields] = [query.get("labelSelector"), query.get("fieldSelector")];
   const isSelectorRedundant = isSingleObject && fields === `metadata.name=${name}`;
   return { ...keys, ...(labels && { labels }), ...(fields && !isSelectorRedundant && { fields }) };
 }
+
+/** A `Scope` holds keys with one character per byte. */
+const toByteString = (key: string): string => latin1(utf8(key));
+
+/** The range ends at the prefix with its final "/" replaced by the next ASCII character, "0". */
+const toPrefixScope = (prefix: string): Scope => ({ start: prefix, end: `${prefix.slice(0, -1)}0` });
 
 const CLIENT_ID_CHARS_MAX = 200;
 /** Returns a string that tells apart the clients of one user. The `kubectl-session` header is unique to each kubectl process. */
@@ -78,22 +86,21 @@ const identifyClient = ({ request }: Exchange): string =>
 
 /** Describes a newly opened watch: its client, the server's current revision, its keys, and whether it sends initial events. */
 export function describeWatchStart(exchange: Exchange): WatchStart {
-  const { query } = exchange.info;
-  const start = {
+  const initial = describeInitialEvents(exchange.info);
+  return {
     client: identifyClient(exchange),
-    // `present` is the revision that the API server's watch cache has reached when the watch is opened.
     present: exchange.api.cacher.revision,
-    ...(isPersisted(exchange.found.row) && { scope: toScope(exchange) }),
+    ...(isPersisted(resourceTypeOf(exchange)) && { scope: toScope(exchange) }),
+    ...(initial && { initial }),
   };
-  // `initial` is set if the watch first sends the existing objects. It is "marked" if a bookmark event marks the end of those objects,
-  // which the client requests with sendInitialEvents=true.
-  if (query.has("sendInitialEvents")) return query.get("sendInitialEvents") === "true" ? { ...start, initial: "marked" } : start;
-  // Without that parameter, a watch with no resourceVersion (or 0) also sends the existing objects, but no bookmark ("unmarked").
-  return Number(query.get("resourceVersion")) > 0 ? start : { ...start, initial: "unmarked" };
 }
 
-/** Some resources, such as TokenReviews, are never written to the store. */
-const isPersisted = (row: ResourceRow): boolean => row.stored !== undefined;
+/** Returns whether a bookmark marks the end of the watch's initial events, or undefined if the watch sends none. */
+function describeInitialEvents({ query }: Exchange["info"]): WatchStart["initial"] {
+  if (query.has("sendInitialEvents")) return query.get("sendInitialEvents") === "true" ? "marked" : undefined;
+  // Without that parameter, a watch with no resourceVersion (or 0) sends the existing objects too, but no bookmark.
+  return Number(query.get("resourceVersion")) > 0 ? undefined : "unmarked";
+}
 
 const listAliases = (row: ResourceRow): readonly string[] =>
   [row.resource, row.singular, row.kind.toLowerCase(), ...row.shortNames].flatMap((name) => [name, `${name}.${row.group}`]);

@@ -52,9 +52,9 @@ export interface Exchange {
   /** For the audit log; undefined where nothing is recorded of the request. */
   readonly annotate?: ((key: string, value: string) => void) | undefined;
   /** An interceptor sets these hooks to observe the result of a list, each stored write, and the options of a deletion. */
-  readonly listed?: (items: readonly CachedObject[], revision: number, hasMore: boolean) => void;
-  readonly wrote?: (write: StoredWrite) => void;
-  readonly deletes?: (options: { readonly isDryRun: boolean }) => void;
+  readonly onListResult?: (items: readonly CachedObject[], revision: number, hasMore: boolean) => void;
+  readonly onStoredWrite?: (write: StoredWrite) => void;
+  readonly onDeleteOptions?: (options: { readonly isDryRun: boolean }) => void;
 }
 
 export const targetOf = (x: Exchange, name = x.info.name): Target => ({
@@ -83,7 +83,7 @@ export function writerOf(x: Exchange, options: { readonly fieldManager: string; 
     nowMs: x.nowMs,
     warn: (text) => x.warnings.add(text),
     fence,
-    wrote: x.wrote,
+    wrote: x.onStoredWrite,
     work: x.work,
     tally: x.work,
   };

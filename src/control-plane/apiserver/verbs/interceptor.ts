@@ -14,18 +14,18 @@ export interface Interceptor {
   /** Returns the name under which faults target this user. */
   clientNameOf(user: Exchange["user"]): string;
   /** Called when authorization denies a request. `info` holds its parsed verb and resource, like RequestInfo in Kubernetes. */
-  denied(user: Exchange["user"], info: Exchange["info"]): void;
+  onDenied(user: Exchange["user"], info: Exchange["info"]): void;
   /** Intercepts a request for a resource. The interceptor calls `serve` to run the normal handler. */
-  request(exchange: Exchange, serve: (exchange: Exchange) => Promise<ApiResponse>): Promise<ApiResponse>;
+  interceptRequest(exchange: Exchange, serve: (exchange: Exchange) => Promise<ApiResponse>): Promise<ApiResponse>;
   /** Intercepts a request for a non-resource path, such as /apis, before it is handled. The interceptor throws to reject it. */
-  path(path: string, user: Exchange["user"]): void;
+  interceptNonResourceRequest(path: string, user: Exchange["user"]): void;
   /** While the interceptor is active, this is called with the response to each network request, even one that never reached a handler. */
-  responded(request: ApiRequest, response: ApiResponse): void;
+  onResponse(request: ApiRequest, response: ApiResponse): void;
   /**
    * Intercepts a new watch, and returns the sink to which the server writes its events. It is called even while the interceptor
    * is inactive, because the interceptor may become active while the watch is open.
    */
-  watch(exchange: Exchange, watch: InterceptedWatch): InterceptedWatchSink;
+  interceptWatch(exchange: Exchange, watch: InterceptedWatch): InterceptedWatchSink;
 }
 
 export interface InterceptedWatch {

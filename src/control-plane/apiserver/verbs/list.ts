@@ -36,7 +36,7 @@ export async function listVerb(x: Exchange): Promise<ApiResponse> {
   const output = outputOf(x);
   const options = listOptions(x.info.query, false);
   const listed = await list(x, options);
-  x.listed?.(listed.items, listed.revision, listed.continue !== "");
+  x.onListResult?.(listed.items, listed.revision, listed.continue !== "");
   return listResponse(x, listed, output);
 }
 

@@ -32,7 +32,7 @@ async function readDeleteOptions(x: Exchange): Promise<DeleteOptions> {
 
 async function deleteOptions(x: Exchange): Promise<DeleteOptions> {
   const options = await readDeleteOptions(x);
-  x.deletes?.({ isDryRun: isDryRun(options) });
+  x.onDeleteOptions?.({ isDryRun: isDryRun(options) });
   return options;
 }
 

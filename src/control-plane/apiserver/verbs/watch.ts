@@ -108,7 +108,7 @@ class Watch {
     this.#view = WatchView.join(x, plan);
     this.#unsubscribe.push(() => this.#view.leave());
     const errorFrame = (error: StatusError): Bytes => this.#view.encodeFrame("ERROR", error.status as unknown as Json);
-    this.#outlet = x.api.interceptor?.watch(x, { sink, stop: () => this.#stop(), errorFrame });
+    this.#outlet = x.api.interceptor?.interceptWatch(x, { sink, stop: () => this.#stop(), errorFrame });
     this.#sink = this.#outlet ?? sink;
     this.#resource = prefixOf({ row: x.found.row, namespace: "" });
     if (isConverted(x)) this.#gate = new ConversionGate(x, { open: () => this.#catchUp(), failed: (error) => this.#fail(error) });

@@ -23,7 +23,7 @@ export interface FormValues {
 }
 
 /**
- * Maps the point at which a fault triggers (`at` in its definition) to the heading under which it is listed. Connection
+ * Maps a fault's injection point to the heading under which it is listed. Connection
  * faults are not offered, because they need a dedicated port for the client.
  */
 const GROUP_BY_TRIGGER: Readonly<Record<InjectionPoint, string | undefined>> = {
@@ -50,14 +50,14 @@ export function availableFaults({
 }: FormValues): readonly (readonly [string, readonly ClientFault[]])[] {
   // A definition has a description for each API (`side`) that supports the fault.
   const faults = FAULT_KINDS.filter((kind) => getFaultDefinition(kind)[side] !== undefined).map((kind): ClientFault => {
-    const { needs: requiredParameter } = getFaultDefinition(kind);
-    const fault = { kind, side, user, ...(requiredParameter === "delay" && { delayMs }), ...(forMs > 0 && { forMs }) };
+    const { extraParameter } = getFaultDefinition(kind);
+    const fault = { kind, side, user, ...(extraParameter === "delay" && { delayMs }), ...(forMs > 0 && { forMs }) };
     // The revision is only a placeholder for validation. The server fills in the real one.
-    const acceptsTarget = validateFault({ ...fault, target, ...(requiredParameter === "revision" && { revision: 1 }) }) === undefined;
+    const acceptsTarget = validateFault({ ...fault, target, ...(extraParameter === "revision" && { revision: 1 }) }) === undefined;
     return target !== "" && acceptsTarget ? { ...fault, target } : fault;
   });
   return [...new Set(Object.values(GROUP_BY_TRIGGER))]
     .filter((group) => group !== undefined)
-    .map((group) => [group, faults.filter(({ kind }) => GROUP_BY_TRIGGER[getFaultDefinition(kind).at] === group)] as const)
+    .map((group) => [group, faults.filter(({ kind }) => GROUP_BY_TRIGGER[getFaultDefinition(kind).injectionPoint] === group)] as const)
     .filter(([, groupFaults]) => groupFaults.length > 0);
 }

@@ -1,5 +1,5 @@
 import { useRef, useState } from "preact/hooks";
-import { isOwnComponent } from "../../../faults/table/index.js";
+import { isClusterComponent } from "../../../faults/table/index.js";
 import type { RequestRow, RequestsFrame, SeenRequest } from "../../server/feed/index.js";
 import { useFrame } from "../parts/follow.js";
 import { formatNumber } from "../parts/text.js";
@@ -94,7 +94,7 @@ function Seen({ title, requests }: { readonly title: string; readonly requests: 
 }
 
 const User = ({ name }: { readonly name: string }) =>
-  name === "" || isOwnComponent(name) ? (
+  name === "" || isClusterComponent(name) ? (
     <span class="faint">{name}</span>
   ) : (
     <a href={linkToClient(name)} title="Its watches and conduct">

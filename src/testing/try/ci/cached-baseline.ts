@@ -15,8 +15,8 @@ import {
   type Finding,
   type Item,
   idOf,
-  type Phase,
   type Snapshot,
+  type StepRecord,
 } from "../../../faults/search/index.js";
 import { BASELINE_JSON_BYTES_MAX, PACKED_BASELINE_BYTES_MAX } from "../limits.js";
 import type { Scenario } from "../types.js";
@@ -47,7 +47,7 @@ export interface CachedBaseline {
 }
 
 /** The record of one test step. It holds only the objects that changed (`items`) or were deleted (`gone`) since the setup. */
-type PackedPhase = Omit<Phase, "snapshot"> & { readonly items: readonly Item[]; readonly gone: readonly string[] };
+type PackedPhase = Omit<StepRecord, "snapshot"> & { readonly items: readonly Item[]; readonly gone: readonly string[] };
 /**
  * The serialized form. `relations` records which generated values must be equal, such as a password in a Secret and its copy in another
  * object. It is stored because it cannot be recomputed once the Secret's values have been replaced with digests.
@@ -135,7 +135,7 @@ export function packBaseline(
   envs: readonly NodeJS.ProcessEnv[],
 ): string | undefined {
   const { initialState, scenario } = setup;
-  const packPhase = ({ snapshot, changes, ...phase }: Phase): PackedPhase => ({
+  const packPhase = ({ snapshot, changes, ...phase }: StepRecord): PackedPhase => ({
     ...phase,
     changes: changes.filter(({ item }) => item.resource !== "events").map((change) => ({ ...change, item: redactItem(change.item) })),
     items: [...snapshot.values()]
@@ -162,7 +162,7 @@ export function unpackBaseline(encoded: string, setup: SetupState): CachedBaseli
   const { runs, relations, ...rest } = JSON.parse(
     listPlaceholders(setup).reduce((result, [value, placeholder]) => result.replaceAll(placeholder, value), text),
   ) as Packed;
-  const unpackPhase = ({ items, gone, ...phase }: PackedPhase): Phase => ({
+  const unpackPhase = ({ items, gone, ...phase }: PackedPhase): StepRecord => ({
     ...phase,
     snapshot: new Map([...[...initialState].filter(([id]) => !gone.includes(id)), ...items.map((item) => [idOf(item), item] as const)]),
   });

@@ -1,0 +1,47 @@
+import type { Baseline } from "./baseline.js";
+import { downtimePlan, type FirstWrite, firstWritesPerStep } from "./lifecycle-plans.js";
+import { injectBeforeStep, type Plan, type WatchTarget } from "./types.js";
+import { createWatchFault, findStepsWithEvents, listWatches } from "./watch-plans.js";
+
+/**
+ * Returns the plans with which `trimast try` injects a second fault while the controller under test recovers from the first. They are
+ * derived from the baseline, a recording of the user's test steps without faults.
+ */
+export function recoveryPlans(baseline: Baseline): readonly Plan[] {
+  const watchPlans = listWatches(baseline).flatMap((watch) => {
+    const lastStep = findStepsWithEvents(watch, baseline).at(-1);
+    if (lastStep === undefined) return [];
+    return [breakWatchTwice(watch, lastStep, "watch-end"), breakWatchTwice(watch, lastStep, "watch-expire")];
+  });
+  if (baseline.exitsWhenDone) return watchPlans;
+
+  const writePlans = firstWritesPerStep(baseline).flatMap((write) => [
+    disruptWriteAfterDowntime(write, "write-error"),
+    disruptWriteAfterDowntime(write, "kill"),
+  ]);
+  return [...watchPlans, ...writePlans];
+}
+
+/** Holds back the watch's events during the step, and then ends the watch without them. The reopened watch is ended again. */
+function breakWatchTwice(watch: WatchTarget, step: number, firstFault: "watch-end" | "watch-expire"): Plan {
+  const ending = firstFault === "watch-end" ? "ends" : "expires";
+  return {
+    kind: "second-fault",
+    text: `its watch of ${watch.resource} misses step ${step} and ${ending}; the next one ends before its first event`,
+    actions: [
+      { before: step, do: "hold", watch },
+      { after: step, do: "release", fault: createWatchFault(firstFault, watch), again: createWatchFault("watch-end", watch) },
+    ],
+  };
+}
+
+/** Stops the controller for one step, and injects a fault at the first write with which it catches up. */
+function disruptWriteAfterDowntime({ step, filter, label }: FirstWrite, kind: "write-error" | "kill"): Plan {
+  const downtime = downtimePlan(step, step);
+  const secondFaultText = kind === "kill" ? `it is killed after its ${label}` : `its ${label}, fails`;
+  return {
+    kind: "second-fault",
+    text: `${downtime.text}; then ${secondFaultText}`,
+    actions: [...downtime.actions, injectBeforeStep(step, { kind, ...filter, skip: 0, times: 1 })],
+  };
+}
