@@ -26,7 +26,7 @@ export interface FormValues {
  * Maps a fault's injection point to the heading under which it is listed. Connection
  * faults are not offered, because they need a dedicated port for the client.
  */
-const GROUP_BY_TRIGGER: Readonly<Record<InjectionPoint, string | undefined>> = {
+const HEADINGS: Readonly<Record<InjectionPoint, string | undefined>> = {
   watch: "Watches and lists",
   list: "Watches and lists",
   read: "Reads",
@@ -40,24 +40,23 @@ const GROUP_BY_TRIGGER: Readonly<Record<InjectionPoint, string | undefined>> = {
   connection: undefined,
 };
 
-/** Returns the faults for the selected API, grouped by heading. Each includes the form values that apply to it. */
-export function availableFaults({
-  user,
-  side,
-  target,
-  delayMs,
-  forMs,
-}: FormValues): readonly (readonly [string, readonly ClientFault[]])[] {
-  // A definition has a description for each API (`side`) that supports the fault.
-  const faults = FAULT_KINDS.filter((kind) => getFaultDefinition(kind)[side] !== undefined).map((kind): ClientFault => {
-    const { extraParameter } = getFaultDefinition(kind);
-    const fault = { kind, side, user, ...(extraParameter === "delay" && { delayMs }), ...(forMs > 0 && { forMs }) };
-    // The revision is only a placeholder for validation. The server fills in the real one.
-    const acceptsTarget = validateFault({ ...fault, target, ...(extraParameter === "revision" && { revision: 1 }) }) === undefined;
-    return target !== "" && acceptsTarget ? { ...fault, target } : fault;
-  });
-  return [...new Set(Object.values(GROUP_BY_TRIGGER))]
-    .filter((group) => group !== undefined)
-    .map((group) => [group, faults.filter(({ kind }) => GROUP_BY_TRIGGER[getFaultDefinition(kind).injectionPoint] === group)] as const)
-    .filter(([, groupFaults]) => groupFaults.length > 0);
+/** Returns the faults for the selected API, grouped by heading. */
+export function availableFaults(values: FormValues): readonly (readonly [string, readonly ClientFault[]])[] {
+  const isSupported = (kind: ClientFault["kind"]): boolean => getFaultDefinition(kind)[values.side] !== undefined;
+  const faults = FAULT_KINDS.filter(isSupported).map((kind) => buildFault(kind, values));
+  const headings = [...new Set(Object.values(HEADINGS))].filter((heading) => heading !== undefined);
+  return headings
+    .map((heading) => [heading, faults.filter((fault) => getHeading(fault) === heading)] as const)
+    .filter(([, group]) => group.length > 0);
+}
+
+const getHeading = ({ kind }: ClientFault): string | undefined => HEADINGS[getFaultDefinition(kind).injectionPoint];
+
+/** Builds a fault from those of the form's values that apply to its kind. */
+function buildFault(kind: ClientFault["kind"], { user, side, target, delayMs, forMs }: FormValues): ClientFault {
+  const { extraParameter } = getFaultDefinition(kind);
+  const fault = { kind, side, user, ...(extraParameter === "delay" && { delayMs }), ...(forMs > 0 && { forMs }) };
+  // Any revision will do for validation. The server fills in the real one.
+  const problemWithTarget = validateFault({ ...fault, target, ...(extraParameter === "revision" && { revision: 1 }) });
+  return target !== "" && problemWithTarget === undefined ? { ...fault, target } : fault;
 }
