@@ -1,9 +1,8 @@
 import type { MemberId } from "../../../lib/base/index.js";
-import type { Electorate } from "../../raft/index.js";
 import type { Member } from "../api/index.js";
 import type { Evidence, MemberList, MemberListTopic, PeerQuery, QueryTopic, RepliesByTopic } from "./evidence.js";
 import type { QueryPeers } from "./outcome.js";
-import { canElect, type DataLoss, decodeNextVoters } from "./peer-status.js";
+import { canElect, type DataLoss, decodeNextVoters, type PeerStatus } from "./peer-status.js";
 
 // Helpers for the checks that decide whether a member may start. They build queries for peers and evaluate the replies, without
 // doing I/O. Replies are kept by the query's topic and the peer's URL. The entry of a peer that was queried in vain is undefined.
@@ -95,7 +94,7 @@ export interface LocalVoter {
 export function canElectWith(replies: RepliesByTopic, lists: readonly PeerMemberList[], localVoter: LocalVoter): boolean {
   const losses = new Map(lists.map(({ memberId, url }) => [memberId, replies.status.get(url)?.loss ?? "none"]));
   if (localVoter.loss !== undefined) losses.set(localVoter.id, localVoter.loss);
-  const next = findNextVoters(replies, lists, localVoter);
+  const next = decodeNextVoters(findNextVoters(replies, lists, localVoter));
   return lists.some(({ members }) => canElect({ voters: voterIds(members), next }, losses));
 }
 
@@ -103,8 +102,8 @@ export function canElectWith(replies: RepliesByTopic, lists: readonly PeerMember
  * Returns the voters after a pending membership change, or undefined if no change is pending. One member's report is enough, because the
  * others may have lost the change with the tail of their logs.
  */
-function findNextVoters(replies: RepliesByTopic, lists: readonly PeerMemberList[], localVoter: LocalVoter): Electorate["next"] {
+function findNextVoters(replies: RepliesByTopic, lists: readonly PeerMemberList[], localVoter: LocalVoter): PeerStatus["nextVoters"] {
   const reportedVoters = lists.map(({ url }) => replies.status.get(url)?.nextVoters).find((voters) => voters !== undefined);
-  if (reportedVoters !== undefined) return decodeNextVoters(reportedVoters);
+  if (reportedVoters !== undefined) return reportedVoters;
   return localVoter.hasUncommittedConfChange ? "unknown" : undefined;
 }
