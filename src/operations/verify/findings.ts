@@ -62,7 +62,7 @@ export const noDataFinding = (member: AdviceTarget): Finding =>
   unsoundFinding("directory", "holds no data", `if ${member.name} has never run, start it. Otherwise: ${buildAdvice("oldCopy", member)}`);
 
 function hardStateFinding({ hardStateCopies }: MemberScan): Finding {
-  const { record, unsound: badFiles } = hardStateCopies;
+  const { record, missingOrDamagedFiles: badFiles } = hardStateCopies;
   if (record === "absent") return soundFinding("record", "none yet, which is normal after a restore or with a version before 0.4.0");
   if (record === "damaged") return unsoundFinding("record", "no copy of the promise record (term and vote) is readable");
   if (badFiles.length > 0) return unsoundFinding("record", `${badFiles.join()} is missing or damaged; the other copy is intact`);

@@ -145,7 +145,7 @@ export interface StoredCopies {
   readonly record: HardStateRecord | "absent" | "damaged";
   readonly writeCount: number;
   /** The names of the files that are missing or damaged. The next write replaces them. */
-  readonly unsound: readonly string[];
+  readonly missingOrDamagedFiles: readonly string[];
 }
 
 const isIntact = (copy: RecordCopy | "absent" | "damaged" | undefined): copy is RecordCopy => typeof copy === "object";
@@ -154,8 +154,8 @@ export async function readHardStateRecord(disk: Disk): Promise<StoredCopies> {
   const copies = await Promise.all(HARD_STATE_FILES.map((path) => readCopy(disk, path)));
   const [newest] = copies.filter(isIntact).sort((a, b) => b.writeCount - a.writeCount);
   const missingOrDamagedFiles = HARD_STATE_FILES.filter((_, i) => !isIntact(copies[i]));
-  if (newest !== undefined) return { ...newest, unsound: missingOrDamagedFiles };
-  return { record: copies.includes("damaged") ? "damaged" : "absent", writeCount: 0, unsound: missingOrDamagedFiles };
+  if (newest !== undefined) return { ...newest, missingOrDamagedFiles };
+  return { record: copies.includes("damaged") ? "damaged" : "absent", writeCount: 0, missingOrDamagedFiles };
 }
 
 async function readCopy(disk: Disk, path: string): Promise<RecordCopy | "absent" | "damaged"> {
@@ -186,7 +186,7 @@ export class HardStateFile {
   /** The constructor does not write `record`. The first call of `update` does. */
   constructor(disk: Disk, stored: StoredCopies, record: HardStateRecord) {
     this.#disk = disk;
-    this.#missingOrDamagedFiles = stored.unsound;
+    this.#missingOrDamagedFiles = stored.missingOrDamagedFiles;
     this.#writeCount = stored.writeCount;
     this.#record = record;
   }
