@@ -251,11 +251,15 @@ function admitted(callers) {
   if (callers.length === Object.keys(CALLERS).length) return "everyone";
   return callers.includes("local user") ? "all local users" : callers.join(", ") || "none of them";
 }
-function rightsOf({ requiredPermissions, orRuleFor, orGroup }) {
+function rightsOf({ requiredPermissions, exemptUrlRulePrefix, exemptGroup }) {
   const rights = requiredPermissions
     .map(({ verb, resource }) => `${code(verb)} on ${resource === "*" ? "all resources" : resource}`)
     .join(" and ");
-  return [rights || "Nothing", orRuleFor && `a rule that begins with ${code(orRuleFor)}`, orGroup && `the group ${code(orGroup)}`]
+  return [
+    rights || "Nothing",
+    exemptUrlRulePrefix && `a rule that begins with ${code(exemptUrlRulePrefix)}`,
+    exemptGroup && `the group ${code(exemptGroup)}`,
+  ]
     .filter(Boolean)
     .join(", or ");
 }

@@ -5,8 +5,8 @@ import { advise, type Fix, fixFor } from "../cluster/settings/index.js";
 //
 // Some fixes depend on how the cluster was started, which is passed as `clusterKind`. For example, a cluster is stopped with
 // `trimast down` if it was started with `trimast up`, but with systemctl if it was set up with `trimast init`.
-// `advise(problem, clusterKind)` returns the text of the advice for a named problem. For the problem "running", that is the command that
-// stops the cluster, and for "stopped", the command that starts it. `fixFor(problem)` defers the lookup until the error is printed.
+// `advise(problem, clusterKind)` returns the text of the advice for a named problem.
+// `fixFor(problem)` defers the lookup until the error is printed.
 
 /** `stayDown` (EX_CONFIG) tells systemd not to restart the service. */
 export const EXIT = { done: 0, failed: 1, usage: 2, notReady: 3, quorumLost: 4, locked: 5, stayDown: 78, interrupted: 130 } as const;
@@ -166,7 +166,7 @@ export const ERRORS = {
     EXIT.failed,
     "no cluster is running",
     "No cluster was started in this data directory, or all its masters are stopped.",
-    fixFor("stopped"),
+    fixFor("needsStart"),
   ),
   TE0202: defineError(EXIT.usage, "no such master", "The name is not one of this cluster's masters.", "trimast status"),
   TE0203: defineError(
@@ -191,13 +191,13 @@ export const ERRORS = {
     EXIT.failed,
     "a cluster is running in this directory",
     "The command would remove files that running masters use.",
-    (clusterKind) => `${advise("running", clusterKind)}, then repeat the command`,
+    (clusterKind) => `${advise("needsStop", clusterKind)}, then repeat the command`,
   ),
   TE0207: defineError(
     EXIT.failed,
     "the masters run a different release",
     "A `trimast up` that runs in the foreground starts masters from its own installation of Trimast. They keep running that version until the command exits.",
-    (clusterKind) => `stop the foreground command with ctrl-c, and run it again with the new release: ${advise("stopped", clusterKind)}`,
+    (clusterKind) => `stop the foreground command with ctrl-c, and run it again with the new release: ${advise("needsStart", clusterKind)}`,
   ),
   TE0208: defineError(
     EXIT.failed,
@@ -221,7 +221,7 @@ export const ERRORS = {
     EXIT.locked,
     "the data directory is locked",
     "Another running process has the directory open. Two masters on one directory would destroy it. The lock is released when that process exits.",
-    (clusterKind) => `${advise("running", clusterKind)}, or end that process`,
+    (clusterKind) => `${advise("needsStop", clusterKind)}, or end that process`,
   ),
   TE0302: defineError(
     EXIT.failed,

@@ -156,7 +156,7 @@ const problemsOf = (view: ClusterView): ReturnType<typeof brokenNow> =>
 /** The advice depends on whether an `up` is still running, because that holds the directory. */
 function startFix({ file, dataDir }: ClusterView): string {
   const unfinished = dataDir === undefined ? undefined : findUnfinishedSetup(dataDir);
-  return unfinished?.fix ?? advise(findLiveSupervisor(file) === undefined ? "stopped" : "mastersDown", detectClusterKind(dataDir));
+  return unfinished?.fix ?? advise(findLiveSupervisor(file) === undefined ? "needsStart" : "mastersDown", detectClusterKind(dataDir));
 }
 
 /** How much more may fail, and what is broken now. */

@@ -137,8 +137,7 @@ export async function resolveUpSettings(
 ): Promise<ResolvedSettings> {
   const { origin, ...cluster } = await readRequestedCluster(flags, stored);
   const useAutoPorts = isAutoPorts(readFlagOrEnv(flags.ports, "ports", process.env));
-  // The `wantsAuto` option makes `resolveSpec` choose free ports instead of the configured ones.
-  return { origin, ...resolveSpec({ command: "up", ...cluster, flags: readSettingFlags(flags), wantsAuto: useAutoPorts, stored }) };
+  return { origin, ...resolveSpec({ command: "up", ...cluster, flags: readSettingFlags(flags), wantsAutoPorts: useAutoPorts, stored }) };
 }
 
 /** The stored spec, the path that it came from (`origin`), the source of each setting (`provenance`), and the command that stored it. */
@@ -165,7 +164,7 @@ export async function resolveMasterSettings(flags: SettingFlags, stored?: Stored
     // shipped default file too, so here that file counts like a file given by --config.
     isFromFile: isFromUserOrShippedFile,
     // Unlike the user's file, the shipped default file is not allowed to weaken a security setting.
-    isShipped: !isFromUserFile,
+    isBuiltInFile: !isFromUserFile,
     flags: readSettingFlags(flags, MASTER_FLAGS),
     stored,
   };

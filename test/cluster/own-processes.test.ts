@@ -7,7 +7,7 @@ const added = { first: 1, count: 1, stages: [] };
 
 test("hollow nodes have a process a group", () => {
   const plans = processPlans({ spec, addedNodes: [added] });
-  expect(plans.map(({ name, ready }) => [name, ready])).toEqual([
+  expect(plans.map(({ name, readyMessage }) => [name, readyMessage])).toEqual([
     ["nodes-2", "node-2 to node-3 joined"],
     ["nodes-1", "node-1 joined"],
   ]);

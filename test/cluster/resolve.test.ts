@@ -104,7 +104,7 @@ test("dualStack cannot be undone, and a file that tries gets a warning", () => {
 });
 
 test("to unset an automatic address gets a warning", () => {
-  const stored = start({}, { wantsAuto: true });
+  const stored = start({}, { wantsAutoPorts: true });
   expect(start({ unset: "front" }, { stored }).warnings).toContain("spec.unset: front cannot be unset");
 });
 
@@ -116,7 +116,7 @@ test("a key cannot be both set and unset, and a misspelt one is refused", () => 
 describe("addresses", () => {
   const moved = { masters: [{ ...master(2), name: "m1" }] };
   test("automatic ports stay, while grants and TLS follow the file", () => {
-    const stored = start({ allowedUsers: "*" }, { wantsAuto: true });
+    const stored = start({ allowedUsers: "*" }, { wantsAutoPorts: true });
     const [m1] = start({ ...moved, allowedUsers: 997, tls: { client: { auto: true } } }, { stored }).spec.masters;
     expect(m1).toMatchObject({ clientUrls: ["https://127.0.0.1:7011"], serving: { allowedUsers: [997] } });
     expect(() => start({ tls: { peer: { auto: true } } }, { stored })).toThrow("was created without TLS between its masters");
@@ -132,7 +132,7 @@ describe("addresses", () => {
     const { spec } = start({});
     const stored = start(moved, { stored: { spec } });
     expect(stored).toMatchObject({ spec, warnings: expect.stringContaining("--ports auto") });
-    expect(start(moved, { stored: start(moved, { stored, wantsAuto: true }) })).toMatchObject({ spec, warnings: "" });
+    expect(start(moved, { stored: start(moved, { stored, wantsAutoPorts: true }) })).toMatchObject({ spec, warnings: "" });
   });
 });
 
@@ -148,7 +148,7 @@ describe("a directory of an earlier release", () => {
     const { masters, ...plain } = start({}).spec;
     const { tls } = start({ tls: { cluster: true } }).spec.masters[0] ?? {};
     const stored = { spec: { ...plain, masters: masters.map((one) => ({ ...one, tls: tls ?? {} })) } };
-    const { spec, warnings } = start({ tls: { cluster: true } }, { stored, wantsAuto: true });
+    const { spec, warnings } = start({ tls: { cluster: true } }, { stored, wantsAutoPorts: true });
     expect([spec.masters[0]?.peerUrls, warnings]).toEqual([masters[0]?.peerUrls, expect.stringContaining("in plain text")]);
   });
   test("does not get the defaults of a new cluster", () => {
@@ -188,7 +188,7 @@ describe("the guard of protections", () => {
     const [last, next] = [start(strong), start(weak)];
     test("is not weakened by settings that the user did not name", () => {
       expect(() => checkWeakenedSettings({ previous: last.spec, next: next.spec })).toThrow(`weaken the cluster's ${key}`);
-      expect(() => start(weak, { command: "master", stored: last, isShipped: true })).toThrow(`weaken the cluster's ${key}`);
+      expect(() => start(weak, { command: "master", stored: last, isBuiltInFile: true })).toThrow(`weaken the cluster's ${key}`);
     });
     test("is weakened by the user's file only with a warning, or with unset", () => {
       const change = () => start(weak, { stored: last }).warnings;

@@ -104,7 +104,7 @@ export class Masters {
       probeOtherMasters: async (path) => {
         const found = await this.#findReady(others, path);
         ready = found.ready;
-        return ready !== undefined ? "ready" : found.silent.length > 0 ? "unknown" : "none";
+        return ready !== undefined ? "ready" : found.silent.length > 0 ? "inconclusive" : "noneReady";
       },
       promptReconnect: ({ endsWatches }) => endsWatches && gate.endWatches(),
       stepAside: (why) => {

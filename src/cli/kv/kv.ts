@@ -66,7 +66,7 @@ export function resolveStoreEndpoints(flags: KvFlags): readonly string[] {
   const file = readClusterFile(dataDir);
   if (file === undefined) return ["http://127.0.0.1:2379"];
   // Whatever listens on the ports of a stopped cluster is another one, such as the original of a copied folder.
-  if (isStopped(dataDir, file)) throw new CliError("TE0501", `no master runs in ${dataDir}`, { fix: fixFor("stopped") });
+  if (isStopped(dataDir, file)) throw new CliError("TE0501", `no master runs in ${dataDir}`, { fix: fixFor("needsStart") });
   return file.spec.masters.flatMap((m) => m.advertiseClientUrls.slice(0, 1));
 }
 

@@ -17,7 +17,7 @@ export async function status(flags: StatusFlags, out: Out): Promise<ExitCode> {
   const dataDir = dataDirOf(flags.dataDir, process.env);
   const dates = {
     certificatesExpire: findEarliestExpiry(dataDir)?.toISOString(),
-    certificatesBegin: futureNotBefore(dataDir)?.toISOString(),
+    certificatesInvalidUntil: futureNotBefore(dataDir)?.toISOString(),
   };
   const view = { ...(await observeWholeCluster(dataDir)), ...omitUndefined(dates) };
   const clusterNodes = flags.output === "name" ? undefined : await listNodes(dataDir, view);

@@ -37,7 +37,9 @@ export class Beside {
   /** Those that wait for the API by themselves start with the masters, and the others when these are ready. */
   start(which: "early" | "others"): void {
     const { dataDir, spec } = this.#plan;
-    const plans = processPlans({ ...readClusterFile(dataDir), spec }).filter(({ isEarly }) => isEarly === (which === "early"));
+    const plans = processPlans({ ...readClusterFile(dataDir), spec }).filter(
+      ({ startsBeforeApi }) => startsBeforeApi === (which === "early"),
+    );
     this.#started = [...this.#started, ...plans.map((plan) => this.#begin(plan))];
   }
   get names(): readonly string[] {
@@ -47,7 +49,7 @@ export class Beside {
   get text(): readonly string[] {
     const plans = this.#started.map(({ plan }) => plan);
     const nodes = plans.reduce((sum, plan) => sum + (plan.nodes?.count ?? 0), 0);
-    const others = plans.filter((plan) => plan.nodes === undefined).map((plan) => plan.ready);
+    const others = plans.filter((plan) => plan.nodes === undefined).map((plan) => plan.readyMessage);
     return [...(nodes === 0 ? [] : [`${nodes} hollow nodes joined: their pods run nothing${this.#wayToRealOnes}`]), ...others];
   }
   get #wayToRealOnes(): string {

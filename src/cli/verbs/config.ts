@@ -80,7 +80,7 @@ async function nextStart(dataDir: string, flags: ConfigFlags): Promise<ResolvedS
 async function nextStartOfMachine(file: string, founded: MasterSettings, last: ClusterSpec): Promise<ResolvedSettings> {
   const { masters } = last;
   try {
-    return { ...(await resolveMachineSpec(founded, file, { masters, last })), origin: file };
+    return { ...(await resolveMachineSpec(founded, file, { masters, previousSpec: last })), origin: file };
   } catch (error) {
     if (!(error instanceof SettingsRefused)) throw error;
     const refusal = `the next start would be refused: ${error.message}${error.fix === undefined ? "" : `   fix: ${error.fix}`}`;

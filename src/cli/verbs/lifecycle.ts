@@ -31,7 +31,7 @@ export async function down(flags: LifecycleFlags, out: Out): Promise<ExitCode> {
   const stopped = await stopCluster(dataDir, printStartEvents(dataDir, out));
   if (stopped === 0) out.print(ok(out.style, `nothing runs in ${dataDir}`));
   else out.print(ok(out.style, `${stopped} master${stopped === 1 ? "" : "s"} stopped, data kept in ${dataDir}`));
-  out.print(addDataDirToHint(`    next: ${advise("stopped", detectClusterKind(dataDir))}`, dataDir));
+  out.print(addDataDirToHint(`    next: ${advise("needsStart", detectClusterKind(dataDir))}`, dataDir));
   return EXIT.done;
 }
 

@@ -4,7 +4,12 @@ import type { ClusterProcess, DirectoryRef } from "./process-state.js";
 
 // cluster.json lists the running processes of a cluster. If a user copies the data directory, the copy's file still
 // lists the processes of the original, and commands in the copy must not signal them. So the file records which
-// directory it belongs to.
+// directory it belongs to, in two places:
+//
+// - The top-level `directory` reveals that the file was copied. In a copy, it keeps naming the original until a master (control-plane
+//   process) is started there.
+// - Each process entry names the directory in which that process was started. Older versions start processes in a copy without
+//   updating the top-level field, and those processes must not be mistaken for the original's.
 
 /**
  * Prepares the content of cluster.json for writing, by recording the path and inode of `dataDir` in it. The field `copiedFrom` is left
@@ -12,11 +17,8 @@ import type { ClusterProcess, DirectoryRef } from "./process-state.js";
  */
 export function withDirectory({ copiedFrom, ...file }: ClusterFile, dataDir: string): ClusterFile {
   const directory = { path: realpathSync(dataDir), inode: readInode(dataDir) };
-  // Each process entry records the directory too. An older Trimast version may start processes in a copy without updating the top-level
-  // `directory` field, and those processes must not be mistaken for the original's.
   const addDirectory = <P extends ClusterProcess>(entry: P): P => ({ ...entry, directory });
   const { supervisor, masters, nodes } = file;
-  // In a copy, the top-level `directory` field keeps pointing to the original until a master (control-plane process) is started there.
   const isUnusedCopy = copiedFrom !== undefined && masters.length === 0;
   return {
     ...file,

@@ -20,6 +20,7 @@ export { type ClusterFile, type ComponentProcess, type MasterProcess, requestLim
 export { defaultDataDir, detectClusterKind } from "./kind.js";
 export {
   findUnfinishedSetup,
+  ignoresRecovery,
   isMachineDirectory,
   JOIN_PATH,
   MACHINE_DIRECTORY,
@@ -28,6 +29,7 @@ export {
   MachineFileBroken,
   type MasterSettings,
   machineFilePath,
+  markAsIgnoringRecovery,
   type NodeSettings,
   type OldMaster,
   type RecoveryInfo,
@@ -80,7 +82,8 @@ export {
 export { isAlive, isPidAmbiguous, killGroup, ownProcess, processState, signal } from "./process-state.js";
 export { findMasters } from "./rebuild.js";
 export { readRestoreMarker, throwIfRestoreUnfinished } from "./restore-marker.js";
-export { DirectoryNotEmpty, RestoreTransaction } from "./restore-transaction.js";
+export { RestoreTransaction } from "./restore-transaction.js";
+export { DirectoryNotEmpty } from "./restored-files.js";
 export { DirectoryLocked, FrontRefused, MasterFailed, MastersEnded, NotReadyInTime, StartRefused } from "./start-failures.js";
 export {
   hasLostData,

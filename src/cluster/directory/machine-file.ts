@@ -54,6 +54,10 @@ export interface OldMaster {
    */
   readonly goesOn?: boolean;
 }
+
+export const ignoresRecovery = (master: OldMaster): boolean => Boolean(master.goesOn);
+export const markAsIgnoringRecovery = (master: OldMaster): OldMaster => ({ ...master, goesOn: true });
+
 /** The information that `trimast recover` keeps about the clusters that it replaced. */
 export interface RecoveryInfo {
   /** The Unix time, in milliseconds, at which the recovery began. */
@@ -120,7 +124,8 @@ export function findUnfinishedSetup(dataDir: string): { readonly what: string; r
   const machine = readMachineFile(dataDir);
   if (machine === undefined || machine.phase.kind === "ready") return undefined;
   // `trimast recover` also passes through the phase "founding", while it bootstraps the new cluster.
-  const phase = machine.phase.kind === "founding" && machine.recovery !== undefined ? "recovering" : machine.phase.kind;
+  const isBootstrapOfRecovery = machine.phase.kind === "founding" && machine.recovery !== undefined;
+  const phase = isBootstrapOfRecovery ? "recovering" : machine.phase.kind;
   const command = `trimast ${COMMAND_BY_PHASE[phase]}`;
   return {
     what: `${machine.name} is ${phase}`,

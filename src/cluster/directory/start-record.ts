@@ -1,7 +1,7 @@
 import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { DIRECTORY_MODE } from "../limits/index.js";
-import type { ClusterSpec } from "../settings/index.js";
+import type { ClusterKind, ClusterSpec } from "../settings/index.js";
 import { advise, shellQuote } from "../settings/index.js";
 import { replaceFile, syncDirectory } from "./durable-file.js";
 import { detectClusterKind } from "./kind.js";
@@ -74,7 +74,8 @@ function isEmptyMemberDirectory(memberDirectory: string): boolean {
 
 export function isRemovedMaster(dataDir: string, name: string): boolean {
   const directory = masterDirectory(dataDir, name);
-  return existsSync(join(directory, REMOVED_FILE)) || (readStartRecord(directory)?.removed === true && isEmptyMemberDirectory(directory));
+  if (existsSync(join(directory, REMOVED_FILE))) return true;
+  return readStartRecord(directory)?.removed === true && isEmptyMemberDirectory(directory);
 }
 
 export function hasLostData(dataDir: string, name: string): boolean {
@@ -98,20 +99,28 @@ export function throwIfDataLost(dataDir: string, spec: ClusterSpec, names: reado
  */
 export function lostDataError(dataDir: string, spec: ClusterSpec, name: string, configPath?: string): StartRefused {
   const directory = masterDirectory(dataDir, name);
-  const master = spec.masters.find((m) => m.name === name);
-  const hasOtherCopies =
-    (master !== undefined && hasRemoteMasters(spec, master)) || spec.masters.some((m) => hasTrimastWal(masterDirectory(dataDir, m.name)));
-  // The recovery instructions depend on which command started the cluster, such as `trimast up` or `trimast init`. A cluster's
-  // kind is the name of that command. If the directory contains no cluster, assume `trimast master`.
-  const fallbackKind = "master";
-  const kind = detectClusterKind(dataDir, fallbackKind);
-  const newClusterAdvice = kind === "init" ? "" : `; for a new, empty cluster delete ${shellQuote(dirname(startRecordPath(directory)))}`;
-  // `advise` returns the recovery instructions for a given problem and kind of cluster.
-  const restoreAdvice = `${advise("allDataLost", kind, { dataDir })}${newClusterAdvice}`;
-  const advice = hasOtherCopies ? advise("memberLost", kind, { name, dataDir, config: configPath }) : restoreAdvice;
+  const canRejoin = mayOtherMemberHaveData(dataDir, spec, name);
+  const clusterKind = detectClusterKind(dataDir, /* fallback */ "master");
+  const advice = canRejoin
+    ? advise("memberLost", clusterKind, { name, dataDir, config: configPath })
+    : adviseRestore(dataDir, directory, clusterKind);
   return new StartRefused({
     reason: "lostData",
     what: `${name} has run before, but ${directory} holds no data`,
     fix: `put the directory back, or: ${advice}`,
   });
+}
+
+function mayOtherMemberHaveData(dataDir: string, spec: ClusterSpec, name: string): boolean {
+  const master = spec.masters.find((m) => m.name === name);
+  if (master !== undefined && hasRemoteMasters(spec, master)) return true;
+  return spec.masters.some((m) => hasTrimastWal(masterDirectory(dataDir, m.name)));
+}
+
+function adviseRestore(dataDir: string, memberDirectory: string, clusterKind: ClusterKind): string {
+  const advice = advise("allDataLost", clusterKind, { dataDir });
+  const isSystemdService = clusterKind === "init";
+  if (isSystemdService) return advice;
+  const startRecordsFolder = dirname(startRecordPath(memberDirectory));
+  return `${advice}; for a new, empty cluster delete ${shellQuote(startRecordsFolder)}`;
 }

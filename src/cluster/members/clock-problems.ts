@@ -8,21 +8,25 @@ const COMPARE_CLOCKS_FIX = `compare the dates of both machines, and ${SET_CLOCK_
  * between two members. If two clocks differ, it is unknown which one is wrong.
  */
 export function findClockProblems(view: ClusterView): readonly ClusterProblem[] {
-  // `futureNotBefore` is set only if a certificate of this machine is not valid yet.
-  const { members, certificatesBegin: futureNotBefore, untimelyUrls: urlsWithInvalidCertificate = [] } = view;
-  if (futureNotBefore !== undefined)
-    return [
-      { what: `the clock of this machine is behind its certificates, which are valid from ${futureNotBefore}`, fix: SET_CLOCK_ADVICE },
-    ];
+  const { members, certificatesInvalidUntil, urlsWithInvalidCertificate = [] } = view;
+  if (certificatesInvalidUntil !== undefined) {
+    const what = `the clock of this machine is behind its certificates, which are valid from ${certificatesInvalidUntil}`;
+    return [{ what, fix: SET_CLOCK_ADVICE }];
+  }
+
   const certificateProblems = members
     .filter(({ clientUrl }) => urlsWithInvalidCertificate.includes(clientUrl))
     .map(({ name }) => `the certificate of ${name} has expired or is not valid yet, according to this machine's clock`);
-  // Skip members whose clock was shifted by fault injection (`ownFaults`), because injected faults are reported separately.
-  const withoutClockFault = members.filter(({ status }) => status?.ownFaults?.clockOffsetMs === undefined);
-  const drifts = withoutClockFault.flatMap((member, index) =>
-    withoutClockFault.slice(index + 1).flatMap((other) => describeDrift(member, other) ?? describeDrift(other, member) ?? []),
-  );
-  return [...certificateProblems, ...drifts].map((what) => ({ what, fix: COMPARE_CLOCKS_FIX }));
+  return [...certificateProblems, ...describeDrifts(members)].map((what) => ({ what, fix: COMPARE_CLOCKS_FIX }));
+}
+
+const hasInjectedClockFault = ({ status }: MemberView): boolean => status?.ownFaults?.clockOffsetMs !== undefined;
+
+/** Returns one line for each pair of members whose clocks differ. Injected faults are left out, because they are reported separately. */
+function describeDrifts(allMembers: readonly MemberView[]): readonly string[] {
+  const members = allMembers.filter((member) => !hasInjectedClockFault(member));
+  const pairs = members.flatMap((a, index) => members.slice(index + 1).map((b) => [a, b] as const));
+  return pairs.map(([a, b]) => describeDrift(a, b) ?? describeDrift(b, a)).filter((line) => line !== undefined);
 }
 
 function describeDrift(observer: MemberView, { name }: MemberView): string | undefined {

@@ -1,5 +1,5 @@
 import { isLoopback } from "../settings/index.js";
-import type { MemberView } from "./view.js";
+import type { ClusterProblem, MemberView } from "./view.js";
 
 // Each member reports the state of its peer connections. This module turns those reports into the network problems that
 // `trimast status` prints. A link is one direction of the connection between two members.
@@ -32,10 +32,14 @@ export function diagnoseLink(from: MemberView, to: MemberView): LinkProblem["kin
 export function findLinkProblems(members: readonly MemberView[]): readonly LinkProblem[] {
   return members.flatMap((from, fromIndex) =>
     members.flatMap((to, toIndex): LinkProblem[] => {
+      if (from === to) return [];
       const endpoints = { from: from.name, to: to.name };
-      const kind = from === to ? undefined : diagnoseLink(from, to);
+      const kind = diagnoseLink(from, to);
       if (kind !== undefined) return [{ ...endpoints, kind }];
-      const slowPeer = fromIndex < toIndex ? [findPeerStatus(from, to), findPeerStatus(to, from)].find((peer) => peer?.isSlow) : undefined;
+
+      const isSecondVisitOfPair = fromIndex > toIndex;
+      if (isSecondVisitOfPair) return [];
+      const slowPeer = [findPeerStatus(from, to), findPeerStatus(to, from)].find((peer) => peer?.isSlow);
       return slowPeer === undefined ? [] : [{ ...endpoints, kind: "slow", roundTripMs: slowPeer.roundTripMs ?? 0 }];
     }),
   );
@@ -44,25 +48,36 @@ export function findLinkProblems(members: readonly MemberView[]): readonly LinkP
 const isOnThisMachine = ({ peerUrl }: MemberView): boolean =>
   peerUrl.startsWith("unix") || (URL.canParse(peerUrl) && isLoopback(new URL(peerUrl).hostname.replace("[", "").replace("]", "")));
 
-/** Returns one line for each member and kind of broken link, and one for each slow pair. */
-export function describeLinkProblems(
-  linkProblems: readonly LinkProblem[],
-  members: readonly MemberView[],
-): readonly { readonly what: string; readonly fix: string }[] {
-  return linkProblems.flatMap((link) => {
-    const sameKind = link.kind === "slow" ? [link] : linkProblems.filter(({ from, kind }) => from === link.from && kind === link.kind);
-    // The first link of each group produces the line for the whole group.
-    if (sameKind[0] !== link) return [];
-    const names = sameKind.map(({ to }) => to);
-    const to = names.join(", ");
-    if (!members.filter(({ name }) => names.includes(name)).every(isOnThisMachine))
-      return [{ what: describeLink({ ...link, to }), fix: "check the network and the firewalls between them" }];
-    const what = link.kind === "noConnection" ? `${link.from} is still connecting to ${to}` : describeLink({ ...link, to });
-    return [{ what, fix: `wait, if the machine is busy; otherwise see the log of ${link.from}` }];
+/** Links that have the same sender and the same problem. */
+interface LinkGroup extends Omit<LinkProblem, "to"> {
+  readonly receivers: string[];
+}
+
+/** Returns one line for each group of links, such as "m1 cannot connect to m2, m3". */
+export function describeLinkProblems(linkProblems: readonly LinkProblem[], members: readonly MemberView[]): readonly ClusterProblem[] {
+  return groupLinks(linkProblems).map((group) => {
+    const { from, kind, receivers } = group;
+    const crossesNetwork = members.some((member) => receivers.includes(member.name) && !isOnThisMachine(member));
+    if (crossesNetwork) return { what: describeGroup(group), fix: "check the network and the firewalls between them" };
+
+    const what = kind === "noConnection" ? `${from} is still connecting to ${receivers.join(", ")}` : describeGroup(group);
+    return { what, fix: `wait, if the machine is busy; otherwise see the log of ${from}` };
   });
 }
 
-function describeLink({ from, to, kind, roundTripMs }: LinkProblem): string {
+function groupLinks(linkProblems: readonly LinkProblem[]): readonly LinkGroup[] {
+  const groups: LinkGroup[] = [];
+  for (const { to, ...problem } of linkProblems) {
+    const existing = groups.find(({ from, kind }) => from === problem.from && kind === problem.kind);
+    // Each slow link gets a group of its own, because it has its own round-trip time.
+    if (existing === undefined || problem.kind === "slow") groups.push({ ...problem, receivers: [to] });
+    else existing.receivers.push(to);
+  }
+  return groups;
+}
+
+function describeGroup({ from, receivers, kind, roundTripMs }: LinkGroup): string {
+  const to = receivers.join(", ");
   switch (kind) {
     case "noConnection":
       return `${from} cannot connect to ${to}`;

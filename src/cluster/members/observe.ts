@@ -102,10 +102,10 @@ function processesDown(file: ClusterFile): readonly ProcessPlan[] {
   return processPlans(file).filter(({ name, component }) => component !== "container node" && !running.has(name));
 }
 
-function downMaster({ dataDir, certificatesBegin }: ClusterView, kind: ClusterKind, name: string): ClusterProblem {
+function downMaster({ dataDir, certificatesInvalidUntil }: ClusterView, kind: ClusterKind, name: string): ClusterProblem {
   if (dataDir !== undefined && hasLostData(dataDir, name))
     return { what: `${name} is down, and its data is gone`, fix: advise("memberLost", kind, { name }) };
-  return { what: `${name} is down`, fix: certificatesBegin === undefined ? advise("down", kind, { name }) : "set the clock first" };
+  return { what: `${name} is down`, fix: certificatesInvalidUntil === undefined ? advise("down", kind, { name }) : "set the clock first" };
 }
 
 function rotationFaults({ members }: ClusterView): readonly ClusterProblem[] {
@@ -117,8 +117,8 @@ function rotationFaults({ members }: ClusterView): readonly ClusterProblem[] {
 }
 
 /** Returns the end of the advice for an unreachable machine of `init`. A member can be removed only while there is a leader. */
-function adviseIfGone({ quorum, untimelyUrls }: ClusterView, { name, clientUrl }: MemberView): string {
-  if (untimelyUrls?.includes(clientUrl)) return "";
+function adviseIfGone({ quorum, urlsWithInvalidCertificate }: ClusterView, { name, clientUrl }: MemberView): string {
+  if (urlsWithInvalidCertificate?.includes(clientUrl)) return "";
   if (quorum.leader !== null) return `; if it is gone for good: trimast remove ${name}`;
   return hasQuorum(quorum) ? "" : `; if a majority is gone for good: ${advise("majorityLost", "init")}`;
 }

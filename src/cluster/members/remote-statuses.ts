@@ -27,24 +27,32 @@ export async function addRemoteStatuses(view: ClusterView, fetchStatus: FetchMem
     // Check the name, because a URL such as localhost may reach a different member from this machine.
     return status?.name === m.name ? { ...m, state: "connected", status, rssBytes: status.rssBytes } : m;
   };
+
   let members = alignWithMemberList(await withClientUrls(view.members, fetchStatus));
-  for (let round = 0; round < ROUNDS_MAX; round++) members = alignWithMemberList(await Promise.all(members.map(withStatus)));
+  for (let round = 0; round < ROUNDS_MAX; round++) {
+    const queriedMembers = await Promise.all(members.map(withStatus));
+    members = alignWithMemberList(queriedMembers);
+  }
   return { ...view, members, quorum: computeQuorum(members) };
 }
 
+/** Returns the entries of the cluster's member list that the view does not have yet. */
+const findNewEntries = (memberList: readonly ClusterMember[], members: readonly MemberView[]): readonly ClusterMember[] =>
+  memberList.filter((entry) => !members.some((m) => isSameMember(m, entry)));
+
 /**
- * Before version 0.4.0, the member list from the control socket has no client URLs. In that case, fetch the list from
- * the client port.
+ * Each local member's status includes the member list, but versions before 0.4.0 leave out the client URLs, without which a new member
+ * cannot be queried. This replaces such lists with the complete one from a local member's client port.
  */
 async function withClientUrls(members: readonly MemberView[], fetchStatus: FetchMemberStatus): Promise<readonly MemberView[]> {
-  const lacksClientUrls = clusterMembers(members)?.some(
-    (entry) => entry.clientUrls === undefined && !members.some((m) => isSameMember(m, entry)),
-  );
-  const localMember = lacksClientUrls ? members.find((m) => m.state === "running") : undefined;
-  const memberList = localMember && (await fetchStatus(localMember.clientUrl))?.members;
-  return members.map((m) =>
-    memberList === undefined || m.status === undefined ? m : { ...m, status: { ...m.status, members: memberList } },
-  );
+  const newEntries = findNewEntries(clusterMembers(members) ?? [], members);
+  if (newEntries.every((entry) => entry.clientUrls !== undefined)) return members;
+
+  const localMember = members.find((m) => m.state === "running");
+  if (localMember === undefined) return members;
+  const completeList = (await fetchStatus(localMember.clientUrl))?.members;
+  if (completeList === undefined) return members;
+  return members.map((m) => (m.status === undefined ? m : { ...m, status: { ...m.status, members: completeList } }));
 }
 
 /** Adds and removes members to match the cluster's member list, which may be newer than the local cluster.json. */
@@ -52,16 +60,20 @@ function alignWithMemberList(members: readonly MemberView[]): readonly MemberVie
   // This is the member list as reported by the member that has applied the most entries.
   const memberList = clusterMembers(members);
   if (memberList === undefined) return members;
-  const added = memberList.filter((entry) => !members.some((m) => isSameMember(m, entry))).map(toMemberView);
+  const added = findNewEntries(memberList, members).map(toMemberView);
   return [...members, ...added].map((m): MemberView => {
     const listEntry = memberList.find((entry) => isSameMember(m, entry));
     if (listEntry === undefined) return { ...m, state: "removed" };
     if (!isRemote(m) || m.status !== undefined) return m;
-    // A connection does not count if nothing has arrived on it for two election timeouts (`isSilent`).
-    const hasConnectedPeer = members.some((other) => other.status?.peers.some((p) => p.name === m.name && p.up && !p.isSilent));
-    return { ...m, clientUrl: listEntry.clientUrls?.[0] ?? m.clientUrl, state: hasConnectedPeer ? "connected" : "unreachable" };
+
+    // This remote member has not responded, so its state is inferred from what its peers report.
+    const state = members.some((other) => hasLiveConnection(other, m.name)) ? "connected" : "unreachable";
+    return { ...m, clientUrl: listEntry.clientUrls?.[0] ?? m.clientUrl, state };
   });
 }
+
+const hasLiveConnection = ({ status }: MemberView, peerName: string): boolean =>
+  status?.peers.some((peer) => peer.name === peerName && peer.up && !peer.isSilent) === true;
 
 function toMemberView({ name, peerUrls: [peerUrl = ""] }: ClusterMember): MemberView {
   return { name: name || peerUrl, process: undefined, state: "unreachable", status: undefined, clientUrl: "", peerUrl, rssBytes: 0 };

@@ -3,8 +3,7 @@ import { advise } from "../settings/index.js";
 import { LAG_ENTRIES_MAX, SLOW_SYNC_MS } from "./limits.js";
 import type { ClusterProblem, ClusterView, MemberView } from "./view.js";
 
-// Turns the status that a member of the etcd-compatible store reports into the problems that `trimast status` prints. A member is
-// "sick" if it considers itself unhealthy. It then gives the reason in `status.sickness`.
+// Turns the status that a member of the etcd-compatible store reports into the problems that `trimast status` prints.
 
 /**
  * Returns the problems of one member, each with its fix: alarms, corruption, an ongoing repair, a slow disk, or replication lag.
@@ -26,12 +25,11 @@ export function findStoreProblems(
   if (status.outOfService === "corrupt")
     return [{ what: `${name} is out of service: its data differs from the others'`, fix: "trimast verify" }, ...alarms];
   if (status.repairing === undefined) return [...findDiskProblems(member), ...findHealthProblems(member, view), ...alarms];
-  // The member is fetching lost data from its peers. `repairing` is "state" if it lost its database (the applied state), and "log" if
-  // it lost WAL entries.
-  const what =
-    status.repairing === "state"
-      ? `${name} has no state, and serves no clients until it has received a snapshot from another member`
-      : `${name} may have lost entries that it acknowledged, and is fetching them from the others`;
+
+  const hasLostDatabase = status.repairing === "state";
+  const what = hasLostDatabase
+    ? `${name} has no state, and serves no clients until it has received a snapshot from another member`
+    : `${name} may have lost entries that it acknowledged, and is fetching them from the others`;
   return [{ what, fix: repairAdvice(view) }, ...alarms];
 }
 
@@ -43,16 +41,14 @@ export const replicationLag = ({ status }: MemberView, { members }: Pick<Cluster
 function findDiskProblems({ name, status }: MemberView): readonly ClusterProblem[] {
   const { syncMs = 0, sickness, ownFaults } = status ?? {};
   const fix = "check that disk, and whether other programs are writing to it";
-  // `ownFaults` lists the faults that were injected into this member for testing. Those are reported separately.
-  if (ownFaults?.disk !== undefined) return [];
+  // A fault that was injected for testing is reported separately.
+  const hasInjectedFault = ownFaults?.disk !== undefined;
+  if (hasInjectedFault) return [];
   if (sickness === "diskStalled") return [{ what: `the disk of ${name} does not answer: a sync has waited for ${syncMs} ms`, fix }];
   return syncMs > SLOW_SYNC_MS ? [{ what: `the disk of ${name} is slow: a sync takes ${syncMs} ms`, fix }] : [];
 }
 
-/**
- * Reports a member that is sick or lags. Its `sickness` is "noLeader" if it has not heard from a leader for two election timeouts, and
- * "behind" if a linearizable read has been pending for that long.
- */
+/** Reports a member that has lost contact with the leader or lags behind it. */
 function findHealthProblems(member: MemberView, view: ClusterView): readonly ClusterProblem[] {
   const { name, status } = member;
   const lag = replicationLag(member, view) ?? 0;
@@ -68,12 +64,10 @@ function findHealthProblems(member: MemberView, view: ClusterView): readonly Clu
 /** Returns the fix for a member that is fetching lost data. The repair needs a leader, and then completes automatically. */
 function repairAdvice({ quorum, members, dataDir }: ClusterView): string {
   if (quorum.leader !== null) return "none needed";
-  // `deadlock` is set if a member knows why no leader can be elected. That is reported as a separate problem, with its own fix.
+  // A deadlocked election is reported as a separate problem, with its own fix.
   if (members.some((m) => m.status?.deadlock !== undefined)) return "clears when a leader is elected";
-  // The commands depend on how the cluster was started (`kind`). `advise` returns the one that resolves the named situation: it starts
-  // the members for "mastersDown", and stops the cluster for "running".
-  const kind = detectClusterKind(dataDir);
-  if (members.some((m) => m.state === "down")) return advise("mastersDown", kind);
-  const stopClusterAdvice = advise("running", kind);
-  return `if no leader is elected: ${stopClusterAdvice}, then trimast verify`;
+
+  const clusterKind = detectClusterKind(dataDir);
+  if (members.some((m) => m.state === "down")) return advise("mastersDown", clusterKind);
+  return `if no leader is elected: ${advise("needsStop", clusterKind)}, then trimast verify`;
 }

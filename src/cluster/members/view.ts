@@ -55,9 +55,9 @@ export interface ClusterView {
    * The time at which all of this machine's certificates become valid (their latest notBefore). It is set only if that is in the
    * future.
    */
-  readonly certificatesBegin?: string;
+  readonly certificatesInvalidUntil?: string;
   /** The client URLs of the members whose serving certificate has expired or is not valid yet, according to this machine's clock. */
-  readonly untimelyUrls?: readonly string[];
+  readonly urlsWithInvalidCertificate?: readonly string[];
 }
 
 /** A problem that `trimast status` prints, with advice on how to fix it. */

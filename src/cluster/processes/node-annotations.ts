@@ -11,7 +11,7 @@ export const NODE_ANNOTATIONS = {
   /** A random ID of the running node process. It is set only on workers, where the system service restarts the process when it exits. */
   instanceId: "trimast.dev/run",
   /**
-   * `trimast restart` copies the `run` ID here to make that process exit. The next process has a new ID, so it ignores
+   * `trimast restart` copies the instance ID here to make that process exit. The next process has a new ID, so it ignores
    * the request.
    */
   restart: "trimast.dev/restart",

@@ -24,9 +24,9 @@ export const nodesPlan = (group: NodeGroup): ProcessPlan => ({
   name: `nodes-${group.first}`,
   args: group,
   nodes: { first: group.first, count: group.count },
-  ready: `${formatNodeRange(group)} joined`,
-  readyMs: REGISTER_TIMEOUT_MS + group.count * REGISTER_MS_PER_NODE,
-  isEarly: false,
+  readyMessage: `${formatNodeRange(group)} joined`,
+  readyTimeoutMs: REGISTER_TIMEOUT_MS + group.count * REGISTER_MS_PER_NODE,
+  startsBeforeApi: false,
 });
 
 /** All hollow nodes that a cluster has: those of its specification, and those that were added since. */

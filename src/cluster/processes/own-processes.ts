@@ -34,7 +34,7 @@ const nodePlans = (plan: ProcessPlan, { spec: { containerNodes = 1 } }: Cluster)
     ...plan,
     name: containerNodeProcess(number),
     args: { ...plan.args, number },
-    ready: number === 1 ? plan.ready : `container node ${number} started`,
+    readyMessage: number === 1 ? plan.readyMessage : `container node ${number} started`,
   }));
 
 /** The processes that belong to the cluster beside its masters. All of them use the API, so there are none without it. */
@@ -49,8 +49,17 @@ function onePlan(component: ChildProcessComponent, { spec }: Cluster): readonly 
   const keys = row?.config ?? [];
   const args = Object.fromEntries(Object.entries(spec).filter(([key]) => keys.includes(key)));
   if (!(row?.runsFor ?? keys).some((key) => key in args)) return [];
-  const isEarly = row?.startsEarly === true;
-  return [{ component, name: processName(component), args, ready: `${component} started`, readyMs: READY_TIMEOUT_MS, isEarly }];
+  const startsBeforeApi = row?.startsEarly === true;
+  return [
+    {
+      component,
+      name: processName(component),
+      args,
+      readyMessage: `${component} started`,
+      readyTimeoutMs: READY_TIMEOUT_MS,
+      startsBeforeApi,
+    },
+  ];
 }
 
 /** The process was not ready in time, but it still runs and keeps trying. */
@@ -165,14 +174,15 @@ function spawnProcess({ dataDir, name, path, attached }: Spawned): Child {
 /** A process that cannot reach the API retries without end. After a while the wait ends with the last line of its log. */
 function readyOf(
   child: Child,
-  { component, readyMs }: ProcessPlan,
+  { component, readyTimeoutMs }: ProcessPlan,
   { log, masters }: { readonly log: string; readonly masters: Promise<unknown> },
 ): Promise<void> {
   return new Promise((resolve, reject) => {
-    const late = (): void => reject(new ProcessStartTimeoutError(`not ready within ${Math.round(readyMs / 1_000)} s: ${lastLine(log)}`));
+    const late = (): void =>
+      reject(new ProcessStartTimeoutError(`not ready within ${Math.round(readyTimeoutMs / 1_000)} s: ${lastLine(log)}`));
     let timer: NodeJS.Timeout | undefined;
     const count = (): void => {
-      timer = setTimeout(late, readyMs).unref();
+      timer = setTimeout(late, readyTimeoutMs).unref();
     };
     // Without masters nothing waits for it.
     masters.then(count, () => {});

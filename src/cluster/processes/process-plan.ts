@@ -30,9 +30,8 @@ export interface ProcessPlan {
   /** The simulated nodes (hollow nodes, as in kubemark) that the process runs. */
   readonly nodes?: NodeRange;
   /** The message to print when the process is ready. */
-  readonly ready: string;
-  /** The timeout for the process to report that it is ready. */
-  readonly readyMs: number;
+  readonly readyMessage: string;
+  readonly readyTimeoutMs: number;
   /** True if the process starts before the API is ready, because its setup is slow. It then waits for the API itself. */
-  readonly isEarly: boolean;
+  readonly startsBeforeApi: boolean;
 }

@@ -37,9 +37,9 @@ const ON_A_MASTER = "repeat the command on a master; for this machine: systemctl
 /** Maps each problem to a function that returns the advice for each kind of cluster. */
 const ADVICE = {
   /** The whole cluster is stopped, but the command needs it to be running. */
-  stopped: () => ({ up: "trimast up", ...forSystemdMachines("systemctl start trimast"), other: START_AGAIN }),
+  needsStart: () => ({ up: "trimast up", ...forSystemdMachines("systemctl start trimast"), other: START_AGAIN }),
   /** The cluster is running, but the command needs it to be stopped. */
-  running: () => ({ up: "trimast down", ...forSystemdMachines("systemctl stop trimast"), other: "stop its service or process" }),
+  needsStop: () => ({ up: "trimast down", ...forSystemdMachines("systemctl stop trimast"), other: "stop its service or process" }),
   /** A single master or node, given by `name`, is down. */
   down: ({ name = "NAME" }) => ({
     up: `trimast start ${name}`,
@@ -84,7 +84,7 @@ const ADVICE = {
     ...forSystemdMachines("stop the other process"),
     other: "stop the other process, or configure another port",
   }),
-  /** The disk is unfit for a data directory, because its file system does not support locks or Unix sockets. */
+  /** The file system of the data directory does not support locks or Unix sockets. */
   unsupportedFileSystem: () => ({
     up: "use a directory on a local disk: trimast up --data-dir /var/tmp/$(id -un)/trimast",
     run: "set TMPDIR to a directory on a local disk",

@@ -37,24 +37,31 @@ function formatDuration(ms: number): string {
  * entry. `prefix` is the path of the enclosing section, such as "store.".
  */
 function listKeys(definitions: KeyDefinitions, values: Values, prefix: string): readonly EffectiveKey[] {
-  return Object.entries(definitions).flatMap(([property, { type, ...definition }]): readonly EffectiveKey[] => {
-    // `definition.key` is set only if the name in the file differs from the property name.
-    const key = `${prefix}${definition.key ?? property}`;
+  return Object.entries(definitions).flatMap(([property, definition]): readonly EffectiveKey[] => {
+    const { type } = definition;
+    const nameInFile = definition.key ?? property;
+    const key = `${prefix}${nameInFile}`;
     const value = values[property];
-    // Skip lists of sections. `effectiveKeys` adds the entries for the list of masters separately.
+
+    // The list of masters gets its entries from `listMasterKeys`.
     const isSectionList = "items" in type;
     if (isSectionList) return [];
-    // `assumed` is a default that the parser does not fill in, because the component that uses the value applies it.
-    if (value === undefined)
-      return [{ key, value: definition.default ?? definition.assumed ?? null, isDefault: true, note: definition.defaultNote }];
+    if (value === undefined) return [describeUnsetKey(key, definition)];
     const isSection = "keys" in type;
     if (isSection) return listKeys(type.keys, value as Values, `${key}.`);
-    // A default is written in the file's syntax, so parse it before comparing. It comes from no file, so the file path is empty.
-    if (definition.default !== undefined && type.read(definition.default, "") === value)
-      return [{ key, value: definition.default, isDefault: true }];
+
+    // A default is written in the file's syntax, so it is parsed for the comparison.
+    const isDefault = definition.default !== undefined && type.read(definition.default, /* file */ "") === value;
+    if (isDefault) return [{ key, value: definition.default, isDefault }];
     const isDuration = type.schema === duration.schema;
-    return [{ key, value: isDuration ? formatDuration(value as number) : value, isDefault: false }];
+    return [{ key, value: isDuration ? formatDuration(value as number) : value, isDefault }];
   });
+}
+
+/** An unset key has either a default that the parser fills in, or a value that the component that uses it assumes, or neither. */
+function describeUnsetKey(key: string, definition: KeyDefinitions[string]): EffectiveKey {
+  const defaultValue = definition.default ?? definition.assumed;
+  return { key, value: defaultValue ?? null, isDefault: true, note: definition.defaultNote };
 }
 
 function compactionValues({ store: { autoCompaction: setting } }: ClusterSpec): Values | undefined {
@@ -117,11 +124,13 @@ export function changedKeys(before: ClusterSpec, after: ClusterSpec): readonly E
   const oldValues = new Map(oldKeys.map(({ key, value }) => [key, value]));
   return effectiveKeys(after).filter(({ key, value, isDefault }) => {
     if (oldValues.has(key)) return !isDeepStrictEqual(oldValues.get(key), value);
-    // The key is listed only in `after`. If it has its default value, it is a change only if it stands for a whole section
-    // that was removed, in which case `before` lists keys below it.
-    return !isDefault || oldKeys.some((oldKey) => oldKey.key.startsWith(`${key}.`));
+    // A section is listed under its own key only while it is unset. So if "tls.minVersion" was listed and now "tls" is, it was removed.
+    const isRemovedSection = oldKeys.some((oldKey) => oldKey.key.startsWith(`${key}.`));
+    return isRemovedSection || !isDefault;
   });
 }
 
-export const formatEffectiveValue = ({ value, note }: EffectiveKey): string =>
-  value === null ? `(unset${note === undefined ? "" : `: ${note.replaceAll("`", "")}`})` : String(value);
+export function formatEffectiveValue({ value, note }: EffectiveKey): string {
+  if (value !== null) return String(value);
+  return note === undefined ? "(unset)" : `(unset: ${note.replaceAll("`", "")})`;
+}

@@ -30,7 +30,7 @@ export {
   TLS_CLIENT,
   TLS_PEER,
 } from "./keys.js";
-export { buildProvenance, type Provenance, type SettingsLayer, storedLayer } from "./layers.js";
+export { buildProvenance, type Provenance, type SettingsLayer, storedSpecToLayer } from "./layers.js";
 export { isLoopback } from "./loopback.js";
 export {
   checkWeakenedSettings,
@@ -40,7 +40,7 @@ export {
   pickSecuritySettings,
   type SettingsChange,
 } from "./protections.js";
-export { type Resolution, resolveSpec, type SpecSources } from "./resolve.js";
+export { type Resolution, resolveSpec } from "./resolve.js";
 export { kubeconfigExportCommand, shellQuote } from "./shell-quote.js";
 export {
   CLUSTER_NAMES,
@@ -51,6 +51,7 @@ export {
   readClusterConfig,
   readSettingsFile,
 } from "./shipped.js";
+export type { SpecSources } from "./sources.js";
 export {
   type ClusterSpec,
   componentSettings,

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { omitUndefined } from "../../lib/base/index.js";
 import { LOOPS } from "./components.js";
 import { DEFAULT_STORE } from "./keys.js";
-import type { ClusterSpec, GrpcAdapter, ServingSettings } from "./spec.js";
+import type { ClusterSpec, GrpcAdapter, MasterSpec, ServingSettings } from "./spec.js";
 import { deriveRoles } from "./spec.js";
 
 // A cluster's settings are merged from several sources. In order of precedence, they are the flags, the configuration file, the
@@ -44,30 +44,28 @@ export function specToLayer({ name: _name, loops: _loops, unset: _unset, masters
 }
 
 /** Converts the spec that was stored when the cluster last started to a layer, and reconstructs `roles` from it. */
-export function storedLayer(spec: ClusterSpec): SettingsLayer {
+export function storedSpecToLayer(spec: ClusterSpec): SettingsLayer {
   const roles = deriveRoles(spec);
-  // Version 0.1.0 dropped `loops` when it restored a backup. If such a cluster has API servers, its other roles are unknown.
-  const areRolesKnown = spec.loops !== undefined || !roles.includes("apiserver");
-  return { ...specToLayer(spec), ...(areRolesKnown && { roles }) };
+  // Version 0.1.0 dropped `loops` when it restored a backup, so the roles of such a cluster cannot be reconstructed.
+  const hasLostLoops = roles.includes("apiserver") && spec.loops === undefined;
+  return hasLostLoops ? specToLayer(spec) : { ...specToLayer(spec), roles };
 }
 
 /** Builds a spec from the cluster's name, its masters, and the layer that results from merging all sources. */
 export function layerToSpec({ name, masters }: Pick<ClusterSpec, "name" | "masters">, layer: SettingsLayer): ClusterSpec {
   const { roles = [], front, apiUrls = [], serving, grpcServer, store = DEFAULT_STORE, ...settings } = layer;
-  // `front` is the API address that all masters share, such as a load balancer's. Both it and the control loops apply only if the
-  // masters run API servers.
   const hasApi = roles.includes("apiserver");
-  return {
-    name,
-    ...settings,
-    ...(hasApi && omitUndefined({ front, loops: LOOPS.filter((loop) => roles.includes(loop)) })),
-    masters: masters.map(({ apiUrl: _url, serving: _serving, ...master }, i) => ({
-      ...master,
-      ...(hasApi && omitUndefined({ apiUrl: apiUrls[i] ?? undefined })),
-      ...((serving ?? grpcServer) && { serving: { ...serving, ...omitUndefined({ grpcServer }) } }),
-    })),
-    store,
-  };
+  const hasServingSettings = serving !== undefined || grpcServer !== undefined;
+  const applyToMaster = ({ apiUrl: _url, serving: _serving, ...master }: MasterSpec, index: number): MasterSpec => ({
+    ...master,
+    ...(hasApi && omitUndefined({ apiUrl: apiUrls[index] ?? undefined })),
+    ...(hasServingSettings && { serving: { ...serving, ...omitUndefined({ grpcServer }) } }),
+  });
+
+  // The shared API address (`front`) and the control loops apply only if the masters run API servers.
+  const loops = LOOPS.filter((loop) => roles.includes(loop));
+  const apiSettings = hasApi ? omitUndefined({ front, loops }) : {};
+  return { name, ...settings, ...apiSettings, masters: masters.map(applyToMaster), store };
 }
 
 /**
@@ -81,6 +79,9 @@ export function layerToSpec({ name, masters }: Pick<ClusterSpec, "name" | "maste
 export type Origin = "flag" | "file" | "chosen" | "default" | "unknown";
 export type Origins = Readonly<Partial<Record<LayerKey, Origin>>>;
 
+/** Whether Trimast picked free ports when it created the cluster, or used the configured or default ones. */
+export type PortMode = "auto" | "fixed";
+
 /**
  * Records where each stored setting came from. A setting that came from the configuration file must be dropped when it is removed
  * from that file, whereas the others are kept. The record includes the values, to detect when an older version of Trimast has
@@ -89,10 +90,9 @@ export type Origins = Readonly<Partial<Record<LayerKey, Origin>>>;
 export interface Provenance {
   /** The settings that came from the configuration file. */
   readonly file: SettingsLayer;
-  /** The settings that a command chose from its flags or the defaults. When the cluster restarts, their origin is "chosen". */
+  /** The settings that a command chose from its flags or the defaults. */
   readonly chosen: SettingsLayer;
-  /** Whether Trimast picked free ports ("auto") or the ports are fixed. It is absent if that was not recorded. */
-  readonly ports?: "auto" | "fixed" | undefined;
+  readonly ports?: PortMode | undefined;
 }
 
 /** Builds the record that is stored together with `spec`. A setting without an entry in `origins` counts as "chosen". */
@@ -101,17 +101,20 @@ export function buildProvenance(
   { origins, ports }: Pick<Provenance, "ports"> & { readonly origins: Origins },
 ): Provenance {
   const settingsFrom = (...kinds: readonly Origin[]): SettingsLayer =>
-    filterLayer(storedLayer(spec), (key) => kinds.includes(origins[key] ?? "chosen"));
+    filterLayer(storedSpecToLayer(spec), (key) => kinds.includes(origins[key] ?? "chosen"));
   return { file: settingsFrom("file"), chosen: settingsFrom("flag", "chosen", "default"), ports };
 }
 
-/** Returns the origin of one setting in `stored`, which is the result of `storedLayer`. */
+/** Returns the origin of one of the settings that were stored when the cluster last started. */
 export function findStoredOrigin(key: LayerKey, stored: SettingsLayer, provenance: Provenance | undefined): Origin {
   // The etcd store's settings and the listener settings can only come from the configuration file. They may grant access, which
   // must be revoked when they are removed from the file. So they count as "file" even if there is no record of their source.
   if (key === "store" || key === "serving") return "file";
   // This setting comes from the --grpc-server flag, not from the configuration file.
   if (key === "grpcServer") return "chosen";
+
   // The record counts only if it still has the same value as the stored spec.
-  return (["chosen", "file"] as const).find((origin) => isDeepStrictEqual(provenance?.[origin][key], stored[key])) ?? "unknown";
+  if (isDeepStrictEqual(provenance?.chosen[key], stored[key])) return "chosen";
+  if (isDeepStrictEqual(provenance?.file[key], stored[key])) return "file";
+  return "unknown";
 }

@@ -24,15 +24,26 @@ const weakenedIfRemoved =
   (read: (spec: ClusterSpec) => unknown): WeakeningTest =>
   (previous, next) =>
     Boolean(read(previous)) && !read(next);
+
 /** Returns true if `list` has an item that is not in `baseline`. A "*" in `baseline` matches every item. */
 const hasExtraItems = (list: List, baseline: List): boolean =>
   !baseline?.includes("*") && (list ?? []).some((item) => !baseline?.includes(item));
+
 const weakenedIfAllowListGrows =
   (key: keyof Pick<ServingSettings, "allowedUsers" | "allowedHosts" | "allowedOrigins">): WeakeningTest =>
   (previous, next) =>
     hasExtraItems(next.masters[0]?.serving?.[key], previous.masters[0]?.serving?.[key]);
+
 const isClientTlsRemoved = weakenedIfRemoved(({ masters }) => masters.some((m) => m.clientUrls.some(isSecure)));
 const isPeerTlsRemoved = weakenedIfRemoved(({ masters }) => masters.some((m) => m.peerUrls.some(isSecure)));
+
+function isSeccompWeakened(previous: ClusterSpec, next: ClusterSpec): boolean {
+  if (previous.seccompDefault !== true) return false;
+  const runsContainers = previous.runtime !== undefined || next.runtime !== undefined;
+  if (runsContainers) return !next.seccompDefault;
+  // `trimast up` enables the setting even without a container runtime. Omitting it is harmless then, so only an explicit false counts.
+  return next.seccompDefault === false;
+}
 
 /** The security settings, keyed by their names in the configuration file. */
 export const PROTECTIONS: Readonly<Record<string, Protection>> = {
@@ -65,15 +76,7 @@ export const PROTECTIONS: Readonly<Record<string, Protection>> = {
     consequence: "would lose its rules for anonymous access",
   },
   authorizationConfig: { isWeakened: weakenedIfRemoved((s) => s.authorizationConfig), consequence: "would stop calling its authorizers" },
-  seccompDefault: {
-    // `trimast up` enables seccompDefault even if the cluster has no container runtime. For such a cluster, omitting the setting is
-    // harmless, and only an explicit false counts as a weakening.
-    isWeakened: (previous, next) => {
-      const runsContainers = (previous.runtime ?? next.runtime) !== undefined;
-      return previous.seccompDefault === true && (runsContainers ? !next.seccompDefault : next.seccompDefault === false);
-    },
-    consequence: "would run containers without a seccomp profile",
-  },
+  seccompDefault: { isWeakened: isSeccompWeakened, consequence: "would run containers without a seccomp profile" },
   allowedUsers: { isWeakened: weakenedIfAllowListGrows("allowedUsers"), consequence: "would open its store to more local users" },
   allowedHosts: { isWeakened: weakenedIfAllowListGrows("allowedHosts"), consequence: "would accept requests for more host names" },
   allowedOrigins: { isWeakened: weakenedIfAllowListGrows("allowedOrigins"), consequence: "would accept requests from more web pages" },
@@ -90,38 +93,37 @@ export interface SettingsChange {
   readonly file?: Pick<ClusterSpec, "unset"> | undefined;
 }
 
-const weakenedProtections = ({ previous, next, file }: SettingsChange): readonly (readonly [string, Protection])[] =>
+/** Returns the weakened protections, except those whose removal the user has confirmed in `spec.unset`. */
+const findUnconfirmedWeakenings = ({ previous, next, file }: SettingsChange): readonly (readonly [string, Protection])[] =>
   Object.entries(PROTECTIONS).filter(([key, { isWeakened }]) => isWeakened(previous, next) && !file?.unset?.includes(key));
 
 /**
  * Returns the keys of all weakened protections without throwing, for callers that report them with their own advice.
  */
-export const findWeakened = (change: SettingsChange): readonly string[] => weakenedProtections(change).map(([key]) => key);
+export const findWeakened = (change: SettingsChange): readonly string[] => findUnconfirmedWeakenings(change).map(([key]) => key);
 
 /**
- * Checks new settings before a startup or an operation applies them. Only the user's own configuration file may weaken a protection,
- * and if the protection has `needsUnset`, only by listing it in `spec.unset`. Any other weakening throws SettingsRefused.
- *
- * Returns the keys of the protections that the file weakens without listing them in `spec.unset`, so that the caller can warn.
+ * Checks new settings before they are applied. Only the user's own configuration file may weaken a protection, so any other weakening
+ * throws. Returns the keys of the weakenings that are allowed but unconfirmed, so that the caller can warn about them.
  */
-export function checkWeakenedSettings({ previous, next, file }: SettingsChange): readonly string[] {
-  const weakened = weakenedProtections({ previous, next, file });
-  // SettingsRefused takes a reason code, a message and a suggested fix. The code "file" is used for all conflicting settings.
-  for (const [key, { consequence, needsUnset }] of weakened) {
-    if (file === undefined)
-      throw new SettingsRefused(
-        "file",
-        `these settings weaken the cluster's ${key}: it ${consequence}`,
-        `pass the cluster's own configuration file with --config FILE${needsUnset ? `; to continue without ${key}, add \`unset: [${key}]\` to its spec` : ""}`,
-      );
-    if (needsUnset)
-      throw new SettingsRefused(
-        "file",
-        `the cluster has ${key} configured, and ${consequence}`,
-        `put spec.${key} back; if the removal is intended, add \`unset: [${key}]\` to spec`,
-      );
+export function checkWeakenedSettings(change: SettingsChange): readonly string[] {
+  const weakenings = findUnconfirmedWeakenings(change);
+  for (const [key, protection] of weakenings) {
+    if (change.file === undefined) throw userFileRequiredError(key, protection);
+    if (protection.needsUnset) throw confirmationRequiredError(key, protection);
   }
-  return weakened.map(([key]) => key);
+  return weakenings.map(([key]) => key);
+}
+
+function userFileRequiredError(key: string, { consequence, needsUnset }: Protection): SettingsRefused {
+  const unsetAdvice = needsUnset ? `; to continue without ${key}, add \`unset: [${key}]\` to its spec` : "";
+  const fix = `pass the cluster's own configuration file with --config FILE${unsetAdvice}`;
+  return new SettingsRefused("file", `these settings weaken the cluster's ${key}: it ${consequence}`, fix);
+}
+
+function confirmationRequiredError(key: string, { consequence }: Protection): SettingsRefused {
+  const fix = `put spec.${key} back; if the removal is intended, add \`unset: [${key}]\` to spec`;
+  return new SettingsRefused("file", `the cluster has ${key} configured, and ${consequence}`, fix);
 }
 
 /**
@@ -132,23 +134,31 @@ export const pickSecuritySettings = (spec: ClusterSpec): Partial<ClusterSpec> =>
   Object.fromEntries(Object.entries(spec).filter(([key, value]) => key in PROTECTIONS && key !== "disableAdmissionPlugins" && value));
 
 const ALLOW_LISTS = ["allowedUsers", "allowedHosts", "allowedOrigins"] as const;
+type AllowListKey = (typeof ALLOW_LISTS)[number];
 
 /**
  * Merges the security settings that a master was running with into the cluster's stored settings. The result is at
  * least as strict as the stored settings, and keeps their ports.
  */
 export function mergeSecuritySettings(running: ClusterSpec, stored: ClusterSpec): ClusterSpec {
-  // Find the allow lists in which `stored` allows something that `running` does not. They are reduced to the items that both allow.
-  const widenedLists = ALLOW_LISTS.filter((key) => weakenedIfAllowListGrows(key)(running, stored));
+  const listsToNarrow = ALLOW_LISTS.filter((key) => weakenedIfAllowListGrows(key)(running, stored));
+  const needsClientTls = isClientTlsRemoved(running, stored);
   const masters = stored.masters.map((master) => {
     const runningMaster = running.masters.find(({ name }) => name === master.name);
-    const narrowedLists = widenedLists.map((key) => [key, commonItems(master.serving?.[key], runningMaster?.serving?.[key])]);
-    const narrowed =
-      narrowedLists.length === 0 ? master : { ...master, serving: { ...master.serving, ...Object.fromEntries(narrowedLists) } };
-    return isClientTlsRemoved(running, stored) && runningMaster?.tls?.client ? withClientTls(narrowed, runningMaster.tls.client) : narrowed;
+    const narrowed = narrowAllowLists(master, listsToNarrow, runningMaster?.serving);
+    const clientTls = runningMaster?.tls?.client;
+    return needsClientTls && clientTls ? withClientTls(narrowed, clientTls) : narrowed;
   });
+
   const stillDisabled = stored.disableAdmissionPlugins?.filter((plugin) => running.disableAdmissionPlugins?.includes(plugin));
   return { ...stored, ...pickSecuritySettings(running), masters, ...(stillDisabled && { disableAdmissionPlugins: stillDisabled }) };
+}
+
+/** Reduces the given allow lists of a master to the items that `limit` allows too. */
+function narrowAllowLists(master: MasterSpec, keys: readonly AllowListKey[], limit: ServingSettings | undefined): MasterSpec {
+  if (keys.length === 0) return master;
+  const lists = Object.fromEntries(keys.map((key) => [key, commonItems(master.serving?.[key], limit?.[key])]));
+  return { ...master, serving: { ...master.serving, ...lists } };
 }
 
 /** Returns the intersection of two allow lists, where "*" matches everything. */

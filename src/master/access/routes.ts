@@ -7,8 +7,8 @@ import type { Caller } from "./callers.js";
 // because a rule for `nonResourceURLs: ["*"]` is not meant to grant access to objects. For those paths the caller must also meet one of
 // these conditions:
 // - It has the RBAC permissions for the objects themselves (`requiredPermissions`).
-// - Its RBAC rule names Trimast's URLs explicitly, instead of using "*" (`orRuleFor`).
-// - It belongs to an exempt group (`orGroup`).
+// - Its RBAC rule names Trimast's URLs explicitly, instead of using "*" (`exemptUrlRulePrefix`).
+// - It belongs to an exempt group (`exemptGroup`).
 
 /** A permission that applies in all namespaces. */
 interface Permission {
@@ -30,9 +30,9 @@ export interface Route {
    * A URL prefix. The caller does not need `requiredPermissions` if the RBAC rule that allows the request has a URL that begins with
    * this prefix. For example, "/trimast/*" qualifies for the prefix "/trimast/", but "*" does not.
    */
-  readonly orRuleFor?: string;
+  readonly exemptUrlRulePrefix?: string;
   /** Members of this group do not need `requiredPermissions`. */
-  readonly orGroup?: string;
+  readonly exemptGroup?: string;
   /**
    * The typical kinds of caller, such as "node", that are expected to have access to these paths. The list has no effect on
    * authorization: it is printed in docs/security.md, and tests compare it with the real behavior. Cluster admins are not listed,
@@ -45,15 +45,11 @@ const onAllResources = (verb: string): Permission => ({ verb, group: "*", resour
 const onCoreResource = (verb: string, resource: string): Permission => ({ verb, group: "", resource });
 const TRIMAST_PREFIX = "/trimast/";
 const REGISTRY_PREFIX = "/v2";
-// The kinds of caller in `allowedCallers` are:
-// - "wildcard URLs": a user with an RBAC rule for `nonResourceURLs: ["*"]`.
-// - "named URLs": a user with an RBAC rule for /trimast/*, /v2 and /v2/*.
-// - "former master": a master that was removed from the cluster. It still has the cluster's CA keys, so it can act as an admin until
-//   they are rotated.
-// - "node": a worker node, with its client certificate.
-// - "worker's token": a client with a bootstrap token for joining as a worker.
-const CALLERS_WITH_ANY_URL_RULE: readonly Caller[] = ["wildcard URLs", "named URLs", "former master"];
-const CALLERS_WITH_EXPLICIT_URL_RULE: readonly Caller[] = ["named URLs", "former master"];
+
+/** A master that was removed from the cluster still has the CA keys, so it can act as an admin until they are rotated. */
+const CALLERS_WITH_CA_KEYS: readonly Caller[] = ["former master"];
+const CALLERS_WITH_EXPLICIT_URL_RULE: readonly Caller[] = ["named URLs", ...CALLERS_WITH_CA_KEYS];
+const CALLERS_WITH_ANY_URL_RULE: readonly Caller[] = ["wildcard URLs", ...CALLERS_WITH_EXPLICIT_URL_RULE];
 
 export const ROUTES: readonly Route[] = [
   {
@@ -75,7 +71,7 @@ export const ROUTES: readonly Route[] = [
     paths: ["/trimast/requests", "/trimast/clients", "/trimast/recorded"],
     purpose: "Other users' requests, with objects' names and error messages",
     requiredPermissions: [onAllResources("list")],
-    orRuleFor: TRIMAST_PREFIX,
+    exemptUrlRulePrefix: TRIMAST_PREFIX,
     allowedCallers: CALLERS_WITH_EXPLICIT_URL_RULE,
   },
   {
@@ -83,7 +79,7 @@ export const ROUTES: readonly Route[] = [
     paths: ["/trimast/why"],
     purpose: "Explains why a pod does or does not fit a node",
     requiredPermissions: [onCoreResource("list", "pods"), onCoreResource("list", "nodes")],
-    orRuleFor: TRIMAST_PREFIX,
+    exemptUrlRulePrefix: TRIMAST_PREFIX,
     allowedCallers: CALLERS_WITH_EXPLICIT_URL_RULE,
   },
   {
@@ -91,21 +87,21 @@ export const ROUTES: readonly Route[] = [
     paths: ["/trimast/key"],
     purpose: "Any stored value, including Secrets",
     requiredPermissions: [onAllResources("get")],
-    allowedCallers: ["former master"],
+    allowedCallers: CALLERS_WITH_CA_KEYS,
   },
   {
     methods: ["GET"],
     paths: ["/trimast/keys", "/trimast/history", "/trimast/leases"],
     purpose: "All keys and their changes",
     requiredPermissions: [onAllResources("list")],
-    allowedCallers: ["former master"],
+    allowedCallers: CALLERS_WITH_CA_KEYS,
   },
   {
     methods: ["POST"],
     paths: ["/trimast/masters/*", "/trimast/nodes/*"],
     purpose: "Injects faults into masters, nodes and clients",
     requiredPermissions: [onAllResources("*")],
-    orRuleFor: TRIMAST_PREFIX,
+    exemptUrlRulePrefix: TRIMAST_PREFIX,
     allowedCallers: CALLERS_WITH_EXPLICIT_URL_RULE,
   },
   {
@@ -121,8 +117,8 @@ export const ROUTES: readonly Route[] = [
     paths: ["/v2", "/v2/*"],
     purpose: "Pulls images",
     requiredPermissions: [onCoreResource("create", "pods")],
-    orRuleFor: REGISTRY_PREFIX,
-    orGroup: "system:nodes",
+    exemptUrlRulePrefix: REGISTRY_PREFIX,
+    exemptGroup: "system:nodes",
     allowedCallers: [...CALLERS_WITH_EXPLICIT_URL_RULE, "node"],
   },
   {
@@ -130,7 +126,7 @@ export const ROUTES: readonly Route[] = [
     paths: ["/v2/*"],
     purpose: "Pushes and deletes images, which can change the code that any pod runs",
     requiredPermissions: [onCoreResource("patch", "pods")],
-    orRuleFor: REGISTRY_PREFIX,
+    exemptUrlRulePrefix: REGISTRY_PREFIX,
     allowedCallers: CALLERS_WITH_EXPLICIT_URL_RULE,
   },
 ];

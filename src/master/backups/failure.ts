@@ -15,8 +15,7 @@ export const DISK_SPACE_FIX = "free some space there, or set spec.backups.folder
 
 export function toBackupFailed(error: unknown): BackupFailed {
   if (error instanceof BackupFailed) return error;
-  // "noRoom" means that there is no disk space left.
-  const fix =
-    classifyWriteFailure(error) === "noRoom" ? DISK_SPACE_FIX : "check that folder and its disk, or set spec.backups.folder to another one";
+  const isDiskFull = classifyWriteFailure(error) === "noRoom";
+  const fix = isDiskFull ? DISK_SPACE_FIX : "check that folder and its disk, or set spec.backups.folder to another one";
   return new BackupFailed(error instanceof Error ? error.message : String(error), fix, { cause: error });
 }

@@ -42,9 +42,9 @@ function createId(dataDir: string, name: string): string {
 /** Returns the folder that this master writes into. It may not exist yet. */
 export function resolveBackupFolder({ dataDir, name, spec }: BackupOwner): string {
   const configured = spec.backups?.folder;
-  return configured === undefined
-    ? defaultFolder(dataDir)
-    : join(configured, `${name}-${readId(dataDir, name) ?? createId(dataDir, name)}`);
+  if (configured === undefined) return defaultFolder(dataDir);
+  const id = readId(dataDir, name) ?? createId(dataDir, name);
+  return join(configured, `${name}-${id}`);
 }
 
 export async function createFolder(folder: string): Promise<void> {
@@ -65,19 +65,23 @@ function parseBackup(folder: string, file: string): Backup | undefined {
   if (name === undefined || suffix !== "" || Number.isNaN(time.getTime())) return undefined;
   return { path: join(folder, file), name, time, reason: reason as BackupReason, release };
 }
+
 /** Returns the reason for a backup according to its file name, or undefined if Trimast did not choose that name. */
 export const readBackupReason = (path: string): BackupReason | undefined => parseBackup(dirname(path), basename(path))?.reason;
 const parseBackups = (folder: string, files: readonly string[]): Backup[] => files.flatMap((file) => parseBackup(folder, file) ?? []);
 const newestFirst = (a: Backup, b: Backup): number => b.time.getTime() - a.time.getTime();
 
+/** Returns the file names that end in `suffix`, without that suffix. */
+const stemsOf = (files: readonly string[], suffix: string): readonly string[] =>
+  files.filter((file) => file.endsWith(suffix)).map((file) => file.slice(0, -suffix.length));
+
 /** Lists the backups of this data directory's masters, newest first, from both the configured folder and the default one. */
 export function listBackups(dataDir: string, spec: Pick<ClusterSpec, "backups">): readonly Backup[] {
   const filesIn = (folder: string): readonly string[] => (existsSync(folder) ? readdirSync(folder) : []);
-  const names = filesIn(defaultFolder(dataDir)).flatMap((file) => (file.endsWith(ID_SUFFIX) ? [file.slice(0, -ID_SUFFIX.length)] : []));
-  const configured = names
-    .filter((name) => readId(dataDir, name) !== undefined)
-    .map((name) => resolveBackupFolder({ dataDir, name, spec }));
-  return [...new Set([defaultFolder(dataDir), ...configured])].flatMap((folder) => parseBackups(folder, filesIn(folder))).sort(newestFirst);
+  const masterNames = stemsOf(filesIn(defaultFolder(dataDir)), ID_SUFFIX).filter((name) => readId(dataDir, name) !== undefined);
+  const masterFolders = masterNames.map((name) => resolveBackupFolder({ dataDir, name, spec }));
+  const folders = new Set([defaultFolder(dataDir), ...masterFolders]);
+  return [...folders].flatMap((folder) => parseBackups(folder, filesIn(folder))).sort(newestFirst);
 }
 
 async function listFiles(folder: string): Promise<readonly string[]> {
@@ -116,8 +120,6 @@ async function removePartialFiles(path: string): Promise<void> {
  */
 export async function removeUnfinished(folder: string, name: string): Promise<void> {
   const files = await listFiles(folder);
-  const unfinished = files
-    .flatMap((file) => (file.endsWith(PART_SUFFIX) ? [file.slice(0, -PART_SUFFIX.length)] : []))
-    .filter((file) => !files.includes(file));
+  const unfinished = stemsOf(files, PART_SUFFIX).filter((finalName) => !files.includes(finalName));
   for (const backup of parseBackups(folder, unfinished)) if (backup.name === name) await removePartialFiles(backup.path);
 }

@@ -98,20 +98,30 @@ export interface Retention extends Pick<BackupSettings, "keep" | "diskPercent"> 
 export function selectExpired(retention: Retention): readonly SizedBackup[] {
   const { backups, saved, keep, disk } = retention;
   if (saved.reason === "recovery") return [];
-  // The new backup is kept first, then older ones. Backups that are dated in the future are the first to be deleted.
-  const retentionRank = ({ path, time }: Backup): number => {
+  const candidates = backups.filter(({ reason }) => reason !== "recovery");
+
+  // `keep` limits the number of backups for each reason, and `diskPercent` limits their total size.
+  const expired: SizedBackup[] = [];
+  const countByReason = new Map<BackupReason, number>();
+  let totalBytes = 0;
+  for (const backup of mostValuableFirst(candidates, saved)) {
+    const count = (countByReason.get(backup.reason) ?? 0) + 1;
+    countByReason.set(backup.reason, count);
+    if (count > keep) {
+      expired.push(backup);
+      continue;
+    }
+    totalBytes += backup.bytes;
+    if (totalBytes > allowedBytes(disk, retention) && backup.path !== saved.path) expired.push(backup);
+  }
+  return expired;
+}
+
+/** The backup that was just saved comes first, then the older ones, and last those that are dated in the future. */
+function mostValuableFirst(backups: readonly SizedBackup[], saved: Backup): readonly SizedBackup[] {
+  const rank = ({ path, time }: Backup): number => {
     if (path === saved.path) return 0;
     return time <= saved.time ? 1 : 2;
   };
-  const ranked = backups.filter(({ reason }) => reason !== "recovery").sort((a, b) => retentionRank(a) - retentionRank(b));
-  // `keep` limits the number of backups for each reason, and `diskPercent` limits their total size.
-  const counts = new Map<BackupReason, number>();
-  let bytes = 0;
-  return ranked.filter((backup) => {
-    const count = (counts.get(backup.reason) ?? 0) + 1;
-    counts.set(backup.reason, count);
-    if (count > keep) return true;
-    bytes += backup.bytes;
-    return backup.path !== saved.path && bytes > allowedBytes(disk, retention);
-  });
+  return backups.toSorted((a, b) => rank(a) - rank(b));
 }

@@ -16,7 +16,7 @@ export interface SaveBackupOptions {
   readonly reason: BackupReason;
   readonly chunks: SnapshotChunks;
   /** The parts of cluster.json that are saved next to the snapshot. */
-  readonly file: Pick<ClusterFile, "spec" | "addedNodes">;
+  readonly clusterFile: Pick<ClusterFile, "spec" | "addedNodes">;
   /** The last revision that is known to be committed, if the snapshot may include uncommitted entries. */
   readonly committedRevision?: number;
   /** Default: now. */
@@ -33,7 +33,7 @@ async function saveAndPrune({
   name,
   reason,
   chunks,
-  file: clusterFile,
+  clusterFile,
   committedRevision,
   time = new Date(),
 }: SaveBackupOptions): Promise<{ readonly path: string }> {
@@ -44,12 +44,12 @@ async function saveAndPrune({
   const metadata = { name, time, reason, release: VERSION };
   const path = join(folder, backupFileName(metadata));
   // `writeBackup` calls this before the first byte and then at intervals, and aborts the backup if it rejects.
-  const ensureDiskSpace: NonNullable<WriteBackupOptions["checkRoom"]> = async (size) => {
+  const ensureDiskSpace: NonNullable<WriteBackupOptions["ensureDiskSpace"]> = async (size) => {
     const spaceError = checkDiskSpace({ ...size, folder, reason, diskPercent, disk: await readDiskSpace(folder) });
     if (spaceError !== undefined) throw spaceError;
   };
   const cluster = { ...buildClusterBackup(dataDir, clusterFile), ...omitUndefined({ committedRevision }) };
-  await writeBackup({ path, chunks, checkRoom: ensureDiskSpace, cluster });
+  await writeBackup({ path, chunks, ensureDiskSpace, cluster });
   const [backups, disk] = [await readBackups(folder, name), await readDiskSpace(folder)];
   for (const expired of selectExpired({ backups, disk, keep, diskPercent, saved: { ...metadata, path } })) await removeBackup(expired.path);
   return { path };

@@ -7,7 +7,7 @@ import { BackupFailed, toBackupFailed } from "./failure.js";
 import { readBackups, removeUnfinished, resolveBackupFolder } from "./folder.js";
 import { OVERDUE_AFTER_MS, RETRY_DELAY_MS, SCAN_INTERVAL_MS, STOP_TIMEOUT_MS } from "./limits.js";
 import { type BackupReason, findLatestBackup, type NextBackup, planNextBackup, type SizedBackup } from "./plan.js";
-import { saveBackup } from "./save.js";
+import { type SaveBackupOptions, saveBackup } from "./save.js";
 import type { SnapshotChunks } from "./write.js";
 
 /** The store member that runs in this process. */
@@ -25,8 +25,7 @@ export interface BackupSchedulerOptions {
   readonly dataDir: string;
   /** The name of the master (control-plane process) whose data is backed up. */
   readonly name: string;
-  /** The cluster's spec as it was when the master started. */
-  readonly cluster: ClusterSpec;
+  readonly specAtStartup: ClusterSpec;
   readonly settings: BackupSettings;
   readonly source: BackupSource;
   readonly host: Pick<Host, "clock" | "log">;
@@ -44,8 +43,7 @@ export class BackupScheduler {
   #backups: readonly SizedBackup[] = [];
   /** The most recent failure to scan the folder or to save a backup, until it is resolved. */
   #failure: BackupFailed | undefined;
-  /** The last failure to scan the folder. It is remembered so that a successful scan can tell whether it resolves `#failure`. */
-  #folderReadFailure: BackupFailed | undefined;
+  #lastScanFailure: BackupFailed | undefined;
   #failureCount = 0;
   /** Serializes access to the folder. */
   #queue: Promise<unknown> = Promise.resolve();
@@ -59,7 +57,6 @@ export class BackupScheduler {
     this.#startedAtMonotonicMs = clock.monotonicMs();
     // When a run of the task fails, `#enqueue` has already logged the failure and recorded it in the status.
     const ignoreFailure = (): void => {};
-    // If a run fails, the task repeats it after `rerunDelayMs`.
     this.#task = new DelayedTask({
       clock,
       onError: ignoreFailure,
@@ -69,9 +66,9 @@ export class BackupScheduler {
   }
 
   start(): void {
-    const delayMs = 0;
-    this.#task.scheduleAfter(delayMs);
+    this.#task.scheduleAfter(0);
   }
+
   async stop(): Promise<void> {
     this.#isStopped = true;
     this.#task.stop();
@@ -86,8 +83,9 @@ export class BackupScheduler {
 
   /** Saves a backup now, or after the one in progress. Rejects with BackupFailed. */
   save(reason: BackupReason): Promise<{ readonly path: string }> {
-    const saved =
-      this.#pendingByReason.get(reason) ?? this.#enqueue(() => this.#save(reason)).finally(() => this.#pendingByReason.delete(reason));
+    const pending = this.#pendingByReason.get(reason);
+    if (pending !== undefined) return pending;
+    const saved = this.#enqueue(() => this.#save(reason)).finally(() => this.#pendingByReason.delete(reason));
     this.#pendingByReason.set(reason, saved);
     return saved;
   }
@@ -107,7 +105,6 @@ export class BackupScheduler {
           bytes: last.bytes,
         },
         failure: this.#failure && { why: this.#failure.message, fix: this.#failure.fix },
-        // `doubt` is set while backups are paused because the member's data is suspect, and holds the reason.
         doubt: this.#options.source.suspectDataReason(),
       }),
     };
@@ -124,16 +121,20 @@ export class BackupScheduler {
   /** The body of the periodic task. It schedules its own next run, and returns true to indicate that no retry is needed. */
   async #backUpIfDue(): Promise<boolean> {
     const { host, source, settings } = this.#options;
-    await this.#enqueue(() => this.#readFolder()).catch((failure: BackupFailed) => {
-      this.#folderReadFailure = failure;
+    await this.#enqueue(() => this.#scanFolder()).catch((failure: BackupFailed) => {
+      this.#lastScanFailure = failure;
       throw failure;
     });
     // A successful scan resolves a failed scan. A failure to save remains in the status until a backup succeeds.
-    if (this.#failure === this.#folderReadFailure) this.#failure = undefined;
+    if (this.#failure === this.#lastScanFailure) this.#failure = undefined;
+
     const { reason, atMs } = this.#planNext();
     const waitMs = atMs - host.clock.wallMs();
-    if (waitMs <= 0 && source.suspectDataReason() === undefined) await this.save(reason);
-    this.#task.scheduleAfter(Math.min(waitMs > 0 ? waitMs : settings.intervalMs, SCAN_INTERVAL_MS));
+    const isDue = waitMs <= 0;
+    if (isDue && source.suspectDataReason() === undefined) await this.save(reason);
+
+    const nextBackupInMs = isDue ? settings.intervalMs : waitMs;
+    this.#task.scheduleAfter(Math.min(nextBackupInMs, SCAN_INTERVAL_MS));
     return true;
   }
 
@@ -150,7 +151,7 @@ export class BackupScheduler {
     return failure;
   }
 
-  async #readFolder(): Promise<void> {
+  async #scanFolder(): Promise<void> {
     const { dataDir, name, settings } = this.#options;
     const folder = resolveBackupFolder({ dataDir, name, spec: { backups: settings } });
     await removeUnfinished(folder, name);
@@ -158,20 +159,25 @@ export class BackupScheduler {
   }
 
   async #save(reason: BackupReason): Promise<{ readonly path: string }> {
-    const { dataDir, name, cluster: specAtStartup, settings, host } = this.#options;
+    const { dataDir, name, host } = this.#options;
     this.#throwIfCannotSave();
-    // Each backup includes a copy of cluster.json. Read that file again, because masters and nodes may have been added since startup.
-    const { spec, addedNodes = [] } = readClusterFile(dataDir) ?? { spec: specAtStartup };
-    // `saveBackup` takes its settings from the spec's `backups` section. They must be the settings that this master runs with, even
-    // if cluster.json was edited after startup. If the section was absent then and is still absent, it is not added.
-    const hasBackupsSection = Boolean(specAtStartup.backups ?? spec.backups);
-    const clusterFile = { spec: { ...spec, ...(hasBackupsSection && { backups: settings }) }, addedNodes };
+    const clusterFile = this.#readClusterFileForBackup();
     const time = new Date(host.clock.wallMs());
-    const saved = await saveBackup({ dataDir, name, reason, file: clusterFile, chunks: this.#readChunks(), time });
-    await this.#readFolder();
+    const saved = await saveBackup({ dataDir, name, reason, clusterFile, chunks: this.#readChunks(), time });
+    await this.#scanFolder();
     this.#failure = undefined;
     host.log.info("backup saved", { path: saved.path, reason });
     return saved;
+  }
+
+  /** Each backup includes a copy of cluster.json. It is read again, because masters and nodes may have been added since startup. */
+  #readClusterFileForBackup(): SaveBackupOptions["clusterFile"] {
+    const { dataDir, specAtStartup, settings } = this.#options;
+    const { spec, addedNodes = [] } = readClusterFile(dataDir) ?? { spec: specAtStartup };
+    const usesDefaultSettings = specAtStartup.backups === undefined && spec.backups === undefined;
+    if (usesDefaultSettings) return { spec, addedNodes };
+    // `saveBackup` follows `spec.backups`, and an edit of that section must not take effect until the master restarts.
+    return { spec: { ...spec, backups: settings }, addedNodes };
   }
 
   async *#readChunks(): SnapshotChunks {

@@ -28,7 +28,7 @@ export interface WriteBackupOptions {
    * Checks that the disk has room for the snapshot. It is called before the first write and then at intervals. `bytes` is the
    * snapshot's total size, of which `writtenBytes` are on disk already. If the promise rejects, the backup is aborted.
    */
-  readonly checkRoom?: (size: { readonly bytes: number; readonly writtenBytes: number }) => Promise<void>;
+  readonly ensureDiskSpace?: (size: { readonly bytes: number; readonly writtenBytes: number }) => Promise<void>;
 }
 
 /**
@@ -76,7 +76,7 @@ interface WrittenSnapshot {
   readonly checksum: Buffer;
 }
 
-async function writeChunks(handle: FileHandle, { chunks, checkRoom }: WriteBackupOptions): Promise<WrittenSnapshot> {
+async function writeChunks(handle: FileHandle, { chunks, ensureDiskSpace }: WriteBackupOptions): Promise<WrittenSnapshot> {
   const hash = createHash("sha256");
   let [bytes, nextSyncAtBytes] = [0, 0];
   let lastChunk: Uint8Array = new Uint8Array(0);
@@ -84,7 +84,7 @@ async function writeChunks(handle: FileHandle, { chunks, checkRoom }: WriteBacku
     if (bytes >= nextSyncAtBytes) {
       nextSyncAtBytes = bytes + SYNC_INTERVAL_BYTES;
       await handle.datasync();
-      await checkRoom?.({ bytes: bytes + blob.length + remainingBytes, writtenBytes: bytes });
+      await ensureDiskSpace?.({ bytes: bytes + blob.length + remainingBytes, writtenBytes: bytes });
     }
     // Hash each chunk only when the next one arrives, because the final chunk is the checksum itself.
     hash.update(lastChunk);
@@ -98,18 +98,19 @@ async function writeChunks(handle: FileHandle, { chunks, checkRoom }: WriteBacku
   return { bytes, checksum };
 }
 
+/** Reads the file back. It must consist of a body that hashes to `checksum`, followed by that checksum. */
 async function verifySnapshot(path: string, { bytes, checksum }: WrittenSnapshot): Promise<void> {
   const hash = createHash("sha256");
-  const end = bytes - checksum.length;
-  const tail: Buffer[] = [];
+  const bodyBytes = bytes - checksum.length;
+  const storedChecksum: Buffer[] = [];
   let offset = 0;
   for await (const piece of createReadStream(path) as AsyncIterable<Buffer>) {
-    const body = piece.subarray(0, Math.max(0, end - offset));
+    const body = piece.subarray(0, Math.max(0, bodyBytes - offset));
     hash.update(body);
-    if (body.length < piece.length) tail.push(piece.subarray(body.length));
+    if (body.length < piece.length) storedChecksum.push(piece.subarray(body.length));
     offset += piece.length;
   }
-  if (!hash.digest().equals(checksum) || !Buffer.concat(tail).equals(checksum))
+  if (!hash.digest().equals(checksum) || !Buffer.concat(storedChecksum).equals(checksum))
     throw new SnapshotDamaged(`${path} does not read back correctly: its contents differ from the data that was written`);
 }
 

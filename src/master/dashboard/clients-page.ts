@@ -17,14 +17,16 @@ import { observeCluster } from "./quorum.js";
 // This is the server side of the dashboard's Clients page, which shows the requests of the cluster's clients and lets the
 // user inject faults into them. The dashboard is served by one of the cluster's masters (control-plane processes).
 
+/** A cluster may replay a history that `trimast record` saved, instead of running live. */
+const isReplay = (view: ClusterView): boolean => view.file.recording !== undefined;
+
 /**
  * Returns the data for one live update of the page. The masters track their clients' requests only on demand, and each call makes them
  * continue for a few more minutes.
  */
 export async function buildClientsFrame(dataDir: string, nowMs: () => number): Promise<ClientsFrame> {
   const view = await observeCluster(dataDir);
-  // `view.file` is the content of cluster.json. Its `recording` is set if the cluster replays a history saved by `trimast record`.
-  return { ...(await observeClients(view)), atMs: nowMs(), isReplay: view.file.recording !== undefined };
+  return { ...(await observeClients(view)), atMs: nowMs(), isReplay: isReplay(view) };
 }
 
 /** The fields of a fault that the page may set. The command line has more. */
@@ -61,7 +63,7 @@ export function parseFaultCommand(text: string): FaultCommand | undefined {
 /** Starts or stops a fault, like `trimast fault`. `hits` is the number of open watches that a new fault affected immediately. */
 export async function applyFaultCommand(dataDir: string, command: FaultCommand): Promise<{ readonly hits?: number }> {
   const view = await observeCluster(dataDir);
-  if (view.file.recording !== undefined) throw new ActionRejectedError("this cluster replays a recording, and does not support faults");
+  if (isReplay(view)) throw new ActionRejectedError("this cluster replays a recording, and does not support faults");
   if (command.act === "end") return endClientFault(view, command.id).then(() => ({}));
   const { fault } = command;
   if (killsClient(fault.kind))
@@ -90,21 +92,22 @@ async function killLeaderAtWrite(dataDir: string, view: ClusterView, fault: Clie
     throw new ActionRejectedError("another kill-leader fault is pending: end that one first");
   isKillLeaderStarting = true;
   try {
-    // This stays undefined while the process is running.
-    let hasProcessSucceeded: boolean | undefined;
-    void runDetachedCli(["fault", ...toFaultCliArguments(fault, [`--data-dir=${dataDir}`])]).then((result) => {
-      hasProcessSucceeded = result;
-    });
-    // `pollUntil` calls this until it returns true or false, or the timeout expires. The fault is set if it is listed, or if the
-    // process has already finished successfully.
-    const checkIfFaultIsSet = async (): Promise<boolean | undefined> => {
-      if (hasPendingKillLeader(await observeCluster(dataDir))) return true;
-      return hasProcessSucceeded;
-    };
-    const isFaultSet = await pollUntil(COMMAND_START_MS_MAX, checkIfFaultIsSet);
-    if (isFaultSet !== true)
+    if (!(await setKillLeaderThroughCli(dataDir, fault)))
       throw new ActionRejectedError("could not set the kill-leader fault; to see the cause, run: trimast fault --user NAME kill-leader");
   } finally {
     isKillLeaderStarting = false;
   }
+}
+
+/** Resolves with true once the fault is pending or has already been carried out, and with false if the command fails or times out. */
+async function setKillLeaderThroughCli(dataDir: string, fault: ClientFault): Promise<boolean> {
+  let commandResult: "succeeded" | "failed" | undefined;
+  void runDetachedCli(["fault", ...toFaultCliArguments(fault, [`--data-dir=${dataDir}`])]).then((hasSucceeded) => {
+    commandResult = hasSucceeded ? "succeeded" : "failed";
+  });
+  const outcome = await pollUntil(COMMAND_START_MS_MAX, async () => {
+    const view = await observeCluster(dataDir);
+    return hasPendingKillLeader(view) ? "faultPending" : commandResult;
+  });
+  return outcome === "faultPending" || outcome === "succeeded";
 }

@@ -6,10 +6,9 @@ import { parseHostAndPort } from "../../lib/base/index.js";
 import { type Cidr, contains, formatCidr, formatIp, type Ip, masked, parseCidr, parseIp, unmappedBytes } from "../../lib/base/ip/index.js";
 import { findProgram } from "../../lib/host/programs/index.js";
 
-// The "front" (`spec.front`) is the address at which clients reach the Kubernetes API of any master. With `spec.holdFront`, it is
-// a virtual IP (VIP) that moves between the masters, as with kube-vip or keepalived. To "hold the front" means to assign that VIP
-// to a local network interface. This module checks that the VIP is usable, and that this machine can assign it. A check that
-// fails throws FrontRefused, with the problem and a suggested fix.
+// Clients reach the Kubernetes API of any master at the URL `spec.front`. If `spec.holdFront` is set, its host is a virtual IP (VIP)
+// that moves between the masters, as with kube-vip or keepalived. This module checks that the VIP is usable, and that this machine
+// can assign it to a network interface.
 
 /** A network interface with one of its addresses. */
 export interface NetworkInterface {
@@ -19,13 +18,12 @@ export interface NetworkInterface {
 }
 export interface VipAssignment {
   readonly ip: Ip;
-  /** The network interface to which the VIP is to be assigned. */
-  readonly link: NetworkInterface;
+  readonly networkInterface: NetworkInterface;
 }
 export interface MachineInfo {
   readonly platform: string;
-  /** The machine's network interfaces (links, as in `ip link`), with one entry for each address. */
-  readonly links: readonly NetworkInterface[];
+  /** An interface has one entry for each of its addresses. */
+  readonly interfaces: readonly NetworkInterface[];
   /** The capabilities that a child process gets, as a bit mask. */
   readonly capabilities: bigint;
   readonly hasPerl: boolean;
@@ -40,7 +38,10 @@ export const listInterfaces = (): readonly NetworkInterface[] =>
   Object.entries(networkInterfaces()).flatMap(([label, addresses = []]) =>
     addresses.flatMap(({ cidr: text, mac, internal }) => {
       const cidr = parseCidr(text ?? "");
-      return cidr === undefined || internal || mac === NO_MAC ? [] : [{ name: label.split(":")[0] ?? label, mac, cidr }];
+      if (cidr === undefined || internal || mac === NO_MAC) return [];
+      // An address may be listed under an alias of its interface, such as "eth0:1".
+      const [name = label] = label.split(":");
+      return [{ name, mac, cidr }];
     }),
   );
 
@@ -58,28 +59,30 @@ const bytesEqual = (a: readonly number[], b: readonly number[]): boolean => a.jo
 const hostBitCount = ({ ip, bits }: Cidr): number => 8 * ip.bytes.length - bits;
 
 /** Returns the interface with the narrowest subnet that contains the address. */
-export const findInterface = (links: readonly NetworkInterface[], ip: Ip): NetworkInterface | undefined =>
-  links.filter(({ cidr }) => hostBitCount(cidr) > 0 && contains(cidr, ip)).sort((a, b) => b.cidr.bits - a.cidr.bits)[0];
+export const findInterface = (interfaces: readonly NetworkInterface[], ip: Ip): NetworkInterface | undefined =>
+  interfaces.filter(({ cidr }) => hostBitCount(cidr) > 0 && contains(cidr, ip)).sort((a, b) => b.cidr.bits - a.cidr.bits)[0];
 
 /** True for the subnet's network address, and for IPv4's broadcast address. */
 function isReserved(cidr: Cidr, { bytes }: Ip): boolean {
-  const offset = bytes.reduce((sum, byte, i) => 256 * sum + byte - (masked(cidr)[i] ?? 0), 0);
-  return hostBitCount(cidr) > 1 && (offset === 0 || (bytes.length === 4 && offset === 2 ** hostBitCount(cidr) - 1));
+  // A point-to-point subnet, such as a /31, reserves no addresses.
+  if (hostBitCount(cidr) <= 1) return false;
+  const networkBytes = masked(cidr);
+  const hostNumber = bytes.reduce((sum, byte, i) => 256 * sum + byte - (networkBytes[i] ?? 0), 0);
+  const isIpv4Broadcast = bytes.length === 4 && hostNumber === 2 ** hostBitCount(cidr) - 1;
+  return hostNumber === 0 || isIpv4Broadcast;
 }
 
 export type FrontSpec = Pick<ClusterSpec, "front" | "masters">;
 
-function checkAddress({ front, masters }: FrontSpec): Ip {
-  const host = front === undefined ? undefined : parseHostAndPort(front).host;
-  const parsed = parseIp(host ?? "");
-  // `sloppy` marks an ambiguous notation, such as leading zeros.
-  if (parsed === undefined || parsed.sloppy)
-    throw new FrontRefused(
-      host === undefined
-        ? "spec.holdFront needs spec.front and masters with an API"
-        : `the host ${host} in spec.front is not an IP address`,
-      `specify an unused IP address of the masters' subnet, ${LOAD_BALANCER_ADVICE}`,
-    );
+/** Parses the VIP, and checks it against the masters' own addresses. */
+function parseVip({ front, masters }: FrontSpec): Ip {
+  const fix = `specify an unused IP address of the masters' subnet, ${LOAD_BALANCER_ADVICE}`;
+  if (front === undefined) throw new FrontRefused("spec.holdFront needs spec.front and masters with an API", fix);
+  const { host } = parseHostAndPort(front);
+  const parsed = parseIp(host);
+  // A sloppy notation, such as one with leading zeros, is ambiguous.
+  if (parsed === undefined || parsed.sloppy) throw new FrontRefused(`the host ${host} in spec.front is not an IP address`, fix);
+
   const ip = { ...parsed, bytes: unmappedBytes(parsed) };
   const owner = masters.find((master) =>
     listMasterHosts(master).some((masterHost) => bytesEqual(parseIp(masterHost)?.bytes ?? [], ip.bytes)),
@@ -96,29 +99,42 @@ function checkAddress({ front, masters }: FrontSpec): Ip {
 const isLoopbackUrl = (url: string): boolean => isLoopback(parseHostAndPort(url).host);
 
 export function checkVipOnMachine(machine: MachineInfo, spec: FrontSpec): VipAssignment {
-  const ip = checkAddress(spec);
-  const address = formatIp(ip.bytes);
+  const ip = parseVip(spec);
   if (machine.platform !== "linux")
     throw new FrontRefused("masters can assign a virtual IP only on Linux", `run them on Linux, ${LOAD_BALANCER_ADVICE}`);
+  const networkInterface = selectInterface(machine, ip);
+  throwIfCannotAssignAddresses(machine);
+  return { ip, networkInterface };
+}
+
+/** Returns the interface that gets the VIP. Throws unless the VIP is an ordinary, unassigned address in that interface's subnet. */
+function selectInterface(machine: MachineInfo, ip: Ip): NetworkInterface {
+  const address = formatIp(ip.bytes);
   // Trimast assigns the VIP as a /32 or /128, so such an address is left over from an earlier process and is no conflict.
-  const conflictingInterface = machine.links.find(({ cidr }) => hostBitCount(cidr) > 0 && bytesEqual(cidr.ip.bytes, ip.bytes));
+  const conflictingInterface = machine.interfaces.find(({ cidr }) => hostBitCount(cidr) > 0 && bytesEqual(cidr.ip.bytes, ip.bytes));
   if (conflictingInterface !== undefined)
     throw new FrontRefused(
       `the virtual IP ${address} is an address of this machine, on ${conflictingInterface.name}`,
       "specify an unused address, or stop the program that assigns it",
     );
-  const link = findInterface(machine.links, ip);
-  if (link === undefined) {
-    const subnets = machine.links.filter(({ cidr }) => cidr.ip.bytes.length === ip.bytes.length && hostBitCount(cidr) > 0);
+
+  const networkInterface = findInterface(machine.interfaces, ip);
+  if (networkInterface === undefined) {
+    const subnets = machine.interfaces.filter(({ cidr }) => cidr.ip.bytes.length === ip.bytes.length && hostBitCount(cidr) > 0);
     const list = subnets.map(({ name, cidr }) => `${formatCidr(cidr)} on ${name}`).join(", ") || "none";
     throw new FrontRefused(
       `the virtual IP ${address} is not in any subnet of this machine (${list})`,
       `specify an address in a subnet that all masters share, ${LOAD_BALANCER_ADVICE}`,
     );
   }
-  if (isReserved(link.cidr, ip))
-    throw new FrontRefused(`the virtual IP ${address} is reserved in ${formatCidr(link.cidr)}`, "specify another address");
-  const missing = Object.entries(CAPABILITIES).flatMap(([name, bit]) => ((machine.capabilities >> bit) & 1n ? [] : [name]));
+  if (isReserved(networkInterface.cidr, ip))
+    throw new FrontRefused(`the virtual IP ${address} is reserved in ${formatCidr(networkInterface.cidr)}`, "specify another address");
+  return networkInterface;
+}
+
+function throwIfCannotAssignAddresses(machine: MachineInfo): void {
+  const hasCapability = (bit: bigint): boolean => ((machine.capabilities >> bit) & 1n) === 1n;
+  const missing = Object.entries(CAPABILITIES).flatMap(([name, bit]) => (hasCapability(bit) ? [] : [name]));
   if (missing.length > 0)
     throw new FrontRefused(
       `assigning the virtual IP needs ${missing.join(" and ")}`,
@@ -126,12 +142,16 @@ export function checkVipOnMachine(machine: MachineInfo, spec: FrontSpec): VipAss
     );
   // A Perl helper adds and announces the address, because Node.js has no netlink or raw sockets.
   if (!machine.hasPerl) throw new FrontRefused("assigning the virtual IP needs perl", "install the package perl-base or perl");
-  return { ip, link };
 }
 
 /** Throws FrontRefused unless a master on this machine can assign `spec.front` as a VIP. Has no side effects. */
 export const checkVip = (spec: FrontSpec): VipAssignment =>
   checkVipOnMachine(
-    { platform: process.platform, links: listInterfaces(), capabilities: readCapabilities(), hasPerl: findProgram("perl") !== undefined },
+    {
+      platform: process.platform,
+      interfaces: listInterfaces(),
+      capabilities: readCapabilities(),
+      hasPerl: findProgram("perl") !== undefined,
+    },
     spec,
   );

@@ -8,6 +8,7 @@ import type { Lease } from "./plan.js";
 export type LeaseStore = Pick<EtcdApi, "range" | "txn">;
 
 const LEASE_KEY = utf8("/trimast.dev/front");
+const LEASE_RANGE = { key: LEASE_KEY, rangeEnd: NO_BYTES };
 
 /** A value in an unknown format counts as another holder's lease, with `defaultLeaseMs` as its duration. */
 function parseLease(value: Uint8Array, defaultLeaseMs: number): Omit<Lease, "modRevision"> {
@@ -25,17 +26,22 @@ export async function readLease(
   return keyValue && { ...parseLease(keyValue.value, leaseMs), modRevision: keyValue.modRevision };
 }
 
-/** Writes `next`, or deletes the key if it is undefined. Resolves with false if the key is no longer at `modRevision`. */
-export async function replaceLease(
+/** Resolves with false if the key is no longer at `modRevision`. */
+export function writeLease(store: LeaseStore, context: CallContext, { holder, leaseMs, modRevision }: Lease): Promise<boolean> {
+  const change = putRequest({ key: LEASE_KEY, value: utf8(`${holder} ${Math.ceil(leaseMs)}`) });
+  return compareAndSwap(store, context, { modRevision, change });
+}
+
+/** Resolves with false if the key is no longer at `modRevision`. */
+export function deleteLease(store: LeaseStore, context: CallContext, modRevision: number): Promise<boolean> {
+  return compareAndSwap(store, context, { modRevision, change: { kind: "deleteRange", ...LEASE_RANGE, prevKv: false } });
+}
+
+async function compareAndSwap(
   store: LeaseStore,
   context: CallContext,
-  { modRevision, next }: { readonly modRevision: number; readonly next?: Omit<Lease, "modRevision"> },
+  { modRevision, change }: { readonly modRevision: number; readonly change: RequestOp },
 ): Promise<boolean> {
-  const range = { key: LEASE_KEY, rangeEnd: NO_BYTES };
-  const change: RequestOp =
-    next === undefined
-      ? { kind: "deleteRange", ...range, prevKv: false }
-      : putRequest({ key: LEASE_KEY, value: utf8(`${next.holder} ${Math.ceil(next.leaseMs)}`) });
-  const compare = [{ ...range, result: "equal", target: { kind: "mod", number: modRevision } }] as const;
+  const compare = [{ ...LEASE_RANGE, result: "equal", target: { kind: "mod", number: modRevision } }] as const;
   return (await store.txn(context, { kind: "txn", compare, success: [change], failure: [] })).succeeded;
 }

@@ -37,9 +37,9 @@ export function leaseTimings(electionMs: number): LeaseTimings {
   return { renewMs: unit / 2, holdMs: 2.2 * unit, leaseMs: 2.5 * unit };
 }
 
-/** The current state according to this master's own store member, whose ID is `id`. */
+/** The current state according to this master's own store member. */
 export interface MemberLeaseView {
-  readonly id: string;
+  readonly memberId: string;
   /** Whether this master may hold the VIP: its store member is a healthy Raft voter, and its API server responds. */
   readonly isEligible: boolean;
   readonly isLeader: boolean;
@@ -56,8 +56,8 @@ export interface LeaseState {
   readonly changedAtMs: number;
   readonly noSpaceTerm: number | undefined;
   /**
-   * This master must not take the VIP before this time. It is set when the NOSPACE alarm is raised or cleared, and when the Raft
-   * term changes during the alarm, because the previous holder may still have the VIP.
+   * This master must not hold the VIP before this time. When the NOSPACE alarm is raised or cleared, or a new leader is elected during
+   * it, the VIP changes hands without the lease. The previous holder then gets one lease duration to remove it.
    */
   readonly blockedUntilMs: number;
   /** When this master last began a request to the store. */
@@ -79,12 +79,13 @@ export function updateLeaseState(
   { nowMs, leaseMs }: LeaseTimings & { readonly nowMs: number },
 ): LeaseState {
   const modRevision = lease?.modRevision ?? 0;
+  const longestLeaseMs = Math.max(leaseMs, lease?.leaseMs ?? 0);
   return {
     ...state,
     modRevision,
     noSpaceTerm,
     changedAtMs: modRevision === state.modRevision ? state.changedAtMs : nowMs,
-    blockedUntilMs: noSpaceTerm === state.noSpaceTerm ? state.blockedUntilMs : nowMs + Math.max(leaseMs, lease?.leaseMs ?? 0),
+    blockedUntilMs: noSpaceTerm === state.noSpaceTerm ? state.blockedUntilMs : nowMs + longestLeaseMs,
   };
 }
 
@@ -92,27 +93,33 @@ export type Step =
   /** Leave the VIP as it is. */
   | "wait"
   /** Remove the VIP, if this master has it. */
-  | "drop"
+  | "removeVip"
   /** Remove the VIP and then delete the lease, so that another master need not wait for it to expire. */
-  | "release"
+  | "releaseLease"
   /** Acquire or renew the lease with a compare-and-swap on its `modRevision`, and hold the VIP if that succeeds. */
-  | "claim"
+  | "acquireOrRenewLease"
   /** Confirm with a linearizable read that this member is still the leader (during NOSPACE), and then hold the VIP. */
-  | "confirm";
+  | "confirmLeadership";
 
 export function planStep(state: LeaseState, view: MemberLeaseView, { nowMs, renewMs }: LeaseTimings & { readonly nowMs: number }): Step {
   const { lease, isEligible } = view;
-  const isDue = nowMs - state.lastRequestMs >= renewMs;
-  const holdsLease = lease?.holder === view.id;
-  if (nowMs < state.blockedUntilMs) return "drop";
-  if (view.noSpaceTerm !== undefined) {
-    if (!isEligible || !view.isLeader) return "drop";
-    return isDue ? "confirm" : "wait";
+  const isRequestDue = nowMs - state.lastRequestMs >= renewMs;
+  if (nowMs < state.blockedUntilMs) return "removeVip";
+
+  const hasNoSpaceAlarm = view.noSpaceTerm !== undefined;
+  if (hasNoSpaceAlarm) {
+    if (!isEligible || !view.isLeader) return "removeVip";
+    return isRequestDue ? "confirmLeadership" : "wait";
   }
-  if (!isEligible) return holdsLease && isDue ? "release" : "drop";
-  if (holdsLease) return isDue ? "claim" : "wait";
-  const isFree = lease === undefined || nowMs - state.changedAtMs >= lease.leaseMs;
-  return isFree && isDue ? "claim" : "drop";
+
+  const holdsLease = lease?.holder === view.memberId;
+  if (holdsLease) {
+    if (!isEligible) return isRequestDue ? "releaseLease" : "removeVip";
+    return isRequestDue ? "acquireOrRenewLease" : "wait";
+  }
+
+  const isLeaseFree = lease === undefined || nowMs - state.changedAtMs >= lease.leaseMs;
+  return isEligible && isLeaseFree && isRequestDue ? "acquireOrRenewLease" : "removeVip";
 }
 
 /** Returns the whole seconds for which the VIP may be held after a request that took `elapsedMs`, or 0 if the response came too late. */
@@ -145,5 +152,7 @@ export function isAnnouncementDue(
   { nowMs, isListening }: { readonly nowMs: number; readonly isListening: boolean },
 ): boolean {
   if (announcedMs === undefined) return isListening || nowMs - sinceMs >= LISTEN_WAIT_MS_MAX;
-  return nowMs - announcedMs >= (announcedMs - sinceMs < INITIAL_ANNOUNCE_PHASE_MS ? INITIAL_ANNOUNCE_INTERVAL_MS : ANNOUNCE_INTERVAL_MS);
+  const isInitialPhase = announcedMs - sinceMs < INITIAL_ANNOUNCE_PHASE_MS;
+  const intervalMs = isInitialPhase ? INITIAL_ANNOUNCE_INTERVAL_MS : ANNOUNCE_INTERVAL_MS;
+  return nowMs - announcedMs >= intervalMs;
 }

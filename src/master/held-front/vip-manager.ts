@@ -6,7 +6,7 @@ import type { CallContext } from "../../store/etcd/api/index.js";
 import type { StoreMember } from "../../store/etcd/member/index.js";
 import { findInterface, listInterfaces, type NetworkInterface, type VipAssignment } from "./check.js";
 import { InterfaceAddress } from "./interface-address.js";
-import { type LeaseStore, readLease, replaceLease } from "./lease.js";
+import { deleteLease, type LeaseStore, readLease, writeLease } from "./lease.js";
 import {
   addressLifetimeSeconds,
   type HeldAddress,
@@ -34,7 +34,6 @@ const TAKEOVER_TIMEOUT_MS = 500;
 const AS_ROOT = { user: "root" } as const;
 
 export interface VipManagerOptions {
-  /** The VIP (`ip`), and the network interface to which it is to be added (`link`). */
   readonly assignment: VipAssignment;
   readonly member: Pick<StoreMember, "id" | "isLeader" | "isLearner" | "health" | "status" | "mvcc" | "hasState" | "observe" | "peers">;
   readonly store: LeaseStore;
@@ -44,7 +43,7 @@ export interface VipManagerOptions {
   /** Returns true if the API server has bound a socket to the VIP. */
   readonly isListening: () => boolean;
   /** Returns true if a second cluster (after a disaster recovery) may be using the same VIP. This master then must not hold it. */
-  readonly isContested: () => boolean;
+  readonly mayBeUsedByOtherCluster: () => boolean;
 }
 
 /**
@@ -76,7 +75,7 @@ export class VipManager {
     this.#timings = leaseTimings(options.electionMs);
     this.#interfaceAddress = new InterfaceAddress(options.assignment.ip);
     this.#vipText = formatIp(options.assignment.ip.bytes);
-    this.#networkInterface = options.assignment.link;
+    this.#networkInterface = options.assignment.networkInterface;
   }
 
   /** Removes the VIP if a previous process left it assigned. The master competes for the lease once `ready` resolves. */
@@ -100,6 +99,7 @@ export class VipManager {
     const hasConnectedPeer = (): boolean => this.#options.member.peers.views().some(({ up }) => up);
     if (wasHeld && hasConnectedPeer()) await this.#waitForTakeover();
   }
+
   /**
    * Keeps this master's store member running until another master takes the lease. If the member is the Raft leader, stopping it
    * first would delay the takeover by an election.
@@ -118,6 +118,7 @@ export class VipManager {
   #nowMs(): number {
     return this.#options.host.clock.monotonicMs();
   }
+
   #runAndReschedule(work: () => Promise<void>): void {
     this.#currentStep = work()
       .catch((error: Error) => this.#recordFailure(error))
@@ -126,6 +127,7 @@ export class VipManager {
           this.#timer = this.#options.host.clock.after(POLL_MS, () => this.#runAndReschedule(() => this.#step()));
       });
   }
+
   #recordFailure({ message: why }: Error): void {
     if (why !== this.#failure?.why) this.#options.host.log.warn("cannot hold the front address", { address: this.#vipText, why });
     this.#failure = { why, atMs: this.#nowMs() };
@@ -137,18 +139,20 @@ export class VipManager {
    */
   #noSpaceTerm(): number | undefined {
     const { member } = this.#options;
-    // `hasState` is false while the member's key-value data is lost or being replaced.
-    return member.hasState && member.mvcc.alarms().some(({ alarm }) => alarm === "nospace") ? member.status.term : undefined;
+    const hasAlarm = member.hasState && member.mvcc.alarms().some(({ alarm }) => alarm === "nospace");
+    return hasAlarm ? member.status.term : undefined;
   }
+
   async #readLeaseView(): Promise<MemberLeaseView> {
     const { member, store } = this.#options;
     const storedLease = await readLease(store, AS_ROOT, { ...this.#timings, serializable: true }).catch(() => "unreadable" as const);
-    if (this.#failure !== undefined && this.#nowMs() - this.#failure.atMs >= FAILURE_BACKOFF_MS) this.#failure = undefined;
-    // `sickness` is the reason why the member is unhealthy, if it is.
+    const isBackoffOver = this.#failure !== undefined && this.#nowMs() - this.#failure.atMs >= FAILURE_BACKOFF_MS;
+    if (isBackoffOver) this.#failure = undefined;
+
     const isHealthy = storedLease !== "unreadable" && member.health.sickness === undefined && this.#failure === undefined;
     return {
-      id: hexId(member.id),
-      isEligible: this.#phase === "serving" && isHealthy && !member.isLearner && !this.#options.isContested(),
+      memberId: hexId(member.id),
+      isEligible: this.#phase === "serving" && isHealthy && !member.isLearner && !this.#options.mayBeUsedByOtherCluster(),
       isLeader: member.isLeader,
       lease: storedLease === "unreadable" ? undefined : storedLease,
       noSpaceTerm: this.#noSpaceTerm(),
@@ -156,31 +160,34 @@ export class VipManager {
   }
 
   async #step(): Promise<void> {
-    const { store, isListening } = this.#options;
+    const { store } = this.#options;
     const view = await this.#readLeaseView();
     const timing = { ...this.#timings, nowMs: this.#nowMs() };
     this.#leaseState = updateLeaseState(this.#leaseState, view, timing);
     const { modRevision } = this.#leaseState;
     const step = planStep(this.#leaseState, view, timing);
-    // The possible steps are:
-    // - "wait": change nothing.
-    // - "drop": remove the VIP.
-    // - "release": remove the VIP, and then delete the lease.
-    // - "claim": acquire or renew the lease, and then add the VIP or extend its lifetime.
-    // - "confirm": used instead of "claim" during the NOSPACE alarm. It checks that this member is still the Raft leader, without a write.
-    if (step === "drop" || step === "release" || timing.nowMs >= (this.#heldAddress?.untilMs ?? 0)) await this.#removeVip();
-    // `replaceLease` is a compare-and-swap on `modRevision`. Without a `next` value, it deletes the lease.
-    if (step === "release") await this.#requestStore((context) => replaceLease(store, context, { modRevision }));
-    if (step === "claim" || step === "confirm") {
-      const next = { holder: view.id, leaseMs: timing.leaseMs };
-      const isGranted = await this.#requestStore((context) =>
-        step === "claim" ? replaceLease(store, context, { modRevision, next }) : this.#confirmLeadership(context, view),
-      );
-      if (isGranted) await this.#addVip(timing.nowMs);
+
+    const hasVipExpired = this.#heldAddress === undefined || timing.nowMs >= this.#heldAddress.untilMs;
+    if (step === "removeVip" || step === "releaseLease" || hasVipExpired) await this.#removeVip();
+
+    if (step === "releaseLease") {
+      await this.#requestStore((context) => deleteLease(store, context, modRevision));
+    } else if (step === "acquireOrRenewLease") {
+      const lease = { holder: view.memberId, leaseMs: timing.leaseMs, modRevision };
+      const holdsLease = await this.#requestStore((context) => writeLease(store, context, lease));
+      if (holdsLease) await this.#addOrExtendVip(timing.nowMs);
+    } else if (step === "confirmLeadership") {
+      const isStillLeader = await this.#requestStore((context) => this.#confirmLeadership(context, view));
+      if (isStillLeader) await this.#addOrExtendVip(timing.nowMs);
     }
+
+    await this.#announceIfDue();
+  }
+
+  async #announceIfDue(): Promise<void> {
     const nowMs = this.#nowMs();
     if (this.#heldAddress === undefined || nowMs >= this.#heldAddress.untilMs) return;
-    if (!isAnnouncementDue(this.#heldAddress, { nowMs, isListening: isListening() })) return;
+    if (!isAnnouncementDue(this.#heldAddress, { nowMs, isListening: this.#options.isListening() })) return;
     this.#heldAddress = { ...this.#heldAddress, announcedMs: nowMs };
     await this.#interfaceAddress.announce(this.#networkInterface);
   }
@@ -205,7 +212,7 @@ export class VipManager {
       const hasNewLeader = status.leader !== leader && status.leader !== 0n;
       if (hasNewLeader) abort.abort();
     });
-    // The VIP's lifetime is what remains of `holdMs`, rounded down to whole seconds. After this deadline, that would be zero.
+    // A later response would be useless: less than a second of `holdMs` would remain, and the VIP's lifetime is in whole seconds.
     const deadlineMonotonicMs = lastRequestMs + this.#timings.holdMs - SECOND_MS;
     const hasSucceeded = await request({ ...AS_ROOT, deadlineMonotonicMs, signal: abort.signal }).catch(() => false);
     subscription.stop();
@@ -213,7 +220,7 @@ export class VipManager {
     return hasSucceeded;
   }
 
-  async #addVip(requestedAtMs: number): Promise<void> {
+  async #addOrExtendVip(requestedAtMs: number): Promise<void> {
     const { assignment, host } = this.#options;
     if (this.#heldAddress === undefined) {
       // Look the interface up again, because it may have been renamed, replaced or readdressed since startup.
@@ -225,9 +232,14 @@ export class VipManager {
     const seconds = addressLifetimeSeconds(this.#timings, nowMs - requestedAtMs);
     if (seconds === 0) return;
     await this.#interfaceAddress.assign(this.#networkInterface, seconds);
-    if (this.#heldAddress === undefined)
+
+    const untilMs = nowMs + seconds * SECOND_MS;
+    if (this.#heldAddress === undefined) {
       host.log.info("front address added", { address: this.#vipText, link: this.#networkInterface.name });
-    this.#heldAddress = { sinceMs: nowMs, announcedMs: undefined, ...this.#heldAddress, untilMs: nowMs + seconds * SECOND_MS };
+      this.#heldAddress = { sinceMs: nowMs, announcedMs: undefined, untilMs };
+    } else {
+      this.#heldAddress = { ...this.#heldAddress, untilMs };
+    }
   }
 
   async #removeVip(): Promise<void> {

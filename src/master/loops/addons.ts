@@ -24,22 +24,21 @@ export function startAddons({ api, client, nodesClient, ...options }: AddonsOpti
   const informers = new InformerFactory({ ...options, client: nodesClient });
   const nodes = informers.of<Node>(RESOURCES.nodes, { labelSelector: `${ADDONS_KEY}=true` });
   let controllers: RunningControllers | undefined;
-  // The handler of metrics.k8s.io. A `LocalGroup` is an API group that the API server serves itself, without aggregation.
   let metrics: LocalGroup | undefined;
   let isStopped = false;
-  // Resolves with true, which tells the `DelayedTask` below that the work is done. If it rejects, the task calls `logFailure` and
-  // retries after RETRY_MS.
-  const syncAddons = async (): Promise<boolean> => {
+
+  const syncAddons = async (): Promise<void> => {
     const { metricsGroup, startAddonControllers } = await import("../addons/index.js");
-    if (isStopped) return true;
+    if (isStopped) return;
     controllers ??= startAddonControllers({ ...options, client: () => client, election: { ...options.election, name: ADDONS_LEASE } });
     metrics ??= metricsGroup({ client, clock, log });
-    // Serve the metrics.k8s.io API group only while some node has the metrics add-on.
-    api.serveGroup(nodes.lister.list().some((node) => hasAddon(node, "metrics")) ? metrics : undefined);
-    return true;
+    const needsMetricsApi = nodes.lister.list().some((node) => hasAddon(node, "metrics"));
+    api.serveGroup(needsMetricsApi ? metrics : undefined);
   };
   const logFailure = ({ message }: Error): void => log.warn("cannot start the add-on controllers", { why: message });
-  const syncTask = new DelayedTask({ clock, onError: logFailure, rerunDelayMs: RETRY_MS, run: syncAddons });
+  // The task is retried until it resolves with true.
+  const syncTask = new DelayedTask({ clock, onError: logFailure, rerunDelayMs: RETRY_MS, run: () => syncAddons().then(() => true) });
+
   const scheduleSync = (): void => syncTask.scheduleAfter(0);
   nodes.addHandlers({
     add: scheduleSync,
@@ -48,6 +47,7 @@ export function startAddons({ api, client, nodesClient, ...options }: AddonsOpti
       if (hasAddon(old, "metrics") !== hasAddon(updated, "metrics")) scheduleSync();
     },
   });
+
   // API discovery waits for this callback, so that its response includes the metrics API if a node needs it.
   api.beforeDiscovery(async () => {
     if (isStopped) return;
@@ -55,6 +55,7 @@ export function startAddons({ api, client, nodesClient, ...options }: AddonsOpti
     await nodes.synced();
     if (nodes.lister.list().length > 0) await syncAddons().catch(logFailure);
   });
+
   // `nudge` makes standby controllers retry their leader election immediately.
   return {
     nudge: () => controllers?.nudge(),

@@ -6,35 +6,34 @@ import { MEMBERSHIP_CHANGE_MS_MAX, MEMBERSHIP_CHANGE_RETRY_MS } from "./limits.j
 
 // These functions change the store's Raft membership when a master joins or rejoins the cluster.
 
-/**
- * Errors after which a change is retried. Two of them need an explanation:
- * - `memberNotFound` is also returned when a new member gets the ID of a removed one. That can happen because the ID is derived from
- *   the peer URLs and the current second.
- * - `peerUrlExists` is returned if a member with that URL was added after the member list was read, for example by an earlier attempt.
- */
+/** Errors after which a change is retried. */
 const TRANSIENT_CODES: ReadonlySet<EtcdCode> = new Set([
   "unhealthy",
   "learnerNotReady",
   "notForLearner",
+  // A new member's ID is derived from its peer URLs and the current second. If a removed member had that ID, this error is returned.
   "memberNotFound",
+  // A member with that URL was added after the member list was read, for example by an earlier attempt.
   "peerUrlExists",
 ]);
 
 /**
- * Retries a membership change until it is accepted. `change` must reread the member list each time, because an attempt that timed out may have
- * been applied.
+ * Retries a membership change until it is accepted. `change` must reread the member list each time, because an attempt that timed out
+ * may have been applied.
  */
 export async function retryStoreRequest<T>(
   change: (context: CallContext) => Promise<T>,
   attemptMs = MEMBERSHIP_CHANGE_MS_MAX / 2,
 ): Promise<T> {
-  for (const deadlineMs = performance.now() + MEMBERSHIP_CHANGE_MS_MAX; ; await sleep(MEMBERSHIP_CHANGE_RETRY_MS)) {
+  const deadlineMs = performance.now() + MEMBERSHIP_CHANGE_MS_MAX;
+  for (;;) {
     try {
       return await change({ deadlineMonotonicMs: performance.now() + attemptMs });
     } catch (error) {
       const isTransient = isUnavailable(error) || (error instanceof EtcdError && TRANSIENT_CODES.has(error.code));
       if (!isTransient || performance.now() > deadlineMs) throw error;
     }
+    await sleep(MEMBERSHIP_CHANGE_RETRY_MS);
   }
 }
 
@@ -58,7 +57,7 @@ interface AddedMember {
   /** The member list before the change. */
   readonly members: readonly Member[];
   /** The removed member that had the candidate's name, if there was one. */
-  readonly replaced: Member | undefined;
+  readonly replacedMember: Member | undefined;
 }
 
 /**
@@ -71,24 +70,31 @@ export async function addJoiningMember(
 ): Promise<AddedMember> {
   const { name, peerUrls } = candidate;
   // This is kept across attempts, because a retry no longer sees a member that an earlier attempt has removed.
-  let replacedSameName: Member | undefined;
+  let replacedMember: Member | undefined;
   return retryStoreRequest(async (context) => {
     const { header, members } = await etcd.memberList(context, { linearizable: true });
     const decision = decideJoin(candidate, members, isDisconnected);
     if (decision.kind === "refuse") throw new JoinRejectedError(decision.why);
-    // `decision.replaced` lists all members that must be removed first, because they have the candidate's name or peer URL.
-    if (decision.kind === "add") replacedSameName ??= decision.replaced.find((m) => m.name === name);
-    await approve?.(decision.kind === "add" && replacedSameName === undefined);
-    const cluster = { clusterId: header.clusterId, members, replaced: replacedSameName };
-    const isAlreadyMember = decision.kind === "member";
-    if (isAlreadyMember) return { ...cluster, id: decision.member.id };
-    for (const { id } of decision.replaced) await etcd.memberRemove(context, id);
-    const { member } = await etcd.memberAdd(context, { peerUrls, isLearner: true }).catch((error: unknown) => {
-      // If the learner limit is reached, add a voter instead. The limit must not prevent the replacement of a lost
-      // voter.
-      if (!(error instanceof EtcdError && error.code === "tooManyLearners")) throw error;
-      return etcd.memberAdd(context, { peerUrls, isLearner: false });
-    });
-    return { ...cluster, id: member.id };
+    const { clusterId } = header;
+    if (decision.kind === "alreadyMember") {
+      await approve?.(/* isNewName */ false);
+      return { clusterId, members, replacedMember, id: decision.member.id };
+    }
+
+    replacedMember ??= decision.membersToRemove.find((m) => m.name === name);
+    const isNewName = replacedMember === undefined;
+    await approve?.(isNewName);
+
+    for (const { id } of decision.membersToRemove) await etcd.memberRemove(context, id);
+    const { member } = await addLearnerOrVoter(etcd, context, peerUrls);
+    return { clusterId, members, replacedMember, id: member.id };
   }, attemptMs);
+}
+
+/** Adds a voter if the learner limit is reached, because that limit must not prevent the replacement of a lost voter. */
+function addLearnerOrVoter(etcd: Pick<EtcdApi, "memberAdd">, context: CallContext, peerUrls: readonly string[]) {
+  return etcd.memberAdd(context, { peerUrls, isLearner: true }).catch((error: unknown) => {
+    if (error instanceof EtcdError && error.code === "tooManyLearners") return etcd.memberAdd(context, { peerUrls, isLearner: false });
+    throw error;
+  });
 }

@@ -6,7 +6,7 @@ import { changeMembers, MemberApi, type StoreMember } from "../../store/etcd/mem
 import { httpsUrl } from "./address.js";
 import { ADDRESS_SEARCH_MS, CAUGHT_UP_LAG_MAX, MASTERS_MAX, MEMBERSHIP_RECONCILE_MS } from "./limits.js";
 import { nextPeerUrls } from "./peer-urls.js";
-import { isPromotionOrDemotionPossible, nextRoleChange, type VoterState } from "./votes.js";
+import { isPromotionOrDemotionPossible, nextRoleChange, type ObservedMember, type RoleChange } from "./votes.js";
 
 export interface MembershipReconcilerOptions {
   readonly member: StoreMember;
@@ -17,12 +17,14 @@ export interface MembershipReconcilerOptions {
 }
 
 const AS_ROOT = { user: "root" } as const;
+const NO_LEADER = 0n;
 
 /**
- * A background loop that runs on each master (control-plane process) set up by `trimast init` or `trimast join`. Such a
- * master runs as `trimast serve`. The loop reconciles the master's own entry in the Raft member list: it updates the peer URL
- * after an IP address change, and promotes or demotes the member so that the number of voters stays odd. It also discovers
- * the new addresses of peers whose IP has changed.
+ * Keeps the Raft membership up to date. It runs on each master (control-plane process) that is started by the system service
+ * `trimast serve`, and has three jobs:
+ * - It updates this member's peer URL after the machine's IP address has changed.
+ * - It promotes or demotes this member, so that the number of voters stays odd.
+ * - It discovers the new addresses of peers that have moved.
  */
 export class MembershipReconciler {
   readonly #options: MembershipReconcilerOptions;
@@ -36,28 +38,25 @@ export class MembershipReconciler {
   #pendingRoleChange: { readonly kind: string; readonly sinceMs: number } | undefined;
 
   constructor(options: MembershipReconcilerOptions) {
-    // `parts` holds the dependencies with which the member was created, such as its configuration, clock and log.
     const { host } = options.member.parts;
     this.#options = options;
     this.#api = new MemberApi(options.member, { learnersMax: MASTERS_MAX });
     this.#log = host.log;
-    // A DelayedTask repeats every `rerunDelayMs` until its function resolves with true, which here means until the member
-    // stops.
-    const run = (): Promise<boolean> => this.#reconcile().then(() => options.member.stopped);
+
+    // Each task repeats until it resolves with true, that is, until the member has stopped.
     this.#reconcileTask = new DelayedTask({
       clock: host.clock,
       rerunDelayMs: MEMBERSHIP_RECONCILE_MS,
-      run,
+      run: () => this.#reconcile().then(() => options.member.stopped),
       onError: (error) => this.#logFailure(error),
     });
     this.#reconcileTask.scheduleAfter(0);
-    const searchAddresses = (): Promise<boolean> => this.#findMovedPeers().then(() => options.member.stopped);
-    const failed = ({ message }: Error): void => this.#log.warn("cannot query the other masters' addresses", { why: message });
+
     this.#addressSearchTask = new DelayedTask({
       clock: host.clock,
       rerunDelayMs: ADDRESS_SEARCH_MS,
-      run: searchAddresses,
-      onError: failed,
+      run: () => this.#findMovedPeers().then(() => options.member.stopped),
+      onError: ({ message }) => this.#log.warn("cannot query the other masters' addresses", { why: message }),
     });
     this.#addressSearchTask.scheduleAfter(ADDRESS_SEARCH_MS);
   }
@@ -75,8 +74,8 @@ export class MembershipReconciler {
     const membersJson = JSON.stringify(members.map(({ name, peerUrls, clientUrls }) => [name, peerUrls, clientUrls]));
     if (membersJson !== this.#lastMembersJson) onMembersChanged(members);
     this.#lastMembersJson = membersJson;
-    // A leader ID of 0 means that there is no leader, so membership changes would fail.
-    if (member.status.leader === 0n) return;
+
+    if (member.status.leader === NO_LEADER) return;
     await this.#updatePeerUrls(self);
     await this.#reconcileVoterStatus(members);
     this.#lastErrorMessage = "";
@@ -89,18 +88,22 @@ export class MembershipReconciler {
    */
   async #findMovedPeers(): Promise<void> {
     const { member, fetchStatus } = this.#options;
-    // `views` returns the state of the connection to each peer. While the peer is connected, `up` is true and `url` is its
-    // address. Otherwise `url` is undefined.
-    const views = member.peers.views();
-    if (views.every(({ up }) => up)) return;
-    for (const { id, url } of views) {
+    const connections = member.peers.views();
+    if (connections.every(({ up }) => up)) return;
+    for (const { id, url: connectedUrl } of connections) {
       const [clientUrl] = member.state.members.get(id)?.clientUrls ?? [];
-      if (url === undefined || clientUrl === undefined) continue;
-      const status = await fetchStatus(httpsUrl(parseHostAndPort(url).host, parseHostAndPort(clientUrl).port));
-      for (const peer of status?.peers ?? []) {
-        const moved = member.state.members.list().find(({ name }) => name === peer.name);
-        if (moved !== undefined && peer.url !== undefined) member.peers.suggestAddress(moved.id, peer.url);
-      }
+      if (connectedUrl === undefined || clientUrl === undefined) continue;
+      // The host in the member list may be outdated, so use the one at which the peer is connected.
+      const status = await fetchStatus(httpsUrl(parseHostAndPort(connectedUrl).host, parseHostAndPort(clientUrl).port));
+      this.#tryReportedAddresses(status?.peers ?? []);
+    }
+  }
+
+  #tryReportedAddresses(reportedPeers: MasterStatus["peers"]): void {
+    const { state, peers } = this.#options.member;
+    for (const { name, url } of reportedPeers) {
+      const listed = state.members.list().find((m) => m.name === name);
+      if (listed !== undefined && url !== undefined) peers.suggestAddress(listed.id, url);
     }
   }
 
@@ -115,36 +118,42 @@ export class MembershipReconciler {
 
   async #reconcileVoterStatus(members: readonly Member[]): Promise<void> {
     const { member } = this.#options;
-    const fetchVoterStates = (): Promise<VoterState[]> => Promise.all(members.map((listed) => this.#fetchVoterState(listed)));
     // Every master works out which member should be promoted or demoted next, but only that member makes the change.
-    const change = isPromotionOrDemotionPossible(members) ? nextRoleChange(await fetchVoterStates()) : undefined;
+    const observeAll = (): Promise<ObservedMember[]> => Promise.all(members.map((listed) => this.#observeMember(listed)));
+    const change = isPromotionOrDemotionPossible(members) ? nextRoleChange(await observeAll()) : undefined;
     if (change?.id !== member.id) {
       this.#pendingRoleChange = undefined;
       return;
     }
+
     if (this.#pendingRoleChange?.kind !== change.kind) this.#pendingRoleChange = { kind: change.kind, sinceMs: member.nowMs() };
-    // Make the change only after it has been needed continuously for `afterMs`.
-    if (member.nowMs() - this.#pendingRoleChange.sinceMs < change.afterMs) return;
-    // The decision may be based on a stale member list. Wait until this member has applied all committed entries, as for a
-    // linearizable read (`readable`, here with default options), and check that the list is still the same.
+    const pendingForMs = member.nowMs() - this.#pendingRoleChange.sinceMs;
+    if (pendingForMs >= change.delayMs) await this.#changeOwnRole(change, members);
+  }
+
+  async #changeOwnRole(change: RoleChange, membersAtDecision: readonly Member[]): Promise<void> {
+    const { member } = this.#options;
+    // The decision may be based on a stale member list, so compare the list again after a linearizable read barrier.
     await member.readable({});
-    if (votersFingerprint(member.state.members.list()) !== votersFingerprint(members)) return;
+    if (votersFingerprint(member.state.members.list()) !== votersFingerprint(membersAtDecision)) return;
+
     if (change.kind === "promote") await this.#api.memberPromote(AS_ROOT, member.id);
     else await changeMembers(member, AS_ROOT, { kind: "demote", id: member.id });
     this.#log.info(change.kind === "promote" ? "promoted to a voter" : "demoted to a learner: the number of voters was even", {});
   }
 
-  async #fetchVoterState({ id, name, isLearner, clientUrls: [url] }: Member): Promise<VoterState> {
+  async #observeMember({ id, name, isLearner, clientUrls: [url] }: Member): Promise<ObservedMember> {
     const { member, fetchStatus } = this.#options;
     const { commit, leader } = member.status;
     const status = url === undefined ? undefined : await fetchStatus(url);
     const identity = { id, isLearner, isLeader: id === leader };
-    // The names differ if the member did not respond, or if another master responded at its address.
+    // The name is checked because another master may have taken over the address.
     const isUnreachable = status === undefined || status.name !== name;
-    if (isUnreachable) return { ...identity, state: "silent", canPromoteOrDemoteItself: false };
+    if (isUnreachable) return { ...identity, state: "unreachable", canPromoteOrDemoteItself: false };
+
     const isReady = isHealthy(status) && status.appliedIndex >= commit - CAUGHT_UP_LAG_MAX;
-    // `service` is the command that runs the master. Only `trimast serve` starts this reconciler.
-    return { ...identity, state: isReady ? "ready" : "behind", canPromoteOrDemoteItself: status.service === "serve" };
+    const runsReconciler = status.service === "serve";
+    return { ...identity, state: isReady ? "ready" : "behind", canPromoteOrDemoteItself: runsReconciler };
   }
 
   /** Logs an error only if it differs from the previous one, because the loop retries twice a second. */

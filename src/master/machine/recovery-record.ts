@@ -24,7 +24,6 @@ export function parseRecovery(value: Uint8Array): RecoveryRecord | undefined {
   try {
     const record = JSON.parse(utf8Text(value)) as RecoveryRecord;
     const areOldMastersValid = record.oldMasters.every(({ name, peerUrl }) => typeof name === "string" && URL.canParse(peerUrl));
-    // `beganWallMs` is the Unix time, in milliseconds, at which the recovery began.
     return areOldMastersValid && Array.isArray(record.ancestors) && Number.isFinite(record.beganWallMs) ? record : undefined;
   } catch {
     // Ignore a malformed value, because any store client can write this key.

@@ -31,59 +31,59 @@ export interface RecoveryCheckInput {
   readonly statuses: readonly SurvivorStatus[];
 }
 
-/**
- * A member does not count toward a majority while it is fetching lost data from its peers (`repairing`), or has stopped
- * serving, for example because its data is corrupt (`outOfService`).
- */
-const hasIntactData = ({ repairing, outOfService }: SurvivorStatus): boolean => repairing === undefined && outOfService === undefined;
-
-/**
- * A recovery cannot use a member that has lost its applied state (`repairing` is "state"). It can use one with a truncated
- * WAL, because the remaining log is valid and may still be the longest.
- */
-const hasUsableLog = ({ repairing, outOfService }: SurvivorStatus): boolean => repairing !== "state" && outOfService === undefined;
-
-/**
- * Sorts by term and then index, as Raft does, because a deposed leader may have a long uncommitted tail. Versions
- * before 0.5.0 report only the index.
- */
-function newestFirst(statuses: readonly SurvivorStatus[]): readonly SurvivorStatus[] {
-  const hasTerms = statuses.every(({ lastTerm }) => lastTerm !== undefined);
-  return statuses.toSorted((a, b) => (hasTerms ? (b.lastTerm ?? 0) - (a.lastTerm ?? 0) : 0) || b.raftIndex - a.raftIndex);
+interface RecoveryObjection {
+  readonly why: string;
+  readonly fix: string;
 }
 
-/** Returns the reason why the recovery should not proceed, or undefined if it may proceed. `fix` is advice or a command to run. */
-export function checkRecoveryIsSafe({
-  name,
-  usesOwnData,
-  statuses,
-}: RecoveryCheckInput): { readonly why: string; readonly fix: string } | undefined {
-  const intact = statuses.filter(hasIntactData);
-  const names = intact.map((survivor) => survivor.name);
-  const isMajority = (memberNames: readonly string[]): boolean =>
-    statuses.some(({ members = [] }) => {
-      const voters = members.filter((m) => !m.isLearner);
-      return voters.filter((m) => memberNames.includes(m.name)).length > voters.length / 2;
-    });
-  const reportsHealthy = (status: SurvivorStatus): boolean => status.sickness === undefined;
-  const memberWithLeader = statuses.find((status) => status.leader !== "" && reportsHealthy(status));
-  // The cluster still has a quorum, so it does not need a recovery.
-  if (isMajority(names) || memberWithLeader !== undefined) {
-    const why = isMajority(names)
-      ? `a majority of the masters is responding: ${names.join(", ")}`
-      : `${memberWithLeader?.name} has a leader: ${memberWithLeader?.leader}`;
-    return { why, fix: usesOwnData ? "trimast status" : "to restore the backup, stop the service on all masters first" };
-  }
+/** Returns the reason why the recovery should not proceed, or undefined if it may proceed. */
+export function checkRecoveryIsSafe(input: RecoveryCheckInput): RecoveryObjection | undefined {
+  const { usesOwnData, statuses } = input;
+  const quorumEvidence = findEvidenceOfQuorum(statuses);
+  if (quorumEvidence !== undefined)
+    return { why: quorumEvidence, fix: usesOwnData ? "trimast status" : "to restore the backup, stop the service on all masters first" };
+
   if (!usesOwnData) return undefined;
-  // This master is not running, but starting it would restore the quorum.
-  if (isMajority([...names, name]) && !statuses.some((survivor) => survivor.name === name))
-    return {
-      why: `${name} and ${names.join(", ")} are a majority, so starting ${name} would restore the quorum`,
-      fix: `systemctl start trimast; if ${name} cannot start, recover on ${names[0]}`,
-    };
+  return objectIfStartRestoresQuorum(input) ?? objectIfPeerHasNewerLog(input);
+}
+
+function findEvidenceOfQuorum(statuses: readonly SurvivorStatus[]): string | undefined {
+  const intactNames = listIntactMembers(statuses);
+  if (isMajority(intactNames, statuses)) return `a majority of the masters is responding: ${intactNames.join(", ")}`;
+
+  const healthyMembers = statuses.filter(({ sickness }) => sickness === undefined);
+  const memberWithLeader = healthyMembers.find(({ leader }) => leader !== "");
+  return memberWithLeader && `${memberWithLeader.name} has a leader: ${memberWithLeader.leader}`;
+}
+
+/** A member that is repairing its data, or is out of service (for example after corruption), does not count toward a majority. */
+const listIntactMembers = (statuses: readonly SurvivorStatus[]): readonly string[] =>
+  statuses.filter(({ repairing, outOfService }) => repairing === undefined && outOfService === undefined).map(({ name }) => name);
+
+/** The survivors may have different member lists. A majority of the voters in any one of those lists counts. */
+function isMajority(names: readonly string[], statuses: readonly SurvivorStatus[]): boolean {
+  return statuses.some(({ members = [] }) => {
+    const voters = members.filter((m) => !m.isLearner);
+    const namedVoters = voters.filter((m) => names.includes(m.name));
+    return namedVoters.length > voters.length / 2;
+  });
+}
+
+function objectIfStartRestoresQuorum({ name, statuses }: RecoveryCheckInput): RecoveryObjection | undefined {
+  const isAlreadyRunning = statuses.some((survivor) => survivor.name === name);
+  const intactNames = listIntactMembers(statuses);
+  if (isAlreadyRunning || !isMajority([...intactNames, name], statuses)) return undefined;
+  return {
+    why: `${name} and ${intactNames.join(", ")} are a majority, so starting ${name} would restore the quorum`,
+    fix: `systemctl start trimast; if ${name} cannot start, recover on ${intactNames[0]}`,
+  };
+}
+
+function objectIfPeerHasNewerLog({ name, statuses }: RecoveryCheckInput): RecoveryObjection | undefined {
   const localStatus = statuses.find((survivor) => survivor.name === name);
-  // If logs are equal, this master's own is preferred.
-  const [mostUpToDate] = newestFirst([...(localStatus === undefined ? [] : [localStatus]), ...statuses].filter(hasUsableLog));
+  // This master is put first, so that it wins if the logs are equal.
+  const candidates = localStatus === undefined ? statuses : [localStatus, ...statuses];
+  const [mostUpToDate] = newestFirst(candidates.filter(canRecoverFrom));
   if (mostUpToDate === undefined || mostUpToDate.name === name) return undefined;
   if (localStatus !== undefined)
     return { why: `${mostUpToDate.name} has a more recent log than ${name}`, fix: `run trimast recover on ${mostUpToDate.name}` };
@@ -91,4 +91,17 @@ export function checkRecoveryIsSafe({
     why: `${mostUpToDate.name} is running, and may have a more recent log than ${name}`,
     fix: `start this master's service to compare the logs, or recover on ${mostUpToDate.name}`,
   };
+}
+
+/** A member that has lost only the end of its WAL qualifies, because the remaining log is valid and may still be the longest. */
+function canRecoverFrom({ repairing, outOfService }: SurvivorStatus): boolean {
+  const hasLostDatabase = repairing === "state";
+  return !hasLostDatabase && outOfService === undefined;
+}
+
+/** Sorts by term and then index, as Raft does, because a deposed leader may have a long uncommitted tail. */
+function newestFirst(statuses: readonly SurvivorStatus[]): readonly SurvivorStatus[] {
+  // Versions before 0.5.0 report only the index.
+  if (statuses.some(({ lastTerm }) => lastTerm === undefined)) return statuses.toSorted((a, b) => b.raftIndex - a.raftIndex);
+  return statuses.toSorted((a, b) => (b.lastTerm ?? 0) - (a.lastTerm ?? 0) || b.raftIndex - a.raftIndex);
 }

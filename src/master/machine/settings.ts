@@ -7,7 +7,7 @@ import {
   type Resolution,
   readSettingsFile,
   resolveSpec,
-  storedLayer,
+  storedSpecToLayer,
 } from "../../cluster/settings/index.js";
 import { omitUndefined, parseHostAndPort } from "../../lib/base/index.js";
 import { httpsUrl } from "./address.js";
@@ -28,32 +28,28 @@ export const readSettingsText = (dataDir: string): string | undefined =>
 interface MachineSources {
   /** The cluster's current masters. */
   readonly masters?: readonly MasterSpec[];
-  /**
-   * The spec with which this master last started. If it is given, the new settings are checked for weakened security. A settings
-   * file confirms that it weakens a setting on purpose by listing it under `unset`. Without that confirmation, removing TLS or
-   * encryption at rest is an error, and weakening any other security setting causes a warning.
-   */
-  readonly last?: ClusterSpec | undefined;
+  /** The spec with which this master last started. If it is given, settings that are less secure cause a warning or an error. */
+  readonly previousSpec?: ClusterSpec | undefined;
 }
 
 /** Computes the `ClusterSpec` for the master on this machine, by applying a settings file on top of the cluster's initial settings. */
 export async function resolveMachineSpec(initialSettings: MasterSettings, file: string, sources: MachineSources = {}): Promise<Resolution> {
   // By default, use a placeholder master, so that the settings can be validated without a member list.
   const placeholderMaster = buildMasterSpec(initialSettings, /* name */ "", "127.0.0.1");
-  const { masters = [placeholderMaster], last } = sources;
-  // `serving` holds each master's options for serving clients, such as the allowed hosts and origins.
+  const { masters = [placeholderMaster], previousSpec } = sources;
+
   const { cluster, serving = initialSettings.serving ?? {} } = existsSync(file) ? await readSettingsFile(file) : { cluster: {} };
   const { name, store } = initialSettings.cluster;
-  // `resolveSpec` merges partial sets of settings, which are called layers. The initial settings form the bottom layer.
-  const initialLayer = storedLayer({ ...initialSettings.cluster, masters: [placeholderMaster] });
-  // The file's settings (`requested`) override the initial ones (`inherited`). The result is then compared with the spec of the
-  // last startup (`stored`), to detect changes that are not allowed.
+  // The file has the serving options, such as the allowed hosts, only once, whereas a spec has them for each master.
+  const specFromFile = { name, store, ...cluster, masters: masters.map((master) => ({ ...master, serving })) };
+  const initialSpec = { ...initialSettings.cluster, masters: [placeholderMaster] };
+
   return resolveSpec({
     command: "master",
     isFromFile: true,
-    requested: { name, store, ...cluster, masters: masters.map((master) => ({ ...master, serving })) },
-    inherited: initialLayer,
-    stored: last && { spec: last },
+    requested: specFromFile,
+    inherited: storedSpecToLayer(initialSpec),
+    stored: previousSpec && { spec: previousSpec },
   });
 }
 

@@ -5,27 +5,27 @@ import { DEMOTION_DELAY_MS, DEMOTION_DELAY_WITH_LEARNER_MS, VOTERS_MAX } from ".
 // selects it.
 
 /** A member's state, as observed by the local master. */
-export interface VoterState {
+export interface ObservedMember {
   readonly id: bigint;
   readonly isLearner: boolean;
   readonly isLeader: boolean;
-  /** `ready` means healthy and caught up, `behind` means unhealthy or lagging, and `silent` means that it did not respond. */
-  readonly state: "ready" | "behind" | "silent";
+  /** A member that responds is ready if it is healthy and has caught up with the leader. */
+  readonly state: "ready" | "behind" | "unreachable";
   /** True if the member runs as a service set up by `trimast init` or `join`, and therefore promotes or demotes itself. */
   readonly canPromoteOrDemoteItself: boolean;
 }
 
-/** `afterMs` is how long `nextRoleChange` must keep returning the same change before it is applied. */
-export type VoteChange = { readonly kind: "promote" | "demote"; readonly id: bigint; readonly afterMs: number };
+/** A change is applied once `nextRoleChange` has kept returning it for `delayMs`. */
+export type RoleChange = { readonly kind: "promote" | "demote"; readonly id: bigint; readonly delayMs: number };
 
-/** Returns how many learners must be ready before one is promoted. None is promoted unless the number of voters can end up odd. */
+/** Returns how many learners must be ready for the number of voters to end up odd: one to go from 2 to 3, but two to go from 3 to 5. */
 function learnersNeededForPromotion(voters: number): number {
   if (voters >= VOTERS_MAX) return Number.POSITIVE_INFINITY;
   return voters % 2 === 0 ? 1 : 2;
 }
 
 /** Returns false if the member list alone rules out a change, so that no member has to be queried. */
-export function isPromotionOrDemotionPossible(members: readonly Pick<VoterState, "isLearner">[]): boolean {
+export function isPromotionOrDemotionPossible(members: readonly Pick<ObservedMember, "isLearner">[]): boolean {
   const learners = members.filter((m) => m.isLearner).length;
   const voters = members.length - learners;
   return voters % 2 === 0 || learners >= learnersNeededForPromotion(voters);
@@ -34,18 +34,29 @@ export function isPromotionOrDemotionPossible(members: readonly Pick<VoterState,
 /**
  * Returns the next promotion or demotion, if any. `members` are sorted by ID, so all masters choose the same member.
  */
-export function nextRoleChange(members: readonly VoterState[]): VoteChange | undefined {
+export function nextRoleChange(members: readonly ObservedMember[]): RoleChange | undefined {
   const voters = members.filter((member) => !member.isLearner);
   const learners = members.filter((member) => member.isLearner);
+  return planPromotion(voters, learners) ?? planDemotion(voters, learners);
+}
+
+function planPromotion(voters: readonly ObservedMember[], learners: readonly ObservedMember[]): RoleChange | undefined {
   const readyLearners = learners.filter((member) => member.canPromoteOrDemoteItself && member.state === "ready");
   const [toPromote] = readyLearners;
-  if (toPromote !== undefined && readyLearners.length >= learnersNeededForPromotion(voters.length))
-    return { kind: "promote", id: toPromote.id, afterMs: 0 };
-  // Never demote while a voter is not ready, because the demoted member's vote might be needed for quorum.
-  if (voters.length % 2 === 1 || voters.some((member) => member.state !== "ready")) return undefined;
-  const isLearnerCatchingUp =
-    voters.length < VOTERS_MAX && learners.some((member) => member.canPromoteOrDemoteItself && member.state === "behind");
+  if (toPromote === undefined || readyLearners.length < learnersNeededForPromotion(voters.length)) return undefined;
+  return { kind: "promote", id: toPromote.id, delayMs: 0 };
+}
+
+function planDemotion(voters: readonly ObservedMember[], learners: readonly ObservedMember[]): RoleChange | undefined {
+  if (voters.length % 2 === 1) return undefined;
+  // While a voter is not ready, the demoted member's vote might be needed for quorum.
+  if (voters.some((member) => member.state !== "ready")) return undefined;
+
+  // A learner that is catching up will soon make the number odd by promoting itself.
+  const isLearnerCatchingUp = learners.some((member) => member.canPromoteOrDemoteItself && member.state === "behind");
+  if (isLearnerCatchingUp && voters.length < VOTERS_MAX) return undefined;
+
   const toDemote = voters.findLast((member) => member.canPromoteOrDemoteItself && !member.isLeader);
-  if (isLearnerCatchingUp || toDemote === undefined) return undefined;
-  return { kind: "demote", id: toDemote.id, afterMs: learners.length > 0 ? DEMOTION_DELAY_WITH_LEARNER_MS : DEMOTION_DELAY_MS };
+  if (toDemote === undefined) return undefined;
+  return { kind: "demote", id: toDemote.id, delayMs: learners.length > 0 ? DEMOTION_DELAY_WITH_LEARNER_MS : DEMOTION_DELAY_MS };
 }

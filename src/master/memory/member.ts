@@ -11,8 +11,11 @@ import { createRaft } from "../../store/raft/index.js";
 import { createAuth } from "../process/auth/index.js";
 import { MemoryLog } from "./memory-wal.js";
 
+// Runs a member of the etcd-compatible store entirely in memory, for test clusters. Raft and the MVCC state machine are the real ones.
+// Only the database, the WAL and the disk are replaced.
+
 const CLUSTER_ID = 0xc1n;
-const memberNumber = (number: number) => ({
+const buildMemberEntry = (number: number) => ({
   id: memberId(BigInt(number)),
   name: `m${number}`,
   peerUrls: [`http://127.0.0.1:${number}`],
@@ -20,19 +23,23 @@ const memberNumber = (number: number) => ({
   isLearner: false,
 });
 
-/** The state that survives when a member is killed. */
+/** Stands in for a member's data directory. It survives when the member is killed, so the member can be opened from it again. */
 export class MemoryFiles {
   readonly store: MemoryStore;
   readonly log: MemoryLog;
   readonly disk = new SimDisk({ random: seededRandom(1) });
 
-  /** `copyStore` is the initial data of the member with this number. Stored values never change, so the copy shares them. */
-  constructor(image: MemoryStore | undefined, number: number) {
-    this.store = image === undefined ? createMemoryStore() : { pairs: new Map(image.pairs), meta: image.meta, life: 0 };
-    const start = image?.meta && { index: image.meta.appliedIndex, term: image.meta.appliedTerm };
-    const identity = { clusterId: CLUSTER_ID, memberId: BigInt(number) };
+  /** The member begins with a copy of `initialData`. A shallow copy is enough, because stored values never change. */
+  constructor(initialData: MemoryStore | undefined, memberNumber: number) {
+    this.store = initialData === undefined ? createMemoryStore() : shallowCopy(initialData);
+    // The log continues after the last entry that was applied to the initial data.
+    const checkpoint = initialData?.meta;
+    const start = checkpoint && { index: checkpoint.appliedIndex, term: checkpoint.appliedTerm };
+    const identity = { clusterId: CLUSTER_ID, memberId: BigInt(memberNumber) };
     this.log = new MemoryLog(start && { identity, start, hardState: { term: start.term, vote: 0n, commit: start.index } });
   }
+
+  /** Simulates a crash, by invalidating the handles through which the running member writes. */
   kill(): void {
     this.log.kill();
     this.disk.kill();
@@ -40,31 +47,32 @@ export class MemoryFiles {
   }
 }
 
-/** A store in memory: the real member with its consensus and state machine, without a disk. */
+const shallowCopy = ({ pairs, meta }: MemoryStore): MemoryStore => ({ pairs: new Map(pairs), meta, life: 0 });
+
 export interface MemoryMember {
   readonly member: StoreMember;
   readonly api: MemberApi;
-  /** Everything that is stored now, for another member to begin with. */
+  /** Returns a copy of the current data, for use as another member's initial data. */
   copyStore(): Promise<MemoryStore>;
   stop(): Promise<void>;
 }
 
-/** Opens a single-member cluster, optionally from the data of an image. */
+/** Opens a single-member cluster. */
 export function openInMemory(
-  from?: MemoryStore,
+  initialData?: MemoryStore,
   host: Pick<Host, "clock" | "random"> = { clock: createNodeClock(), random: createNodeRandom() },
 ): Promise<MemoryMember> {
-  return openMember(new MemoryFiles(from, 1), { ...host, net: NO_NET }, { number: 1, of: 1 });
+  return openMember(new MemoryFiles(initialData, 1), { ...host, net: NO_NET }, { memberNumber: 1, memberCount: 1 });
 }
 
 /** Opens one member of a cluster. Members are numbered from 1. */
 export async function openMember(
   { store, log, disk }: MemoryFiles,
   { clock, random, net }: Pick<Host, "clock" | "random" | "net">,
-  place: { readonly number: number; readonly of: number },
+  { memberNumber, memberCount }: { readonly memberNumber: number; readonly memberCount: number },
 ): Promise<MemoryMember> {
-  const self = memberNumber(place.number);
-  const members = Array.from({ length: place.of }, (_, i) => memberNumber(i + 1));
+  const self = buildMemberEntry(memberNumber);
+  const members = Array.from({ length: memberCount }, (_, i) => buildMemberEntry(i + 1));
   const member = await StoreMember.open({
     host: { clock, random, disk: disk.disk, net, log: SILENT },
     config: {
@@ -77,7 +85,7 @@ export async function openMember(
       initialMembers: members,
       seeds: members,
       clientUrls: [],
-      peerListenUrls: place.of === 1 ? [] : self.peerUrls,
+      peerListenUrls: memberCount === 1 ? [] : self.peerUrls,
       advertisePeerUrls: self.peerUrls,
       forceNewCluster: false,
     },
@@ -104,7 +112,7 @@ export async function openMember(
     api: new MemberApi(member),
     copyStore: async () => {
       await member.checkpointNow();
-      return { pairs: new Map(store.pairs), meta: store.meta, life: 0 };
+      return shallowCopy(store);
     },
     stop: () => member.stop({ transfer: false }),
   };

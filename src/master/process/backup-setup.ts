@@ -23,7 +23,7 @@ export function createBackupScheduler(
   const settings = cluster.backups ?? (launchMode.kind === "service" ? DEFAULT_BACKUPS : undefined);
   if (launchMode.clusterDir === undefined || settings?.enabled !== true) return undefined;
   const source = { snapshot: () => api.snapshot({ user: "root" }), suspectDataReason: () => findDataProblem(member) };
-  const scheduler = new BackupScheduler({ dataDir: launchMode.clusterDir, name, cluster, settings, source, host });
+  const scheduler = new BackupScheduler({ dataDir: launchMode.clusterDir, name, specAtStartup: cluster, settings, source, host });
   metrics.backups = () => scheduler.status;
   return scheduler;
 }

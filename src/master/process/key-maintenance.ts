@@ -26,7 +26,7 @@ export interface KeyMaintenanceOptions {
 const KEY_RECORD_RANGE = rangeRequest({ key: utf8(KEYS_PREFIX), rangeEnd: prefixEnd(utf8(KEYS_PREFIX)), keysOnly: true });
 
 /** Returns a string that changes whenever the key rotation's state changes in this member's copy of the store. */
-function readRotationStamp({ hasState, mvcc }: StoreMember): string {
+function readRotationRecordVersion({ hasState, mvcc }: StoreMember): string {
   if (!hasState) return "";
   const { kvs } = mvcc.peek(KEY_RECORD_RANGE);
   return kvs.map(({ modRevision }) => modRevision).join();
@@ -49,9 +49,9 @@ export function startKeyMaintenance(
       log,
       memberId: hexId(member.id),
       etcd: api,
-      readRecordVersion: () => readRotationStamp(member),
-      reissue: () => prepareOwnCertificates(dataDir, cluster),
-      reload: async () => thread?.reloadKeys(),
+      readRecordVersion: () => readRotationRecordVersion(member),
+      reissueCertificates: () => prepareOwnCertificates(dataDir, cluster),
+      reloadKeys: async () => thread?.reloadKeys(),
       onOldCasDropped: () => security.closeUntrusted?.(),
       // Save a backup, because all earlier ones contain the old keys. A failure is logged and shown in the status.
       onFinished: () => void backups?.save("scheduled").catch(() => {}),

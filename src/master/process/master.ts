@@ -187,12 +187,14 @@ interface StartResources {
 function createVipManager(
   { thread, vip }: StartResources,
   oldMasterNotifier: OldMasterNotifier,
-  managerOptions: Omit<VipManagerOptions, "assignment" | "isListening" | "isContested">,
+  managerOptions: Omit<VipManagerOptions, "assignment" | "isListening" | "mayBeUsedByOtherCluster">,
 ): VipManager | undefined {
   // This master must not take the virtual IP while a cluster that this one has replaced may still be using it.
-  const isContested = (): boolean => oldMasterNotifier.mustYieldVirtualIp;
+  const mayBeUsedByOtherCluster = (): boolean => oldMasterNotifier.mustYieldVirtualIp;
   return (
-    vip && thread && new VipManager({ ...managerOptions, assignment: vip, isContested, isListening: () => thread.frontFd() !== undefined })
+    vip &&
+    thread &&
+    new VipManager({ ...managerOptions, assignment: vip, mayBeUsedByOtherCluster, isListening: () => thread.frontFd() !== undefined })
   );
 }
 

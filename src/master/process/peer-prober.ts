@@ -4,6 +4,10 @@ import { hexId, type MemberId, omitUndefined } from "../../lib/base/index.js";
 import type { Timer } from "../../lib/host/index.js";
 import { type Ping, pingPeer, type StoreMember } from "../../store/etcd/member/index.js";
 
+// Monitors a member's links (its connections to its peers), like etcd's prober, for the log and for `trimast status`. In each round it
+// pings every peer, because followers send each other nothing until they need to vote. Both ends ping, so the direction of a broken
+// link can be shown. Time is counted in rounds, so that a stall of this process is not mistaken for a silent peer.
+
 /**
  * A link counts as broken after this many probe rounds without a frame or without a connection. A round lasts half an
  * election timeout.
@@ -20,8 +24,17 @@ interface LinkStats {
   roundTripsMs: readonly number[];
   /** The problem that was last logged for this link. */
   loggedProblem: string | undefined;
+  /** It is set only while the peer's clock drift exceeds the limit. */
   clockAheadMs?: number | undefined;
 }
+
+const newLinkStats = (): LinkStats => ({
+  previousHeardFrames: 0,
+  silentRounds: 0,
+  downRounds: 0,
+  roundTripsMs: [],
+  loggedProblem: undefined,
+});
 
 function describeProblem({ cannotConnect, isSilent, isSlow }: LinkState): string | undefined {
   if (cannotConnect) return "no connection";
@@ -35,20 +48,15 @@ function describeProblem({ cannotConnect, isSilent, isSlow }: LinkState): string
  */
 export function estimateClockDrift({ roundTripMs, wallMs }: Ping, ownWallMs: number, previousMs: number | undefined): number | undefined {
   if (wallMs === undefined) return undefined;
-  const errorMs = roundTripMs / 2;
-  const aheadMs = Math.round(wallMs + errorMs - ownWallMs);
+  // The peer read its clock at some point during the round trip. Assuming the midpoint is wrong by at most half of the trip.
+  const halfTripMs = roundTripMs / 2;
+  const aheadMs = Math.round(wallMs + halfTripMs - ownWallMs);
   const excessMs = Math.abs(aheadMs) - CLUSTER_LIMITS.CLOCK_DRIFT_MS_MAX;
-  // The measurement is too imprecise to tell on which side of the limit the drift lies.
-  if (Math.abs(excessMs) <= errorMs) return previousMs;
+  const isWithinMeasurementError = Math.abs(excessMs) <= halfTripMs;
+  if (isWithinMeasurementError) return previousMs;
   return excessMs > 0 ? aheadMs : undefined;
 }
 
-/**
- * Monitors a member's peer connections (links), like etcd's prober, for the log and for `trimast status`. It pings
- * every peer, because followers send each other nothing until they need to vote. Both ends ping, so the direction of a
- * broken link can be shown. Time is counted in rounds, so that a stall of this process is not mistaken for a silent
- * peer.
- */
 export class PeerProber {
   readonly #member: StoreMember;
   readonly #links = new Map<MemberId, LinkStats>();
@@ -58,7 +66,6 @@ export class PeerProber {
 
   constructor(member: StoreMember) {
     this.#member = member;
-    // `member.parts` holds the member's configuration and dependencies, such as its clock and logger.
     this.#roundMs = member.parts.config.electionMs / 2;
     this.#timer = member.parts.host.clock.after(this.#roundMs, () => this.#runRound());
   }
@@ -71,12 +78,16 @@ export class PeerProber {
   /** Returns the state of the link to a peer. `heardFrames` is the total number of frames received from that peer so far. */
   stateOf({ id, up, heardFrames }: { readonly id: MemberId; readonly up: boolean; readonly heardFrames: number }): LinkState {
     const link = this.#links.get(id);
-    const fastestTripMs = link?.roundTripsMs.length === SLOW_PING_COUNT ? Math.round(Math.min(...link.roundTripsMs)) : undefined;
+    if (link === undefined) return { isSilent: false, cannotConnect: false };
+
+    const hasEnoughPings = link.roundTripsMs.length === SLOW_PING_COUNT;
+    const fastestTripMs = Math.round(Math.min(...link.roundTripsMs));
+    const hasNewFrames = heardFrames !== link.previousHeardFrames;
     return {
-      isSilent: link !== undefined && link.silentRounds >= BROKEN_ROUNDS && link.previousHeardFrames === heardFrames,
-      cannotConnect: link !== undefined && link.downRounds >= BROKEN_ROUNDS && !up,
-      ...(fastestTripMs === undefined ? {} : { roundTripMs: fastestTripMs, isSlow: fastestTripMs > this.#roundMs }),
-      ...omitUndefined({ clockAheadMs: link?.clockAheadMs }),
+      isSilent: link.silentRounds >= BROKEN_ROUNDS && !hasNewFrames,
+      cannotConnect: link.downRounds >= BROKEN_ROUNDS && !up,
+      ...(hasEnoughPings && { roundTripMs: fastestTripMs, isSlow: fastestTripMs > this.#roundMs }),
+      ...omitUndefined({ clockAheadMs: link.clockAheadMs }),
     };
   }
 
@@ -92,17 +103,11 @@ export class PeerProber {
     const member = this.#member;
     if (member.stopped) return;
     this.#rounds++;
-    // `views` returns the current connection state and frame counters of each peer.
+
     const peers = member.peers.views();
     for (const id of this.#links.keys()) if (!peers.some((peer) => peer.id === id)) this.#links.delete(id);
     for (const peer of peers) {
-      const link = this.#links.get(peer.id) ?? {
-        previousHeardFrames: 0,
-        silentRounds: 0,
-        downRounds: 0,
-        roundTripsMs: [],
-        loggedProblem: undefined,
-      };
+      const link = this.#links.get(peer.id) ?? newLinkStats();
       this.#links.set(peer.id, link);
       link.silentRounds = peer.heardFrames === link.previousHeardFrames ? link.silentRounds + 1 : 0;
       link.downRounds = peer.up ? 0 : link.downRounds + 1;
@@ -115,12 +120,18 @@ export class PeerProber {
 
   #recordPing(id: MemberId, link: LinkStats, ping: Ping | undefined): void {
     const { clock, log } = this.#member.parts.host;
-    const previousMs = link.clockAheadMs;
-    link.roundTripsMs = ping === undefined ? [] : [...link.roundTripsMs, ping.roundTripMs].slice(-SLOW_PING_COUNT);
-    link.clockAheadMs = ping && estimateClockDrift(ping, clock.wallMs(), previousMs);
-    const hadDrift = previousMs !== undefined;
+    if (ping === undefined) {
+      // The peer did not respond, so the earlier measurements no longer apply.
+      link.roundTripsMs = [];
+      link.clockAheadMs = undefined;
+      return;
+    }
+    link.roundTripsMs = [...link.roundTripsMs, ping.roundTripMs].slice(-SLOW_PING_COUNT);
+
+    const hadDrift = link.clockAheadMs !== undefined;
+    link.clockAheadMs = estimateClockDrift(ping, clock.wallMs(), link.clockAheadMs);
     const hasDrift = link.clockAheadMs !== undefined;
-    if (ping === undefined || hadDrift === hasDrift) return;
+    if (hadDrift === hasDrift) return;
     if (link.clockAheadMs === undefined) log.info("clock drift has ended", { peer: hexId(id) });
     else log.warn("prober found high clock drift", { peer: hexId(id), peerAheadMs: link.clockAheadMs });
   }

@@ -23,20 +23,26 @@ export interface KeyRotationAgentOptions {
   readonly clock: Clock;
   readonly log: Log;
   /** Reissues this master's certificates if they were issued by a CA other than the one that now signs. */
-  readonly reissue: () => void;
+  readonly reissueCertificates: () => void;
   /** Makes the running master reload its key and certificate files. */
-  readonly reload: () => Promise<void>;
+  readonly reloadKeys: () => Promise<void>;
   /** Called after the old CAs have been removed. */
   readonly onOldCasDropped: () => void;
   /** Called when a rotation in which this process took part has completed. */
   readonly onFinished: () => void;
 }
 
+/** The files of one CA or signing key, and the ID of the key that they are rotated to. */
+interface RotationTarget {
+  readonly ring: KeyRing;
+  readonly newKeyId: string;
+}
+
 /**
  * Carries out a key rotation on one master. `trimast rotate` writes the current phase (trust the new key, sign with it, drop
- * the old one) to the store. Each master polls that record, updates its key files, reloads them, and reports back. A
- * `KeyRing` manages the files of one CA or signing key. When nothing has changed, a poll only reads the mtime of the key
- * directory and the version of the record.
+ * the old one) to the store. Each master polls that record, updates its key files, reloads them, and reports back.
+ *
+ * The same poll also exchanges CA certificates that a master has renewed because they were about to expire.
  */
 export class KeyRotationAgent {
   readonly #options: KeyRotationAgentOptions;
@@ -47,8 +53,8 @@ export class KeyRotationAgent {
   /** The versions of the key files and of the rotation record at the last successful poll. */
   #lastVersions = { files: "", record: "" };
   #lastFailure = "";
-  /** The phase that this process has applied last, as ROTATION_ID/PHASE, or "" if there is none. */
-  #appliedPhase = "";
+  /** The rotation in progress, in the phase that this process has applied last. */
+  #lastApplied: Pick<Rotation, "id" | "phase"> | undefined;
 
   constructor(options: KeyRotationAgentOptions) {
     const { etcd, clock, log } = options;
@@ -72,70 +78,94 @@ export class KeyRotationAgent {
   }
 
   async #poll(): Promise<void> {
-    const { dataDir, reissue, reload } = this.#options;
+    const { dataDir, reissueCertificates, reloadKeys } = this.#options;
     // Files are replaced by renaming, so the directory's mtime reveals any change.
     const files = String(statSync(pkiDirectory(dataDir), { throwIfNoEntry: false })?.mtimeMs ?? "");
     const versions = { files, record: this.#options.readRecordVersion() };
     if (versions.files === this.#lastVersions.files && versions.record === this.#lastVersions.record) return;
-    // Independently of rotations, a master renews a CA certificate that expires soon, and keeps its key. `syncRenewedCas` publishes such
-    // certificates in the rotation record, and installs those of other masters. It returns true if it has changed a local file.
-    const hasNothingToSync = versions.record === "" && !hasRenewedCa(dataDir);
-    const state = hasNothingToSync ? undefined : await this.#rotationStore.read();
-    if (state !== undefined && (await syncRenewedCas(dataDir, this.#rotationStore, state))) reissue();
-    if (state?.rotation === undefined) await reload();
-    else await this.#applyAndReport(state, state.rotation);
-    if (state?.rotation === undefined && this.#appliedPhase !== "") {
-      this.#appliedPhase = "";
-      this.#options.onFinished();
+
+    const hasRecord = versions.record !== "";
+    let state: RotationState | undefined;
+    if (hasRecord || hasRenewedCa(dataDir)) {
+      state = await this.#rotationStore.read();
+      const hasInstalledRenewedCa = await syncRenewedCas(dataDir, this.#rotationStore, state);
+      if (hasInstalledRenewedCa) reissueCertificates();
     }
+
+    if (state?.rotation !== undefined) {
+      await this.#applyAndReport(state, state.rotation);
+    } else {
+      await reloadKeys();
+      const hasRotationJustEnded = this.#lastApplied !== undefined;
+      this.#lastApplied = undefined;
+      if (hasRotationJustEnded) this.#options.onFinished();
+    }
+
     this.#lastVersions = versions;
     this.#lastFailure = "";
   }
 
   async #applyAndReport(state: RotationState, rotation: Rotation): Promise<void> {
-    const { memberId, log, reload } = this.#options;
-    const { kind, phase } = rotation;
+    const { memberId, log, reloadKeys } = this.#options;
+    const { id, kind, phase } = rotation;
     const isReported = (report: Report): boolean => JSON.stringify(report) === JSON.stringify(state.reports.get(memberId));
     const sendIfChanged = async (report: Report): Promise<boolean> =>
       !isReported(report) && this.#rotationStore.report(state, memberId, report);
+
     // Do not apply a confirmed phase again. Applying creates a lock file, which changes the directory's mtime and would
     // make every poll apply the phase once more.
-    if (isReported({ phase, kind: "confirmed" }) && this.#appliedPhase === `${rotation.id}/${phase}`) return reload();
+    const isApplied = this.#lastApplied?.phase === phase && this.#lastApplied.id === id;
+    if (isApplied && isReported({ phase, kind: "confirmed" })) return reloadKeys();
+
     const report = await this.#apply(state, rotation).catch(async (error: Error) => {
+      // `trimast rotate` prints the message after this master's name, which is why the errors below call the master "it".
       await sendIfChanged({ phase, kind: "failed", problem: error.message });
       throw error;
     });
-    if ((await sendIfChanged(report)) && report.kind === "confirmed") log.info("key rotation: phase confirmed", { keys: kind, phase });
+    const wasSent = await sendIfChanged(report);
+    if (wasSent && report.kind === "confirmed") log.info("key rotation: phase confirmed", { keys: kind, phase });
   }
 
-  async #apply(state: RotationState, { id, kind, phase, next: newKeyIds }: Rotation): Promise<Report> {
-    // The errors below are printed by `trimast rotate` after this master's name, so "it" means this master.
-    const { dataDir, reissue, reload, onOldCasDropped } = this.#options;
-    const rings = KEYS_BY_ROTATION_KIND[kind].map((name) => new KeyRing(dataDir, name)).filter((ring) => ring.exists);
-    const newKeys = rings.map((ring) => {
-      const keyId = newKeyIds[ring.name];
-      if (keyId === undefined) throw new Error(`it uses ${ring.keyFile}, which the master that began the rotation does not have`);
-      if (!ring.canSign) throw new Error(`${ring.keyFile} is missing: copy it from another master`);
-      return { ring, keyId };
-    });
-    for (const { ring, keyId } of newKeys) {
-      if (ring.find(keyId) !== undefined) continue;
-      // This master does not have the new key yet. If `trimast rotate` has delivered it, `open` decrypts it. Otherwise, request it.
+  /** Each phase repeats the steps of the earlier ones, which are idempotent. */
+  async #apply(state: RotationState, rotation: Rotation): Promise<Report> {
+    const { dataDir, memberId, reissueCertificates, reloadKeys, onOldCasDropped } = this.#options;
+    const { id, kind, phase } = rotation;
+    const targets = listTargets(dataDir, rotation);
+
+    for (const target of targets) {
+      const hasNewKey = target.ring.find(target.newKeyId) !== undefined;
+      if (hasNewKey) continue;
       this.#recipient ??= new Recipient();
-      const encryptedKeys = state.deliveries.get(this.#options.memberId);
+      const encryptedKeys = state.encryptedKeys.get(memberId);
       const decrypted = encryptedKeys && this.#recipient.open(encryptedKeys);
+      // This report makes `trimast rotate` send the keys, so a later poll finds them.
       if (decrypted === undefined) return { phase, kind: "needsKeys", publicKey: this.#recipient.publicKey };
-      const delivered = (JSON.parse(decrypted) as NewKeys)[ring.name];
-      if (delivered === undefined || publicKeyHash(delivered.keyPem) !== keyId) throw new Error(`it was sent a wrong ${ring.name}.key`);
-      ring.trust(delivered);
+      trustNewKey(target, JSON.parse(decrypted) as NewKeys);
     }
-    if (phase !== "trust") for (const { ring, keyId } of newKeys) ring.signWith(keyId);
-    if (phase === "drop") for (const { ring, keyId } of newKeys) ring.dropOthers(keyId);
+    if (phase !== "trust") for (const { ring, newKeyId } of targets) ring.signWith(newKeyId);
+    if (phase === "drop") for (const { ring, newKeyId } of targets) ring.dropOthers(newKeyId);
+
     const isCaRotation = kind === "authority";
-    if (isCaRotation) reissue();
-    await reload();
+    if (isCaRotation) reissueCertificates();
+    await reloadKeys();
     if (isCaRotation && phase === "drop") onOldCasDropped();
-    this.#appliedPhase = `${id}/${phase}`;
+    this.#lastApplied = { id, phase };
     return { phase, kind: "confirmed" };
   }
+}
+
+function listTargets(dataDir: string, rotation: Rotation): readonly RotationTarget[] {
+  const rings = KEYS_BY_ROTATION_KIND[rotation.kind].map((name) => new KeyRing(dataDir, name)).filter((ring) => ring.exists);
+  return rings.map((ring) => {
+    const newKeyId = rotation.next[ring.name];
+    if (newKeyId === undefined) throw new Error(`it uses ${ring.keyFile}, which the master that began the rotation does not have`);
+    if (!ring.canSign) throw new Error(`${ring.keyFile} is missing: copy it from another master`);
+    return { ring, newKeyId };
+  });
+}
+
+function trustNewKey({ ring, newKeyId }: RotationTarget, receivedKeys: NewKeys): void {
+  const key = receivedKeys[ring.name];
+  if (key === undefined || publicKeyHash(key.keyPem) !== newKeyId) throw new Error(`it was sent a wrong ${ring.name}.key`);
+  ring.trust(key);
 }

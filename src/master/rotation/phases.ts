@@ -4,7 +4,7 @@ import type { RingName } from "../../cluster/pki/index.js";
 // without downtime, in three phases. This module defines the phases, and the pure function that decides the command's next
 // action. A master is a control-plane process.
 
-/** The keys that each kind of rotation replaces. A `RingName` names a key ring, which holds the old and the new version of a key. */
+/** The names of the key files that each kind of rotation replaces. */
 export const KEYS_BY_ROTATION_KIND = { tokens: ["sa"], authority: ["ca", "front-proxy-ca", "etcd-ca"] } as const satisfies Record<
   string,
   readonly RingName[]
@@ -21,22 +21,22 @@ export type Phase = (typeof PHASES)[number];
 /** The work that follows when all masters have confirmed a phase. */
 export interface PhaseTasks {
   /** The API objects to rewrite: service account token Secrets, or objects that contain the CA bundle. */
-  readonly objects: "none" | "tokenSecrets" | "bundles";
+  readonly objectsToUpdate: "none" | "tokenSecrets" | "bundles";
   /** The nodes that must confirm. "real" excludes simulated nodes, which give no tokens to pods. */
-  readonly nodes: "none" | "real" | "all";
+  readonly nodesToNotify: "none" | "real" | "all";
   /** True if programs need time to read the rewritten objects before the next phase invalidates the old content. */
   readonly needsGracePeriod: boolean;
 }
 export const TASKS_BY_PHASE: Readonly<Record<RotationKind, Readonly<Record<Phase, PhaseTasks>>>> = {
   tokens: {
-    trust: { objects: "none", nodes: "none", needsGracePeriod: false },
-    sign: { objects: "tokenSecrets", nodes: "real", needsGracePeriod: true },
-    drop: { objects: "none", nodes: "none", needsGracePeriod: false },
+    trust: { objectsToUpdate: "none", nodesToNotify: "none", needsGracePeriod: false },
+    sign: { objectsToUpdate: "tokenSecrets", nodesToNotify: "real", needsGracePeriod: true },
+    drop: { objectsToUpdate: "none", nodesToNotify: "none", needsGracePeriod: false },
   },
   authority: {
-    trust: { objects: "bundles", nodes: "all", needsGracePeriod: true },
-    sign: { objects: "bundles", nodes: "all", needsGracePeriod: false },
-    drop: { objects: "bundles", nodes: "all", needsGracePeriod: false },
+    trust: { objectsToUpdate: "bundles", nodesToNotify: "all", needsGracePeriod: true },
+    sign: { objectsToUpdate: "bundles", nodesToNotify: "all", needsGracePeriod: false },
+    drop: { objectsToUpdate: "bundles", nodesToNotify: "all", needsGracePeriod: false },
   },
 };
 
@@ -49,41 +49,46 @@ export interface PendingTarget {
 export interface RotationProgress {
   readonly kind: RotationKind;
   readonly phase: Phase;
-  /** The last phase that this invocation of the command should run. */
-  readonly until: Phase;
-  /** The masters that have not confirmed the phase yet. */
-  readonly masters: readonly PendingTarget[];
-  /** `objects` and `nodes` are undefined until they have been examined. */
-  readonly objects?: readonly PendingTarget[];
-  readonly nodes?: readonly PendingTarget[];
+  readonly lastPhaseToRun: Phase;
+  readonly pendingMasters: readonly PendingTarget[];
+  /** This is undefined until the action "updateObjects" has run. */
+  readonly pendingObjects?: readonly PendingTarget[];
+  /** This is undefined until the action "notifyNodes" has run. */
+  readonly pendingNodes?: readonly PendingTarget[];
   readonly isGraceOver?: boolean;
 }
 export type NextAction =
   | { readonly kind: "wait"; readonly on: "masters" | "objects" | "nodes"; readonly pending: readonly PendingTarget[] }
-  | { readonly kind: "updateObjects"; readonly objects: Exclude<PhaseTasks["objects"], "none"> }
+  | { readonly kind: "updateObjects"; readonly objects: Exclude<PhaseTasks["objectsToUpdate"], "none"> }
   /** Asks the nodes to confirm the phase. */
-  | { readonly kind: "notifyNodes"; readonly nodes: Exclude<PhaseTasks["nodes"], "none"> }
-  /** "grace" waits out the grace period, "pause" stops because the phase `until` is complete, and "finish" completes the rotation. */
-  | { readonly kind: "grace" | "pause" | "finish" }
+  | { readonly kind: "notifyNodes"; readonly nodes: Exclude<PhaseTasks["nodesToNotify"], "none"> }
+  | { readonly kind: "waitForGracePeriod" }
+  /** Ends the command after `lastPhaseToRun`. A later command continues the rotation. */
+  | { readonly kind: "pause" }
+  | { readonly kind: "finish" }
   | { readonly kind: "begin"; readonly phase: Phase };
 
 /**
  * Returns the next action. Objects are rewritten after the masters have confirmed, or a controller with the old keys
  * would revert them. Nodes come last, because they copy the objects into pods.
  */
-export function decideNextAction({ kind, phase, until, masters, objects, nodes, isGraceOver = false }: RotationProgress): NextAction {
+export function decideNextAction(progress: RotationProgress): NextAction {
+  const { kind, phase, lastPhaseToRun, pendingMasters, pendingObjects, pendingNodes, isGraceOver = false } = progress;
   const tasks = TASKS_BY_PHASE[kind][phase];
-  if (masters.length > 0) return { kind: "wait", on: "masters", pending: masters };
-  if (tasks.objects !== "none") {
-    if (objects === undefined) return { kind: "updateObjects", objects: tasks.objects };
-    if (objects.length > 0) return { kind: "wait", on: "objects", pending: objects };
+  if (pendingMasters.length > 0) return { kind: "wait", on: "masters", pending: pendingMasters };
+
+  if (tasks.objectsToUpdate !== "none") {
+    if (pendingObjects === undefined) return { kind: "updateObjects", objects: tasks.objectsToUpdate };
+    if (pendingObjects.length > 0) return { kind: "wait", on: "objects", pending: pendingObjects };
   }
-  if (tasks.nodes !== "none") {
-    if (nodes === undefined) return { kind: "notifyNodes", nodes: tasks.nodes };
-    if (nodes.length > 0) return { kind: "wait", on: "nodes", pending: nodes };
+  if (tasks.nodesToNotify !== "none") {
+    if (pendingNodes === undefined) return { kind: "notifyNodes", nodes: tasks.nodesToNotify };
+    if (pendingNodes.length > 0) return { kind: "wait", on: "nodes", pending: pendingNodes };
   }
-  const next = PHASES[PHASES.indexOf(phase) + 1];
-  if (next === undefined) return { kind: "finish" };
-  if (PHASES.indexOf(phase) >= PHASES.indexOf(until)) return { kind: "pause" };
-  return tasks.needsGracePeriod && !isGraceOver ? { kind: "grace" } : { kind: "begin", phase: next };
+
+  const nextPhase = PHASES[PHASES.indexOf(phase) + 1];
+  if (nextPhase === undefined) return { kind: "finish" };
+  if (PHASES.indexOf(phase) >= PHASES.indexOf(lastPhaseToRun)) return { kind: "pause" };
+  if (tasks.needsGracePeriod && !isGraceOver) return { kind: "waitForGracePeriod" };
+  return { kind: "begin", phase: nextPhase };
 }

@@ -6,8 +6,7 @@ import type { Sealed } from "./sealed.js";
 
 // `trimast rotate` and the masters (control-plane processes) coordinate a key rotation through entries in the store. The command writes
 // the current phase: "trust" the new key, "sign" with it, or "drop" the old one. Each master responds with a status report. A master
-// that does not have the new private keys publishes a temporary public key, and the command responds with a delivery: the new keys,
-// encrypted (`Sealed`) for that master.
+// that does not have the new private keys publishes a temporary public key, and the command delivers the new keys, encrypted to it.
 
 export interface Rotation {
   readonly id: string;
@@ -31,15 +30,15 @@ export type Report = { readonly phase: Phase } & (
 /** The rotation's entries in the store, as read at one revision. */
 export interface RotationState {
   /** The ID of the current cluster, in hexadecimal. */
-  readonly cluster: string;
+  readonly clusterId: string;
   readonly rotation: Rotation | undefined;
   /** The revision of the rotation's last change, or 0 if there is no rotation. */
   readonly revision: number;
   /** Both maps are keyed by member ID. */
   readonly reports: ReadonlyMap<string, Report>;
-  readonly deliveries: ReadonlyMap<string, Sealed>;
-  /** PEMs of renewed CA certificates, by the hash of their key. */
-  readonly renewed: ReadonlyMap<string, string>;
+  readonly encryptedKeys: ReadonlyMap<string, Sealed>;
+  /** CA certificates that a master has renewed without changing their key, by the hash of that key. */
+  readonly renewedCaPems: ReadonlyMap<string, string>;
 }
 
 /** The prefix is outside /registry, so these entries are not Kubernetes resources. */
@@ -57,12 +56,12 @@ const deletePrefix = (prefix: string): RequestOp => ({ kind: "deleteRange", ...p
 /** Reads the rotation from a member's local state, which needs no quorum but may be stale. */
 export function peekRotation(
   valueAt: (key: string) => Uint8Array | undefined,
-  cluster: string,
+  clusterId: string,
 ): Pick<Rotation, "kind" | "phase"> | undefined {
   try {
     const value = valueAt(ROTATION_KEY);
     const rotation = value && (JSON.parse(utf8Text(value)) as Rotation);
-    return rotation?.cluster === cluster ? { kind: rotation.kind, phase: rotation.phase } : undefined;
+    return rotation?.cluster === clusterId ? { kind: rotation.kind, phase: rotation.phase } : undefined;
   } catch {
     // Ignore a malformed value, because any store client can write this key.
     return undefined;
@@ -89,14 +88,14 @@ export class RotationStore {
       new Map(entries.flatMap(({ key, text }) => (key.startsWith(prefix) ? [[key.slice(prefix.length), JSON.parse(text) as T]] : [])));
     const entry = entries.find(({ key }) => key === ROTATION_KEY);
     const rotation = entry && (JSON.parse(entry.text) as Rotation);
-    const cluster = hexId(header.clusterId);
+    const clusterId = hexId(header.clusterId);
     return {
-      cluster,
-      rotation: rotation?.cluster === cluster ? rotation : undefined,
+      clusterId,
+      rotation: rotation?.cluster === clusterId ? rotation : undefined,
       revision: entry?.modRevision ?? 0,
       reports: valuesBelow(REPORTS_PREFIX),
-      deliveries: valuesBelow(DELIVERIES_PREFIX),
-      renewed: valuesBelow(RENEWED_PREFIX),
+      encryptedKeys: valuesBelow(DELIVERIES_PREFIX),
+      renewedCaPems: valuesBelow(RENEWED_PREFIX),
     };
   }
 
@@ -115,7 +114,7 @@ export class RotationStore {
   deliver(lastRead: RotationState, member: string, keys: Sealed): Promise<boolean> {
     return this.#write(lastRead, [put(DELIVERIES_PREFIX + member, keys)]);
   }
-  async shareRenewed(id: string, certPem: string): Promise<void> {
+  async publishRenewedCa(id: string, certPem: string): Promise<void> {
     await this.#etcd.put(this.#context(), put(RENEWED_PREFIX + id, certPem));
   }
 

@@ -29,18 +29,18 @@ export const hasRenewedCa = (dataDir: string): boolean =>
  * Installs the CA certificates that other masters have renewed, and publishes those that were renewed here. Returns
  * true if a local file changed.
  */
-export async function syncRenewedCas(dataDir: string, rotationStore: RotationStore, { renewed }: RotationState): Promise<boolean> {
+export async function syncRenewedCas(dataDir: string, rotationStore: RotationStore, state: RotationState): Promise<boolean> {
   let hasChanged = false;
   for (const { ring, certificate } of listCaCertificates(dataDir)) {
     const id = publicKeyHash(certificate);
-    const published = readBundle(renewed.get(id) ?? "").find(
+    const published = readBundle(state.renewedCaPems.get(id) ?? "").find(
       (candidate) => publicKeyHash(candidate) === id && candidate.verify(certificate.publicKey) && isValidForAtLeast(candidate, 0),
     );
     if (published !== undefined && isNewer(published, certificate)) {
       ring.replaceCertificate(published);
       hasChanged = true;
     } else if (isValidRenewedCa(certificate) && (published === undefined || isNewer(certificate, published))) {
-      await rotationStore.shareRenewed(id, certificate.toString());
+      await rotationStore.publishRenewedCa(id, certificate.toString());
     }
   }
   return hasChanged;

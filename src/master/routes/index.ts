@@ -22,7 +22,7 @@ export function serveRoutes(api: RoutedApi, prefix: string, handle: PathHandler)
     const rights = route.requiredPermissions
       .map(({ verb, group, resource }) => `the verb "${verb}" on "${resource}" in API group "${group}"`)
       .join(" and ");
-    const named = route.orRuleFor === undefined ? "" : `, or a rule for it that begins with "${route.orRuleFor}"`;
+    const named = route.exemptUrlRulePrefix === undefined ? "" : `, or a rule for it that begins with "${route.exemptUrlRulePrefix}"`;
     const refused = `User ${JSON.stringify(user.name)} cannot ${info.verb} path ${JSON.stringify(path)}`;
     throw failure("Forbidden", `forbidden: ${refused}: it also needs ${rights} at the cluster scope${named}`, { details: {} });
   });
@@ -37,11 +37,15 @@ export async function mayUseRoute(api: RoutedApi, request: Request): Promise<boo
 
 async function hasRights(
   { server }: RoutedApi,
-  { requiredPermissions, orRuleFor, orGroup }: Route,
+  { requiredPermissions, exemptUrlRulePrefix, exemptGroup }: Route,
   { user, method, path }: Request,
 ): Promise<boolean> {
-  if (orGroup !== undefined && user.groups.includes(orGroup)) return true;
-  if (orRuleFor !== undefined && (await server.urlsAllowing(user, method, path)).some((url) => url.startsWith(orRuleFor))) return true;
+  if (exemptGroup !== undefined && user.groups.includes(exemptGroup)) return true;
+  if (
+    exemptUrlRulePrefix !== undefined &&
+    (await server.urlsAllowing(user, method, path)).some((url) => url.startsWith(exemptUrlRulePrefix))
+  )
+    return true;
   for (const right of requiredPermissions) if (!(await server.mayEverywhere(user, right))) return false;
   return true;
 }

@@ -151,7 +151,7 @@ export async function startStoppedComponents(dataDir: string, started: StartedPr
   const running = new Set(listLiveProcesses(file).map(({ name }) => name));
   // Each plan describes how to launch the process of one component.
   for (const plan of processPlans(file).filter(({ name }) => !running.has(name))) {
-    const { ready: readyMessage } = plan;
+    const { readyMessage } = plan;
     const component = startProcess({ dataDir, plan, attached: false });
     started.add(plan.name);
     await component.ready.then(

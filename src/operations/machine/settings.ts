@@ -58,7 +58,7 @@ export async function resolveCheckedSettings(dataDir: string, { settings, name, 
   const initialSettings = assertDefined(settings, "a master's settings");
   return resolveMachineSpec(initialSettings, settingsPath(dataDir), {
     masters: [buildMasterSpec(initialSettings, name, address)],
-    last: readLastSpec(dataDir),
+    previousSpec: readLastSpec(dataDir),
   });
 }
 

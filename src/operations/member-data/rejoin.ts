@@ -40,16 +40,16 @@ export interface Rejoined {
 export async function rejoinMember(options: RejoinOptions): Promise<Rejoined> {
   const { dataDir } = options;
   return whileLocked(dataDir, async () => {
-    const { id, clusterId, replaced } = (await findUnstartedMember(options)) ?? (await replaceMember(options));
+    const { id, clusterId, replacedMember } = (await findUnstartedMember(options)) ?? (await replaceMember(options));
     const setAsideDir = moveDataAside(dataDir);
     // A new member normally starts as a learner. This one is to promote itself to a voter once it has caught up.
     await writeIdentity(await createNodeDisk(dataDir), { id, clusterId, wantsVote: true });
-    return { id: hexId(id), clusterId: hexId(clusterId), removedId: replaced && hexId(replaced.id), setAside: setAsideDir };
+    return { id: hexId(id), clusterId: hexId(clusterId), removedId: replacedMember && hexId(replacedMember.id), setAside: setAsideDir };
   });
 }
 
-/** The master's new entry in the cluster's member list. `replaced` is its previous entry, if that was removed. */
-type MemberEntry = MemberAndClusterId & { readonly replaced?: Member | undefined };
+/** The master's new entry in the cluster's member list. `replacedMember` is its previous entry, if that was removed. */
+type MemberEntry = MemberAndClusterId & { readonly replacedMember?: Member | undefined };
 
 /** Finds a member that an interrupted call added but that never started. Its ID is safe to use, because it has never voted. */
 async function findUnstartedMember({ api, master, dataDir, timeoutMs }: RejoinOptions): Promise<MemberEntry | undefined> {

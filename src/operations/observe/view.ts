@@ -75,7 +75,7 @@ const noMasterError = (dataDir: string): OperationError =>
   readMachineFile(dataDir)?.role === "worker"
     ? new OperationError("wrongMachineState", "this machine is a worker", { fix: fixFor("noApi") })
     : new OperationError("wrongMachineState", `the master of ${dataDir} has not started yet`, {
-        fix: findUnfinishedSetup(dataDir)?.fix ?? fixFor("stopped"),
+        fix: findUnfinishedSetup(dataDir)?.fix ?? fixFor("needsStart"),
       });
 
 /** Returns the cluster's state as the processes on this machine report it. */
@@ -90,8 +90,7 @@ export async function withRemoteMembers(dataDir: string, localView: ClusterView)
   const view = await addRemoteStatuses(localView, async (url) =>
     (await import("./remote/index.js")).createStatusFetcher(dataDir, localView.file, onCertTimeError)(url),
   );
-  // `untimelyUrls` lists the members whose TLS certificate has expired or is not yet valid, according to the local clock.
-  return { ...view, untimelyUrls: urlsWithInvalidCertificate };
+  return { ...view, urlsWithInvalidCertificate };
 }
 
 export const observeWholeCluster = async (dataDir: string): Promise<ClusterView> =>

@@ -157,7 +157,7 @@ function saveOwnDataOrAbort(context: RecoveryContext, report: Report<ReplaceEven
 async function saveOwnData(context: RecoveryContext, report: Report<ReplaceEvent>): Promise<string> {
   const { dataDir, machine, localMaster } = context;
   const { path } = await snapshotStoppedMember(toStoppedMaster(context), (chunks, committedRevision) =>
-    saveBackup({ dataDir, name: machine.name, reason: "recovery", chunks, committedRevision, file: { spec: localMaster.spec } }),
+    saveBackup({ dataDir, name: machine.name, reason: "recovery", chunks, committedRevision, clusterFile: { spec: localMaster.spec } }),
   );
   report({ kind: "ownDataSaved", name: machine.name, path });
   return path;

@@ -175,7 +175,7 @@ function resolveMemberSettings({ existing, requested }: PlanInput): RestorePlan 
 
 /** Resolves the settings of a whole cluster as `trimast up` will when it starts that cluster. */
 function resolveClusterSettings({ requested, wantsAutoPorts = false }: PlanInput, previous: RecordedSettings | undefined): RestorePlan {
-  const upOptions = { command: "up", wantsAuto: wantsAutoPorts } as const;
+  const upOptions = { command: "up", wantsAutoPorts } as const;
   const { spec, isFromFile, origin } = requested ?? defaultRequest();
   if (previous === undefined) return { ...resolveSpec({ ...upOptions, requested: spec, isFromFile, inherited: {} }), origin };
 

@@ -70,7 +70,7 @@ async function beginRotation({ rotationStore, state }: StoreSession, kind: Rotat
   const newKeyHashes = Object.fromEntries(keys.map(({ ring, key }) => [ring.name, publicKeyHash(key.keyPem)]));
   const rotation: Rotation = {
     id: randomBytes(ID_BYTES).toString("hex"),
-    cluster: state.cluster,
+    cluster: state.clusterId,
     kind,
     phase: "trust",
     next: newKeyHashes,

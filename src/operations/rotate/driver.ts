@@ -153,15 +153,15 @@ class RotationDriver {
   ): Promise<Exclude<NextAction, { readonly kind: "updateObjects" | "notifyNodes" }>> {
     const { dataDir, until } = this.#options;
     const pendingMasters = await deliverKeys(dataDir, store, rotation);
-    let progress: RotationProgress = { ...rotation, until, masters: pendingMasters, isGraceOver: this.#hasWaited(this.#graceMs()) };
+    let progress: RotationProgress = { ...rotation, lastPhaseToRun: until, pendingMasters, isGraceOver: this.#hasWaited(this.#graceMs()) };
     for (;;) {
       const decision = decideNextAction(progress);
       if (decision.kind === "updateObjects") {
         const pendingObjects = await this.#updateObjects(rotation, decision.objects);
-        progress = { ...progress, objects: pendingObjects };
+        progress = { ...progress, pendingObjects };
       } else if (decision.kind === "notifyNodes") {
         const pendingNodes = await this.#notifyNodes(rotation, decision.nodes);
-        progress = { ...progress, nodes: pendingNodes };
+        progress = { ...progress, pendingNodes };
       } else return decision;
     }
   }
@@ -208,7 +208,7 @@ class RotationDriver {
     if (this.#confirmedAtMs !== undefined) return;
     this.#confirmedAtMs = this.#options.clock.monotonicMs();
     this.#options.report({ kind: "confirmed", phase });
-    if (decision.kind === "grace" && this.#graceMs() > 0) this.#options.report({ kind: "grace", phase, ms: this.#graceMs() });
+    if (decision.kind === "waitForGracePeriod" && this.#graceMs() > 0) this.#options.report({ kind: "grace", phase, ms: this.#graceMs() });
   }
 
   /** Returns whether the current phase has been confirmed for at least this long. */

@@ -28,7 +28,7 @@ export async function deliverKeys(
     pending.push({ name: memberLabel(member), problem: report?.kind === "failed" ? report.problem : undefined });
 
     if (report?.kind !== "needsKeys") continue;
-    const lastRecipientPublicKey = state.deliveries.get(id)?.to;
+    const lastRecipientPublicKey = state.encryptedKeys.get(id)?.to;
     const isAlreadyDelivered = lastRecipientPublicKey === report.publicKey;
     if (isAlreadyDelivered) continue;
     const keys = readNewKeys(dataDir, rotation);

@@ -31,7 +31,7 @@ export function inspectClusterFile(dataDir: string): { readonly file?: ClusterFi
     // `readClusterFile` rebuilds a damaged or missing file in memory, so compare its result with the text on disk.
     if (matchesStoredText(file, text, dataDir)) return { file, finding: soundFinding("configuration", `${path} is intact`) };
     // The advice for a stopped cluster says how to start it, for example "trimast up".
-    const howToStart = advise("stopped", detectClusterKind(dataDir));
+    const howToStart = advise("needsStart", detectClusterKind(dataDir));
     return { file, finding: unsoundFinding("configuration", `${path} is missing or damaged`, `${howToStart}; it is rewritten at startup`) };
   } catch (error) {
     if (error instanceof ClusterFileTooNew)

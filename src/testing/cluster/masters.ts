@@ -166,7 +166,7 @@ export class Masters {
     const store = await openMember(
       slot.files,
       { clock, random, net: this.#net.host(slot.name, clock) },
-      { number: slot.number, of: this.count },
+      { memberNumber: slot.number, memberCount: this.count },
     );
     slot.instance = new MasterInstance(slot.name, store, clock, this.#shared);
     if (this.#isStopped) return this.#kill(slot);

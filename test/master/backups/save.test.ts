@@ -33,7 +33,7 @@ const save = (dataDir: string, backups: string, more: Partial<SaveBackupOptions>
     name: "m1",
     reason: "scheduled",
     chunks: chunksOf(),
-    file: { spec: specOf(backups) },
+    clusterFile: { spec: specOf(backups) },
     time: new Date(++seconds * 1_000),
     ...more,
   });
@@ -104,7 +104,7 @@ test("a master removes what a killed one left, saves none while its data is in d
   const keeper = new BackupScheduler({
     dataDir,
     name: "m1",
-    cluster: specOf("{}"),
+    specAtStartup: specOf("{}"),
     settings: { ...DEFAULT_BACKUPS, intervalMs: 20 },
     source: { snapshot: chunksOf, suspectDataReason: () => doubt },
     host: { clock, log: createNodeLog({ level: "error" }) },

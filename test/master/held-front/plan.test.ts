@@ -19,58 +19,58 @@ const FULL: Partial<MemberLeaseView> = { noSpaceTerm: 3, isLeader: true };
 
 const stories: Readonly<Record<string, readonly (readonly [nowMs: number, view: Partial<MemberLeaseView>, step: Step])[]>> = {
   "a free lease is claimed, and renewed twice a second": [
-    [0, {}, "claim"],
+    [0, {}, "acquireOrRenewLease"],
     [100, of("me"), "wait"],
-    [500, of("me"), "claim"],
+    [500, of("me"), "acquireOrRenewLease"],
   ],
   "another's is claimed when it has not changed for its time": [
-    [0, of("b"), "drop"],
-    [2_000, of("b", 2), "drop"],
-    [4_499, of("b", 2), "drop"],
-    [4_500, of("b", 2), "claim"],
+    [0, of("b"), "removeVip"],
+    [2_000, of("b", 2), "removeVip"],
+    [4_499, of("b", 2), "removeVip"],
+    [4_500, of("b", 2), "acquireOrRenewLease"],
   ],
   "the holder's time counts, not ours": [
-    [0, of("b", 1, 9_000), "drop"],
-    [8_000, of("b", 1, 9_000), "drop"],
+    [0, of("b", 1, 9_000), "removeVip"],
+    [8_000, of("b", 1, 9_000), "removeVip"],
   ],
   "a holder that finds another's lease drops the address": [
-    [0, of("me"), "claim"],
-    [100, of("b", 2), "drop"],
+    [0, of("me"), "acquireOrRenewLease"],
+    [100, of("b", 2), "removeVip"],
   ],
-  "a learner or a sick master claims nothing": [[0, { isEligible: false }, "drop"]],
+  "a learner or a sick master claims nothing": [[0, { isEligible: false }, "removeVip"]],
   "a sick holder drops at once, and releases": [
-    [0, of("me"), "claim"],
-    [50, { ...of("me"), isEligible: false }, "drop"],
-    [500, { ...of("me"), isEligible: false }, "release"],
+    [0, of("me"), "acquireOrRenewLease"],
+    [50, { ...of("me"), isEligible: false }, "removeVip"],
+    [500, { ...of("me"), isEligible: false }, "releaseLease"],
   ],
   "in a full store the leader takes over when the holder must have dropped it": [
-    [0, FULL, "drop"],
-    [2_500, FULL, "confirm"],
+    [0, FULL, "removeVip"],
+    [2_500, FULL, "confirmLeadership"],
     [2_600, FULL, "wait"],
   ],
   "but no follower": [
-    [0, { noSpaceTerm: 3 }, "drop"],
-    [9_000, { noSpaceTerm: 3 }, "drop"],
+    [0, { noSpaceTerm: 3 }, "removeVip"],
+    [9_000, { noSpaceTerm: 3 }, "removeVip"],
   ],
   "the next leader waits too": [
-    [0, { noSpaceTerm: 2 }, "drop"],
-    [9_000, FULL, "drop"],
-    [11_500, FULL, "confirm"],
+    [0, { noSpaceTerm: 2 }, "removeVip"],
+    [9_000, FULL, "removeVip"],
+    [11_500, FULL, "confirmLeadership"],
   ],
   "and so do all when the alarm ends": [
-    [0, { noSpaceTerm: 3 }, "drop"],
-    [9_000, {}, "drop"],
-    [11_500, {}, "claim"],
+    [0, { noSpaceTerm: 3 }, "removeVip"],
+    [9_000, {}, "removeVip"],
+    [11_500, {}, "acquireOrRenewLease"],
   ],
 };
 
 test.each(Object.entries(stories))("%s", (_, story) => {
   let memory = INITIAL_LEASE_STATE;
   const steps = story.map(([nowMs, more]) => {
-    const view: MemberLeaseView = { id: "me", isEligible: true, isLeader: false, lease: undefined, noSpaceTerm: undefined, ...more };
+    const view: MemberLeaseView = { memberId: "me", isEligible: true, isLeader: false, lease: undefined, noSpaceTerm: undefined, ...more };
     memory = updateLeaseState(memory, view, { ...TIMES, nowMs });
     const step = planStep(memory, view, { ...TIMES, nowMs });
-    if (step !== "wait" && step !== "drop") memory = { ...memory, lastRequestMs: nowMs };
+    if (step !== "wait" && step !== "removeVip") memory = { ...memory, lastRequestMs: nowMs };
     return step;
   });
   expect(steps).toEqual(story.map(([, , step]) => step));
@@ -93,14 +93,14 @@ const link = (name: string, cidr: string): NetworkInterface => ({
   cidr: assertDefined(parseCidr(cidr), "a subnet"),
 });
 const LINKS = [link("wide", "10.0.9.9/8"), link("eth0", "10.0.0.1/24"), link("eth0", "10.0.0.100/32"), link("eth1", "fd00::1/64")];
-const MACHINE: MachineInfo = { platform: "linux", links: LINKS, capabilities: 3n << 12n, hasPerl: true };
+const MACHINE: MachineInfo = { platform: "linux", interfaces: LINKS, capabilities: 3n << 12n, hasPerl: true };
 const urls = ["https://10.0.0.2:2380"];
 const masters = [{ name: "m2", clientUrls: urls, advertiseClientUrls: urls, peerUrls: urls, advertisePeerUrls: urls }];
 const check = (host: string, machine: Partial<MachineInfo> = {}) =>
   checkVipOnMachine({ ...MACHINE, ...machine }, { front: `https://${host}:6443`, masters });
 
 test("the front goes to the narrowest subnet, also if an earlier process left it there", () => {
-  expect(["10.0.0.100", "10.1.0.0", "[fd00::100]"].map((host) => check(host).link.name)).toEqual(["eth0", "wide", "eth1"]);
+  expect(["10.0.0.100", "10.1.0.0", "[fd00::100]"].map((host) => check(host).networkInterface.name)).toEqual(["eth0", "wide", "eth1"]);
 });
 
 test.each([

@@ -4,18 +4,18 @@ import { chooseDefaultAddress, findReplacementAddress } from "../../../src/maste
 import { decideJoin } from "../../../src/master/machine/join/admission.js";
 import { parseJoinRequest, validateMachineName } from "../../../src/master/machine/join/protocol.js";
 import { checkRecoveryIsSafe } from "../../../src/master/machine/recovery.js";
-import { isPromotionOrDemotionPossible, nextRoleChange, type VoterState } from "../../../src/master/machine/votes.js";
+import { isPromotionOrDemotionPossible, nextRoleChange, type ObservedMember } from "../../../src/master/machine/votes.js";
 import { renderUnit } from "../../../src/operations/service/systemd.js";
 import { IS_WINDOWS } from "../../kit/systems.js";
 
 describe("votes", () => {
   /** `L` leads, `V` votes, `l` learns. After it: `-` silent, `~` behind, `x` not run by `serve`. Ids count from 1. */
-  const seatsOf = (text: string): VoterState[] =>
+  const seatsOf = (text: string): ObservedMember[] =>
     text.split(" ").map(([role, mark], at) => ({
       id: BigInt(at + 1),
       isLearner: role === "l",
       isLeader: role === "L",
-      state: mark === "-" ? "silent" : mark === "~" ? "behind" : "ready",
+      state: mark === "-" ? "unreachable" : mark === "~" ? "behind" : "ready",
       canPromoteOrDemoteItself: mark !== "x" && mark !== "-",
     }));
 
@@ -72,7 +72,7 @@ describe("admission", () => {
   const MEMBERS = [member(1, "a"), member(2, "silent"), member(3, "")];
   test.each([
     ["a new machine", { name: "n", peerUrl: "at9" }, "add"],
-    ["a member that is listed", { name: "a", peerUrl: "at9", memberId: "1" }, "member"],
+    ["a member that is listed", { name: "a", peerUrl: "at9", memberId: "1" }, "alreadyMember"],
     ["the name of a running master", { name: "a", peerUrl: "at1", memberId: "7" }, "refuse"],
     ["the name of a silent master", { name: "silent", peerUrl: "at9" }, "add 2"],
     ["a silent master's address under another name", { name: "n", peerUrl: "at2" }, "refuse"],
@@ -81,7 +81,7 @@ describe("admission", () => {
     ["both", { name: "silent", peerUrl: "at3" }, "add 2 3"],
   ])("%s", (_, candidate, expected) => {
     const admission = decideJoin({ ...candidate, peerUrls: [candidate.peerUrl] }, MEMBERS, (name) => name === "silent");
-    expect([admission.kind, ...(admission.kind === "add" ? admission.replaced.map(({ id }) => id) : [])].join(" ")).toBe(expected);
+    expect([admission.kind, ...(admission.kind === "add" ? admission.membersToRemove.map(({ id }) => id) : [])].join(" ")).toBe(expected);
   });
   test("a full cluster takes only replacements", () => {
     const nine = Array.from({ length: 9 }, (_, at) => member(at + 1, `m${at + 1}`));

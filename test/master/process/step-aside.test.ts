@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import { getOwnEndpoint } from "../../../src/master/process/api/api.js";
 import {
-  ACCEPT_SLOW_MASTER_AFTER_MS,
-  ACCEPT_SLOW_MASTER_MS_MAX,
   DISK_GRACE_MS,
+  FAST_MASTER_WAIT_MS,
+  FAST_MASTER_WAIT_MS_MAX,
   NO_QUORUM_WATCH_LIFETIME_MS,
   OTHERS_UNKNOWN_WATCH_LIFETIME_MS,
   type OtherMastersState,
@@ -31,7 +31,7 @@ function master(others: OtherMastersState) {
     host: { clock, log: silent },
     probeOtherMasters: async (path) => {
       world.asked++;
-      return world.areSlow && path.includes("unlessSlow") ? "none" : world.others;
+      return world.areSlow && path.includes("unlessSlow") ? "noneReady" : world.others;
     },
     stepAside: (why) => acts.push(`aside ${why}`),
     resumeServing: () => acts.push("back"),
@@ -61,7 +61,7 @@ test.each([
 ] as const)("while the others are slow too, a master that is %s at first does %j", async (sickness, expected) => {
   const { acts, world, become, clock } = master("ready");
   world.areSlow = true;
-  await become(sickness, (ACCEPT_SLOW_MASTER_AFTER_MS[sickness] ?? 2_000) - 1_000);
+  await become(sickness, (FAST_MASTER_WAIT_MS[sickness] ?? 2_000) - 1_000);
   expect(acts).toEqual(expected);
   await clock.advance(2_000);
   expect(acts.at(-1)).toBe(`aside ${sickness}`);
@@ -70,7 +70,7 @@ test.each([
 test("a master whose reason keeps changing does not wait longer for a fast master", async () => {
   const { acts, world, become } = master("ready");
   world.areSlow = true;
-  for (let elapsedMs = 0; elapsedMs <= ACCEPT_SLOW_MASTER_MS_MAX; elapsedMs += 4_000) {
+  for (let elapsedMs = 0; elapsedMs <= FAST_MASTER_WAIT_MS_MAX; elapsedMs += 4_000) {
     expect(acts).toEqual([]);
     await become("diskStalled", 3_000);
     await become("behind", 1_000);
@@ -81,13 +81,13 @@ test("a master whose reason keeps changing does not wait longer for a fast maste
 test("it serves again when the last ready master fails", async () => {
   const { acts, world, become, clock } = master("ready");
   await become("behind", 1);
-  world.others = "none";
+  world.others = "noneReady";
   await clock.advance(2 * PROBE_INTERVAL_MS);
   expect(acts).toEqual(["aside behind", "back"]);
 });
 
 test("without any quorum it goes on, and ends watches as late as kube-apiserver", async () => {
-  const { acts, become, clock } = master("none");
+  const { acts, become, clock } = master("noneReady");
   await become("noLeader", NO_QUORUM_WATCH_LIFETIME_MS - 1_000);
   expect(acts).toEqual([]);
   await clock.advance(2_000);
@@ -95,13 +95,13 @@ test("without any quorum it goes on, and ends watches as late as kube-apiserver"
 });
 
 test("if it reaches no other master, it sends clients away but refuses none", async () => {
-  const { acts, become } = master("unknown");
+  const { acts, become } = master("inconclusive");
   await become("noLeader", OTHERS_UNKNOWN_WATCH_LIFETIME_MS + 1_000);
   expect(acts).toEqual(["goaway", "end watches"]);
 });
 
 test("one slow write, and any sickness of the only master, cost clients nothing", async () => {
-  const [brief, alone] = [master("ready"), master("alone")];
+  const [brief, alone] = [master("ready"), master("noOtherMasters")];
   await brief.become("diskStalled", DISK_GRACE_MS - 1);
   await brief.become(undefined, 60_000);
   await alone.become("diskStalled", 60_000);

@@ -14,11 +14,9 @@ export interface JoinCandidate {
 
 /** The decision on a join request. */
 export type JoinDecision =
-  /** The machine is already a member, so the member list does not change. */
-  | { readonly kind: "member"; readonly member: Member }
-  /** The machine is to be added, after the members in `replaced` have been removed. */
-  | { readonly kind: "add"; readonly replaced: readonly Member[] }
-  /** The request is rejected. `why` is the error message. */
+  | { readonly kind: "alreadyMember"; readonly member: Member }
+  /** The machine replaces the members that have its name or its peer URL, so those must be removed first. */
+  | { readonly kind: "add"; readonly membersToRemove: readonly Member[] }
   | { readonly kind: "refuse"; readonly why: string };
 
 export const hasPeerUrl = (member: Member, peerUrls: readonly string[]): boolean => member.peerUrls.some((url) => peerUrls.includes(url));
@@ -30,10 +28,12 @@ export const hasPeerUrl = (member: Member, peerUrls: readonly string[]): boolean
 export function decideJoin(candidate: JoinCandidate, members: readonly Member[], isDisconnected: (name: string) => boolean): JoinDecision {
   const { name, peerUrls, memberId } = candidate;
   const sameId = members.find((m) => hexId(m.id) === memberId);
-  if (sameId !== undefined) return { kind: "member", member: sameId };
+  if (sameId !== undefined) return { kind: "alreadyMember", member: sameId };
+
   const sameName = members.find((m) => m.name === name);
   if (sameName !== undefined && !isDisconnected(name))
     return { kind: "refuse", why: `a master named ${name} is running at ${sameName.peerUrls.join()}: choose another --name` };
+
   // A member without a name never started, so it is left over from an interrupted join and may be replaced.
   const sameAddress = members.find((m) => m !== sameName && hasPeerUrl(m, peerUrls));
   if (sameAddress !== undefined && sameAddress.name !== "")
@@ -41,8 +41,9 @@ export function decideJoin(candidate: JoinCandidate, members: readonly Member[],
       kind: "refuse",
       why: `${sameAddress.name} has the address ${sameAddress.peerUrls.join()}: join with --name ${sameAddress.name}, or trimast remove ${sameAddress.name} first`,
     };
-  const replaced = [sameName, sameAddress].filter((m) => m !== undefined);
-  if (members.length - replaced.length >= MASTERS_MAX)
+
+  const membersToRemove = [sameName, sameAddress].filter((m) => m !== undefined);
+  if (members.length - membersToRemove.length >= MASTERS_MAX)
     return { kind: "refuse", why: `the cluster has ${MASTERS_MAX} masters, which is the maximum: join with --worker` };
-  return { kind: "add", replaced };
+  return { kind: "add", membersToRemove };
 }

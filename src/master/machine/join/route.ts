@@ -1,10 +1,9 @@
-import { createHash } from "node:crypto";
 import { type MasterSettings, readClusterFile, readMachineFile } from "../../../cluster/directory/index.js";
 import * as CLUSTER_LIMITS from "../../../cluster/limits/index.js";
 import { sharedKeys } from "../../../cluster/pki/index.js";
 import type { Links } from "../../../cluster/processes/index.js";
 import { type Node, RESOURCES } from "../../../kube/api/index.js";
-import { isConflict, type RestClient, retryOnUnknownOutcome } from "../../../kube/client/index.js";
+import type { RestClient } from "../../../kube/client/index.js";
 import { badRequest, failure } from "../../../kube/meta/index.js";
 import { hexId, omitUndefined, utf8Text } from "../../../lib/base/index.js";
 import type { Log } from "../../../lib/host/index.js";
@@ -12,6 +11,7 @@ import { type EtcdApi, EtcdError } from "../../../store/etcd/api/index.js";
 import { httpsUrl } from "../address.js";
 import { addJoiningMember, JoinRejectedError } from "../membership-changes.js";
 import { deriveMasterSettings, readSettingsText } from "../settings.js";
+import { consumeToken, NEW_TOKEN_ADVICE, verifyMasterToken } from "./master-token.js";
 import { ignoreNotFound, isNameBound } from "./node-names.js";
 import {
   type JoinRequest,
@@ -20,7 +20,7 @@ import {
   parseJoinRequest,
   type WorkerJoinResponse,
 } from "./protocol.js";
-import { TOKEN_KEYS, TOKEN_SECRETS, type TokenSecret, tokenField, verifyMasterProof } from "./token.js";
+import type { TokenSecret } from "./token.js";
 
 // This is the server side of `trimast join`. For a worker, it checks the name and returns the node settings. A new
 // master (control-plane member) must present a single-use master token. It is added to the store as a learner, and
@@ -37,7 +37,6 @@ export interface JoinDependencies {
 }
 
 const BOOTSTRAP_USER = "system:bootstrap:";
-const NEW_TOKEN_ADVICE = "run trimast token create on a master";
 
 /** Handles a request to JOIN_PATH that the API has authenticated and authorized. Throws StatusError. */
 export async function handleJoin(deps: JoinDependencies, user: string, body: Uint8Array): Promise<MasterJoinResponse | WorkerJoinResponse> {
@@ -45,15 +44,15 @@ export async function handleJoin(deps: JoinDependencies, user: string, body: Uin
   if (request === undefined) throw badRequest("the request to join is malformed");
   if (!user.startsWith(BOOTSTRAP_USER)) throw failure("Forbidden", `joining requires a token: ${NEW_TOKEN_ADVICE}`);
   if (request.role === "worker") return admitWorker(deps, request);
-  const secret = await verifyMasterToken(deps, user.slice(BOOTSTRAP_USER.length), request);
+
+  const tokenId = user.slice(BOOTSTRAP_USER.length);
+  const secret = await verifyMasterToken(deps, tokenId, request);
   const settings = readMachineFile(deps.dataDir)?.settings ?? settingsFromClusterFile(deps.dataDir);
   const membership = await admitMaster(deps, { request, secret, peerUrl: httpsUrl(request.address, settings.ports.peer) });
-  // The response has the configuration in three forms:
-  // - `settings` holds the values that all masters share, such as the ports and the TLS options.
-  // - `settingsFile` is the text of settings.yaml, which the operator edits.
-  // - `specInForce` is the cluster spec that this master is running with. It differs from settings.yaml if that file was edited after
-  //   the master started.
-  const [settingsFile, specInForce] = [readSettingsText(deps.dataDir), readClusterFile(deps.dataDir)?.spec];
+
+  // The operator may have edited settings.yaml since this master started, so the spec that it is running with is sent too.
+  const settingsFile = readSettingsText(deps.dataDir);
+  const specInForce = readClusterFile(deps.dataDir)?.spec;
   return { ...membership, settings, ...omitUndefined({ settingsFile, specInForce }), keys: sharedKeys(deps.dataDir) };
 }
 
@@ -68,10 +67,9 @@ function parseJson(body: Uint8Array): unknown {
 /** Derives the settings from cluster.json, for a cluster that was not set up with `trimast init`. */
 function settingsFromClusterFile(dataDir: string): MasterSettings {
   const spec = readClusterFile(dataDir)?.spec;
-  const settings = spec === undefined ? "its cluster.json is missing" : deriveMasterSettings(spec);
-  // A string is the reason why the settings cannot be derived.
-  if (typeof settings === "string") throw failure("Conflict", `this cluster does not accept more masters: ${settings}`);
-  return settings;
+  const settingsOrReason = spec === undefined ? "its cluster.json is missing" : deriveMasterSettings(spec);
+  if (typeof settingsOrReason === "string") throw failure("Conflict", `this cluster does not accept more masters: ${settingsOrReason}`);
+  return settingsOrReason;
 }
 
 async function admitWorker(deps: JoinDependencies, request: JoinRequest): Promise<WorkerJoinResponse> {
@@ -90,8 +88,10 @@ async function throwIfNodeIsRunning(deps: JoinDependencies, { name, address }: J
   if (node === undefined) return;
   const isReady = node.status?.conditions?.some(({ type, status }) => type === "Ready" && status === "True") === true;
   const nodeAddresses = node.status?.addresses?.filter(({ type }) => type === "InternalIP").map((nodeAddress) => nodeAddress.address) ?? [];
-  if (isReady && !nodeAddresses.includes(address) && !(await isStaleAfterRecovery(deps, node)))
-    throw failure("Conflict", `a node named ${name} is running at ${nodeAddresses.join()}: choose another --name`);
+  const isSameMachine = nodeAddresses.includes(address);
+  if (!isReady || isSameMachine) return;
+  if (await isStaleAfterRecovery(deps, node)) return;
+  throw failure("Conflict", `a node named ${name} is running at ${nodeAddresses.join()}: choose another --name`);
 }
 
 /**
@@ -101,7 +101,8 @@ async function throwIfNodeIsRunning(deps: JoinDependencies, { name, address }: J
 async function isStaleAfterRecovery({ client, etcd }: JoinDependencies, node: Node): Promise<boolean> {
   const lease = await client.resource(RESOURCES.leases, "kube-node-lease").get(node.metadata.name).catch(ignoreNotFound);
   const { header } = await etcd.status({});
-  return header.revision - Number((lease ?? node).metadata.resourceVersion) >= CLUSTER_LIMITS.RESTORE_REVISION_BUMP;
+  const lastHeartbeatRevision = Number((lease ?? node).metadata.resourceVersion);
+  return header.revision - lastHeartbeatRevision >= CLUSTER_LIMITS.RESTORE_REVISION_BUMP;
 }
 
 async function throwIfNameIsWorker(deps: JoinDependencies, request: MasterJoinRequest): Promise<void> {
@@ -110,44 +111,6 @@ async function throwIfNameIsWorker(deps: JoinDependencies, request: MasterJoinRe
   if (await isNameBound(deps.client, name))
     throw failure("Conflict", `${name} is a worker: choose another --name, or run trimast remove ${name} first`);
   await throwIfNodeIsRunning(deps, request);
-}
-
-const secretPath = (name: string): string => `/api/v1/namespaces/${TOKEN_SECRETS.namespace}/secrets/${name}`;
-/**
- * The joining machine claims a single-use token by sending a random value, the retry secret, in the request's `claim` field. It can
- * later retry with the same token by sending the same value. The token's Secret stores only a hash (under TOKEN_KEYS.claim), because
- * users who can read the Secret must not be able to join.
- */
-const hashRetrySecret = ({ claim, name }: MasterJoinRequest): string => createHash("sha256").update(`${name} ${claim}`).digest("hex");
-
-async function verifyMasterToken({ client, dataDir }: JoinDependencies, id: string, request: MasterJoinRequest): Promise<TokenSecret> {
-  const secret = await client.json<TokenSecret>({ method: "GET", path: secretPath(`${TOKEN_SECRETS.prefix}${id}`) });
-  // `request.proof` is the last part of a master token: an HMAC that only an existing master can compute.
-  const proofInput = { bearer: `${id}.${tokenField(secret, "token-secret")}`, expiration: tokenField(secret, "expiration") };
-  if (!verifyMasterProof(dataDir, proofInput, request.proof))
-    throw failure("Forbidden", `the token ${id} is not valid for masters: ${NEW_TOKEN_ADVICE}`);
-  // The stored hash is "" until a machine has used the token.
-  const isUnusedOrOwnRetry = [hashRetrySecret(request), ""].includes(tokenField(secret, TOKEN_KEYS.claim));
-  if (!isUnusedOrOwnRetry)
-    throw failure("Forbidden", `the token ${id} was used by ${tokenField(secret, TOKEN_KEYS.usedBy)}: ${NEW_TOKEN_ADVICE}`);
-  return secret;
-}
-
-/** Marks the token as used by this machine. If two machines use the same token, the second gets a conflict here. */
-async function consumeToken({ client }: JoinDependencies, secret: TokenSecret, request: MasterJoinRequest): Promise<void> {
-  const { name, resourceVersion } = secret.metadata;
-  const stringData = { [TOKEN_KEYS.usedBy]: request.name, [TOKEN_KEYS.claim]: hashRetrySecret(request) };
-  const body = { metadata: { resourceVersion }, stringData };
-  await retryOnUnknownOutcome(async (isRetry) => {
-    try {
-      await client.json({ method: "PATCH", path: secretPath(name), contentType: "application/merge-patch+json", body });
-    } catch (error) {
-      if (!isRetry || !isConflict(error)) throw error;
-      // The conflict may have been caused by this machine's own earlier attempt.
-      const current = await client.json<TokenSecret>({ method: "GET", path: secretPath(name) });
-      if (tokenField(current, TOKEN_KEYS.claim) !== hashRetrySecret(request)) throw error;
-    }
-  });
 }
 
 interface MasterAdmission {
@@ -160,25 +123,27 @@ type AdmissionResult = Pick<MasterJoinResponse, "isMember" | "hasReplaced" | "me
 async function admitMaster(deps: JoinDependencies, { request, secret, peerUrl }: MasterAdmission): Promise<AdmissionResult> {
   const { etcd, links, log } = deps;
   let isTokenConsumed = false;
-  // `addJoiningMember` calls this before it changes the membership. `isNewName` is true if no member has this name yet.
+  // This runs before each attempt to change the membership.
   const approve = async (isNewName: boolean): Promise<void> => {
     if (isNewName) await throwIfNameIsWorker(deps, request);
-    if (!isTokenConsumed) await consumeToken(deps, secret, request);
+    if (!isTokenConsumed) await consumeToken(deps.client, secret, request);
     isTokenConsumed = true;
   };
   const addition = addJoiningMember({ ...request, peerUrls: [peerUrl] }, { etcd, approve, isDisconnected: (name) => links.isDown(name) });
-  const { id, clusterId, members, replaced } = await addition.catch((error: unknown) => {
-    if (error instanceof JoinRejectedError) throw failure("Conflict", error.message);
-    if (!(error instanceof EtcdError)) throw error;
-    const why = error.code === "unhealthy" ? "a voting master is down: start it, or run trimast remove NAME first" : error.message;
-    throw failure("Conflict", `the cluster cannot add a master now: ${why}`);
-  });
+  const { id, clusterId, members, replacedMember } = await addition.catch(rethrowAsConflict);
+
   // A machine that has a member's data sends that member's ID. If the cluster still lists it, nothing was added.
   const wasAlreadyMember = hexId(id) === request.memberId;
-  // `replaced` is an earlier member with the same name, which was removed to make room for this one.
-  const hasReplaced = replaced !== undefined;
+  const hasReplaced = replacedMember !== undefined;
   if (!wasAlreadyMember)
     log.info("a master joins as a learner", { name: request.name, url: peerUrl, id: hexId(id), replaces: hasReplaced });
   const masters = members.map(({ name, peerUrls, clientUrls }) => ({ name, peerUrls, clientUrls }));
   return { isMember: wasAlreadyMember, hasReplaced, masters, memberId: hexId(id), clusterId: hexId(clusterId) };
+}
+
+function rethrowAsConflict(error: unknown): never {
+  if (error instanceof JoinRejectedError) throw failure("Conflict", error.message);
+  if (!(error instanceof EtcdError)) throw error;
+  const why = error.code === "unhealthy" ? "a voting master is down: start it, or run trimast remove NAME first" : error.message;
+  throw failure("Conflict", `the cluster cannot add a master now: ${why}`);
 }

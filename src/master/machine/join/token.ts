@@ -22,10 +22,10 @@ export function parseJoinToken(text: string): JoinToken | undefined {
 }
 
 /**
- * Data keys that Trimast adds to the Secret of a bootstrap token. A joining machine generates a random value, and `claim`
- * holds its hash, so that only that machine can use the token again to retry its join.
+ * Data keys that Trimast adds to the Secret of a bootstrap token. A joining machine generates a random retry secret, whose hash is
+ * stored here, so that only that machine can use the token again to retry its join.
  */
-export const TOKEN_KEYS = { role: "trimast-role", usedBy: "trimast-used-by", claim: "trimast-claim" } as const;
+export const TOKEN_KEYS = { role: "trimast-role", usedBy: "trimast-used-by", retrySecretHash: "trimast-claim" } as const;
 /** The namespace, name prefix and type of the Secrets in which Kubernetes stores bootstrap tokens. */
 export const TOKEN_SECRETS = { namespace: "kube-system", prefix: "bootstrap-token-", type: "bootstrap.kubernetes.io/token" } as const;
 

@@ -40,21 +40,22 @@ export class OtherMasters {
     this.#options = options;
   }
 
-  /**
-   * Requests a readiness endpoint (`path`, such as "/readyz") from the other masters. Resolves with "ready" if one of them is ready,
-   * "none" if all respond and none is ready, "unknown" if none is ready and some do not respond, and "alone" if there are no other
-   * masters.
-   */
+  /** Requests a readiness endpoint, such as "/readyz", from the other masters. */
   async probe(path: string): Promise<OtherMastersState> {
     const { configuredUrls, tls } = this.#options;
     const servers = [...new Set([...configuredUrls, ...(await this.#readEndpointUrls())])];
-    if (servers.length === 0) return "alone";
+    if (servers.length === 0) return "noOtherMasters";
     // Each request costs a TLS handshake, so first probe only the master that was ready last time.
-    if (this.#lastReadyUrl !== undefined && (await findReady([this.#lastReadyUrl], tls, path)).ready !== undefined) return "ready";
-    const { ready, silent: unresponsive } = await findReady(servers, tls, path);
-    this.#lastReadyUrl = ready;
-    if (ready !== undefined) return "ready";
-    return unresponsive.length > 0 ? "unknown" : "none";
+    if (this.#lastReadyUrl !== undefined) {
+      const result = await findReady([this.#lastReadyUrl], tls, path);
+      if (result.ready !== undefined) return "ready";
+    }
+
+    const result = await findReady(servers, tls, path);
+    this.#lastReadyUrl = result.ready;
+    if (result.ready !== undefined) return "ready";
+    const haveAllResponded = result.silent.length === 0;
+    return haveAllResponded ? "noneReady" : "inconclusive";
   }
 
   /** Runs `work` with a client of the master that was most recently ready. Does nothing if there is none. */

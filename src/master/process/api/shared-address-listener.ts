@@ -23,9 +23,10 @@ export interface SharedAddressOptions {
 }
 
 /**
- * Manages this master's listener on the API address that all masters share. The configuration (`spec.front`) and the log call it the
- * front address. If the masters run on one machine, they inherit the same listening socket and all accept on it. Otherwise only one
- * master at a time can bind the address. An unhealthy master suspends its listener, so that clients reach a healthy one.
+ * Manages this master's listener on the front address: the one API address that all masters share. An unhealthy master suspends its
+ * listener, so that clients reach a healthy one. There are two modes:
+ * - Masters on one machine inherit the same listening socket, and all accept on it. A suspended master stops accepting.
+ * - Otherwise each master keeps trying to bind the address, and only one succeeds at a time. A suspended master closes its socket.
  */
 export class SharedAddressListener {
   readonly #options: SharedAddressOptions;
@@ -48,13 +49,15 @@ export class SharedAddressListener {
   setSuspended(isSuspended: boolean): void {
     const { fd, host } = this.#options;
     this.#isSuspended = isSuspended;
-    if (fd === undefined) {
-      if (isSuspended) host.clock.after(RELEASE_GRACE_MS, () => this.#closeIfSuspended());
-      else this.#bindWithRetry();
-      return;
+    const isInherited = fd !== undefined;
+    if (isInherited) {
+      const hasFailed = this.#listener?.setAccepting(!isSuspended) === false;
+      if (hasFailed) host.log.error(`cannot ${isSuspended ? "stop" : "resume"} accepting at the front address`);
+    } else if (isSuspended) {
+      host.clock.after(RELEASE_GRACE_MS, () => this.#closeIfSuspended());
+    } else {
+      this.#bindWithRetry();
     }
-    const hasFailed = this.#listener?.setAccepting(!isSuspended) === false;
-    if (hasFailed) host.log.error(`cannot ${isSuspended ? "stop" : "resume"} accepting at the front address`);
   }
 
   async #listenOnInherited(fd: number): Promise<void> {
@@ -75,7 +78,9 @@ export class SharedAddressListener {
    */
   #bindWithRetry(): void {
     const { api, address, host, onSocketChanged } = this.#options;
-    if (address === undefined || this.#isStopped || this.#isSuspended || this.#isBinding || this.#listener !== undefined) return;
+    if (address === undefined || this.#isStopped || this.#isSuspended) return;
+    if (this.#isBinding || this.#listener !== undefined) return;
+
     this.#isBinding = true;
     const needsDnsLookup = isIP(address.host) === 0 && address.host !== "localhost";
     const retryMs = needsDnsLookup ? CLUSTER_LIMITS.FRONT_NAME_RETRY_MS : CLUSTER_LIMITS.FRONT_RETRY_MS;

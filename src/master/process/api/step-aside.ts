@@ -1,9 +1,11 @@
 import { DelayedTask, type Host, type Timer } from "../../../lib/host/index.js";
 import type { MemberHealth, Sickness } from "../../../store/etcd/member/index.js";
 
-// A master (control-plane process) contains an API server and a member of the etcd-compatible store. This file decides when a master
-// with an unhealthy member sends its API clients to another master. `health.sickness` is the reason why the member is unhealthy, such
-// as "noLeader", or undefined while it is healthy. The member is "slow" if its latencies have recently come close to the health limits.
+// A master (control-plane process) contains an API server and a member of the etcd-compatible store. While the member is sick (it has
+// no leader, lags behind, or its disk has stalled), the master probes /readyz of the other masters, and acts on the result:
+//
+// - If another master is ready, this API server steps aside: it stops serving, so that its clients reconnect to the other one.
+// - Otherwise it keeps serving, but ends its watches periodically, so that clients can look for a healthier server.
 
 /** Interval between rounds of readiness probes of the other masters. Only an unhealthy master sends them. */
 export const PROBE_INTERVAL_MS = 250;
@@ -22,26 +24,22 @@ export const OTHERS_UNKNOWN_WATCH_LIFETIME_MS = 5_000;
  */
 export const NO_QUORUM_WATCH_LIFETIME_MS = 30_000;
 
-/** A master that has been unhealthy for this long accepts any ready master, even if the reason has changed in between. */
-export const ACCEPT_SLOW_MASTER_MS_MAX = 30_000;
-
 /**
- * For this long, an unhealthy master hands its clients only to a master that is ready and not slow. Afterwards, any ready master will do.
- *
- * The keys are reasons for being unhealthy: the member lags behind the leader, or its disk has stalled. For all other reasons, any
- * ready master is accepted immediately. The time is shorter for the disk, because a stall of several seconds indicates a hanging
- * write rather than high load, and then even a slow master serves clients better.
+ * When all masters are overloaded, one of them often happens to be ready, but moving clients to it would only add work. So if its
+ * sickness may be due to load, a master at first steps aside only for a fast master: one whose latencies have recently been well within
+ * the health limits. After this time at the latest, any ready master will do.
  */
-export const ACCEPT_SLOW_MASTER_AFTER_MS: Readonly<Partial<Record<Sickness, number>>> = {
-  behind: ACCEPT_SLOW_MASTER_MS_MAX,
+export const FAST_MASTER_WAIT_MS_MAX = 30_000;
+
+/** How long to wait for a fast master, for each sickness that may be due to load. */
+export const FAST_MASTER_WAIT_MS: Readonly<Partial<Record<Sickness, number>>> = {
+  behind: FAST_MASTER_WAIT_MS_MAX,
+  // A longer stall indicates a hanging write rather than load, and then even a slow master serves clients better.
   diskStalled: 4_000,
 };
 
-/**
- * The result of probing the other masters. `ready` means that at least one is ready, `none` that each is down or not ready,
- * `unknown` that none is ready and some did not respond, and `alone` that there are no others.
- */
-export type OtherMastersState = "ready" | "none" | "unknown" | "alone";
+/** The result of probing the other masters. It is inconclusive if none reported that it is ready, but some did not respond. */
+export type OtherMastersState = "ready" | "noneReady" | "inconclusive" | "noOtherMasters";
 
 export interface StepAsideOptions {
   readonly health: MemberHealth;
@@ -54,26 +52,26 @@ export interface StepAsideOptions {
   readonly promptReconnect: (what: { readonly endsWatches: boolean }) => void;
 }
 
-/**
- * Decides when a master's API server "steps aside", that is, stops serving so that its clients reconnect to another
- * master. It does so only while its store member is unhealthy and another master is ready. Otherwise it keeps serving,
- * but ends watches periodically so that clients can look for a healthier server.
- */
+/** An uninterrupted period in which the member is sick, possibly for changing reasons. */
+interface Outage {
+  readonly beganMs: number;
+  watchesEndedMs: number;
+  goawayTimer: Timer | undefined;
+}
+
 export class StepAside {
   readonly #options: StepAsideOptions;
   readonly #probeTask: DelayedTask;
   readonly #observer: { stop(): void };
-  /** The state of the current period of bad health, or undefined while the member is healthy. */
-  #outage: { readonly beganMs: number; watchesEndedMs: number; goawayTimer: Timer | undefined } | undefined;
+  #outage: Outage | undefined;
   #healthChangedMs = 0;
   #isAside = false;
 
   constructor(options: StepAsideOptions) {
     this.#options = options;
     const { clock, log } = options.host;
-    const failed = ({ message }: Error): void => log.error("cannot step aside", { why: message });
-    // The task runs again after `rerunDelayMs` if it fails or resolves with false.
-    this.#probeTask = new DelayedTask({ clock, onError: failed, rerunDelayMs: PROBE_INTERVAL_MS, run: () => this.#probeOthers() });
+    const onError = ({ message }: Error): void => log.error("cannot step aside", { why: message });
+    this.#probeTask = new DelayedTask({ clock, onError, rerunDelayMs: PROBE_INTERVAL_MS, run: () => this.#probeOthers() });
     this.#observer = options.health.onChange(() => this.#onHealthChanged());
     this.#onHealthChanged();
   }
@@ -99,40 +97,45 @@ export class StepAside {
     this.#outage = undefined;
   }
 
-  /** Resolves with false if the probe must be repeated. */
+  /** Resolves with true if probing is finished, and with false if the task must repeat it. */
   async #probeOthers(): Promise<boolean> {
     const { health, host, probeOtherMasters, promptReconnect } = this.#options;
     const outage = this.#outage;
     if (outage === undefined) return true;
+
     outage.goawayTimer ??= host.clock.after(GOAWAY_DELAY_MS, () => promptReconnect({ endsWatches: false }));
-    // With `unlessSlow`, a master reports that it is ready only if it has not been slow recently.
-    const others = await probeOtherMasters(this.#needsFastMaster(outage.beganMs) ? "/readyz?unlessSlow" : "/readyz");
+    const others = await probeOtherMasters(this.#needsFastMaster(outage) ? "/readyz?unlessSlow" : "/readyz");
+    // The member may have recovered during the probe.
     if (outage !== this.#outage || health.sickness === undefined) return true;
-    if (others !== "unknown") outage.goawayTimer.cancel();
-    if (others === "alone") return true;
+    if (others !== "inconclusive") outage.goawayTimer.cancel();
+    if (others === "noOtherMasters") return true;
+
     const nowMs = host.clock.monotonicMs();
     if (others === "ready") {
+      // Stepping aside ends the watches too.
       outage.watchesEndedMs = nowMs;
       this.#stepAside(health.sickness);
-      return false;
+    } else {
+      this.#resumeServing("no other master is ready");
+      this.#endWatchesIfDue(outage, others, nowMs);
     }
-    this.#resumeServing("no other master is ready");
-    const watchLifetimeMs = others === "unknown" ? OTHERS_UNKNOWN_WATCH_LIFETIME_MS : NO_QUORUM_WATCH_LIFETIME_MS;
-    if (nowMs - outage.watchesEndedMs < watchLifetimeMs) return false;
-    outage.watchesEndedMs = nowMs;
-    promptReconnect({ endsWatches: true });
     return false;
   }
 
-  /**
-   * Returns true if only a master that has not been slow recently may take over. When all masters are overloaded, one of them
-   * often happens to be ready, but moving clients to it would only add work.
-   */
-  #needsFastMaster(unhealthySinceMs: number): boolean {
+  #endWatchesIfDue(outage: Outage, others: OtherMastersState, nowMs: number): void {
+    const watchLifetimeMs = others === "inconclusive" ? OTHERS_UNKNOWN_WATCH_LIFETIME_MS : NO_QUORUM_WATCH_LIFETIME_MS;
+    if (nowMs - outage.watchesEndedMs < watchLifetimeMs) return;
+    outage.watchesEndedMs = nowMs;
+    this.#options.promptReconnect({ endsWatches: true });
+  }
+
+  #needsFastMaster(outage: Outage): boolean {
     const { health, host } = this.#options;
-    const acceptSlowAfterMs = (health.sickness && ACCEPT_SLOW_MASTER_AFTER_MS[health.sickness]) ?? 0;
-    const deadlineMs = Math.min(this.#healthChangedMs + acceptSlowAfterMs, unhealthySinceMs + ACCEPT_SLOW_MASTER_MS_MAX);
-    return !this.#isAside && host.clock.monotonicMs() < deadlineMs;
+    if (this.#isAside || health.sickness === undefined) return false;
+    const waitMs = FAST_MASTER_WAIT_MS[health.sickness] ?? 0;
+    const nowMs = host.clock.monotonicMs();
+    // The wait begins again when the sickness changes, so the outage as a whole has a limit too.
+    return nowMs < this.#healthChangedMs + waitMs && nowMs < outage.beganMs + FAST_MASTER_WAIT_MS_MAX;
   }
 
   #stepAside(why: Sickness): void {

@@ -50,8 +50,7 @@ export function buildGuardDependencies(context: MasterStartContext, options: Gua
     // The guard uses these dependencies to inspect the member's WAL and backend without starting the member.
     createScanDeps: ({ id, clusterId, members: seeds, isInitialMember }) => ({
       host,
-      // `seeds` are the peers to contact until the Raft log provides the member list. `isInitialMember` is true for a
-      // member of the initial bootstrap, as opposed to one that joined later.
+      // The seeds are contacted until the Raft log provides the member list.
       config: { ...cluster.store, id, clusterId, seeds, initialMembers: isInitialMember ? seeds : [], forceNewCluster: false },
       walDirectory: WAL_DIRECTORY,
       openWal,
@@ -106,6 +105,6 @@ function buildMessageContext(context: MasterStartContext): MessageContext {
 function missingDataError({ dataDir, clusterDir, cluster, advice }: MasterStartContext): StartRefused {
   const parent = dirname(resolve(dataDir));
   const enclosingSpec = clusterDir === undefined ? readClusterFile(parent)?.spec : undefined;
-  // `advice.config` is the --config flag of `trimast master`, if it was given. It is needed for the suggested fix.
-  return lostDataError(parent, enclosingSpec ?? cluster, basename(resolve(dataDir)), advice?.config);
+  const configPath = advice?.config;
+  return lostDataError(parent, enclosingSpec ?? cluster, basename(resolve(dataDir)), configPath);
 }

@@ -29,9 +29,9 @@ import { enclosingClusterDir, type MasterStartContext } from "./start-context.js
 // - The siblings, which are the other masters whose data directories are in the same cluster directory.
 // - The recovery record. When `trimast recover` replaces a lost cluster with a new one, it writes this record into the new
 //   cluster's store. Masters of the old cluster stop when they learn of the recovery.
-//
-// `context.clusterDir` is the cluster directory. `enclosingClusterDir` returns it only if the master's data directory is
-// directly inside it, and otherwise returns undefined.
+
+/** The start record is kept in the data directory's parent. Unless that is a cluster directory, it may belong to another program. */
+const ownsParentDirectory = (context: MasterStartContext): boolean => enclosingClusterDir(context) !== undefined;
 
 /** The caller must hold the lock on the master's data directory. */
 export function createHostRecords(context: MasterStartContext): HostRecords {
@@ -43,44 +43,39 @@ export function createHostRecords(context: MasterStartContext): HostRecords {
     hasSeparateWalDisk: hasSeparateWalDir(dataDir),
     readSiblings: async () => (await Promise.all(siblingDirectories(context).map(readSibling))).flat(),
     recordStart: ({ id, clusterId }) => {
-      // The record is stored under the data directory's parent. If the parent is not the cluster directory, it may not belong to
-      // Trimast. In that case an existing record is updated, but no new one is created.
-      if (enclosingClusterDir(context) !== undefined || startRecord !== undefined)
-        writeStartRecord(dataDir, { id: hexId(id), clusterId: hexId(clusterId) });
+      const mayWriteRecord = ownsParentDirectory(context) || startRecord !== undefined;
+      if (mayWriteRecord) writeStartRecord(dataDir, { id: hexId(id), clusterId: hexId(clusterId) });
     },
-    // The guard calls `recordForce` after --force-new-cluster has removed the other members. Mark the siblings as removed, because
-    // `trimast up` would otherwise start them, and they could continue as the old cluster.
-    recordForce: () => {
-      for (const directory of siblingDirectories(context)) {
-        if (existsSync(directory)) replaceFile(join(directory, REMOVED_FILE), "removed from its cluster\n");
-        recordRemoval(directory);
-      }
-    },
+    recordForce: () => markSiblingsAsRemoved(context),
     recordRemoval: () => recordRemoval(dataDir),
     readRecovery: (member) => readOwnRecovery(context, member),
-    trustsRecoveryReports: () => canTrustRecoveryClaims(context),
+    trustsRecoveryReports: () => trustsRecoveryReports(context),
     // A recovery derives the new cluster ID from the old one, so the guard can also recognize a recovery by the two IDs.
     isRecoveredId: isDerivedByRecovery,
   };
 }
 
-/** Returns whether to believe a peer that claims that `trimast recover` has replaced this cluster with the peer's. */
-function canTrustRecoveryClaims(context: MasterStartContext): boolean {
-  if (!peersUseClusterCa(context)) return false;
-  if (context.clusterDir === undefined) return true;
-  // The machine file (machine.json) records this host's progress in setting up the cluster. Its phase is "founding" while `trimast init`
-  // or `trimast recover` is still creating the cluster. This cluster's own recovery record is then not stored yet, so the guard could
-  // not tell which of the two clusters is the newer one.
-  return readMachineFile(context.clusterDir)?.phase.kind !== "founding";
+/** --force-new-cluster removes the other members. Unless they are marked, `trimast up` would start them again as the old cluster. */
+function markSiblingsAsRemoved(context: MasterStartContext): void {
+  for (const directory of siblingDirectories(context)) {
+    if (existsSync(directory)) replaceFile(join(directory, REMOVED_FILE), "removed from its cluster\n");
+    recordRemoval(directory);
+  }
 }
 
-/**
- * Returns the master's start record, if it has one. Outside a cluster directory, a file at the record's path may belong to
- * another program, so it counts only if it contains a cluster ID.
- */
+/** Returns whether to believe a peer that reports that `trimast recover` has replaced this cluster with the peer's. */
+function trustsRecoveryReports(context: MasterStartContext): boolean {
+  if (!peersUseClusterCa(context)) return false;
+  if (context.clusterDir === undefined) return true;
+  // A cluster that is still being created has not stored its own recovery record yet, so it cannot tell which cluster is the newer one.
+  const isBeingCreated = readMachineFile(context.clusterDir)?.phase.kind === "founding";
+  return !isBeingCreated;
+}
+
 function findStartRecord(context: MasterStartContext): StartRecord | undefined {
   const record = readStartRecord(context.dataDir);
-  return enclosingClusterDir(context) !== undefined || record?.clusterId !== undefined ? record : undefined;
+  const isWrittenByTrimast = ownsParentDirectory(context) || record?.clusterId !== undefined;
+  return isWrittenByTrimast ? record : undefined;
 }
 
 function recordRemoval(memberDirectory: string): void {
@@ -117,7 +112,6 @@ export const peersUseClusterCa = ({ spec }: MasterStartContext): boolean =>
  * member cannot serve reads.
  */
 export async function readOwnRecovery(context: MasterStartContext, member: StoreMember): Promise<RecoveryRecord | undefined> {
-  // `hasState` is false while the member's applied state is lost or is being replaced by a snapshot.
   if (!peersUseClusterCa(context) || !member.hasState) return undefined;
   const record = await readRecovery(new MemberApi(member), { user: "root" });
   return record?.clusterId === hexId(member.parts.config.clusterId) ? record : undefined;

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { RivalStatus } from "../../../cluster/control/index.js";
-import type { OldMaster } from "../../../cluster/directory/index.js";
+import { ignoresRecovery, markAsIgnoringRecovery, type OldMaster } from "../../../cluster/directory/index.js";
 import { isSuccessorOf } from "../../../store/etcd/decision/index.js";
 import type { StartGuard } from "../../../store/etcd/guard/index.js";
 import { MemberApi, type StoreMember } from "../../../store/etcd/member/index.js";
@@ -16,7 +16,8 @@ const NOTIFY_INTERVAL_MS = 1_000;
  * cluster (the old masters) may come back and keep serving. This class therefore polls their addresses and notifies them of the
  * recovery, which makes them stop. The addresses are listed in the recovery record, which is kept in this cluster's store.
  *
- * An operator can tell the old cluster to ignore the recovery and keep serving, for example if the recovery was only a test.
+ * An operator can overrule the recovery on the old cluster, for example if it was only a test. The old masters then ignore it and keep
+ * serving, also on the virtual IP of the API. So before this cluster takes that address, it tries to contact each old master once.
  */
 export class OldMasterNotifier {
   readonly #context: MasterStartContext;
@@ -26,9 +27,8 @@ export class OldMasterNotifier {
   /** Addresses with a request in flight. They are skipped, so that an unresponsive one does not delay the others. */
   readonly #inFlightUrls = new Set<string>();
   /**
-   * The addresses that were in the recovery record when it was first read, and for which the first request has not finished yet.
-   * Addresses that are discovered later are not added, because `mustYieldVirtualIp` would then become true again, and this
-   * cluster would give up its virtual IP.
+   * The old masters for which that first attempt has not finished. Those that are discovered later are not added, because this cluster
+   * would then have to give up the virtual IP again.
    */
   #uncontactedUrls: Set<string> | undefined;
   /** The old masters, or undefined until the recovery record has been read. */
@@ -43,21 +43,23 @@ export class OldMasterNotifier {
     if (!peersUseClusterCa(context)) this.#oldMasters = [];
   }
 
-  /**
-   * Returns the masters of rival clusters, which serve at the same time as this one, for `trimast status`. In each entry, `at` is the
-   * name of the master, and `kind` says whether its cluster was replaced by this one ("predecessor") or replaces this one
-   * ("successor").
-   */
+  /** Returns the masters of rival clusters, for `trimast status`. A rival is a predecessor or successor that serves beside this cluster. */
   get rivals(): readonly RivalStatus[] {
-    // Once an old master has reported that it ignores the recovery, it stays in this list even while it is unreachable.
-    const stillServing = (this.#oldMasters ?? []).filter(({ goesOn: ignoresRecovery }) => ignoresRecovery);
-    const predecessors = stillServing.map((m) => ({ kind: "predecessor", at: m.name, address: hostOf(m.peerUrl) }) as const);
-    const detected = this.#guard.replacementDetector.rivalClusters.recent.map(
-      // The kind "founding" means that members with empty data directories have bootstrapped a second cluster with the same ID.
-      // `RivalStatus` has no such kind, so that cluster is reported as a successor with the flag `isSecondFounding`.
-      ({ kind, at }): RivalStatus => (kind === "founding" ? { kind: "successor", at, isSecondFounding: true } : { kind, at }),
-    );
-    return [...predecessors, ...detected];
+    return [...this.#recordedRivals(), ...this.#recentlyDetectedRivals()];
+  }
+
+  /** Once an old master has reported that it ignores the recovery, it counts as a rival even while it is unreachable. */
+  #recordedRivals(): readonly RivalStatus[] {
+    const stillServing = (this.#oldMasters ?? []).filter(ignoresRecovery);
+    return stillServing.map(({ name, peerUrl }) => ({ kind: "predecessor", at: name, address: hostOf(peerUrl) }));
+  }
+
+  #recentlyDetectedRivals(): readonly RivalStatus[] {
+    return this.#guard.replacementDetector.rivalClusters.recent.map(({ kind, at }) => {
+      // Members with empty data directories may have founded this cluster a second time. The status has a flag for that, not a kind.
+      if (kind === "founding") return { kind: "successor", at, isSecondFounding: true };
+      return { kind, at };
+    });
   }
 
   /**
@@ -100,11 +102,12 @@ export class OldMasterNotifier {
   /** Tells one old master about the recovery, and records how it responded. */
   async #notify({ name, peerUrl }: OldMaster, record: RecoveryRecord): Promise<void> {
     const { peerClient, identity, replacementDetector } = this.#guard;
-    // If the address now belongs to a member of this cluster, it only has to be removed from the record, which every update does.
-    const keepUnchanged = (masters: readonly OldMaster[]): readonly OldMaster[] => masters;
-    if (this.#memberUrls().includes(peerUrl)) return this.#updateRecord(record, keepUnchanged);
+    const hasRejoined = this.#memberUrls().includes(peerUrl);
+    if (hasRejoined) return this.#pruneAndUpdateRecord(record);
+
     const memberList = await peerClient.fetchMemberList(peerUrl, "localMembers");
     if (memberList === undefined || memberList.clusterId === identity.clusterId) return;
+
     // This exchange is the notification. Each side reports the IDs of the clusters that it has replaced, from which both can tell
     // which cluster is newer.
     const peerStatus = await replacementDetector.exchangeStatus({ ...memberList, name, url: peerUrl });
@@ -113,23 +116,31 @@ export class OldMasterNotifier {
       // cluster still has a quorum.
       const hasQuorum = (await peerClient.fetchMemberList(peerUrl, "linearizableMembers")) !== undefined;
       if (hasQuorum) replacementDetector.rivalClusters.record({ kind: "predecessor", at: name });
-    } else if (peerStatus.overruled.includes(record.clusterId)) {
-      // `overruled` lists the replacement clusters that an operator has told the peer to ignore, so the peer keeps serving.
-      // The stored field `goesOn` marks such a peer in the record.
-      await this.#updateRecord(record, (masters) => masters.map((m) => (m.peerUrl === peerUrl ? { ...m, goesOn: true } : m)));
-    } else if (isSuccessorOf(await replacementDetector.buildStatus(), peerStatus)) {
+      return;
+    }
+
+    const isRecoveryOverruled = peerStatus.overruled.includes(record.clusterId);
+    if (isRecoveryOverruled) {
+      await this.#pruneAndUpdateRecord(record, (masters) => masters.map((m) => (m.peerUrl === peerUrl ? markAsIgnoringRecovery(m) : m)));
+      return;
+    }
+
+    const ownStatus = await replacementDetector.buildStatus();
+    if (isSuccessorOf(ownStatus, peerStatus)) {
       // The peer has accepted the recovery. Add the members of its cluster to the record, because some may have joined or moved
       // after the backup from which this cluster was recovered.
-      await this.#updateRecord(record, (masters) => [...masters, ...toOldMasters(memberList.members)]);
+      await this.#pruneAndUpdateRecord(record, (masters) => [...masters, ...toOldMasters(memberList.members)]);
     }
   }
 
-  /** Updates the record, and drops the addresses that have rejoined this cluster. */
-  async #updateRecord(cachedRecord: RecoveryRecord, change: (masters: readonly OldMaster[]) => readonly OldMaster[]): Promise<void> {
+  /** Applies `change`, if given, to the list of old masters, and prunes the addresses that have rejoined this cluster. */
+  async #pruneAndUpdateRecord(cachedRecord: RecoveryRecord, change = (masters: readonly OldMaster[]) => masters): Promise<void> {
     const apply = (record: RecoveryRecord | undefined): RecoveryRecord | undefined =>
       record && { ...record, oldMasters: excludeCurrentMembers(change(record.oldMasters), this.#memberUrls()) };
     // A learner does not accept writes, so it leaves the update to the voters, which run this class too.
-    if (this.#member.isLearner || JSON.stringify(apply(cachedRecord)) === JSON.stringify(cachedRecord)) return;
+    if (this.#member.isLearner) return;
+    const isUnchanged = JSON.stringify(apply(cachedRecord)) === JSON.stringify(cachedRecord);
+    if (isUnchanged) return;
     await updateRecoveryRecord(new MemberApi(this.#member), { user: "root" }, apply);
   }
 

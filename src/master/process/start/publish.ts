@@ -44,29 +44,30 @@ export function capRequestSize(cluster: ClusterSpec, log: Log): ClusterSpec {
   return { ...cluster, store: { ...cluster.store, requestBytesMax: CLUSTER_LIMITS.REQUEST_BYTES_SETTING_MAX } };
 }
 
-/**
- * Publishes the member's name and client URLs as soon as there is a leader. `trimast rejoin` adds a master that lost its data
- * back to the cluster as a learner. Such a learner then promotes itself to a voter: once it has applied its own published entry, it has
- * caught up with the leader.
- */
+/** Publishes the member's name and client URLs as soon as there is a leader. */
 export async function publishWhenPossible(member: StoreMember, spec: MasterSpec): Promise<void> {
-  // The entry also announces the highest cluster version that this member supports. `speaks` is that field's name in the Raft log.
+  // The entry also announces the highest cluster version that this member speaks.
   const publish = { id: member.id, name: spec.name, clientUrls: [...spec.advertiseClientUrls], speaks: PUBLISHED_CLUSTER_VERSION };
   const emptyCallContext = {};
   await retryWhileRunning(member, "cannot publish name and client URLs, retrying", () =>
     member.propose({ kind: "publish", publish }, emptyCallContext),
   );
-  if (!member.isLearner) return;
+  // A learner that has applied its own entry has caught up with the leader.
+  if (member.isLearner) await promoteSelfIfRejoining(member);
+}
+
+/**
+ * `trimast rejoin` adds a master that lost its data back as a learner, and notes in its identity file that it wants its vote back.
+ * Other learners are left as they are.
+ */
+async function promoteSelfIfRejoining(member: StoreMember): Promise<void> {
   // Use the in-process API, because a learner's client port rejects most requests.
-  // `member.parts` holds the configuration and the dependencies with which the member was created.
   const internalApi = new MemberApi(member, member.parts.config);
   await retryWhileRunning(member, "cannot become a voter, retrying", async () => {
     const identity = await readIdentityFile(member.parts.host.disk);
-    // The result is a string if the member's identity file is absent or damaged.
-    const isReadable = typeof identity === "object";
-    // Only `trimast rejoin` sets `wantsVote` in the identity file. Other learners wait for someone to promote them.
-    const shouldPromoteItself = isReadable && identity.wantsVote;
-    if (shouldPromoteItself && member.isLearner) await internalApi.memberPromote({ user: "root" }, member.id);
+    const isAbsentOrDamaged = typeof identity !== "object";
+    if (isAbsentOrDamaged) return;
+    if (identity.wantsVote && member.isLearner) await internalApi.memberPromote({ user: "root" }, member.id);
   });
 }
 

@@ -1,6 +1,13 @@
 import { dirname, resolve } from "node:path";
 import { detectClusterKind } from "../../../cluster/directory/index.js";
-import { advise, type ClusterSpec, type MasterArguments, type MasterSpec, type Problem } from "../../../cluster/settings/index.js";
+import {
+  advise,
+  type ClusterKind,
+  type ClusterSpec,
+  type MasterArguments,
+  type MasterSpec,
+  type Problem,
+} from "../../../cluster/settings/index.js";
 import type { Log } from "../../../lib/host/index.js";
 
 /**
@@ -32,9 +39,10 @@ export const enclosingClusterDir = ({ dataDir, clusterDir }: MasterStartContext)
 export function suggestFixForMaster(problem: Problem, context: MasterStartContext): string {
   const { spec, dataDir, advice } = context;
   const clusterDir = enclosingClusterDir(context);
-  // A cluster's kind names the command that started it: "etcd" for `trimast etcd`, "master" for `trimast master`, and so on.
-  const kindIfUndetected = "master";
-  const clusterKind = advice?.kind ?? (clusterDir === undefined ? "etcd" : detectClusterKind(clusterDir, kindIfUndetected));
-  // `advise` looks up the fix for this problem and kind of cluster, and fills in the names and paths.
+  const clusterKind = advice?.kind ?? detectStartCommand(clusterDir);
   return advise(problem, clusterKind, { ...advice, name: spec.name, dataDir: clusterDir ?? dataDir, peerUrls: spec.advertisePeerUrls });
 }
+
+/** A member without a cluster directory was started by `trimast etcd`. */
+const detectStartCommand = (clusterDir: string | undefined): ClusterKind =>
+  clusterDir === undefined ? "etcd" : detectClusterKind(clusterDir, /* fallback */ "master");
