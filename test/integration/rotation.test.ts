@@ -2,7 +2,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { X509Certificate } from "node:crypto";
 import { once } from "node:events";
-import { cpSync, openSync } from "node:fs";
+import { cpSync, openSync, rmSync } from "node:fs";
 import { connect } from "node:tls";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { replaceFile } from "../../src/cluster/directory/index.js";
@@ -124,6 +124,14 @@ test("a user's kubeconfig has the rights of one binding, and ends with it", asyn
     [["--for", "bob", "--ttl", "9999d"], "CA expires before"],
   ] as const)
     expect(await make(...flags)).toEqual({ code: 2, stdout: "", stderr: expect.stringContaining(why) });
+});
+
+test("kubeconfig names the administrator's key if it cannot be read", async () => {
+  const key = at.read("m1/pki/admin.key");
+  rmSync(at.path("m1/pki/admin.key"));
+  const result = await at.run(["kubeconfig", "--data-dir", "m1", "--for", "bob"]);
+  replaceFile(at.path("m1/pki/admin.key"), key);
+  expect(result).toEqual({ code: 2, stdout: "", stderr: expect.stringContaining("cannot read ca.crt, admin.crt or admin.key") });
 });
 
 test("a CA that one master renews reaches the others and the namespaces, and join tokens stay good", async () => {

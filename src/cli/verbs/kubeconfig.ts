@@ -46,10 +46,7 @@ export async function kubeconfig(flags: KubeconfigFlags, out: Out): Promise<Exit
   const expiresMs = Date.now() + parseTtl(flags.ttl);
   if (flags.server !== undefined && !(URL.canParse(flags.server) && /^https:\/\/\S+$/.test(flags.server)))
     throw new CliError("TE0002", `--server ${flags.server}: must be a URL such as https://192.0.2.10:6443`);
-  // `access` holds the API server's URL, the CA certificate and the administrator's client certificate.
-  const access = adminAccess(dataDir, requireClusterFile(dataDir).spec);
-  if (access === undefined)
-    throw new CliError("TE0001", `the cluster in ${dataDir} does not serve the Kubernetes API`, { fix: fixFor("noApi") });
+  const access = readAdminAccess(dataDir);
   if (flags.server !== undefined) checkServer(dataDir, flags.server);
   const authority = readCa(dataDir, expiresMs);
   // Bind the role to a group that is unique to this kubeconfig. Binding it to the user name would also restore access
@@ -74,6 +71,19 @@ export async function kubeconfig(flags: KubeconfigFlags, out: Out): Promise<Exit
   if (privateKeyPems(authority.keyPem).length > 1)
     out.complain(warn(out.errorStyle, "the CA is being rotated: create this kubeconfig again when that has finished"));
   return EXIT.done;
+}
+
+/** Returns the API server's URL, the CA certificate and the administrator's client certificate. */
+function readAdminAccess(dataDir: string): NonNullable<ReturnType<typeof adminAccess>> {
+  const { spec } = requireClusterFile(dataDir);
+  if (spec.masters.every(({ apiUrl }) => apiUrl === undefined))
+    throw new CliError("TE0001", `the cluster in ${dataDir} does not serve the Kubernetes API`, { fix: fixFor("noApi") });
+  const access = adminAccess(dataDir, spec);
+  if (access === undefined)
+    throw new CliError("TE0001", `cannot read ca.crt, admin.crt or admin.key in ${pkiDirectory(dataDir)}`, {
+      fix: "run this command as the owner of these files; if one is missing, restart a master on this machine",
+    });
+  return access;
 }
 
 /** Throws unless the API's serving certificates are valid for the host in `--server`. */
