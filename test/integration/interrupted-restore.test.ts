@@ -10,30 +10,12 @@ import { startMaster } from "../../src/master/process/index.js";
 import { putRequest, rangeRequest } from "../../src/store/etcd/api/index.js";
 import { Workshop } from "../kit/command-line.js";
 import { connect } from "../kit/etcd.js";
+import { KILLER } from "../kit/killer.js";
 import { missingProgram } from "../kit/missing.js";
 import { lacks } from "../kit/needs.js";
 import { freePorts } from "../kit/ports.js";
 import { until } from "../kit/until.js";
 
-/** Loaded before the command: SIGKILLs the process before the Nth call that changes a name on the disk, or before a call that names a path. */
-const KILLER = `
-import fs from "node:fs";
-import { syncBuiltinESMExports } from "node:module";
-import { resolve } from "node:path";
-const at = process.env.KILL_AT;
-let calls = 0;
-for (const name of ["renameSync", "rmSync", "rmdirSync"]) {
-  const real = fs[name];
-  fs[name] = (...args) => {
-    // The program's cache of compiled code is elsewhere.
-    if (!resolve(String(args[0])).startsWith(process.cwd())) return real(...args);
-    if (String(++calls) === at || new RegExp("^" + at + "$").test([name, ...args.filter((a) => typeof a === "string")].join(" ")))
-      process.kill(process.pid, "SIGKILL");
-    return real(...args);
-  };
-}
-syncBuiltinESMExports();
-`;
 const BEFORE_UNMARKING = "rmSync .*/restoring";
 const VOLUME = "node/here/claims/pvc-1";
 const SILENT = { debug() {}, info() {}, warn() {}, error() {}, with: () => SILENT };

@@ -3,9 +3,11 @@ import { once } from "node:events";
 import { existsSync, mkdirSync, readFileSync, rmSync, utimesSync, watch, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { readMachineFile } from "../../src/cluster/directory/index.js";
 import { VERSION } from "../../src/cluster/settings/version.js";
 import { has } from "../kit/etcd.js";
 import { Fleet, joinLines } from "../kit/fleet.js";
+import { KILLER } from "../kit/killer.js";
 import { missingForMachines } from "../kit/machines.js";
 import { missingUnless } from "../kit/missing.js";
 import { lacks } from "../kit/needs.js";
@@ -224,7 +226,14 @@ describe.skipIf(lacks(missingForMachines() ?? missingUnless(has("perl", ["-v"]),
     const before = await revision();
     await fleet.stop("d");
     expect(await fleet.refusal("d", "recover", "--bump-revision", "0")).toContain("TE0002");
-    const text = await fleet.trimast("d", "recover", "--from", "last.db", "--yes", "--bump-revision", "5000");
+    const recover = ["recover", "--from", "last.db", "--yes", "--bump-revision", "5000"];
+    // The command is killed before its backup of the master's own data is complete, so its repeat must make that backup.
+    writeFileSync(join(fleet.directory, "killer.mjs"), KILLER);
+    const killer = ["env", "NODE_OPTIONS=--import=./killer.mjs", "KILL_AT=renameSync .*/backups/.*"];
+    expect((await fleet.exec("d", [...killer, ...fleet.command(...recover)])).code).not.toBe(0);
+    expect(readMachineFile(fleet.dataDir("d"))?.phase.kind).toBe("recovering");
+    const text = await fleet.trimast("d", ...recover);
+    expect(text).toContain("saved a snapshot of d's data");
     expect(text).toMatch(/may have seen higher revisions elsewhere[\s\S]*cannot be stopped/);
     fleet.powerOn("d");
     expect(await until("d takes a write", revision), violation("a revision is used twice")).toBeGreaterThan(before + 5000);

@@ -35,14 +35,18 @@ export type NodeSettings = Pick<ClusterSpec, "seccompDefault" | "podLogsDir" | "
  * was interrupted. `founding` means that `trimast init` is bootstrapping a new cluster. The other phases are named after their
  * commands.
  */
-export type MachinePhase =
-  | { readonly kind: "ready" | "founding" | "joining" | "uninstalling" }
-  /**
-   * `trimast recover` is replacing a cluster that lost its quorum. `backup` is the path of the backup being restored, and is set as
-   * soon as that file exists. `replaces` is the old cluster's ID. It is saved here because the restore overwrites the store's data,
-   * from which it could otherwise be read.
-   */
-  | { readonly kind: "recovering"; readonly backup?: string; readonly replaces?: string };
+export type MachinePhase = { readonly kind: "ready" | "founding" | "joining" | "uninstalling" } | RecoveringPhase;
+
+/** `trimast recover` is replacing a cluster that lost its quorum. The fields let the command continue after a crash. */
+interface RecoveringPhase {
+  readonly kind: "recovering";
+  /** The path of the backup to restore. It is set as soon as that file exists. */
+  readonly backup?: string;
+  /** The old cluster's ID, which can no longer be read from the member's data once the restore has overwritten that. */
+  readonly replaces?: string;
+  /** True until the restore begins to overwrite the member's data. Releases before 0.6.0 do not write it. */
+  readonly isDataIntact?: boolean;
+}
 
 /** A master of the cluster that `trimast recover` replaced. It may come back at this address with its old data. */
 export interface OldMaster {

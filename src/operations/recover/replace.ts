@@ -63,10 +63,12 @@ export async function replaceCluster(
   const knownRevision = Math.max(machine.knownRevision ?? 0, ...statuses.map(({ revision }) => revision));
 
   // 1. Enter the phase "recovering". The system service cannot start in this phase, so the data does not change while it is backed up.
-  writeMachineFile(dataDir, { ...machine, knownRevision, recovery: knownInfo, phase: recoveringPhase(sourceBackup?.path, oldClusterId) });
+  const isDataIntact = !mayBePartlyOverwritten(machine);
+  const phase = { kind: "recovering", isDataIntact, ...omitUndefined({ backup: sourceBackup?.path, replaces: oldClusterId }) } as const;
+  writeMachineFile(dataDir, { ...machine, knownRevision, recovery: knownInfo, phase });
   await stopService(dataDir);
   if (sourceBackup?.settingsAndKeys !== undefined) installBackupKeys(dataDir, sourceBackup.settingsAndKeys);
-  if (sourceBackup !== undefined) await saveOwnDataIfPossible(context, report);
+  if (sourceBackup !== undefined && isDataIntact) await saveOwnDataIfPossible(context, report);
   const backupPath = sourceBackup?.path ?? (await saveOwnDataOrAbort(context, report));
   const restoredBackup = await readBackupInfo(backupPath);
   const keptRevision = restoredBackup.revision;
@@ -79,7 +81,7 @@ export async function replaceCluster(
   const nextMachineFile = { ...machine, recovery: fromBackups.recoveryInfo, knownRevision: targetRevision };
 
   // 2. Record the backup's path. The member's directory is about to be overwritten, so a rerun must read the backup instead.
-  writeMachineFile(dataDir, { ...nextMachineFile, phase: recoveringPhase(backupPath, oldClusterId) });
+  writeMachineFile(dataDir, { ...nextMachineFile, phase: { ...phase, backup: backupPath, isDataIntact: false } });
   const member = await recoverMember(toStoppedMaster(context), backupPath, oldClusterId, targetRevision - keptRevision);
   // Save the settings with this master as the only one, because the next startup compares its settings with the saved ones.
   recordSpec(dataDir, { ...localMaster.spec, masters: [localMaster.master] });
@@ -91,11 +93,9 @@ export async function replaceCluster(
   return recoveredMachine;
 }
 
-/** The phase stores the two values that a rerun needs. */
-const recoveringPhase = (backupPath: string | undefined, oldClusterId: string | undefined): MachineFile["phase"] => ({
-  kind: "recovering",
-  ...omitUndefined({ backup: backupPath, replaces: oldClusterId }),
-});
+/** Returns whether an interrupted run may have begun to restore a backup over the member's data. */
+const mayBePartlyOverwritten = ({ phase }: MachineFile): boolean =>
+  phase.kind === "recovering" && phase.backup !== undefined && phase.isDataIntact !== true;
 
 const toStoppedMaster = ({ dataDir, localMaster }: RecoveryContext): StoppedMaster => ({
   dataDir,
@@ -137,9 +137,8 @@ function collectRecoveryInfo(
 
 /** Backs up the master's own data as a precaution, before another backup is restored in its place. */
 async function saveOwnDataIfPossible(context: RecoveryContext, report: Report<ReplaceEvent>): Promise<void> {
-  const { name, phase } = context.machine;
-  const mayBePartlyOverwritten = phase.kind === "recovering" && phase.backup !== undefined;
-  if (mayBePartlyOverwritten || !hasMemberData(masterDirectory(context.dataDir, name))) return;
+  const { name } = context.machine;
+  if (!hasMemberData(masterDirectory(context.dataDir, name))) return;
   // A failure is not fatal, because the unreadable files are later moved aside unchanged.
   await saveOwnData(context, report).catch((error: Error) => report({ kind: "warning", text: describeSaveFailure(name, error) }));
 }
