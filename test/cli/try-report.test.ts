@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { junitErrorText } from "../../src/cli/try/report.js";
+import { junitErrorText } from "../../src/cli/try/report-junit.js";
 
 test("a JUnit report has only characters that XML allows", () => {
   const text = junitErrorText([], "a\uFFFF\uFFFE\u0001<\u{1F600}");

@@ -38,7 +38,6 @@ export class ChaosRun {
   constructor(seed: string | true, out: Out) {
     this.#seed = seed === true ? randomInt(RANDOM_SEED_LIMIT) : Number(seed);
     this.#out = out;
-    // TE0002 is the error code for a flag or an argument with an invalid value.
     if (seed === "" || !Number.isInteger(this.#seed) || this.#seed < 0 || this.#seed > SEED_MAX)
       throw new CliError("TE0002", `--chaos ${seed} is not a seed from 0 to ${SEED_MAX}`, {
         fix: "put -- before the command: trimast run --chaos -- ./e2e.sh",

@@ -11,11 +11,11 @@ import type { Out } from "../out.js";
 import { recordExistingHistory, recordingName } from "../restore/record.js";
 import { bad, ok, warn } from "../style.js";
 import { checkFlags, type UpFlags } from "../up/plan.js";
+import type { ChaosFindings } from "./chaos.js";
 import { startCleanup } from "./cleanup.js";
 
 // Implements `trimast run`, which runs the user's command against a temporary cluster. A separate cleanup process starts
-// the cluster (`cleanup.up`) and removes it afterwards (`cleanup.end`). If the command fails, the cluster's history is saved as a
-// recording for `trimast replay`. As in Kubemark, hollow nodes simulate pods without running containers.
+// the cluster and removes it afterwards. If the command fails, the cluster's history is saved as a recording for `trimast replay`.
 
 export interface RunFlags extends UpFlags {
   /** The file to which the recording is saved if the command fails, or false to save none. By default, the name is generated. */
@@ -37,21 +37,22 @@ export async function run(
     throw new CliError("TE0001", "--strict requires --chaos", { fix: "trimast run --chaos --strict -- ./e2e.sh" });
   if (typeof recording === "string") assertFileDoesNotExist(recording);
   const chaos = seed === undefined ? undefined : new (await import("./chaos.js")).ChaosRun(seed, out);
+
   const cleanup = await startCleanup(out);
   try {
     const dataDir = await cleanup.up(flags, chaos?.prepareMasters(cleanup.directory));
     const { spec } = requireClusterFile(dataDir);
-    // `complain` prints to standard error, which leaves standard output to the user's command.
+    // Messages go to standard error, which leaves standard output to the user's command.
     out.complain(ok(out.errorStyle, readyText(spec)));
+
     const env = { ...buildCommandEnv(spec, dataDir, cleanup.directory), ...chaos?.prepareCommand(spec, dataDir, cleanup.directory) };
     // Even after a signal such as SIGINT, the cluster keeps running until the command has exited, so that the command can clean up.
     const options: Parameters<typeof startCommand>[0] = { command, env, cleanup, signals: process, hasTerminal: isatty(0) };
     const { ended } = await startCommand(options).catch(throwStartError);
-    const { hasLostWrite = false, hasClientViolation = false } = (await chaos?.injectFaultsUntil(ended, dataDir, cleanup.directory)) ?? {};
+    const chaosFindings = await chaos?.injectFaultsUntil(ended, dataDir, cleanup.directory);
     const { code, wasInterrupted } = await ended;
-    let chaosFailure: string | undefined;
-    if (hasLostWrite) chaosFailure = "a write was lost";
-    else if (strict && hasClientViolation && code === 0) chaosFailure = "the command misused the API or missed watch events";
+
+    const chaosFailure = chaosFindings && describeChaosFailure(chaosFindings, strict, code);
     const failureReason = code === 0 ? chaosFailure : `the command exited with code ${code}`;
     if (failureReason !== undefined && !wasInterrupted && recording !== false)
       await saveRecording({ dataDir, file: recording ?? recordingName(new Date()), failureReason }, out);
@@ -59,6 +60,13 @@ export async function run(
   } finally {
     await cleanup.end();
   }
+}
+
+function describeChaosFailure(findings: ChaosFindings, isStrict: boolean, commandExitCode: number): string | undefined {
+  if (findings.hasLostWrite) return "a write was lost";
+  // A command that has failed by itself keeps its own exit code.
+  if (commandExitCode !== 0) return undefined;
+  return isStrict && findings.hasClientViolation ? "the command misused the API or missed watch events" : undefined;
 }
 
 function readyText({ masters, nodes = 0, runtime }: ClusterSpec): string {

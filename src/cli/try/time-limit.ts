@@ -22,16 +22,20 @@ export class TimeLimit {
     this.#deadlineMs = performance.now() + limitMs;
     this.#logPath = logPath;
   }
+
   get leftMs(): number {
     return this.#deadlineMs - performance.now();
   }
+
   /**
    * Runs `work`, which executes the plans. The grace period leaves time to confirm a failure that was detected before the limit, by
    * running its plan again.
    */
   enforceDuringPlans<T>(work: () => Promise<T>): Promise<T> {
-    return this.#runWithDeadline(this.#graceExpired, () => this.#runWithDeadline(this.#limitReached, work, 0), TRY_CONFIRMATION_GRACE_MS);
+    const workUntilLimit = (): Promise<T> => this.#runWithDeadline(this.#limitReached, work, 0);
+    return this.#runWithDeadline(this.#graceExpired, workUntilLimit, TRY_CONFIRMATION_GRACE_MS);
   }
+
   /** Runs `work`, and aborts `controller` if `work` is still running `graceMs` after the limit. */
   #runWithDeadline<T>(controller: AbortController, work: () => Promise<T>, graceMs: number): Promise<T> {
     const check = (): void => {
@@ -41,6 +45,7 @@ export class TimeLimit {
     check();
     return work().finally(() => clearInterval(timer));
   }
+
   /**
    * Runs `work`, which is part of the baseline stage. Without this limit, a step could wait forever for a cluster whose objects never
    * stop changing. Throws SearchAbortedError, which ends the command, if `work` fails after the grace period has expired.
@@ -51,8 +56,7 @@ export class TimeLimit {
     } catch (error) {
       if (!this.graceExpiredSignal.aborted) throw error;
       const fix = `increase --time-limit, or check ${this.#logPath} for a step that never finishes`;
-      // "reference" is the error category for failures of the baseline stage.
-      throw new SearchAbortedError("reference", "the setup and the runs without faults did not finish within --time-limit", fix);
+      throw new SearchAbortedError("baseline failed", "the setup and the runs without faults did not finish within --time-limit", fix);
     }
   }
 }

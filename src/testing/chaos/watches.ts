@@ -28,16 +28,15 @@ export type CountEvents = (queries: readonly EventsQuery[]) => Promise<readonly 
 /** A group of resumptions with the same verdict, whose watches had the same user, resource and selectors. */
 export interface WatchFinding {
   /** The first resumption in the group, which the report shows as an example. */
-  readonly first: Resumption;
-  /** How many times this occurred, which is the number of resumptions in the group. */
-  readonly times: number;
+  readonly example: Resumption;
+  readonly resumptionCount: number;
   /** The total number of events that these resumptions skipped or repeated. */
-  readonly events: number;
+  readonly eventCount: number;
 }
 
 /** Counts the watches that one fault terminated, and how many of them the client resumed. */
 export interface FaultWatchStats {
-  readonly ended: number;
+  readonly terminated: number;
   readonly resumed: number;
   /** The longest time that a client took to reopen one of these watches. */
   readonly resumedAfterMs: number;
@@ -135,9 +134,9 @@ export class WatchStats {
     const { watch, verdict, fault, endedMs, resumedMs } = resumption;
     this.#verdicts[verdict.kind]++;
     if (fault !== undefined) {
-      const { ended = 0, resumed = 0, resumedAfterMs: maxDelayMs = 0 } = this.#byFault.get(fault) ?? {};
+      const { terminated = 0, resumed = 0, resumedAfterMs: maxDelayMs = 0 } = this.#byFault.get(fault) ?? {};
       this.#byFault.set(fault, {
-        ended: ended + 1,
+        terminated: terminated + 1,
         resumed: resumed + Number(resumedMs !== undefined),
         resumedAfterMs: Math.max(maxDelayMs, (resumedMs ?? endedMs) - endedMs),
       });
@@ -147,7 +146,8 @@ export class WatchStats {
     const key = JSON.stringify([watch.user, watch.side, watch.resource, watch.selection, verdict.kind, "why" in verdict && verdict.why]);
     if (verdict.kind === "fine") return;
     if (!this.#findings.has(key) && this.#verdicts[verdict.kind] > FINDINGS_MAX) return;
-    const { first = resumption, times = 0, events = 0 } = this.#findings.get(key) ?? {};
-    this.#findings.set(key, { first, times: times + 1, events: events + ("count" in verdict ? verdict.count : 0) });
+    const { example = resumption, resumptionCount = 0, eventCount = 0 } = this.#findings.get(key) ?? {};
+    const newEventCount = "count" in verdict ? verdict.count : 0;
+    this.#findings.set(key, { example, resumptionCount: resumptionCount + 1, eventCount: eventCount + newEventCount });
   }
 }

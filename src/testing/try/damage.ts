@@ -41,11 +41,11 @@ export async function damageChild(testbed: Testbed, action: DamageAction): Promi
 
 /** Omits the damaged child: a failed or terminating object may linger, and must not count as its own replacement. */
 export function withoutDamagedObject(state: Snapshot, { action, victim }: ChildDamage): Snapshot {
-  // An edited child stays in the state, and so does a replacement, which has the same name but a new UID.
-  const remaining = state.get(idOf(victim));
-  if (action.do === "edit child" || remaining === undefined || parseBody(remaining).metadata?.uid !== parseBody(victim).metadata?.uid)
-    return state;
-  return new Map([...state].filter(([, item]) => item !== remaining));
+  // An edited child is repaired in place.
+  if (action.do === "edit child") return state;
+  const current = state.get(idOf(victim));
+  const isLingering = current !== undefined && parseBody(current).metadata?.uid === parseBody(victim).metadata?.uid;
+  return isLingering ? new Map([...state].filter(([, item]) => item !== current)) : state;
 }
 
 export async function cordonNodes(testbed: Testbed, unschedulable: boolean): Promise<void> {

@@ -20,6 +20,12 @@ export function saveLog(testbed: Testbed, basePath: string, verdict: string): vo
   writeFileSync(evidenceFilePaths(basePath).log, testbed.log.text, { mode: CLUSTER_LIMITS.FILE_MODE });
 }
 
+/** Saves the log of the setup or of a run without faults if it was aborted, for example by Ctrl-C. */
+export function saveLogIfAborted(testbed: Testbed): void {
+  const { signal, baselineBasePath } = testbed.config;
+  if (signal.aborted && baselineBasePath !== undefined) saveLog(testbed, baselineBasePath, "none: the run was stopped");
+}
+
 /** Saves the run's log and recording. */
 export async function saveEvidence(testbed: Testbed, basePath: string, verdict: string): Promise<void> {
   saveLog(testbed, basePath, verdict);

@@ -9,8 +9,8 @@ import type { LateOutcome } from "./types.js";
 
 /** Distinguishes a controller that is slow to recover from one that never does, by waiting beyond the recovery timeout. */
 export class ExtendedWait {
-  /** Describes the run's first late recovery: the failure, the test step, and how long the recovery took (`healedMs`). */
-  late: LateOutcome | undefined;
+  /** Describes the run's first late recovery, if there was one. */
+  lateOutcome: LateOutcome | undefined;
   /** The sum of all extended waits in this run, by which its deadlines are postponed. */
   totalExtensionMs = 0;
   readonly #testbed: Testbed;
@@ -25,35 +25,45 @@ export class ExtendedWait {
   get isRunning(): boolean {
     return this.#currentWait !== undefined && this.#testbed.nowMs <= this.#currentWait.untilMs;
   }
+
   /** Returns the full length of the current failure's extended wait, even if it is still running, or 0 if there is none. */
   get currentExtensionMs(): number {
     return this.#currentWait === undefined ? 0 : EXTENDED_WAIT_MS;
   }
 
-  /**
-   * Starts an extended wait for a new failure (`finding`) if `isWorthWaiting` allows it. From then on, the overall time
-   * limit no longer aborts the run. Returns whether the caller should keep waiting.
-   */
+  /** Call this whenever a failure is still present after the recovery timeout. Returns whether the caller should keep waiting. */
   startOrContinue(finding: Finding): boolean {
-    // The extended wait has expired, so record that this failure is permanent.
-    if (this.#currentWait !== undefined && !this.isRunning) this.#testbed.persistentFinding = this.#currentWait.finding;
-    if (this.#currentWait !== undefined || !this.#isWorthWaiting(finding)) return this.isRunning;
+    if (this.#currentWait === undefined) return this.#startIfWorthWaiting(finding);
+    if (this.isRunning) return true;
+    // The extended wait has expired too.
+    this.#testbed.persistentFinding = this.#currentWait.finding;
+    return false;
+  }
+
+  #startIfWorthWaiting(finding: Finding): boolean {
+    if (!this.#isWorthWaiting(finding)) return false;
     this.#currentWait = { finding, untilMs: this.#testbed.nowMs + EXTENDED_WAIT_MS };
     this.totalExtensionMs += EXTENDED_WAIT_MS;
+    // A run that has detected a failure is worth finishing, so `--time-limit` no longer aborts it.
     this.#testbed.obeysTimeLimit = false;
-    // "alarm" is the label of failure reports in the run's log.
     this.#testbed.log.add("alarm", `${finding.text}\nwaiting longer to see whether the controller recovers`);
     return true;
   }
-  /**
-   * Call this when the expected state has been reached. `cause` gives the test step, and the `performance.now()` time from
-   * which the recovery is measured. It is undefined if no fault has been injected yet, and the recovery is then not reported as late.
-   */
-  recordRecovery(cause: { readonly step: number; readonly sinceMs: number } | undefined): void {
+
+  /** Call this when the expected state has been reached. The recovery is measured from `sinceMs`, a `performance.now()` time. */
+  recordRecovery({
+    step,
+    sinceMs,
+    isAfterFault,
+  }: {
+    readonly step: number;
+    readonly sinceMs: number;
+    readonly isAfterFault: boolean;
+  }): void {
     if (this.#currentWait === undefined) return;
     const { finding } = this.#currentWait;
-    if (cause !== undefined)
-      this.late ??= { kind: "late", finding, step: cause.step, healedMs: Math.round(performance.now() - cause.sinceMs) };
+    // Only a delay that a fault may have caused is reported.
+    if (isAfterFault) this.lateOutcome ??= { kind: "late", finding, step, healedMs: Math.round(performance.now() - sinceMs) };
     this.#currentWait = undefined;
     this.#testbed.log.add("alarm", "the controller has recovered");
   }

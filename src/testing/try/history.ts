@@ -25,6 +25,7 @@ export class History {
   private constructor(resources: ReadResourcePrefixes) {
     this.#readResources = resources;
   }
+
   static async read(etcd: EtcdApi, resources: ReadResourcePrefixes): Promise<History> {
     const history = new History(resources);
     const { kvs, header } = await etcd.range({}, rangeRequest(ALL_KEYS));
@@ -37,6 +38,7 @@ export class History {
   get currentState(): Snapshot {
     return this.#items;
   }
+
   get resources(): readonly string[] {
     return [...this.#resources.values()];
   }
@@ -67,18 +69,26 @@ export class History {
     const [key, text] = [utf8Text(bytes), utf8Text(value)];
     if (key === COMPACTION_KEY) return undefined;
     if (!key.startsWith(REGISTRY_PREFIX)) return { resource: "", name: key, text, isLeased: lease !== 0n };
-    // An unknown prefix may belong to a new CRD, so reload the prefixes and try again.
-    const prefix = this.#findResourcePrefix(key) ?? this.#findResourcePrefix(key, this.#readResources());
+
+    let prefix = this.#findResourcePrefix(key);
+    if (prefix === undefined) {
+      // The key may belong to a new CRD.
+      this.#reloadResources();
+      prefix = this.#findResourcePrefix(key);
+    }
     // Skip the API server's internal records, such as its addresses.
     if (prefix === undefined) return undefined;
     return { resource: this.#resources.get(prefix) ?? "", name: key.slice(prefix.length), text, isLeased: false };
   }
-  #findResourcePrefix(key: string, newResources: ReadonlyMap<string, string> = new Map()): string | undefined {
-    for (const [prefix, resource] of newResources) this.#resources.set(prefix, resource);
+
+  #reloadResources(): void {
+    for (const [prefix, resource] of this.#readResources()) this.#resources.set(prefix, resource);
+  }
+
+  #findResourcePrefix(key: string): string | undefined {
     // A prefix has one segment after /registry/ ("pods/") or two ("example.com/widgets/").
     const firstSegmentEnd = key.indexOf("/", REGISTRY_PREFIX.length) + 1;
-    return [key.slice(0, firstSegmentEnd), key.slice(0, key.indexOf("/", firstSegmentEnd) + 1)].find((prefix) =>
-      this.#resources.has(prefix),
-    );
+    const secondSegmentEnd = key.indexOf("/", firstSegmentEnd) + 1;
+    return [key.slice(0, firstSegmentEnd), key.slice(0, secondSegmentEnd)].find((prefix) => this.#resources.has(prefix));
   }
 }

@@ -11,7 +11,7 @@ type WaitUntil = (isDone: () => boolean) => Promise<void>;
 /** Returns undefined on success, and otherwise a description of the failure with the hook's last output. */
 async function runHook(testbed: Testbed, name: string, commandLine: string, waitUntil: WaitUntil): Promise<string | undefined> {
   const deadlineMs = testbed.nowMs + resolveStepLimitMs(testbed.config.scenario);
-  const command = await testbed.startCommand(commandLine, name);
+  const command = await testbed.processes.startCommand(commandLine, name);
   await waitUntil(() => command.hasEnded || testbed.nowMs > deadlineMs);
   if (command.hasSucceeded) return undefined;
   // A command that is still running here has exceeded the time limit.
@@ -28,24 +28,24 @@ export async function runBeforeEach(testbed: Testbed): Promise<void> {
     while (!isDone()) await testbed.tick();
   });
   if (failure === undefined) return;
-  // The category "input" attributes the error to the user's options. It aborts the search, which is the series of all test runs.
-  throw new SearchAbortedError("input", failure, "the command must succeed both on a clean machine and after a previous run");
+  throw new SearchAbortedError("invalid input", failure, "the command must succeed both on a clean machine and after a previous run");
 }
 
 /**
  * Runs the check until it succeeds, because the controller may still be working outside the cluster when the cluster is
- * idle. Once the recovery timeout has passed, each failure is passed to `reportFailure`, which throws to
- * stop the retries.
+ * idle. Once the `--patience` timeout has passed, each failure is passed to `reportFailure`, which may throw to stop the retries.
  */
 export async function runCheck(testbed: Testbed, waitUntil: WaitUntil, reportFailure: (finding: Finding) => void): Promise<void> {
-  const { check, quietMs: retryIntervalMs, patienceMs: recoveryTimeoutMs } = testbed.config.scenario;
+  const { check, quietMs, patienceMs } = testbed.config.scenario;
   if (check === undefined) return;
-  const deadlineMs = testbed.nowMs + recoveryTimeoutMs;
+  const deadlineMs = testbed.nowMs + patienceMs;
   for (;;) {
     const failure = await runHook(testbed, "check", check, waitUntil);
     if (failure === undefined) return;
-    if (testbed.nowMs >= deadlineMs) reportFailure({ kind: "check", text: failure, differences: [] });
-    const retryAtMs = testbed.nowMs < deadlineMs ? Math.min(deadlineMs, testbed.nowMs + retryIntervalMs) : testbed.nowMs + retryIntervalMs;
+
+    let retryAtMs = testbed.nowMs + quietMs;
+    if (testbed.nowMs < deadlineMs) retryAtMs = Math.min(retryAtMs, deadlineMs);
+    else reportFailure({ kind: "check", text: failure, differences: [] });
     await waitUntil(() => testbed.nowMs >= retryAtMs);
   }
 }

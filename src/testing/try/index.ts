@@ -1,3 +1,4 @@
+export { runWithCachedBaseline } from "./cached-replay.js";
 export { isIgnoreRule } from "./ci/ignore.js";
 export { saveFindings, saveJunitReport } from "./ci/report-files.js";
 export { assignShard } from "./ci/shards.js";
@@ -5,6 +6,7 @@ export { AcceptedFindings } from "./ci/symptoms.js";
 export { BASELINE_RUNS, EXTENDED_WAIT_MS } from "./limits.js";
 export { type PlanFile, parsePlanFile } from "./plan-file.js";
 export { type PreparedSearch, prepareSearch } from "./prepare.js";
-export { runPlans, runWithCachedBaseline, type SearchOptions } from "./search.js";
+export { runPlans } from "./search.js";
+export type { SearchOptions } from "./search-config.js";
 export { findUnsupportedInterpreter, formatStepTitle, parseSteps, shellFor } from "./steps.js";
 export { type PlanResult, type Scenario, SearchAbortedError, type StoppedPlan } from "./types.js";

@@ -1,51 +1,20 @@
-// Timings and limits of `trimast try`, which tests a controller by running the user's shell steps, first without faults
-// (the baseline runs) and then once for each fault plan. Two flags recur below. `--quiet` sets the quiet period, the basic time
-// without changes after which the controller counts as idle. Several constants below shorten or extend it in special cases.
-// `--patience` sets the recovery timeout, within which the controller must recover from a fault.
+// Timings and limits of `trimast try`, which tests a controller by running the user's shell steps, first without faults (the baseline
+// runs) and then once for each plan of faults.
+
+// ---- Repetitions
 
 /** The number of baseline runs. With only two, a random field would too often have the same value in both. */
 export const BASELINE_RUNS = 3;
 /** A failure is confirmed if it recurs within this many replays. */
 export const CONFIRMATIONS_MAX = 2;
-/**
- * The extra wait after the recovery timeout, which distinguishes a slow recovery from none. It exceeds the retry delays
- * of common frameworks: kopf retries after 60 s.
- */
-export const EXTENDED_WAIT_MS = 70_000;
-/**
- * The timeout from the start of the controller to its first request. It is long enough to start a JVM, or to compile
- * the controller first.
- */
-export const PROCESS_START_TIMEOUT_MS = 60_000;
-/** By default a step may run this long without any change in the cluster. It exceeds the 30 s after which `kubectl wait` reports its own timeout. */
-export const STEP_LIMIT_MS = 60_000;
-/**
- * Watch events that a fault withholds are delivered after this multiple of the quiet period if a test step appears to be
- * blocked by them.
- */
-export const BLOCKED_STEP_FACTOR = 2;
-/** At the end of a run, the shell gets this long to run any EXIT traps that the steps have set. */
-export const SHELL_EXIT_TIMEOUT_MS = 2_000;
-export const POLL_MS = 20;
-/** One poll advances the run's timeouts by at most this much, so that a stall of this process is not mistaken for idleness. */
-export const POLL_ELAPSED_MS_MAX = 30;
-/** A stall of this process advances the test cluster's clock by at most this much, which is far below the Raft election timeout. */
-export const STALL_ELAPSED_MS_MAX = 50;
-/**
- * Timeouts advance at this rate while the controller or the cluster needs the CPU. It is not 0, so that a controller in
- * a busy loop still times out.
- */
-export const BUSY_TIME_FACTOR = 0.2;
-/**
- * The busy check, which finds out whether any of the controller's threads is runnable, is not made at every poll,
- * because it reads two files for each thread.
- */
-export const POLLS_PER_BUSY_CHECK = 3;
-/**
- * If the event loop of this process (`trimast try`) was idle for less than this during a poll interval, the busy check is skipped,
- * because its result only decides how that idle time is counted.
- */
-export const IDLE_MS_MIN = 2;
+
+// ---- Idleness
+// The controller counts as idle once it has changed nothing for the quiet period (`--quiet`). These constants adjust that period.
+
+/** In the first baseline run, the controller counts as idle only after this multiple of the quiet period, which reveals its pauses. */
+export const FIRST_RUN_IDLE_FACTOR = 6;
+/** In later baseline runs, the quiet period is extended to this multiple of the longest pause seen so far, if that is longer. */
+export const PAUSE_FACTOR = 1.5;
 /**
  * If the baseline runs have shown how long the controller pauses between changes, a run need not wait for the whole quiet period.
  * It waits for this time plus twice the longest pause, if that is shorter.
@@ -58,10 +27,68 @@ export const AFTER_FAULT_FACTOR = 1.25;
  * write, and for its first resource request if it has so far only called the discovery API.
  */
 export const RECOVERY_WAIT_FACTOR = 3;
-/** In the first baseline run, the controller counts as idle only after this multiple of the quiet period, which reveals its pauses. */
-export const FIRST_RUN_IDLE_FACTOR = 6;
-/** In later baseline runs, the quiet period is extended to this multiple of the longest pause seen so far, if that is longer. */
-export const PAUSE_FACTOR = 1.5;
+/**
+ * Watch events that a fault withholds are delivered after this multiple of the quiet period if a test step appears to be
+ * blocked by them.
+ */
+export const BLOCKED_STEP_FACTOR = 2;
+
+// ---- Timeouts
+// After a fault, the controller must reach the expected state within the recovery timeout (`--patience`).
+
+/**
+ * The extra wait after the recovery timeout, which distinguishes a slow recovery from none. It exceeds the retry delays
+ * of common frameworks: kopf retries after 60 s.
+ */
+export const EXTENDED_WAIT_MS = 70_000;
+/**
+ * Only the first few requests that a fault affects reset the recovery timeout. Otherwise a client that keeps retrying
+ * would reset it forever.
+ */
+export const TIMEOUT_RESETS_MAX = 3;
+/**
+ * A second replica gets this long to take over, on top of the recovery timeout. client-go's Leases last 15 s, and others
+ * up to a minute.
+ */
+export const TAKEOVER_MS_MAX = 60_000;
+/**
+ * The timeout from the start of the controller to its first request. It is long enough to start a JVM, or to compile
+ * the controller first.
+ */
+export const PROCESS_START_TIMEOUT_MS = 60_000;
+/**
+ * By default a step may run this long without any change in the cluster. It exceeds the 30 s after which `kubectl wait` reports its
+ * own timeout.
+ */
+export const STEP_LIMIT_MS = 60_000;
+/**
+ * In a run with faults, a test step's overall deadline is this factor times the sum of its baseline duration and the
+ * recovery timeout. The other timeouts are added on top.
+ */
+export const DEADLINE_FACTOR = 3;
+/** At the end of a run, the shell gets this long to run any EXIT traps that the steps have set. */
+export const SHELL_EXIT_TIMEOUT_MS = 2_000;
+
+// ---- The run's clock
+// Timeouts are measured on a clock that each poll advances. It slows down under load, so that a slow machine does not fail a test.
+
+export const POLL_MS = 20;
+/** One poll advances the run's timeouts by at most this much, so that a stall of this process is not mistaken for idleness. */
+export const POLL_ELAPSED_MS_MAX = 30;
+/** A stall of this process advances the test cluster's clock by at most this much, which is far below the Raft election timeout. */
+export const STALL_ELAPSED_MS_MAX = 50;
+/**
+ * Timeouts advance at this rate while the controller or the cluster needs the CPU. It is not 0, so that a controller in
+ * a busy loop still times out.
+ */
+export const BUSY_TIME_FACTOR = 0.2;
+/** Checking whether the controller needs the CPU reads two files for each thread, so it is done only once in this many polls. */
+export const POLLS_PER_BUSY_CHECK = 3;
+/** If this process was idle for less than this during a poll, the poll counts as busy anyway, and that check is skipped. */
+export const IDLE_MS_MIN = 2;
+
+// ---- Restarts and faults
+
 /** A controller that exits by itself is restarted at most this many times in one run. */
 export const RESTARTS_MAX = 5;
 /**
@@ -69,13 +96,16 @@ export const RESTARTS_MAX = 5;
  * A kubelet starts at 10 s, or at this value with ReduceDefaultCrashLoopBackOffDecay.
  */
 export const BACKOFF_MS = 1_000;
-/**
- * A second replica gets this long to take over, on top of the recovery timeout. client-go's Leases last 15 s, and others
- * up to a minute.
- */
-export const TAKEOVER_MS_MAX = 60_000;
 /** After a restarted controller is served a stale list, its watch is delayed by this much, so that it acts on the stale data. */
 export const STALE_CACHE_LAG_MS = 2_000;
+/**
+ * Some plans break a watch a second time just after the controller has reopened it. This delay lets the client read the
+ * response headers first.
+ */
+export const SECOND_FAULT_DELAY_MS = 200;
+
+// ---- Sizes
+
 /** Limits the events and changes of one run. A controller that exceeds it is reported as never becoming idle. */
 export const EVENTS_MAX = 200_000;
 /** Only the last this many characters of a process's output are kept. */
@@ -84,21 +114,6 @@ export const OUTPUT_CHARS_MAX = 256 * 1024;
 export const DENIALS_MAX = 20;
 /** At most this many differences between the baseline runs are reported. */
 export const DIFFERENCES_MAX = 20;
-/**
- * Only the first few requests that a fault affects reset the recovery timeout. Otherwise a client that keeps retrying
- * would reset it forever.
- */
-export const TIMEOUT_RESETS_MAX = 3;
-/**
- * In a run with faults, a test step's overall deadline is this factor times the sum of its baseline duration and the
- * recovery timeout. The other timeouts are added on top.
- */
-export const DEADLINE_FACTOR = 3;
-/**
- * Some plans break a watch a second time just after the controller has reopened it. This delay lets the client read the
- * response headers first.
- */
-export const SECOND_FAULT_DELAY_MS = 200;
 /** A plan file includes the compressed results of the baseline runs, unless they are larger than this. */
 export const PACKED_BASELINE_BYTES_MAX = 256 * 1024;
 /** The results of the baseline runs are also left out of a plan file if their JSON is larger than this before compression. */

@@ -15,8 +15,7 @@ export class LostUpdateCheck {
 
   constructor(testbed: Testbed) {
     this.#testbed = testbed;
-    const { patienceMs: recoveryTimeoutMs } = testbed.config.scenario;
-    this.#deadlineMs = testbed.nowMs + recoveryTimeoutMs;
+    this.#deadlineMs = testbed.nowMs + testbed.config.scenario.patienceMs;
   }
 
   /** Returns a finding if the annotation was overwritten. */

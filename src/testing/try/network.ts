@@ -23,6 +23,7 @@ interface Reply {
   readonly id: number;
   readonly error?: { readonly code: string; readonly message: string };
 }
+
 const isRoot = (): boolean => process.getuid?.() === 0;
 
 /** A network namespace with only a loopback interface. Programs in it can reach selected ports on the host's loopback interface. */
@@ -44,11 +45,11 @@ export class NetworkNamespace {
     });
     this.#helper.once("error", (error) => this.#fail(whyNotStarted("unshare", error)));
     this.#helper.once("close", () => this.#fail(exitReason));
-    this.#helper.on("message", ({ id, error }: Reply, handle) =>
-      this.#pendingRequests.get(id)?.(
-        error === undefined && handle ? (handle as Server | Socket) : Object.assign(new Error("connection closed"), error),
-      ),
-    );
+    this.#helper.on("message", ({ id, error }: Reply, handle) => {
+      const settle = this.#pendingRequests.get(id);
+      if (error === undefined && handle) settle?.(handle as Server | Socket);
+      else settle?.(Object.assign(new Error("connection closed"), error));
+    });
   }
 
   /**
@@ -57,23 +58,28 @@ export class NetworkNamespace {
    */
   async prepareCommandPrefix(ports: readonly number[]): Promise<readonly string[]> {
     for (const port of ports) {
-      const server =
-        this.#servers.get(port) ??
-        this.#requestHandle<Server>("listen", port).then((listener) => listener.on("connection", (inner) => this.#relay(inner, port)));
+      const server = this.#servers.get(port) ?? this.#listenAndRelay(port);
       this.#servers.set(port, server);
       await server;
     }
     return ["nsenter", `--target=${this.#helper.pid}`, "--net", ...(isRoot() ? [] : ["--user", "--preserve-credentials"]), "--"];
   }
+
   /** Connects to a port in the namespace. */
   async dial(port: number): Promise<Socket> {
     return this.#track(await this.#requestHandle<Socket>("connect", port));
   }
+
   async close(): Promise<void> {
     signalChild(this.#helper, "SIGKILL");
     for (const server of await Promise.allSettled(this.#servers.values())) if (server.status === "fulfilled") server.value.close();
     for (const socket of this.#sockets) socket.destroy();
     await waitForEnd(this.#helper);
+  }
+
+  async #listenAndRelay(port: number): Promise<Server> {
+    const server = await this.#requestHandle<Server>("listen", port);
+    return server.on("connection", (inner) => this.#relay(inner, port));
   }
 
   #requestHandle<Handle extends Server | Socket>(verb: "listen" | "connect", port: number): Promise<Handle> {
@@ -91,17 +97,18 @@ export class NetworkNamespace {
       if (this.#helper.connected) this.#helper.send({ id, verb, port }, () => {});
     });
   }
+
   #fail(reason: string): void {
     const fix = "install unshare, nsenter and ip, and use root or user namespaces; or omit --isolate and let the program choose free ports";
-    // `trimast try` searches for faults that break the controller, and this error aborts that search. Its category is "input" (invalid
-    // user input), because the user passed a flag that cannot work on this machine.
-    this.#failure ??= new SearchAbortedError("input", `--isolate cannot use a network namespace: ${reason}`, fix);
+    this.#failure ??= new SearchAbortedError("invalid input", `--isolate cannot use a network namespace: ${reason}`, fix);
     for (const settle of this.#pendingRequests.values()) settle(this.#failure);
   }
+
   #track(socket: Socket): Socket {
     this.#sockets.add(socket);
     return socket.setNoDelay().once("close", () => this.#sockets.delete(socket));
   }
+
   #relay(inner: Socket, port: number): void {
     const outer = this.#track(connect(port, HOST));
     this.#track(inner).pipe(outer).pipe(inner);

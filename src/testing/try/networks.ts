@@ -23,6 +23,7 @@ export class NetworkNamespaces {
     this.#byName.set(name, network);
     return network.prepareCommandPrefix(listClusterPorts(env));
   }
+
   /**
    * Connects to a webhook, which the controller may serve on the loopback address inside its namespace. A second replica is preferred,
    * because the first may be paused.

@@ -14,15 +14,16 @@ const FORMAT_VERSION = 1;
 export interface PlanFile {
   readonly scenario: Scenario;
   readonly plan: Plan;
-  /**
-   * The baseline in compressed form: the results of the runs without faults, which serve as the reference for the runs with faults.
-   * A replay is compared with these saved results, so that it does not have to repeat those runs.
-   */
-  readonly reference?: string | undefined;
+  /** The compressed results of the runs without faults. A replay is compared with them, so that it need not repeat those runs. */
+  readonly packedBaseline?: string | undefined;
 }
 
-export const serializePlanFile = (file: PlanFile): string =>
-  `${JSON.stringify({ formatVersion: FORMAT_VERSION, ...file }, undefined, 2)}\n`;
+type StoredPlanFile = Pick<PlanFile, "scenario" | "plan"> & { readonly reference?: PlanFile["packedBaseline"] };
+
+export function serializePlanFile({ scenario, plan, packedBaseline }: PlanFile): string {
+  const stored: StoredPlanFile = { scenario, plan, reference: packedBaseline };
+  return `${JSON.stringify({ formatVersion: FORMAT_VERSION, ...stored }, undefined, 2)}\n`;
+}
 
 type Validator = (value: unknown) => boolean;
 const isNonNegativeNumber: Validator = (value) => typeof value === "number" && Number.isFinite(value) && value >= 0;
@@ -65,7 +66,7 @@ const SCENARIO_FIELDS: Readonly<Record<keyof Scenario, Validator>> = {
   // How long a wrong cluster state may last before it counts as a failure.
   patienceMs: isNonNegativeNumber,
   // How long a step may run without any change in the cluster.
-  stepLimitMs: (value) => value === undefined || (isNonNegativeNumber(value) && value !== 0),
+  stepLimitMs: optional((value) => isNonNegativeNumber(value) && value !== 0),
   stepsShell: optional(isShell),
   setupShell: optional(isShell),
   // The files from which the commands were read.
@@ -86,25 +87,27 @@ const SCENARIO_FIELDS: Readonly<Record<keyof Scenario, Validator>> = {
   // Whether the controller gets the arguments of the Deployment's container, and is restarted whenever it exits.
   asPod: optional(isBoolean),
 };
+
 const PLAN_FIELDS: Readonly<Record<keyof Plan, Validator>> = {
   kind: (value) => isPlanKind(String(value)),
   // The plan's description for the user.
   text: isString,
   actions: Array.isArray,
   // Extra time for the controller to recover.
-  graceMs: (value) => value === undefined || isNonNegativeNumber(value),
+  graceMs: optional(isNonNegativeNumber),
   // If true, an exit of the controller is not a failure, and the controller is restarted.
-  excusesExit: (value) => value === undefined || isBoolean(value),
+  excusesExit: optional(isBoolean),
 };
+
 /** Lists the fields of each kind of action. The key is the value of the action's `do` field. */
 const ACTION_FIELDS: Readonly<Record<Action["do"], Readonly<Record<string, Validator>>>> = {
   // Injects a fault. With `lastsMs`, it is removed that long after it first affects a request.
-  set: { fault: isFault, lastsMs: (value) => value === undefined || isNonNegativeNumber(value) },
+  set: { fault: isFault, lastsMs: optional(isNonNegativeNumber) },
   // Withholds a watch's events until "release".
   hold: { watch: isWatch },
   // Terminates the held watch with `fault`, and drops the withheld events. `again` is a second fault, which terminates the watch once
   // more after the controller has reopened it.
-  release: { fault: isFault, again: (value) => value === undefined || isFault(value) },
+  release: { fault: isFault, again: optional(isFault) },
   // "stop" kills the controller, "start" starts it again, and "restart" does both. With `keepsLocks`, the new process starts while the
   // Kubernetes Leases and etcd leases of the killed process still exist.
   stop: {},
@@ -138,9 +141,25 @@ const ACTION_FIELDS: Readonly<Record<Action["do"], Readonly<Record<string, Valid
 
 function checkFields(value: unknown, fields: Readonly<Record<string, Validator>>, path: string): void {
   if (!isRecord(value)) throw new SyntaxError(`${path} is missing or not an object`);
-  const invalidField = Object.keys({ ...fields, ...value }).find((name) => !Object.hasOwn(fields, name) || !fields[name]?.(value[name]));
-  if (invalidField !== undefined)
-    throw new SyntaxError(`${path}.${invalidField} is ${Object.hasOwn(fields, invalidField) ? "missing or not valid" : "unknown"}`);
+  for (const name of Object.keys({ ...fields, ...value })) {
+    if (!Object.hasOwn(fields, name)) throw new SyntaxError(`${path}.${name} is unknown`);
+    if (!fields[name]?.(value[name])) throw new SyntaxError(`${path}.${name} is missing or not valid`);
+  }
+}
+
+const isIntegerBetween =
+  (min: number, max: number): Validator =>
+  (value) =>
+    Number.isInteger(value) && Number(value) >= min && Number(value) <= max;
+
+function checkAction(action: Action, stepCount: number, path: string): void {
+  // An action runs either before or after a step. Steps count from 1, but `before` may also be 0 (the controller's start) or one past
+  // the last step (the end of the run).
+  const isAfterStep = isRecord(action) && "after" in action;
+  const timingField = isAfterStep ? { after: isIntegerBetween(1, stepCount) } : { before: isIntegerBetween(0, stepCount + 1) };
+  const isKnownAction = isRecord(action) && Object.hasOwn(ACTION_FIELDS, action.do);
+  const ownFields = isKnownAction ? ACTION_FIELDS[action.do] : {};
+  checkFields(action, { do: () => isKnownAction, ...timingField, ...ownFields }, path);
 }
 
 /** Validates the file, because users may write or edit it. Throws a SyntaxError that identifies the invalid field. */
@@ -152,22 +171,9 @@ export function parsePlanFile(text: string): PlanFile {
     { formatVersion: (value) => value === FORMAT_VERSION, scenario: isRecord, plan: isRecord, reference: optional(isString) },
     "the file",
   );
-  const { scenario, plan, reference } = file as PlanFile;
+  const { scenario, plan, reference } = file as StoredPlanFile;
   checkFields(scenario, SCENARIO_FIELDS, "scenario");
   checkFields(plan, PLAN_FIELDS, "plan");
-  for (const [i, action] of plan.actions.entries()) {
-    // Each action runs either `before` or `after` the step with the given number.
-    const timingField = isRecord(action) && "after" in action ? "after" : "before";
-    // Steps count from 1. `before` may also be 0 (the controller's start) or one past the last step (the end).
-    const firstStep = timingField === "after" ? 1 : 0;
-    const lastStep = scenario.steps.length + (timingField === "before" ? 1 : 0);
-    const isStep: Validator = (value) => Number.isInteger(value) && Number(value) >= firstStep && Number(value) <= lastStep;
-    const isKnownAction = isRecord(action) && Object.hasOwn(ACTION_FIELDS, action.do);
-    checkFields(
-      action,
-      { do: () => isKnownAction, [timingField]: isStep, ...(isKnownAction && ACTION_FIELDS[action.do]) },
-      `plan.actions[${i}]`,
-    );
-  }
-  return { scenario, plan, reference };
+  for (const [i, action] of plan.actions.entries()) checkAction(action, scenario.steps.length, `plan.actions[${i}]`);
+  return { scenario, plan, packedBaseline: reference };
 }

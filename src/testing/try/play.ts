@@ -1,6 +1,7 @@
 import type { Baseline, Finding, Invariants, Plan } from "../../faults/search/index.js";
 import { Run } from "./run.js";
-import { type SearchConfig, Testbed } from "./testbed.js";
+import type { SearchConfig } from "./search-config.js";
+import { Testbed } from "./testbed.js";
 import type { Outcome } from "./types.js";
 
 // Runs one fault plan of `trimast try` against the controller under test on a new cluster, and stops that cluster
@@ -19,7 +20,7 @@ export interface PlanRunOptions {
    * Signals that the time limit for the whole set of plans has expired. It stops a run only before the run has detected a failure.
    * In contrast, `config.signal` reports an interruption such as Ctrl-C, and stops any run.
    */
-  readonly stop?: AbortSignal;
+  readonly timeLimitSignal?: AbortSignal;
   /** Decides whether a wrong state gets extra time to be corrected. */
   readonly isWorthWaiting?: (testbed: Testbed, finding: Finding) => boolean;
   /** Called when the run has produced an outcome. */
@@ -33,9 +34,9 @@ export async function runPlanOnce(
   plan: Plan,
   options: PlanRunOptions = {},
 ): Promise<Outcome> {
-  const { stop, isWorthWaiting, onEnded, onStopped } = options;
+  const { timeLimitSignal, isWorthWaiting, onEnded, onStopped } = options;
   const testbed = await Testbed.open(config, invariants);
-  testbed.timeLimitSignal = stop;
+  testbed.timeLimitSignal = timeLimitSignal;
   try {
     const outcome = await new Run(testbed, {
       plan,
@@ -45,7 +46,7 @@ export async function runPlanOnce(
     await onEnded?.(testbed, outcome);
     return outcome;
   } catch (error) {
-    const hasReachedTimeLimit = error === stop?.reason;
+    const hasReachedTimeLimit = error === timeLimitSignal?.reason;
     if (config.signal.aborted || hasReachedTimeLimit) onStopped?.(testbed);
     throw error;
   } finally {

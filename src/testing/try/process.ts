@@ -16,6 +16,7 @@ export class RunLog {
     for (const line of text.trimEnd().split("\n")) this.#text += `${elapsed} ${source.padEnd(9)} ${line}\n`;
     if (this.#text.length > 2 * OUTPUT_CHARS_MAX) this.#text = this.#text.slice(-OUTPUT_CHARS_MAX);
   }
+
   get text(): string {
     return this.#text;
   }
@@ -23,6 +24,8 @@ export class RunLog {
 
 const TAIL_CHARS = 2_000;
 const TAIL_LINES = 8;
+/** How long to wait for the output pipes to close after an exit. A descendant that has left the group may keep them open. */
+const OUTPUT_WAIT_MS = 200;
 
 /** Keeps the last part of some output for a report. */
 export class OutputTail {
@@ -31,6 +34,7 @@ export class OutputTail {
   add(text: string): void {
     this.#text = (this.#text + text).slice(-TAIL_CHARS);
   }
+
   get lines(): readonly string[] {
     return this.#text
       .split("\n")
@@ -45,7 +49,7 @@ export class OutputTail {
  */
 export type Command = Pick<GroupProcess, "hasEnded" | "hasSucceeded" | "exitDescription" | "lastLines" | "kill">;
 
-interface ProcessOptions extends Pick<RunEnvironment, "guard"> {
+interface ProcessOptions extends Pick<RunEnvironment, "registerForCleanup"> {
   readonly env: NodeJS.ProcessEnv;
   readonly log: RunLog;
   /** Set this for a cmd.exe command line: cmd.exe does not understand the backslashes with which Node.js would escape its quotes. */
@@ -70,8 +74,8 @@ export class GroupProcess {
       windowsVerbatimArguments: options.isVerbatim === true,
     });
     this.#child = child;
-    // `guard` registers the child for cleanup, so that it is killed even if this process dies.
-    options.guard(child);
+    options.registerForCleanup(child);
+
     const recordOutput = (text: string): void => {
       options.log.add(name, text);
       this.#tail.add(text);
@@ -82,6 +86,7 @@ export class GroupProcess {
     child.once("error", (error) => {
       this.#startError = whyNotStarted(program, error);
     });
+
     const markClosed = (): void => {
       this.#isClosed = true;
     };
@@ -98,21 +103,26 @@ export class GroupProcess {
   get hasEnded(): boolean {
     return this.#isClosed || this.#startError !== undefined;
   }
+
   /** Returns whether the process or a descendant is using the CPU or waiting for it. */
   get isRunnable(): boolean {
     return !hasEnded(this.#child) && isRunnable(this.#child.pid ?? 0);
   }
+
   get hasSucceeded(): boolean {
     return this.hasEnded && this.#child.exitCode === 0;
   }
+
   /** Describes how the process ended, such as "exited with 1". */
   get exitDescription(): string {
     const { exitCode, signalCode } = this.#child;
     return this.#startError ?? (signalCode === null ? `exited with ${exitCode}` : `was ended by ${signalCode}`);
   }
+
   get lastLines(): readonly string[] {
     return this.#tail.lines;
   }
+
   /** The process's stdin, or null unless `onOutput` was set. */
   get input(): Child["stdin"] {
     return this.#child.stdin;
@@ -122,10 +132,12 @@ export class GroupProcess {
     if (process.platform === "win32") throw new Error("Windows cannot pause a process");
     if (!hasEnded(this.#child) && this.#child.pid !== undefined) signalGroup(this.#child.pid, isPaused ? "SIGSTOP" : "SIGCONT");
   }
+
   async kill(): Promise<void> {
     if (!hasEnded(this.#child)) this.#killGroup();
     await waitForEnd(this.#child);
   }
+
   #killGroup(): void {
     try {
       if (this.#child.pid !== undefined) signalGroup(this.#child.pid, "SIGKILL");
@@ -134,5 +146,3 @@ export class GroupProcess {
     }
   }
 }
-/** How long to wait for the output pipes to close after an exit. A descendant that has left the group may keep them open. */
-const OUTPUT_WAIT_MS = 200;

@@ -3,22 +3,21 @@ import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { POLL_MS, SHELL_EXIT_TIMEOUT_MS } from "./limits.js";
 import { type Command, type GroupProcess, OutputTail, type RunLog } from "./process.js";
-import { extractSetupCommands, extractShellStateCommands } from "./steps.js";
+import { extractPreamble, extractShellStateCommands } from "./steps.js";
 import type { ShellName } from "./types.js";
 
 // Runs the user's test steps for `trimast try`. Each step is a shell command, and all steps of a test run share one shell, so
 // that variables, functions and the working directory carry over. The shell runs `DRIVER`, which receives the steps on
 // standard input and prints the status of each.
 //
-// A step may have setup commands before its main command, such as `cd`, `export`, a function definition or a background job.
-//
-// The shell is a `GroupProcess`: it runs in its own process group, so that killing it also kills everything that the steps started.
+// A step's main command may have a preamble of commands such as `cd`, `export`, a function definition or a background job.
 
 /**
  * The shell prints this marker and then the step's status, in the same stream as the step's output. So when the status arrives,
  * all of the output has arrived too.
  */
 const STATUS_MARK = "\u001etrimast-status ";
+const STATUS_LINE_CHARS_MAX = `${STATUS_MARK}255`.length;
 /** The status of a step that succeeded and whose subshell is still running, so that its variables and directory carry over. */
 const SUBSHELL_ALIVE = "ok";
 /**
@@ -97,7 +96,7 @@ class Step implements Command {
   readonly name: string;
   /** Keeps the last lines of the step's output for the report. */
   readonly tail = new OutputTail();
-  /** The step's setup commands that are safe to run again, such as `cd` and `export`. Background jobs are excluded. */
+  /** The commands of the step's preamble that are safe to run again, such as `cd` and `export`. Background jobs are excluded. */
   readonly shellStateCommands: string;
   /** Undefined until the shell has printed the status. */
   status: string | undefined;
@@ -108,20 +107,25 @@ class Step implements Command {
     this.name = name;
     this.#shell = shell;
   }
+
   get hasEnded(): boolean {
     return this.status !== undefined || this.#shell.hasEnded;
   }
+
   get hasSucceeded(): boolean {
     return this.status === SUBSHELL_ALIVE || this.status === SUBSHELL_EXITED;
   }
+
   get exitDescription(): string {
     return this.status === undefined
       ? `lost its shell (${this.#shell.exitDescription})`
       : `exited with ${this.hasSucceeded ? 0 : this.status}`;
   }
+
   get lastLines(): readonly string[] {
     return this.tail.lines;
   }
+
   /** Killing a running step also kills the shell. */
   async kill(): Promise<void> {
     if (!this.hasEnded) await this.#shell.kill();
@@ -135,7 +139,7 @@ export class StepShell {
   #step: Step | undefined;
   /** Buffers an incomplete status marker until the remainder arrives. */
   #partialStatusMark = "";
-  /** True once a setup command has used `--endpoints`, for example in a variable or function that later steps may use. */
+  /** True once a preamble has used `--endpoints`, for example in a variable or function that later steps may use. */
   #hasPersistentEndpointsFlag = false;
   /** Commands such as `cd` and `export` whose effect was lost when their subshell exited. They run again before the next step. */
   #commandsToReplay = "";
@@ -149,28 +153,35 @@ export class StepShell {
   get isInStep(): boolean {
     return this.#step?.hasEnded === false;
   }
+
   /** Whether a step is running and one of the shell's processes is using the CPU or waiting for it, rather than being blocked. */
   get isRunnable(): boolean {
     return this.isInStep && this.#process.isRunnable;
   }
+
   /** Sends the step to the shell, and returns a handle to observe or kill it. `name` labels its output in the log. */
   start(step: string, name: string): Command {
-    if (hasEndpointsFlag(extractSetupCommands(step))) this.#hasPersistentEndpointsFlag = true;
+    if (hasEndpointsFlag(extractPreamble(step))) this.#hasPersistentEndpointsFlag = true;
     // Point etcdctl at the test cluster (ETCD_ENDPOINTS), unless the user has specified endpoints.
     const etcdctlSetup =
       this.#hasPersistentEndpointsFlag || hasEndpointsFlag(step)
         ? "unset ETCDCTL_ENDPOINTS"
         : `export ETCDCTL_ENDPOINTS="\${ETCDCTL_ENDPOINTS-\${ETCD_ENDPOINTS-}}"`;
-    if (this.#step?.status === SUBSHELL_ALIVE) this.#commandsToReplay = "";
-    if (this.#step?.status === SUBSHELL_EXITED) this.#commandsToReplay += `${this.#step.shellStateCommands}\n`;
+
+    const previous = this.#step;
+    if (previous?.status === SUBSHELL_ALIVE) this.#commandsToReplay = "";
+    if (previous?.status === SUBSHELL_EXITED) this.#commandsToReplay += `${previous.shellStateCommands}\n`;
+
     this.#step = new Step(name, extractShellStateCommands(step), this.#process);
     this.#process.input?.write(quoteAsLine(`${etcdctlSetup}; ${this.#commandsToReplay}${step}`));
     return this.#step;
   }
+
   /** Kills the shell. If no step is running, the shell first gets some time to exit by itself and run its EXIT traps. */
   async kill(): Promise<void> {
     this.#process.input?.end();
-    for (let ms = 0; ms < SHELL_EXIT_TIMEOUT_MS && this.#step?.hasEnded && !this.#process.hasEnded; ms += POLL_MS) await sleep(POLL_MS);
+    const mayExitByItself = (): boolean => this.#step?.hasEnded === true && !this.#process.hasEnded;
+    for (let waitedMs = 0; waitedMs < SHELL_EXIT_TIMEOUT_MS && mayExitByItself(); waitedMs += POLL_MS) await sleep(POLL_MS);
     await this.#process.kill();
   }
 
@@ -182,11 +193,14 @@ export class StepShell {
       this.#print(`${output}\n`);
       if (status !== undefined && this.#step !== undefined) this.#step.status ??= status;
     }
-    // A chunk may end in the middle of a status marker, which is followed by at most three characters ("255"). Hold that part back.
-    const markAt = partialLine.indexOf(STATUS_MARK.charAt(0), partialLine.length - `${STATUS_MARK}255`.length);
-    this.#partialStatusMark = markAt < 0 ? "" : partialLine.slice(markAt);
-    this.#print(markAt < 0 ? partialLine : partialLine.slice(0, markAt));
+
+    // A chunk may end in the middle of a status line. Hold that part back until the rest arrives.
+    const markIndex = partialLine.indexOf(STATUS_MARK.charAt(0), partialLine.length - STATUS_LINE_CHARS_MAX);
+    const outputEnd = markIndex < 0 ? partialLine.length : markIndex;
+    this.#partialStatusMark = partialLine.slice(outputEnd);
+    this.#print(partialLine.slice(0, outputEnd));
   }
+
   #print(text: string): void {
     this.#step?.tail.add(text);
     if (text.trim() !== "") this.#log.add(this.#step?.name ?? "shell", text);

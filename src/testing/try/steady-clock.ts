@@ -17,15 +17,18 @@ export class SteadyClock implements Clock {
     this.#lastReadMs = clock.monotonicMs();
     this.#heartbeat();
   }
+
   monotonicMs(): number {
     const nowMs = this.#clock.monotonicMs();
     this.#stalledMs += Math.max(0, nowMs - this.#lastReadMs - STALL_ELAPSED_MS_MAX);
     this.#lastReadMs = nowMs;
     return nowMs - this.#stalledMs;
   }
+
   wallMs(): number {
     return this.#clock.wallMs();
   }
+
   after(delayMs: number, run: () => void): Timer {
     const dueMs = this.monotonicMs() + delayMs;
     const runIfDue = (): void => {
@@ -36,9 +39,11 @@ export class SteadyClock implements Clock {
     let timer = this.#clock.after(delayMs, runIfDue);
     return { cancel: () => timer.cancel() };
   }
+
   soon(run: () => void): void {
     this.#clock.soon(run);
   }
+
   stop(): void {
     this.#heartbeatTimer?.cancel();
   }

@@ -3,26 +3,28 @@ import { STEP_LIMIT_MS } from "./limits.js";
 import type { Scenario, ShellName } from "./types.js";
 
 // Splits the user's shell script for `trimast try` into steps. After each step, the test waits until the controller
-// under test is idle. A setup command, such as `cd`, a function definition or a background job, needs no such wait.
-// It is therefore not a step of its own, but is prepended to the main command of the next step.
+// under test is idle. A command such as `cd`, a function definition or a background job needs no such wait. It is therefore not a
+// step of its own, but joins the preamble of the next step's main command.
 
 /**
- * Returns how long a step may run without a change in the cluster. `patienceMs` is how long the test waits for the controller to
- * recover from a fault. The default is at least that long, because a step may be waiting for the controller.
+ * Returns how long a step may run without a change in the cluster. A step may be waiting for the controller, so the default is at
+ * least the controller's own timeout (`--patience`).
  */
 export const resolveStepLimitMs = ({ stepLimitMs, patienceMs }: Scenario): number => stepLimitMs ?? Math.max(STEP_LIMIT_MS, patienceMs);
 
 /** Matches a line that only changes the shell's state. */
 const onlyChangesShellState = (line: string): boolean =>
   /^(?:(?:set|cd|export|source|\.) |[A-Za-z_]\w*=(?:"[^"]*"|'[^']*'|[^\s"']*)$)/.test(line) && !/[;&|]/.test(line);
+const isBackgroundJob = (command: string): boolean => command.endsWith("&");
 const HERE_DOCUMENT = /(?<!<)<<-? ?["']?([A-Za-z_]\w*)/;
-/** This marker separates a step's setup commands from its main command. */
+/** This marker separates a step's preamble from its main command. */
 const MAIN_COMMAND_MARK = "\n#:step\n";
 
-/** Guesses whether the command is a setup command. A wrong guess changes only how the steps are numbered, not what the shell does. */
-function isSetupCommand(command: string): boolean {
+/** This is a guess. A wrong one changes only how the steps are numbered, not what the shell does. */
+function isPreambleCommand(command: string): boolean {
   const isFunction = /^[\w-]+ ?\(\)/.test(command) && command.endsWith("}");
-  return isFunction || command.endsWith("&") || (onlyChangesShellState(command) && !command.includes("$(") && !command.includes("`"));
+  const hasCommandSubstitution = command.includes("$(") || command.includes("`");
+  return isFunction || isBackgroundJob(command) || (onlyChangesShellState(command) && !hasCommandSubstitution);
 }
 
 /** Chooses the shell that runs all steps of a script. Returns undefined on Windows, where each step runs in its own `cmd` process. */
@@ -33,14 +35,25 @@ export function shellFor(text: string): ShellName | undefined {
 
 const SHELLS = ["sh", "dash", "ash", "bash"];
 
-/** Converts the options of a shebang such as `#!/bin/bash -e` to a `set` command. Throws a SyntaxError for options that `set` does not accept. */
+const splitShebang = (line: string): readonly string[] => (line.startsWith("#!") ? line.slice(2).trim().split(/\s+/) : []);
+const toProgramName = (path: string): string => path.slice(path.lastIndexOf("/") + 1);
+
+/** Accepts flags such as `-eu`, and an option's name after a flag that ends in "o", as in `-eo pipefail`. */
+const isSetArgument = (word: string, previousWord = ""): boolean =>
+  /^[-+][aCefuvxBEHPT]*o?$/.test(word) || (/^[a-z]+$/.test(word) && previousWord.endsWith("o"));
+
+/**
+ * Converts the options of a shebang such as `#!/bin/bash -e` to a `set` command. Throws a SyntaxError for options that `set` does
+ * not accept.
+ */
 function parseShebangOptions(line: string): readonly string[] {
-  const words = line.startsWith("#!") ? line.slice(2).trim().split(/\s+/) : [];
-  const index = words.findIndex((word) => SHELLS.includes(word.slice(word.lastIndexOf("/") + 1)));
+  const words = splitShebang(line);
+  const shellIndex = words.findIndex((word) => SHELLS.includes(toProgramName(word)));
+  if (shellIndex < 0) return [];
   // These words can be ignored: "-" and "--" only mark the end of the options, and the steps' shell reads no startup files anyway.
-  const options = words.slice(index + 1).filter((word) => index >= 0 && !["-", "--", "--norc", "--noprofile"].includes(word));
+  const options = words.slice(shellIndex + 1).filter((word) => !["-", "--", "--norc", "--noprofile"].includes(word));
   if (options.length === 0) return [];
-  if (!options.every((word, i) => /^[-+][aCefuvxBEHPT]*o?$/.test(word) || (/^[a-z]+$/.test(word) && options[i - 1]?.endsWith("o"))))
+  if (!options.every((word, i) => isSetArgument(word, options[i - 1])))
     throw new SyntaxError(
       `line 1: unsupported shebang options ${options.join(" ")}; use only options that the shell's "set" command accepts`,
     );
@@ -49,8 +62,8 @@ function parseShebangOptions(line: string): readonly string[] {
 
 /** Returns the shebang's interpreter if it is not a shell that can run the steps. */
 export function findUnsupportedInterpreter(text: string): string | undefined {
-  const words = text.startsWith("#!") ? (text.split("\n", 1)[0] ?? "").slice(2).trim().split(/\s+/) : [];
-  const names = words.map((word) => word.slice(word.lastIndexOf("/") + 1));
+  const [firstLine = ""] = text.split("\n", 1);
+  const names = splitShebang(firstLine).map(toProgramName);
   return names.some((name) => SHELLS.includes(name)) ? undefined : names.find((name) => name !== "env" && !name.startsWith("-"));
 }
 
@@ -71,8 +84,9 @@ async function findEnd(lines: readonly string[], first: number, shell: ShellName
   for (let index = first; index < lines.length; ) {
     if (await isComplete(lines.slice(first, index + 1).join("\n"), shell)) return index;
     // Skip to the end of a here-document, to avoid starting a process for each line of a long manifest.
-    const word = HERE_DOCUMENT.exec(lines[index] ?? "")?.[1];
-    index = Math.max(index + 1, word === undefined ? 0 : lines.indexOf(word, index));
+    const delimiter = HERE_DOCUMENT.exec(lines[index] ?? "")?.[1];
+    if (delimiter === undefined) index++;
+    else index = Math.max(index + 1, lines.indexOf(delimiter, index));
   }
   const syntaxError = shell && (await tryProgram(shell, syntaxCheckFlags(shell), { input: lines.join("\n") })).stderr.trim();
   throw new SyntaxError(`line ${first + 1}: ${syntaxError || "the command or its here-document has no end"}`);
@@ -81,7 +95,7 @@ async function findEnd(lines: readonly string[], first: number, shell: ShellName
 /** Splits the text into steps, each a complete shell command. Comments and blank lines are skipped. Rejects with a SyntaxError. */
 export async function parseSteps(text: string, shell: ShellName | undefined): Promise<readonly string[]> {
   const lines = text.split(/\r\n|\r|\n/);
-  const setupCommands = shell === undefined ? [] : [...parseShebangOptions(lines[0] ?? "")];
+  const preamble = shell === undefined ? [] : [...parseShebangOptions(lines[0] ?? "")];
   const steps: string[] = [];
   for (let index = 0; index < lines.length; index++) {
     const first = index;
@@ -92,23 +106,30 @@ export async function parseSteps(text: string, shell: ShellName | undefined): Pr
       .slice(first, index + 1)
       .join("\n")
       .trim();
-    // Without a shell (on Windows), no state carries over between steps, so each step repeats all setup commands so far.
-    if (isSetupCommand(command)) setupCommands.push(command);
-    else if (shell === undefined || setupCommands.length === 0) steps.push([...setupCommands, command].join("\n"));
-    else steps.push(`${setupCommands.splice(0).join("\n")}${MAIN_COMMAND_MARK}${command}`);
+
+    if (isPreambleCommand(command)) {
+      preamble.push(command);
+    } else if (shell === undefined) {
+      // On Windows, no state carries over between steps, so each step repeats all preamble commands so far.
+      steps.push([...preamble, command].join("\n"));
+    } else {
+      steps.push(preamble.length === 0 ? command : `${preamble.join("\n")}${MAIN_COMMAND_MARK}${command}`);
+      preamble.length = 0;
+    }
   }
-  // After the last step, only a background job or a sourced file can still have an effect.
-  const hasEffect = (command: string): boolean => command.endsWith("&") || (shell !== undefined && /^(?:source|\.) /.test(command));
-  return setupCommands.some(hasEffect) ? [...steps, setupCommands.join("\n")] : steps;
+
+  // A leftover preamble becomes a final step only if it can still have an effect, as a background job or a sourced file can.
+  const hasEffect = (command: string): boolean => isBackgroundJob(command) || (shell !== undefined && /^(?:source|\.) /.test(command));
+  return preamble.some(hasEffect) ? [...steps, preamble.join("\n")] : steps;
 }
 
-/** Returns the step's setup commands, or "" if it has none. */
-export const extractSetupCommands = (step: string): string => step.slice(0, Math.max(0, step.indexOf(MAIN_COMMAND_MARK)));
+/** Returns the step's preamble, or "" if it has none. */
+export const extractPreamble = (step: string): string => step.slice(0, Math.max(0, step.indexOf(MAIN_COMMAND_MARK)));
 
-/** Returns those of a step's setup commands that can run again without starting a background job twice. */
+/** Returns the part of a step's preamble that can run again without starting a background job twice. */
 export function extractShellStateCommands(step: string): string {
-  const lines = extractSetupCommands(step).split("\n");
-  return (lines.some((line) => line.endsWith("&")) ? lines.filter(onlyChangesShellState) : lines).join("\n");
+  const lines = extractPreamble(step).split("\n");
+  return (lines.some(isBackgroundJob) ? lines.filter(onlyChangesShellState) : lines).join("\n");
 }
 
 const TITLE_CHARS_MAX = 80;

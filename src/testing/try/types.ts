@@ -2,9 +2,8 @@ import type { Finding, Plan } from "../../faults/search/index.js";
 import type { Child } from "../../lib/host/programs/index.js";
 
 // Defines the inputs and results of `trimast try`, which searches for bugs in a controller by injecting faults. The
-// user's test steps first run without faults, to record the expected behavior. These are the baseline runs, which some identifiers
-// call reference runs. The steps then run once for each `Plan`, which says which faults to inject and when. A `Finding` is a failure
-// that such a run detected.
+// user's test steps first run without faults, to record the expected behavior as a baseline. They then run once for each `Plan`,
+// which says which faults to inject and when. A `Finding` is a failure that such a run detected.
 
 export type ShellName = "sh" | "bash";
 
@@ -70,10 +69,10 @@ export interface RunEnvironment {
   /** The directory for the runs' temporary files. */
   readonly tempDir: string;
   /** Registers a child process for cleanup, so that its process group is killed if this process is killed. */
-  readonly guard: (child: Child) => void;
+  readonly registerForCleanup: (child: Child) => void;
   readonly signal: AbortSignal;
   /** The path, without an extension, at which a failed baseline run saves its log and recording. */
-  readonly referenceFiles?: string;
+  readonly baselineBasePath?: string;
   /** True if several runs execute at the same time. */
   readonly isParallel?: boolean;
   /** Called once in a run for each request of the controller that RBAC denies. */
@@ -91,18 +90,19 @@ export interface LateOutcome {
   readonly healedMs: number;
 }
 
-/**
- * The result of one run with faults. Besides "passed", "failed" and "late", it can be:
- * - "not reached": the fault was never triggered.
- * - "inconclusive": the run could not continue, for a reason other than the controller.
- * - "another trace": the controller reached the expected states, but through a different sequence of changes than in the baseline.
- * - "race": a field differed from the baseline, but it also varies without a fault.
- */
+/** The result of one run with faults. */
 export type Outcome =
-  | { readonly kind: "passed" | "not reached" }
-  | { readonly kind: "inconclusive"; readonly why: string }
-  | { readonly kind: "failed" | "another trace" | "race"; readonly finding: Finding; readonly step: number }
-  | LateOutcome;
+  | { readonly kind: "passed" }
+  | { readonly kind: "failed"; readonly finding: Finding; readonly step: number }
+  | LateOutcome
+  /** The controller reached the expected states, but through a different sequence of changes than in the baseline. */
+  | { readonly kind: "another trace"; readonly finding: Finding; readonly step: number }
+  /** A field differed from the baseline, but it also varies without a fault. */
+  | { readonly kind: "race"; readonly finding: Finding; readonly step: number }
+  /** The fault was never triggered. */
+  | { readonly kind: "not reached" }
+  /** The run could not continue, for a reason other than the controller. */
+  | { readonly kind: "inconclusive"; readonly why: string };
 
 export interface PlanResult {
   /** The plan's position in the search, counted from 1. */
@@ -116,10 +116,13 @@ export interface PlanResult {
   /** The duration of the plan's first run. */
   readonly tookMs: number;
   /** Set if the plan failed once, and the search was interrupted before a replay could confirm the failure. */
-  readonly isCutShort?: true;
+  readonly isConfirmationInterrupted?: true;
   /** The paths of the saved plan, the recording of the run, and its log. They are saved only for a plan that failed or was late. */
   readonly files?: { readonly plan: string; readonly recording: string; readonly log: string };
 }
+
+/** Returns whether the controller reached the expected states within the recovery timeout, by whatever sequence of changes. */
+export const hasPassedInTime = ({ verdict }: PlanResult): boolean => verdict === "passed" || verdict === "another trace";
 
 /** A plan that was still running when the search ended. */
 export interface StoppedPlan extends Pick<PlanResult, "number" | "plan"> {
@@ -127,13 +130,10 @@ export interface StoppedPlan extends Pick<PlanResult, "number" | "plan"> {
   readonly log: string;
 }
 
-/**
- * Aborts the search before any plan has a result, because the controller did not start ("start"), the baseline runs failed
- * ("reference"), or the input is invalid ("input"). `details` holds lines of output that are appended to the message.
- */
+/** Aborts the search before any plan has a result. `details` holds lines of output that are appended to the message. */
 export class SearchAbortedError extends Error {
   override readonly name = "SearchAbortedError";
-  readonly category: "start" | "reference" | "input";
+  readonly category: "start failed" | "baseline failed" | "invalid input";
   /** Advice that tells the user how to fix the problem. */
   readonly fix: string;
   constructor(category: SearchAbortedError["category"], message: string, fix: string, details: readonly string[] = []) {

@@ -88,7 +88,7 @@ describe("alarms", () => {
       false,
     ]);
     expect([about("x"), about("y")].map((one) => accepted.accept({ kind: "down", actions: [] }, one))).toEqual([false, true]);
-    expect(accepted.unused).toEqual(["kill state pods/a/b w"]);
+    expect(accepted.unusedLines).toEqual(["kill state pods/a/b w"]);
     expect(() => new AcceptedFindings("\nkil state x")).toThrow("line 2");
   });
   test("with different symptoms have one cause if the same call failed, or the program logged the same line", () => {
@@ -139,7 +139,8 @@ describe("the reference in a plan's file", async () => {
   }
   const { ground, snapshot } = worldOf(1);
   const learned = buildBaseline([[{ snapshot, events: [], changes: [], watches: [], longestPauseMs: 0, hasExited: false }]]);
-  const packed = (learned.kind === "agreed" && packBaseline({ baseline: learned.baseline, resources: [], alarm: "" }, ground, [])) || "";
+  const packed =
+    (learned.kind === "agreed" && packBaseline({ baseline: learned.baseline, resources: [], findingFingerprint: "" }, ground, [])) || "";
 
   test.each([
     ["hunter22", []],
@@ -164,7 +165,9 @@ describe("the reference in a plan's file", async () => {
     const leaky = snapshotOf(...snapshot.values(), item("configmaps", { data: { url: `pg://u:${password}@db` } }));
     const seen = buildBaseline([[{ snapshot: leaky, events: [], changes: [], watches: [], longestPauseMs: 0, hasExited: false }]]);
     const envs = [{ API_TOKEN: "of the Deployment" }];
-    expect(seen.kind === "agreed" && packBaseline({ baseline: seen.baseline, resources: [], alarm: "" }, ground, envs)).toBeUndefined();
+    expect(
+      seen.kind === "agreed" && packBaseline({ baseline: seen.baseline, resources: [], findingFingerprint: "" }, ground, envs),
+    ).toBeUndefined();
   });
   test("is not used if it is damaged, or the steps have changed", () => {
     expect(unpackBaseline(packed.slice(0, -4), ground)).toBeUndefined();

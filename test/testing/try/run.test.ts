@@ -9,14 +9,10 @@ import { EXTENDED_WAIT_MS, POLL_MS, STEP_LIMIT_MS } from "../../../src/testing/t
 import { prepareSearch } from "../../../src/testing/try/prepare.js";
 import type { GroupProcess } from "../../../src/testing/try/process.js";
 import { Run } from "../../../src/testing/try/run.js";
-import {
-  createUserAttributes,
-  FIRST_REPLICA_USER,
-  SECOND_REPLICA_USER,
-  type SearchConfig,
-  Testbed,
-} from "../../../src/testing/try/testbed.js";
+import type { SearchConfig } from "../../../src/testing/try/search-config.js";
+import { Testbed } from "../../../src/testing/try/testbed.js";
 import type { RunEnvironment, Scenario } from "../../../src/testing/try/types.js";
+import { createUserAttributes, FIRST_REPLICA_USER, SECOND_REPLICA_USER } from "../../../src/testing/try/users.js";
 
 const QUIET_MS = 1_000;
 const PATIENCE_MS = 4_000;
@@ -30,7 +26,7 @@ const SCENARIO: Scenario = {
   quietMs: QUIET_MS,
   patienceMs: PATIENCE_MS,
 };
-const surroundings: RunEnvironment = { command: [], tempDir: "", guard: () => {}, signal: new AbortController().signal };
+const surroundings: RunEnvironment = { command: [], tempDir: "", registerForCleanup: () => {}, signal: new AbortController().signal };
 const keys = temporaryPki();
 let image: SearchConfig["setupSnapshot"];
 
@@ -68,7 +64,7 @@ function follow({ start = read, step = ({ endStep }) => endStep() }: Script): vo
     this.nowMs += POLL_MS;
     for (const one of due) if (one.stage === this && one.atMs <= this.nowMs && due.delete(one)) one.act();
   });
-  vi.spyOn(Testbed.prototype, "startCopy").mockImplementation(async function (this: Testbed, user) {
+  vi.spyOn(Testbed.prototype, "startReplica").mockImplementation(async function (this: Testbed, user) {
     start(this, user);
     return scriptedProcess() as unknown as GroupProcess;
   });
@@ -107,7 +103,7 @@ const referenceOf = (script: Script): Promise<Baseline> =>
   onStage(script, async (stage) => {
     const run = new Run(stage, { idleThresholdMs: QUIET_MS });
     expect(await run.execute()).toEqual({ kind: "passed" });
-    const learned = buildBaseline([run.phases]);
+    const learned = buildBaseline([run.stepRecords]);
     if (learned.kind !== "agreed") throw new Error("one run differs from itself");
     return { ...learned.baseline, rules: { occursInEveryRun: () => true, isMasked: () => true } };
   });

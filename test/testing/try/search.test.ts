@@ -16,7 +16,12 @@ const temporary = mkdtempSync(join(tmpdir(), "trimast-search-"));
 let prepared: PreparedSearch;
 beforeAll(async () => {
   const scenario = { setup: [], steps: [], invariants: [], nodes: 0, controllers: false, restarts: false, quietMs: 1, patienceMs: 2 };
-  prepared = await prepareSearch(scenario, { command: [], tempDir: temporary, guard: () => {}, signal: new AbortController().signal });
+  prepared = await prepareSearch(scenario, {
+    command: [],
+    tempDir: temporary,
+    registerForCleanup: () => {},
+    signal: new AbortController().signal,
+  });
   vi.spyOn(Run.prototype, "execute").mockResolvedValue({ kind: "passed" });
   await prepared.recordBaseline();
   await prepared.recordMoreBaselineRuns();
@@ -45,7 +50,7 @@ async function search(scripts: readonly Script[], stop = new AbortController().s
     const { call = "create pods", heals, lasts, beforeFault, during } = scripts[Number(plan.text)] ?? {};
     const stage = { failedCall: call, log: { text: "", add: () => {} }, cluster: { record: async () => {} } } as unknown as Testbed;
     const waitsFor = (finding: Finding): boolean => options.isWorthWaiting?.(stage, finding) === true && waits.push(Number(plan.text)) > 0;
-    options.stop?.throwIfAborted();
+    options.timeLimitSignal?.throwIfAborted();
     during?.();
     let outcome: Outcome = beforeFault ? { kind: "race", finding: beforeFault, step: 1 } : { kind: "passed" };
     if (heals)
@@ -64,8 +69,8 @@ async function search(scripts: readonly Script[], stop = new AbortController().s
     jobs: 1,
     failuresMax: 9,
     hasDeadline: false,
-    stop,
-    accepted: new AcceptedFindings(),
+    timeLimitSignal: stop,
+    acceptedFindings: new AcceptedFindings(),
   });
   return { verdicts: results.map(({ verdict, sameAs }) => (sameAs ? `${verdict} as ${sameAs}` : verdict)), waits };
 }

@@ -15,7 +15,7 @@ afterAll(() => rmSync(directory, { recursive: true, force: true }));
 describe.each(["sh", "bash"] as const)("steps in %s", (name) => {
   async function play(script: string) {
     const log = new RunLog();
-    const options = { env: { PATH: process.env["PATH"], ETCD_ENDPOINTS: "here" }, log, guard: () => {} };
+    const options = { env: { PATH: process.env["PATH"], ETCD_ENDPOINTS: "here" }, log, registerForCleanup: () => {} };
     const shell = new StepShell(
       { name, file, directory },
       log,

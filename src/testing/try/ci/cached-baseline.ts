@@ -15,6 +15,7 @@ import {
   type Finding,
   type Item,
   idOf,
+  isPlainKey,
   type Snapshot,
   type StepRecord,
 } from "../../../faults/search/index.js";
@@ -28,32 +29,37 @@ import { listSymptoms } from "./symptoms.js";
  * so only the differences from this state are stored.
  */
 export interface SetupState {
-  /** The test's settings, such as the controller's command and the test steps. */
+  /** The test's steps and settings. */
   readonly scenario: Scenario;
   /** The cluster's objects and keys at the start of each run. */
   readonly initialState: Snapshot;
   /** The cluster's CA certificate. */
   readonly ca: string;
 }
+
 export interface CachedBaseline {
   readonly baseline: Baseline;
   /** The user's CEL invariants are compiled against these API resources. */
   readonly resources: readonly string[];
-  /**
-   * The fingerprint (see `fingerprintFinding`) of the failure that this plan caused when the file was written. A replay uses it to
-   * recognize the same failure. The field's name is part of the stored format.
-   */
-  readonly alarm: string;
+  /** Identifies the failure that the plan caused when the file was written, so that a replay can recognize it. */
+  readonly findingFingerprint: string;
 }
 
 /** The record of one test step. It holds only the objects that changed (`items`) or were deleted (`gone`) since the setup. */
-type PackedPhase = Omit<StepRecord, "snapshot"> & { readonly items: readonly Item[]; readonly gone: readonly string[] };
-/**
- * The serialized form. `relations` records which generated values must be equal, such as a password in a Secret and its copy in another
- * object. It is stored because it cannot be recomputed once the Secret's values have been replaced with digests.
- */
-type Packed = Pick<CachedBaseline, "resources" | "alarm"> &
-  Pick<Baseline, "relations"> & { readonly runs: readonly (readonly PackedPhase[])[] };
+type PackedStep = Omit<StepRecord, "snapshot"> & { readonly items: readonly Item[]; readonly gone: readonly string[] };
+
+/** The stored JSON. */
+interface PackedBaseline {
+  readonly resources: CachedBaseline["resources"];
+  readonly alarm: CachedBaseline["findingFingerprint"];
+  /**
+   * Records which generated values must be equal, such as a password in a Secret and its copy in another object. This cannot be
+   * recomputed once the Secret's values have been replaced with digests.
+   */
+  readonly relations: Baseline["relations"];
+  readonly runs: readonly (readonly PackedStep[])[];
+}
+
 interface ObjectBody {
   readonly metadata?: { readonly uid?: string; readonly annotations?: Record<string, string>; managedFields?: undefined };
   readonly data?: Record<string, string>;
@@ -61,6 +67,7 @@ interface ObjectBody {
 
 /** A digest can stand in for a value of a Secret, so it must be valid base64. That is why it has 32 alphanumeric characters. */
 const computeDigest = (text: string): string => `sha256${createHash("sha256").update(text).digest("hex").slice(0, 26)}`;
+
 /**
  * Returns whether a difference is only due to redaction: the cached baseline expects a digest, and the replay has the Secret value with
  * that digest. Objects with random names are compared as a group, so both sides may be sorted, comma-separated lists of values.
@@ -80,8 +87,7 @@ const computeChecksum = (scenario: Scenario, data: string): string =>
 
 /** Replaces the values of a Secret with their digests, and drops the `managedFields` of every object. */
 function redactItem(item: Item): Item {
-  // An item without a resource is a plain etcd key.
-  if (item.resource === "") return item;
+  if (isPlainKey(item)) return item;
   const body = JSON.parse(item.text) as ObjectBody;
   const { metadata = {}, data = {} } = body;
   metadata.managedFields = undefined;
@@ -98,8 +104,8 @@ const escapeJson = (text: string): string => JSON.stringify(text).slice(1, -1);
 
 /** Returns a [value, placeholder] pair for the CA certificate and for each UID. They are substituted in the serialized JSON text. */
 function listPlaceholders({ initialState, ca }: SetupState): readonly (readonly [string, string])[] {
-  const uids = [...initialState].flatMap(([id, { resource, text }]) => {
-    const uid = resource === "" ? undefined : (JSON.parse(text) as ObjectBody).metadata?.uid;
+  const uids = [...initialState].flatMap(([id, item]) => {
+    const uid = isPlainKey(item) ? undefined : (JSON.parse(item.text) as ObjectBody).metadata?.uid;
     return uid ? [[uid, `<uid ${computeDigest(id)}>`] as const] : [];
   });
   // An item's text is itself JSON, so the certificate's line breaks are escaped twice when the item is serialized.
@@ -114,15 +120,40 @@ const CREDENTIAL_CHARS_MIN = 8;
  * Returns whether the JSON contains a password from the environment or from a Secret. The controller may have copied
  * one into any object, and no reviewer or secret scanner would notice it after compression.
  */
-function hasCredential(json: string, { runs }: Baseline, envs: readonly NodeJS.ProcessEnv[]): boolean {
+function hasCredential(json: string, baseline: Baseline, envs: readonly NodeJS.ProcessEnv[]): boolean {
+  const credentials = [...envs.flatMap((env) => Object.entries(env)), ...listSecretEntries(baseline)]
+    .filter(([name]) => CREDENTIAL_NAME.test(name))
+    .map(([, value = ""]) => value.trim())
+    .filter((value) => value.length >= CREDENTIAL_CHARS_MIN);
+  const listEncodings = (value: string) => [escapeJson(value), escapeJson(escapeJson(value)), Buffer.from(value).toString("base64")];
+  return credentials.flatMap(listEncodings).some((encoded) => json.includes(encoded));
+}
+
+/** Returns the keys and decoded values of all versions of all Secrets in the baseline. */
+function listSecretEntries({ runs }: Baseline): readonly (readonly [string, string])[] {
   const items = runs.flat().flatMap(({ snapshot, changes }) => [...snapshot.values(), ...changes.map(({ item }) => item)]);
-  const secretEntries = [...new Set(items.filter(({ resource }) => resource === "secrets").map(({ text }) => text))]
+  const secrets = new Set(items.filter(({ resource }) => resource === "secrets").map(({ text }) => text));
+  return [...secrets]
     .flatMap((text) => Object.entries((JSON.parse(text) as ObjectBody).data ?? {}))
     .map(([key, value]) => [key, Buffer.from(value, "base64").toString()] as const);
-  return [...envs.flatMap((env) => Object.entries(env)), ...secretEntries]
-    .flatMap(([name, value = ""]) => (CREDENTIAL_NAME.test(name) && value.trim().length >= CREDENTIAL_CHARS_MIN ? [value.trim()] : []))
-    .flatMap((value) => [escapeJson(value), escapeJson(escapeJson(value)), Buffer.from(value).toString("base64")])
-    .some((spelling) => json.includes(spelling));
+}
+
+function packStep({ snapshot, changes, ...rest }: StepRecord, initialState: Snapshot): PackedStep {
+  const isEvent = (item: Item): boolean => item.resource === "events";
+  const hasChanged = (item: Item): boolean => initialState.get(idOf(item))?.text !== item.text;
+  return {
+    ...rest,
+    changes: changes.filter(({ item }) => !isEvent(item)).map((change) => ({ ...change, item: redactItem(change.item) })),
+    items: [...snapshot.values()].filter((item) => !isEvent(item) && hasChanged(item)).map(redactItem),
+    gone: [...initialState.keys()].filter((id) => !snapshot.has(id)),
+  };
+}
+
+function unpackStep({ items, gone, ...rest }: PackedStep, initialState: Snapshot): StepRecord {
+  const snapshot = new Map(initialState);
+  for (const id of gone) snapshot.delete(id);
+  for (const item of items) snapshot.set(idOf(item), item);
+  return { ...rest, snapshot };
 }
 
 /**
@@ -130,22 +161,16 @@ function hasCredential(json: string, { runs }: Baseline, envs: readonly NodeJS.P
  * holds the variables that the controller received in addition to this process's environment.
  */
 export function packBaseline(
-  { baseline, ...rest }: CachedBaseline,
+  { baseline, resources, findingFingerprint }: CachedBaseline,
   setup: SetupState,
   envs: readonly NodeJS.ProcessEnv[],
 ): string | undefined {
   const { initialState, scenario } = setup;
-  const packPhase = ({ snapshot, changes, ...phase }: StepRecord): PackedPhase => ({
-    ...phase,
-    changes: changes.filter(({ item }) => item.resource !== "events").map((change) => ({ ...change, item: redactItem(change.item) })),
-    items: [...snapshot.values()]
-      .filter((item) => item.resource !== "events" && initialState.get(idOf(item))?.text !== item.text)
-      .map(redactItem),
-    gone: [...initialState.keys()].filter((id) => !snapshot.has(id)),
-  });
-  const packed: Packed = { ...rest, relations: baseline.relations, runs: baseline.runs.map((run) => run.map(packPhase)) };
+  const runs = baseline.runs.map((run) => run.map((step) => packStep(step, initialState)));
+  const packed: PackedBaseline = { resources, alarm: findingFingerprint, relations: baseline.relations, runs };
   const json = JSON.stringify(packed);
   if (Buffer.byteLength(json) > BASELINE_JSON_BYTES_MAX || hasCredential(json, baseline, [process.env, ...envs])) return undefined;
+
   const text = listPlaceholders(setup).reduce((result, [value, placeholder]) => result.replaceAll(value, placeholder), json);
   // At Brotli's default quality, this call would block for seconds, and stall the test clusters that run in parallel in this process.
   const data = brotliCompressSync(text, { params: { [constants.BROTLI_PARAM_QUALITY]: 5 } }).toString("base64");
@@ -158,18 +183,15 @@ export function unpackBaseline(encoded: string, setup: SetupState): CachedBaseli
   const { initialState, scenario } = setup;
   const [checksum, data = ""] = encoded.split(":");
   if (checksum !== computeChecksum(scenario, data)) return undefined;
+
   const text = brotliDecompressSync(Buffer.from(data, "base64"), { maxOutputLength: 2 * BASELINE_JSON_BYTES_MAX }).toString();
-  const { runs, relations, ...rest } = JSON.parse(
-    listPlaceholders(setup).reduce((result, [value, placeholder]) => result.replaceAll(placeholder, value), text),
-  ) as Packed;
-  const unpackPhase = ({ items, gone, ...phase }: PackedPhase): StepRecord => ({
-    ...phase,
-    snapshot: new Map([...[...initialState].filter(([id]) => !gone.includes(id)), ...items.map((item) => [idOf(item), item] as const)]),
-  });
-  const rebuilt = buildBaseline(
-    runs.map((run) => run.map(unpackPhase)),
-    (difference) => matchesDigest(difference) || isIgnoredBy(scenario.ignore ?? [], difference),
-  );
-  // The result is "agreed" if all runs produced the same objects. Otherwise they cannot serve as a baseline.
-  return rebuilt.kind === "agreed" ? { ...rest, baseline: { ...rebuilt.baseline, relations } } : undefined;
+  const json = listPlaceholders(setup).reduce((result, [value, placeholder]) => result.replaceAll(placeholder, value), text);
+  const packed = JSON.parse(json) as PackedBaseline;
+
+  const runs = packed.runs.map((run) => run.map((step) => unpackStep(step, initialState)));
+  const isIgnored = (difference: Difference): boolean => matchesDigest(difference) || isIgnoredBy(scenario.ignore ?? [], difference);
+  const rebuilt = buildBaseline(runs, isIgnored);
+  // Runs that differ from each other cannot serve as a baseline.
+  if (rebuilt.kind === "differ") return undefined;
+  return { resources: packed.resources, findingFingerprint: packed.alarm, baseline: { ...rebuilt.baseline, relations: packed.relations } };
 }

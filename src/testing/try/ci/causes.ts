@@ -1,6 +1,6 @@
 import { type Finding, PLAN_KINDS, type Plan } from "../../../faults/search/index.js";
 import type { Outcome } from "../types.js";
-import { maskVarying, toCauseKey } from "./symptoms.js";
+import { maskVarying, normalizeFindingKind, toCauseKey } from "./symptoms.js";
 
 // `trimast try` tests a controller under many fault plans, and one bug usually fails several of them. This file derives
 // keys that failures with the same cause tend to share, so that the bug is reported only once.
@@ -10,14 +10,14 @@ export interface CauseClues {
   /** The request that the fault hit first. */
   readonly failedCall: string | undefined;
   readonly log: string;
-  /** The failure that remained after the runner had waited longer than usual for slow retries. Only the plan search reads it. */
+  /** The failure that remained even after the controller had been given extra time to recover. */
   readonly persistentFinding?: Finding | undefined;
 }
 
 /** Every injected API error contains these words, so a log line with them is the controller's own report of the failed call. */
 const INJECTED_ERROR_TEXT = "injected by the fault";
-/** Recoveries that take about the same time are assumed to depend on the same timer. */
-const TIMER_STEP_MS = 15_000;
+/** Late recoveries that take about the same time are assumed to depend on the same retry timer. */
+const RECOVERY_TIME_BUCKET_MS = 15_000;
 
 /**
  * Describes the failed request together with the category of the injected fault. Returns an empty string if the plan
@@ -41,13 +41,11 @@ export function listGroupingKeys(
   { failedCall, log }: CauseClues,
 ): readonly string[] {
   const { finding } = outcome;
-  // "late" means that the controller recovered, but only after the recovery timeout. `healedMs` is how long it took.
-  if (outcome.kind === "late") return [`healed after ${Math.round(outcome.healedMs / TIMER_STEP_MS)}`];
-  // The remaining outcomes (a race in the controller, or a harmless difference) are grouped by the fields that differ.
+  if (outcome.kind === "late") return [`healed after ${Math.round(outcome.healedMs / RECOVERY_TIME_BUCKET_MS)}`];
+  // Races and harmless differences are grouped by the fields that differ.
   if (outcome.kind !== "failed") return finding.differences.map(({ object, path }) => `${object} ${path}`);
-  // Depending on timing, the same bug is found either as "deaf" (the controller stopped reacting) or as "state" (the cluster's
-  // state is wrong), so treat these as one kind. Any other kind indicates a different bug, even after the same failed request.
-  const normalizedKind = finding.kind === "deaf" ? "state" : finding.kind;
-  const keys = [describeFailedCall(plan, failedCall), findLoggedError(log)].filter(Boolean);
-  return [toCauseKey(finding), ...keys.map((key) => `${normalizedKind} ${key}`)];
+
+  const clues = [describeFailedCall(plan, failedCall), findLoggedError(log)].filter(Boolean);
+  // A different kind of failure indicates a different bug, even after the same failed request.
+  return [toCauseKey(finding), ...clues.map((clue) => `${normalizeFindingKind(finding.kind)} ${clue}`)];
 }

@@ -3,7 +3,10 @@ import type { Difference } from "../../../faults/search/index.js";
 // Implements the `--ignore RESOURCE:PATH` rules of `trimast try`, which exclude objects or fields when the state after
 // a fault is compared with the state without faults.
 
-/** Returns every possible split of the rule, one per colon, because an object name or a path can contain colons too, as in `system:viewer`. */
+/**
+ * Returns every possible split of the rule, one per colon, because an object name or a path can contain colons too, as in
+ * `system:viewer`.
+ */
 const listRuleSplits = (rule: string): readonly { readonly selector: string; readonly path: string }[] =>
   [...rule.matchAll(/:/g)].map(({ index }) => ({ selector: rule.slice(0, index), path: rule.slice(index + 1).replace(/^\./, "") }));
 
@@ -11,8 +14,8 @@ const listRuleSplits = (rule: string): readonly { readonly selector: string; rea
 export const isIgnoreRule = (rule: string): boolean =>
   listRuleSplits(rule).some(({ selector, path }) => selector !== "" && path !== "" && (path === "*" || !path.includes("*")));
 
-const hasPathPrefix = (text: string, prefix: string, separators: string): boolean =>
-  text === prefix || [...separators].some((separator) => text.startsWith(prefix + separator));
+const hasPathPrefix = (text: string, prefix: string, separators: readonly string[]): boolean =>
+  text === prefix || separators.some((separator) => text.startsWith(prefix + separator));
 
 /**
  * Returns whether the RESOURCE part of a rule selects an object, whose ID is for example "deployments.apps/default/web". The selector
@@ -20,10 +23,11 @@ const hasPathPrefix = (text: string, prefix: string, separators: string): boolea
  * prefix.
  */
 function selectsObject(objectId: string, selector: string): boolean {
-  // The ID is tried with and without its API group. In the ID, the selected part may be followed by a slash or by a space,
-  // as in "/locks/* with a lease", which stands for all leased keys under a prefix.
   const [resource = "", ...rest] = objectId.split("/");
-  return [objectId, [resource.split(".")[0], ...rest].join("/")].some((name) => hasPathPrefix(name, selector.replace(/\/$/, ""), "/ "));
+  const idWithoutGroup = [resource.split(".")[0], ...rest].join("/");
+  const prefix = selector.replace(/\/$/, "");
+  // A space can end the prefix too, because all leased keys under "/locks/" share the ID "/locks/* with a lease".
+  return [objectId, idWithoutGroup].some((id) => hasPathPrefix(id, prefix, ["/", " "]));
 }
 
 /** Returns whether the rule applies to this object, whatever its path is. */
@@ -34,4 +38,4 @@ export const ruleMatchesObject = (rule: string, objectId: string): boolean =>
 export const isIgnoredBy = (rules: readonly string[], { object, path }: Pick<Difference, "object" | "path">): boolean =>
   rules
     .flatMap(listRuleSplits)
-    .some((rule) => selectsObject(object, rule.selector) && (rule.path === "*" || hasPathPrefix(path, rule.path, ".[")));
+    .some((rule) => selectsObject(object, rule.selector) && (rule.path === "*" || hasPathPrefix(path, rule.path, [".", "["])));

@@ -1,30 +1,28 @@
-import { type Finding, isPlanKind, type Plan } from "../../../faults/search/index.js";
+import { type Difference, type Finding, type FindingKind, isPlanKind, type Plan, WHOLE_OBJECT } from "../../../faults/search/index.js";
 
 // `trimast try` tests a controller by injecting faults. This file describes each failure that it finds (a `Finding`) in
 // one-line symptoms that are identical in every run. Symptoms are used to group findings by cause, and to match them
 // against the file that the user passes with `--accept`. That file lists accepted findings, which do not fail the test.
 //
-// A `Plan` describes one run: the kind of fault, and the actions that inject it. A finding's `differences` list the objects and fields
-// that differ from the runs without faults. Its `kind` says what went wrong. These are the kinds that this file treats specially:
-// - "state": the cluster ended up in a wrong state.
-// - "deaf": the controller stopped reacting to changes.
-// - "deleted": the controller deleted an object more often than in the runs without faults.
-// - "died": the controller exited unexpectedly.
-// - "step", "check" and "invariant": one of the user's test steps, the `--check` command or an invariant failed.
+// A symptom starts with the kind of the finding. For example, "state pods/default/web status.phase" says that this field ended up
+// different than in the runs without faults.
 
 const splitWords = (text: string): readonly string[] => text.trim().split(/\s+/);
+const collapseWhitespace = (text: string): string => splitWords(text).join(" ");
 
 /** A word may vary between runs if it has a digit, or a suffix like those of generated names. */
 const mayVary = (text: string): boolean => /\d|-[bcdfghj-np-tv-xz]{5}\b/.test(text);
+const maskIfVarying = (text: string): string => (mayVary(text) ? "*" : text);
 
 /** Replaces revisions, times and random names with `*`. Resource names are kept, although many contain a digit (`k8s.io`). */
 export function maskVarying(line: string): string {
   const masked = splitWords(line).map((word, index, words) => {
     // A resource name appears before a slash ("leases.k8s.io/lock") or after "of" ("its watch of leases.k8s.io").
-    const hasResource = /^[a-z]/.test(word) && (word.includes("/") || words[index - 1] === "of");
-    return word.split("/").map((part, i) => (mayVary(part) && !(hasResource && i === 0) ? "*" : part));
+    const startsWithResource = /^[a-z]/.test(word) && (word.includes("/") || words[index - 1] === "of");
+    const [first = "", ...rest] = word.split("/");
+    return [startsWithResource ? first : maskIfVarying(first), ...rest.map(maskIfVarying)].join("/");
   });
-  return masked.map((parts) => parts.join("/")).join(" ");
+  return masked.join(" ");
 }
 
 /** Returns a finding's first line without the details that vary between runs. */
@@ -37,20 +35,24 @@ function summarizeStably({ kind, text }: Finding): string {
   return kind === "check" || kind === "died" ? line : maskVarying(line);
 }
 
+/** Depending on timing, the same bug shows as a controller that is deaf to changes or as a wrong state, so both count as one kind. */
+export const normalizeFindingKind = (kind: FindingKind): FindingKind => (kind === "deaf" ? "state" : kind);
+
+function describeDifference(kind: FindingKind, { object, path, isMissing }: Difference): string {
+  if (path !== WHOLE_OBJECT) return `${object} ${path}`;
+  // The controller deleted this object too often, which says nothing about whether it exists in the end.
+  if (kind === "deleted") return object;
+  return `${object} ${isMissing ? "(missing)" : "(surplus)"}`;
+}
+
 /** Describes a finding in strings that are the same in every run. */
 export function listSymptoms(finding: Finding): readonly string[] {
   const { kind, differences } = finding;
-  // Depending on timing, the same bug is reported as a controller that does not react or as a wrong state, so treat both alike.
-  const normalizedKind = kind === "deaf" ? "state" : kind;
-  const symptoms = differences.map(({ object, path, isMissing }) => {
-    // An extra deletion has an empty field path too, but it does not mean that the object is missing or unexpected in the final state.
-    if (kind === "deleted") return `${normalizedKind} ${object} ${path}`;
-    // In other findings, an empty field path means that the whole object is missing or unexpected.
-    return `${normalizedKind} ${object} ${path || (isMissing ? "(missing)" : "(surplus)")}`;
-  });
-  return [...new Set(symptoms.length > 0 ? symptoms : [`${kind} ${summarizeStably(finding)}`])]
-    .map((symptom) => splitWords(symptom).join(" "))
-    .sort();
+  const symptoms =
+    differences.length > 0
+      ? differences.map((difference) => `${normalizeFindingKind(kind)} ${describeDifference(kind, difference)}`)
+      : [`${kind} ${summarizeStably(finding)}`];
+  return [...new Set(symptoms)].map(collapseWhitespace).sort();
 }
 
 /**
@@ -62,15 +64,18 @@ export function toCauseKey(finding: Finding): string {
   return [...listSymptoms(finding), ...output.map(maskVarying)].join("\n");
 }
 
+/** The kind of fault that a run tested, and the actions that injected it. */
 type ExecutedPlan = Pick<Plan, "kind" | "actions">;
 
 /** Returns the target of the plan's last fault, or else the step of its first action. */
 function describeFaultTarget({ actions }: ExecutedPlan): string {
   const { verb, target, name, subresource } = actions.findLast((action) => "fault" in action)?.fault ?? {};
-  const targetText = splitWords(`${verb ?? ""} ${[target, name, subresource].filter(Boolean).join("/")}`).join(" ");
-  const [first = { before: 0 }] = actions;
-  // An action runs either before or after a test step, and `before` or `after` holds the number of that step.
-  return targetText || `step ${"before" in first ? first.before : first.after}`;
+  const request = collapseWhitespace(`${verb ?? ""} ${[target, name, subresource].filter(Boolean).join("/")}`);
+  if (request !== "") return request;
+
+  const [firstAction = { before: 0 }] = actions;
+  const stepNumber = "before" in firstAction ? firstAction.before : firstAction.after;
+  return `step ${stepNumber}`;
 }
 
 /**
@@ -104,6 +109,7 @@ export class AcceptedFindings {
       this.#lines.add(words.join(" "));
     }
   }
+
   /** Returns whether all symptoms of the finding are listed, and marks the matching lines as used. */
   accept(plan: ExecutedPlan, finding: Finding): boolean {
     const matches = symptomsWithTarget(plan, finding).map((symptom) =>
@@ -112,8 +118,9 @@ export class AcceptedFindings {
     for (const line of matches.flat()) this.#used.add(line);
     return matches.every((lines) => lines.length > 0);
   }
+
   /** Returns the lines that have not matched any finding. */
-  get unused(): readonly string[] {
+  get unusedLines(): readonly string[] {
     return [...this.#lines].filter((line) => !this.#used.has(line));
   }
 }

@@ -27,6 +27,14 @@ const EXCLUDED_VARIABLES = ["PATH", "HOME", "KUBECONFIG", "ETCD_ENDPOINTS", "KUB
 
 const SERVICE_ACCOUNT_PATH = "/var/run/secrets/kubernetes.io/serviceaccount";
 
+/** The CA and URL with which a pod reaches the API server. */
+export interface InClusterConfig {
+  readonly ca: string;
+  readonly server: URL;
+}
+
+type LocalFile = readonly [path: string, content: Bytes];
+
 export interface ContainerOptions {
   /** The cluster's current objects, by RESOURCE/NAMESPACE/NAME. The caller keeps this map up to date. */
   readonly clusterState: Snapshot;
@@ -34,11 +42,8 @@ export interface ContainerOptions {
   readonly root: string;
   /** The pod's service account tokens, by audience. */
   readonly tokens: ReadonlyMap<string, string>;
-  /**
-   * The pod's in-cluster configuration, which consists of the API server's CA and URL. The caller passes it only if this machine
-   * supports mounts at pod paths. If it is absent, nothing is mounted and there are no service account files.
-   */
-  readonly pod?: { readonly ca: string; readonly server: URL } | undefined;
+  /** This is absent if this machine cannot create mounts at pod paths. The controller then gets no service account files either. */
+  readonly inClusterConfig?: InClusterConfig | undefined;
 }
 
 /**
@@ -48,7 +53,6 @@ export interface ContainerOptions {
 export class LocalContainer {
   readonly #workload: Workload;
   readonly #options: ContainerOptions;
-  readonly #inClusterConfig: ContainerOptions["pod"];
   readonly #variables: ReadonlyMap<string, string>;
   /** The mount paths of the volumes whose files come from API objects, such as Secret, ConfigMap and projected volumes. */
   readonly #apiBackedPaths = new Set<string>();
@@ -63,35 +67,23 @@ export class LocalContainer {
   constructor(workload: Workload, options: ContainerOptions) {
     this.#workload = workload;
     this.#options = options;
-    this.#inClusterConfig = options.pod;
-    const asText = (data: Data | undefined) => data && Object.fromEntries([...data].map(([key, bytes]) => [key, utf8Text(bytes)]));
-    const sources = {
-      configMap: (name: string) => asText(this.#readData("configmaps", name)),
-      secret: (name: string) => asText(this.#readData("secrets", name)),
-      // A variable can be read from a file that an init container writes (`fileKeyRef`). Here such a file is always reported as missing.
-      file: (_volume: string, path: string) => ({ path, text: undefined }),
-    };
     try {
-      this.#variables = environmentOf(workload.pod, workload.container, { node: LOCAL_NODE, sources, services: new Map() });
+      this.#variables = this.#resolveVariables();
       this.#writeFiles();
     } catch (error) {
       if (!(error instanceof ConfigError)) throw error;
-      // The reason "input" means that the user has to correct the flags or files.
       throw new SearchAbortedError(
-        "input",
+        "invalid input",
         `--for: the pod of the Deployment could not start: ${error.message}`,
         "create the missing objects in the --setup file, or use --as ACCOUNT instead of --for",
       );
     }
-    const paths = [...this.#volumeMounts.map(({ mountPath }) => mountPath), ...(this.#hasAccountFiles ? [SERVICE_ACCOUNT_PATH] : [])];
-    for (const path of ["/tmp", ...paths].map((entry) => this.#localPath(entry)))
-      if (!this.#files.has(path)) mkdirSync(path, { recursive: true });
-    // Only service account files and API-backed volumes may be mounted over an existing path. An emptyDir at /tmp, for example, could
-    // hide the user's script.
-    const canMountAtPodPath = (path: string): boolean =>
-      path === SERVICE_ACCOUNT_PATH || this.#apiBackedPaths.has(path) || !existsSync(path);
-    const supportsMounts = this.#inClusterConfig !== undefined;
-    this.#bindMountedPaths = supportsMounts ? paths.filter(canMountAtPodPath) : [];
+
+    const podPaths = this.#volumeMounts.map(({ mountPath }) => mountPath);
+    if (this.#hasAccountFiles) podPaths.push(SERVICE_ACCOUNT_PATH);
+    this.#createDirectories(["/tmp", ...podPaths]);
+
+    this.#bindMountedPaths = podPaths.filter((path) => this.#canBindMount(path));
     const mounts = this.#bindMountedPaths.map((path) => ({ source: this.#localPath(path), target: posix.resolve("/", path) }));
     this.#commandPrefix = mounts.length === 0 ? [] : prepareMounts(`${options.root}.mounts`, mounts);
   }
@@ -103,22 +95,24 @@ export class LocalContainer {
   get env(): NodeJS.ProcessEnv {
     const paths = this.#volumeMounts.map(({ mountPath }) => mountPath);
     const inherited = [...this.#variables].filter(([name]) => !EXCLUDED_VARIABLES.includes(name));
-    const server = this.#files.has(this.#localPath(`${SERVICE_ACCOUNT_PATH}/token`)) ? this.#inClusterConfig?.server : undefined;
+    const hasToken = this.#files.has(this.#localPath(`${SERVICE_ACCOUNT_PATH}/token`));
+    const server = hasToken ? this.#options.inClusterConfig?.server : undefined;
     return {
       TMPDIR: this.#localPath("/tmp"),
       ...(server && { KUBERNETES_SERVICE_HOST: server.hostname, KUBERNETES_SERVICE_PORT: server.port }),
       ...Object.fromEntries(inherited.map(([name, value]) => [name, this.#redirect(value, paths)])),
     };
   }
-  /**
-   * Returns the command line that starts the controller. The user's command replaces the container's `command`. If `takesArgs` is true,
-   * the container's `args` are appended. Paths in arguments are rewritten only for API-backed volumes, because any other path may name
-   * a local script.
-   */
-  buildCommand([program = "", ...userArgs]: readonly string[], { takesArgs }: { readonly takesArgs: boolean }): readonly string[] {
-    const podArgs = (takesArgs ? (this.#workload.container.args ?? []) : []).map((arg) => expand(arg, (name) => this.#variables.get(name)));
-    return [...this.#commandPrefix, program, ...[...userArgs, ...podArgs].map((arg) => this.#redirect(arg, [...this.#apiBackedPaths]))];
+
+  /** Returns the command line that starts the controller. The user's command replaces the container's `command`. */
+  buildCommand([program = "", ...userArgs]: readonly string[], options: { readonly withContainerArgs: boolean }): readonly string[] {
+    const containerArgs = options.withContainerArgs ? (this.#workload.container.args ?? []) : [];
+    const expandedArgs = containerArgs.map((arg) => expand(arg, (name) => this.#variables.get(name)));
+    // Only paths in API-backed volumes are rewritten, because any other path may name a local script.
+    const args = [...userArgs, ...expandedArgs].map((arg) => this.#redirect(arg, [...this.#apiBackedPaths]));
+    return [...this.#commandPrefix, program, ...args];
   }
+
   /**
    * Updates the volumes' files from the cluster's current state, as a kubelet does. Some controllers depend on this: they store a new
    * certificate in a Secret, and wait for it to appear in their volume. The files remain if their Secret or ConfigMap is deleted.
@@ -131,38 +125,76 @@ export class LocalContainer {
     }
   }
 
+  #resolveVariables(): ReadonlyMap<string, string> {
+    const asText = (data: Data | undefined) => data && Object.fromEntries([...data].map(([key, bytes]) => [key, utf8Text(bytes)]));
+    const sources = {
+      configMap: (name: string) => asText(this.#readData("configmaps", name)),
+      secret: (name: string) => asText(this.#readData("secrets", name)),
+      // A variable can be read from a file that an init container writes (`fileKeyRef`). Here such a file is always reported as missing.
+      file: (_volume: string, path: string) => ({ path, text: undefined }),
+    };
+    return environmentOf(this.#workload.pod, this.#workload.container, { node: LOCAL_NODE, sources, services: new Map() });
+  }
+
+  #createDirectories(podPaths: readonly string[]): void {
+    for (const path of podPaths.map((podPath) => this.#localPath(podPath))) {
+      // A mount with a `subPath` may be a single file.
+      if (!this.#files.has(path)) mkdirSync(path, { recursive: true });
+    }
+  }
+
+  get #supportsMounts(): boolean {
+    return this.#options.inClusterConfig !== undefined;
+  }
+
+  #canBindMount(podPath: string): boolean {
+    if (!this.#supportsMounts) return false;
+    if (podPath === SERVICE_ACCOUNT_PATH || this.#apiBackedPaths.has(podPath)) return true;
+    // Other volumes must not cover an existing path. An emptyDir at /tmp, for example, could hide the user's script.
+    return !existsSync(podPath);
+  }
+
   get #volumeMounts(): readonly VolumeMount[] {
     return this.#workload.container.volumeMounts ?? [];
   }
+
   /**
    * As with the ServiceAccount admission plugin, the pod gets the service account's files unless it opts out or mounts something else
-   * at their path. `mountsToken` is the account's own automountServiceAccountToken.
+   * at their path.
    */
   get #hasAccountFiles(): boolean {
-    const { pod, mountsToken } = this.#workload;
+    const { pod, accountAutomountsToken } = this.#workload;
+    const automountsToken = pod.spec.automountServiceAccountToken ?? accountAutomountsToken ?? true;
     const isPathOccupied = this.#volumeMounts.some(({ mountPath }) => posix.resolve("/", mountPath) === SERVICE_ACCOUNT_PATH);
-    return this.#inClusterConfig !== undefined && (pod.spec.automountServiceAccountToken ?? mountsToken ?? true) && !isPathOccupied;
+    return this.#supportsMounts && automountsToken && !isPathOccupied;
   }
-  #accountFiles(): readonly (readonly [string, Bytes])[] {
-    const asText = {
+
+  #listAccountFiles(): readonly LocalFile[] {
+    if (!this.#hasAccountFiles) return [];
+    const textByName = {
       namespace: this.#workload.pod.metadata.namespace,
-      "ca.crt": this.#inClusterConfig?.ca,
+      "ca.crt": this.#options.inClusterConfig?.ca,
       token: this.#options.tokens.get(API_AUDIENCE),
     };
-    return Object.entries(this.#hasAccountFiles ? asText : {}).flatMap(([name, text]) =>
+    return Object.entries(textByName).flatMap(([name, text]) =>
       typeof text === "string" ? [[this.#localPath(`${SERVICE_ACCOUNT_PATH}/${name}`), utf8(text)] as const] : [],
     );
   }
+
   #localPath(path: string): string {
     return join(this.#options.root, posix.resolve("/", path));
   }
+
   /** Rewrites a path in a volume to its local directory. `text` has the form PATH or --flag=PATH. */
   #redirect(text: string, mountPaths: readonly string[]): string {
     const pathStart = text.startsWith("-") ? text.indexOf("=") + 1 : 0;
-    const isBelow = (path: string): boolean => `${text.slice(pathStart)}/`.startsWith(posix.join(path, "/"));
-    const needsRedirect = mountPaths.some(isBelow) && !this.#bindMountedPaths.some(isBelow);
-    return needsRedirect ? `${text.slice(0, pathStart)}${this.#options.root}${text.slice(pathStart)}` : text;
+    const flag = text.slice(0, pathStart);
+    const path = text.slice(pathStart);
+    const containsPath = (mountPath: string): boolean => `${path}/`.startsWith(posix.join(mountPath, "/"));
+    const needsRedirect = mountPaths.some(containsPath) && !this.#bindMountedPaths.some(containsPath);
+    return needsRedirect ? `${flag}${this.#options.root}${path}` : text;
   }
+
   #readData(resource: "secrets" | "configmaps", name: string): Data | undefined {
     const item = this.#options.clusterState.get(`${resource}/${this.#workload.pod.metadata.namespace}/${name}`);
     if (item === undefined) return undefined;
@@ -172,7 +204,9 @@ export class LocalContainer {
       Object.entries({ ...data, ...binaryData }).map(([key, value]) => [key, isEncoded(key) ? Buffer.from(value, "base64") : utf8(value)]),
     );
   }
-  #listVolumeFiles({ name, mountPath, subPath = "" }: VolumeMount): readonly (readonly [string, Bytes])[] {
+
+  /** Returns undefined for a volume whose content does not come from API objects, such as an emptyDir. */
+  #listVolumeFiles({ name, mountPath, subPath = "" }: VolumeMount): readonly LocalFile[] | undefined {
     const { pod } = this.#workload;
     const volume = pod.spec.volumes?.find((entry) => entry.name === name);
     const sources = {
@@ -182,13 +216,22 @@ export class LocalContainer {
       node: LOCAL_NODE,
     };
     const files = volume && filesOf(pod, volume, sources);
-    if (files !== undefined) this.#apiBackedPaths.add(mountPath);
-    return (files ?? [])
+    if (files === undefined) return undefined;
+    return files
       .filter(({ path }) => subPath === "" || `${path}/`.startsWith(`${subPath}/`))
       .map(({ path, bytes }) => [this.#localPath(posix.join(mountPath, path.slice(subPath.length))), bytes]);
   }
+
   #writeFiles(): void {
-    const files = new Map([...this.#volumeMounts.flatMap((mount) => this.#listVolumeFiles(mount)), ...this.#accountFiles()]);
+    const volumeFiles: LocalFile[] = [];
+    for (const mount of this.#volumeMounts) {
+      const mountFiles = this.#listVolumeFiles(mount);
+      if (mountFiles === undefined) continue;
+      this.#apiBackedPaths.add(mount.mountPath);
+      for (const file of mountFiles) volumeFiles.push(file);
+    }
+    const files = new Map([...volumeFiles, ...this.#listAccountFiles()]);
+
     for (const path of this.#files.keys()) if (!files.has(path)) rmSync(path, { force: true });
     for (const [path, bytes] of files) {
       const existing = this.#files.get(path);

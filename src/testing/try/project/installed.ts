@@ -9,13 +9,15 @@ export interface Account {
   readonly namespace: string;
   readonly name: string;
 }
+
 /** The pod and container that the local controller process replaces. */
 export interface Workload {
   readonly pod: Pod;
   readonly container: Container;
   /** The value of `automountServiceAccountToken` in the ServiceAccount object (not in the pod). */
-  readonly mountsToken?: boolean | undefined;
+  readonly accountAutomountsToken?: boolean | undefined;
 }
+
 export interface InstalledObjects {
   readonly account?: Account | undefined;
   readonly workload?: Workload | undefined;
@@ -26,24 +28,21 @@ export const listObjects = <T>(snapshot: Snapshot, resource: string, namespace?:
     .filter((item) => item.resource === resource && (namespace === undefined || item.name.startsWith(`${namespace}/`)))
     .map(({ text }) => JSON.parse(text) as T);
 
-/**
- * Finds the object called `name`, which is NAME or NAMESPACE/NAME. If there is not exactly one, it throws an error of the
- * category "input" (invalid user input), whose message names the command-line `flag`.
- */
+/** Finds the object called NAME or NAMESPACE/NAME. If there is not exactly one, it throws an error about the command-line `flag`. */
 function findOne<T extends Deployment | ServiceAccount>(snapshot: Snapshot, resource: string, name: string, flag: string): T {
   const all = listObjects<T>(snapshot, resource);
   const qualifyName = ({ metadata }: T): string => `${metadata.namespace}/${metadata.name}`;
   const matches = all.filter((one) => one.metadata.name === name || qualifyName(one) === name);
   if (matches.length > 1)
     throw new SearchAbortedError(
-      "input",
+      "invalid input",
       `${flag}: several ${resource} are named ${name}`,
       `name one of ${matches.map(qualifyName).join(", ")}`,
     );
   if (matches[0] !== undefined) return matches[0];
   const candidates = all.map(qualifyName).filter((qualifiedName) => !qualifiedName.startsWith("kube-"));
   const fix = `install it with --setup${candidates.length > 0 ? `, or name one of ${candidates.join(", ")}` : ""}`;
-  throw new SearchAbortedError("input", `${flag}: after the setup, ${name} is not among the ${resource}`, fix);
+  throw new SearchAbortedError("invalid input", `${flag}: after the setup, ${name} is not among the ${resource}`, fix);
 }
 
 const matchesSelector = (selector: Readonly<Record<string, string>> | undefined, { metadata }: Pod): boolean =>
@@ -67,17 +66,27 @@ function toWorkload({ metadata, spec: { template } }: Deployment, snapshot: Snap
   };
 }
 
+const getPodAccountName = ({ metadata, spec }: Pod): string => `${metadata.namespace}/${spec.serviceAccountName || "default"}`;
+
 /** Throws SearchAbortedError if the Deployment or the service account cannot be resolved. */
-export function findInstalled({ deployment, account }: Pick<Scenario, "deployment" | "account">, snapshot: Snapshot): InstalledObjects {
+export function findWorkloadAndAccount(
+  { deployment, account }: Pick<Scenario, "deployment" | "account">,
+  snapshot: Snapshot,
+): InstalledObjects {
   const workload = deployment === undefined ? undefined : toWorkload(findOne(snapshot, "deployments.apps", deployment, "--for"), snapshot);
-  const qualifiedName = account ?? (workload && `${workload.pod.metadata.namespace}/${workload.pod.spec.serviceAccountName || "default"}`);
+  const qualifiedName = account ?? (workload && getPodAccountName(workload.pod));
   if (qualifiedName === undefined) return {};
+
   // Do not look up the default service account, which does not exist if the cluster's built-in controllers are off.
   if (qualifiedName.endsWith("/default"))
     return { workload, account: { namespace: qualifiedName.slice(0, qualifiedName.indexOf("/")), name: "default" } };
+
   const serviceAccount = findOne<ServiceAccount>(snapshot, "serviceaccounts", qualifiedName, account === undefined ? "--for" : "--as");
   const { namespace = "", name } = serviceAccount.metadata;
-  return { workload: workload && { ...workload, mountsToken: serviceAccount.automountServiceAccountToken }, account: { namespace, name } };
+  return {
+    workload: workload && { ...workload, accountAutomountsToken: serviceAccount.automountServiceAccountToken },
+    account: { namespace, name },
+  };
 }
 
 export const findServices = ({ pod }: Workload, snapshot: Snapshot): readonly Service[] =>

@@ -22,6 +22,12 @@ const isBelow = (path: string, folder: string): boolean => path.startsWith(join(
 const resolveLinks = (path: string): string => (existsSync(path) ? realpathSync(path) : join(resolveLinks(dirname(path)), basename(path)));
 const escapeFstabField = (path: string): string => path.replace(/[\s\\#]/g, (c) => `\\${c.charCodeAt(0).toString(8).padStart(3, "0")}`);
 
+/** Returns the entry of `folder` that leads to `target`. For /var and /var/run/secrets, that is /var/run. */
+function findChildTowards(folder: string, target: string): string {
+  const [name = ""] = target.slice(join(folder, "/").length).split("/");
+  return join(folder, name);
+}
+
 function listEntries(folder: string): readonly Dirent[] {
   try {
     return readdirSync(folder, { withFileTypes: true });
@@ -32,14 +38,15 @@ function listEntries(folder: string): readonly Dirent[] {
 }
 
 /**
- * Builds a new root in `directory`. Each ancestor of a target is recreated there, and its other entries are bind-mounted from the host. So
- * a target needs no mount point on the host, and the mounts exist only in the process's namespace. Returns the command prefix that runs a
- * command in that root.
+ * Builds a new root in `directory`, and returns the command prefix that runs a command in it. The root mirrors the host's, so that a
+ * target needs no mount point on the host. For the target /etc/config, the folders / and /etc are recreated, and all their other
+ * entries, such as /usr and /etc/hosts, are bind-mounted from the host.
  */
 export function prepareMounts(directory: string, requested: readonly Mount[]): readonly string[] {
   const resolved = requested.map(({ source, target }) => ({ source, target: resolveLinks(target) }));
   // Keep only the outermost mounts: a target that lies below another target gets no mount of its own.
   const mounts = resolved.filter(({ target }) => !resolved.some((other) => other.target !== target && isBelow(target, other.target)));
+
   const root = join(directory, "root");
   // The new root usually lies below /tmp, and /tmp is bind-mounted into the new root. Unless the root is unbindable,
   // that /tmp would contain the root with all its mounts, and a process that empties /tmp would also delete /usr.
@@ -49,12 +56,13 @@ export function prepareMounts(directory: string, requested: readonly Mount[]): r
     else writeFileSync(join(root, target), "");
     lines.push(`${escapeFstabField(source)} ${escapeFstabField(join(root, target))} none ${options} 0 0`);
   };
+
   // Recreates the host's `folder` in the new root, with the requested mounts in place.
   const mirror = (folder: string): void => {
     mkdirSync(join(root, folder), { recursive: true });
-    const childTowards = (target: string): string => join(folder, target.slice(join(folder, "/").length).split("/")[0] ?? "");
-    // These entries of `folder` are mount targets or their ancestors, so they must not be bind-mounted from the host.
-    const overridden = new Set(mounts.filter(({ target }) => isBelow(target, folder)).map(({ target }) => childTowards(target)));
+    // Mount targets and their ancestors must not be bind-mounted from the host.
+    const targetsBelow = mounts.map(({ target }) => target).filter((target) => isBelow(target, folder));
+    const overridden = new Set(targetsBelow.map((target) => findChildTowards(folder, target)));
     for (const entry of listEntries(folder)) {
       const path = join(folder, entry.name);
       if (overridden.has(path)) continue;
@@ -68,6 +76,7 @@ export function prepareMounts(directory: string, requested: readonly Mount[]): r
       else bind(source, path, statSync(source).isDirectory(), "bind");
     }
   };
+
   mirror("/");
   writeFileSync(join(directory, "fstab"), `${lines.join("\n")}\n`);
   return ["unshare", "--mount", "--propagation", "private", "sh", "-c", ENTER_SCRIPT, "sh", directory];

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import type { StartedCluster } from "../../cluster/inside/index.js";
 import type { History } from "../history.js";
-import { type ContainerOptions, LocalContainer } from "./container.js";
+import { type ContainerOptions, type InClusterConfig, LocalContainer } from "./container.js";
 import { type Account, findTargetPort, type Workload } from "./installed.js";
 import { PodTokens } from "./tokens.js";
 
@@ -31,26 +31,27 @@ export class PodEmulator {
    * that name is often its identity in leader election. Rejects if a real pod with this spec could not start, for
    * example because a Secret is missing.
    *
-   * `apiServer` has the CA and URL for the pod's service account files. The caller omits it if this machine cannot mount
-   * the volumes at the paths that they have in the pod.
+   * The caller omits `inClusterConfig` if this machine cannot mount the volumes at the paths that they have in the pod.
    */
-  async ensureContainer(replica: string, directory: string, apiServer: ContainerOptions["pod"]): Promise<LocalContainer> {
+  async ensureContainer(replica: string, directory: string, inClusterConfig: InClusterConfig | undefined): Promise<LocalContainer> {
     const existing = this.#containers.get(replica);
     if (existing !== undefined) return existing;
     const { pod } = this.#workload;
     const metadata = { ...pod.metadata, name: this.#containers.size === 0 ? pod.metadata.name : `${pod.metadata.name}-2` };
     const tokens = await this.tokens.issue(replica, this.#workload, this.#account);
-    const options = { clusterState: this.#history.currentState, root: join(directory, replica), tokens, pod: apiServer };
+    const options: ContainerOptions = { clusterState: this.#history.currentState, root: join(directory, replica), tokens, inClusterConfig };
     const local = new LocalContainer({ ...this.#workload, pod: { ...pod, metadata } }, options);
     this.#containers.set(replica, local);
     return local;
   }
+
   /** Rewrites the volumes' files if the store has changed. */
   refreshFiles(): void {
     if (this.#lastRefreshRevision === this.#history.revision) return;
     this.#lastRefreshRevision = this.#history.revision;
     for (const container of this.#containers.values()) container.refresh();
   }
+
   targetPortFor(service: Parameters<typeof findTargetPort>[2]): number | undefined {
     return findTargetPort(this.#workload, this.#history.currentState, service);
   }

@@ -41,7 +41,9 @@ export class PodTokens {
       .resource(RESOURCES.serviceAccounts, namespace)
       .list({ fieldSelector: `metadata.name=${name}` });
     const tokens = new Map<string, string>();
-    for (const audience of matchingAccounts.length > 0 ? audiences : []) {
+    if (matchingAccounts.length === 0) return tokens;
+
+    for (const audience of audiences) {
       const { status } = await this.#client.json<{ readonly status: { readonly token: string } }>({
         method: "POST",
         path: `/api/v1/namespaces/${namespace}/serviceaccounts/${name}/token`,

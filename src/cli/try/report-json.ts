@@ -1,0 +1,52 @@
+import type { PlanResult } from "../../testing/try/types.js";
+import { collectRaces, countVerdict, estimateMs, hasRecovered, isPartial, summarizeBaseline, type TryReport } from "./report.js";
+
+/** Builds the output of `trimast try -o json`, which tests a controller once for each plan of faults. Scripts depend on these keys. */
+export function reportJson(report: TryReport) {
+  const { results, tookMs, baseline } = report;
+  return {
+    verdict: decideOverallVerdict(report),
+    partial: isPartial(report),
+    reference: { ...summarizeBaseline(baseline), fromFile: report.isBaselineCached },
+    plans: report.selectedPlanCount,
+    allPlans: report.totalPlanCount,
+    stopped: report.stoppedPlans.map(({ number, plan, log }) => ({ number, fault: plan.kind, plan: plan.text, log })),
+    played: results.length,
+    passed: countVerdict(report, "passed"),
+    failed: countVerdict(report, "failed"),
+    accepted: countVerdict(report, "accepted"),
+    late: countVerdict(report, "late"),
+    anotherTrace: countVerdict(report, "another trace"),
+    races: collectRaces(report),
+    denied: report.deniedRequests,
+    tookMs: Math.round(tookMs),
+    medianPlanMs: medianMs(results) ?? null,
+    allPlansMs: estimateMs(report, report.totalPlanCount) ?? null,
+    results: results.map(resultJson),
+  };
+}
+
+/** Returns "none" if no plan had a conclusive result. A known failure that the user has accepted counts as a pass. */
+function decideOverallVerdict(report: TryReport): "failed" | "passed" | "none" {
+  if (countVerdict(report, "failed") > 0) return "failed";
+  return report.results.some((result) => hasRecovered(result) || result.verdict === "accepted") ? "passed" : "none";
+}
+
+function resultJson({ number, plan, verdict, outcome, tookMs, files, sameAs }: PlanResult) {
+  const { kind: _, ...details } = outcome;
+  return {
+    number,
+    fault: plan.kind,
+    plan: plan.text,
+    verdict,
+    tookMs,
+    ...details,
+    ...(files && { files }),
+    ...(sameAs && { sameAs }),
+  };
+}
+
+function medianMs(results: readonly PlanResult[]): number | undefined {
+  const times = results.map(({ tookMs }) => tookMs).sort((a, b) => a - b);
+  return times[Math.floor(times.length / 2)];
+}

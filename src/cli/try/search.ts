@@ -1,0 +1,138 @@
+import { generatePlans, type Plan } from "../../faults/search/index.js";
+import { BASELINE_RUNS, prepareSearch, runPlans, runWithCachedBaseline, type SearchOptions } from "../../testing/try/index.js";
+import { type PlanResult, SearchAbortedError, type StoppedPlan } from "../../testing/try/types.js";
+import { warn } from "../style.js";
+import type { Cleanup } from "./cleanup.js";
+import type { TryFlags, TrySettings } from "./flags.js";
+import type { ProgressPrinter } from "./progress-printer.js";
+import type { TryReport } from "./report.js";
+import { baselineLine, progressText, resultText, SAVED_BASELINE_LINE } from "./report-text.js";
+import { TimeLimit } from "./time-limit.js";
+
+// `trimast try` searches for bugs in the user's program, such as a Kubernetes controller, by injecting faults. The user supplies the
+// program's command line and a shell script of test steps. The search has three phases:
+// 1. It runs the steps several times without faults, and records the program's behavior as the baseline.
+// 2. It derives plans from the baseline. A plan says which fault to inject, and when.
+// 3. It runs the steps again for each plan, and compares the outcome with the baseline.
+
+interface SearchContext {
+  readonly command: readonly string[];
+  readonly settings: TrySettings;
+  readonly flags: TryFlags;
+  /** A helper process that removes the temporary directory and kills child processes, even if this process is killed. */
+  readonly cleanup: Cleanup;
+  readonly printer: ProgressPrinter;
+  /** Aborts when the user interrupts the command. */
+  readonly signal: AbortSignal;
+}
+
+/** The part of the report that is filled in while the plans run. */
+interface Progress extends Pick<TryReport, "command" | "jobs" | "hasDeadline"> {
+  selectedPlanCount: number;
+  totalPlanCount: number;
+  readonly results: PlanResult[];
+  readonly stoppedPlans: StoppedPlan[];
+}
+
+export async function search(context: SearchContext): Promise<TryReport> {
+  const { command, settings, printer } = context;
+  const { scenario, jobs, findingsFile, hasDeadline, planFile } = settings;
+  const limit = new TimeLimit(settings.timeLimitMs, `${settings.baselineBasePath}.log`);
+  const startMs = performance.now();
+  const deniedRequests = new Set<string>();
+  printer.progress("  setting up");
+  const prepared = await setUpSearch(context, limit, deniedRequests);
+
+  // The counts start at 1, because `--plan` replays a single plan from a file. Otherwise they are set once the plans are known.
+  const progress: Progress = { command, jobs, hasDeadline, selectedPlanCount: 1, totalPlanCount: 1, results: [], stoppedPlans: [] };
+  const options = createSearchOptions(context, limit, progress);
+  const buildReport = (outcome: Pick<TryReport, "baseline" | "results" | "isBaselineCached">): TryReport => ({
+    ...progress,
+    ...outcome,
+    scenario,
+    deniedRequests: [...deniedRequests],
+    findingsFile,
+    // A single replayed plan cannot show that a known failure in the `--accept` file no longer occurs.
+    unusedAcceptLines: planFile === undefined ? settings.acceptedFindings.unusedLines : [],
+    tookMs: performance.now() - startMs,
+  });
+
+  // If the plan file contains a usable baseline, the baseline runs are skipped.
+  const cachedRun = planFile && (await runWithCachedBaseline(prepared, planFile, options));
+  if (cachedRun !== undefined) {
+    printer.print(SAVED_BASELINE_LINE);
+    cachedRun.results.forEach(options.onFinished);
+    return buildReport({ ...cachedRun, isBaselineCached: true });
+  }
+
+  const onBaselineRunFinished = (runs: number): void => printer.progress(`  ${runs} of ${BASELINE_RUNS} runs without faults`);
+  onBaselineRunFinished(0);
+  await limit.enforceDuringBaseline(() => prepared.recordBaseline(onBaselineRunFinished));
+  const { baseline } = prepared;
+  printer.print(baselineLine(printer.style, baseline));
+
+  const all = planFile === undefined ? settings.dropOptInPlans(generatePlans(baseline, scenario.endpoints)) : [planFile.plan];
+  const plans = choosePlans(all, context);
+  progress.selectedPlanCount = plans.length;
+  progress.totalPlanCount = all.length;
+  printer.progress(progressText(progress, limit.leftMs));
+
+  const results = await limit.enforceDuringPlans(() => runPlans(prepared, plans, options));
+  // Read the baseline again, because more baseline runs may have been made to confirm that a failure was real.
+  return buildReport({ baseline: prepared.baseline, results, isBaselineCached: false });
+}
+
+/** Sets up the search within the time limit. Each request of the program that RBAC denies is added to `deniedRequests`. */
+function setUpSearch({ command, settings, cleanup, printer, signal }: SearchContext, limit: TimeLimit, deniedRequests: Set<string>) {
+  const { scenario, jobs, baselineBasePath } = settings;
+  return limit.enforceDuringBaseline(() =>
+    prepareSearch(scenario, {
+      command,
+      tempDir: cleanup.directory,
+      registerForCleanup: (child) => cleanup.guard(child, /* isGroup */ true),
+      signal: AbortSignal.any([signal, limit.graceExpiredSignal]),
+      baselineBasePath,
+      isParallel: jobs > 1,
+      warn: (text) => printer.warn(text),
+      onDenied: (deniedRequest) => {
+        if (!deniedRequests.has(deniedRequest)) printer.print(warn(printer.style, `RBAC denied the program: ${deniedRequest}`));
+        deniedRequests.add(deniedRequest);
+      },
+    }),
+  );
+}
+
+function createSearchOptions({ settings, flags, printer }: SearchContext, limit: TimeLimit, progress: Progress): SearchOptions {
+  const { jobs, hasDeadline, basePathFor, acceptedFindings } = settings;
+  return {
+    jobs,
+    failuresMax: flags.failFast ? 1 : Number.POSITIVE_INFINITY,
+    hasDeadline,
+    timeLimitSignal: limit.limitReachedSignal,
+    basePathFor,
+    acceptedFindings,
+    onFinished: (result) => {
+      progress.results.push(result);
+      const text = resultText(printer.style, result, progress);
+      if (text !== undefined) printer.print(text);
+      printer.progress(progressText(progress, limit.leftMs));
+    },
+    onStopped: (plan) => void progress.stoppedPlans.push(plan),
+  };
+}
+
+/** Applies --only, --except and --shard. Throws if no plan is left. */
+function choosePlans(all: readonly Plan[], { settings, flags }: SearchContext): readonly Plan[] {
+  const plans = settings.selectPlans(all);
+  if (plans.length > 0) return plans;
+  if (all.length === 0)
+    throw new SearchAbortedError(
+      "baseline failed",
+      "the program neither writes nor watches, so no fault can affect it",
+      "use --steps to create objects for it to act on",
+    );
+  const faultKindsHint = `the plans for this program use these faults: ${[...new Set(all.map(({ kind }) => kind))].join(",")}`;
+  if (flags.shard !== undefined)
+    throw new SearchAbortedError("invalid input", `shard ${flags.shard} has no plan`, `use fewer shards; ${faultKindsHint}`);
+  throw new SearchAbortedError("invalid input", "--only and --except leave no plan for this program", faultKindsHint);
+}

@@ -1,0 +1,47 @@
+import { writeFileSync } from "node:fs";
+import { type Baseline, compileInvariants } from "../../faults/search/index.js";
+import { fingerprintFinding, unpackBaseline } from "./ci/cached-baseline.js";
+import { type Failure, runFirstAttempt } from "./first-attempt.js";
+import { type PlanFile, serializePlanFile } from "./plan-file.js";
+import type { PreparedSearch } from "./prepare.js";
+import type { SearchOptions } from "./search-config.js";
+import type { Testbed } from "./testbed.js";
+import { hasPassedInTime, type PlanResult } from "./types.js";
+
+// `trimast try --plan FILE` replays the faults that once made a controller fail. To save time, the file caches the baseline: the
+// controller's behavior without faults, with which the replay is compared.
+
+/**
+ * Replays a plan file once, using the baseline that is cached in it. The controller may have been changed since the file was written,
+ * and may now correctly reach a different state. The result is therefore trusted only if the plan passes, or fails exactly as recorded
+ * in the file. Otherwise this returns undefined, and the caller must record a new baseline.
+ */
+export async function runWithCachedBaseline(
+  { config, setupState }: PreparedSearch,
+  file: PlanFile,
+  options: SearchOptions,
+): Promise<{ readonly baseline: Baseline; readonly results: readonly PlanResult[] } | undefined> {
+  const cached = file.packedBaseline === undefined ? undefined : unpackBaseline(file.packedBaseline, setupState);
+  if (cached === undefined) return undefined;
+  const { baseline, resources, findingFingerprint } = cached;
+  const invariants = config.scenario.invariants.length === 0 ? undefined : compileInvariants(config.scenario.invariants, resources);
+  // A string is the message of a compilation error.
+  if (typeof invariants === "string") return undefined;
+
+  const isRecordedFinding = (testbed: Testbed, { finding, step }: Failure): boolean => {
+    const wasFaultInjected = testbed.lastDisruptionMs !== undefined;
+    return wasFaultInjected && fingerprintFinding(finding, step) === findingFingerprint;
+  };
+  try {
+    const { result } = await runFirstAttempt({ config, baseline, invariants }, { number: 1, plan: file.plan }, options, {
+      isReportable: isRecordedFinding,
+    });
+    const hasFailedAsRecorded = result.verdict === "failed" || result.verdict === "accepted";
+    if (!hasPassedInTime(result) && !hasFailedAsRecorded) return undefined;
+    if (result.files !== undefined) writeFileSync(result.files.plan, serializePlanFile({ ...file, scenario: config.scenario }));
+    return { baseline, results: [result] };
+  } catch (error) {
+    if (!config.signal.aborted) throw error;
+    return { baseline, results: [] };
+  }
+}

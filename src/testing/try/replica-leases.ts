@@ -1,0 +1,79 @@
+import {
+  expiresDuringDowntime,
+  findGrantedLeases,
+  formatLeasedKeysLabel,
+  type GrantedLease,
+  keyPrefixOf,
+} from "../../faults/search/index.js";
+import type { ClientEvent } from "../../faults/table/index.js";
+import { leaseId, utf8Text } from "../../lib/base/index.js";
+import type { Testbed } from "./testbed.js";
+
+/**
+ * Simulates the expiry of the etcd leases of one replica of the controller that `trimast try` tests. They are revoked instead, so that
+ * the test does not have to wait for their TTLs.
+ */
+export class ReplicaLeases {
+  readonly #testbed: Testbed;
+  readonly #user: string;
+  /** The controller's requests in the runs without faults, which show which leases it normally renews. */
+  readonly #baselineEvents: readonly ClientEvent[];
+  /** The leases of killed processes that are still valid. */
+  readonly #orphans: GrantedLease[] = [];
+  /** The keys that were deleted with each revoked lease, grouped by prefix. For example, "locks/694d" is in "locks/* with a lease". */
+  readonly #keyGroupsByRevokedLease = new Map<string, readonly string[]>();
+
+  constructor(testbed: Testbed, user: string, baselineEvents: readonly ClientEvent[]) {
+    this.#testbed = testbed;
+    this.#user = user;
+    this.#baselineEvents = baselineEvents;
+  }
+
+  /** Revokes a lease as if it had expired. Returns false if it was already gone. */
+  async expire({ id: hexId }: GrantedLease): Promise<boolean> {
+    const { etcd } = this.#testbed.cluster;
+    const id = leaseId(BigInt.asIntN(64, BigInt(`0x${hexId}`)));
+    try {
+      const { keys } = await etcd.leaseTimeToLive({}, { id, keys: true });
+      await etcd.leaseRevoke({}, id);
+      this.#keyGroupsByRevokedLease.set(hexId, keys.map(utf8Text).map(keyPrefixOf).map(formatLeasedKeysLabel));
+      return true;
+    } catch {
+      return false;
+    }
+  }
+
+  /** Expires the leases that were granted in a killed process's `events`, except those that would outlast a realistic downtime. */
+  async expireAfterKill(events: readonly ClientEvent[]): Promise<void> {
+    for (const lease of this.#findLeases(events)) {
+      if (expiresDuringDowntime(lease)) await this.expire(lease);
+      else this.#orphans.push(lease);
+    }
+  }
+
+  get hasOrphans(): boolean {
+    return this.#orphans.length > 0;
+  }
+
+  /** Expires the leases that `expireAfterKill` has left. */
+  async expireOrphans(): Promise<void> {
+    const leases = this.#orphans.splice(0);
+    this.#testbed.recordDisruption(`the leases of ${this.#user}'s earlier processes expire`);
+    await Promise.all(leases.map((lease) => this.expire(lease)));
+  }
+
+  /** Returns the deleted key groups whose leases the controller does not renew. It probably means them to expire. */
+  get unrenewedKeyGroups(): readonly string[] {
+    return this.#findLeases(this.#testbed.events).flatMap(({ id, isRenewed }) =>
+      isRenewed ? [] : (this.#keyGroupsByRevokedLease.get(id) ?? []),
+    );
+  }
+
+  /**
+   * Returns the leases that were granted in `events`. A process may be killed before its first renewal, and lease IDs differ between
+   * runs. A lease therefore counts as renewed (`isRenewed`) if this run or a baseline run renewed any lease with the same TTL.
+   */
+  #findLeases(events: readonly ClientEvent[]): readonly GrantedLease[] {
+    return findGrantedLeases(events, [...this.#baselineEvents, ...this.#testbed.events]);
+  }
+}

@@ -1,0 +1,179 @@
+import { mkdirSync, mkdtempSync } from "node:fs";
+import { rm } from "node:fs/promises";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { omitUndefined } from "../../lib/base/index.js";
+import type { Dial } from "../../lib/http/index.js";
+import type { StartedCluster } from "../cluster/inside/index.js";
+import { POLL_MS } from "./limits.js";
+import { NetworkNamespaces, readServerUrl } from "./networks.js";
+import { type Command, GroupProcess, type RunLog } from "./process.js";
+import type { PodEmulator } from "./project/pod-emulator.js";
+import type { SearchConfig } from "./search-config.js";
+import { hasEndpointsFlag, StepShell } from "./shell.js";
+import { shellFor } from "./steps.js";
+import { FIRST_REPLICA_USER, SECOND_REPLICA_USER } from "./users.js";
+
+/** Passed instead of a user name to select the cluster's administrator. */
+const ADMINISTRATOR = undefined;
+
+/**
+ * Owns the child processes of one run of `trimast try`: the replicas of the controller under test, and the user's shell commands.
+ * It gives them credentials for the run's cluster, a temporary directory and, with `--isolate`, network namespaces.
+ */
+export class RunProcesses {
+  /**
+   * The controller's ports to which the API server could not connect when it called a webhook during a test step. A port is
+   * removed once a connection succeeds.
+   */
+  readonly closedWebhookPorts = new Set<number>();
+  /** The variables that the controller received from the Deployment that `--for` names. */
+  containerEnv: NodeJS.ProcessEnv = {};
+  /** If true, each replica connects through its own TCP relays, which can simulate outages. Set it before the controller starts. */
+  hasConnectionFaults = false;
+
+  readonly #config: SearchConfig;
+  readonly #cluster: StartedCluster["cluster"];
+  readonly #log: RunLog;
+  readonly #podEmulator: PodEmulator | undefined;
+  readonly #networks = new NetworkNamespaces();
+  readonly #children: (GroupProcess | StepShell)[] = [];
+  readonly #replicas: GroupProcess[] = [];
+  readonly #envByUser = new Map<string | undefined, Promise<NodeJS.ProcessEnv>>();
+  #shell: StepShell | undefined;
+  #directory: string | undefined;
+
+  constructor(config: SearchConfig, cluster: StartedCluster["cluster"], log: RunLog, podEmulator: PodEmulator | undefined) {
+    this.#config = config;
+    this.#cluster = cluster;
+    this.#log = log;
+    this.#podEmulator = podEmulator;
+  }
+
+  /** Returns whether any process is using the CPU or waiting for it. */
+  isAnyRunnable(): boolean {
+    return this.#children.some((child) => child.isRunnable);
+  }
+
+  /** Opens the ports through which the controller reaches the cluster. They must exist before a connection fault is injected. */
+  async openPorts(): Promise<void> {
+    await this.#buildEnv(FIRST_REPLICA_USER);
+  }
+
+  /** Starts a replica of the controller, with its own credentials and its own etcd client port. */
+  async startReplica(user: string): Promise<GroupProcess> {
+    const { command, scenario, keys, hasMounts } = this.#config;
+    const env = await this.#buildEnv(user);
+    const inClusterConfig = hasMounts ? { ca: keys.ca, server: readServerUrl(env) } : undefined;
+    const container = await this.#podEmulator?.ensureContainer(user, this.#ensureRunDirectory(), inClusterConfig);
+    this.containerEnv = container?.env ?? {};
+    // With --as-pod, the controller also gets the arguments of the container that it stands in for.
+    const argv = container?.buildCommand(command, { withContainerArgs: scenario.asPod === true }) ?? command;
+    const replica = await this.#spawn(user, argv, { ...env, ...this.containerEnv });
+    this.#replicas.push(replica);
+    return replica;
+  }
+
+  /** Starts a setup command or a test step. A failed one can be started again, because the shell returns to its previous state. */
+  async startStep(step: string, name: string): Promise<Command> {
+    const { scenario, registerForCleanup } = this.#config;
+    const shell = this.#isSetup ? scenario.setupShell : scenario.stepsShell;
+    // If the scenario names no shell for the steps to share, each step runs in a separate shell.
+    if (shell === undefined) return this.startCommand(step, name);
+
+    const options = { env: await this.#buildEnv(ADMINISTRATOR), log: this.#log, registerForCleanup };
+    if (this.#shell === undefined) {
+      const prefix = await this.#namespacePrefix(shell, options.env);
+      const file = this.#isSetup ? scenario.setupFile : scenario.stepsFile;
+      this.#shell = new StepShell(
+        { name: shell, file, directory: this.#ensureRunDirectory() },
+        this.#log,
+        (command, onOutput) => new GroupProcess(shell, [...prefix, ...command], { ...options, onOutput }),
+      );
+      this.#children.push(this.#shell);
+    }
+    this.#log.add(name, `$ ${step}`);
+    return this.#shell.start(step, name);
+  }
+
+  /** Runs a command as the administrator, in a separate shell. */
+  async startCommand(text: string, name: string): Promise<Command> {
+    const env = await this.#buildEnv(ADMINISTRATOR);
+    const etcdctlEnv = hasEndpointsFlag(text) ? {} : { ETCDCTL_ENDPOINTS: env["ETCD_ENDPOINTS"] };
+    this.#log.add(name, `$ ${text}`);
+    const shell = shellFor(text);
+    // On Windows, use cmd.exe. It needs its arguments verbatim, because it does not understand how Node.js escapes quotes.
+    const command = shell === undefined ? ["cmd", "/d", "/s", "/c", `"${text}"`] : [shell, "-c", text];
+    return this.#spawn(name, command, { ...env, ...etcdctlEnv }, { isVerbatim: shell === undefined });
+  }
+
+  /**
+   * Connects the API server to the controller's webhook. It retries until the webhook's timeout, because a controller may be idle
+   * before its port is open, and that race must not fail a step.
+   */
+  readonly dialWebhook: Dial = async (target, signal) => {
+    for (; ; await sleep(POLL_MS, undefined, { signal })) {
+      try {
+        const socket = await this.#networks.dial(target, signal);
+        this.closedWebhookPorts.delete(target.port);
+        return socket;
+      } catch (error) {
+        const mayStillOpenPort = this.#shell?.isInStep && this.#replicas.some((replica) => !replica.hasEnded);
+        if (mayStillOpenPort) this.closedWebhookPorts.add(target.port);
+        if (!mayStillOpenPort || (error as NodeJS.ErrnoException).code !== "ECONNREFUSED") throw error;
+      }
+    }
+  };
+
+  async killAll(): Promise<void> {
+    await Promise.all(this.#children.map((child) => child.kill()));
+  }
+
+  async close(): Promise<void> {
+    await this.killAll();
+    await this.#networks.close();
+  }
+
+  async removeDirectory(): Promise<void> {
+    // Ignore errors here. A separate process deletes the parent directory later, and reports any files that remain.
+    if (this.#directory !== undefined) await rm(this.#directory, { recursive: true, force: true }).catch(() => {});
+  }
+
+  /** The user's setup commands run once, before all other runs, and produce the snapshot from which those start. */
+  get #isSetup(): boolean {
+    return this.#config.setupSnapshot === undefined;
+  }
+
+  async #buildEnv(user: string | typeof ADMINISTRATOR): Promise<NodeJS.ProcessEnv> {
+    const clientOptions =
+      user === ADMINISTRATOR ? {} : omitUndefined({ user, outages: this.hasConnectionFaults, endpoints: this.#config.scenario.endpoints });
+    const env = this.#envByUser.get(user) ?? this.#cluster.env(clientOptions);
+    this.#envByUser.set(user, env);
+    // Keep kubectl's cache out of the cluster's directory. That directory is removed synchronously, and deleting so many files
+    // would stall the parallel runs.
+    const directory = this.#ensureRunDirectory();
+    return { ...(await env), KUBECACHEDIR: join(directory, "kubectl"), TRIMAST_TRY_DIR: join(directory, "files") };
+  }
+
+  #ensureRunDirectory(): string {
+    this.#directory ??= mkdtempSync(join(this.#config.tempDir, "run-"));
+    mkdirSync(join(this.#directory, "files"), { recursive: true });
+    return this.#directory;
+  }
+
+  /**
+   * Returns the command prefix that runs a process in a network namespace, for --isolate. The setup is never isolated, because it
+   * may have to download a Helm chart.
+   */
+  async #namespacePrefix(name: string, env: NodeJS.ProcessEnv): Promise<readonly string[]> {
+    if (!this.#config.scenario.isolates || this.#isSetup) return [];
+    return this.#networks.enter(name === SECOND_REPLICA_USER ? "second" : "first", env);
+  }
+
+  async #spawn(name: string, command: readonly string[], env: NodeJS.ProcessEnv, { isVerbatim = false } = {}): Promise<GroupProcess> {
+    const options = { env, log: this.#log, registerForCleanup: this.#config.registerForCleanup, isVerbatim };
+    const started = new GroupProcess(name, [...(await this.#namespacePrefix(name, env)), ...command], options);
+    this.#children.push(started);
+    return started;
+  }
+}

@@ -1,0 +1,100 @@
+import { BLOCKED_STEP_FACTOR, RECOVERY_WAIT_FACTOR } from "../limits.js";
+import type { Command } from "../process.js";
+import { formatStepTitle, resolveStepLimitMs } from "../steps.js";
+import { createFinding, endRun, endRunOrKeepWaiting, RunEnded, recordRecovery } from "./outcome.js";
+import type { RunState } from "./state.js";
+import { waitUntil } from "./wait.js";
+
+// Runs one test step (a shell command) of `trimast try`, which tests a controller by injecting faults. A fault can affect the step too,
+// for example if the step needs the controller's webhook or waits for its work. That must not be blamed on the controller.
+
+/** Runs the step, and retries it once if it failed while the controller was unavailable. Throws `RunEnded` if it does not succeed. */
+export async function runStep(run: RunState, script: string): Promise<void> {
+  const { executor, replica } = run;
+  const before = {
+    hasOpenEndedFault: executor.hasOpenEndedFault,
+    restartCount: replica.restartCount,
+    failedReadCount: executor.failedReadCount,
+    leaderKillProgress: executor.leaderKillProgress,
+  };
+  const firstAttempt = await attemptStep(run, script);
+  if (firstAttempt.hasSucceeded) return;
+
+  const text = `step ${run.step} ${firstAttempt.exitDescription}: ${formatStepTitle(script)}`;
+  // Killing the Raft leader also breaks the step's own connection to that server.
+  const overlappedLeaderKill = before.leaderKillProgress !== "over" && executor.leaderKillProgress !== "none";
+  // If the controller's reads fail, its webhook may correctly reject the step's request.
+  const hadFailedReads = executor.failedReadCount > before.failedReadCount;
+  let mayBeCausedByFault =
+    before.hasOpenEndedFault ||
+    overlappedLeaderKill ||
+    hadFailedReads ||
+    executor.isControllerPaused ||
+    executor.isDisconnectedAt(run.step);
+
+  const wasControllerUnavailable = replica.isDeliberatelyDown || replica.restartCount > before.restartCount || executor.isControllerPaused;
+  if (wasControllerUnavailable) {
+    await bringControllerBack(run);
+    const retry = await attemptStep(run, script);
+    if (retry.hasSucceeded) return;
+    // A different error may be caused by the partial effects of the first attempt.
+    if (retry.lastLines.join() !== firstAttempt.lastLines.join()) mayBeCausedByFault = true;
+  }
+
+  if (mayBeCausedByFault) throw new RunEnded({ kind: "inconclusive", why: text });
+  endRun(run, createFinding("step", text, firstAttempt));
+}
+
+async function bringControllerBack(run: RunState): Promise<void> {
+  const { testbed, executor, replica } = run;
+  await executor.endOpenEndedFault();
+  // A paused controller stays paused, and a second replica takes over.
+  const isTakeoverPending = (): boolean => executor.isControllerPaused && executor.hasFaultInProgress;
+  await waitUntil(run, () => !replica.isStarting && !isTakeoverPending());
+
+  const quietMs = RECOVERY_WAIT_FACTOR * testbed.config.scenario.quietMs;
+  const deadlineMs = testbed.nowMs + run.recoveryTimeoutMs;
+  await waitUntil(run, () => run.isControllerQuietFor(quietMs) || testbed.nowMs > deadlineMs);
+}
+
+async function attemptStep(run: RunState, script: string): Promise<Command> {
+  const { testbed } = run;
+  testbed.stepFirstRequestMs = undefined;
+  const command = await testbed.startStep(script, `step ${run.step}`);
+  await waitUntil(run, () => pollStep(run, command, script));
+  if (command.hasSucceeded) recordRecovery(run);
+  testbed.resetIdleTracking();
+  return command;
+}
+
+/** Returns whether the step's command has ended. */
+async function pollStep(run: RunState, command: Command, script: string): Promise<boolean> {
+  const { testbed, executor } = run;
+  const limitMs = resolveStepLimitMs(testbed.config.scenario);
+  // A step may wait for the controller without sending any request, for example by polling its port. Only the elapsed time shows that.
+  const isOverdue = run.isControllerQuietFor(limitMs / 2) || run.stepElapsedMs > run.typicalStepMs + limitMs / 2;
+
+  const hasBegun = testbed.stepFirstRequestMs !== undefined || command.hasEnded || isOverdue;
+  if (hasBegun) executor.onStepBegun();
+  if (command.hasEnded) return true;
+
+  // An open-ended fault, such as a stopped controller, normally outlasts the step. A step that waits for the controller would deadlock.
+  if (executor.hasOpenEndedFault && (isOverdue || isBlockedOnController(run))) await executor.endOpenEndedFault();
+
+  const isTimedOut = run.isControllerQuietFor(limitMs + run.graceMs) && !executor.hasFaultInProgress;
+  if (isTimedOut) {
+    const finding = createFinding("step", `step ${run.step} does not end: ${formatStepTitle(script)}`, command);
+    const isLimitSetByUser = testbed.config.scenario.stepLimitMs !== undefined;
+    if (isLimitSetByUser) endRun(run, finding);
+    else endRunOrKeepWaiting(run, finding);
+  }
+  return false;
+}
+
+/** A step counts as blocked only some time after its first request. A fault that ended before that request would test nothing. */
+function isBlockedOnController(run: RunState): boolean {
+  const { nowMs, stepFirstRequestMs, config } = run.testbed;
+  const sinceFirstRequestMs = stepFirstRequestMs === undefined ? 0 : nowMs - stepFirstRequestMs;
+  const thresholdMs = BLOCKED_STEP_FACTOR * config.scenario.quietMs;
+  return sinceFirstRequestMs >= thresholdMs && run.isControllerQuietFor(thresholdMs);
+}
