@@ -68,9 +68,9 @@ const splitNames = (text: string): readonly string[] =>
 /** The outcome of one entry of `--feature-gates`, or of `--runtime-config`, which enables and disables API versions. */
 export type ToggleResult =
   | { readonly kind: "unchanged" }
-  /** The flag enables a feature (`what`) that is missing from Trimast. Requests that use it fail, and everything else works. */
-  | { readonly kind: "missing"; readonly what: string }
-  | { readonly kind: "refused"; readonly why: string };
+  /** The entry enables a feature that Trimast lacks. Requests that use it fail, and everything else works. */
+  | { readonly kind: "unimplemented"; readonly feature: string }
+  | { readonly kind: "rejected"; readonly why: string };
 
 /**
  * These gates restrict access, and Trimast does not implement them. Enabling such a gate is an error, because ignoring it would allow
@@ -79,6 +79,7 @@ export type ToggleResult =
 export const SECURITY_GATES: ReadonlyMap<string, string> = new Map([
   ["ManifestBasedAdmissionControlConfig", "policies and webhooks from files would not be enforced"],
 ]);
+
 /**
  * Each of these names enables many gates. A group only causes a warning, even though it may include one of `SECURITY_GATES`. That is
  * safe because such a gate has no effect without further configuration (`staticManifestsDir`), and Trimast rejects that configuration.
@@ -88,19 +89,21 @@ const GATE_GROUPS: ReadonlyMap<string, string> = new Map([
   ["AllBeta", "beta gates that are off by default"],
 ]);
 
-/** Disabling a gate is rejected, since that may be meant to restrict access. `isOn` is undefined if the value is not a boolean. */
+/** Evaluates one entry of `--feature-gates`. `isOn` is undefined if the entry's value is not a boolean. */
 export function evaluateGate(gate: string, isOn: boolean | undefined): ToggleResult {
   const name = gate.startsWith("kube:") ? gate.slice("kube:".length) : gate;
-  const refused = (why: string): ToggleResult => ({ kind: "refused", why });
+  const reject = (why: string): ToggleResult => ({ kind: "rejected", why });
   const isOnByDefault = splitNames(ON_BY_DEFAULT).includes(name);
-  if (!isOnByDefault && !GATE_GROUPS.has(name) && !splitNames(OFF_BY_DEFAULT).includes(name))
-    return refused(`unrecognized feature gate: ${name}`);
-  if (isOn === undefined) return refused(`write ${name}=true or ${name}=false`);
-  if (name === "AllBeta" && !isOn) return refused("feature gates cannot be disabled, and most beta gates are on");
+  const isKnown = isOnByDefault || GATE_GROUPS.has(name) || splitNames(OFF_BY_DEFAULT).includes(name);
+  if (!isKnown) return reject(`unrecognized feature gate: ${name}`);
+  if (isOn === undefined) return reject(`write ${name}=true or ${name}=false`);
+
+  // An attempt to disable a gate cannot be ignored, because it may be meant to restrict access.
+  if (name === "AllBeta" && !isOn) return reject("feature gates cannot be disabled, and most beta gates are on");
   if (isOn === isOnByDefault) return { kind: "unchanged" };
-  if (!isOn) return refused(`${name} is enabled by default in Kubernetes 1.36, and feature gates cannot be disabled`);
-  const consequence = SECURITY_GATES.get(name);
-  return consequence === undefined
-    ? { kind: "missing", what: GATE_GROUPS.get(name) ?? name }
-    : refused(`${name} is not implemented, so ${consequence}`);
+  if (!isOn) return reject(`${name} is enabled by default in Kubernetes 1.36, and feature gates cannot be disabled`);
+
+  const securityConsequence = SECURITY_GATES.get(name);
+  if (securityConsequence !== undefined) return reject(`${name} is not implemented, so ${securityConsequence}`);
+  return { kind: "unimplemented", feature: GATE_GROUPS.get(name) ?? name };
 }

@@ -4,14 +4,11 @@ import { FlagError } from "./error.js";
 import { evaluateGate, type ToggleResult } from "./gates.js";
 import { FLAGS, type FlagDefinition, type FlagType } from "./table.js";
 
-// Parses the command line of `trimast kube-apiserver` as Go's pflag does. `table.ts` defines every flag of kube-apiserver. A
-// definition's `fate` is the level of support:
-// - "effect": the flag is supported, and `byDefault` is its default value.
-// - "accepted": the flag is ignored, and `text` says what Trimast does instead.
-// - "refused": the flag is rejected with `text` as the reason, unless its value is listed in `except`.
+// Parses the command line of `trimast kube-apiserver` as Go's pflag does. `FLAGS` lists every flag of kube-apiserver, and says
+// whether Trimast supports, ignores or rejects it.
 
 /** The names of the supported flags. Ignored and rejected flags cannot be read through `Flags`. */
-export type FlagName = { [K in keyof typeof FLAGS]: (typeof FLAGS)[K]["fate"] extends "effect" ? K : never }[keyof typeof FLAGS];
+export type FlagName = { [K in keyof typeof FLAGS]: (typeof FLAGS)[K]["support"] extends "supported" ? K : never }[keyof typeof FLAGS];
 
 /** A parsed command line. Flags that it does not set have kube-apiserver's defaults. */
 export interface Flags {
@@ -28,6 +25,34 @@ export interface Flags {
 
 const FLAG_DEFINITIONS: ReadonlyMap<string, FlagDefinition> = new Map(Object.entries(FLAGS));
 const SHORTHANDS: Readonly<Record<string, string>> = { h: "help", v: "v" };
+
+/** Reads arguments as pflag does. Throws FlagError. */
+export function parseFlags(args: readonly string[]): Flags {
+  const values = collectValues(args);
+  const givenFlags = [...values].map(([name, flagValues]) => ({
+    name,
+    flagValues,
+    definition: FLAG_DEFINITIONS.get(name) as FlagDefinition,
+  }));
+  for (const { name, definition, flagValues } of givenFlags) checkFlag(name, definition, flagValues);
+
+  const getValues = (name: FlagName): readonly string[] =>
+    values.get(name) ?? (FLAGS[name].defaultValue === "" ? [] : [FLAGS[name].defaultValue]);
+  const text = (name: FlagName): string => getValues(name).at(-1) ?? "";
+  const flags: Flags = {
+    has: (name) => values.has(name),
+    text,
+    list: (name) => (FLAGS[name].type === "strings" ? getValues(name).flatMap((value) => splitCsv(value) ?? []) : getValues(name)),
+    number: (name) => (FLAGS[name].type === "duration" ? parseGoDuration(text(name)) : Number(text(name))),
+    isOn: (name) => readBoolean(text(name)) === true,
+    notes: givenFlags
+      .filter(({ definition }) => definition.support === "ignored")
+      .map(({ name, definition }) => ({ flag: `--${name}`, instead: definition.text })),
+  };
+  // The result is not needed, but the call throws for a gate that is rejected.
+  findUnsupportedGates(flags);
+  return flags;
+}
 
 /** Parses as Go's strconv.ParseBool does, and returns undefined for any other text. */
 export function readBoolean(text: string): boolean | undefined {
@@ -79,7 +104,9 @@ function splitArgument(argument: string): readonly [name: string, value: string 
   }
   const name = SHORTHANDS[argument.charAt(1)];
   if (name === undefined) throw new FlagError(`unknown shorthand flag: '${argument.charAt(1)}' in ${argument}`, "usage");
-  return [name, argument.slice(argument[2] === "=" ? 3 : 2) || undefined];
+  // A shorthand's value may be attached as in -v=4, or as in -v4.
+  const valueStart = argument[2] === "=" ? 3 : 2;
+  return [name, argument.slice(valueStart) || undefined];
 }
 
 /** Returns all values of each flag, in order. */
@@ -108,13 +135,15 @@ function checkFlag(name: string, definition: FlagDefinition, values: readonly st
   // --version is a boolean flag, but kube-apiserver also accepts --version=raw.
   const invalid = values.find((value) => !isValid(value) && !(name === "version" && value === "raw"));
   if (invalid !== undefined) throw new FlagError(`invalid argument ${JSON.stringify(invalid)} for "--${name}" flag: expected ${expected}`);
-  const isRejectedFlag = definition.fate === "refused";
-  if (!isRejectedFlag) return;
-  // The values in `except` are allowed because they match what Trimast does anyway. For a flag that is not a list, only the last value
-  // counts.
-  for (const value of definition.type === "strings" || definition.type === "stringArray" ? values : values.slice(-1))
-    if (!definition.except.includes(definition.type === "bool" ? String(readBoolean(value)) : value))
-      throw new FlagError(`--${name}=${value} is not supported: ${definition.text}`);
+  if (definition.support !== "rejected") return;
+
+  // Even a rejected flag may be set to a value that matches what Trimast does anyway, such as --storage-backend=etcd3.
+  const isList = definition.type === "strings" || definition.type === "stringArray";
+  const effectiveValues = isList ? values : values.slice(-1);
+  for (const value of effectiveValues) {
+    const normalized = definition.type === "bool" ? String(readBoolean(value)) : value;
+    if (!definition.allowedValues.includes(normalized)) throw new FlagError(`--${name}=${value} is not supported: ${definition.text}`);
+  }
 }
 
 /** Returns the unimplemented features that a flag's "NAME=VALUE" entries enable. Throws FlagError for an entry that is rejected. */
@@ -123,47 +152,19 @@ export function findUnsupported(
   entries: readonly string[],
   evaluate: (name: string, value: string) => ToggleResult,
 ): readonly string[] {
-  const missing = entries
+  const features = entries
     .filter((entry) => entry !== "")
     .flatMap((entry) => {
       const [name = "", value = ""] = entry.split("=").map((part) => part.trim());
       const result = evaluate(name, value);
-      if (result.kind === "refused") throw new FlagError(`--${flag}=${entry}: ${result.why}`);
-      // "missing" means that the entry enables a feature that Trimast does not implement, and `what` names that feature.
-      return result.kind === "missing" ? [result.what] : [];
+      if (result.kind === "rejected") throw new FlagError(`--${flag}=${entry}: ${result.why}`);
+      return result.kind === "unimplemented" ? [result.feature] : [];
     });
-  return [...new Set(missing)];
+  return [...new Set(features)];
 }
+
 /** Returns the enabled feature gates that Trimast does not implement. */
 export function findUnsupportedGates(flags: Flags): readonly string[] {
   const entries = flags.list("feature-gates").flatMap((list) => list.split(","));
   return findUnsupported("feature-gates", entries, (name, value) => evaluateGate(name, readBoolean(value)));
-}
-
-/** Reads arguments as pflag does. Throws FlagError. */
-export function parseFlags(args: readonly string[]): Flags {
-  const values = collectValues(args);
-  const isIgnored = (definition: FlagDefinition): boolean => definition.fate === "accepted";
-  const givenFlags = [...values].map(([name, flagValues]) => ({
-    name,
-    flagValues,
-    definition: FLAG_DEFINITIONS.get(name) as FlagDefinition,
-  }));
-  for (const { name, definition, flagValues } of givenFlags) checkFlag(name, definition, flagValues);
-  const getValues = (name: FlagName): readonly string[] =>
-    values.get(name) ?? (FLAGS[name].byDefault === "" ? [] : [FLAGS[name].byDefault]);
-  const text = (name: FlagName): string => getValues(name).at(-1) ?? "";
-  const flags: Flags = {
-    has: (name) => values.has(name),
-    text,
-    list: (name) => (FLAGS[name].type === "strings" ? getValues(name).flatMap((value) => splitCsv(value) ?? []) : getValues(name)),
-    number: (name) => (FLAGS[name].type === "duration" ? parseGoDuration(text(name)) : Number(text(name))),
-    isOn: (name) => readBoolean(text(name)) === true,
-    notes: givenFlags
-      .filter(({ definition }) => isIgnored(definition))
-      .map(({ name, definition }) => ({ flag: `--${name}`, instead: definition.text })),
-  };
-  // The result is not needed, but the call throws for a gate that is rejected.
-  findUnsupportedGates(flags);
-  return flags;
 }

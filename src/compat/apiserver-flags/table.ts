@@ -13,30 +13,30 @@ interface BaseFlag {
 
 /** A flag that takes effect. `text` describes that effect. */
 interface SupportedFlag extends BaseFlag {
-  readonly fate: "effect";
+  readonly support: "supported";
   /** The default value, or "" if the flag has none. */
-  readonly byDefault: string;
+  readonly defaultValue: string;
 }
 
 /** A flag that is accepted but has no effect. If it is set, the server logs `text`, which says what the server does instead. */
 interface IgnoredFlag extends BaseFlag {
-  readonly fate: "accepted";
+  readonly support: "ignored";
 }
 
 /** A flag that makes startup fail, with `text` as the reason. */
 interface RejectedFlag extends BaseFlag {
-  readonly fate: "refused";
+  readonly support: "rejected";
   /** These values do not make startup fail, because they match what Trimast does anyway. "" stands for an empty value, as in `--flag=`. */
-  readonly except: readonly string[];
+  readonly allowedValues: readonly string[];
 }
 
 export type FlagDefinition = SupportedFlag | IgnoredFlag | RejectedFlag;
 
 const supported = (type: FlagType, description: string, defaultValue = "") =>
-  ({ fate: "effect", type, text: description, byDefault: defaultValue }) as const;
-const ignored = (type: FlagType, actualBehavior: string) => ({ fate: "accepted", type, text: actualBehavior }) as const;
+  ({ support: "supported", type, text: description, defaultValue }) as const;
+const ignored = (type: FlagType, actualBehavior: string) => ({ support: "ignored", type, text: actualBehavior }) as const;
 const rejected = (type: FlagType, reason: string, ...allowedValues: readonly string[]) =>
-  ({ fate: "refused", type, text: reason, except: allowedValues }) as const;
+  ({ support: "rejected", type, text: reason, allowedValues }) as const;
 
 const FIXED_CONCURRENCY = "API Priority and Fairness is always on, with a total concurrency limit of 600 seats";
 const NO_DRAINING = "open requests and watches end when the server stops";

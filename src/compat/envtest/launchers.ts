@@ -39,20 +39,24 @@ export function writeLaunchers(options: EnvtestOptions, report: Report<Warning>)
   const trimastCommand = [process.execPath, realpathSync(options.script)];
   const directory = resolve(options.directory || defaultDirectory(trimastCommand, options.env));
   const launchers = new Map(["etcd", "kube-apiserver"].map((subcommand) => [join(directory, subcommand), [...trimastCommand, subcommand]]));
+
   makeDirectory(directory);
-  for (const path of launchers.keys()) if (classifyFile(path) === "other") throw foreignFileError(path);
-  const kubectl = join(directory, "kubectl");
-  if (classifyFile(kubectl) !== "other") {
-    const program = findKubectl(options.env);
-    if (program !== undefined) launchers.set(kubectl, [program]);
+  for (const path of launchers.keys()) if (isForeignFile(path)) throw foreignFileError(path);
+
+  // If the user has put a real kubectl into the directory, it is kept.
+  const kubectlLauncher = join(directory, "kubectl");
+  if (!isForeignFile(kubectlLauncher)) {
+    const realKubectl = findKubectl(options.env);
+    if (realKubectl !== undefined) launchers.set(kubectlLauncher, [realKubectl]);
     else {
-      rmSync(kubectl, { force: true });
+      rmSync(kubectlLauncher, { force: true });
       report({
         kind: "warning",
         text: "there is no kubectl on the PATH, so no launcher was written for it; only tests that run kubectl need one",
       });
     }
   }
+
   for (const [path, command] of launchers) writeLauncher(path, command);
   return directory;
 }
@@ -65,6 +69,7 @@ function defaultDirectory(trimastCommand: readonly string[], env: NodeJS.Process
   const name = createHash("sha256").update(trimastCommand.join("\n")).digest("hex").slice(0, 12);
   return join(env["XDG_CACHE_HOME"] || join(homedir(), ".cache"), "trimast", "envtest", name);
 }
+
 function makeDirectory(directory: string): void {
   try {
     mkdirSync(directory, { recursive: true });
@@ -80,10 +85,12 @@ const foreignFileError = (path: string): OperationError =>
     fix: "trimast envtest --dir EMPTY_FOLDER",
   });
 
-function classifyFile(path: string): "none" | "trimast" | "other" {
+/** Returns true if something other than a launcher exists at the path. */
+function isForeignFile(path: string): boolean {
   const file = lstatSync(path, { throwIfNoEntry: false });
-  if (file === undefined) return "none";
-  return file.isFile() && file.size <= LAUNCHER_BYTES_MAX && readFileSync(path, "utf8").startsWith(HEADER) ? "trimast" : "other";
+  if (file === undefined) return false;
+  const isLauncher = file.isFile() && file.size <= LAUNCHER_BYTES_MAX && readFileSync(path, "utf8").startsWith(HEADER);
+  return !isLauncher;
 }
 
 /** Returns the first kubectl on the PATH that is not a launcher, because the launchers' directory may itself be on the PATH. */
@@ -94,7 +101,7 @@ function findKubectl(env: NodeJS.ProcessEnv): string | undefined {
     .find((path) => {
       try {
         accessSync(path, constants.X_OK);
-        return statSync(path).isFile() && classifyFile(realpathSync(path)) === "other";
+        return statSync(path).isFile() && isForeignFile(realpathSync(path));
       } catch {
         return false;
       }
@@ -108,7 +115,7 @@ function writeLauncher(path: string, command: readonly string[]): void {
   const tempPath = `${path}.${randomUUID()}.tmp`;
   try {
     writeFileSync(tempPath, `${HEADER}exec ${command.map(quote).join(" ")} "$@"\n`, { mode: 0o755, flag: "wx" });
-    if (classifyFile(path) === "other") throw foreignFileError(path);
+    if (isForeignFile(path)) throw foreignFileError(path);
     renameSync(tempPath, path);
   } finally {
     rmSync(tempPath, { force: true });

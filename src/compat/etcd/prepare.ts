@@ -16,11 +16,12 @@ import { linkWalDirectory } from "./wal-directory.js";
 export async function prepareMember(settings: EtcdSettings, log: Log): Promise<EtcdMemberConfig> {
   throwIfRestoreUnfinished(dataDirOf(settings));
   // Like etcd, skip discovery and ignore the --initial-* flags if the member already has a WAL.
-  const memberConfig = buildMemberConfig(existsSync(resolve(dataDirOf(settings), "wal")) ? settings : await discoverCluster(settings, log));
+  const hasWal = existsSync(resolve(dataDirOf(settings), "wal"));
+  const memberConfig = buildMemberConfig(hasWal ? settings : await discoverCluster(settings, log));
   // Throw if the directory has no Trimast WAL yet, but contains a real etcd's data or unrelated files.
   throwIfForeignData(memberConfig.dataDir, memberConfig.cluster);
+
   const walDir = settings.get("wal-dir");
-  // Link the data directory's WAL to the requested directory.
   if (walDir) linkWalDirectory(memberConfig.dataDir, walDir);
   return memberConfig;
 }

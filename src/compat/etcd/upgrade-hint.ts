@@ -18,12 +18,12 @@ interface MemberVersionInfo {
 export function suggestFinishUpgrade(member: MemberVersionInfo, log: Log): void {
   const timer = setInterval(() => {
     if (!member.hasState) return;
-    // `cluster` is the current cluster version, `newest` is the highest that this binary supports, and `blockers` lists
-    // what prevents raising it.
-    const { cluster, newest, blockers } = member.versions;
-    if (cluster < newest && blockers.length > 0) return;
+    const { versions } = member;
+    const isUpgradeUnfinished = versions.cluster < versions.newest;
+    if (isUpgradeUnfinished && versions.blockers.length > 0) return;
+
     clearInterval(timer);
-    if (cluster >= newest) return;
+    if (!isUpgradeUnfinished) return;
     log.info("all members run this release, and a downgrade is still possible; if you do not plan to downgrade, finish the upgrade", {
       command: "trimast finish-upgrade --endpoints URL",
     });

@@ -33,8 +33,7 @@ export function buildAuthentication(flags: Flags, configFromFile: Authentication
   return {
     caPem,
     authentication,
-    // `tokenTerms` holds the issuers, audiences, public keys and lifetimes of service account tokens. `tokenKey` signs those tokens.
-    tokenTerms: tokenSettings,
+    tokenSettings,
     tokenKey: readSigningKey(flags),
     staticTokens: readFileFlag(flags, "token-auth-file", readStaticTokens),
     refusesBootstrapTokens: !flags.isOn("enable-bootstrap-token-auth"),
@@ -59,6 +58,7 @@ function readSigningKey(flags: Flags): string {
 }
 
 const PEM_BEGIN = "-----BEGIN ";
+
 /** Extracts a public key from each PEM block that holds a public key, a private key or a certificate. Other blocks are ignored. */
 function readPublicKeys(path: string): readonly KeyObject[] {
   const blocks = readText(path).split(PEM_BEGIN).slice(1);
@@ -76,13 +76,18 @@ function readPublicKeys(path: string): readonly KeyObject[] {
 
 /** The range that kube-apiserver accepts for --service-account-max-token-expiration. */
 const [LIFETIME_SECONDS_MIN, LIFETIME_SECONDS_MAX] = [3_600, 2 ** 32];
+
+/** Reads the flags that determine how service account tokens are issued and verified. */
 function readTokenSettings(flags: Flags): TokenSettings {
   const [first, ...others] = flags.list("service-account-issuer");
   if (first === undefined) throw new FlagError("--service-account-issuer is a required flag");
   const issuers = [first, ...others] as const;
-  const invalid = issuers.find((one, i) => one === "" || issuers.indexOf(one) !== i || (one.includes(":") && !URL.canParse(one)));
+  const isWellFormed = (issuer: string): boolean => issuer !== "" && (!issuer.includes(":") || URL.canParse(issuer));
+  const isDuplicate = (issuer: string, index: number): boolean => issuers.indexOf(issuer) !== index;
+  const invalid = issuers.find((issuer, index) => !isWellFormed(issuer) || isDuplicate(issuer, index));
   if (invalid !== undefined)
     throw new FlagError(`--service-account-issuer=${invalid}: each issuer must be unique, and must be a URL or a name without a colon`);
+
   const audiences = flags.list("api-audiences");
   const hasMaxLifetime = flags.number("service-account-max-token-expiration") !== 0;
   const readMaxLifetimeMs = () =>
@@ -91,8 +96,7 @@ function readTokenSettings(flags: Flags): TokenSettings {
     issuers,
     audiences: audiences.length === 0 ? issuers : audiences,
     publicKeys: withFlagErrorContext("service-account-key-file", () => flags.list("service-account-key-file").flatMap(readPublicKeys)),
-    // A token request for a longer lifetime is shortened to this many seconds.
-    secondsMax: hasMaxLifetime ? Math.floor(readMaxLifetimeMs() / 1_000) : undefined,
+    lifetimeSecondsMax: hasMaxLifetime ? Math.floor(readMaxLifetimeMs() / 1_000) : undefined,
     // If true, the tokens that Kubernetes mounts into pods by default stay valid for a year, for clients that do not reload them.
     extendsPodTokenLifetime: flags.isOn("service-account-extend-token-expiration"),
   };
@@ -112,6 +116,7 @@ function readStaticTokens(path: string): readonly StaticToken[] {
 
 const OIDC_FLAGS = (Object.keys(FLAGS) as FlagName[]).filter((name) => name.startsWith("oidc-"));
 const OIDC_ALGORITHMS = ["RS", "ES", "PS"].flatMap((kind) => ["256", "384", "512"].map((bits) => kind + bits));
+
 /** Converts the --oidc-* flags into an AuthenticationConfiguration with one issuer, which is then validated like a configuration file. */
 function buildOidcConfig(flags: Flags): AuthenticationConfig | undefined {
   if (!OIDC_FLAGS.some((name) => flags.has(name) && flags.text(name) !== "")) return undefined;
@@ -121,13 +126,15 @@ function buildOidcConfig(flags: Flags): AuthenticationConfig | undefined {
   const algorithms = flags.list("oidc-signing-algs");
   if (algorithms.length === 0 || !algorithms.every((one) => OIDC_ALGORITHMS.includes(one)))
     throw new FlagError(`--oidc-signing-algs: choose from ${OIDC_ALGORITHMS.join(", ")}`);
-  const [claim, groupsClaim] = [flags.text("oidc-username-claim"), flags.text("oidc-groups-claim")];
+
+  const [usernameClaim, groupsClaim] = [flags.text("oidc-username-claim"), flags.text("oidc-groups-claim")];
   // As in kube-apiserver, user names other than email addresses are prefixed with the issuer by default, and "-" disables the prefix.
-  const prefix = flags.text("oidc-username-prefix") || (claim === "email" ? "" : `${url}#`);
+  const defaultPrefix = usernameClaim === "email" ? "" : `${url}#`;
+  const prefix = flags.text("oidc-username-prefix") || defaultPrefix;
   const jwt = {
     issuer: { url, audiences: [audience], certificateAuthority: readFileFlag(flags, "oidc-ca-file", readCertificates) },
     claimMappings: {
-      username: { claim, prefix: prefix === "-" ? "" : prefix },
+      username: { claim: usernameClaim, prefix: prefix === "-" ? "" : prefix },
       groups: groupsClaim === "" ? undefined : { claim: groupsClaim, prefix: flags.text("oidc-groups-prefix") },
     },
     claimValidationRules: flags.list("oidc-required-claim").map((pair) => {
@@ -150,6 +157,7 @@ const PROXY_HEADERS = [
   { part: "group", flag: "requestheader-group-headers", header: "X-Remote-Group" },
   { part: "extra", flag: "requestheader-extra-headers-prefix", header: "X-Remote-Extra-" },
 ] as const;
+
 function buildRequestHeaderConfig(flags: Flags, clientCaPem: string): ApiServerOptions["requestHeader"] {
   for (const { flag, header } of PROXY_HEADERS)
     if (flags.list(flag).some((name) => name.toLowerCase() !== header.toLowerCase()))
@@ -161,8 +169,10 @@ function buildRequestHeaderConfig(flags: Flags, clientCaPem: string): ApiServerO
     throw new FlagError(
       "--requestheader-client-ca-file and --client-ca-file overlap, so any user could impersonate another: set --requestheader-allowed-names",
     );
-  const unset = PROXY_HEADERS.filter(({ flag }) => flags.list(flag).length === 0).map(({ part }) => part);
-  if (unset.includes("user")) throw new FlagError("--requestheader-client-ca-file needs --requestheader-username-headers=X-Remote-User");
+
   // The API server must not read a header whose flag is unset, because the proxy may pass it on from a client.
-  return { ca, names, ignored: unset.filter((part) => part !== "user") };
+  const unconfiguredParts = PROXY_HEADERS.filter(({ flag }) => flags.list(flag).length === 0).map(({ part }) => part);
+  if (unconfiguredParts.includes("user"))
+    throw new FlagError("--requestheader-client-ca-file needs --requestheader-username-headers=X-Remote-User");
+  return { ca, names, ignored: unconfiguredParts.filter((part) => part !== "user") };
 }

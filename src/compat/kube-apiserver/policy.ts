@@ -45,6 +45,7 @@ export function buildAuthorizers(
     throw new FlagError(`--authorization-mode=${kind} is not supported: must be one of AlwaysAllow, AlwaysDeny, Node, RBAC, Webhook`);
   });
 }
+
 function buildWebhookAuthorizer(flags: Flags): ConfiguredAuthorizer {
   const kubeconfig = flags.text("authorization-webhook-config-file");
   const connection = withFlagErrorContext("authorization-webhook-config-file", () => readKubeconfig(kubeconfig));
@@ -52,11 +53,9 @@ function buildWebhookAuthorizer(flags: Flags): ConfiguredAuthorizer {
     kind: "Webhook",
     name: "default",
     kubeconfig,
-    // `at` holds the webhook's URL and the credentials for calling it.
     at: connection,
     reviewVersion: readChoice(flags, "authorization-webhook-version", ["v1", "v1beta1"]),
     timeoutMs: WEBHOOK_TIMEOUT_MS,
-    // These are the cache TTLs for allowed and for denied requests.
     allowedMs: flags.number("authorization-webhook-cache-authorized-ttl"),
     refusedMs: flags.number("authorization-webhook-cache-unauthorized-ttl"),
     // This is `failurePolicy: NoOpinion`: if the webhook fails, the next authorizer decides.
@@ -70,6 +69,7 @@ function readPluginNames(flags: Flags, name: FlagName): readonly string[] {
   if (unknown !== undefined) throw new FlagError(`--${name}: plugin "${unknown}" is unknown; must be one of ${PLUGIN_NAMES.join(", ")}`);
   return flags.list(name);
 }
+
 function resolvePlugins(flags: Flags): { readonly enabled: readonly string[]; readonly disabled: readonly string[] } {
   const [enabled, disabled] = [readPluginNames(flags, "enable-admission-plugins"), readPluginNames(flags, "disable-admission-plugins")];
   if (flags.has("admission-control")) {
@@ -84,6 +84,7 @@ function resolvePlugins(flags: Flags): { readonly enabled: readonly string[]; re
   // Trimast's clusters enable NodeRestriction by default, as kubeadm's do, but kube-apiserver does not.
   return { enabled, disabled: enabled.includes("NodeRestriction") ? disabled : [...disabled, "NodeRestriction"] };
 }
+
 export function buildAdmission(flags: Flags): Admission {
   const config = flags.text("admission-control-config-file");
   const { enabled, disabled } = resolvePlugins(flags);
@@ -101,7 +102,7 @@ export function buildAdmission(flags: Flags): Admission {
   return { ...admission, settings: { ...admission.settings, tolerationSeconds, refusesPrivileged: !flags.isOn("allow-privileged") } };
 }
 
-/** This stands in for --audit-log-maxbackup=0, which means no limit. Each rotation tries to rename this many files. */
+/** --audit-log-maxbackup=0 means no limit, but each rotation tries to rename every possible backup, so this limit applies instead. */
 const OLD_FILES_MAX = 10_000;
 const MEGABYTE = 1024 * 1024;
 
@@ -110,9 +111,11 @@ export function buildAuditor(flags: Flags, host: Pick<Host, "clock" | "log" | "r
   const policy = readFileFlag(flags, "audit-policy-file", (path) => parsePolicy(readText(path), path));
   const webhook = readFileFlag(flags, "audit-webhook-config-file", (path) => buildAuditWebhook(flags, path));
   const hasDestination = webhook !== undefined || flags.text("audit-log-path") !== "";
-  if ((policy !== undefined) !== hasDestination)
+  const hasPolicy = policy !== undefined;
+  if (hasPolicy !== hasDestination)
     host.log.warn("no audit events are recorded: that needs --audit-policy-file, and --audit-log-path or --audit-webhook-config-file");
-  if (policy === undefined || !hasDestination) return undefined;
+  if (!hasPolicy || !hasDestination) return undefined;
+
   const rotation = {
     bytesMax: readNumberInRange(flags, "audit-log-maxsize", 0) * MEGABYTE || Number.POSITIVE_INFINITY,
     oldFilesMax: readNumberInRange(flags, "audit-log-maxbackup", 0, OLD_FILES_MAX) || OLD_FILES_MAX,
@@ -126,6 +129,7 @@ export function buildAuditor(flags: Flags, host: Pick<Host, "clock" | "log" | "r
   });
   return new Auditor({ ...host, policy, file, rotation, webhook });
 }
+
 function buildAuditWebhook(flags: Flags, path: string): AuditWebhook {
   const backoffFlag = flags.has("audit-webhook-batch-initial-backoff")
     ? "audit-webhook-batch-initial-backoff"
@@ -135,7 +139,6 @@ function buildAuditWebhook(flags: Flags, path: string): AuditWebhook {
     burst: readNumberInRange(flags, "audit-webhook-batch-throttle-burst", 1),
   });
   return {
-    // `at` holds the webhook's URL and the credentials for calling it.
     at: readKubeconfig(path),
     mode: readChoice(flags, "audit-webhook-mode", ["batch", "blocking", "blocking-strict"]),
     backoffMs: readNumberInRange(flags, backoffFlag, 0),

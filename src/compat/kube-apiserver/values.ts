@@ -48,6 +48,7 @@ export interface KeyPair {
   readonly cert: string;
   readonly key: string;
 }
+
 /** Throws if the key is not the certificate's. */
 export function readKeyPairFiles(certFile: string, keyFile: string): KeyPair {
   const pair = { cert: readCertificates(certFile), key: readText(keyFile) };
@@ -58,6 +59,7 @@ export function readKeyPairFiles(certFile: string, keyFile: string): KeyPair {
   }
   return pair;
 }
+
 /** Returns undefined if neither flag is set. */
 export function readKeyPairFlags(flags: Flags, cert: FlagName, key: FlagName): KeyPair | undefined {
   if ((flags.text(cert) === "") !== (flags.text(key) === "")) throw new FlagError(`--${cert} and --${key} must be specified together`);

@@ -27,7 +27,7 @@ import {
 
 /** Holds the options that kube-apiserver's flags set. Without them, the API authenticates like one that kubeadm has set up. */
 export interface AuthenticationChoices {
-  readonly tokenTerms?: TokenSettings | undefined;
+  readonly tokenSettings?: TokenSettings | undefined;
   readonly staticTokens?: readonly StaticToken[] | undefined;
   readonly refusesBootstrapTokens?: boolean;
   readonly refusesAnonymous?: boolean;
@@ -62,7 +62,7 @@ export function authenticating(
     authentication,
     tokenReviewer,
     caPem,
-    tokenTerms: terms = USUAL_TERMS,
+    tokenSettings: terms = USUAL_TERMS,
     ...choices
   }: AuthenticationParts,
   { reader, cacher }: { readonly reader: ObjectReader; readonly cacher: Cacher },

@@ -12,7 +12,7 @@ import {
 import { isHealthPath } from "./health.js";
 import { buildErrorResponse } from "./refused.js";
 
-/** A waiting request checks this often whether the local store member has become sick (unhealthy). */
+/** While requests are waiting, the health of the local store member is checked this often. */
 const HEALTH_POLL_MS = 100;
 /**
  * Startup can take arbitrarily long, for example while a KMS plugin is down. This limit is below the 32 s that kubectl
@@ -27,7 +27,7 @@ const TRIMAST_ROUTES = "/trimast/";
 
 export interface StartGateOptions {
   readonly clock: Clock;
-  /** Returns true if the store member in this process is sick. This option is absent if the store is remote. */
+  /** Returns true if the store member in this process cannot serve, as in a partition. This option is absent if the store is remote. */
   readonly isSick?: (() => boolean) | undefined;
 }
 
@@ -49,10 +49,12 @@ export class StartGate {
   get isOpen(): boolean {
     return this.#state === "open";
   }
+
   open(): void {
     if (this.#state === "loading") this.#state = "open";
     this.#releaseWaiting();
   }
+
   /** Call this when the server stops or fails to load. If the gate has not opened yet, it then rejects all requests. */
   abandon(): void {
     if (this.#state === "loading") this.#state = "abandoned";
@@ -62,8 +64,10 @@ export class StartGate {
   /** Resolves to an error response, or to undefined when the request may proceed. */
   async wait(request: ApiRequest, info: RequestInfo): Promise<ApiResponse | undefined> {
     if (bypassesGate(request, info)) return undefined;
-    if (this.#state === "loading" && !this.#options.isSick?.())
-      await this.#waitForRelease(request.signal, Math.min(parseRequestTimeoutMs(info.query) ?? GATE_WAIT_MS_MAX, GATE_WAIT_MS_MAX));
+    if (this.#state === "loading" && !this.#options.isSick?.()) {
+      const requestedTimeoutMs = parseRequestTimeoutMs(info.query) ?? GATE_WAIT_MS_MAX;
+      await this.#waitForRelease(request.signal, Math.min(requestedTimeoutMs, GATE_WAIT_MS_MAX));
+    }
     if (this.isOpen) return undefined;
     return buildErrorResponse(request, info, failure("ServiceUnavailable", NOT_LOADED_MESSAGE, { details: { retryAfterSeconds: 1 } }));
   }
@@ -84,6 +88,7 @@ export class StartGate {
       this.#pollHealth();
     });
   }
+
   #pollHealth(): void {
     const { clock, isSick } = this.#options;
     if (isSick === undefined || this.#waiting.size === 0) return;
@@ -93,6 +98,7 @@ export class StartGate {
       else this.#pollHealth();
     });
   }
+
   #releaseWaiting(): void {
     this.#poll?.cancel();
     this.#poll = undefined;
@@ -108,5 +114,6 @@ function bypassesGate(request: ApiRequest, { path }: RequestInfo): boolean {
   if (isPublicHealthPath(path)) return true;
   const { identity, certificate } = request;
   const groups = identity?.groups ?? (certificate?.isTrusted ? certificate.organizations : []);
-  return groups.includes(SYSTEM_MASTERS_GROUP) && !isImpersonating(request) && (isHealthPath(path) || path.startsWith(TRIMAST_ROUTES));
+  const isAdministrator = groups.includes(SYSTEM_MASTERS_GROUP) && !isImpersonating(request);
+  return isAdministrator && (isHealthPath(path) || path.startsWith(TRIMAST_ROUTES));
 }

@@ -11,24 +11,18 @@ export interface StepAsideControl {
   stepAside(reason: string): void;
   /** Undoes `stepAside`, so that the server serves clients again. */
   comeBack(): void;
-  /**
-   * Sends the current clients away by asking them to reconnect (with GOAWAY on HTTP/2), but keeps serving. If `endsWatches` is true,
-   * it also ends the open watches.
-   */
+  /** Asks the current clients to reconnect (with GOAWAY on HTTP/2) and optionally ends their watches, but keeps serving. */
   sendAway(options: { readonly endsWatches: boolean }): void;
 }
 
-/** Returns the part of a listener that drains its connections, which means that it closes them once their requests have finished. */
-const getDrainer = (listener: Listener): Listener["leaving"] => listener.leaving;
-
-/** While draining is lasting rather than one-time, the listener closes every connection, even a new one, after its next request. */
-function setLastingDraining(listener: Listener, isLasting: boolean): void {
-  getDrainer(listener).isLasting = isLasting;
+/** Sets whether the listener closes every connection, even a new one, after its next request. */
+function setClosesAfterRequest(listener: Listener, shouldClose: boolean): void {
+  listener.leaving.isLasting = shouldClose;
 }
 
 /** Keeps a network listener in `listeners` until it is closed, so that it steps aside together with the server's other listeners. */
 export function registerListener(listener: Listener, listeners: Listener[], gate: StepAsideGate): Listener {
-  setLastingDraining(listener, gate.hasSteppedAside);
+  setClosesAfterRequest(listener, gate.hasSteppedAside);
   listeners.push(listener);
   const close = (): Promise<void> => {
     if (listeners.includes(listener)) listeners.splice(listeners.indexOf(listener), 1);
@@ -43,18 +37,18 @@ export function registerListener(listener: Listener, listeners: Listener[], gate
  */
 export function createStepAsideControl(gate: StepAsideGate, listeners: readonly Listener[], addresses: ApiAddresses): StepAsideControl {
   const setSteppedAside = (hasSteppedAside: boolean): void => {
-    for (const listener of listeners) setLastingDraining(listener, hasSteppedAside);
-    // Remove this server's address from the `kubernetes` Service's endpoints, or add it again.
-    addresses.setAside(hasSteppedAside);
+    for (const listener of listeners) setClosesAfterRequest(listener, hasSteppedAside);
+    addresses.setSteppedAside(hasSteppedAside);
   };
-  // Drains the current connections once. This must precede the ending of watches, or clients would resume them on the same connections.
-  const askClientsToReconnect = (): void => {
-    for (const listener of listeners) getDrainer(listener).sendAway();
+  // Clients must be sent away before their watches are ended, or they would resume the watches on the same connections.
+  const sendClientsAway = (): void => {
+    for (const listener of listeners) listener.leaving.sendAway();
   };
+
   return {
     stepAside: (reason) => {
       setSteppedAside(true);
-      askClientsToReconnect();
+      sendClientsAway();
       gate.stepAside(reason);
     },
     comeBack: () => {
@@ -62,7 +56,7 @@ export function createStepAsideControl(gate: StepAsideGate, listeners: readonly 
       gate.comeBack();
     },
     sendAway: ({ endsWatches }) => {
-      askClientsToReconnect();
+      sendClientsAway();
       if (endsWatches) gate.endWatches();
     },
   };

@@ -3,7 +3,7 @@ import { Slots } from "../../lib/base/index.js";
 import {
   type ApiRequest,
   type ApiResponse,
-  type ByteSink,
+  discardStream,
   EndingSink,
   isLongRunning,
   RequestContext,
@@ -17,14 +17,13 @@ import { withUnknownOutcome } from "./store-error.js";
 /** This header makes Trimast's clients retry on another API server immediately. It is only set for requests that stored nothing. */
 const RETRY_ELSEWHERE_HEADERS = new Map([["trimast-aside", "true"]]);
 const RETRY_SECONDS = 1;
-const DISCARDING_SINK: ByteSink = { write: () => true, end: () => {}, queuedBytes: 0 };
 
 type Stream = Extract<ApiResponse, { readonly kind: "stream" }>;
 interface PendingRequest {
   readonly request: ApiRequest;
-  /** Tracks the server's work on the request. `end` cancels that work, and `mayHaveStored` is true if it may have written to the store. */
-  readonly context: RequestWork;
-  readonly resolve: (response: ApiResponse) => void;
+  readonly work: RequestWork;
+  readonly respond: (response: ApiResponse) => void;
+  /** True if the gate has already sent the client an error, so that the handler's response is not needed. */
   isRejected: boolean;
 }
 
@@ -43,29 +42,22 @@ export class StepAsideGate {
   get hasSteppedAside(): boolean {
     return this.#stepAsideReason !== undefined;
   }
+
   /** Fails the pending resource requests, ends all watches, and rejects new resource requests until `comeBack` is called. */
   stepAside(reason: string): void {
     this.#stepAsideReason = reason;
     for (const pending of this.#pending) {
       const info = parseRequestInfo(pending.request);
-      // Logs, exec and proxies wait for a node or a pod, not for the store.
-      if (pending.isRejected || !info.isResource || (isLongRunning(info) && info.verb !== "watch")) continue;
-      const { request, context } = pending;
-      const error = createRetryableError(info, reason);
-      pending.isRejected = true;
-      context.end(error);
-      pending.resolve(
-        context.mayHaveStored
-          ? buildErrorResponse(request, info, withUnknownOutcome(error))
-          : buildErrorResponse(request, info, error, RETRY_ELSEWHERE_HEADERS),
-      );
+      if (!pending.isRejected && dependsOnStore(info)) rejectPendingRequest(pending, info, reason);
     }
     this.endWatches();
   }
+
   /** Accepts requests again after `stepAside`. */
   comeBack(): void {
     this.#stepAsideReason = undefined;
   }
+
   /** Ends all watches without an error, as at their timeout, so that clients resume from their resourceVersion and do not relist. */
   endWatches(): void {
     for (const terminateWatch of [...this.#watchTerminators]) terminateWatch();
@@ -74,24 +66,26 @@ export class StepAsideGate {
   handleRequest(request: ApiRequest, handle: (request: ApiRequest) => Promise<ApiResponse>): Promise<ApiResponse> {
     if (this.#stepAsideReason !== undefined) {
       const info = parseRequestInfo(request);
-      if (info.isResource)
-        return Promise.resolve(
-          buildErrorResponse(request, info, createRetryableError(info, this.#stepAsideReason), RETRY_ELSEWHERE_HEADERS),
-        );
+      if (info.isResource) {
+        const error = createRetryableError(info, this.#stepAsideReason);
+        return Promise.resolve(buildErrorResponse(request, info, error, RETRY_ELSEWHERE_HEADERS));
+      }
     }
+    return this.#handleAndTrack(request, handle);
+  }
+
+  /** Runs the handler, and tracks the request so that `stepAside` can respond in the handler's place. */
+  #handleAndTrack(request: ApiRequest, handle: (request: ApiRequest) => Promise<ApiResponse>): Promise<ApiResponse> {
     return new Promise((resolve, reject) => {
-      const context = new RequestContext(request);
-      // The handlers find the context in `request.work`, and check it to learn that the request has been cancelled.
-      request.work = context;
-      const pending: PendingRequest = { request, context, resolve, isRejected: false };
+      const work = new RequestContext(request);
+      request.work = work;
+      const pending: PendingRequest = { request, work, respond: resolve, isRejected: false };
       const slot = this.#pending.add(pending);
       handle(request).then(
         (response) => {
           this.#pending.remove(slot);
           if (response.kind !== "stream") resolve(response);
-          // `stepAside` has already sent the client an error, so this stream is not needed. A stream releases its resources only
-          // when it is told that its client has gone, so start it and immediately call its `closed` callback.
-          else if (pending.isRejected) response.start(DISCARDING_SINK).closed();
+          else if (pending.isRejected) discardStream(response);
           else resolve(parseRequestInfo(request).verb === "watch" ? this.#trackWatch(request, response) : response);
         },
         (error: unknown) => {
@@ -102,30 +96,47 @@ export class StepAsideGate {
     });
   }
 
-  /** Wraps a watch's response stream, so that `endWatches` can end it. The stream sends its events to the client through `sink`. */
+  /**
+   * Wraps a watch's response stream, so that `endWatches` can end it. A watch can end in three ways: the gate terminates it, the
+   * client disconnects, or the stream ends by itself. Only the first of these to happen takes effect.
+   */
   #trackWatch(request: ApiRequest, response: Stream): Stream {
-    const start: Stream["start"] = (sink) => {
-      const releaseWatch = (): boolean => {
-        const wasOpen = this.#watchTerminators.delete(terminateWatch);
-        if (wasOpen) handlers.closed();
-        return wasOpen;
-      };
-      const terminateWatch = (): void => {
+    const start: Stream["start"] = (clientSink) => {
+      const terminate = (): void => {
         request.isEndedByServer = true;
-        if (releaseWatch()) sink.end();
+        const wasOpen = this.#watchTerminators.delete(terminate);
+        if (!wasOpen) return;
+        streamHandlers.closed();
+        clientSink.end();
       };
-      this.#watchTerminators.add(terminateWatch);
+      const onClientDisconnect = (): void => {
+        const wasOpen = this.#watchTerminators.delete(terminate);
+        if (wasOpen) streamHandlers.closed();
+      };
       const onStreamEnd = (): void => {
-        const wasOpen = this.#watchTerminators.delete(terminateWatch);
-        if (wasOpen) sink.end();
+        const wasOpen = this.#watchTerminators.delete(terminate);
+        if (wasOpen) clientSink.end();
       };
-      // `EndingSink` forwards writes to `sink`, but calls `onStreamEnd` in place of `sink.end`.
-      const handlers = response.start(new EndingSink(sink, onStreamEnd));
-      // The HTTP server calls `drained` when the client can take more data, and `closed` when the client has disconnected.
-      return { drained: () => handlers.drained(), closed: releaseWatch };
+
+      this.#watchTerminators.add(terminate);
+      const streamHandlers = response.start(new EndingSink(clientSink, onStreamEnd));
+      return { drained: () => streamHandlers.drained(), closed: onClientDisconnect };
     };
     return { ...response, start };
   }
+}
+
+/** Of the long-running requests, only watches depend on the store. Logs, exec and proxies wait for a node or a pod. */
+const dependsOnStore = (info: RequestInfo): boolean => info.isResource && (!isLongRunning(info) || info.verb === "watch");
+
+/** Cancels the handler's work, and sends the client an error. */
+function rejectPendingRequest(pending: PendingRequest, info: RequestInfo, reason: string): void {
+  const { request, work, respond } = pending;
+  const error = createRetryableError(info, reason);
+  pending.isRejected = true;
+  work.end(error);
+  if (work.mayHaveStored) respond(buildErrorResponse(request, info, withUnknownOutcome(error)));
+  else respond(buildErrorResponse(request, info, error, RETRY_ELSEWHERE_HEADERS));
 }
 
 const parseRequestInfo = ({ method, url }: ApiRequest): RequestInfo => requestInfo(method, url);

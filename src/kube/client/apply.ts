@@ -17,13 +17,46 @@ export interface ApplyOptions extends WriteOptions {
   /** Takes fields from other managers, instead of failing with a conflict. */
   readonly force?: boolean;
 }
+
 const OPTION_NAMES = ["namespace", "force", "fieldManager", "fieldValidation", "dryRun", "signal"];
+
+/** Applies in order, and stops at the first error. Nothing is sent unless every object is well-formed. */
+export async function applyAll(client: RestClient, input: unknown, options: ApplyOptions & { fieldManager: string }): Promise<ApiObject[]> {
+  const unknownOption = Object.keys(options).find((field) => !OPTION_NAMES.includes(field));
+  if (unknownOption !== undefined)
+    throw new TypeError(`apply: options has no field "${unknownOption}": its fields are ${OPTION_NAMES.join(", ")}`);
+  const { namespace, fieldValidation = "Strict", ...patchOptions } = options;
+  const manifests = readManifests(input);
+  if (namespace) for (const manifest of manifests) throwIfInOtherNamespace(manifest, namespace);
+
+  const applied: ApiObject[] = [];
+  for (const manifest of manifests) {
+    const { apiVersion, kind, metadata } = manifest;
+    const resource = await findResource(client, manifest, options.signal);
+    if (resource === undefined)
+      throw failure(
+        "NotFound",
+        `the server has no kind "${kind}" in ${apiVersion}: check the kind and the apiVersion, or apply its CRD first`,
+      );
+
+    const objects = client.resource(resource, metadata.namespace || namespace || client.defaultNamespace);
+    try {
+      applied.push(await objects.patch(metadata.name, "apply", manifest, { ...patchOptions, fieldValidation }));
+    } catch (cause) {
+      if (!(cause instanceof StatusError) || manifests.length === 1) throw cause;
+      const message = `${kind} "${metadata.name}" (${applied.length} before it were applied): ${cause.message}`;
+      throw new StatusError({ ...cause.status, message }, { cause });
+    }
+    if (resource === RESOURCES.customResourceDefinitions && !options.dryRun)
+      await waitUntilCrdServed(client, metadata.name, options.signal);
+  }
+  return applied;
+}
 
 /** Splits multi-document YAML, and parses each document as YAML 1.1, as the API server does. */
 function parseDocuments(text: string): readonly unknown[] {
   const parsed = readYamlDocuments(text);
-  const hasSyntaxError = parsed.kind === "error";
-  if (hasSyntaxError) throw new SyntaxError(`apply: invalid YAML in line ${parsed.line}: ${parsed.message}`);
+  if (parsed.kind === "error") throw new SyntaxError(`apply: invalid YAML in line ${parsed.line}: ${parsed.message}`);
   return parsed.documents.flatMap(({ range }, index) => {
     // The `yaml` package gives a document's range as the offsets [start, end of the value, end including comments].
     const [start, , end] = range ?? [];
@@ -52,6 +85,7 @@ function readManifests(input: unknown): readonly Manifest[] {
 interface Discovery {
   readonly resources?: readonly { readonly name: string; readonly kind: string; readonly namespaced: boolean }[];
 }
+
 /** Returns the resource of this kind, from the built-in table or from discovery, or undefined if the server has none. */
 async function findResource(client: RestClient, { apiVersion, kind }: Pick<Manifest, "apiVersion" | "kind">, signal?: AbortSignal) {
   const builtIn = Object.values<Resource>(RESOURCES).find((candidate) => candidate.kind === kind && apiVersionOf(candidate) === apiVersion);
@@ -82,37 +116,7 @@ async function waitUntilCrdServed(client: RestClient, name: string, signal: Abor
   }
 }
 
-/** Applies in order, and stops at the first error. Nothing is sent unless every object is well-formed. */
-export async function applyAll(client: RestClient, input: unknown, options: ApplyOptions & { fieldManager: string }): Promise<ApiObject[]> {
-  const unknownOption = Object.keys(options).find((field) => !OPTION_NAMES.includes(field));
-  if (unknownOption !== undefined)
-    throw new TypeError(`apply: options has no field "${unknownOption}": its fields are ${OPTION_NAMES.join(", ")}`);
-  const { namespace, fieldValidation = "Strict", ...patchOptions } = options;
-  const manifests = readManifests(input);
-  const inOtherNamespace = manifests.find(({ metadata }) => namespace && metadata.namespace && metadata.namespace !== namespace);
-  if (inOtherNamespace !== undefined)
-    throw new TypeError(
-      `apply: ${inOtherNamespace.kind} "${inOtherNamespace.metadata.name}" is in namespace "${inOtherNamespace.metadata.namespace}", not "${namespace}"`,
-    );
-  const applied: ApiObject[] = [];
-  for (const manifest of manifests) {
-    const { apiVersion, kind, metadata } = manifest;
-    const resource = await findResource(client, manifest, options.signal);
-    if (resource === undefined)
-      throw failure(
-        "NotFound",
-        `the server has no kind "${kind}" in ${apiVersion}: check the kind and the apiVersion, or apply its CRD first`,
-      );
-    const objects = client.resource(resource, metadata.namespace || namespace || client.defaultNamespace);
-    try {
-      applied.push(await objects.patch(metadata.name, "apply", manifest, { ...patchOptions, fieldValidation }));
-    } catch (cause) {
-      if (!(cause instanceof StatusError) || manifests.length === 1) throw cause;
-      const message = `${kind} "${metadata.name}" (${applied.length} before it were applied): ${cause.message}`;
-      throw new StatusError({ ...cause.status, message }, { cause });
-    }
-    if (resource === RESOURCES.customResourceDefinitions && !options.dryRun)
-      await waitUntilCrdServed(client, metadata.name, options.signal);
-  }
-  return applied;
+function throwIfInOtherNamespace({ kind, metadata }: Manifest, namespace: string): void {
+  if (metadata.namespace && metadata.namespace !== namespace)
+    throw new TypeError(`apply: ${kind} "${metadata.name}" is in namespace "${metadata.namespace}", not "${namespace}"`);
 }

@@ -13,15 +13,15 @@ export interface ConnectionMonitorOptions {
   readonly server: string;
   /** Tells the monitor which server a search has chosen. That may be the same server again. */
   readonly servers: Pick<ApiServers, "onChosen">;
-  /** Starts a search for a ready server, because this one is unresponsive ("silent") or accepts no new streams ("leaving"). */
+  /** Starts a search for a ready server. */
   readonly reportSuspect: (reason: SuspicionReason) => void;
 }
+
 interface ConnectionState {
   /** Undefined during the handshake. */
   session: HttpClientSession | undefined;
   bytesRead: number;
-  /** The socket's `bytesWritten` when data last arrived. */
-  bytesWritten: number;
+  bytesWrittenAtLastRead: number;
   /** Checks are counted instead of elapsed time, so that a pause of this process is not blamed on the server. */
   checksWithoutData: number;
   isUnresponsive: boolean;
@@ -29,7 +29,10 @@ interface ConnectionState {
   isDraining: boolean;
 }
 
-const RESPONSIVE: Pick<ConnectionState, "checksWithoutData" | "isUnresponsive"> = { checksWithoutData: 0, isUnresponsive: false };
+function markResponsive(state: ConnectionState): void {
+  state.checksWithoutData = 0;
+  state.isUnresponsive = false;
+}
 
 const isStillUnresponsive = (socket: Socket, { isUnresponsive, bytesRead }: ConnectionState): boolean =>
   isUnresponsive && socket.bytesRead === bytesRead;
@@ -58,7 +61,7 @@ export class ConnectionMonitor {
     this.#connections.set(socket, {
       session: undefined,
       bytesRead: 0,
-      bytesWritten: 0,
+      bytesWrittenAtLastRead: 0,
       checksWithoutData: 0,
       isUnresponsive: false,
       isDraining: false,
@@ -66,62 +69,85 @@ export class ConnectionMonitor {
     socket.once("close", () => this.#connections.delete(socket));
     this.ensureRunning();
   }
+
   onConnected(socket: Socket, session: HttpClientSession): void {
     const state = this.#connections.get(socket);
-    if (state !== undefined) Object.assign(state, { session, ...RESPONSIVE });
+    if (state === undefined) return;
+    state.session = session;
+    markResponsive(state);
   }
+
   /** Called when the client closes its own connections, so that this is not blamed on the server. */
   onClientClosing(): void {
     for (const state of this.#connections.values()) state.isDraining = true;
   }
+
   /** Starts the periodic checks if they are not running. It is called whenever a request is sent. */
   ensureRunning(): void {
     this.#running ??= {
       timer: setInterval(() => this.#checkAll(), CONNECTION_CHECK_MS).unref(),
-      observer: this.#options.servers.onChosen((chosen) => this.#closeAfterFailover(chosen)),
+      observer: this.#options.servers.onChosen((chosen) => this.#closeAbandonedConnections(chosen)),
     };
   }
 
   #checkAll(): void {
     let isBusy = false;
     for (const [socket, state] of this.#connections) {
-      if (state.session?.connection.streamCount === 0) Object.assign(state, { ...RESPONSIVE });
+      const isIdle = state.session?.connection.streamCount === 0;
+      if (isIdle) markResponsive(state);
       else {
         isBusy = true;
-        this.#checkConnection(socket, state);
+        this.#checkForDraining(state);
+        this.#checkForSilence(socket, state);
       }
     }
-    if (isBusy) return;
+    if (!isBusy) this.#stopRunning();
+  }
+
+  #stopRunning(): void {
     clearInterval(this.#running?.timer);
     this.#running?.observer.stop();
     this.#running = undefined;
   }
 
-  #checkConnection(socket: Socket, state: ConnectionState): void {
-    const connection = state.session?.connection;
-    if (connection?.canOpen === false && !state.isDraining) {
-      state.isDraining = true;
-      this.#options.reportSuspect("leaving");
-    }
-    if (socket.bytesRead !== state.bytesRead) {
-      Object.assign(state, { bytesRead: socket.bytesRead, bytesWritten: socket.bytesWritten, ...RESPONSIVE });
+  /** A server that stops accepting new streams may be shutting down. */
+  #checkForDraining(state: ConnectionState): void {
+    const refusesNewStreams = state.session?.connection.canOpen === false;
+    if (!refusesNewStreams || state.isDraining) return;
+    state.isDraining = true;
+    this.#options.reportSuspect("leaving");
+  }
+
+  #checkForSilence(socket: Socket, state: ConnectionState): void {
+    const hasReceivedData = socket.bytesRead !== state.bytesRead;
+    if (hasReceivedData) {
+      state.bytesRead = socket.bytesRead;
+      state.bytesWrittenAtLastRead = socket.bytesWritten;
+      markResponsive(state);
       return;
     }
+
     state.checksWithoutData++;
-    if (state.checksWithoutData === PING_AFTER_CHECKS) connection?.ping(PING_PAYLOAD);
-    // The PING queues behind the data that was sent before it, so allow extra time for a large upload.
-    const uploadChecks = Math.floor((socket.bytesWritten - state.bytesWritten) / UPLOAD_BYTES_PER_CHECK);
-    state.isUnresponsive = state.checksWithoutData >= (connection === undefined ? PING_AFTER_CHECKS : SILENT_AFTER_CHECKS + uploadChecks);
+    if (state.checksWithoutData === PING_AFTER_CHECKS) state.session?.connection.ping(PING_PAYLOAD);
+    state.isUnresponsive = state.checksWithoutData >= checksUntilUnresponsive(socket, state);
     if (state.isUnresponsive) this.#options.reportSuspect("silent");
   }
 
-  #closeAfterFailover(chosen: string): void {
+  #closeAbandonedConnections(chosen: string): void {
     for (const [socket, state] of this.#connections) {
       if (chosen === this.#options.server && !isStillUnresponsive(socket, state)) continue;
       this.closedCount++;
-      // `lost` marks the connection as broken, which fails its open streams with this reason.
+      // This fails the connection's open streams.
       state.session?.connection.lost("another master is ready");
       socket.destroy(new TransportError("ETIMEDOUT", "the connection was abandoned because another master is ready"));
     }
   }
+}
+
+function checksUntilUnresponsive(socket: Socket, state: ConnectionState): number {
+  // No PING can be sent during the handshake, so there is no reply to wait for.
+  if (state.session === undefined) return PING_AFTER_CHECKS;
+  // The PING queues behind the data that was sent before it, so allow extra time for a large upload.
+  const uploadChecks = Math.floor((socket.bytesWritten - state.bytesWrittenAtLastRead) / UPLOAD_BYTES_PER_CHECK);
+  return SILENT_AFTER_CHECKS + uploadChecks;
 }

@@ -3,33 +3,26 @@ import { http1Transport } from "./http1.js";
 import { Http2Connections } from "./http2.js";
 import type { HttpsOptions } from "./https-options.js";
 import { FAILOVERS_MAX } from "./limits.js";
-import { outcomeOf } from "./outcome.js";
+import { wasNeverSent } from "./outcome.js";
 import { findReady } from "./readiness.js";
 import { ApiServers, type SuspicionReason } from "./servers.js";
 import { type Transport, TransportError, type TransportRequest, type TransportResponse } from "./transport.js";
 
-/**
- * If an API server is unhealthy and knows that another server is ready, it rejects requests, and adds this header to tell clients to
- * retry on another server.
- */
-const RETRY_ELSEWHERE_HEADER = "trimast-aside";
+// Fails over between API servers. When the server in use seems to be unavailable, the transport starts a search: it probes the known
+// servers, and switches to one that is ready.
+
+/** An unhealthy API server steps aside if another one is ready: it rejects requests, and adds this header to its responses. */
+const STEPPED_ASIDE_HEADER = "trimast-aside";
 
 interface ServerConnections {
   readonly http1: Transport;
   /** Undefined without TLS. */
   readonly http2: Http2Connections | undefined;
-  /**
-   * Detects HTTP/2 connections that have stopped responding, and starts a search for a ready server. If the search chooses this server
-   * again, the monitor closes the unresponsive connections. If it chooses another server, the monitor closes all connections to this one.
-   */
+  /** Starts a search if an HTTP/2 connection stops responding, and closes the abandoned connections once a server has been chosen. */
   readonly monitor: ConnectionMonitor;
 }
 
-/**
- * A transport that fails over between API servers. A request is retried on another server only if it was never sent, if
- * it is a GET, or if the server asked for that. When the server in use seems to be unavailable, the transport starts a search: it
- * probes the known servers, and switches to a server that is ready.
- */
+/** Retries a request on another server only if it was never sent, if it is a GET, or if the server has stepped aside. */
 export class FailoverTransport implements Transport {
   readonly #options: HttpsOptions;
   readonly #servers: ApiServers;
@@ -41,6 +34,7 @@ export class FailoverTransport implements Transport {
     // Create the connections now, so that an invalid URL fails here and not at the first request.
     this.#connectionsFor(this.#servers.current);
   }
+
   close(): void {
     for (const { http1, http2 } of this.#connectionsByServer.values()) {
       http1.close();
@@ -57,41 +51,38 @@ export class FailoverTransport implements Transport {
         // The HTTP/2 request resolves with undefined if the server only supports HTTP/1.1.
         const response = (await http2?.request(request)) ?? (await http1.request(request));
         // The header is followed only on the first attempt. After that, the caller gets the error and waits for Retry-After.
-        if (failovers > 0 || response.header(RETRY_ELSEWHERE_HEADER) === undefined) return response;
+        const shouldFailOver = failovers === 0 && response.header(STEPPED_ASIDE_HEADER) !== undefined;
+        if (!shouldFailOver) return response;
+
         // Drain the body, so that the connection can be reused.
         await response.bytes().catch(() => {});
-        await this.#suspectServer(server, "aside");
+        await this.#searchForReadyServer(server, "aside");
       } catch (error) {
         if (!(error instanceof TransportError) || request.signal?.aborted || failovers >= FAILOVERS_MAX) throw error;
-        // For a transport error, the outcome "notStored" means that the request never reached the server.
-        const isUnsent = outcomeOf(error) === "notStored";
-        // The monitor closes connections only after a search has found a server to use, so no further search is needed in that case.
-        const wasClosedByMonitor = monitor.closedCount !== closedCountBefore;
-        if (isUnsent && !wasClosedByMonitor) await this.#suspectServer(server, "unreachable");
-        // A retry is useful only if such a search has succeeded. Otherwise it would fail in the same way.
-        const isRetryUseful = wasClosedByMonitor || this.#servers.current !== server;
-        if (!isRetryUseful || !(isUnsent || request.method === "GET")) throw error;
+
+        const isUnsent = wasNeverSent(error);
+        // If the monitor has closed a connection during this attempt, a search has just chosen a server.
+        const hasJustChosenServer = monitor.closedCount !== closedCountBefore;
+        if (isUnsent && !hasJustChosenServer) await this.#searchForReadyServer(server, "unreachable");
+
+        const isRetrySafe = isUnsent || request.method === "GET";
+        const canRetrySucceed = hasJustChosenServer || this.#servers.current !== server;
+        if (!isRetrySafe || !canRetrySucceed) throw error;
       }
     }
   }
 
-  /**
-   * Reports that `server` seems to be unavailable. If it is the server in use, `ApiServers` runs the callback below as its search,
-   * and switches to the server that the callback finds. The reasons are:
-   * - "aside": the server sent RETRY_ELSEWHERE_HEADER.
-   * - "unreachable": a request could not be sent.
-   * - "silent": the monitor found that an open connection has stopped responding.
-   * - "leaving": the monitor found that the server may be shutting down, for example because it sent GOAWAY.
-   */
-  #suspectServer(server: string, reason: SuspicionReason): Promise<void> {
-    return this.#servers.doubt(server, reason, async (servers) => {
+  /** Switches to a ready server if there is one. It does nothing if `suspect` is no longer the server in use. */
+  #searchForReadyServer(suspect: string, reason: SuspicionReason): Promise<void> {
+    return this.#servers.doubt(suspect, reason, async (servers) => {
       const readiness = await findReady(servers, this.#options);
       // If a silent server has responded again during the search, report no ready server, so that the client stays with it. When all
       // servers are slow, a client that switched every time would never finish a request.
-      const wasOnlySlow = reason === "silent" && this.#connectionsByServer.get(server)?.monitor.hasUnresponsiveConnection !== true;
+      const wasOnlySlow = reason === "silent" && !this.#connectionsByServer.get(suspect)?.monitor.hasUnresponsiveConnection;
       return wasOnlySlow ? { ...readiness, ready: undefined } : readiness;
     });
   }
+
   #connectionsFor(server: string): ServerConnections {
     const existing = this.#connectionsByServer.get(server);
     if (existing !== undefined) return existing;
@@ -102,7 +93,7 @@ export class FailoverTransport implements Transport {
     const monitor = new ConnectionMonitor({
       server,
       servers: this.#servers,
-      reportSuspect: (reason) => void this.#suspectServer(server, reason),
+      reportSuspect: (reason) => void this.#searchForReadyServer(server, reason),
     });
     const http2 = new URL(server).protocol === "https:" ? new Http2Connections(options, monitor) : undefined;
     const connections = { http1: http1Transport(options), http2, monitor };

@@ -18,6 +18,7 @@ export interface ClusterSearch {
   /** The directory in which a pod's service account token is mounted. */
   readonly serviceAccount?: string;
 }
+
 export interface FoundCluster {
   readonly https: HttpsOptions;
   readonly namespace: string;
@@ -37,26 +38,18 @@ function readKubeconfig(path: string): KubeconfigFile {
  * Finds the cluster to connect to, from kubeconfig files or a pod's service account. Follows client-go's rules
  * (tools/clientcmd: loader.go, merged_client_builder.go). Throws KubeconfigError.
  */
-export function findCluster({
-  kubeconfig,
-  context,
-  env,
-  serviceAccount: serviceAccountDir = SERVICE_ACCOUNT,
-}: ClusterSearch): FoundCluster {
+export function findCluster({ kubeconfig, context, env, serviceAccount = SERVICE_ACCOUNT }: ClusterSearch): FoundCluster {
   const searchPaths = env["KUBECONFIG"] ? env["KUBECONFIG"].split(delimiter) : [join(env["HOME"] || homedir(), ".kube", "config")];
   const paths = kubeconfig === undefined ? [...new Set(searchPaths)].filter((path) => existsSync(path)) : [kubeconfig];
   const files = paths.map(readKubeconfig);
   const contextName = context || currentContextOf(files);
-  const isInPod = env["KUBERNETES_SERVICE_HOST"] && env["KUBERNETES_SERVICE_PORT"] && existsSync(join(serviceAccountDir, "token"));
-  const namespaceFile = join(serviceAccountDir, "namespace");
-  const defaultNamespace = (): string => {
-    if (!isInPod) return "default";
-    if (env["POD_NAMESPACE"]) return env["POD_NAMESPACE"];
-    const mountedNamespace = existsSync(namespaceFile) ? readText(namespaceFile).trim() : "";
-    return mountedNamespace || "default";
-  };
+
+  const isInPod = env["KUBERNETES_SERVICE_HOST"] && env["KUBERNETES_SERVICE_PORT"] && existsSync(join(serviceAccount, "token"));
+  const namespaceFile = join(serviceAccount, "namespace");
+  const defaultNamespace = (): string => (isInPod ? readPodNamespace(env, namespaceFile) : "default");
+
   if (contextName === undefined) {
-    if (isInPod) return { https: inClusterConfig(env, serviceAccountDir), namespace: defaultNamespace() };
+    if (isInPod) return { https: inClusterConfig(env, serviceAccount), namespace: defaultNamespace() };
     throw new KubeconfigError(
       paths.length === 0
         ? `no cluster is configured: ${searchPaths.join(" and ")} not found, and this is not a pod. Set KUBECONFIG, or start one with \`trimast up\``
@@ -69,4 +62,10 @@ export function findCluster({
   } catch (cause) {
     throw new KubeconfigError(`${(paths.length > 0 ? paths : searchPaths).join(", ")}: ${(cause as Error).message}`, { cause });
   }
+}
+
+function readPodNamespace(env: ClusterSearch["env"], namespaceFile: string): string {
+  if (env["POD_NAMESPACE"]) return env["POD_NAMESPACE"];
+  const mountedNamespace = existsSync(namespaceFile) ? readText(namespaceFile).trim() : "";
+  return mountedNamespace || "default";
 }

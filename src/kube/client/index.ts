@@ -3,6 +3,7 @@ export { type Status, StatusError, type StatusReason } from "../meta/index.js";
 export type { ApplyOptions } from "./apply.js";
 export { Backoff } from "./backoff.js";
 export { componentTransport } from "./component.js";
+export { type CustomObject, defineResource, definitionOf, type ResourceDefinition } from "./define-resource.js";
 export { type ElectionOptions, type Lease, LeaseElection, releasedLease } from "./election.js";
 export {
   isAlreadyExists,
@@ -58,14 +59,6 @@ export { FENCE_HEADER, type Fence, pause, type Query, RestClient, type RestClien
 export { ApiServers, serversOf } from "./servers.js";
 export { microTimeText, msOf, timeText } from "./times.js";
 export { NotSentError, type Transport, TransportError, type TransportRequest, type TransportResponse } from "./transport.js";
-export {
-  type CustomObject,
-  defineResource,
-  definitionOf,
-  type Input,
-  type Manifest,
-  type ResourceDefinition,
-  type TypedResourceClient,
-} from "./typed.js";
+export type { Input, Manifest, TypedResourceClient } from "./typed.js";
 export type { WatchEvent } from "./watch.js";
 export { runWorkers, WorkQueue, type WorkQueueOptions } from "./work-queue.js";

@@ -14,22 +14,25 @@ export type FailedOutcome = "notStored" | "unknown";
 const SERVER_ERROR = 500;
 const UNAVAILABLE = 503;
 
+export const wasNeverSent = (error: TransportError): boolean => error instanceof NotSentError || error.code === "ECONNREFUSED";
+
 /** Classifies the error of one request. It returns "notStored" only if the request was never sent or was refused. */
 export function outcomeOf(error: unknown): FailedOutcome {
-  if (error instanceof TransportError) return error instanceof NotSentError || error.code === "ECONNREFUSED" ? "notStored" : "unknown";
+  if (error instanceof TransportError) return wasNeverSent(error) ? "notStored" : "unknown";
   if (!(error instanceof StatusError)) return "unknown";
   const { code = SERVER_ERROR, details } = error.status;
   // A 503 with Retry-After asks the client to send the request again, so it is treated as a rejection.
-  return code < SERVER_ERROR || (code === UNAVAILABLE && details?.retryAfterSeconds !== undefined) ? "notStored" : "unknown";
+  const asksForRetry = code === UNAVAILABLE && details?.retryAfterSeconds !== undefined;
+  return code < SERVER_ERROR || asksForRetry ? "notStored" : "unknown";
 }
 
 const isRequestError = (error: unknown): boolean => error instanceof StatusError || error instanceof TransportError;
 
 /**
  * Retries `write` while its outcome is unknown, so it must be idempotent. `mayBeStored` is true on retries, when a
- * Conflict, AlreadyExists or NotFound may be caused by an earlier attempt. If a retry is rejected, the earlier error is
- * thrown, because the outcome is still unknown. There is no backoff: a store without a quorum takes seconds to respond,
- * and an unhealthy API server sends Retry-After.
+ * Conflict, AlreadyExists or NotFound may be caused by an earlier attempt.
+ *
+ * No backoff is needed: a store without a quorum takes seconds to respond, and an unhealthy API server sends Retry-After.
  */
 export async function retryOnUnknownOutcome<T>(write: (mayBeStored: boolean) => Promise<T>): Promise<T> {
   let unknownOutcomeError: unknown;
@@ -38,6 +41,7 @@ export async function retryOnUnknownOutcome<T>(write: (mayBeStored: boolean) => 
       return await write(retries > 0);
     } catch (error) {
       if (!isRequestError(error)) throw error;
+      // A rejected retry does not reveal whether the earlier attempt was stored, so the caller gets that attempt's error.
       if (outcomeOf(error) === "notStored") throw unknownOutcomeError ?? error;
       // An internal error, such as a failing webhook or a full store, would recur on the next attempt.
       if (reasonOf(error) === "InternalError" || retries >= UNKNOWN_OUTCOME_RETRIES_MAX) throw error;

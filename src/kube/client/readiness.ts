@@ -17,8 +17,9 @@ export interface Readiness {
 
 /**
  * Requests /readyz from all servers concurrently. It uses new connections, so that a load balancer can pick a healthy backend.
- * While any server is silent, the unready ones are polled again: the silent server's machine may have failed while it ran the store's
- * leader, in which case the others become ready once they have elected a new leader.
+ *
+ * The search ends when a server is ready, when every server has responded or failed, or at the timeout. Until then, the unready
+ * servers are polled again: if a silent server ran the store's leader, the others become ready once they have elected a new one.
  */
 export async function findReady(
   servers: readonly string[],
@@ -30,13 +31,13 @@ export async function findReady(
   const silent = new Set(servers);
   const unready = new Set<string>();
   let ready: string | undefined;
-  // These servers have neither responded nor failed yet. The search stops when none is left.
-  const pending = new Set(servers);
-  const markSettled = (server: string, hasRespondedOrRefused: boolean): void => {
-    if (hasRespondedOrRefused) silent.delete(server);
-    pending.delete(server);
-    if (pending.size === 0) done.abort();
+
+  const awaitingFirstResult = new Set(servers);
+  const stopWaitingFor = (server: string): void => {
+    awaitingFirstResult.delete(server);
+    if (awaitingFirstResult.size === 0) done.abort();
   };
+
   const pollServer = async (server: string): Promise<void> => {
     const transport = http1Transport({ ...httpsOptions, server });
     // Each server gets its own signal, because Node warns about more than ten listeners on one.
@@ -44,7 +45,8 @@ export async function findReady(
     try {
       while (!(await isReady(transport, path, signal))) {
         unready.add(server);
-        markSettled(server, true);
+        silent.delete(server);
+        stopWaitingFor(server);
         await sleep(READINESS_POLL_MS, undefined, { signal });
       }
       silent.delete(server);
@@ -52,11 +54,14 @@ export async function findReady(
       ready ??= server;
       done.abort();
     } catch (error) {
-      markSettled(server, error instanceof TransportError && error.code === "ECONNREFUSED");
+      const hasRefused = error instanceof TransportError && error.code === "ECONNREFUSED";
+      if (hasRefused) silent.delete(server);
+      stopWaitingFor(server);
     } finally {
       transport.close();
     }
   };
+
   await Promise.all(servers.map(pollServer));
   clearTimeout(timer);
   return { ready, unready: [...unready], silent: [...silent] };

@@ -8,10 +8,11 @@ const HTTPS_PORT = 443;
  * Why an API server is suspect:
  * - "silent": it has stopped responding on an open connection.
  * - "unreachable": a request could not be sent to it.
- * - "aside": it is unhealthy, and has sent the response header trimast-aside, which tells the client to use another server.
+ * - "aside": it has stepped aside: it is unhealthy, and has told the client to use another server.
  * - "leaving": it sent GOAWAY or 503, so it may be shutting down. A healthy server may send these too.
  */
 export type SuspicionReason = "silent" | "unreachable" | "aside" | "leaving";
+
 /** Probes the servers, and returns one that is ready, if any, and those that responded but are not ready. */
 export type FindReady = (servers: readonly string[]) => Promise<Readiness>;
 
@@ -31,7 +32,7 @@ export class ApiServers {
   /** The address with which the clients started. It is never dropped from the list. */
   readonly #initial: string;
   readonly #listeners = new Set<(chosen: string) => void>();
-  #alternatives: readonly string[] = [];
+  #others: readonly string[] = [];
   #current: string;
   #search: Promise<void> | undefined;
   #retryTimer: NodeJS.Timeout | undefined;
@@ -45,20 +46,23 @@ export class ApiServers {
   get current(): string {
     return this.#current;
   }
+
   /** All addresses, with the one in use first. */
   get all(): readonly string[] {
-    return [...new Set([this.#current, this.#initial, ...this.#alternatives])];
+    return [...new Set([this.#current, this.#initial, ...this.#others])];
   }
-  /** The alternatives to the initial address that were passed to the constructor or to `learn`, most recent first. */
+
+  /** The addresses that have been learned, most recent first. */
   get others(): readonly string[] {
-    return this.#alternatives;
+    return this.#others;
   }
+
   /**
    * Adds addresses at the front of the list. Addresses that are missing from `servers` are kept at the end, because a server that was
    * removed from the EndpointSlice during an outage may be the first to come back.
    */
   learn(servers: readonly string[]): void {
-    this.#alternatives = [...new Set([...servers, ...this.#alternatives])].slice(0, SERVERS_MAX);
+    this.#others = [...new Set([...servers, ...this.#others])].slice(0, SERVERS_MAX);
   }
 
   /** Calls `listener` whenever a server is chosen, even the same one again, until `stop` is called. */
@@ -72,22 +76,30 @@ export class ApiServers {
    * to it. Concurrent calls share one search. The promise resolves when the search is over, and never rejects.
    */
   doubt(server: string, reason: SuspicionReason, findReady: FindReady, attempt = 1): Promise<void> {
-    // With a single address, reconnecting only helps if the server is unresponsive: the address may be a load balancer
-    // with one bad backend.
-    if (server !== this.#current || (reason !== "silent" && this.all.length === 1)) return Promise.resolve();
+    if (server !== this.#current) return Promise.resolve();
+    // With a single address there is nothing to switch to. A search still helps if that address is silent, because it may be a load
+    // balancer, and a new connection may reach a better backend.
+    const canSearchHelp = reason === "silent" || this.all.length > 1;
+    if (!canSearchHelp) return Promise.resolve();
+
     clearTimeout(this.#retryTimer);
     this.#search ??= this.#chooseServer(reason, findReady).then((hasChosen) => {
       this.#search = undefined;
-      // Only "leaving" needs a retry timer. Other problems are reported again if they persist, but a server sends GOAWAY only once.
-      if (hasChosen || reason !== "leaving" || attempt >= SEARCHES_MAX) return;
-      this.#retryTimer = setTimeout(() => this.doubt(server, reason, findReady, attempt + 1), SEARCH_RETRY_MS).unref();
+      // A server sends GOAWAY only once, so a timer must repeat a search that failed. Other problems are reported again if they persist.
+      const shouldRetry = !hasChosen && reason === "leaving" && attempt < SEARCHES_MAX;
+      if (shouldRetry) this.#retryTimer = setTimeout(() => this.doubt(server, reason, findReady, attempt + 1), SEARCH_RETRY_MS).unref();
     });
     return this.#search;
   }
 
+  /** Resolves with false if no server is suitable. */
   async #chooseServer(reason: SuspicionReason, findReady: FindReady): Promise<boolean> {
     // A healthy server may send GOAWAY or 503 too, so keep using the current server if it is still ready.
-    if (reason === "leaving" && (await findReady([this.#current])).ready !== undefined) return true;
+    if (reason === "leaving") {
+      const { ready } = await findReady([this.#current]);
+      if (ready !== undefined) return true;
+    }
+
     const { ready, unready } = await findReady(this.all);
     // Without a quorum no server is ready, but a running server still answers from its cache, which is better than an unreachable one.
     const chosen = ready ?? (reason === "unreachable" ? unready[0] : undefined);

@@ -35,6 +35,7 @@ export interface PortReport {
   /** The ports that are open for Gateway listeners. The field is absent if the node has no permission to read Gateway API objects. */
   readonly gateways?: readonly number[] | undefined;
 }
+
 export const portKey = ({ port, protocol = "TCP" }: { readonly port: number; readonly protocol?: string }): string => `${protocol}/${port}`;
 
 type StringMap = Readonly<Record<string, string>>;
@@ -75,6 +76,7 @@ export function readPortReport(node: NodeView, addon: Addon): PortReport | undef
     gateways: gateways === undefined ? undefined : asArray(gateways).filter(isPort),
   };
 }
+
 /**
  * Returns a string that changes whenever the result of `readPortReport` or `hasAddon` may change. Callers can compare it to skip the
  * frequent Node status updates that do not affect add-ons.
@@ -102,5 +104,6 @@ interface IngressView {
   readonly metadata: { readonly annotations?: StringMap };
   readonly spec: { readonly ingressClassName?: string };
 }
+
 export const hasTrimastIngressClass = ({ metadata, spec }: IngressView): boolean =>
   (spec.ingressClassName ?? metadata.annotations?.["kubernetes.io/ingress.class"]) === INGRESS_CLASS;

@@ -10,10 +10,7 @@ export type CronSchedule =
       readonly days: ReadonlySet<number>;
       readonly months: ReadonlySet<number>;
       readonly weekdays: ReadonlySet<number>;
-      /**
-       * True if a day needs to match either `days` or `weekdays`, and false if it must match both. It is true if both fields are
-       * restricted.
-       */
+      /** If both `days` and `weekdays` are restricted, a date may match either: "0 0 1 * mon" runs on the 1st and on every Monday. */
       readonly either: boolean;
     };
 
@@ -22,6 +19,7 @@ interface Bounds {
   readonly max: number;
   readonly names?: readonly string[];
 }
+
 const MINUTES: Bounds = { min: 0, max: 59 };
 const HOURS: Bounds = { min: 0, max: 23 };
 const DAYS: Bounds = { min: 1, max: 31 };
@@ -36,6 +34,7 @@ const DESCRIPTORS: ReadonlyMap<string, string> = new Map([
   ["@midnight", "0 0 * * *"],
   ["@hourly", "0 * * * *"],
 ]);
+
 const EVERY = "@every ";
 const UNITS = ["ns", "us", "µs", "μs", "ms", "s", "m", "h"];
 
@@ -59,6 +58,7 @@ export function parseCron(
 function stripTimeZone(spec: string, isZone: (name: string) => boolean): string {
   if (!/^(?:CRON_)?TZ=/.test(spec)) return spec;
   const space = spec.indexOf(" ");
+  // robfig/cron panics if no schedule follows the zone, and this is the message of that panic.
   if (space < 0) throw new CronError("invalid schedule format: runtime error: slice bounds out of range [:-1]");
   const zone = spec.slice(spec.indexOf("=") + 1, space);
   if (zone !== "" && zone !== "Local" && !isZone(zone)) throw new CronError(`provided bad location ${zone}: unknown time zone ${zone}`);
@@ -72,7 +72,8 @@ function parseDescriptor(spec: string): CronSchedule {
   const duration = spec.slice(EVERY.length);
   const nanoseconds = parseDuration(duration);
   if (nanoseconds === undefined) throw new CronError(`failed to parse duration ${spec}: time: ${durationError(duration)}`);
-  return { kind: "every", ms: Math.max(1, Number(nanoseconds / 1_000_000_000n)) * 1_000 };
+  const wholeSeconds = Number(nanoseconds / 1_000_000_000n);
+  return { kind: "every", ms: Math.max(1, wholeSeconds) * 1_000 };
 }
 
 /** The message of Go's `time.ParseDuration` for a string that is not a duration. */
@@ -124,6 +125,7 @@ function parseRange(expression: string, bounds: Bounds): { readonly start: numbe
   const end = isOpenEnded ? bounds.max : parseValue(high ?? low, bounds);
   if (extraSteps.length > 0) throw new CronError(`too many slashes: ${expression}`);
   const step = parseNumber(stepText ?? "1");
+
   if (start < bounds.min) throw new CronError(`beginning of range (${start}) below minimum (${bounds.min}): ${expression}`);
   if (end > bounds.max) throw new CronError(`end of range (${end}) above maximum (${bounds.max}): ${expression}`);
   if (start > end) throw new CronError(`beginning of range (${start}) beyond end of range (${end}): ${expression}`);

@@ -2,11 +2,12 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { FLAGS, type FlagDefinition, helpText, parseFlags, SECURITY_GATES, splitCsv } from "../../../src/compat/apiserver-flags/index.js";
-import { checkGatesAndApis, readNodePortRange, readServiceCidrs } from "../../../src/compat/kube-apiserver/serving.js";
+import { checkGatesAndApis } from "../../../src/compat/kube-apiserver/runtime-config.js";
+import { readNodePortRange, readServiceCidrs } from "../../../src/compat/kube-apiserver/serving.js";
 
 const SAMPLES = { bool: "true", string: "x", int: "7", float: "0.5", duration: "1m30s", ip: "127.0.0.1", strings: "a,b", stringArray: "a" };
 const ROWS = Object.entries<FlagDefinition>(FLAGS);
-const rowsThat = (fate: FlagDefinition["fate"]) => ROWS.filter(([, row]) => row.fate === fate);
+const rowsThat = (support: FlagDefinition["support"]) => ROWS.filter(([, row]) => row.support === support);
 
 function warningsOf(flags: ReturnType<typeof parseFlags>): readonly unknown[] {
   const warnings: unknown[] = [];
@@ -24,23 +25,23 @@ describe("every row of the table", () => {
   const code = readers.map((file) => readFileSync(file, "utf8")).join();
 
   test("with an effect is read by the server", () => {
-    expect(rowsThat("effect").filter(([name]) => !code.includes(`"${name}"`))).toEqual([]);
+    expect(rowsThat("supported").filter(([name]) => !code.includes(`"${name}"`))).toEqual([]);
   });
   test("that is accepted has a note for the log", () => {
-    for (const [name, { type, text }] of rowsThat("accepted"))
+    for (const [name, { type, text }] of rowsThat("ignored"))
       expect(parseFlags([`--${name}=${SAMPLES[type]}`]).notes).toEqual([{ flag: `--${name}`, instead: text }]);
   });
   test("that is refused says why, except for the values that change nothing", () => {
     for (const [name, row] of ROWS) {
-      if (row.fate !== "refused") continue;
-      const other = row.except.includes("true") ? "false" : SAMPLES[row.type];
+      if (row.support !== "rejected") continue;
+      const other = row.allowedValues.includes("true") ? "false" : SAMPLES[row.type];
       expect(() => parseFlags([`--${name}=${other}`])).toThrow(`--${name}=${other} is not supported: ${row.text}`);
-      for (const value of row.except) expect(parseFlags([`--${name}=${value}`]).notes).toEqual([]);
+      for (const value of row.allowedValues) expect(parseFlags([`--${name}=${value}`]).notes).toEqual([]);
     }
   });
   test("checks its type, and its default has that type", () => {
     for (const [name, row] of ROWS) {
-      if (row.fate === "effect" && row.byDefault !== "") parseFlags([`--${name}=${row.byDefault}`]);
+      if (row.support === "supported" && row.defaultValue !== "") parseFlags([`--${name}=${row.defaultValue}`]);
       if (row.type !== "string" && row.type !== "stringArray") expect(() => parseFlags([`--${name}="`])).toThrow(`for "--${name}" flag`);
     }
   });

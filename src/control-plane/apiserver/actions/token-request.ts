@@ -58,7 +58,7 @@ export async function tokenRequest(x: Exchange, reader: ObjectReader, issuer: Is
   await admitValidating(x, about);
   const { terms } = issuer;
   const requested = Number(spec["expirationSeconds"] ?? SECONDS_DEFAULT);
-  const seconds = Math.min(requested, terms.secondsMax ?? requested);
+  const seconds = Math.min(requested, terms.lifetimeSecondsMax ?? requested);
   if (seconds < requested) x.warnings.add(`requested expiration of ${requested} seconds shortened to ${seconds} seconds`);
   const bound = await boundObject(x, reader, spec["boundObjectRef"] as JsonObject | undefined, account);
   const audiences = ((spec["audiences"] ?? []) as string[]).length > 0 ? (spec["audiences"] as string[]) : [...terms.audiences];

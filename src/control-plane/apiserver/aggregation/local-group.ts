@@ -18,7 +18,7 @@ export interface LocalGroup {
 /** Local groups get the same discovery priority as metrics-server's APIService. */
 const PRIORITY = 100;
 
-/** Discovery lists a local group like an aggregated (remote) one. `isCurrent` reports its freshness as "Current". */
+/** Discovery lists a local group like an aggregated (remote) one that is never stale. */
 export const toDiscoveryGroup = ({ group, version, resources }: LocalGroup): RemoteGroup => ({
   name: group,
   priority: PRIORITY,
@@ -26,7 +26,6 @@ export const toDiscoveryGroup = ({ group, version, resources }: LocalGroup): Rem
 });
 
 export async function serveLocalGroup(group: LocalGroup, { method }: ApiRequest, url: string): Promise<ApiResponse> {
-  // `failure` creates an error that is sent to the client as a Status with this reason.
   if (method !== "GET" && method !== "HEAD")
     throw failure("MethodNotAllowed", "the server does not allow this method on the requested resource");
   const { code, body } = await group.read(url);

@@ -25,7 +25,9 @@ export class Routes {
   set(byName: ReadonlyMap<string, string>): void {
     const previous = this.#byName;
     this.#byName = byName;
-    if (previous.size === byName.size && [...previous].every(([name, route]) => byName.get(name) === route)) return;
+    const isUnchanged = previous.size === byName.size && [...previous].every(([name, route]) => byName.get(name) === route);
+    if (isUnchanged) return;
+
     for (const subscriber of [...this.#subscribers]) {
       if (this.routeFor(subscriber.name) === subscriber.route) continue;
       const wasSubscribed = this.#subscribers.delete(subscriber);

@@ -96,7 +96,7 @@ export class ApiAddresses {
     this.#withdraw();
   }
   /** A master that has stepped aside withdraws its address and stops writing the endpoints, because its cache may be stale. */
-  setAside(isAside: boolean): void {
+  setSteppedAside(isAside: boolean): void {
     this.#isAside = isAside;
     if (isAside) return this.#withdraw();
     if (!this.#isStarted) return;

@@ -35,4 +35,4 @@ export type {
   Upgrade,
 } from "./types.js";
 export { ANONYMOUS, AUTHENTICATED, authenticate, certificates, loopback, SYSTEM_MASTERS_GROUP, UNAUTHENTICATED, userOf } from "./users.js";
-export { EndingSink, requestWith, whenEnded } from "./wrapped.js";
+export { discardStream, EndingSink, requestWith, whenEnded } from "./wrapped.js";

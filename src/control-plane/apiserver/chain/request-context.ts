@@ -12,19 +12,16 @@ export const requestTimeoutError = (): StatusError => new Terminated(timeout("re
 const clientGoneError = (): StatusError => timeout("the client went away before its request was complete");
 
 /**
- * The cancellation state of one API request, like Go's context: it is cancelled at the deadline, or when the client
- * disconnects. It also counts the request's writes to the store, so that an error can report whether anything may have
- * been stored. To save allocations, the AbortSignal is only created on first use.
- *
- * Request handlers use it through the public interface `RequestWork`. Compared with Go, `end` is the cancel function, `endAt` is
- * WithDeadline, and `check` throws what Err would return.
+ * Tracks whether the work on one API request should go on. A request ends early at its deadline, when the client disconnects, or
+ * when the server calls `end`. The context also counts the request's writes to the store, so that an error can report whether
+ * anything may have been stored.
  */
 export class RequestContext implements RequestWork {
   /** The deadline, on the monotonic clock. It is infinite until `endAt` is called. */
   dueMs = Number.POSITIVE_INFINITY;
   readonly #client: Client;
   #clock: MonotonicClock | undefined;
-  #cancelReason: StatusError | undefined;
+  #endReason: StatusError | undefined;
   #controller: AbortController | undefined;
   /** Counts the writes that were sent and are not known to have failed. */
   #possiblyStoredWrites = 0;
@@ -36,52 +33,57 @@ export class RequestContext implements RequestWork {
   get mayHaveStored(): boolean {
     return this.#possiblyStoredWrites > 0;
   }
-  /** Call this when a write is sent to the store. From then on, the write may be stored even if the request is cancelled. */
+
+  /** Call this when a write is sent to the store. From then on, the write may be stored even if the request ends early. */
   sent(): void {
     this.#possiblyStoredWrites++;
   }
+
   /** Call this when a write that was reported with `sent` has failed and is certain not to be stored. */
   refused(): void {
     this.#possiblyStoredWrites--;
   }
 
-  /** Sets the deadline at which the request is cancelled. */
   endAt(dueMs: number, clock: MonotonicClock): void {
     this.dueMs = dueMs;
     this.#clock = clock;
   }
-  /** Cancels the request. The first reason wins. */
+
+  /** If this is called several times, the first reason wins. */
   end(reason: StatusError): void {
-    this.#cancelReason ??= reason;
-    this.#controller?.abort(this.#cancelReason);
+    this.#endReason ??= reason;
+    this.#controller?.abort(this.#endReason);
   }
-  /** True if the request was cancelled or its deadline has passed. */
+
   get hasEnded(): boolean {
-    return this.#findCancelReason() !== undefined;
+    this.#endIfDisconnectedOrOverdue();
+    return this.#endReason !== undefined;
   }
-  /** Throws if the request was cancelled or its deadline has passed. */
+
+  /** Throws if the request has ended. */
   check(): void {
-    const reason = this.#findCancelReason();
-    if (reason !== undefined) throw reason;
+    if (this.hasEnded) throw this.#endReason;
   }
+
+  /** Aborts when the request ends. To save allocations, the signal is only created on first use. */
   get signal(): AbortSignal {
-    const reason = this.#findCancelReason();
+    this.#endIfDisconnectedOrOverdue();
     if (this.#controller !== undefined) return this.#controller.signal;
+
     this.#controller = new AbortController();
-    if (reason === undefined) this.#client.signal.addEventListener("abort", () => this.end(clientGoneError()), { once: true });
-    else this.#controller.abort(reason);
+    if (this.#endReason !== undefined) this.#controller.abort(this.#endReason);
+    else this.#client.signal.addEventListener("abort", () => this.end(clientGoneError()), { once: true });
     return this.#controller.signal;
   }
 
   /**
-   * Checks the clock too, instead of waiting for the timer that calls `end` at the deadline. If this process was paused past the
-   * deadline, the event loop may deliver a response from the store before it runs that timer.
+   * The server also has a timer that calls `end` at the deadline, but that is not enough. If this process was paused past the
+   * deadline, the event loop may deliver a response from the store before it runs the timer.
    */
-  #findCancelReason(): StatusError | undefined {
-    if (this.#cancelReason !== undefined) return this.#cancelReason;
-    // `isGone` tells whether the client has disconnected. If the request does not provide it, the client's signal is read instead.
-    if (this.#client.isGone ?? this.#client.signal.aborted) this.end(clientGoneError());
+  #endIfDisconnectedOrOverdue(): void {
+    if (this.#endReason !== undefined) return;
+    const isDisconnected = this.#client.isGone ?? this.#client.signal.aborted;
+    if (isDisconnected) this.end(clientGoneError());
     else if (this.#clock !== undefined && this.#clock.monotonicMs() >= this.dueMs) this.end(requestTimeoutError());
-    return this.#cancelReason;
   }
 }

@@ -52,3 +52,10 @@ export function whenEnded(response: Extract<ApiResponse, { kind: "stream" }>, en
   };
   return { ...response, start };
 }
+
+const DISCARDING_SINK: ByteSink = { write: () => true, end: () => {}, queuedBytes: 0 };
+
+/** Disposes of a response that will not be sent. A stream releases its resources only when it is closed, so it must be started first. */
+export function discardStream(response: Extract<ApiResponse, { kind: "stream" }>): void {
+  response.start(DISCARDING_SINK).closed();
+}

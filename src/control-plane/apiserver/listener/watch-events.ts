@@ -15,7 +15,7 @@ export class WatchEventSplitter {
   readonly #framing: Framing;
   /** Buffers the start of an incomplete event. */
   #parts: Bytes[] = [];
-  #length = 0;
+  #bufferedBytes = 0;
   /** With length prefixes, no event is complete until this many bytes have arrived. */
   #neededBytes = LENGTH_BYTES;
 
@@ -25,10 +25,10 @@ export class WatchEventSplitter {
 
   push(chunk: Bytes): readonly Bytes[] | "too large" {
     this.#parts.push(chunk);
-    this.#length += chunk.length;
-    const isAnyComplete = this.#framing === "lines" ? chunk.includes(NEWLINE) : this.#length >= this.#neededBytes;
+    this.#bufferedBytes += chunk.length;
+    const isAnyComplete = this.#framing === "lines" ? chunk.includes(NEWLINE) : this.#bufferedBytes >= this.#neededBytes;
     const events = isAnyComplete ? this.#split(this.#parts.length === 1 ? chunk : concatBytes(this.#parts)) : [];
-    return this.#length > EVENT_BYTES_MAX ? "too large" : events;
+    return this.#bufferedBytes > EVENT_BYTES_MAX ? "too large" : events;
   }
 
   #split(bytes: Bytes): readonly Bytes[] {
@@ -39,8 +39,8 @@ export class WatchEventSplitter {
       offset = end;
     }
     this.#neededBytes = this.#findEventEnd(bytes, offset) - offset;
-    this.#length = bytes.length - offset;
-    this.#parts = this.#length === 0 ? [] : [bytes.subarray(offset)];
+    this.#bufferedBytes = bytes.length - offset;
+    this.#parts = this.#bufferedBytes === 0 ? [] : [bytes.subarray(offset)];
     return events;
   }
 

@@ -3,7 +3,7 @@ import { CLOSE } from "../../../lib/wire/websocket/index.js";
 import {
   type ApiRequest,
   type ApiResponse,
-  type ByteSink,
+  discardStream,
   removeTokenProtocol,
   requestInfo,
   type StreamHandlers,
@@ -37,6 +37,7 @@ interface HandshakeCheck {
   readonly message: string;
   readonly headers?: readonly (readonly [string, string])[];
 }
+
 /**
  * The checks are in the same order as in golang.org/x/net/websocket. That package sends no message for the last two, so
  * their messages are Trimast's own.
@@ -60,17 +61,16 @@ const HANDSHAKE_CHECKS: readonly HandshakeCheck[] = [
     message: "a watch over a WebSocket takes at most one subprotocol besides a bearer token",
   },
 ];
-const requestedProtocols = (request: ApiRequest): string => removeTokenProtocol(request.header("sec-websocket-protocol") ?? "").trim();
 
-const DISCARDING_SINK: ByteSink = { write: () => true, end: () => {}, queuedBytes: 0 };
+const requestedProtocols = (request: ApiRequest): string => removeTokenProtocol(request.header("sec-websocket-protocol") ?? "").trim();
 
 function upgradeToWebSocket(request: ApiRequest, upgrade: Upgrade, watch: Stream): ApiResponse {
   const failedCheck = HANDSHAKE_CHECKS.find(({ fails }) => fails(request));
   if (failedCheck !== undefined) {
-    // A stream releases its resources only when it is closed, so start it and close it at once.
-    watch.start(DISCARDING_SINK).closed();
+    discardStream(watch);
     return textResponse(failedCheck.code, `${failedCheck.message}\n`, new Map(failedCheck.headers));
   }
+
   const upgradeHeaders = Object.entries({ Connection: "Upgrade", ...buildHandshakeHeaders(request, requestedProtocols(request)) });
   const watchHeaders = [...watch.headers].filter(([name]) => name !== "content-type" && name !== "content-length");
   const framing = String(watch.headers.get("content-type")).includes("protobuf") ? "lengths" : "lines";
@@ -86,11 +86,12 @@ function forwardEvents(watch: Stream, { socket, head }: Upgrade, framing: Framin
     if (!hasEnded) webSocket.close(code);
     hasEnded = true;
   };
-  /** Aborts the watch. The notification is deferred, because `watch.start` may not have returned yet. */
+  /** Closes both the watch and the socket. The watch is closed in a microtask, because `watch.start` may not have returned yet. */
   const abortWatch = (code?: number): void => {
     if (!hasEnded) queueMicrotask(() => handlers.closed());
     closeSocket(code);
   };
+
   const handlers = watch.start({
     write: (bytes) => {
       const events = hasEnded ? [] : splitter.push(bytes);
@@ -104,6 +105,7 @@ function forwardEvents(watch: Stream, { socket, head }: Upgrade, framing: Framin
       return webSocket.writableLength;
     },
   });
+
   webSocket.on("drain", () => {
     if (!hasEnded) handlers.drained();
   });

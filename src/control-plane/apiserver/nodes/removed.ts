@@ -13,73 +13,88 @@ const CORE_GROUP = "";
 const CONFIG_MAPS = `/registry/configmaps/${NODE_BINDINGS.namespace}/`;
 const bindingStorageKey = (node: string): string => `${CONFIG_MAPS}${bindingName(node)}`;
 
-/**
- * Returns a function that subscribes to one node's binding. All nodes share one cache subscription, so a change only
- * notifies that node's listeners.
- */
-function subscribeToBindings(cacher: Cacher): (node: string, onChange: () => void) => () => void {
-  const byKey = new Map<string, Set<() => void>>();
-  const notify = (key: string): void => {
-    for (const onChange of [...(byKey.get(key) ?? [])]) onChange();
-  };
-  // If the cache has to reload from the store, it misses changes. Any binding may have changed then, so all listeners are notified.
-  const onCacheReload = (): void => [...byKey.keys()].forEach(notify);
-  cacher.subscribe(CONFIG_MAPS, { change: ({ key }) => notify(key), broken: onCacheReload });
-  return (node, onChange) => {
-    const key = bindingStorageKey(node);
-    const listeners = byKey.get(key) ?? new Set();
-    byKey.set(key, listeners.add(onChange));
-    return () => {
-      const wasSubscribed = listeners.delete(onChange);
-      if (wasSubscribed && listeners.size === 0) byKey.delete(key);
-    };
+/** Rejects a node's certificates after `trimast remove`, even if another machine has taken its name, and closes its open streams. */
+export function rejectRemovedNodes(certificates: Authenticator, reader: ObjectReader, cacher: Cacher): Authenticator {
+  const revocations = new NodeRevocations(reader, cacher);
+  return {
+    authenticate: (request) =>
+      whenAvailable(certificates.authenticate(request), (outcome) =>
+        revocations.rejectIfRevoked(outcome, request.certificate?.keyHash ?? ""),
+      ),
   };
 }
 
-/** Rejects a node's certificates after `trimast remove`, even if another machine has taken its name, and closes its open streams. */
-export function rejectRemovedNodes(certificates: Authenticator, reader: ObjectReader, cacher: Cacher): Authenticator {
-  const isRevoked = (node: string, keyHash: string): Soon<boolean> => {
-    const [{ namespace }, name] = [NODE_BINDINGS, bindingName(node)];
-    // Check the cache first. Otherwise every request from a node without a binding would cause a read from the store.
-    if (cacher.get(bindingStorageKey(node)) === undefined) return false;
-    return whenAvailable(reader.get(CORE_GROUP, "configmaps", namespace, name), (object) => {
-      const { wasRemoved, keys } = readBinding(object);
-      return wasRemoved && !keys.includes(keyHash);
-    });
-  };
-  const subscribe = subscribeToBindings(cacher);
-  // A long-running request, such as a watch, is authenticated only once, so it must be closed when its key is revoked. The server
-  // passes `closeStream` to the returned trigger, and gets back a function that unsubscribes.
-  const onRevoked =
-    (node: string, keyHash: string): CloseTrigger =>
-    (closeStream) => {
-      // Also close the stream if the binding cannot be read. The node's next request is authenticated again.
-      const closeIfRevoked = (): void => {
-        try {
-          const result = whenAvailable(isRevoked(node, keyHash), (revoked) => (revoked ? closeStream() : undefined));
-          if (result instanceof Promise) result.catch(closeStream);
-        } catch {
-          closeStream();
-        }
-      };
-      const unsubscribe = subscribe(node, closeIfRevoked);
-      // The node may have been removed since its request was authenticated.
-      queueMicrotask(closeIfRevoked);
-      return unsubscribe;
-    };
-  const rejectIfRevoked = (authenticated: Authenticated, keyHash: string): Soon<Authenticated> => {
-    const node = authenticated.kind === "user" ? nodeOf(authenticated.user) : undefined;
-    if (authenticated.kind !== "user" || node === undefined) return authenticated;
-    const outcome = { ...authenticated, onRevoked: onRevoked(node, keyHash) };
+class NodeRevocations {
+  readonly #reader: ObjectReader;
+  readonly #cacher: Cacher;
+  /** All nodes share one cache subscription, and a change notifies only the listeners of the binding that changed. */
+  readonly #listenersByStorageKey = new Map<string, Set<() => void>>();
+
+  constructor(reader: ObjectReader, cacher: Cacher) {
+    this.#reader = reader;
+    this.#cacher = cacher;
+    // If the cache's watch breaks and changes are missed, any binding may have changed.
+    cacher.subscribe(CONFIG_MAPS, { change: ({ key }) => this.#notify(key), broken: () => this.#notifyAll() });
+  }
+
+  rejectIfRevoked(outcome: Authenticated, keyHash: string): Soon<Authenticated> {
+    if (outcome.kind !== "user") return outcome;
+    const node = nodeOf(outcome.user);
+    if (node === undefined) return outcome;
+
+    // A long-running request, such as a watch, is authenticated only once, so it must be closed if its key is revoked later.
+    const onRevoked: CloseTrigger = (closeStream) => this.#closeWhenRevoked(node, keyHash, closeStream);
+    const accepted = { ...outcome, onRevoked };
+
     // Another API server may have just bound this key, so let the cache catch up with the store before rejecting the key.
     const checkAgain = async (): Promise<Authenticated> => {
-      await cacher.current();
-      return (await isRevoked(node, keyHash)) ? { kind: "refused", why: `the node ${node} was removed` } : outcome;
+      await this.#cacher.current();
+      return (await this.#isRevoked(node, keyHash)) ? { kind: "refused", why: `the node ${node} was removed` } : accepted;
     };
-    return whenAvailable(isRevoked(node, keyHash), (seemsRevoked) => (seemsRevoked ? checkAgain() : outcome));
-  };
-  return {
-    authenticate: (request) =>
-      whenAvailable(certificates.authenticate(request), (outcome) => rejectIfRevoked(outcome, request.certificate?.keyHash ?? "")),
-  };
+    return whenAvailable(this.#isRevoked(node, keyHash), (seemsRevoked) => (seemsRevoked ? checkAgain() : accepted));
+  }
+
+  #isRevoked(node: string, keyHash: string): Soon<boolean> {
+    // Check the cache first. Otherwise every request from a node without a binding would cause a read from the store.
+    if (this.#cacher.get(bindingStorageKey(node)) === undefined) return false;
+    return whenAvailable(this.#reader.get(CORE_GROUP, "configmaps", NODE_BINDINGS.namespace, bindingName(node)), (configMap) => {
+      const { wasRemoved, keys } = readBinding(configMap);
+      return wasRemoved && !keys.includes(keyHash);
+    });
+  }
+
+  /** Returns a function that unsubscribes. */
+  #closeWhenRevoked(node: string, keyHash: string, closeStream: () => void): () => void {
+    // The stream is also closed if the binding cannot be read. The node's next request is authenticated again.
+    const closeIfRevoked = (): void => {
+      try {
+        const result = whenAvailable(this.#isRevoked(node, keyHash), (isRevoked) => (isRevoked ? closeStream() : undefined));
+        if (result instanceof Promise) result.catch(closeStream);
+      } catch {
+        closeStream();
+      }
+    };
+    const unsubscribe = this.#subscribe(bindingStorageKey(node), closeIfRevoked);
+    // The node may have been removed since its request was authenticated.
+    queueMicrotask(closeIfRevoked);
+    return unsubscribe;
+  }
+
+  #subscribe(storageKey: string, listener: () => void): () => void {
+    const listeners = this.#listenersByStorageKey.get(storageKey) ?? new Set();
+    listeners.add(listener);
+    this.#listenersByStorageKey.set(storageKey, listeners);
+    return () => {
+      const wasSubscribed = listeners.delete(listener);
+      if (wasSubscribed && listeners.size === 0) this.#listenersByStorageKey.delete(storageKey);
+    };
+  }
+
+  #notify(storageKey: string): void {
+    for (const listener of [...(this.#listenersByStorageKey.get(storageKey) ?? [])]) listener();
+  }
+
+  #notifyAll(): void {
+    for (const storageKey of [...this.#listenersByStorageKey.keys()]) this.#notify(storageKey);
+  }
 }

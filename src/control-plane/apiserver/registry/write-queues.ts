@@ -29,17 +29,20 @@ export class WriteQueues {
       if (this.#queueTails.get(key) === turnEnded) this.#queueTails.delete(key);
       resolveTurnEnded();
     };
+
     try {
       await (previous === undefined || signal === undefined ? previous : unlessAborted(previous, signal));
     } catch (error) {
+      // This caller has given up, but the next one must still wait for the previous turn to end.
       void previous?.then(releaseNext);
       throw error;
     }
-    const end = (): void => {
-      timer.cancel();
+
+    const endTurn = (): void => {
+      expiryTimer.cancel();
       releaseNext();
     };
-    const timer = this.#clock.after(TURN_MS_MAX, end);
-    return end;
+    const expiryTimer = this.#clock.after(TURN_MS_MAX, endTurn);
+    return endTurn;
   }
 }

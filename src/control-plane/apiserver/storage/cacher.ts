@@ -287,7 +287,7 @@ export class Cacher {
    */
   async #fill(at: number, span: Span, isWanted = (): boolean => true): Promise<number> {
     let revision = at;
-    for await (const page of readPages(this.#store, span, at, { isPatient: true })) {
+    for await (const page of readPages(this.#store, span, at, { isBackground: true })) {
       revision = page.revision;
       if (this.#stopped || !isWanted()) break;
       this.#replace(page.items, page.span);

@@ -44,7 +44,7 @@ export class Compactor {
 
   async round(): Promise<void> {
     const { etcd } = this.#store;
-    const context = { deadlineMonotonicMs: this.#clock.monotonicMs() + this.#store.callMs };
+    const context = { deadlineMonotonicMs: this.#clock.monotonicMs() + this.#store.callTimeoutMs };
     const r = await etcd.txn(context, {
       kind: "txn",
       compare: [{ key: KEY, rangeEnd: NO_BYTES, result: "equal", target: { kind: "version", number: this.#version } }],

@@ -30,7 +30,7 @@ export function metadataStart(json: string): number | undefined {
 }
 /** Returns the offset just after the `metadata.uid` field. */
 export const uidEnd = (json: string): number | undefined => findMatchEnd(UID, json);
-/** Returns the JSON of `metadata.labels`, which has no escaped quotes. Returns undefined if there are no labels in the expected position. */
+/** Returns the JSON of `metadata.labels`, which has no escaped quotes. Returns undefined unless it is in the expected position. */
 export function extractLabelsJson(json: string): string | undefined {
   LABELS.lastIndex = 0;
   return LABELS.exec(json)?.[1];

@@ -6,23 +6,23 @@ import { decodeFirstBytes, extractLabelsJson } from "./head.js";
 
 /** The value cannot be determined without decoding the object, so it may be anything. */
 export const UNKNOWN = Symbol("unknown");
+
 /** The value of an indexed field in one object. Undefined means that the object does not have the field. */
 export type FieldValue = string | undefined | typeof UNKNOWN;
 
-/**
- * A field by which objects are indexed. `read` does not decode the object, so it may return UNKNOWN. If the object has the field,
- * `read` returns either its true value or UNKNOWN, so an index lookup never overlooks a matching object.
- */
+/** A field by which objects are indexed. If an object has the field, `read` returns its value or UNKNOWN, so no lookup overlooks it. */
 export interface IndexedField {
   readonly id: string;
   read(object: CachedObject): FieldValue;
 }
+
 /** A field value that a selector requires. An index lookup may return false positives, so the selector must still be evaluated. */
 export interface FieldMatch {
-  /** The indexed field that must have `value`. */
   readonly field: IndexedField;
   readonly value: string;
 }
+
+type RawJson = string | Buffer;
 
 /** Applies `search` to the object's raw JSON. Returns UNKNOWN if the object is not stored as JSON that can be searched. */
 function searchRawJson(object: CachedObject, search: (json: RawJson) => FieldValue): FieldValue {
@@ -42,7 +42,6 @@ export function matchLabel(key: string, value: string): FieldMatch {
   return { field: { id: jsonPrefix, read: (object) => searchRawJson(object, findValue) }, value };
 }
 
-type RawJson = string | Buffer;
 const LABELS = '"labels":{';
 const NODE_NAME = '"nodeName":"';
 
@@ -55,8 +54,9 @@ function findLabelValue(json: RawJson, jsonPrefix: string): FieldValue {
   // A `labels` field in any other position may hold the object's own labels, but may also belong to a pod template, for example.
   if (labels === undefined) return json.includes(LABELS) ? UNKNOWN : undefined;
   const offset = labels.indexOf(jsonPrefix);
-  return offset < 0 ? undefined : sliceUpTo('"', labels, offset + jsonPrefix.length);
+  return offset < 0 ? undefined : readUpToQuote(labels, offset + jsonPrefix.length);
 }
+
 /**
  * Searches for `nodeName` anywhere in the JSON, because parsing up to `spec` would mean reading all of managedFields. A
  * single match outside `spec` is only a false positive. With several matches, the value is unknown.
@@ -64,9 +64,11 @@ function findLabelValue(json: RawJson, jsonPrefix: string): FieldValue {
 function findNodeName(json: RawJson): FieldValue {
   const offset = json.indexOf(NODE_NAME);
   if (offset < 0) return undefined;
-  return json.includes(NODE_NAME, offset + 1) ? UNKNOWN : sliceUpTo('"', json, offset + NODE_NAME.length);
+  const hasSecondMatch = json.includes(NODE_NAME, offset + 1);
+  return hasSecondMatch ? UNKNOWN : readUpToQuote(json, offset + NODE_NAME.length);
 }
-function sliceUpTo(delimiter: string, json: RawJson, from: number): string {
-  const end = json.indexOf(delimiter, from);
+
+function readUpToQuote(json: RawJson, from: number): string {
+  const end = json.indexOf('"', from);
   return typeof json === "string" ? json.slice(from, end) : json.toString("utf8", from, end);
 }

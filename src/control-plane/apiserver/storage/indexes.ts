@@ -23,18 +23,21 @@ class Index {
     this.prefix = prefix;
     this.#field = field;
   }
+
   add(object: CachedObject): void {
     const value = this.#field.read(object);
     if (value === undefined) return;
     const bucket = value === UNKNOWN ? this.#unknown : (this.#byValue.get(value) ?? this.#createBucket(value));
     bucket.set(object);
   }
+
   #createBucket(value: string): SortedObjects {
     const objects = new SortedObjects();
     // Copy the string, because a slice would keep the whole object's JSON alive.
     this.#byValue.set(utf8Text(utf8(value)), objects);
     return objects;
   }
+
   remove(object: CachedObject): void {
     const value = this.#field.read(object);
     if (value === undefined) return;
@@ -43,6 +46,7 @@ class Index {
     objects?.delete(object.key);
     if (objects?.isEmpty) this.#byValue.delete(value);
   }
+
   snapshot(value: string, prefix: string, from: string): Snapshot {
     return union(this.#byValue.get(value)?.snapshot(prefix, from) ?? EMPTY, this.#unknown.snapshot(prefix, from));
   }
@@ -72,12 +76,14 @@ export class Indexes {
   prepare(prefix: string, field: IndexedField): Promise<void> | undefined {
     const id = prefix + field.id;
     const index = this.#byId.get(id) ?? this.#startBuild(prefix, field);
+    // Inserting the index again moves it to the end of the map, as the most recently used one.
     this.#byId.delete(id);
     this.#byId.set(id, index);
     const [oldest] = this.#byId.keys();
     if (this.#byId.size > INDEXES_MAX && oldest !== undefined) this.#byId.delete(oldest);
     return index.building;
   }
+
   #startBuild(prefix: string, field: IndexedField): Index {
     const index = new Index(prefix, field);
     index.building = this.#build(index).then(() => {
@@ -85,6 +91,7 @@ export class Indexes {
     });
     return index;
   }
+
   async #build(index: Index): Promise<void> {
     const { clock, all, isCurrent } = this.#source;
     const slicer = new TimeSlicer(clock);
@@ -113,6 +120,7 @@ export class Indexes {
    */
   snapshot(indexPrefix: string, match: FieldMatch, { prefix, from }: { prefix: string; from: string }): Snapshot | undefined {
     const index = this.#byId.get(indexPrefix + match.field.id);
-    return index === undefined || index.building !== undefined ? undefined : index.snapshot(match.value, prefix, from);
+    if (index === undefined || index.building !== undefined) return undefined;
+    return index.snapshot(match.value, prefix, from);
   }
 }

@@ -12,13 +12,10 @@ export interface PagingOptions {
   readonly prefix?: string;
   /** The maximum number of keys per page. Set it if the caller is likely to stop reading early. */
   readonly keysMax?: number;
-  /**
-   * A size hint: the count and total size of a sample of similar objects. The mean object size in the sample determines how many keys
-   * the first page requests.
-   */
-  readonly like?: { readonly objects: number; readonly bytes: number };
-  /** Set this for background reads, for which no client is waiting. A page that times out is then retried with a longer timeout. */
-  readonly isPatient?: boolean;
+  /** The count and total size of some similar objects. Their mean size determines how many keys the first page requests. */
+  readonly sizeSample?: { readonly objects: number; readonly bytes: number };
+  /** No client waits for a background read, so a page that times out is retried with a longer timeout. */
+  readonly isBackground?: boolean;
 }
 
 /** A Range request limits keys but not bytes, so the number of keys adapts to the observed object sizes and to timeouts. */
@@ -27,26 +24,30 @@ class PageSize {
   #targetBytes = PAGE_BYTES_MAX;
   #keys = PAGE_KEYS_FIRST;
 
-  constructor({ keysMax = PAGE_KEYS_MAX, like: similarObjects }: PagingOptions) {
+  constructor({ keysMax = PAGE_KEYS_MAX, sizeSample }: PagingOptions) {
     this.#keysMax = Math.min(keysMax, PAGE_KEYS_MAX);
-    if (similarObjects !== undefined && similarObjects.objects > 0)
-      this.#keys = this.#keysThatFit(similarObjects.bytes / similarObjects.objects);
+    if (sizeSample !== undefined && sizeSample.objects > 0) this.#keys = this.#keysThatFit(sizeSample.bytes / sizeSample.objects);
   }
+
   get keys(): number {
     return Math.min(this.#keys, this.#keysMax);
   }
+
   #keysThatFit(meanBytes: number): number {
     return Math.max(1, Math.floor(this.#targetBytes / Math.max(1, meanBytes)));
   }
+
   /** Sizes the next page on the assumption that its objects have the same mean size as `items`. */
   adaptTo(items: readonly Stored[]): void {
     const bytes = items.reduce((sum, { value }) => sum + value.length, 0);
     this.#keys = Math.min(this.keys * PAGE_GROWTH, this.#keysThatFit(bytes / items.length));
   }
+
   /** Goes back to a small page. It is called when the next page belongs to another resource, whose object sizes are unknown. */
   reset(): void {
     this.#keys = Math.min(this.#keys, PAGE_KEYS_FIRST);
   }
+
   /**
    * A timeout means that the objects are larger than before, or that the network is slow. The next page has only one key, which reveals
    * the object size with the least risk of another timeout.
@@ -61,9 +62,9 @@ class PageSize {
  * Reads the keys in `span`, the range [from, to), at one revision (0 for the newest), and yields each page with the range that it
  * covers.
  *
- * `span` may include several resources, such as Pods and Secrets. If a page ends in the middle of a resource, the following requests
- * ask only for the rest of that resource. As in etcd's RangeResponse, a page's `more` and `count` refer to the range of the request
- * that returned it, which may be only a part of `span`.
+ * `span` may include several resources, and a page size that suits small Leases would be too large for Secrets. So if a page ends
+ * among the Leases, the next requests cover only the remaining Leases, and the request after those starts with a small page again.
+ * A page's `more` and `count` therefore refer to the range of its own request, which may be only a part of `span`.
  */
 export async function* readPages(
   store: ObjectStore,
@@ -72,21 +73,27 @@ export async function* readPages(
   paging: PagingOptions = {},
 ): AsyncGenerator<Page & { readonly span: Span }> {
   const size = new PageSize(paging);
-  for (let { from, to } = span, revision = requestedRevision; ; ) {
+  let { from, to } = span;
+  let revision = requestedRevision;
+  for (;;) {
     const page = await readPage(store, { from, to, revision }, size, paging);
-    // If the limit has truncated the page, the next one begins directly after its last key.
-    const truncatedAt = page.more ? page.items.at(-1) : undefined;
-    const next = truncatedAt === undefined ? to : `${truncatedAt.key}\0`;
-    yield { ...page, span: { from, to: next } };
-    if (next === span.to) return;
-    // Sizes differ by resource: a page size that was tuned for small Leases must not be used for large Secrets.
-    const resourcePrefix = truncatedAt === undefined ? "" : resourceOf(truncatedAt.key);
-    if (truncatedAt === undefined) size.reset();
-    else size.adaptTo(page.items.filter(({ key }) => key.startsWith(resourcePrefix)));
-    const stopsAtResourceEnd = resourcePrefix !== "" && prefixRangeEnd(resourcePrefix) < span.to;
-    from = next;
-    to = stopsAtResourceEnd ? prefixRangeEnd(resourcePrefix) : span.to;
+    const lastItem = page.items.at(-1);
+    const isTruncated = page.more && lastItem !== undefined;
+    const pageEnd = isTruncated ? `${lastItem.key}\0` : to;
+    yield { ...page, span: { from, to: pageEnd } };
+    if (pageEnd === span.to) return;
+
+    from = pageEnd;
     revision = page.revision;
+    if (isTruncated) {
+      const resourcePrefix = resourceOf(lastItem.key);
+      size.adaptTo(page.items.filter(({ key }) => key.startsWith(resourcePrefix)));
+      const resourceEndsWithinSpan = resourcePrefix !== "" && prefixRangeEnd(resourcePrefix) < span.to;
+      to = resourceEndsWithinSpan ? prefixRangeEnd(resourcePrefix) : span.to;
+    } else {
+      size.reset();
+      to = span.to;
+    }
   }
 }
 
@@ -97,15 +104,13 @@ async function readPage(
   size: PageSize,
   paging: PagingOptions,
 ): Promise<Page> {
-  // `callMs` is the timeout of one call to the store. A request can override the store's default.
-  const defaultTimeoutMs = store.callMs;
-  const read = (timeoutMs: number): Promise<Page> => store.page(paging.prefix ?? ROOT, { ...range, limit: size.keys, callMs: timeoutMs });
+  const read = (callTimeoutMs: number): Promise<Page> => store.page(paging.prefix ?? ROOT, { ...range, limit: size.keys, callTimeoutMs });
   try {
-    return await read(defaultTimeoutMs);
+    return await read(store.callTimeoutMs);
   } catch (error) {
     if (!isDeadlineExceeded(error)) throw error;
     size.shrinkAfterTimeout();
-    const timeoutFactor = paging.isPatient ? PAGE_RETRY_TIMEOUT_FACTOR : 1;
-    return read(defaultTimeoutMs * timeoutFactor);
+    const timeoutFactor = paging.isBackground ? PAGE_RETRY_TIMEOUT_FACTOR : 1;
+    return read(store.callTimeoutMs * timeoutFactor);
   }
 }

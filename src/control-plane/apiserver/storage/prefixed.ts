@@ -4,30 +4,34 @@ import type { StoreCalls } from "./types.js";
 
 const DEFAULT_PREFIX = "/registry";
 
+/** Returns a function that replaces a key's prefix. Keys are UTF-8, but a range end may not be, so the rest is copied as bytes. */
+function prefixReplacer(oldPrefix: string, newPrefix: string): (key: Bytes) => Bytes {
+  const oldLength = utf8(oldPrefix).length;
+  const newBytes = utf8(newPrefix);
+  return (key) => (utf8Text(key.subarray(0, oldLength)) === oldPrefix ? Buffer.concat([newBytes, key.subarray(oldLength)]) : key);
+}
+
 /** Wraps the store so that objects are stored below `prefix`, which has no trailing slash. The API still sees them below /registry. */
 export function prefixedStore(etcd: StoreCalls, prefix: string): StoreCalls {
-  // Keys are UTF-8, but a range end may not be, so the rest of a key is copied as bytes.
-  const prefixReplacer = (from: string, to: string) => {
-    const [length, newPrefix] = [utf8(from).length, utf8(to)];
-    return (key: Bytes): Bytes => (utf8Text(key.subarray(0, length)) === from ? Buffer.concat([newPrefix, key.subarray(length)]) : key);
-  };
-  const [toStoredKey, toApiKey] = [prefixReplacer(DEFAULT_PREFIX, prefix), prefixReplacer(`${prefix}/`, `${DEFAULT_PREFIX}/`)];
-  const mapRange = <T extends { readonly key: Bytes; readonly rangeEnd: Bytes }>(range: T): T => ({
+  const toStoredKey = prefixReplacer(DEFAULT_PREFIX, prefix);
+  const toStoredRange = <T extends { readonly key: Bytes; readonly rangeEnd: Bytes }>(range: T): T => ({
     ...range,
     key: toStoredKey(range.key),
     rangeEnd: toStoredKey(range.rangeEnd),
   });
-  const mapOp = (op: RequestOp): RequestOp => {
+  const toStoredOp = (op: RequestOp): RequestOp => {
     if (op.kind === "empty") return op;
     if (op.kind === "put") return { ...op, key: toStoredKey(op.key) };
-    return op.kind === "txn" ? mapTxn(op) : mapRange(op);
+    return op.kind === "txn" ? toStoredTxn(op) : toStoredRange(op);
   };
-  const mapTxn = (txn: TxnRequest): TxnRequest => ({
+  const toStoredTxn = (txn: TxnRequest): TxnRequest => ({
     ...txn,
-    compare: txn.compare.map(mapRange),
-    success: txn.success.map(mapOp),
-    failure: txn.failure.map(mapOp),
+    compare: txn.compare.map(toStoredRange),
+    success: txn.success.map(toStoredOp),
+    failure: txn.failure.map(toStoredOp),
   });
+
+  const toApiKey = prefixReplacer(`${prefix}/`, `${DEFAULT_PREFIX}/`);
   // Copy field by field, because a key-value may also carry its encoded form, which contains the stored key.
   const toApiKeyValue = ({ key, value, createRevision, modRevision, version, lease }: KeyValue): KeyValue => ({
     key: toApiKey(key),
@@ -48,20 +52,21 @@ export function prefixedStore(etcd: StoreCalls, prefix: string): StoreCalls {
       prevKv: event.prevKv && toApiKeyValue(event.prevKv),
     })),
   });
+
   return {
     range: async (context, request) => {
-      const response = await etcd.range(context, mapRange(request));
+      const response = await etcd.range(context, toStoredRange(request));
       return { ...response, kvs: response.kvs.map(toApiKeyValue) };
     },
     put: (context, request) => etcd.put(context, { ...request, key: toStoredKey(request.key) }),
     txn: async (context, request) => {
-      const response = await etcd.txn(context, mapTxn(request));
+      const response = await etcd.txn(context, toStoredTxn(request));
       return { ...response, responses: response.responses.map(toApiResult) };
     },
     watch: (context, sink) => {
       const stream = etcd.watch(context, { deliver: (response) => sink.deliver(toApiEvents(response)), closed: (e) => sink.closed(e) });
       return {
-        create: (request) => stream.create(mapRange(request)),
+        create: (request) => stream.create(toStoredRange(request)),
         cancel: (id) => stream.cancel(id),
         requestProgress: () => stream.requestProgress(),
         pause: () => stream.pause(),

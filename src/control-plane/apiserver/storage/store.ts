@@ -43,19 +43,19 @@ export class ObjectStore {
   readonly times = new StoreTimes();
   readonly clock: Clock;
   /** The timeout of one call to the store. */
-  readonly callMs: number;
+  readonly callTimeoutMs: number;
   readonly #leases: LeasePool;
   readonly #fences = new LeaseFences();
 
   constructor(etcd: StoreCalls, clock: Clock, electionMs?: number) {
     this.etcd = etcd;
-    this.callMs = storeCallMs(electionMs);
+    this.callTimeoutMs = storeCallMs(electionMs);
     this.clock = clock;
     this.#leases = new LeasePool(etcd, clock);
   }
 
   #context(): CallContext {
-    return { deadlineMonotonicMs: this.clock.monotonicMs() + this.callMs };
+    return { deadlineMonotonicMs: this.clock.monotonicMs() + this.callTimeoutMs };
   }
 
   /** What is there now, by a linearizable read. */
@@ -75,7 +75,13 @@ export class ObjectStore {
   /** Keys in [from, to), by default those of the prefix, at a revision (0: now); rejects with RevisionCompacted or RevisionInFuture. */
   async page(
     prefix: string,
-    options: { readonly from?: string; readonly to?: string; readonly revision?: number; readonly limit: number; readonly callMs?: number },
+    options: {
+      readonly from?: string;
+      readonly to?: string;
+      readonly revision?: number;
+      readonly limit: number;
+      readonly callTimeoutMs?: number;
+    },
   ): Promise<Page> {
     const began = this.clock.monotonicMs();
     const request = {
@@ -84,7 +90,7 @@ export class ObjectStore {
       revision: options.revision ?? 0,
       limit: options.limit,
     };
-    const context = { deadlineMonotonicMs: began + (options.callMs ?? this.callMs) };
+    const context = { deadlineMonotonicMs: began + (options.callTimeoutMs ?? this.callTimeoutMs) };
     const r = await this.etcd.range(context, rangeRequest(request)).catch(asRevisionError);
     this.times.observe("list", prefix, this.clock.monotonicMs() - began);
     return { items: r.kvs.map(stored), revision: options.revision || r.header.revision, more: r.more, count: r.count };
@@ -175,7 +181,7 @@ export class ObjectStore {
   /** Passes the request's deadline and cancellation to the store, so that it does not propose the write after either. */
   async #transact({ work, tally }: WriteOptions, request: TxnRequest): Promise<WithHeader<TxnResult>> {
     work?.check();
-    const deadlineMonotonicMs = Math.min(this.clock.monotonicMs() + this.callMs, work?.dueMs ?? Number.POSITIVE_INFINITY);
+    const deadlineMonotonicMs = Math.min(this.clock.monotonicMs() + this.callTimeoutMs, work?.dueMs ?? Number.POSITIVE_INFINITY);
     tally?.sent();
     try {
       const result = await this.etcd.txn({ deadlineMonotonicMs, caller: work }, request);

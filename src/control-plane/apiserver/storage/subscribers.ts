@@ -3,7 +3,6 @@ import { type FieldMatch, type IndexedField, UNKNOWN } from "./indexed-fields.js
 
 /** Receives the changes of a resource in revision order. The methods are called from the store's watch, and must not throw. */
 export interface Subscriber {
-  /** Called for each change. */
   change(change: CacheChange): void;
   /** Called when the subscription must end because changes were missed: the cache was reloaded, or a change could not be decrypted. */
   broken(): void;
@@ -14,10 +13,8 @@ interface FieldSubscribers {
   readonly field: IndexedField;
   readonly byValue: Map<string, Set<Subscriber>>;
 }
-/**
- * A FieldMatch requires an indexed field (its `field` property) to have a certain value. This match is for subscribers that want every
- * change: its field has the same value in all objects.
- */
+
+/** Subscribers that want every change filter on this dummy field, which has the same value in all objects. */
 const MATCH_ALL: FieldMatch = { field: { id: "any", read: () => "" }, value: "" };
 
 /**
@@ -35,8 +32,11 @@ export class Subscribers {
     const byField = this.#byPrefix.get(prefix) ?? new Map<string, FieldSubscribers>();
     const group = byField.get(field.id) ?? { field, byValue: new Map<string, Set<Subscriber>>() };
     const subscribers = group.byValue.get(value) ?? new Set();
-    group.byValue.set(value, subscribers.add(subscriber));
-    this.#byPrefix.set(prefix, byField.set(field.id, group));
+    subscribers.add(subscriber);
+    group.byValue.set(value, subscribers);
+    byField.set(field.id, group);
+    this.#byPrefix.set(prefix, byField);
+
     return () => {
       const wasSubscribed = subscribers.delete(subscriber);
       if (!wasSubscribed || subscribers.size > 0) return;
@@ -52,6 +52,7 @@ export class Subscribers {
     const namespaceEnd = change.key.indexOf("/", resourcePrefix.length);
     if (namespaceEnd >= 0) this.#dispatchTo(change.key.slice(0, namespaceEnd + 1), change);
   }
+
   #dispatchTo(prefix: string, change: CacheChange): void {
     for (const { field, byValue } of this.#byPrefix.get(prefix)?.values() ?? []) {
       const newValue = change.object && field.read(change.object);
@@ -68,8 +69,8 @@ export class Subscribers {
   /** Terminates the subscribers of the resource with this key prefix, or of all resources by default. */
   terminate(resourcePrefix = ""): void {
     const groups = [...this.#byPrefix].flatMap(([prefix, byField]) => (prefix.startsWith(resourcePrefix) ? [...byField.values()] : []));
-    for (const subscriber of groups.flatMap(({ byValue }) => [...byValue.values()].flatMap((subscribers) => [...subscribers])))
-      subscriber.broken();
+    const subscribers = groups.flatMap(({ byValue }) => [...byValue.values()]).flatMap((set) => [...set]);
+    for (const subscriber of subscribers) subscriber.broken();
   }
 }
 

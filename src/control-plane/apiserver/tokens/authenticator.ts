@@ -18,7 +18,7 @@ export interface TokenSettings {
   /** Keys that are trusted besides the signing key. */
   readonly publicKeys?: readonly KeyObject[];
   /** A longer requested lifetime is shortened to this. */
-  readonly secondsMax?: number | undefined;
+  readonly lifetimeSecondsMax?: number | undefined;
   /** Whether tokens that are injected into pods stay valid for a year. */
   readonly extendsPodTokenLifetime: boolean;
 }

@@ -17,9 +17,9 @@ export interface LazyList {
   readonly length: number;
   element(index: number): Json;
   /** Returns the element's already encoded JSON, if the watch cache has it. */
-  readonly encoded?: (index: number) => string | readonly Bytes[] | undefined;
+  readonly cachedJson?: (index: number) => string | readonly Bytes[] | undefined;
   /** Returns the key under which the element's encoded size is cached. Lists that share an element return the same object for it. */
-  identity(index: number): object;
+  sizeCacheKey(index: number): object;
 }
 
 /**
@@ -45,12 +45,14 @@ class ChunkBuffer {
     if (typeof part === "string") this.#text += part;
     else this.#parts.push(this.#takeText(), part);
   }
+
   take(): Bytes {
     const bytes = this.#parts.length === 0 ? this.#takeText() : concatBytes([...this.#parts, this.#takeText()]);
     this.#parts = [];
     this.size = 0;
     return bytes;
   }
+
   #takeText(): Bytes {
     const text = this.#text;
     this.#text = "";
@@ -63,12 +65,13 @@ const ELEMENT_INDENT = "\n    ";
 function* jsonChunks(exchange: Exchange, list: LazyList): Generator<Bytes> {
   const isPretty = wantsPretty(exchange.request.header("user-agent"), exchange.info.query);
   const envelope = encodeResponseJson(exchange, list.envelope);
+  // The elements are inserted between the brackets of the envelope's empty array.
   const itemsOffset = envelope.lastIndexOf("[]") + 1;
   const chunk = new ChunkBuffer();
   chunk.add(envelope.slice(0, itemsOffset));
   for (let i = 0; i < list.length; i++) {
     if (i > 0) chunk.add(",");
-    const json = list.encoded?.(i) ?? encodeResponseJson(exchange, list.element(i)).trimEnd();
+    const json = list.cachedJson?.(i) ?? encodeResponseJson(exchange, list.element(i)).trimEnd();
     if (typeof json !== "string") for (const part of json) chunk.add(part);
     else chunk.add(isPretty ? ELEMENT_INDENT + json.replaceAll("\n", ELEMENT_INDENT) : json);
     if (chunk.size >= LIST_CHUNK_BYTES) yield chunk.take();
@@ -87,42 +90,51 @@ function* yamlChunks(list: LazyList): Generator<Bytes> {
   yield utf8(envelope.slice(itemsOffset + empty.length));
 }
 
-/** Caches the sizes of encoded items for each kind of list, so that only the first list encodes them twice. */
-const ITEM_SIZES = new WeakMap<KindSchema, WeakMap<object, number>>();
 /**
- * While it measures the items, the encoder yields to the event loop after every `LIST_CHUNK_BYTES` of encoded data. An item whose size
- * is cached is not encoded, but the lookup still takes time, so it is counted as this many bytes.
+ * A protobuf list begins with the total size of its items. As in kube-apiserver, each item is therefore encoded twice: first to measure
+ * it, and then to send it. This cache of the sizes, for each kind of list, saves later lists the first encoding.
  */
+const ITEM_SIZES = new WeakMap<KindSchema, WeakMap<object, number>>();
+/** Looking up a cached size takes time too. When deciding whether to yield, a lookup counts like encoding this many bytes. */
 const LOOKUP_BYTES = 16;
 
-/** The protobuf envelope begins with the total size of the items, so they are measured first, as kube-apiserver does. */
+/** Returns the total encoded size of the items. Meanwhile it yields empty chunks, which let the caller yield to the event loop. */
+function* measureItems(list: LazyList, kind: KindSchema, sizes: WeakMap<object, number>): Generator<Bytes, number> {
+  let totalBytes = 0;
+  let bytesSinceYield = 0;
+  for (let i = 0; i < list.length; i++) {
+    const cachedSize = sizes.get(list.sizeCacheKey(i));
+    const size = cachedSize ?? encodeListItem(list.element(i), kind).length;
+    if (cachedSize === undefined) sizes.set(list.sizeCacheKey(i), size);
+    totalBytes += size;
+
+    bytesSinceYield += cachedSize === undefined ? size : LOOKUP_BYTES;
+    if (bytesSinceYield >= LIST_CHUNK_BYTES) {
+      bytesSinceYield = 0;
+      yield NO_BYTES;
+    }
+  }
+  return totalBytes;
+}
+
 function* protobufChunks(list: LazyList, kind: KindSchema): Generator<Bytes> {
   const sizes = ITEM_SIZES.get(kind) ?? new WeakMap<object, number>();
   ITEM_SIZES.set(kind, sizes);
-  let declaredBytes = 0;
-  for (let i = 0, bytesSinceYield = 0; i < list.length; i++) {
-    const cachedSize = sizes.get(list.identity(i));
-    const size = cachedSize ?? encodeListItem(list.element(i), kind).length;
-    if (cachedSize === undefined) sizes.set(list.identity(i), size);
-    declaredBytes += size;
-    bytesSinceYield += cachedSize === undefined ? size : LOOKUP_BYTES;
-    if (bytesSinceYield < LIST_CHUNK_BYTES) continue;
-    bytesSinceYield = 0;
-    // An empty chunk lets the caller yield to the event loop.
-    yield NO_BYTES;
-  }
-  const [head, tail] = encodeListFrame(list.envelope, kind, declaredBytes);
+  const measuredBytes = yield* measureItems(list, kind, sizes);
+  const [head, tail] = encodeListFrame(list.envelope, kind, measuredBytes);
+
+  let encodedBytes = 0;
   const chunk = new ChunkBuffer();
   chunk.add(head);
   for (let i = 0; i < list.length; i++) {
     const item = encodeListItem(list.element(i), kind);
-    sizes.set(list.identity(i), item.length);
-    declaredBytes -= item.length;
+    sizes.set(list.sizeCacheKey(i), item.length);
+    encodedBytes += item.length;
     chunk.add(item);
     if (chunk.size >= LIST_CHUNK_BYTES) yield chunk.take();
   }
   // An object's encoding may have changed since its size was cached, if its schema changed. The cache is now updated, so a retry succeeds.
-  if (declaredBytes !== 0) throw new Error("the items of a list changed their size");
+  if (encodedBytes !== measuredBytes) throw new Error("the items of a list changed their size");
   chunk.add(tail);
   yield chunk.take();
 }

@@ -97,9 +97,9 @@ function joinedList(x: Exchange, items: readonly CachedObject[], meta: ListMeta)
   return {
     envelope: listFrame(x, meta),
     length: items.length,
-    identity: at,
+    sizeCacheKey: at,
     element: (i) => asItem(x, at(i).object(decode)),
-    encoded: (i) => at(i).storedItem(decode),
+    cachedJson: (i) => at(i).storedItem(decode),
   };
 }
 
@@ -118,7 +118,7 @@ async function shownList(x: Exchange, items: readonly CachedObject[], output: Ou
     if (order !== undefined) objects = objects.toSorted(order);
   }
   const object = (i: number): KubeObject => objects?.[i] ?? (items[i] as CachedObject).object(decode);
-  const shared = { length: items.length, identity: (i: number): object => objects?.[i] ?? (items[i] as CachedObject) };
+  const shared = { length: items.length, sizeCacheKey: (i: number): object => objects?.[i] ?? (items[i] as CachedObject) };
   if (output.as === "object") return { ...shared, envelope: listFrame(x, meta), element: (i) => asItem(x, object(i)) };
   const envelope = shaped(x, [], output, meta, true);
   const element =
@@ -239,7 +239,7 @@ function cachedOr(x: Exchange, stored: Stored): CachedObject {
   return cached?.revision === stored.revision ? cached : new CachedObject(stored);
 }
 async function* storePages({ api }: Exchange, { prefix, from, revision, limit, filter }: Scan & { readonly revision: number }) {
-  const how = { prefix, like: api.cacher.amount(prefix), ...(limit > 0 && filter.selectsEverything ? { keysMax: limit } : {}) };
+  const how = { prefix, sizeSample: api.cacher.amount(prefix), ...(limit > 0 && filter.selectsEverything ? { keysMax: limit } : {}) };
   try {
     yield* readPages(api.registry.store, { from, to: spanOf(prefix).to }, revision, how);
   } catch (error) {

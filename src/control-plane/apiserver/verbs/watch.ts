@@ -22,7 +22,8 @@ import { type ListOptions, listOptions } from "./options.js";
 import { outputOf, warningHeaders } from "./respond.js";
 import { badRevision } from "./revisions.js";
 import { filterOf } from "./selection.js";
-import { eventOf, type ViewEvent, WatchView, type WatchViewOptions } from "./watch-view.js";
+import { eventOf, type OutgoingEvent } from "./watch-encoder.js";
+import { WatchView, type WatchViewOptions } from "./watch-view.js";
 
 const INITIAL_EVENTS_END = "k8s.io/initial-events-end";
 
@@ -107,7 +108,7 @@ class Watch {
     this.#plan = plan;
     this.#view = WatchView.join(x, plan);
     this.#unsubscribe.push(() => this.#view.leave());
-    const errorFrame = (error: StatusError): Bytes => this.#view.encodeFrame("ERROR", error.status as unknown as Json);
+    const errorFrame = (error: StatusError): Bytes => this.#view.encoder.encodeFrame("ERROR", error.status as unknown as Json);
     this.#outlet = x.api.interceptor?.interceptWatch(x, { sink, stop: () => this.#stop(), errorFrame });
     this.#sink = this.#outlet ?? sink;
     this.#resource = prefixOf({ row: x.found.row, namespace: "" });
@@ -261,7 +262,7 @@ class Watch {
     if (event !== undefined) this.#send(event, false);
   }
 
-  #send(event: ViewEvent, isInitial: boolean): void {
+  #send(event: OutgoingEvent, isInitial: boolean): void {
     if (this.#over) return;
     const { type, object, revision } = event;
     if (revision > this.#newestRevision) this.#newestRevision = revision;
@@ -269,16 +270,21 @@ class Watch {
     if (this.#share !== undefined && object.isJson) return this.#sent(this.#share(this.#toShare(event)));
     if (this.#needsColumns) {
       this.#needsColumns = false;
-      return this.#write(this.#view.encodeTableEvent(event, true));
+      return this.#write(this.#view.encoder.encodeTableEvent(event, true));
     }
-    if (!isInitial) return this.#write(this.#view.encodeShared(event));
-    const text = this.#view.encodeFromStoredString(event);
-    if (text === undefined) this.#write(this.#view.encodeEvent(event));
+    if (!isInitial) return this.#write(this.#view.encoder.encodeShared(event));
+    const text = this.#view.encoder.encodeFromStoredString(event);
+    if (text === undefined) this.#write(this.#view.encoder.encodeEvent(event));
     else this.#writeText(text);
   }
-  #toShare(event: ViewEvent): Parameters<NonNullable<ByteSink["share"]>>[0] {
+  #toShare(event: OutgoingEvent): Parameters<NonNullable<ByteSink["share"]>>[0] {
     const { key, size } = event.object;
-    return { type: event.type, key: key.slice(this.#resource.length), length: size, object: () => this.#view.toClientObject(event) };
+    return {
+      type: event.type,
+      key: key.slice(this.#resource.length),
+      length: size,
+      object: () => this.#view.encoder.toClientObject(event),
+    };
   }
 
   #bookmark(metadata: { readonly annotations?: { [key: string]: string } }, revision = this.#x.api.cacher.revision): void {
@@ -286,7 +292,7 @@ class Watch {
     const isWrong = this.#behind !== undefined || revision < Math.max(this.#sentRevision, this.#newestRevision);
     if (isWrong && metadata.annotations === undefined) return;
     this.#outlet?.announceBookmark(revision);
-    this.#write(this.#view.encodeBookmark({ resourceVersion: String(revision), ...metadata }, this.#needsColumns));
+    this.#write(this.#view.encoder.encodeBookmark({ resourceVersion: String(revision), ...metadata }, this.#needsColumns));
   }
 
   /** The object cannot be decrypted: ends the watch with the error of its decoding. */
@@ -305,7 +311,7 @@ class Watch {
   #error(error: StatusError): void {
     this.#stop();
     this.#writeSlice();
-    this.#sink.write(this.#view.encodeFrame("ERROR", error.status as unknown as Json));
+    this.#sink.write(this.#view.encoder.encodeFrame("ERROR", error.status as unknown as Json));
     this.#sink.end();
   }
   #write(bytes: Bytes): void {

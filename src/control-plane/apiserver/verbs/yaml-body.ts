@@ -24,17 +24,17 @@ export function parseYamlWithoutBlocking(exchange: Exchange, body: Bytes | strin
   const { clock } = exchange.api;
   const schedulers = SCHEDULERS_BY_SERVER.get(clock) ?? { ordinary: new RoundRobin(clock), large: new JobQueue(clock, LARGE_YAML_LIMITS) };
   SCHEDULERS_BY_SERVER.set(clock, schedulers);
-  const { work: requestContext } = exchange;
-  const steps = abortWhenCancelled(parseYamlSteps(body), requestContext);
+
+  const steps = throwWhenCancelled(parseYamlSteps(body), exchange.work);
   if (body.length < LARGE_BODY_BYTES) return schedulers.ordinary.runToCompletion(steps);
   if (schedulers.large.isFull) throw tooManyRequests("Too many requests, please try again later.", 1);
   return schedulers.large.runToCompletion(steps);
 }
 
-function* abortWhenCancelled<T>(steps: Steps<T>, requestContext: Exchange["work"]): Steps<T> {
+/** Runs the steps, and checks before each one that the request has not been cancelled. */
+function* throwWhenCancelled<T>(steps: Steps<T>, work: Exchange["work"]): Steps<T> {
   for (;;) {
-    // This throws if the request was cancelled.
-    requestContext.check();
+    work.check();
     const next = steps.next();
     if (next.done) return next.value;
     yield;

@@ -23,12 +23,12 @@ const WORKERS = 2;
 /** Writes the addresses of live nodes into the status of LoadBalancer Services, as k3s' ServiceLB does. */
 export const balancerAddressController: ControllerDefinition = {
   name: "node-load-balancer",
-  // The controller acts as this service account, and starts when the caches of the resources in `reads` have synced.
   account: "service-controller",
   workers: WORKERS,
   reads: [RESOURCES.services, RESOURCES.nodes, RESOURCES.endpointSlices],
   create: createBalancerController,
 };
+
 /** Writes the addresses of live nodes into the status of Ingresses of the class `trimast`. */
 export const ingressAddressController: ControllerDefinition = {
   name: "node-ingress",
@@ -54,12 +54,14 @@ function createBalancerController({ client, informers, clock, events }: Controll
   const serviceKey = ({ metadata }: EndpointSlice): string => `${metadata.namespace}/${metadata.labels?.[SERVICE_LABEL]}`;
   slices.addIndex(BY_SERVICE, (slice) => [serviceKey(slice)]);
   const hasLocalTrafficPolicy = (key: string): boolean => services.lister.get(key)?.spec.externalTrafficPolicy === "Local";
+
   // Caches the parsed port annotations of the nodes for all Services, until a node changes.
   let balancerNodes: readonly BalancerNode[] | undefined;
   const nodesChanged = (): readonly string[] => {
     balancerNodes = undefined;
     return services.lister.list().filter(needsBalancerReconcile).map(keyOf);
   };
+
   return {
     // Each callback returns the keys of the Services to enqueue when the watched object changes.
     watches: [
@@ -71,8 +73,10 @@ function createBalancerController({ client, informers, clock, events }: Controll
       const service = services.lister.get(key);
       if (service === undefined) return undefined;
       const allNodes = nodes.lister.list();
-      // If no node reports add-ons, as in a cluster of simulated nodes, leave alone any status that this controller did not write.
-      if (balancerConditionReason(service) !== CONDITION_REASON && !allNodes.some(reportsAddons)) return undefined;
+      // If no node runs add-ons, as in a cluster of simulated nodes, the controller only cleans up a status that it wrote itself.
+      const ownsStatus = balancerConditionReason(service) === CONDITION_REASON;
+      if (!ownsStatus && !allNodes.some(reportsAddons)) return undefined;
+
       balancerNodes ??= findBalancerNodes(allNodes);
       const inputs: BalancerInputs = {
         balancerNodes,
@@ -83,8 +87,9 @@ function createBalancerController({ client, informers, clock, events }: Controll
       const addresses = wantsLoadBalancer(service) ? balancerAddresses(service, inputs) : [];
       const status = statusPatch(service, addresses, timeText(clock.wallMs()), CONDITION_REASON);
       if (status === undefined) return undefined;
+
       const { name, namespace, resourceVersion } = service.metadata;
-      // The response is not needed, so use the `unread` variant of the client, which does not decode it.
+      // The response is not needed, so it is left unread.
       const api = client.resource<Service>(RESOURCES.services, namespace).unread;
       await api.patch(name, "merge", { metadata: { resourceVersion }, status }, { subresource: "status" }).catch(ignoreNotFound);
       if (addresses.length > 0) events.event(service, "Normal", "EnsuredLoadBalancer", "Ensured load balancer");
@@ -115,6 +120,7 @@ function createIngressController({ client, informers }: ControllerContext): Runn
     },
   };
 }
+
 function ignoreNotFound(error: unknown): void {
   if (!isNotFound(error)) throw error;
 }

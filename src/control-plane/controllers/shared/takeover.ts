@@ -28,7 +28,9 @@ export class TakeoverGuard {
   async assertCacheIsCurrent(owner: Owner, cachedPods: readonly Pod[]): Promise<void> {
     const { client, clock } = this.#context;
     const { namespace, name, uid, resourceVersion, creationTimestamp } = owner.metadata;
-    if (clock.monotonicMs() > this.#guardUntilMs || Date.parse(creationTimestamp) > this.#electedAtWallMs) return;
+    const isCreatedAfterElection = Date.parse(creationTimestamp) > this.#electedAtWallMs;
+    if (clock.monotonicMs() > this.#guardUntilMs || isCreatedAfterElection) return;
+
     const labels = Object.entries(owner.spec.template.metadata?.labels ?? {});
     const labelSelector = labels.map(([key, value]) => `${key}=${value}`).join();
     const [current, pods] = await Promise.all([

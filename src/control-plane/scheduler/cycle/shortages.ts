@@ -28,22 +28,27 @@ const INSUFFICIENT = "Insufficient ";
 /** Returns a shortage for each reason that is about insufficient resources. */
 export function computeShortages(pod: PodInfo, node: NodeInfo, reasons: readonly string[]): readonly Shortage[] {
   return reasons.flatMap((reason) => {
-    if (reason === "Too many pods") return [describeShortage(reason, "pods", [1, node.pods.size, node.maxPods])];
+    if (reason === "Too many pods")
+      return [describeShortage(reason, "pods", { requested: 1, used: node.pods.size, capacity: node.maxPods })];
     if (!reason.startsWith(INSUFFICIENT)) return [];
     const resource = reason.slice(INSUFFICIENT.length);
-    const amountIn = (amounts: Amounts): number => getResourceAmount(amounts, resource);
-    // `requests.actual` excludes the defaults that scoring substitutes for missing requests.
-    return [describeShortage(reason, resource, [amountIn(pod.requests.actual), amountIn(node.requested), amountIn(node.allocatable)])];
+    // The defaults that scoring substitutes for missing requests do not count here.
+    const requested = getResourceAmount(pod.requests.actual, resource);
+    const used = getResourceAmount(node.requested, resource);
+    const capacity = getResourceAmount(node.allocatable, resource);
+    return [describeShortage(reason, resource, { requested, used, capacity })];
   });
 }
 
-function describeShortage(reason: string, resource: string, [requested, used, capacity]: readonly [number, number, number]): Shortage {
+function describeShortage(reason: string, resource: string, amounts: Record<"requested" | "used" | "capacity", number>): Shortage {
+  const { requested, used, capacity } = amounts;
   const freeAmount = Math.max(0, capacity - used);
   const isBytes = resource === "memory" || resource === "ephemeral-storage" || resource.startsWith("hugepages-");
   // CPU is counted in millicores.
   const exponent = resource === "cpu" ? -3 : 0;
   const format = (amount: number): string =>
     formatQuantity(quantityOf(amount, exponent, isBytes && amount % 1_024 === 0 ? "BinarySI" : "DecimalSI"));
+
   const [asked, free, allocatable] = [format(requested), format(freeAmount), format(capacity)];
   const text = `asks for ${asked}, has ${capacity === 0 ? "none" : `${free} free of ${allocatable}`}`;
   const missing = format(requested + used - capacity);

@@ -27,9 +27,7 @@ const getNestedObject = (object: JsonObject, path: string): JsonObject =>
  */
 export const noPrivileged: AdmissionPlugin = {
   name: "NoPrivileged",
-  // The plugin is called only for the requests that match this filter.
   concerns: matchResources(Object.keys(POD_SPEC_PATHS), { operations: ["CREATE", "UPDATE"], subresources: ["", "ephemeralcontainers"] }),
-  // `row` describes the requested resource: its group, plural name and kind.
   validate: ({ object, row }) => {
     const path = POD_SPEC_PATHS[`${row.group}/${row.resource}`];
     if (object === undefined || path === undefined) return;
@@ -37,6 +35,7 @@ export const noPrivileged: AdmissionPlugin = {
     const containers = CONTAINER_FIELDS.flatMap((field) =>
       listOf(spec, field).map((container, i) => ({ container, fieldPath: `${path}.${field}[${i}]` })),
     );
+
     const errors = containers
       .filter(({ container }) => getNestedObject(container, "securityContext")["privileged"] === true)
       .map(({ fieldPath }) => forbiddenField(`${fieldPath}.securityContext.privileged`, "disallowed by cluster policy"));
