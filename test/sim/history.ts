@@ -5,7 +5,7 @@ import type { Member, WatchEvent } from "../../src/store/etcd/api/index.js";
 import { AuthState } from "../../src/store/etcd/auth/index.js";
 import { applyEntriesOffline, type State } from "../../src/store/etcd/member/applier.js";
 import { ClusterMembers } from "../../src/store/etcd/member/index.js";
-import { localLimits } from "../../src/store/etcd/member/membership/cluster-version.js";
+import { localLimits } from "../../src/store/etcd/member/membership/cluster-limits.js";
 import { BOOTSTRAP_SNAPSHOT } from "../../src/store/etcd/member/start/startup-plan.js";
 import { createMvcc } from "../../src/store/mvcc/index.js";
 import type { Entry } from "../../src/store/raft/types.js";

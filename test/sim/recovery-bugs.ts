@@ -2,7 +2,7 @@ import { Bug, type Bytes } from "../../src/lib/base/index.js";
 import { BackendDamaged } from "../../src/store/backend/index.js";
 import { decideStart } from "../../src/store/etcd/decision/index.js";
 import type { MemberDeps } from "../../src/store/etcd/member/index.js";
-import { localLimits } from "../../src/store/etcd/member/membership/cluster-version.js";
+import { localLimits } from "../../src/store/etcd/member/membership/cluster-limits.js";
 import { createCore } from "../../src/store/raft/core.js";
 import { createRaft, type Raft, type RaftEvent } from "../../src/store/raft/index.js";
 import { FLOOR_CONTEXT_MIN } from "../../src/store/raft/limits.js";

@@ -44,7 +44,7 @@ export interface ResolvedOpenOptions {
 
 export const SINGLE_MEMBER_NAME = "embedded";
 const OPTIONS_PATH = "open: options";
-const { requireObject, flag: readBoolean, requireString: readString, optionsObject, withDefault, throwTypeError } = readers;
+const { requireObject, requireBoolean, requireString: readString, optionsObject, withDefault, throwTypeError } = readers;
 
 const readPath: readers.Validator<string> = (value, path) =>
   resolve(readString(value, path) || throwTypeError(path, "the path of a file", value));
@@ -75,14 +75,14 @@ const NEWER_FIELDS = {
   name: optional(readName),
   peers: optional(readPeers),
   tls: optional(optionsObject({ certFile: readPath, keyFile: readPath, trustedCaFile: readPath })),
-  join: withDefault(readBoolean, false),
+  join: withDefault(requireBoolean, false),
   history: optional((value, path) => parseDuration(readString(value, path)) || throwTypeError(path, 'a duration such as "1h"', value)),
   signal: readSignal,
 };
 /** Rejects unknown fields. */
 const readAllFields = optionsObject({ ...ORIGINAL_FIELDS, ...NEWER_FIELDS });
 /** Emits a process warning for each unknown field, and leaves it out of the result. */
-const readOriginalFields = readers.record(ORIGINAL_FIELDS);
+const readOriginalFields = readers.objectOf(ORIGINAL_FIELDS);
 type Options = ReturnType<typeof readAllFields>;
 
 /** If only `dataDir` and `listen` are used, an unknown field causes just a warning, as in earlier versions. */

@@ -82,7 +82,7 @@ export interface EmbeddedStore {
 }
 
 // Each of these readers takes an argument that may come from untyped JavaScript, and returns it with its type or throws a TypeError.
-const { bytes, callback, flag, listOf, record, throwTypeError, requireString } = readers;
+const { bytes, callback, requireBoolean, listOf, objectOf, throwTypeError, requireString } = readers;
 /** A starting member logs a warning if it has not reached a majority of its peers after this time. */
 const WAIT_WARNING_MS = 10_000;
 /** The longest time that `checkPeersAfterReplay` waits for the member to apply its Raft log. */
@@ -278,14 +278,16 @@ async function awaitMajority(master: RunningMaster, signal: AbortSignal | undefi
   signal?.throwIfAborted();
 }
 
-const readRemoteOptions = record({
+const readRemoteOptions = objectOf({
   endpoints: (value, path) => {
     const endpoints = listOf(requireString)(value, path);
     return endpoints.length > 0 ? endpoints : throwTypeError(`${path}.length`, "1 or more", 0);
   },
-  tls: optional(record({ ca: optional(bytes), cert: optional(bytes), key: optional(bytes), insecureSkipVerify: optional(flag) })),
-  user: optional(record({ name: requireString, password: requireString })),
-  ignoreProxy: optional(flag),
+  tls: optional(
+    objectOf({ ca: optional(bytes), cert: optional(bytes), key: optional(bytes), insecureSkipVerify: optional(requireBoolean) }),
+  ),
+  user: optional(objectOf({ name: requireString, password: requireString })),
+  ignoreProxy: optional(requireBoolean),
   nowMs: optional(callback<() => number>),
 }) as readers.Validator<RemoteOptions>;
 

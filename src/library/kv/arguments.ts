@@ -5,10 +5,9 @@ import { LOCK_TTL_SECONDS, TTL_SECONDS_MAX } from "./limits.js";
 
 // Validates the arguments of the `trimast/kv` handle's methods, which may come from untyped JavaScript. A `Validator<T>` takes a value
 // and its path for error messages, such as "options.ttl", and returns the parsed value or throws a TypeError. A validator is also called
-// a reader, because it parses the value. The basic ones come from the namespace `readers`: `flag` accepts a boolean, `requireString` a string, and
-// `bytes` a string or a byte array. `throwTypeError` takes the path, a description of the expected value, and the actual value.
+// a reader, because it parses the value.
 
-const { bytes, requireObject, flag, optionsObject, withDefault, throwTypeError, requireString } = readers;
+const { bytes, requireObject, requireBoolean, optionsObject, withDefault, throwTypeError, requireString } = readers;
 type Validator<T> = readers.Validator<T>;
 export const optional = <T>(read: Validator<T>): Validator<T | undefined> => withDefault(read, undefined);
 
@@ -39,7 +38,7 @@ export const readTtl: Validator<number> = (value, path) => {
 
 // Each of the following constants validates the option of the same name.
 const signal = readSignal;
-const prefix = withDefault(flag, false);
+const prefix = withDefault(requireBoolean, false);
 const ifRevision = optional(atLeast(0));
 /**
  * `ifHeld` makes a write succeed only while the caller still holds a lock, or is still the leader of an election. `key` is the key of that
@@ -72,5 +71,5 @@ export const readPutOptions = rejectingUndefinedConditions(optionsObject({ ifRev
 export const readUpdateOptions = rejectingUndefinedConditions(optionsObject({ ifHeld, lease, signal }));
 export const readDeleteOptions = rejectingUndefinedConditions(optionsObject({ prefix, ifRevision, ifHeld, signal }));
 /** `initial` makes the watch report the existing keys first. `after` is the revision after which the watch starts. */
-export const readWatchOptions = optionsObject({ prefix, initial: withDefault(flag, false), after: optional(atLeast(0)), signal });
+export const readWatchOptions = optionsObject({ prefix, initial: withDefault(requireBoolean, false), after: optional(atLeast(0)), signal });
 export const readLockOptions = optionsObject({ ttl: withDefault(readTtl, LOCK_TTL_SECONDS), signal });

@@ -44,26 +44,31 @@ interface CopyPaths {
 const joinBoth = ({ from, to }: CopyPaths, name: string): CopyPaths => ({ from: join(from, name), to: join(to, name) });
 const readIfPresent = (path: string): Promise<Buffer | undefined> => ignoreMissingFile(path, "read", () => readFile(path));
 const copy = ({ from, to }: CopyPaths): Promise<void> => withDiskErrors(to, "copy to", () => copyFile(from, to));
-/** Links are safe: LevelDB never writes to a finished table, and deleting one only deletes the link. Windows allows links only to administrators. */
-const linkOrCopy =
-  process.platform === "win32" ? copy : ({ from, to }: CopyPaths): Promise<void> => withDiskErrors(to, "link", () => symlink(from, to));
+const link = ({ from, to }: CopyPaths): Promise<void> => withDiskErrors(to, "link", () => symlink(from, to));
+/** Windows allows symbolic links only to administrators. */
+const linkOrCopy = process.platform === "win32" ? copy : link;
 
 async function copyBackend(backend: CopyPaths): Promise<void> {
   const { from } = backend;
-  // The backend's own CURRENT file names its active LevelDB database, which is called a generation.
+  // The backend's directory holds numbered LevelDB databases (generations), and its CURRENT file names the active one.
   const current = await retryOnceIfDamaged(async () => parseCurrent(await readIfPresent(join(from, CURRENT)), from));
-  if (current === undefined) return assertNoOrphanedDatabase((await ignoreMissingFile(from, "list", () => readdir(from))) ?? [], from);
-  // The marker file records whether the last shutdown was clean.
-  const marker = joinBoth(backend, MARKER_FILE);
-  const lastShutdown = parseMarker(await readIfPresent(marker.from));
+  if (current === undefined) {
+    const names = await ignoreMissingFile(from, "list", () => readdir(from));
+    return assertNoOrphanedDatabase(names ?? [], from);
+  }
+
+  const shutdownMarker = joinBoth(backend, MARKER_FILE);
+  const lastShutdown = parseMarker(await readIfPresent(shutdownMarker.from));
   const database = joinBoth(backend, generationName(current.generation));
   const files = await inspectDatabase(database.from, { ...chooseInspection(current, lastShutdown), verifyAllBlocks: true });
+
   await copy(joinBoth(backend, CURRENT));
   // After an unclean shutdown the copy may end in a torn record. Mark it as "killed", which tolerates that without
   // verifying all blocks again.
-  if (lastShutdown !== "clean") await withDiskErrors(marker.to, "write", () => writeFile(marker.to, MARKER_TEXT.killed));
+  if (lastShutdown !== "clean") await withDiskErrors(shutdownMarker.to, "write", () => writeFile(shutdownMarker.to, MARKER_TEXT.killed));
+
   await withDiskErrors(database.to, "mkdir", () => mkdir(database.to));
-  // The files other than tables are LevelDB's CURRENT, MANIFEST and logs. LevelDB may write to them, so they must be copied.
-  for (const name of files.others) await copy(joinBoth(database, name));
+  for (const name of files.mutableFiles) await copy(joinBoth(database, name));
+  // Links are safe for tables: LevelDB never writes to a finished table, and deleting one only deletes the link.
   for (const name of files.tables) await linkOrCopy(joinBoth(database, name));
 }

@@ -90,18 +90,34 @@ function parseIoError(message: string): { readonly path: string | undefined; rea
  */
 export function translateLevelError(error: unknown, location: string, operation: "open" | "read" | "checkpoint"): unknown {
   if (error instanceof BackendDamaged || error instanceof DiskError) return error;
-  // abstract-level wraps LevelDB's error.
+
+  const { code, message = "", syscall, path: syscallPath } = findRootCause(error);
+  const options = { cause: error };
+  const isNodeSystemError = code !== undefined && syscall !== undefined;
+  if (isNodeSystemError) return new DiskError(code, syscallPath ?? location, operation, options);
+
+  // The message is checked as well as the code, because the binding's `getSync` throws some errors without a code.
+  const isCorruption = code === "LEVEL_CORRUPTION" || message.startsWith("Corruption");
+  if (isCorruption) return new BackendDamaged(`${location}: ${message}`, options);
+  const isIoError = operation === "open" || code === "LEVEL_IO_ERROR" || message.startsWith("IO error");
+  if (!isIoError) return error;
+
+  const { path = location, text } = parseIoError(message);
+  const errno = inferErrno(text, code);
+  if (errno === undefined) return new DiskError("EIO", path, `${operation} (${text})`, options);
+  if (errno === "ENOENT" && path.endsWith(".ldb")) return new BackendDamaged(`${path} is missing`, options);
+  return new DiskError(errno, path, operation, options);
+}
+
+/** The abstract-level package wraps LevelDB's errors in its own. */
+function findRootCause(error: unknown): ErrorFields {
   let inner = error as ErrorFields;
   while (inner.cause !== undefined) inner = inner.cause as ErrorFields;
-  const { code, message = "" } = inner;
-  const options = { cause: error };
-  if (code !== undefined && inner.syscall !== undefined) return new DiskError(code, inner.path ?? location, operation, options);
-  // getSync reports some failures by their text alone.
-  if (code === "LEVEL_CORRUPTION" || message.startsWith("Corruption")) return new BackendDamaged(`${location}: ${message}`, options);
-  if (operation !== "open" && code !== "LEVEL_IO_ERROR" && !message.startsWith("IO error")) return error;
-  const { path = location, text } = parseIoError(message);
-  // LevelDB also reports LEVEL_LOCKED if the file system does not support locks, so the error text takes precedence.
-  const errno = ERRNO_TEXTS.find(([errnoText]) => text.includes(errnoText))?.[1] ?? (code === "LEVEL_LOCKED" ? "EBUSY" : undefined);
-  if (errno === "ENOENT" && path.endsWith(".ldb")) return new BackendDamaged(`${path} is missing`, options);
-  return new DiskError(errno ?? "EIO", path, errno === undefined ? `${operation} (${text})` : operation, options);
+  return inner;
+}
+
+/** The text takes precedence over the code, because LevelDB also reports LEVEL_LOCKED if the file system does not support locks. */
+function inferErrno(text: string, levelCode: string | undefined): string | undefined {
+  for (const [errnoText, errno] of ERRNO_TEXTS) if (text.includes(errnoText)) return errno;
+  return levelCode === "LEVEL_LOCKED" ? "EBUSY" : undefined;
 }

@@ -3,10 +3,10 @@ import type { Disk } from "../../lib/host/index.js";
 import { BackendDamaged, BackendTooNew } from "./types.js";
 
 /**
- * Format 1 stored one pair per key. `barring` has the same layout as `packs`: its higher number locks out releases that would misread the
- * member's state.
+ * Format 1 stored one pair per key. `locksOutOlderReleases` has the same layout as `packs`: its higher number locks out releases that
+ * would misread the member's state.
  */
-export const FORMAT = { packs: 2, barring: 3 } as const;
+export const FORMAT = { packs: 2, locksOutOlderReleases: 3 } as const;
 export const CURRENT = "CURRENT";
 
 /** The current generation. `used`: it has contained a checkpoint, so finding none in it is damage. */
@@ -41,9 +41,9 @@ export function parseCurrent(bytes: Bytes | undefined, nativeDirectory: string):
   }
   const [what, version, name, state] = text.split(" ");
   if (what !== "trimast-backend") throw new BackendDamaged(`${path} is not a backend's`);
-  if (Number(version) > FORMAT.barring) {
+  if (Number(version) > FORMAT.locksOutOlderReleases) {
     throw new BackendTooNew(
-      `${path} has backend format ${version}, this program reads up to ${FORMAT.barring}: use the version that wrote it`,
+      `${path} has backend format ${version}, this program reads up to ${FORMAT.locksOutOlderReleases}: use the version that wrote it`,
     );
   }
   const generation = generationOf(name ?? "");

@@ -168,17 +168,17 @@ export class LevelBackend implements Backend {
 
   async #write(layer: PackLayer, meta: CheckpointMeta): Promise<void> {
     const format = this.#formatFor(meta);
-    const raisesBar = format === FORMAT.barring && this.#current.format < format;
+    const raisesBar = format === FORMAT.locksOutOlderReleases && this.#current.format < format;
     if (raisesBar) await this.#setCurrent({ ...this.#current, format });
     await this.#generation.write(layer.settle(), meta);
     this.#overlay.drop(layer);
     await this.#markReadable();
-    // Write CURRENT at most once per checkpoint. The barring format already implies that the database exists, so `used` can wait.
+    // Write CURRENT at most once per checkpoint. The raised format already implies that the database exists, so `used` can wait.
     if (!this.#current.used && !raisesBar) await this.#setCurrent({ ...this.#current, used: true, format });
   }
 
   #formatFor(meta: CheckpointMeta): number {
-    return Math.max(this.#current.format, meta.barsOlderReleases === true ? FORMAT.barring : FORMAT.packs);
+    return Math.max(this.#current.format, meta.barsOlderReleases === true ? FORMAT.locksOutOlderReleases : FORMAT.packs);
   }
 
   async #createSuccessor(): Promise<Successor> {

@@ -11,15 +11,11 @@ import { CACHE_BYTES } from "./limits.js";
 import { RunningMarker, type ShutdownKind } from "./marker.js";
 import { BackendDamaged, type BackendOptions } from "./types.js";
 
-// Opens a member's LevelDB backend. Its directory holds numbered LevelDB databases ("generations"), and a CURRENT file
-// that points to the active one. Installing a snapshot creates a new generation. A backend in an older format is
-// migrated to the packed format, which stores several records in each LevelDB value (a "pack").
+// Opens the LevelDB backend, to which a member writes checkpoints of its applied state. The backend's directory contains:
 //
-// A checkpoint is the member's applied state, as it was last written to the database. The `used` flag in CURRENT is set once the active
-// generation has held a checkpoint.
-//
-// `directory` is the backend's path within the `Disk` abstraction, and `nativeDirectory` is the same directory as a path for the native
-// LevelDB library.
+//   gen-1, gen-2, ...   Generations of the LevelDB database. Installing a snapshot creates a new one.
+//   CURRENT             The number and format of the active generation, and whether it has ever been used for a checkpoint.
+//   RUNNING             A marker that tells the next startup how this process ended.
 
 /**
  * Opens the backend in `directory`, creating it when there is none. The files are inspected before anything is written.
@@ -28,38 +24,40 @@ import { BackendDamaged, type BackendOptions } from "./types.js";
 export async function openLevelBackend(backendOptions: BackendOptions): Promise<LevelBackend> {
   const options = { ...backendOptions, cacheBytes: backendOptions.cacheBytes ?? CACHE_BYTES };
   const { disk, directory, nativeDirectory, log } = options;
-  const stored = await retryOnceIfDamaged(async () => parseCurrent(await disk.readFile(`${directory}/${CURRENT}`), nativeDirectory));
-  const current = stored ?? (await createCurrent(options));
+  const current = (await readCurrent(options)) ?? (await createCurrent(options));
   const marker = new RunningMarker(disk, directory);
   const lastShutdown = await marker.read();
   if (lastShutdown !== "clean") log.warn("backend was not closed cleanly, verifying all records", {});
+
   const location = join(nativeDirectory, generationName(current.generation));
   const inspection = chooseInspection(current, lastShutdown);
   await inspectDatabase(location, inspection);
-  // The marker file tells the next startup how this process ended. The value "suspect" makes it verify every block, in case this
-  // process dies while it opens the database. Writing the marker also syncs the directory, which makes CURRENT durable before the
-  // other generations are deleted.
+
+  // If this process dies while it opens the database, the next startup must suspect corruption and verify every block.
+  // This write also syncs the directory, which makes CURRENT durable before the other generations are deleted.
   await marker.write("suspect");
-  // A backend that has never held a checkpoint is empty, so it needs no migration.
+
+  // The oldest format does not yet pack several records into each LevelDB value. An unused backend has no records to migrate.
   const needsMigration = current.format < FORMAT.packs && current.used;
-  let opened: { close(): Promise<void> } | undefined;
+  let closeOnFailure: { close(): Promise<void> } | undefined;
   try {
     const generation = await Generation.open(location, {
       ...options,
-      mayCreate: inspection.expects === "nothing",
+      mayCreate: inspection.mustContain === "nothing",
       unpacked: needsMigration,
     });
-    opened = generation;
-    // `generation.meta` is the metadata of the checkpoint that was found in the database, such as its applied index.
-    if (current.used && generation.meta === undefined) throw new BackendDamaged(`${location} has lost its checkpoint`);
+    closeOnFailure = generation;
+    const hasCheckpoint = generation.meta !== undefined;
+    if (current.used && !hasCheckpoint) throw new BackendDamaged(`${location} has lost its checkpoint`);
+
     const backend = new LevelBackend(options, { marker, current, generation });
-    opened = backend;
+    closeOnFailure = backend;
     await removeStaleGenerations(disk, directory, current);
     if (needsMigration) await migrateToPacks(backend, log);
     return backend;
   } catch (error) {
     try {
-      await opened?.close();
+      await closeOnFailure?.close();
       // Only corruption calls for a full verification at the next startup. After any other error, restore the previous marker.
       await marker.write(error instanceof BackendDamaged ? "suspect" : lastShutdown);
     } catch (closeError) {
@@ -69,17 +67,20 @@ export async function openLevelBackend(backendOptions: BackendOptions): Promise<
   }
 }
 
-/** Decides how thoroughly the files are checked, and what must exist on disk: "nothing" yet, a "database", or also a "checkpoint" in it. */
+/** Decides how thoroughly the files are checked. */
 export function chooseInspection(current: Current, lastShutdown: ShutdownKind): InspectOptions {
-  // FORMAT.barring has the same layout as FORMAT.packs, but its higher number bars older Trimast releases, which would misread the
-  // member's state, from opening the backend. That number is only written to CURRENT while a database is open, so the database must
-  // then exist even if it has no checkpoint yet.
-  const expectedIfUnused = current.format >= FORMAT.barring ? "database" : "nothing";
   return {
-    expects: current.used ? "checkpoint" : expectedIfUnused,
+    mustContain: requiredContents(current),
     wasClosedCleanly: lastShutdown === "clean",
     verifyAllBlocks: lastShutdown === "suspect",
   };
+}
+
+function requiredContents(current: Current): InspectOptions["mustContain"] {
+  if (current.used) return "checkpoint";
+  // A backend is only ever raised to this format while its database is open, so the database must exist.
+  if (current.format >= FORMAT.locksOutOlderReleases) return "database";
+  return "nothing";
 }
 
 /** CURRENT is created before the first database. A directory with a database but no CURRENT is not Trimast's, or has lost the file. */
@@ -87,6 +88,10 @@ export function assertNoOrphanedDatabase(names: readonly string[], nativeDirecto
   if (names.some((name) => generationOf(name) !== undefined)) {
     throw new BackendDamaged(`${nativeDirectory} holds a database, but the file ${CURRENT}, which names the active one, is missing`);
   }
+}
+
+function readCurrent({ disk, directory, nativeDirectory }: BackendOptions): Promise<Current | undefined> {
+  return retryOnceIfDamaged(async () => parseCurrent(await disk.readFile(`${directory}/${CURRENT}`), nativeDirectory));
 }
 
 async function createCurrent({ disk, directory, nativeDirectory }: BackendOptions): Promise<Current> {

@@ -20,7 +20,6 @@ export class DeferredRange implements RangeResult {
     // A revision above the current one is the running transaction's own. The read then sees the writes that the transaction has
     // made so far, but not its later ones.
     const visibleWrites = revision > store.current ? store.pendingWriteCount : undefined;
-    // `readRangeInSteps` reads the keys incrementally, and yields whenever the `WorkMeter` has counted enough work for one step.
     this.steps = () => readRangeInSteps(store, request, revision, new WorkMeter(LONG_RANGE_WORK_PER_STEP), visibleWrites);
   }
   get #materialized(): RangeResult {

@@ -7,13 +7,19 @@ import { type Ordering, sortedIndexes } from "./sort.js";
 import type { Store } from "./store.js";
 import { hasRevisionFilters, isDefaultOrder, isSorted, keySpan } from "./validate.js";
 
-// Reads a key range in steps, so that a large read does not block the member's event loop. The read is a generator (`Steps`), and a
-// WorkMeter holds the budget of one step: `meter.spend(cost)` returns true when that budget is used up, and the generator then yields.
+// Reads a key range in steps, so that a large read does not block the member's event loop. Each loop charges its work to a meter, and
+// yields when the budget of one step is spent.
 //
-// In the in-memory index, a "slot" is a number that identifies a key. The revision log has one record for each write, and a position
-// (`pos`) identifies such a record. As in etcd, a revision has a main number, and a sub number for each write of its transaction.
+// The read works on the in-memory index, where each key has a numbered slot in the key table, and each write has a position in the
+// revision log. It collects the slots in the range, filters and sorts them, and only then loads the records that it returns.
 
+/** As in etcd, the writes of one transaction share a main revision, and are numbered by sub revisions. */
 const ALL_SUB_REVISIONS = Number.POSITIVE_INFINITY;
+
+/** The cost of reading a key's data from the index alone, in the units of the WorkMeter. */
+const INDEX_READ_WORK = RECORD_WORK / 8;
+/** The base cost of comparing two values. It is higher than for two numbers, because Buffer.compare calls into Node's native code. */
+const COMPARE_BYTES_WORK = 4;
 
 /**
  * Reads a range at `revision`, seeing only the first `visibleSubRevisions` writes of that revision. Commands may be
@@ -28,7 +34,7 @@ export function* readRangeInSteps(
 ): Steps<RangeResult> {
   const span = keySpan(request);
   if (span.kind === "point") return pointRange(store, request, revision);
-  const steps = new RangeReader(store, request, { revision, visibleSubRevisions }, meter).result(span.from, span.to);
+  const steps = new RangeReader(store, request, { revision, visibleSubRevisions }, meter).read(span.from, span.to);
   // A read that sees only some writes of its revision also needs the state before that revision.
   const oldestNeeded = visibleSubRevisions === ALL_SUB_REVISIONS ? revision : revision - 1;
   for (;;) {
@@ -51,6 +57,8 @@ interface ReadView {
   readonly visibleSubRevisions: number;
 }
 
+type ScanOutcome = { readonly kind: "endOfRange" } | { readonly kind: "stopped" | "budgetSpent"; readonly resumeKey: string };
+
 /**
  * One running range read. Between steps it keeps slots and never positions: compaction moves records, but a key that
  * exists at a readable revision keeps its slot.
@@ -70,20 +78,27 @@ class RangeReader {
     this.#meter = meter;
   }
 
-  /** Filters and sorts slots, and reads the values of the returned ones only. */
-  *result(from: string, to: string | undefined): Steps<RangeResult> {
+  *read(from: string, to: string | undefined): Steps<RangeResult> {
     const request = this.#request;
     if (request.countOnly) return { kind: "range", kvs: NO_KVS, more: false, count: yield* this.#count(from, to) };
+
     const limit = request.limit > 0 ? request.limit : Number.POSITIVE_INFINITY;
-    // Even with a sort target, if no order is given, etcd takes the first limit + 1 keys in key order and sorts only those.
-    const slotsMax = isDefaultOrder(request) && !hasRevisionFilters(request) ? limit + 1 : Number.POSITIVE_INFINITY;
+    // One key beyond the limit shows whether there are more. Like etcd, this also stops early if there is a sort target but no sort order.
+    const canStopEarly = isDefaultOrder(request) && !hasRevisionFilters(request);
+    const slotsMax = canStopEarly ? limit + 1 : Number.POSITIVE_INFINITY;
     let slots: number[] = [];
-    const resumeKey = yield* this.#scan(from, to, (slot) => slots.push(slot) < slotsMax);
-    const count = slots.length + (resumeKey === undefined ? 0 : yield* this.#count(resumeKey, to));
+    const resumeKey = yield* this.#scan(from, to, (slot) => {
+      slots.push(slot);
+      return slots.length < slotsMax;
+    });
+    const unscannedCount = resumeKey === undefined ? 0 : yield* this.#count(resumeKey, to);
+    const count = slots.length + unscannedCount;
+
     if (hasRevisionFilters(request)) slots = yield* this.#filter(slots);
     if (isSorted(request)) slots = yield* this.#sort(slots);
     const more = slots.length > limit;
     if (more) slots.length = limit;
+
     const readsRecords = !request.keysOnly || request.sortTarget === "value";
     const kvs = yield* this.#readEach<KeyValue>(slots, readsRecords, (pos) => buildKeyValue(this.#store, request, pos));
     return { kind: "range", kvs, more, count };
@@ -94,34 +109,44 @@ class RangeReader {
     const { table, log } = this.#store;
     // Start at the key's newest record, and go back through its older ones.
     let pos = table.head[slot] as number;
-    while (
-      pos !== NONE &&
-      (log.main(pos) > this.#revision || (log.main(pos) === this.#revision && log.sub(pos) >= this.#visibleSubRevisions))
-    )
-      pos = log.older(pos);
+    while (pos !== NONE && this.#isTooNew(pos)) pos = log.older(pos);
     return pos === NONE || log.isTombstone(pos) ? NONE : pos;
   }
 
+  #isTooNew(pos: number): boolean {
+    const { log } = this.#store;
+    const mainRevision = log.main(pos);
+    return mainRevision === this.#revision ? log.sub(pos) >= this.#visibleSubRevisions : mainRevision > this.#revision;
+  }
+
   /** Visits the keys that exist at the revision until `visit` returns false. If it was stopped, returns the key at which to continue. */
-  *#scan(start: string, to: string | undefined, visit: (slot: number) => boolean): Steps<string | undefined> {
-    const store = this.#store;
-    const state = { wantsMore: true, resumeKey: start as string | undefined };
-    for (let from = start; ; from = state.resumeKey) {
-      state.resumeKey = undefined as string | undefined;
-      store.tree.scan(from, to, (slot) => {
-        if (this.#visiblePosition(slot) !== NONE) state.wantsMore = visit(slot);
-        // Appending a zero byte gives the smallest key that sorts after this one.
-        if (this.#meter.spend(1) || !state.wantsMore) state.resumeKey = `${store.table.keys[slot]}\0`;
-        return state.resumeKey === undefined;
-      });
-      if (state.resumeKey === undefined || !state.wantsMore) return state.resumeKey;
+  *#scan(from: string, to: string | undefined, visit: (slot: number) => boolean): Steps<string | undefined> {
+    let step = this.#scanOneStep(from, to, visit);
+    while (step.kind === "budgetSpent") {
       yield;
+      step = this.#scanOneStep(step.resumeKey, to, visit);
     }
+    return step.kind === "stopped" ? step.resumeKey : undefined;
+  }
+
+  #scanOneStep(from: string, to: string | undefined, visit: (slot: number) => boolean): ScanOutcome {
+    const { tree, table } = this.#store;
+    let outcome: ScanOutcome = { kind: "endOfRange" };
+    tree.scan(from, to, (slot) => {
+      const keyExists = this.#visiblePosition(slot) !== NONE;
+      const wantsMore = keyExists ? visit(slot) : true;
+      const isBudgetSpent = this.#meter.spend(1);
+      if (wantsMore && !isBudgetSpent) return true;
+
+      // Appending a zero byte gives the smallest key that sorts after this one.
+      outcome = { kind: wantsMore ? "budgetSpent" : "stopped", resumeKey: `${table.keys[slot]}\0` };
+      return false;
+    });
+    return outcome;
   }
 
   *#count(from: string, to: string | undefined): Steps<number> {
-    // `tryQuickCount` avoids a scan: it takes the current number of keys, and adjusts it for the keys that were created or deleted
-    // after the revision. It returns undefined if there have been too many writes since then.
+    // Unless there have been many writes since the revision, the index can count the keys without a scan.
     const quickCount = this.#visibleSubRevisions === ALL_SUB_REVISIONS ? tryQuickCount(this.#store, from, to, this.#revision) : undefined;
     if (quickCount !== undefined) return quickCount;
     let count = 0;
@@ -143,6 +168,7 @@ class RangeReader {
     }
     return chosen;
   }
+
   /**
    * True for a read of a past revision. It must load records to get their revisions, because the index holds only the
    * newest ones.
@@ -163,6 +189,7 @@ class RangeReader {
     }
     return sorted;
   }
+
   *#createOrdering(slots: readonly number[]): Steps<Ordering> {
     const store = this.#store;
     const { sortTarget, sortOrder } = this.#request;
@@ -173,14 +200,14 @@ class RangeReader {
         bytes += store.log.bytes(pos);
         return store.keyValueAt(pos).value;
       });
-      const comparisonCost = COMPARE_BYTES_WORK + bytes / Math.max(1, slots.length) / BYTES_PER_WORK;
-      // `work` is the cost of one comparison, which is charged to the meter during the sort.
-      return { work: comparisonCost, compare: (a, b) => sign * Buffer.compare(values[a] as Bytes, values[b] as Bytes) };
+      const averageBytes = bytes / Math.max(1, slots.length);
+      const comparisonCost = COMPARE_BYTES_WORK + averageBytes / BYTES_PER_WORK;
+      return { comparisonCost, compare: (a, b) => sign * Buffer.compare(values[a] as Bytes, values[b] as Bytes) };
     }
     const revisionField = sortTarget === "create" ? "createRevision" : "modRevision";
     const field = sortTarget === "version" ? "version" : revisionField;
     const numbers = yield* this.#readEach(slots, this.#isHistorical, (pos) => revisionsOf(store, pos)[field]);
-    return { work: 1, compare: (a, b) => sign * ((numbers[a] as number) - (numbers[b] as number)) };
+    return { comparisonCost: 1, compare: (a, b) => sign * ((numbers[a] as number) - (numbers[b] as number)) };
   }
 
   /**
@@ -197,20 +224,17 @@ class RangeReader {
       const slot = slots[index] as number;
       const pos = this.#visiblePosition(slot);
       results[index] = read(pos);
-      if (this.#meter.spend(readsRecords || store.table.head[slot] !== pos ? recordReadCost(store, pos) : INDEX_READ_WORK)) yield;
+      const isServedByIndex = !readsRecords && store.table.head[slot] === pos;
+      if (this.#meter.spend(isServedByIndex ? INDEX_READ_WORK : recordReadCost(store, pos))) yield;
     }
     return results;
   }
+
   *#sortByWriteOrder(slots: readonly number[]): Steps<Uint32Array> {
     // Sorting by position approximates the write order. The in-memory revision log is allocated in blocks of thousands of records,
     // and within each block, positions increase with the revision.
     const positions = yield* this.#readEach(slots, /* readsRecords */ false, (pos) => pos);
     const compare = (a: number, b: number): number => (positions[a] as number) - (positions[b] as number);
-    return yield* sortedIndexes(slots.length, { work: 1, compare }, this.#meter);
+    return yield* sortedIndexes(slots.length, { comparisonCost: 1, compare }, this.#meter);
   }
 }
-
-/** The cost of reading a key's data from the index alone, in the units of the WorkMeter. */
-const INDEX_READ_WORK = RECORD_WORK / 8;
-/** The base cost of comparing two values. It is higher than for two numbers, because Buffer.compare calls into Node's native code. */
-const COMPARE_BYTES_WORK = 4;

@@ -5,15 +5,17 @@ import { encodeRecord, IndexKeyValue } from "./record.js";
 import type { Store } from "./store.js";
 import { hasRevisionFilters } from "./validate.js";
 
-/** Helpers that short and long ranges share: reading single keys, and counting from the index. */
+// Helpers for range reads, which work on the in-memory index. There, each key has a numbered slot in the key table, and each write has a
+// position (`pos`) in the revision log. Values are not in the index: they are in the records that the backend stores.
 
 export const NO_KVS: readonly KeyValue[] = [];
 
 export const recordReadCost = (store: Store, pos: number): number => RECORD_WORK + store.log.bytes(pos) / BYTES_PER_WORK;
 
-export function pointRange(store: Store, request: RangeRequest, at: number): RangeResult {
+/** Serves a range request for a single key. */
+export function pointRange(store: Store, request: RangeRequest, revision: number): RangeResult {
   const slot = store.table.find(request.key);
-  const pos = slot === NONE ? NONE : store.posAt(slot, at);
+  const pos = slot === NONE ? NONE : store.posAt(slot, revision);
   if (pos === NONE) return { kind: "range", kvs: NO_KVS, more: false, count: 0 };
   if (request.countOnly) return { kind: "range", kvs: NO_KVS, more: false, count: 1 };
   if (hasRevisionFilters(request) && !passesRevisionFilters(request, revisionsOf(store, pos)))
@@ -22,25 +24,39 @@ export function pointRange(store: Store, request: RangeRequest, at: number): Ran
 }
 
 /**
- * Counts the keys that existed at a revision, by correcting the current count with the records since. Each page of a long list counts all
- * remaining keys, so this must be cheap. Returns undefined if it would take more than one step, or more than visiting each key.
+ * Counts the keys that existed at a revision without visiting them: it takes the current count, and undoes the creations and deletions
+ * since then. Each page of a long list counts all remaining keys, so this must be cheap.
+ *
+ * Returns undefined if there have been so many writes that this would block the event loop, or be slower than visiting the keys.
  */
-export function tryQuickCount(store: Store, from: string, to: string | undefined, at: number): number | undefined {
+export function tryQuickCount(store: Store, from: string, to: string | undefined, revision: number): number | undefined {
   const { log, table, tree } = store;
   let count = tree.countLive(from, to);
-  if (at >= store.readRevision) return count;
-  if (store.readRevision - at > Math.min(count, READ_STEP_WORK)) return undefined;
-  let left = READ_STEP_WORK;
-  log.walk(at + 1, 0, (pos) => {
-    if (--left < 0) return false;
-    const [older, slot] = [log.older(pos), log.slot(pos)];
-    // Only a key's first record since then counts.
-    if (older !== NONE && log.main(older) > at) return true;
+  const revisionsSince = store.readRevision - revision;
+  if (revisionsSince <= 0) return count;
+  if (revisionsSince > Math.min(count, READ_STEP_WORK)) return undefined;
+
+  let visitedWrites = 0;
+  log.walk(revision + 1, 0, (pos) => {
+    visitedWrites++;
+    if (visitedWrites > READ_STEP_WORK) return false;
+
+    const previousWrite = log.older(pos);
+    const wasKeyAlreadyVisited = previousWrite !== NONE && log.main(previousWrite) > revision;
+    if (wasKeyAlreadyVisited) return true;
+
+    const slot = log.slot(pos);
     const key = table.keys[slot] as string;
-    if (key >= from && (to === undefined || key < to)) count += Number(store.posAt(slot, at) !== NONE) - Number(store.isLive(slot));
+    const isInRange = key >= from && (to === undefined || key < to);
+    if (!isInRange) return true;
+
+    const existedThen = store.posAt(slot, revision) !== NONE;
+    const existsNow = store.isLive(slot);
+    if (existedThen && !existsNow) count++;
+    if (existsNow && !existedThen) count--;
     return true;
   });
-  return left < 0 ? undefined : count;
+  return visitedWrites > READ_STEP_WORK ? undefined : count;
 }
 
 interface Revisions {
@@ -48,11 +64,13 @@ interface Revisions {
   readonly modRevision: number;
   readonly version: number;
 }
-/** Revisions from the index for a key's newest record, otherwise from the stored record. */
+
+/** The index has these numbers only for a key's newest write. For an older one, the record is loaded. */
 export function revisionsOf(store: Store, pos: number): Revisions {
   const { table, log } = store;
   const slot = log.slot(pos);
-  if (table.head[slot] !== pos) return store.keyValueAt(pos);
+  const isNewestWrite = table.head[slot] === pos;
+  if (!isNewestWrite) return store.keyValueAt(pos);
   return {
     createRevision: table.createRevision[slot] as number,
     modRevision: log.main(pos),
@@ -69,10 +87,11 @@ export function passesRevisionFilters(request: RangeRequest, kv: Revisions): boo
 
 export function buildKeyValue(store: Store, request: RangeRequest, pos: number): KeyValue {
   if (!request.keysOnly) return store.keyValueAt(pos);
+  // etcd has a quirk: a keys_only result includes the lease only if it is sorted by value, because the record is then loaded anyway.
   if (request.sortTarget === "value") return withoutValue(store.keyValueAt(pos));
   return new IndexKeyValue(store.table.keys[store.log.slot(pos)] as string, revisionsOf(store, pos));
 }
-/** A sort by value reads the record, and then etcd returns its lease too (a quirk of keys_only). */
+
 function withoutValue(kv: KeyValue): KeyValue {
   const { key, createRevision, modRevision, version, lease } = kv;
   const bare = { key, createRevision, modRevision, version, lease, value: kv.value.subarray(0, 0) };

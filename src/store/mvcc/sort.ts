@@ -7,16 +7,20 @@ export interface Ordering {
   /** Compares the two elements that have these indexes. */
   compare(a: number, b: number): number;
   /** An upper bound for the cost of one comparison, in the units of the WorkMeter. Comparing two numbers costs 1. */
-  readonly work: number;
+  readonly comparisonCost: number;
 }
 
 /** Returns the indexes 0 .. length - 1 in stable sorted order. It is a merge sort, because the built-in sort cannot pause. */
 export function* sortedIndexes(length: number, ordering: Ordering, meter: WorkMeter): Steps<Uint32Array> {
   const merge = new MergeSortState(length, ordering);
-  const batchSize = Math.ceil(BATCH_WORK / ordering.work);
-  while (!merge.isDone) if (meter.spend(merge.advance(batchSize) * ordering.work)) yield;
+  const batchSize = Math.ceil(BATCH_WORK / ordering.comparisonCost);
+  while (!merge.isDone) {
+    const mergedCount = merge.advance(batchSize);
+    if (meter.spend(mergedCount * ordering.comparisonCost)) yield;
+  }
   return merge.source;
 }
+
 /** The amount of work between two checks of the meter. */
 const BATCH_WORK = 1_024;
 

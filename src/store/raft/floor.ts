@@ -4,17 +4,16 @@ import type { State } from "./state.js";
 import type { Floor, LogPosition, Message, Objection } from "./types.js";
 
 /**
- * A member that lost the tail of its log may have acknowledged entries that it no longer has. Its vote then no longer
- * proves that a candidate has all committed entries. To stay safe, it records a floor: an upper bound on the log
- * position that it may have acknowledged. Until its own log reaches the floor again, it attaches an objection to its
- * vote for any candidate whose log ends below the floor. A vote with an objection does not count toward a majority. It helps the
- * candidate only if all voters grant their votes (see `tallyVotes`).
+ * Keeps elections safe after a member has lost the tail of its log.
  *
- * A floor's `isProven` field is true if the data loss is certain. It is false if the missing bytes may only be a torn write that
- * the member never acknowledged.
+ * Suppose that A and B have committed entry 10 while C is still at entry 8, and that B's disk then loses entries 9 and 10. In plain Raft,
+ * B would vote for C, and the committed entries would be gone.
  *
- * The calls to `state.config.onRule` do not affect the protocol. Tests use that hook to count how often each named branch is taken.
- * `state.faults` holds deliberate bugs that only tests enable.
+ * B therefore records a floor: a log position at or beyond everything that it may have acknowledged. Until its own log reaches the floor
+ * again, it attaches an objection to its vote for any candidate whose log ends below the floor. Such a vote does not count toward a
+ * majority. It helps the candidate only if all voters grant their votes (see `tallyVotes`).
+ *
+ * `state.config.onRule` and `state.faults` are test hooks, which count branches and enable deliberate bugs.
  */
 
 /** The index of a floor for which only the term is known. It is higher than any real index, so only a later term reaches such a floor. */
@@ -31,9 +30,8 @@ export function raiseFloor(existing: Floor | undefined, loss: Floor): Floor {
 }
 
 /**
- * Returns this member's objection to a candidate whose log ends at `candidate`, or undefined if it has none. It is "loss"
- * if this member has certainly lost entries, and "doubt" otherwise. `candidate.hasWholeTerm` is the result of the function
- * `hasWholeTerm` on the candidate, which sends it with its vote request.
+ * Returns this member's objection to a candidate whose log ends at `candidate`, if it has one. It is "loss" if this member is proven to
+ * have lost entries, and "doubt" if the missing bytes may only be a torn write that it never acknowledged.
  */
 export function floorObjection(
   state: State,
@@ -50,8 +48,8 @@ export function floorObjection(
 }
 
 /**
- * Whether this member is certain to have every entry of its log's last term. That is the case if this process was the leader of
- * that term, has no floor, and its log still ends where it did when it stepped down.
+ * Whether this member is certain to have every entry of its log's last term: it led that term, and its log still ends where it did when
+ * it stepped down. A candidate sends the result with its vote requests.
  */
 export function hasWholeTerm({ logEndAtStepDown: ledUpTo, log, floor, faults }: State): boolean {
   if (faults.anyCandidateHasWholeTerm === true) return true;
@@ -78,8 +76,10 @@ export function clearReachedFloor(state: State): void {
  */
 export function checkAcknowledged(state: State, acknowledged: Index): void {
   if (acknowledged <= state.log.last || state.installing !== null || state.faults.revealedLossIgnored === true) return;
+  // The floor may already cover this loss.
   if (state.floor?.isProven === true && reaches(state.floor, { term: state.term, index: acknowledged })) return;
   state.config.onRule?.("lossRevealed");
+  // Further acknowledgements may still be on their way to the leader, so the highest acknowledged index is unknown.
   state.floor = raiseFloor(state.floor, { term: state.term, index: UNKNOWN_INDEX, isProven: true });
   state.floorWriteDue = true;
 }

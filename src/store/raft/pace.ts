@@ -55,16 +55,26 @@ export class Pace {
   acknowledged({ bytes, bytesInFlight, sentAt }: AcknowledgedMessage, now: number): void {
     const { bytesMin, bytesMax, queueingMax } = this.#limits;
     const delay = now - sentAt;
-    // With so little in flight, the delay is pure latency. Let the baseline rise then, or a link that has become slower
-    // would count as congested forever.
+    this.#updateBaseline(delay, bytesInFlight);
+    // A message that was sent before the window was last reduced says nothing about the current window.
+    if (sentAt < this.#shrunkAt) return;
+
+    const isCongested = delay > this.#baselineDelay + queueingMax;
+    const isWindowHalfFull = bytesInFlight * 2 >= this.#windowBytes;
+    if (isCongested) {
+      this.#windowBytes = Math.max(bytesMin, Math.min(this.#windowBytes, bytesInFlight) / 2);
+      this.#shrunkAt = now;
+    } else if (isWindowHalfFull) {
+      this.#windowBytes = Math.min(bytesMax, this.#windowBytes + bytes / 2);
+    }
+  }
+
+  #updateBaseline(delay: number, bytesInFlight: number): void {
+    const { bytesMin, queueingMax } = this.#limits;
+    // A long delay without a queue means that the link itself has become slower. The baseline must then rise, or the link would count
+    // as congested forever. It is set so that this delay lies in the middle of the tolerated range.
     const isUnqueued = bytesInFlight <= bytesMin * UNQUEUED_FACTOR;
     const hasLinkSlowed = isUnqueued && delay > this.#baselineDelay + queueingMax;
     this.#baselineDelay = hasLinkSlowed ? delay - queueingMax / 2 : Math.min(this.#baselineDelay, delay);
-    // Ignore data that was sent before the window was last reduced.
-    if (sentAt < this.#shrunkAt) return;
-    if (delay > this.#baselineDelay + queueingMax) {
-      this.#windowBytes = Math.max(bytesMin, Math.min(this.#windowBytes, bytesInFlight) / 2);
-      this.#shrunkAt = now;
-    } else if (bytesInFlight * 2 >= this.#windowBytes) this.#windowBytes = Math.min(bytesMax, this.#windowBytes + bytes / 2);
   }
 }

@@ -13,7 +13,7 @@ export interface InspectOptions {
    * database. With "checkpoint", that database must also contain data, because the store has saved its applied Raft state (a
    * checkpoint) there before.
    */
-  readonly expects: "nothing" | "database" | "checkpoint";
+  readonly mustContain: "nothing" | "database" | "checkpoint";
   /** True if no write was interrupted. A last record with a wrong checksum then counts as damage too. */
   readonly wasClosedCleanly: boolean;
   /** If true, every data block is verified. Otherwise only OPEN_VERIFY_BYTES of them are. */
@@ -24,7 +24,7 @@ export interface InspectOptions {
 export interface DatabaseFiles {
   readonly tables: readonly string[];
   /** CURRENT, the MANIFEST and the logs. */
-  readonly others: readonly string[];
+  readonly mutableFiles: readonly string[];
 }
 
 /**
@@ -39,16 +39,18 @@ export function inspectDatabase(location: string, options: InspectOptions): Prom
 
 async function inspectOnce(location: string, options: InspectOptions): Promise<DatabaseFiles> {
   const names = (await ignoreMissingFile(location, "list", () => readdir(location))) ?? [];
-  if (options.expects === "nothing" && !names.includes("CURRENT") && !(await hasData(location, names))) return { tables: [], others: [] };
+  const isNew = options.mustContain === "nothing" && !names.includes("CURRENT") && !(await hasData(location, names));
+  if (isNew) return { tables: [], mutableFiles: [] };
+
   const manifestName = await readManifestName(join(location, "CURRENT"));
   const manifest = await readManifest(join(location, manifestName), options);
   const logs = liveLogs(names, manifest);
   const records = await countLogRecords(location, logs, options);
-  if (options.expects === "checkpoint" && records === 0 && manifest.tables.length === 0) {
+  if (options.mustContain === "checkpoint" && records === 0 && manifest.tables.length === 0) {
     throw new BackendDamaged(`${location} has lost its checkpoint`);
   }
   await verifyTables(location, manifest.tables, options);
-  return { tables: manifest.tables.map((table) => fileName(table.number, "ldb")), others: ["CURRENT", manifestName, ...logs] };
+  return { tables: manifest.tables.map((table) => fileName(table.number, "ldb")), mutableFiles: ["CURRENT", manifestName, ...logs] };
 }
 
 const fileName = (number: number, extension: "ldb" | "log"): string => `${String(number).padStart(6, "0")}.${extension}`;
@@ -122,6 +124,6 @@ async function verifyTables(location: string, tables: readonly LiveTable[], { ve
   for (const { number, bytes } of [...tables].sort((a, b) => a.level - b.level || b.number - a.number)) {
     const fitsBudget = bytes <= budgetBytes;
     if (fitsBudget) budgetBytes -= bytes;
-    await verifyTable({ path: join(location, fileName(number, "ldb")), bytes }, { data: fitsBudget });
+    await verifyTable({ path: join(location, fileName(number, "ldb")), bytes }, { verifyDataBlocks: fitsBudget });
   }
 }

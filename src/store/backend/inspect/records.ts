@@ -12,10 +12,10 @@ const TYPE_OFFSET = 6;
 const [FULL, FIRST, MIDDLE, LAST] = [1, 2, 3, 4];
 
 /**
- * Describes the bytes after the last complete record. "cut" is a truncated record, which is left if the process is killed or the
- * disk is full during a write. A power failure may also leave zeros ("zeroed") or garbage ("garbled").
+ * Describes the bytes after the last complete record. A record is truncated if the process is killed or the disk fills up during a
+ * write. A power failure may also leave zeros or garbage.
  */
-export type Tail = "none" | "cut" | "zeroed" | "garbled";
+export type Tail = "none" | "truncated" | "zeroed" | "garbled";
 
 export interface RecordFile {
   /** Each record is a list of its fragments. */
@@ -38,7 +38,8 @@ export function readRecords(file: Buffer, path: string): RecordFile {
     const payload = readPayload(file, offset);
     if (payload === undefined) return { records, tail: classifyTail(file, offset, path) };
     const type = file[offset + TYPE_OFFSET];
-    if (startsRecord(type) !== (fragments.length === 0)) throw new BackendDamaged(`${path} at byte ${offset}: part of a record is missing`);
+    const expectsNewRecord = fragments.length === 0;
+    if (startsRecord(type) !== expectsNewRecord) throw new BackendDamaged(`${path} at byte ${offset}: part of a record is missing`);
     fragments.push(payload);
     if (type === FULL || type === LAST) {
       records.push(fragments);
@@ -46,7 +47,7 @@ export function readRecords(file: Buffer, path: string): RecordFile {
     }
     offset += HEADER_BYTES + payload.length;
   }
-  return { records, tail: fragments.length > 0 ? "cut" : "none" };
+  return { records, tail: fragments.length > 0 ? "truncated" : "none" };
 }
 
 const blockEnd = (offset: number): number => offset - (offset % BLOCK_BYTES) + BLOCK_BYTES;
@@ -66,12 +67,12 @@ function readPayload(file: Buffer, offset: number): Buffer | undefined {
 
 /** Classifies the bytes from the first invalid fragment on. */
 function classifyTail(file: Buffer, offset: number, path: string): Tail {
-  if (offset + HEADER_BYTES > file.length) return "cut";
+  if (offset + HEADER_BYTES > file.length) return "truncated";
   const end = fragmentEnd(file, offset);
   // Do not search the payload of a truncated fragment for records, because a client's value may look like one.
   if (end > file.length && end <= blockEnd(offset)) {
     if (hasWrongLength(file, offset)) throw new BackendDamaged(`${path} at byte ${offset}: the length of a record is wrong`);
-    return "cut";
+    return "truncated";
   }
   // If a valid record follows, the invalid fragment is corruption in the middle of the file and not a torn last write.
   for (let next = offset + 1; next + HEADER_BYTES <= file.length; next++) {

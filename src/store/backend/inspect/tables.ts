@@ -32,31 +32,38 @@ export interface Table {
   readonly bytes: number;
 }
 
-/**
- * Verifies the table's size, footer, index and filter. If `options.data` is true, it also verifies the data blocks, which
- * takes 1.5 seconds per gigabyte.
- */
-export async function verifyTable(table: Table, options: { readonly data: boolean }): Promise<void> {
+/** Verifies the table's size, footer, index and filter. Verifying the data blocks as well takes 1.5 seconds per gigabyte. */
+export async function verifyTable(table: Table, { verifyDataBlocks }: { readonly verifyDataBlocks: boolean }): Promise<void> {
   const { path } = table;
   const file = await requireFile(path, "open", () => open(path, "r"));
   try {
     const { size } = await withDiskErrors(path, "stat", () => file.stat());
     if (size !== table.bytes) throw new BackendDamaged(`${path} has ${size} bytes, the MANIFEST says ${table.bytes}`);
-    const wholeFile = options.data ? await readRange(file, table, { offset: 0, size }) : undefined;
-    const read = async (range: BlockHandle): Promise<Buffer> => (wholeFile ? sliceBlock(wholeFile, range) : readRange(file, table, range));
-    const readBlock = async (handle: BlockHandle): Promise<Buffer> => verifyBlock(await read(withTrailer(handle)), path, handle);
-    const footer = await read({ offset: size - FOOTER_BYTES, size: FOOTER_BYTES });
-    if (footer.length < FOOTER_BYTES || footer.readBigUInt64LE(MAGIC_OFFSET) !== MAGIC)
-      throw new BackendDamaged(`${path} has no valid table footer`);
-    const fields = new FieldReader(footer, path);
-    const metaindex = await readBlock(readHandle(fields));
-    const index = await readBlock(readHandle(fields));
-    for (const filter of readBlockHandles(metaindex, path)) await readBlock(filter);
-    if (wholeFile !== undefined)
-      for (const handle of readBlockHandles(index, path)) verifyBlock(sliceBlock(wholeFile, withTrailer(handle)), path, handle);
+
+    if (verifyDataBlocks) await verifyAllBlocks(table, await readRange(file, table, { offset: 0, size }));
+    else await verifyMetadata(table, (range) => readRange(file, table, range));
   } finally {
     await withDiskErrors(path, "close", () => file.close());
   }
+}
+
+async function verifyAllBlocks(table: Table, contents: Buffer): Promise<void> {
+  const index = await verifyMetadata(table, async (range) => sliceBlock(contents, range));
+  for (const handle of readBlockHandles(index, table.path)) verifyBlock(sliceBlock(contents, withTrailer(handle)), table.path, handle);
+}
+
+/** Verifies the footer, the metaindex, the index and the filter. Returns the index block, which points to the data blocks. */
+async function verifyMetadata({ path, bytes }: Table, read: (range: BlockHandle) => Promise<Buffer>): Promise<Buffer> {
+  const footer = await read({ offset: bytes - FOOTER_BYTES, size: FOOTER_BYTES });
+  if (footer.length < FOOTER_BYTES || footer.readBigUInt64LE(MAGIC_OFFSET) !== MAGIC)
+    throw new BackendDamaged(`${path} has no valid table footer`);
+
+  const readAndVerify = async (handle: BlockHandle): Promise<Buffer> => verifyBlock(await read(withTrailer(handle)), path, handle);
+  const footerFields = new FieldReader(footer, path);
+  const metaindex = await readAndVerify(readHandle(footerFields));
+  const index = await readAndVerify(readHandle(footerFields));
+  for (const filter of readBlockHandles(metaindex, path)) await readAndVerify(filter);
+  return index;
 }
 
 const readHandle = (fields: FieldReader): BlockHandle => ({ offset: fields.readVarint(), size: fields.readVarint() });
@@ -66,8 +73,8 @@ const sliceBlock = (bytes: Buffer, { offset, size }: BlockHandle): Buffer => byt
 /** Verifies and returns `block`, which includes its trailer. */
 function verifyBlock(block: Buffer, path: string, handle: BlockHandle): Buffer {
   const isComplete = block.length === handle.size + TRAILER_BYTES;
-  // The arguments of `crc32c` are the data, the initial CRC, and the start and end offsets.
-  if (isComplete && block.readUInt32LE(handle.size + 1) === maskCrc(crc32c(block, 0, 0, handle.size + 1))) return block;
+  const crcOffset = handle.size + 1;
+  if (isComplete && block.readUInt32LE(crcOffset) === maskCrc(crc32c(block, 0, 0, crcOffset))) return block;
   throw new BackendDamaged(`${path} at byte ${handle.offset}: block checksum does not match`);
 }
 
@@ -93,7 +100,9 @@ function* readBlockHandles(block: Buffer, path: string): Generator<BlockHandle> 
   const size = block.length - TRAILER_BYTES;
   // The backend never compresses. If another program did, the backend's own checksums on its values still cover the data.
   if (block[size] !== UNCOMPRESSED) return;
-  const entries = new FieldReader(block.subarray(0, size - 4 * (block.readUInt32LE(size - 4) + 1)), path);
+  const offsetCount = block.readUInt32LE(size - 4);
+  const entriesEnd = size - 4 * (offsetCount + 1);
+  const entries = new FieldReader(block.subarray(0, entriesEnd), path);
   while (!entries.isAtEnd) {
     // Skip the length of the prefix that this key shares with the previous key.
     entries.readVarint();

@@ -2,7 +2,7 @@ import type { AuthApi, CallContext, EtcdApi } from "../api/index.js";
 import type { Lifetime } from "./lifetime.js";
 import * as requests from "./requests.js";
 import type { KvApi, KvAuthApi } from "./types.js";
-import { integer, requireLeaseId, requireMemberId, requireString, type Validator } from "./validators.js";
+import { requireInteger, requireLeaseId, requireMemberId, requireString, type Validator } from "./validators.js";
 import { checkedWatch } from "./watch.js";
 
 // Wraps the store's etcd API for programs that embed the store. Their calls bypass protobuf decoding, so the arguments
@@ -55,7 +55,7 @@ export function checkedApi(api: EtcdApi, lifetime: Lifetime): KvApi {
     status: wrap("status", noArgument),
     defragment: wrap("defragment", noArgument),
     hash: wrap("hash", noArgument),
-    hashKv: wrap("hashKv", integer, "revision"),
+    hashKv: wrap("hashKv", requireInteger, "revision"),
     snapshot: (context) => streamWhileAlive(lifetime, () => api.snapshot(requests.context(context, "snapshot: context"))),
     moveLeader: wrap("moveLeader", requireMemberId, "target"),
     downgrade: wrap("downgrade", requests.downgrade),

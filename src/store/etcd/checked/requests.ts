@@ -25,15 +25,15 @@ import {
 } from "../api/index.js";
 import {
   bytes,
-  flag,
-  id,
-  integer,
   listOf,
-  number,
+  objectOf,
   oneOf,
-  record,
+  requireBoolean,
+  requireId,
+  requireInteger,
   requireLeaseId,
   requireMemberId,
+  requireNumber,
   requireObject,
   requireString,
   throwTypeError,
@@ -43,11 +43,10 @@ import {
 
 // One validator for each request of the etcd API, for programs that embed the store. Each checks the caller's object
 // and fills in the defaults that protobuf decoding would supply. A validator takes a value and its path for error messages, such as
-// "request.success[0].key". Of the imported validators, `record` checks an object field by field, `flag` accepts a boolean, and `id`,
-// `requireLeaseId` and `requireMemberId` accept 64-bit IDs.
+// "request.success[0].key".
 
-const falseByDefault = withDefault(flag, false);
-const zeroByDefault = withDefault(integer, 0);
+const falseByDefault = withDefault(requireBoolean, false);
+const zeroByDefault = withDefault(requireInteger, 0);
 const optional = <T>(validate: Validator<T>): Validator<T | undefined> => withDefault(validate, undefined);
 const kind = <const K extends string>(name: K): Validator<K> => withDefault(oneOf(name), name);
 const KEY_RANGE_FIELDS = { key: bytes, rangeEnd: withDefault(bytes, NO_BYTES) } as const;
@@ -58,33 +57,32 @@ const signal: Validator<AbortSignal> = (value, path) => {
     ? (value as AbortSignal)
     : throwTypeError(path, "an AbortSignal", value);
 };
-/**
- * A `Caller` represents the sender of a request. The store polls its `hasEnded` flag to stop working on a request that was canceled or
- * whose client has disconnected.
- */
+
+/** The store polls the `hasEnded` flag, and stops working on a request that was canceled or whose client has disconnected. */
 const caller: Validator<Caller> = (value, path) =>
   typeof requireObject(value, path)["hasEnded"] === "boolean"
     ? (value as Caller)
     : throwTypeError(path, "an object with the flag hasEnded", value);
-const nonNegativeInteger: Validator<number> = (value, path) =>
-  integer(value, path) >= 0 ? integer(value, path) : throwTypeError(path, "0 or more", value);
 
-export const context = record({
+const nonNegativeInteger: Validator<number> = (value, path) =>
+  requireInteger(value, path) >= 0 ? requireInteger(value, path) : throwTypeError(path, "0 or more", value);
+
+export const context = objectOf({
   requestId: optional(requireString),
   user: optional(requireString),
   authRevision: optional(nonNegativeInteger),
   token: optional(requireString),
   commonName: optional(requireString),
-  deadlineMonotonicMs: optional(number),
+  deadlineMonotonicMs: optional(requireNumber),
   signal: optional(signal),
   caller: optional(caller),
-  requireLeader: optional(flag),
+  requireLeader: optional(requireBoolean),
   // `encoded` holds a request's original protobuf bytes, which the store copies to the Raft log. Bytes from an embedding program would
   // bypass validation, so they are dropped, and the store encodes the validated request instead.
   encoded: (): CallContext["encoded"] => undefined,
 }) as Validator<CallContext>;
 
-export const range = record<RangeRequest>({
+export const range = objectOf<RangeRequest>({
   kind: kind("range"),
   ...KEY_RANGE_FIELDS,
   limit: zeroByDefault,
@@ -100,7 +98,7 @@ export const range = record<RangeRequest>({
   maxCreateRevision: zeroByDefault,
 });
 
-const putFields = record<PutRequest>({
+const putFields = objectOf<PutRequest>({
   kind: kind("put"),
   key: bytes,
   value: bytes,
@@ -109,27 +107,28 @@ const putFields = record<PutRequest>({
   ignoreValue: falseByDefault,
   ignoreLease: falseByDefault,
 });
+
 /** The value is required unless `ignoreValue` is set. An omitted value is probably a mistake, so it does not default to empty. */
 export const put: Validator<PutRequest> = (value, path) => {
   const input = requireObject(value, path);
   return putFields(input["ignoreValue"] === true && input["value"] === undefined ? { ...input, value: NO_BYTES } : input, path);
 };
 
-export const deleteRange = record<DeleteRangeRequest>({ kind: kind("deleteRange"), ...KEY_RANGE_FIELDS, prevKv: falseByDefault });
+export const deleteRange = objectOf<DeleteRangeRequest>({ kind: kind("deleteRange"), ...KEY_RANGE_FIELDS, prevKv: falseByDefault });
 
 const numericTargetKind = oneOf("version", "create", "mod");
-const numericTarget = record({ kind: numericTargetKind, number: integer });
+const numericTarget = objectOf({ kind: numericTargetKind, number: requireInteger });
 const TARGETS: Readonly<Record<CompareTarget["kind"], Validator<CompareTarget>>> = {
   version: numericTarget,
   create: numericTarget,
   mod: numericTarget,
-  value: record({ kind: oneOf("value"), value: bytes }),
-  lease: record({ kind: oneOf("lease"), lease: requireLeaseId }),
+  value: objectOf({ kind: oneOf("value"), value: bytes }),
+  lease: objectOf({ kind: oneOf("lease"), lease: requireLeaseId }),
   // The protobuf decoder produces this kind if the target matches none of the values of etcd's CompareTarget enum.
-  mismatch: record({ kind: oneOf("mismatch") }),
+  mismatch: objectOf({ kind: oneOf("mismatch") }),
 };
 const targetKind = oneOf("version", "create", "mod", "value", "lease", "mismatch");
-const compare = record<Compare>({
+const compare = objectOf<Compare>({
   ...KEY_RANGE_FIELDS,
   // "unknown" represents a comparison operator that etcd does not recognize.
   result: oneOf("equal", "greater", "less", "notEqual", "unknown"),
@@ -138,9 +137,9 @@ const compare = record<Compare>({
 
 // "empty" stands for a RequestOp in which no request is set.
 const opKind = oneOf("range", "put", "deleteRange", "txn", "empty");
-const NON_TXN_OPS = { range, put, deleteRange, empty: record({ kind: oneOf("empty") }) } as const;
+const NON_TXN_OPS = { range, put, deleteRange, empty: objectOf({ kind: oneOf("empty") }) } as const;
 const unvalidated: Validator<unknown> = (value) => value;
-const txnFields = record({
+const txnFields = objectOf({
   kind: kind("txn"),
   compare: withDefault(listOf(compare), []),
   success: withDefault(listOf(unvalidated), []),
@@ -148,9 +147,9 @@ const txnFields = record({
 });
 
 export const txn: Validator<TxnRequest> = (value, path) => validateTxn(value, path, 1);
+
 /** The depth limit also stops the recursion for a transaction that contains itself. */
 function validateTxn(value: unknown, path: string, depth: number): TxnRequest {
-  // The error has etcd's standard message, "too many operations in txn request", followed by the text in `more`.
   if (depth > TXN_DEPTH_MAX) throw new EtcdError("tooManyOps", { more: `transactions nest at most ${TXN_DEPTH_MAX} levels deep` });
   const fields = txnFields(value, path);
   const branches = { success: [] as RequestOp[], failure: [] as RequestOp[] };
@@ -164,42 +163,42 @@ function validateTxn(value: unknown, path: string, depth: number): TxnRequest {
   return { kind: "txn", compare: fields.compare, ...branches };
 }
 
-export const compact = record<CompactRequest>({ kind: kind("compact"), revision: integer, physical: falseByDefault });
+export const compact = objectOf<CompactRequest>({ kind: kind("compact"), revision: requireInteger, physical: falseByDefault });
 
-export const watchCreate = record<WatchCreateRequest>({
+export const watchCreate = objectOf<WatchCreateRequest>({
   ...KEY_RANGE_FIELDS,
   startRevision: zeroByDefault,
   progressNotify: falseByDefault,
   filters: withDefault(listOf(oneOf("noPut", "noDelete")), []),
   prevKv: falseByDefault,
-  watchId: withDefault(id, 0n),
+  watchId: withDefault(requireId, 0n),
   fragment: falseByDefault,
 });
 
-export const leaseGrant = record<LeaseGrantRequest>({ id: withDefault(requireLeaseId, NO_LEASE), ttl: integer });
-export const leaseTimeToLive = record({ id: requireLeaseId, keys: falseByDefault });
+export const leaseGrant = objectOf<LeaseGrantRequest>({ id: withDefault(requireLeaseId, NO_LEASE), ttl: requireInteger });
+export const leaseTimeToLive = objectOf({ id: requireLeaseId, keys: falseByDefault });
 
-export const memberList = record({ linearizable: falseByDefault });
-export const memberAdd = record({ peerUrls: listOf(requireString), isLearner: falseByDefault });
-export const memberUpdate = record({ id: requireMemberId, peerUrls: listOf(requireString) });
+export const memberList = objectOf({ linearizable: falseByDefault });
+export const memberAdd = objectOf({ peerUrls: listOf(requireString), isLearner: falseByDefault });
+export const memberUpdate = objectOf({ id: requireMemberId, peerUrls: listOf(requireString) });
 
-export const alarm = record<AlarmRequest>({
+export const alarm = objectOf<AlarmRequest>({
   action: oneOf("get", "activate", "deactivate"),
   memberId: withDefault(requireMemberId, NO_MEMBER),
   alarm: withDefault(oneOf("none", "nospace", "corrupt"), "none"),
 });
-export const downgrade = record({ action: oneOf("validate", "enable", "cancel"), version: withDefault(requireString, "") });
+export const downgrade = objectOf({ action: oneOf("validate", "enable", "cancel"), version: withDefault(requireString, "") });
 
-export const credentials = record<Credentials>({ name: requireString, password: requireString });
-export const passwordChange = record<PasswordChange>({
+export const credentials = objectOf<Credentials>({ name: requireString, password: requireString });
+export const passwordChange = objectOf<PasswordChange>({
   name: requireString,
   password: requireString,
   hashedPassword: optional(requireString),
 });
-export const userAdd = record<UserAddRequest>({ name: requireString, password: requireString, noPassword: falseByDefault });
+export const userAdd = objectOf<UserAddRequest>({ name: requireString, password: requireString, noPassword: falseByDefault });
 /** Validates a request to grant a role to a user, or to revoke it. */
-export const roleOfUser = record<RoleOfUser>({ user: requireString, role: requireString });
-const permission = record<Permission>({ type: oneOf("read", "write", "readwrite", "unknown"), ...KEY_RANGE_FIELDS });
-export const rolePermission = record<RolePermission>({ role: requireString, permission: optional(permission) });
+export const roleOfUser = objectOf<RoleOfUser>({ user: requireString, role: requireString });
+const permission = objectOf<Permission>({ type: oneOf("read", "write", "readwrite", "unknown"), ...KEY_RANGE_FIELDS });
+export const rolePermission = objectOf<RolePermission>({ role: requireString, permission: optional(permission) });
 /** Validates a request to revoke a role's permission for a key range. */
-export const roleRange = record<RoleRange>({ role: requireString, ...KEY_RANGE_FIELDS });
+export const roleRange = objectOf<RoleRange>({ role: requireString, ...KEY_RANGE_FIELDS });

@@ -13,6 +13,7 @@ function describeValue(value: unknown): string {
   if (typeof value !== "object" || value === null) return String(value);
   return Array.isArray(value) ? "an array" : "an object";
 }
+
 export function throwTypeError(path: string, expected: string, value: unknown): never {
   throw new TypeError(`${path} must be ${expected}, not ${describeValue(value)}`);
 }
@@ -28,26 +29,25 @@ export const bytes: Validator<Bytes> = (value, path) => {
   return isBytes(value) ? Buffer.from(value) : throwTypeError(path, "a string or a Uint8Array", value);
 };
 
-/** Accepts a boolean. */
-export const flag: Validator<boolean> = (value, path) =>
+export const requireBoolean: Validator<boolean> = (value, path) =>
   typeof value === "boolean" ? value : throwTypeError(path, "true or false", value);
 
-export const number: Validator<number> = (value, path) =>
+export const requireNumber: Validator<number> = (value, path) =>
   typeof value === "number" && !Number.isNaN(value) ? value : throwTypeError(path, "a number", value);
 
 /** Infinity and other numbers beyond 2^53 mean "unlimited", and are clamped to the largest number that the Raft log can hold exactly. */
-export const integer: Validator<number> = (value, path) => {
+export const requireInteger: Validator<number> = (value, path) => {
   if (typeof value !== "number" || Math.trunc(value) !== value) return throwTypeError(path, "a whole number", value);
   return Math.min(Math.max(value, -Number.MAX_SAFE_INTEGER), Number.MAX_SAFE_INTEGER);
 };
 
 /** Accepts signed and unsigned IDs, because both are the same 64 bits on the wire. */
-export const id: Validator<bigint> = (value, path) =>
+export const requireId: Validator<bigint> = (value, path) =>
   typeof value === "bigint" && value >= -(2n ** 63n) && value < 2n ** 64n
     ? BigInt.asIntN(64, value)
     : throwTypeError(path, "a bigint of 64 bits, such as 1n", value);
-export const requireLeaseId: Validator<LeaseId> = (value, path) => leaseId(id(value, path));
-export const requireMemberId: Validator<MemberId> = (value, path) => memberId(id(value, path));
+export const requireLeaseId: Validator<LeaseId> = (value, path) => leaseId(requireId(value, path));
+export const requireMemberId: Validator<MemberId> = (value, path) => memberId(requireId(value, path));
 
 export const callback = <F>(value: unknown, path: string): F =>
   typeof value === "function" ? (value as F) : throwTypeError(path, "a function", value);
@@ -79,7 +79,7 @@ export type FieldValidators<T> = { readonly [K in keyof T]-?: Validator<T[K]> };
  * Returns a validator for an object with the given fields. An unknown field is an error if another field fell back to
  * its default, because it may be a misspelling of that field. Otherwise it only causes a warning.
  */
-export function record<T>(shape: FieldValidators<T>): Validator<T> {
+export function objectOf<T>(shape: FieldValidators<T>): Validator<T> {
   const fields = Object.entries<Validator<unknown>>(shape);
   return (value, path) => {
     const input = requireObject(value, path);

@@ -2,21 +2,19 @@ import type { EtcdApi, EtcdErrorLike, WatchSink, WatchStream } from "../api/inde
 import type { Lifetime } from "./lifetime.js";
 import * as requests from "./requests.js";
 import type { KvApi, KvWatchStream } from "./types.js";
-import { callback as requireCallback, id as requireId, requireObject } from "./validators.js";
+import { callback as requireFunction, requireId, requireObject } from "./validators.js";
 
 /**
  * Wraps `api.watch` for programs that embed the store, and validates its arguments. `watch` and the methods of its stream are
- * synchronous, so they throw if an argument is invalid. `lifetime` reports when the embedded store stops or fails. `requests` has a
- * validator for each type of request, and each validator's second argument names the value in error messages.
+ * synchronous, so they throw if an argument is invalid.
  */
 export function checkedWatch(api: EtcdApi, lifetime: Lifetime): KvApi["watch"] {
   return (context, sink) => {
     const checkedContext = requests.context(context, "watch: context");
     const { deliver, deliverAlike, closed } = requireObject(sink, "watch: sink");
-    requireCallback(deliver, "watch: sink.deliver");
-    requireCallback(closed, "watch: sink.closed");
-    // The optional `deliverAlike` callback delivers the same events to several watch IDs in one call.
-    if (deliverAlike !== undefined) requireCallback(deliverAlike, "watch: sink.deliverAlike");
+    requireFunction(deliver, "watch: sink.deliver");
+    requireFunction(closed, "watch: sink.closed");
+    if (deliverAlike !== undefined) requireFunction(deliverAlike, "watch: sink.deliverAlike");
     return new CheckedStream(sink, lifetime, (guarded) => api.watch(checkedContext, guarded));
   };
 }
@@ -34,15 +32,17 @@ class CheckedStream implements KvWatchStream {
 
   constructor(sink: WatchSink, lifetime: Lifetime, open: (sink: WatchSink) => WatchStream) {
     this.#sink = sink;
-    // `lifetime.error` is set if the store has already stopped or failed.
+    // The store may have stopped or failed already.
     if (lifetime.error !== undefined) {
       this.#fail(lifetime.error);
       return;
     }
-    const deliverToMany: WatchSink["deliverAlike"] = (response, ids) => this.#deliver(() => sink.deliverAlike?.(response, ids));
+
+    // A sink may have this optional callback, to receive one response for several watchers in a single call.
+    const deliverAlike: WatchSink["deliverAlike"] = (response, watchIds) => this.#deliver(() => sink.deliverAlike?.(response, watchIds));
     this.#stream = open({
       deliver: (response) => this.#deliver(() => sink.deliver(response)),
-      ...(sink.deliverAlike === undefined ? {} : { deliverAlike: deliverToMany }),
+      ...(sink.deliverAlike === undefined ? {} : { deliverAlike }),
       closed: (error) => this.#reportClosed(error),
     });
     this.#removeEndListener = lifetime.onEnd((error) => this.#fail(error));

@@ -6,10 +6,7 @@ import type { KeyValue, OpResult, TxnResult, WithHeader } from "../api/index.js"
 import { resultHasWrites } from "./responses.js";
 
 // Encodes large KV responses as protobuf in steps, so that one response does not block the event loop. A first pass computes the sizes, and
-// a second copies the bytes. The output is identical to that of the generated codecs.
-//
-// `Steps<T>` is a generator that returns a T, and yields whenever its caller should let the event loop run. `WorkMeter.spend` adds up the
-// work that was done, and returns true when it is time to yield.
+// a second copies the bytes. Both are generators that yield after each step. The output is identical to that of the generated codecs.
 
 /** Results up to this size are encoded in one piece. */
 const SINGLE_STEP_BYTES_MAX = 4 * 1024 * 1024;
@@ -45,24 +42,30 @@ interface Layout {
   readonly parts: readonly (Bytes | KeyValueField)[];
   readonly size: number;
 }
+
+/** A protobuf field with key-value pairs that are still to be encoded. */
 interface KeyValueField {
   readonly tag: number;
   readonly kvs: readonly KeyValue[];
 }
+
 interface EncodingState {
   readonly meter: WorkMeter;
   /** The revision for the next operation's header. Until the first write, it is the revision before the transaction. */
   revision: number;
   readonly finalRevision: number;
 }
+
 const encodeKeyValue = (kv: KeyValue): Bytes => kv.encoded ?? PbKeyValue.bytes(kv);
 
 /** Encodes the response for a result for which `isLargeResult` is true. */
 export function* encodeLargeResult(result: WithHeader<OpResult>): Steps<Bytes> {
   const meter = new WorkMeter(STEP_BYTES);
   const { header } = result;
-  const state = { meter, revision: header.revision - Number(resultHasWrites(result)), finalRevision: header.revision };
+  const revisionBefore = resultHasWrites(result) ? header.revision - 1 : header.revision;
+  const state = { meter, revision: revisionBefore, finalRevision: header.revision };
   const { parts, size } = yield* layOutResult(result, header, state);
+
   const out = Buffer.allocUnsafe(size);
   let offset = 0;
   for (const part of parts) {
@@ -80,6 +83,7 @@ export function* encodeLargeResult(result: WithHeader<OpResult>): Steps<Bytes> {
   return out;
 }
 
+/** `head` and `tail` are the message's encoded fields before and after the keys. */
 function* layOutKeys(head: Bytes, keys: KeyValueField, tail: Bytes, meter: WorkMeter): Steps<Layout> {
   let size = head.length + tail.length;
   for (const kv of keys.kvs) {
@@ -108,7 +112,7 @@ function layOutResult(result: OpResult, header: pb.ResponseHeaderInit, state: En
   }
 }
 
-/** As in `fromTxnResult`, an operation's header has only the revision, and a nested transaction's header is empty. */
+/** As in etcd, an operation's header has only the revision, and a nested transaction's header is empty. */
 function* layOutTxn(txn: TxnResult, header: pb.ResponseHeaderInit, state: EncodingState): Steps<Layout> {
   const head = pb.TxnResponse.bytes({ header, succeeded: txn.succeeded });
   const parts: Layout["parts"][number][] = [head];

@@ -25,8 +25,12 @@ function exceedsDepth(reader: Reader, end: number, depth: number): boolean {
   while (reader.pos < end) {
     const tag = reader.uint32();
     const wireType = tag & 7;
-    if (!childTags.includes(tag)) reader.skipType(wireType);
-    else if (exceedsDepth(reader, reader.uint32() + reader.pos, depth + 1)) return true;
+    if (childTags.includes(tag)) {
+      const childLength = reader.uint32();
+      if (exceedsDepth(reader, reader.pos + childLength, depth + 1)) return true;
+    } else {
+      reader.skipType(wireType);
+    }
   }
   return false;
 }

@@ -18,7 +18,8 @@ import { REPAIR_BACKOFF, ROUND_TRIP_EVERY_MS, SLOW_SYNC_MS, SWEEP_MS, TUNING } f
 import { LogWriter } from "./log-writer.js";
 import { Loop } from "./loop.js";
 import { promote } from "./membership/cluster.js";
-import { finishUpgrade, LimitsReplicator, localLimits, upgradeBlockers } from "./membership/cluster-version.js";
+import { LimitsReplicator, localLimits } from "./membership/cluster-limits.js";
+import { finishUpgrade, upgradeBlockers } from "./membership/cluster-version.js";
 import { IncarnationTracker } from "./membership/incarnation.js";
 import { QuorumMonitor } from "./membership/quorum-monitor.js";
 import { Removal } from "./membership/removal.js";
@@ -152,14 +153,22 @@ export class StoreMember {
     this.#checkpoints = checkpoints;
     this.#compaction = new Compaction({ ...base, clock, checkpoints, recordsMax: tuning.compactRecords });
     const sizes = { chunkBytes: tuning.snapshotChunkBytes, recordBytes: () => state.mvcc.sizeBytes() };
-    this.#sender = new SnapshotSender({ ...host, ...sizes, backend: store, peers: this.peers, config, fatal });
+    this.#sender = new SnapshotSender({ ...host, ...sizes, backend: store, peers: this.peers, config, onFatalError: fatal });
     const shared = { ...base, leadership: this.#leadership, writer: this.#writer, checkpoints };
     const turn = this.#createTurn(shared, origin, opened.hardState);
     this.#turn = turn;
     const installation = new Installation({ ...shared, hooks, turn, waiters: this.waiters, stateReplaced: () => this.#stateReplaced() });
     const install = installation.offer.bind(installation);
     const backoff = new Backoff(clock, REPAIR_BACKOFF);
-    this.#receiver = new SnapshotReceiver({ backend: store, disk: host.disk, log, backoff, onRule: parts.onRule, install, fatal });
+    this.#receiver = new SnapshotReceiver({
+      backend: store,
+      disk: host.disk,
+      log,
+      backoff,
+      onRule: parts.onRule,
+      install,
+      onFatalError: fatal,
+    });
     this.#repair = new Repair({ ...base, hardStateFile, backoff, onStateLost: (error) => this.#stateLost(error) });
     this.#limits = new LimitsReplicator(this);
     this.#spotCheck = new SpotCheck(this, () => this.#stepAside());
@@ -239,7 +248,7 @@ export class StoreMember {
         },
         connected: () => {
           this.#loop.wake();
-          this.#spotCheck.linkCameUp();
+          this.#spotCheck.onPeerConnected();
           this.handshakeRejections.linkCameUp();
           void this.#distance.measure();
           this.#limits.check();

@@ -27,13 +27,15 @@ const TRANSIENT_ERROR_CODES: ReadonlySet<string> = new Set(["EMFILE", "ENFILE", 
  */
 export type StateCondition = "sound" | "replacing" | "lost";
 
-/** A batch of key-value pairs. A `SpaceKey` is a key in the backend, whose bytes are held in a Latin-1 string. */
 type Pairs = readonly (readonly [SpaceKey, Bytes])[];
 
 /**
- * Wraps the member's current backend. Every read goes through it, so damage is always reported, even if a caller
- * swallows the error. Damaged files are left in place until a snapshot begins to arrive, so that an operator can still
- * repair them. They are then quarantined by renaming them.
+ * Wraps the member's current backend. Every read goes through it, so damage is always reported, even if a caller swallows the error.
+ *
+ * A damaged backend is replaced in three steps:
+ * 1. `markDamaged` declares the state lost.
+ * 2. `closeIfDamaged` closes the files but leaves them in place, so that an operator can still repair them.
+ * 3. When a snapshot begins to arrive, `quarantineIfDamaged` renames the files and opens an empty backend.
  */
 export class StateStore implements Backend {
   readonly #deps: Pick<MemberDeps, "openBackend" | "discardBackend">;
@@ -76,7 +78,7 @@ export class StateStore implements Backend {
     this.#condition = condition;
   }
 
-  /** Stops reading damaged files, and leaves them where they are. */
+  /** An empty in-memory backend stands in for the closed one. */
   async closeIfDamaged(): Promise<void> {
     if (!this.#isDamaged) return;
     const damaged = this.#backend;
@@ -84,18 +86,19 @@ export class StateStore implements Backend {
     await damaged.close();
   }
 
-  /** Renames damaged files, and continues with an empty backend. */
   async quarantineIfDamaged(): Promise<void> {
     if (!this.#isDamaged) return;
     await this.closeIfDamaged();
-    // A running member's `discardBackend` does not delete the files. It quarantines them under another name.
+
+    // In a running member, discarding the backend only renames its files.
     if (!this.#isQuarantined) await this.#deps.discardBackend();
     const empty = await this.#deps.openBackend().catch((error: unknown) => {
-      // If the new files are damaged too, the next attempt must rename them as well.
-      this.#isQuarantined = !isCorruptionError(error);
+      const mustQuarantineNewFiles = isCorruptionError(error);
+      this.#isQuarantined = !mustQuarantineNewFiles;
       throw error;
     });
     this.#isQuarantined = false;
+
     if (this.#isClosed) {
       await empty.close();
       throw new EtcdError("stopped");
@@ -189,14 +192,13 @@ export class StateStore implements Backend {
     }
   }
 
-  /**
-   * Calls `onFailure` for damage and disk errors, and returns the error to throw. `generation` is the one in which the operation
-   * began. If the contents have been replaced or lost since then, the error says nothing about the current state, so it is not
-   * reported, and the caller gets a retryable error instead.
-   */
-  #reportFailure(error: unknown, generation = this.#generation): unknown {
-    if (generation !== this.#generation) return new EtcdError("unhealthy", { cause: error });
-    if (isCorruptionError(error) || (error instanceof DiskError && !TRANSIENT_ERROR_CODES.has(error.code))) this.onFailure(error);
+  /** Calls `onFailure` for damage and disk errors, and returns the error to throw. */
+  #reportFailure(error: unknown, generationAtStart = this.#generation): unknown {
+    // An error from contents that have since been replaced or lost says nothing about the current ones, so the caller may retry.
+    if (generationAtStart !== this.#generation) return new EtcdError("unhealthy", { cause: error });
+
+    const isLastingDiskError = error instanceof DiskError && !TRANSIENT_ERROR_CODES.has(error.code);
+    if (isCorruptionError(error) || isLastingDiskError) this.onFailure(error);
     return error;
   }
 }

@@ -22,20 +22,15 @@ export interface MemberTimeouts {
    */
   readonly memberHealthyMs: number;
 
-  // Before the leader renews an etcd lease, it confirms that it is still the leader, by a round of heartbeats that a majority must
-  // acknowledge. The next two values limit the age of that confirmation, measured from the start of the round.
-
   /**
-   * The maximum age of the confirmation when the leader gives a client its word that a lease is renewed. Even a confirmation that was
-   * requested for this renewal can be too old, if the process was paused during the round. A deposed leader can still grant renewals
-   * until its last confirmation reaches this age. A new leader therefore extends every lease by this amount, so that no lease expires
-   * earlier than its client was told.
+   * The leader gives a client its word that a lease is renewed only if a majority has acknowledged a heartbeat that was sent at most this
+   * long ago. A deposed or paused leader can thus renew leases for this long at most. A new leader extends every lease by the same amount,
+   * so that none expires earlier than its client was told.
    */
   readonly leaseWordMs: number;
   /**
-   * A confirmation that is at most this old counts as fresh: a renewal reuses it, and does not wait for a new round of heartbeats.
-   * For this long, a deposed leader may renew a lease that was already revoked, but no lease expires early. etcd allows three heartbeat
-   * intervals.
+   * A lease renewal normally waits for a new round of heartbeats, but skips it if the last round is at most this old. The price is that,
+   * for this long, a deposed leader may renew a lease that was already revoked. etcd allows three heartbeat intervals.
    */
   readonly leaseFreshMs: number;
 

@@ -52,33 +52,46 @@ export async function* streamAsJson(type: MessageType, bytes: Bytes): AsyncGener
 
 const toJson = (type: MessageType, bytes: Bytes): string => messageToJson(type, CODECS[type].decode(Reader.create(bytes)));
 
-/** Relies on Trimast's own encoding: the items of a list are adjacent, and fields with default values are left out. */
+/**
+ * Yields a message as JSON, field by field. It relies on Trimast's own encoding: the items of a list are adjacent, and fields with
+ * default values are left out.
+ */
 function* generateJsonFragments(type: MessageType, bytes: Bytes): Generator<string, void> {
   const reader = Reader.create(bytes);
   let previous: LargeField | undefined;
   while (reader.pos < reader.len) {
-    const from = reader.pos;
+    const fieldStart = reader.pos;
     const tag = reader.uint32();
     const fieldNumber = tag >>> 3;
     const wireType = tag & 7;
-    const field = LARGE_FIELDS[type][fieldNumber];
-    const hasListEnded = previous?.isList && previous !== field;
-    const delimiter = hasListEnded ? "]," : ",";
-    const separator = from === 0 ? "{" : delimiter;
-    if (field === undefined) {
+    const largeField = LARGE_FIELDS[type][fieldNumber];
+    const separator = fieldStart === 0 ? "{" : separatorBetween(previous, largeField);
+
+    if (largeField === undefined) {
       reader.skipType(wireType);
-      // The bytes of a single field are a valid message by themselves.
-      yield separator + toJson(type, bytes.subarray(from, reader.pos)).slice(1, -1);
+      yield separator + smallFieldToJson(type, bytes.subarray(fieldStart, reader.pos));
     } else {
-      const opening = previous === field ? separator : `${separator}"${field.name}":${field.isList ? "[" : ""}`;
+      const continuesList = largeField === previous;
+      const prefix = continuesList ? separator : separator + openField(largeField);
       const value = reader.bytes();
-      if (value.length <= JSON_PIECE_BYTES) yield opening + toJson(field.type, value);
-      else {
-        yield opening;
-        yield* generateJsonFragments(field.type, value);
+      if (value.length <= JSON_PIECE_BYTES) {
+        yield prefix + toJson(largeField.type, value);
+      } else {
+        yield prefix;
+        yield* generateJsonFragments(largeField.type, value);
       }
     }
-    previous = field;
+    previous = largeField;
   }
   yield previous?.isList ? "]}" : "}";
 }
+
+function separatorBetween(previous: LargeField | undefined, next: LargeField | undefined): string {
+  const hasListEnded = previous?.isList && previous !== next;
+  return hasListEnded ? "]," : ",";
+}
+
+const openField = ({ name, isList }: LargeField): string => (isList ? `"${name}":[` : `"${name}":`);
+
+/** The bytes of a single field are a valid message by themselves, so this converts that message and strips its braces. */
+const smallFieldToJson = (parentType: MessageType, field: Bytes): string => toJson(parentType, field).slice(1, -1);

@@ -35,7 +35,7 @@ function world(...names: readonly string[]) {
     const outcomes: Outcome<string>[] = [];
     const send = (server: Server, done: (outcome: Outcome<string>) => void) => {
       server.calls.push(what);
-      return server.later(() => done({ answer: server.name }));
+      return server.later(() => done({ response: server.name }));
     };
     new UnaryCall({ endpoints, clock, isIdempotent: what === "read", context: {}, remainingMs: leftMs, send }, (o) => outcomes.push(o));
     return outcomes;
@@ -48,7 +48,7 @@ test("a first write goes past a silent endpoint, which never sees it", async () 
   servers[0].fromMs = NEVER;
   const write = call("write");
   await vi.advanceTimersByTimeAsync(PROMISE_MS);
-  expect([write, servers[0].calls]).toEqual([[{ answer: "b" }], []]);
+  expect([write, servers[0].calls]).toEqual([[{ response: "b" }], []]);
 });
 
 test("at an endpoint that falls silent a read moves on, and a write ends without being sent again", async () => {
@@ -58,7 +58,7 @@ test("at an endpoint that falls silent a read moves on, and a write ends without
   servers[0].fromMs = NEVER;
   const [write, read] = [call("write"), call("read")];
   await vi.advanceTimersByTimeAsync(PROMISE_MS);
-  expect([write, read]).toEqual([[{ error: new EtcdError("timeoutConnectionLost") }], [{ answer: "b" }]]);
+  expect([write, read]).toEqual([[{ error: new EtcdError("timeoutConnectionLost") }], [{ response: "b" }]]);
   expect([servers[1].calls, servers[2].calls]).toEqual([["read"], []]);
 });
 
@@ -79,7 +79,7 @@ test("an election ends no write at a follower, though another member answers fir
   for (const server of servers) server.fromMs = clock.monotonicMs() + (server.name === "a" ? 2_100 : 2_000);
   const [write, read] = [call("write"), call("read")];
   await vi.advanceTimersByTimeAsync(PROMISE_MS);
-  expect([write, read, servers[1].calls]).toEqual([[{ answer: "a" }], [{ answer: "a" }], []]);
+  expect([write, read, servers[1].calls]).toEqual([[{ response: "a" }], [{ response: "a" }], []]);
 });
 
 test("without a leader anywhere calls stay where they are", async () => {
@@ -87,7 +87,7 @@ test("without a leader anywhere calls stay where they are", async () => {
   for (const server of servers) server.hasLeader = false;
   const [write, read] = [call("write"), call("read")];
   await vi.advanceTimersByTimeAsync(20);
-  expect([write, read]).toEqual([[{ answer: "a" }], [{ answer: "a" }]]);
+  expect([write, read]).toEqual([[{ response: "a" }], [{ response: "a" }]]);
 });
 
 test("a write that is held keeps its deadline, and is not sent after it", async () => {
@@ -117,7 +117,7 @@ test.each([0, 150, 300, 450, 550])(
     }
     const lostMs = clock.monotonicMs();
     for (const server of servers) server.fromMs = server.name === "a" ? NEVER : lostMs + 2_000;
-    for (let write = call("write"); !write.some((outcome) => "answer" in outcome); await vi.advanceTimersByTimeAsync(50)) {
+    for (let write = call("write"); !write.some((outcome) => "response" in outcome); await vi.advanceTimersByTimeAsync(50)) {
       expect(clock.monotonicMs() - lostMs).toBeLessThan(2_500);
       if (write.length > 0) write = call("write");
     }

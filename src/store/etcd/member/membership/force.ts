@@ -13,9 +13,8 @@ import { beginIncarnation, type IncarnationSource } from "./new-incarnation.js";
 
 // Implements --force-new-cluster, which turns one surviving member into a single-member cluster.
 //
-// The cluster keeps its ID, so the ID cannot be used to keep the former members out. Instead, each use of the flag begins a new
-// generation of the cluster, called an incarnation. Every member stores the list of incarnations, called the lineage. Members compare
-// their lineages when they connect, and so recognize a former member.
+// The cluster keeps its ID, so the ID cannot keep the former members out. Instead, each use of the flag begins a new incarnation of the
+// cluster, and appends it to the stored lineage. Members compare their lineages when they connect, and so recognize a former member.
 
 /** This marker file is created when --force-new-cluster is applied, and removed at the first startup without the flag. */
 export const FORCED_FILE = "forced";
@@ -58,45 +57,47 @@ export interface ForcedClusterState {
 }
 
 /** Makes the survivor the cluster's only member. It is safe to repeat an interrupted call. */
-export async function forceNewCluster(deps: MemberDeps, survivor: SurvivorStorage, plan: ResumePlan): Promise<ForcedClusterState> {
-  const { host, config, walDirectory } = deps;
+export async function forceNewCluster(
+  deps: MemberDeps,
+  survivor: SurvivorStorage,
+  log: Pick<ResumePlan, "entries" | "hardState">,
+): Promise<ForcedClusterState> {
+  const { host, config } = deps;
   const { wal, store, hardStateFile, state } = survivor;
-  // Corrupt files are quarantined, and normally deleted once the member has fetched their data from its peers. No peers remain, so the
-  // files may hold the only copy. Rename them, so that they are never deleted automatically.
-  for (const directory of [".", walDirectory]) {
-    for (const path of await listQuarantined(host.disk, directory)) await host.disk.rename(path, `${path}.kept-${host.clock.wallMs()}`);
-    await host.disk.syncDirectory(directory);
-  }
+  await keepQuarantinedFiles(deps);
+
   // Write the new lineage before the other members are removed. If the process crashes between the two steps, they are still members,
   // and they adopt the new incarnation when they connect.
   const lineage = appendIncarnation(survivor.lineage, config.id, host);
   await writeLineage(host.disk, lineage);
-  // `plan` holds what startup read from the write-ahead log. Apply the committed entries first, so that the caller can be told the last
-  // revision that is known to be committed. The old cluster may never have committed the remaining entries.
-  const isCommitted = ({ index }: Entry): boolean => index <= plan.hardState.commit;
-  applyEntriesOffline(state, plan.entries.filter(isCommitted));
+
+  // Apply the committed entries first, to report the last revision that the old cluster is known to have committed.
+  const isCommitted = ({ index }: Entry): boolean => index <= log.hardState.commit;
+  applyEntriesOffline(state, log.entries.filter(isCommitted));
   deps.onForceNewCluster?.({ committedRevision: state.mvcc.revision() });
-  const unappliedEntries = plan.entries.filter((entry) => !isCommitted(entry));
-  const source: IncarnationSource = { kind: "survivor", id: config.id, state, unappliedEntries, termAndVote: plan.hardState };
-  // This applies the remaining entries, removes the other members, and starts an empty log.
+
+  // Apply the remaining entries, remove the other members, and start an empty log.
+  const unappliedEntries = log.entries.filter((entry) => !isCommitted(entry));
+  const source: IncarnationSource = { kind: "survivor", id: config.id, state, unappliedEntries, termAndVote: log.hardState };
   const { base, hardState } = await beginIncarnation(source, {
     backend: store,
     beginLog: (start, initialHardState) => wal.reset(start, initialHardState),
   });
-  // The member's data now defines the cluster, so reset everything that compares it with the former peers.
-  await hardStateFile.update({
-    // A member that may have lost log entries must catch up to the position `floor` before it votes normally. No peer is left to supply
-    // those entries.
-    floor: undefined,
-    hasPeers: false,
-    // `isRetired` is set if a peer has proved that this data directory is an outdated copy or was wiped. `wasWiped` is set in the
-    // second case.
-    isRetired: false,
-    wasWiped: false,
-    // This map records the latest known boot of each peer.
-    peerBoots: new Map(),
-  });
-  // `onRule` is a test hook. It receives the name of a rare code path, so that simulations can check that they have reached it.
+
+  // The survivor's data now defines the cluster. It has no lost entries to fetch, and can no longer count as an outdated or wiped copy,
+  // so clear everything that was recorded in relation to the former peers.
+  await hardStateFile.update({ floor: undefined, hasPeers: false, isRetired: false, wasWiped: false, peerBoots: new Map() });
   deps.onRule?.("forced");
   return { base, hardState, lineage };
+}
+
+/**
+ * Corrupt files are quarantined, and normally deleted once the member has fetched their data from its peers. No peers remain, so the
+ * files may hold the only copy. They are renamed, so that they are never deleted automatically.
+ */
+async function keepQuarantinedFiles({ host: { disk, clock }, walDirectory }: MemberDeps): Promise<void> {
+  for (const directory of [".", walDirectory]) {
+    for (const path of await listQuarantined(disk, directory)) await disk.rename(path, `${path}.kept-${clock.wallMs()}`);
+    await disk.syncDirectory(directory);
+  }
 }

@@ -4,7 +4,7 @@ import type { IncarnationChecker } from "../../peer/index.js";
 import type { MemberDeps } from "../options.js";
 import type { ClockPort, LeadershipPort, StatePort } from "../ports.js";
 import type { MemberTimeouts } from "../timeouts.js";
-import { incarnationsSince, type Lineage, writeLineage } from "./lineage.js";
+import { compareLineages, type Lineage, writeLineage } from "./lineage.js";
 
 // --force-new-cluster creates a new cluster from one member, the survivor, and removes all other members. This module prevents the removed
 // members from communicating with the new cluster. The cluster ID cannot be used for that, because the flag does not change it.
@@ -15,10 +15,6 @@ import { incarnationsSince, type Lineage, writeLineage } from "./lineage.js";
 
 /** The parts of the local member that the tracker uses. */
 export interface IncarnationDeps extends ClockPort, Pick<StatePort, "state">, Pick<LeadershipPort, "id"> {
-  /**
-   * The member's injected dependencies. `host` provides the disk, the clock and the logger. `onRule` lets tests observe the tracker's
-   * decisions: it is called when a peer from an older or unrelated incarnation is rejected, and when a peer's lineage is copied.
-   */
   readonly parts: Pick<MemberDeps, "host" | "onRule">;
   readonly times: MemberTimeouts;
 }
@@ -62,35 +58,35 @@ export class IncarnationTracker implements IncarnationChecker {
     if (this.#successor === undefined) return undefined;
     const { lastSeenMs, ...successor } = this.#successor;
     const sinceLastSeenMs = this.#member.nowMs() - lastSeenMs;
-    // `answerMs` is the timeout for a handshake or a call to another member.
-    const timeoutMs = this.#member.times.answerMs;
-    return sinceLastSeenMs > timeoutMs ? undefined : { ...successor, ageMs: successor.ageMs + sinceLastSeenMs };
+    if (sinceLastSeenMs > this.#member.times.answerMs) return undefined;
+    return { ...successor, ageMs: successor.ageMs + sinceLastSeenMs };
+  }
+
+  /** Returns the lineage information to send in the handshake with a peer. */
+  describeTo(receiver: MemberId): LineageInit {
+    return { incarnations: this.#lineage, wallMs: this.#handshakeWallMs(), listsReceiver: this.#isListedMember(receiver) };
   }
 
   /**
-   * Returns the lineage information to send in the handshake with member `id`. Its field `listsReceiver` tells that member whether it
-   * is in the sender's member list.
+   * Returns the current time, from which the peer computes an incarnation's age. If the wall clock was set back, the time is corrected:
+   * an incarnation that this process loaded an hour ago must appear at least an hour old.
    */
-  describeTo(id: MemberId): LineageInit {
+  #handshakeWallMs(): number {
     const member = this.#member;
-    // The handshake includes this member's wall clock time (`wallMs`), from which the peer subtracts an incarnation's start time
-    // (`beganWallMs`) to get its age. Even if the clock was set back, that age must not be less than the time since this process
-    // loaded the lineage.
-    const minWallMs = Math.max(0, ...this.#lineage.map(({ beganWallMs }) => beganWallMs)) + member.nowMs() - this.#lineageLoadedAtMs;
-    const wallMs = Math.floor(Math.max(member.parts.host.clock.wallMs(), minWallMs));
-    return { incarnations: this.#lineage, wallMs, listsReceiver: this.#isListedMember(id) };
+    const latestStartWallMs = Math.max(0, ...this.#lineage.map(({ beganWallMs }) => beganWallMs));
+    const minWallMs = latestStartWallMs + member.nowMs() - this.#lineageLoadedAtMs;
+    return Math.floor(Math.max(member.parts.host.clock.wallMs(), minWallMs));
   }
 
   /**
    * Accepts a peer only if it is in the same incarnation. A member that has just joined also rejects the first connection,
    * but stores the peer's lineage, so that a later attempt succeeds.
    */
-  admit(id: MemberId, peerLineage: HandshakeLineage | undefined): boolean {
-    // These are the peer's incarnations that follow this member's latest one. The list is empty if both are in the same incarnation,
-    // and undefined if the peer's lineage is older or unrelated.
-    const newerIncarnations = incarnationsSince(peerLineage?.incarnations ?? [], this.#lineage);
-    if (newerIncarnations?.length === 0) return true;
-    if (peerLineage !== undefined && newerIncarnations !== undefined) this.#onNewerIncarnation(id, peerLineage, newerIncarnations);
+  admit(peer: MemberId, handshake: HandshakeLineage | undefined): boolean {
+    const comparison = compareLineages(handshake?.incarnations ?? [], this.#lineage);
+    if (comparison.kind === "same") return true;
+
+    if (handshake !== undefined && comparison.kind === "newer") this.#onNewerLineage(peer, handshake, comparison.newerIncarnations);
     else this.#member.parts.onRule?.("otherIncarnationRefused");
     return false;
   }
@@ -100,17 +96,22 @@ export class IncarnationTracker implements IncarnationChecker {
     await this.#pendingLineageWrite;
   }
 
-  #onNewerIncarnation(from: MemberId, { incarnations, listsReceiver, wallMs }: HandshakeLineage, newerIncarnations: Lineage): void {
+  #onNewerLineage(peer: MemberId, handshake: HandshakeLineage, newerIncarnations: Lineage): void {
     const member = this.#member;
-    const [first] = newerIncarnations;
-    // --force-new-cluster removes every member except the survivor. So if this member was not the survivor but is in the peer's member
-    // list, it must have been added afterwards. It then belongs to the new incarnation, and copies the lineage.
-    if (listsReceiver && !wasSurvivor(newerIncarnations, member.id))
-      this.#pendingLineageWrite ??= this.#copyLineage(incarnations).catch(this.#onFatalError);
-    // Otherwise this member's cluster has been replaced. The exception is a member that is not in its own member list: it is still
-    // joining and has no data, so the peer may simply not know about it yet.
-    else if (first !== undefined && this.#isListedMember(member.id))
-      this.#successor = { id: first.id, member: from, ageMs: Math.max(0, wallMs - first.beganWallMs), lastSeenMs: member.nowMs() };
+    // --force-new-cluster removes every member except the survivor, so any other member that the peer lists was added afterwards.
+    const hasJoinedNewIncarnation = handshake.listsReceiver && !wasSurvivor(newerIncarnations, member.id);
+    if (hasJoinedNewIncarnation) {
+      this.#pendingLineageWrite ??= this.#copyLineage(handshake.incarnations).catch(this.#onFatalError);
+      return;
+    }
+
+    // A member that is still joining has not been replaced: it has no data, and the peer may simply not know about it yet.
+    const isStillJoining = !this.#isListedMember(member.id);
+    const [successor] = newerIncarnations;
+    if (isStillJoining || successor === undefined) return;
+
+    const ageMs = Math.max(0, handshake.wallMs - successor.beganWallMs);
+    this.#successor = { id: successor.id, member: peer, ageMs, lastSeenMs: member.nowMs() };
   }
 
   async #copyLineage(lineage: Lineage): Promise<void> {

@@ -29,9 +29,10 @@ export interface LineageCopies {
 
 export async function readLineage(disk: Disk): Promise<LineageCopies> {
   const copies = await Promise.all(LINEAGE_FILES.map((path) => readChecksummedFile(disk, path)));
-  const [first, second] = copies.flatMap((copy) => (typeof copy === "string" ? [] : [StoredLineage.from(copy).incarnations]));
+  const intactCopies = copies.filter((copy) => typeof copy !== "string");
+  const [first, second] = intactCopies.map((bytes) => StoredLineage.from(bytes).incarnations);
   if (first === undefined) return { lineage: copies.includes("damaged") ? "damaged" : [], needsRewrite: false };
-  return { lineage: first, needsRewrite: second === undefined || incarnationsSince(first, second)?.length !== 0 };
+  return { lineage: first, needsRewrite: second === undefined || compareLineages(first, second).kind !== "same" };
 }
 
 /** Writes the copies sequentially, so that the first is never the older one. */
@@ -45,9 +46,16 @@ export function appendIncarnation(lineage: Lineage, survivor: MemberId, { random
   return [...lineage, { id, survivor, beganWallMs: Math.floor(clock.wallMs()) }].slice(-INCARNATIONS_MAX);
 }
 
-/** Returns the incarnations in `lineage` that follow `ancestor`: none if the two are equal, and undefined if `ancestor` is unrelated. */
-export function incarnationsSince(lineage: Lineage, ancestor: Lineage): Lineage | undefined {
-  const newest = ancestor.at(-1);
-  const position = lineage.findIndex(({ id }) => id === newest?.id);
-  return newest !== undefined && position < 0 ? undefined : lineage.slice(position + 1);
+type LineageComparison =
+  | { readonly kind: "same" }
+  | { readonly kind: "newer"; readonly newerIncarnations: Lineage }
+  | { readonly kind: "olderOrUnrelated" };
+
+/** Tells how `lineage` relates to `reference`. For example, [A, B, C] is newer than [A], by the incarnations [B, C]. */
+export function compareLineages(lineage: Lineage, reference: Lineage): LineageComparison {
+  const referenceId = reference.at(-1)?.id;
+  const sharedLength = lineage.findIndex(({ id }) => id === referenceId) + 1;
+  if (reference.length > 0 && sharedLength === 0) return { kind: "olderOrUnrelated" };
+  if (sharedLength === lineage.length) return { kind: "same" };
+  return { kind: "newer", newerIncarnations: lineage.slice(sharedLength) };
 }

@@ -1,5 +1,6 @@
 import { hexId, type MemberId, NO_MEMBER } from "../../../../lib/base/index.js";
 import { type Answer, CallKind } from "../../../../lib/wire/gen/trimast-peer.js";
+import { majority } from "../../../raft/index.js";
 import type { Peers } from "../../peer/index.js";
 import type { MemberDeps } from "../options.js";
 import type { ClockPort, LeadershipPort, StatePort } from "../ports.js";
@@ -22,20 +23,12 @@ export function describeDeadlock({ silent, incomplete }: Deadlock): string {
   return `waiting for ${silent.join(", ")}${incomplete.length === 0 ? "" : `, because ${dataLossNote}`}`;
 }
 
-/**
- * The parts of the local store member that the monitor uses. The base interfaces provide its clock, its Raft `status`, and its `state`,
- * which is the data that it has applied from the Raft log, including the member list.
- */
+/** The parts of the local store member that the monitor uses. */
 export interface QuorumMonitorDeps extends ClockPort, LeadershipPort, Pick<StatePort, "state"> {
-  /** The member's logger (`host.log`) and its configuration. */
   readonly parts: Pick<MemberDeps, "host" | "config">;
-  /** The peer transport. `call` sends a request to a peer, and `views` lists the peers that the transport knows. */
   readonly peers: Pick<Peers, "call" | "views">;
   readonly times: MemberTimeouts;
-  /**
-   * Set while this member is repairing itself by fetching lost data from its peers. The value is "state" if it has lost its database,
-   * and "log" if it has lost its Raft log.
-   */
+  /** Set while this member fetches its lost database or Raft log from its peers. */
   readonly repairing: string | undefined;
   readonly stopped: boolean;
 }
@@ -67,36 +60,39 @@ export class QuorumMonitor {
   get deadlock(): Deadlock | undefined {
     return this.#hasLeader ? undefined : this.#deadlock;
   }
-  /**
-   * How long the cluster is known to have had a quorum, or 0 if it has none. An ordinary election does not interrupt this period. The
-   * quorum only counts as lost after `quorumBreakMs` without a leader.
-   */
+
+  /** How long the cluster is known to have had a quorum, or 0 if it has none. */
   get ageMs(): number {
     const nowMs = this.#member.nowMs();
-    return this.#quorumSinceMs === undefined || nowMs - this.#leaderSeenAtMs > this.#member.times.quorumBreakMs
-      ? 0
-      : nowMs - this.#quorumSinceMs;
+    if (this.#quorumSinceMs === undefined || this.#isQuorumLost(nowMs)) return 0;
+    return nowMs - this.#quorumSinceMs;
   }
+
   get #hasLeader(): boolean {
     return this.#member.status.leader !== NO_MEMBER;
   }
 
+  /** A short time without a leader, as in an ordinary election, does not count as a loss of the quorum. */
+  #isQuorumLost(nowMs: number): boolean {
+    return nowMs - this.#leaderSeenAtMs > this.#member.times.quorumBreakMs;
+  }
+
   /** Called periodically. */
   check(): void {
-    const { times, status } = this.#member;
     const nowMs = this.#member.nowMs();
-    // `sickMs` is how long a member may be without a leader before it counts as unhealthy. The diagnosis begins at that point.
-    const diagnoseAfterMs = times.sickMs;
-    if (nowMs - this.#leaderSeenAtMs > times.quorumBreakMs) this.#quorumSinceMs = undefined;
-    if (!this.#hasLeader) {
-      if (nowMs - this.#leaderSeenAtMs >= diagnoseAfterMs && nowMs >= this.#nextDiagnosisMs) void this.#diagnose();
-      return;
-    }
-    const isNewQuorumOrTerm = this.#quorumSinceMs === undefined || this.#ageQueriedInTerm !== status.term;
+    if (this.#isQuorumLost(nowMs)) this.#quorumSinceMs = undefined;
+
+    if (this.#hasLeader) this.#onLeaderSeen(nowMs);
+    else if (this.#isDiagnosisDue(nowMs)) void this.#diagnose();
+  }
+
+  #onLeaderSeen(nowMs: number): void {
+    const { term } = this.#member.status;
+    const isNewQuorumOrTerm = this.#quorumSinceMs === undefined || this.#ageQueriedInTerm !== term;
     this.#leaderSeenAtMs = nowMs;
     this.#quorumSinceMs ??= nowMs;
     this.#deadlock = undefined;
-    this.#ageQueriedInTerm = status.term;
+    this.#ageQueriedInTerm = term;
     if (isNewQuorumOrTerm) for (const id of this.#otherVoters()) void this.#adoptPeerQuorumAge(id);
   }
 
@@ -104,6 +100,11 @@ export class QuorumMonitor {
   async #adoptPeerQuorumAge(from: MemberId): Promise<void> {
     const ageMs = (await this.#queryPeer(from))?.quorumAgeMs ?? 0;
     if (this.#quorumSinceMs !== undefined) this.#quorumSinceMs = Math.min(this.#quorumSinceMs, this.#member.nowMs() - ageMs);
+  }
+
+  #isDiagnosisDue(nowMs: number): boolean {
+    const isElectionOverdue = nowMs - this.#leaderSeenAtMs >= this.#member.times.sickMs;
+    return isElectionOverdue && nowMs >= this.#nextDiagnosisMs;
   }
 
   async #diagnose(): Promise<void> {
@@ -115,15 +116,20 @@ export class QuorumMonitor {
       this.#otherVoters().map(async (id) => ({ name: this.#memberName(id), response: await this.#queryPeer(id) })),
     );
     this.#nextDiagnosisMs = member.nowMs() + member.parts.config.electionMs;
-    if (member.stopped || this.#hasLeader || leaderSeenAtMs !== this.#leaderSeenAtMs) return;
+
+    const wasLeaderSeenMeanwhile = this.#hasLeader || leaderSeenAtMs !== this.#leaderSeenAtMs;
+    if (member.stopped || wasLeaderSeenMeanwhile) return;
     // If this member was removed from the cluster, its peers reject its calls, and it would wrongly report them as unreachable.
     if (member.state.members.wasRemoved(member.id)) return;
+
     const silent = others.flatMap(({ name, response }) => (response === undefined ? [name] : []));
     const incomplete = others.flatMap(({ name, response }) => (response?.isRepairing ? [name] : []));
     if (member.repairing !== undefined) incomplete.push(member.parts.config.name);
-    // If all voters respond and a majority has complete data, the election is merely slow.
-    const isBlocked = silent.length > 0 || (others.length > 0 && 2 * incomplete.length >= others.length + 1);
-    this.#report(isBlocked ? { silent: silent.sort(), incomplete: incomplete.sort() } : undefined);
+
+    const voterCount = others.length + 1;
+    const hasIntactMajority = voterCount - incomplete.length >= majority(voterCount);
+    const isElectionMerelySlow = silent.length === 0 && (voterCount === 1 || hasIntactMajority);
+    this.#report(isElectionMerelySlow ? undefined : { silent: silent.sort(), incomplete: incomplete.sort() });
   }
 
   #report(deadlock: Deadlock | undefined): void {
@@ -156,7 +162,8 @@ export class QuorumMonitor {
 
   #memberName(id: MemberId): string {
     const { state, parts } = this.#member;
-    // If the applied member list does not have the member yet, look it up in the members that the configuration lists (`seeds`).
-    return (state.members.get(id) ?? parts.config.seeds.find((seed) => seed.id === id))?.name || hexId(id);
+    // The applied member list may not have the member yet, so fall back to the configuration.
+    const member = state.members.get(id) ?? parts.config.seeds.find((seed) => seed.id === id);
+    return member?.name || hexId(id);
   }
 }

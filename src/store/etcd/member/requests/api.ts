@@ -55,7 +55,7 @@ import type { Applied } from "../applier.js";
 import type { LogCommand } from "../commands.js";
 import { LEASE_TTL_MAX_SECONDS } from "../limits.js";
 import { changeMembers, type MembershipPort } from "../membership/cluster.js";
-import { localLimits } from "../membership/cluster-version.js";
+import { localLimits } from "../membership/cluster-limits.js";
 import type { MemberDeps } from "../options.js";
 import { type AskLeaderPort, askLeader, hashHere, remainingHere } from "../peer-calls.js";
 import type { HeaderPort, StatePort } from "../ports.js";
@@ -94,13 +94,13 @@ export interface ApiPort extends MembershipPort, AskLeaderPort, RenewalPort, Aut
 const OLDER = "no older etcd reads this data directory: save a snapshot, and restore it there with etcdutl snapshot restore";
 
 const CALLS = {
-  range: { learner: "servesSerializable" },
-  status: { learner: "serves" },
-  snapshot: { shape: "stream", learner: "serves" },
-  rangeStream: { shape: "chunks", endsWith: "noLeader" },
-  watch: { shape: "stream" },
-  openKeepAlive: { shape: "stream" },
-  leaseKeepAlive: { endsWith: "noLeader" },
+  range: { allowedOnLearner: "ifSerializable" },
+  status: { allowedOnLearner: "always" },
+  snapshot: { returns: "stream", allowedOnLearner: "always" },
+  rangeStream: { returns: "asyncGenerator", errorIfLeftBehind: "noLeader" },
+  watch: { returns: "stream" },
+  openKeepAlive: { returns: "stream" },
+  leaseKeepAlive: { errorIfLeftBehind: "noLeader" },
 } as const satisfies Partial<Record<keyof EtcdApi, MethodPolicy>>;
 
 /** A member as the store's one interface: checks at the gate, a place in the log or a read round, then the state machine. */
@@ -117,7 +117,7 @@ export class MemberApi implements EtcdApi {
     this.#learnersMax = (inside ?? member.parts.config).learnersMax;
     this.#longReads = new LongReads(member);
     this.auth = new MemberAuth(member);
-    this.#rule = new RequireLeaderInterceptor(member, { servesAsLearner: inside !== undefined });
+    this.#rule = new RequireLeaderInterceptor(member, { skipsLearnerCheck: inside !== undefined });
     this.#rule.guard(this, MemberApi.prototype, CALLS);
     this.#rule.guard(this.auth, MemberAuth.prototype);
   }

@@ -1,8 +1,13 @@
 import { type CallContext, type Caller, type EtcdCode, EtcdError, hasEnded } from "../../api/index.js";
 import type { Health } from "../upkeep/health.js";
 
+// Applies the checks that etcd makes before every call (v3rpc/interceptor.go), in the same order:
+//
+// 1. A learner rejects almost all calls.
+// 2. A call with etcd's `require-leader` option fails instead of waiting if the member has no leader, or is left behind: cut off from its
+//    leader, or lagging. Being left behind also fails the pending calls, so that their clients can move to another member.
+
 export interface InterceptorDeps {
-  /** A member is "left behind" if it is cut off from its leader, or lags behind it. */
   readonly health: Pick<Health, "isLeftBehind">;
   readonly isLearner: boolean;
   /** True if no leader has been known for an election timeout. */
@@ -11,14 +16,14 @@ export interface InterceptorDeps {
   whileLeftBehind(run: () => void): void;
 }
 
-/** How the interceptor treats one API method. A method without a policy is unary, and is rejected on a learner. */
+/** How the interceptor treats one API method. */
 export interface MethodPolicy {
-  /** A `stream` method returns a stream object synchronously. A `chunks` method returns an async generator. */
-  readonly shape?: "stream" | "chunks";
-  /** Whether a learner serves the method: always, or only for serializable reads. */
-  readonly learner?: "serves" | "servesSerializable";
-  /** The error with which a pending call fails when the member is left behind. */
-  readonly endsWith?: EtcdCode;
+  /** The default is "promise". */
+  readonly returns?: "promise" | "stream" | "asyncGenerator";
+  /** By default, a learner rejects the method. */
+  readonly allowedOnLearner?: "always" | "ifSerializable";
+  /** The error for a pending call. The default is a timeout, because a pending write may still be committed. */
+  readonly errorIfLeftBehind?: EtcdCode;
 }
 
 type Method = (context: CallContext, firstArg?: unknown, secondArg?: unknown) => unknown;
@@ -39,11 +44,6 @@ class FailableCaller implements Caller {
   }
 }
 
-/**
- * Applies the checks that etcd makes before every call (v3rpc/interceptor.go), in the same order. A learner rejects
- * almost all calls. With `require-leader`, a member that cannot serve fails the call instead of letting it wait. Open
- * watch streams are closed separately, by `WatchStreams`.
- */
 export class RequireLeaderInterceptor {
   readonly #member: InterceptorDeps;
   /** Each function fails one pending call. */
@@ -51,9 +51,9 @@ export class RequireLeaderInterceptor {
   /** If true, a learner serves every method. It is set for calls from the control plane in the same process. */
   readonly #skipsLearnerCheck: boolean;
 
-  constructor(member: InterceptorDeps, { servesAsLearner } = { servesAsLearner: false }) {
+  constructor(member: InterceptorDeps, { skipsLearnerCheck } = { skipsLearnerCheck: false }) {
     this.#member = member;
-    this.#skipsLearnerCheck = servesAsLearner;
+    this.#skipsLearnerCheck = skipsLearnerCheck;
     member.whileLeftBehind(() => {
       const failCalls = [...this.#pendingCalls];
       this.#pendingCalls.clear();
@@ -68,9 +68,11 @@ export class RequireLeaderInterceptor {
       if (name === "constructor") continue;
       const method = (Reflect.get(api, name) as Method).bind(api);
       const intercepted = this.#wrapMethod(method, policies[name] ?? {});
-      const value: Method = (context, firstArg, secondArg) =>
-        (context.requireLeader || member.isLearner ? intercepted : method)(context, firstArg, secondArg);
-      Object.defineProperty(api, name, { value, writable: true, configurable: true });
+      const wrapper: Method = (context, firstArg, secondArg) => {
+        const needsChecks = context.requireLeader || member.isLearner;
+        return needsChecks ? intercepted(context, firstArg, secondArg) : method(context, firstArg, secondArg);
+      };
+      Object.defineProperty(api, name, { value: wrapper, writable: true, configurable: true });
     }
   }
 
@@ -81,23 +83,30 @@ export class RequireLeaderInterceptor {
   }
 
   #wrapMethod(method: Method, policy: MethodPolicy): Method {
-    // A pending write may still be committed, so the default error is a timeout, which does not imply that it was rejected.
-    const { shape, endsWith: errorCode = "timeoutConnectionLost" } = policy;
+    const { returns = "promise", errorIfLeftBehind = "timeoutConnectionLost" } = policy;
     const checked: Method = (context, firstArg, secondArg) => {
       this.#assertCanServe(policy, context, firstArg);
-      if (!context.requireLeader || shape === "stream") return method(context, firstArg, secondArg);
-      if (shape === "chunks") return this.#interceptChunks(method(context, firstArg, secondArg) as AsyncGenerator<unknown>, errorCode);
+      // A stream is only checked when it is opened. `WatchStreams` closes the open watches of a member that is left behind.
+      if (!context.requireLeader || returns === "stream") return method(context, firstArg, secondArg);
+
+      if (returns === "asyncGenerator") {
+        const chunks = method(context, firstArg, secondArg) as AsyncGenerator<unknown>;
+        return this.#interceptChunks(chunks, errorIfLeftBehind);
+      }
+
       const caller = new FailableCaller(context);
-      return this.#rejectIfLeftBehind(method({ ...context, caller }, firstArg, secondArg), errorCode, caller);
+      return this.#rejectIfLeftBehind(method({ ...context, caller }, firstArg, secondArg), errorIfLeftBehind, caller);
     };
-    return shape === undefined ? async (context, firstArg, secondArg) => checked(context, firstArg, secondArg) : checked;
+
+    if (returns !== "promise") return checked;
+    // The async wrapper turns a failed check into a rejected promise.
+    return async (context, firstArg, secondArg) => checked(context, firstArg, secondArg);
   }
 
-  #assertCanServe({ learner }: MethodPolicy, context: CallContext, request: unknown): void {
+  #assertCanServe(policy: MethodPolicy, context: CallContext, request: unknown): void {
     const { isLearner, leaderless, health } = this.#member;
-    const isAllowedOnLearner =
-      learner === "servesSerializable" ? (request as { readonly serializable: boolean }).serializable : learner === "serves";
-    if (isLearner && !isAllowedOnLearner && !this.#skipsLearnerCheck) throw new EtcdError("notForLearner");
+    const mayLearnerServe = isAllowedOnLearner(policy, request) || this.#skipsLearnerCheck;
+    if (isLearner && !mayLearnerServe) throw new EtcdError("notForLearner");
     if (context.requireLeader && (leaderless || health.isLeftBehind)) throw new EtcdError("noLeader");
   }
 
@@ -123,4 +132,9 @@ export class RequireLeaderInterceptor {
       source.return(undefined).catch(() => {});
     }
   }
+}
+
+function isAllowedOnLearner({ allowedOnLearner }: MethodPolicy, request: unknown): boolean {
+  if (allowedOnLearner === "ifSerializable") return (request as { readonly serializable: boolean }).serializable;
+  return allowedOnLearner === "always";
 }

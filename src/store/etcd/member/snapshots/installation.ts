@@ -7,7 +7,7 @@ import type { MemberCounters } from "../counters.js";
 import type { Leadership } from "../leadership.js";
 import type { LogWriter } from "../log-writer.js";
 import type { Loop } from "../loop.js";
-import { localLimits } from "../membership/cluster-version.js";
+import { localLimits } from "../membership/cluster-limits.js";
 import { ClusterMembers } from "../membership/membership.js";
 import type { MemberDeps } from "../options.js";
 import type { Waiters } from "../requests/waiters.js";

@@ -6,12 +6,8 @@ import type { BackendSnapshot } from "../../../backend/types.js";
 // Splits a backend snapshot into checksummed chunks, which the leader sends to a lagging follower.
 
 /**
- * Yields chunks of about `chunkBytes`. Their fields are defined by the peer protocol:
- *
- * - `stream` is the ID of the transfer.
- * - `key` and `value` are parallel arrays with the chunk's records.
- * - `head` is the snapshot's metadata, and is set only in the first chunk.
- * - `total` is the chained checksum of all chunks, and is set only in the last chunk.
+ * Yields chunks of about `chunkBytes`, each with its records as parallel arrays of keys and values. The first chunk also carries the
+ * snapshot's metadata, and the last one a checksum of the whole stream.
  */
 export async function* splitIntoChunks(
   snapshot: BackendSnapshot,

@@ -20,8 +20,8 @@ export interface ReceivedSnapshot {
 }
 
 interface IncomingSnapshot {
-  /** The stream ID, which identifies one transfer. All of its chunks carry the same ID. */
-  readonly stream: number;
+  /** All chunks of one transfer carry the same stream ID. */
+  readonly streamId: number;
   readonly replacement: Replacement;
   readonly meta: SnapshotMeta;
   readonly state: Bytes;
@@ -43,8 +43,7 @@ export interface ReceiverOptions {
   readonly onRule: OnRule;
   /** Hands a complete snapshot to Raft. Resolves with false if it is no longer needed. */
   readonly install: (snapshot: ReceivedSnapshot) => Promise<boolean>;
-  /** Reports an error from which the member cannot recover. */
-  readonly fatal: (error: unknown) => void;
+  readonly onFatalError: (error: unknown) => void;
 }
 
 /** Returns the disk space to keep free for the WAL while a snapshot is stored next to the old database. Small snapshots need less. */
@@ -52,13 +51,9 @@ const requiredHeadroomBytes = (snapshotBytes: number): number => Math.min(snapsh
 const toMegabytes = (bytes: number): number => Math.ceil(bytes / 1e6);
 
 /**
- * Receives a snapshot from the leader, one chunk at a time and in order. An interrupted transfer can be resumed as long
- * as the stream ID is the same.
- *
- * Each chunk gets a response, which is a protobuf message (`SnapshotAnswerInit`) with these fields:
- * - `taken` is the number of chunks accepted so far, and thus the sequence number of the chunk that is expected next.
- * - `refused` is an error message. If it is set, the transfer is aborted.
- * - `done` is true once the whole snapshot has been received.
+ * Receives a snapshot from the leader, one chunk at a time and in order. The response to each chunk either tells how many chunks have
+ * been taken so far, or refuses the snapshot with a reason, which aborts the transfer. After an interruption, the leader can thus resume
+ * the same stream with the next chunk.
  */
 export class SnapshotReceiver {
   readonly #options: ReceiverOptions;
@@ -88,9 +83,10 @@ export class SnapshotReceiver {
 
   /** Aborts the transfer after an error. The partly written database is discarded, so the next transfer starts from the beginning. */
   async #failTransfer({ stream, sequence }: SnapshotChunk, error: unknown): Promise<SnapshotAnswerInit> {
-    if (error instanceof Bug) this.#options.fatal(error);
+    if (error instanceof Bug) this.#options.onFatalError(error);
     this.#options.log.warn("cannot receive a snapshot", { why: String(error) });
-    if (sequence > 0) this.#options.backoff.recordFailure();
+    const hadTransferBegun = sequence > 0;
+    if (hadTransferBegun) this.#options.backoff.recordFailure();
     await this.#discard();
     return { stream, refused: String(error) };
   }
@@ -107,16 +103,21 @@ export class SnapshotReceiver {
     const { stream } = chunk;
     if (computeChunkChecksum(chunk.key, chunk.value) !== chunk.checksum)
       return { stream, taken: this.#current?.nextSequence ?? 0, refused: "checksum mismatch" };
-    if (this.#current?.stream !== stream) {
-      // A new transfer must begin with chunk 0, whose `head` has the snapshot's metadata.
+
+    const isNewTransfer = this.#current?.streamId !== stream;
+    if (isNewTransfer) {
+      // Only the first chunk, which has the snapshot's metadata, can begin a transfer.
       if (chunk.sequence !== 0 || !chunk.head?.state) return { stream, taken: 0 };
       await this.#discard();
-      const refused = this.#checkBackoff() ?? (await this.#checkSpaceForSnapshot(chunk.head.sizeBytes));
-      if (refused !== undefined) return { stream, refused };
+      const refusalReason = this.#checkBackoff() ?? (await this.#checkSpaceForSnapshot(chunk.head.sizeBytes));
+      if (refusalReason !== undefined) return { stream, refused: refusalReason };
       await this.#begin(chunk);
     }
+
     const current = this.#current;
-    if (!current || chunk.sequence !== current.nextSequence) return { stream, taken: current?.nextSequence ?? 0 };
+    if (current === undefined) return { stream, taken: 0 };
+    if (chunk.sequence !== current.nextSequence) return { stream, taken: current.nextSequence };
+
     await this.#assertFreeSpace(current);
     current.receivedBytes += chunk.value.reduce((sum, value) => sum + value.length, 0);
     await current.replacement.put(chunk.key.map((k, i) => [latin1(k), chunk.value[i] ?? new Uint8Array(0)] as const));
@@ -165,14 +166,14 @@ export class SnapshotReceiver {
     const state = MemberState.bytes(head.state);
     const meta = { index: index(head.index), term: term(head.term), membership: ClusterMembers.decode(state).raftMembership() };
     const replacement = await this.#options.backend.beginReplace();
-    this.#current = { stream: chunk.stream, replacement, meta, state, nextSequence: 0, totalChecksum: 0, receivedBytes: 0 };
+    this.#current = { streamId: chunk.stream, replacement, meta, state, nextSequence: 0, totalChecksum: 0, receivedBytes: 0 };
   }
 
-  async #finish(current: IncomingSnapshot, chunk: SnapshotChunk): Promise<SnapshotAnswerInit> {
+  async #finish(current: IncomingSnapshot, lastChunk: SnapshotChunk): Promise<SnapshotAnswerInit> {
     this.#current = undefined;
-    const { stream, replacement, meta, state } = current;
-    // The last chunk carries the checksum of the whole transfer in `total`.
-    if (current.totalChecksum !== chunk.total) {
+    const { replacement, meta, state } = current;
+    const { stream } = lastChunk;
+    if (current.totalChecksum !== lastChunk.total) {
       await replacement.abandon();
       return { stream, taken: current.nextSequence, refused: "total checksum mismatch" };
     }

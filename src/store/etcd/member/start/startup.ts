@@ -6,7 +6,7 @@ import type { Wal, WalOptions, WalPosition } from "../../../wal/types.js";
 import { nextNonce } from "../../decision/index.js";
 import type { State } from "../applier.js";
 import { KEEP_BYTES } from "../limits.js";
-import { localLimits } from "../membership/cluster-version.js";
+import { localLimits } from "../membership/cluster-limits.js";
 import { FORCED_FILE, forceNewCluster, type SurvivorStorage, updateForcedMarker } from "../membership/force.js";
 import { type Lineage, writeLineage } from "../membership/lineage.js";
 import { ClusterMembers } from "../membership/membership.js";

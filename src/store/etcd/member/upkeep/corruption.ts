@@ -43,7 +43,7 @@ async function compare(member: ComparePort): Promise<Compared> {
     .map((m) => m.id)
     .filter((id) => id !== member.id);
   const call = { kind: CallKind.HASH_KV, revision: hashRevision };
-  const patience = { awayMs: member.parts.config.electionMs, behindMs: member.times.requestMs };
+  const patience = { waitIfUnreachableMs: member.parts.config.electionMs, waitIfLaggingMs: member.times.requestMs };
   const heard = await Promise.all(
     ids.map((id) => callUntilCaughtUp(member, id, call, patience).then((answer) => answer && { ...answer, id })),
   );
@@ -72,16 +72,16 @@ export async function callUntilCaughtUp(
   member: ComparePort,
   id: MemberId,
   call: CallInit,
-  patience: { readonly awayMs: number; readonly behindMs: number },
+  patience: { readonly waitIfUnreachableMs: number; readonly waitIfLaggingMs: number },
 ): Promise<Answer | undefined> {
   const began = member.nowMs();
   while (!member.stopped) {
     const answer = await member.peers.call(id, call);
     const waited = member.nowMs() - began;
     if (answer === "unreachable") {
-      if (waited >= patience.awayMs) return undefined;
+      if (waited >= patience.waitIfUnreachableMs) return undefined;
     } else if (answer.error === "") return answer;
-    else if (answer.error !== new EtcdError("futureRevision").message || waited > patience.behindMs) return undefined;
+    else if (answer.error !== new EtcdError("futureRevision").message || waited > patience.waitIfLaggingMs) return undefined;
     await new Promise<void>((resolve) => member.parts.host.clock.after(HASH_ASK_MS, resolve));
   }
   return undefined;

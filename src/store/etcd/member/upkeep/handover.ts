@@ -10,7 +10,6 @@ import type { Health } from "./health.js";
 import { majorityRoundTripMs, type RoundTripDeps } from "./round-trips.js";
 
 export interface LeaderTransferDeps extends RoundTripDeps, LeadershipPort, Pick<StatePort, "state"> {
-  /** The member's logger (`host.log`) and its configuration, in which `electionMs` is the election timeout. */
   readonly parts: Pick<MemberDeps, "host" | "config">;
   readonly raft: Pick<Raft, "membership" | "progress" | "status">;
   /** With `isEager`, the transferee is told to campaign once it has been sent the whole log, even before it acknowledges it. */
@@ -25,9 +24,9 @@ export class LeaderTransferMonitor {
   readonly #member: LeaderTransferDeps;
   readonly #health: Pick<Health, "isDiskStalled" | "slowProbeMs">;
   readonly #loop: Pick<Loop, "enqueue">;
-  #isDiskStalled = false;
+  #wasDiskStalled = false;
   #stalledSinceMs = 0;
-  #isAskingCandidates = false;
+  #isSearchingHealthyDisk = false;
   /** The number of consecutive checks in which this leader's health probes (linearizable reads) were slow. */
   #slowChecks = 0;
   #nextSearchMs = 0;
@@ -42,6 +41,7 @@ export class LeaderTransferMonitor {
   pickTransferee(): MemberId | undefined {
     return this.#listCandidates()[0];
   }
+
   #listCandidates(): readonly MemberId[] {
     const { raft } = this.#member;
     const { voters } = raft.membership();
@@ -52,61 +52,80 @@ export class LeaderTransferMonitor {
   /** Called periodically. */
   check(): void {
     const member = this.#member;
-    const isStalled = this.#health.isDiskStalled;
-    if (isStalled !== this.#isDiskStalled) this.#loop.enqueue({ kind: "diskStalled", isStalled });
-    if (!this.#isDiskStalled) this.#stalledSinceMs = member.nowMs();
-    this.#isDiskStalled = isStalled;
-    const isSlow = member.isLeader && !isStalled && this.#health.slowProbeMs > member.parts.config.electionMs / 2;
-    this.#slowChecks = isSlow ? this.#slowChecks + 1 : 0;
-    if (this.#slowChecks >= SLOW_CHECKS_MIN && member.nowMs() >= this.#nextSearchMs) void this.#searchBetterConnectedVoter();
-    // If the commit index is ahead of what this stalled leader has applied, entries were committed without its disk, so the other
-    // members' disks must be working.
-    if (member.isLeader && isStalled && member.raft.status().commit > member.state.appliedIndex) void this.#transferToFasterDisk();
+    const { isDiskStalled } = this.#health;
+    this.#trackDiskStall(isDiskStalled);
+
+    const areLinksSlow = member.isLeader && !isDiskStalled && this.#isSlow(this.#health.slowProbeMs);
+    this.#slowChecks = areLinksSlow ? this.#slowChecks + 1 : 0;
+    if (this.#slowChecks >= SLOW_CHECKS_MIN && member.nowMs() >= this.#nextSearchMs) void this.#transferToBetterConnectedVoter();
+
+    if (member.isLeader && isDiskStalled && this.#areOtherDisksWorking()) void this.#transferToHealthyDisk();
+  }
+
+  /** Notifies Raft when a stall begins or ends, and records when it began. */
+  #trackDiskStall(isStalled: boolean): void {
+    if (isStalled !== this.#wasDiskStalled) this.#loop.enqueue({ kind: "diskStalled", isStalled });
+    if (isStalled && !this.#wasDiskStalled) this.#stalledSinceMs = this.#member.nowMs();
+    this.#wasDiskStalled = isStalled;
+  }
+
+  #isSlow(latencyMs: number): boolean {
+    return latencyMs > this.#member.parts.config.electionMs / 2;
+  }
+
+  /** A member applies only what is on its own disk. Entries that are committed beyond that were therefore persisted by the others. */
+  #areOtherDisksWorking(): boolean {
+    return this.#member.raft.status().commit > this.#member.state.appliedIndex;
   }
 
   /**
    * Transfers leadership to a voter with a healthy disk. If all disks are slow, this member remains the leader, because an election
-   * needs several fsyncs within its timeout and might never complete. After a very long stall it transfers its leadership regardless.
+   * needs several fsyncs within its timeout and might never complete.
    */
-  async #transferToFasterDisk(): Promise<void> {
+  async #transferToHealthyDisk(): Promise<void> {
     const member = this.#member;
+    // After a very long stall, any voter will do.
     const isStalledTooLong = member.nowMs() - this.#stalledSinceMs > DISK_STALL_ELECTION_TIMEOUTS_MAX * member.parts.config.electionMs;
     if (isStalledTooLong) return this.#transferTo(this.pickTransferee(), "the leader's disk is stalled");
-    if (this.#isAskingCandidates) return;
-    this.#isAskingCandidates = true;
-    let isChosen = false;
+
+    if (this.#isSearchingHealthyDisk) return;
+    this.#isSearchingHealthyDisk = true;
+    let hasTransferred = false;
     const considerVoter = async (id: MemberId): Promise<void> => {
+      // This call doubles as a disk check, because a voter with a slow disk rejects it as "unhealthy". Other errors do not disqualify
+      // the voter: early Trimast versions do not know the call.
       const response = await member.peers.call(id, { kind: CallKind.MAJORITY_ROUND_TRIP });
-      // This call serves as a health check here, and the round-trip time that it measures is ignored. A voter with a slow disk responds
-      // with the error "unhealthy". Any other error is accepted, because early Trimast versions do not know this call.
-      const isHealthy = response !== "unreachable" && response.error !== ETCD_ERRORS.unhealthy.text;
-      if (!isHealthy || isChosen || !member.isLeader || !this.#health.isDiskStalled) return;
-      isChosen = true;
+      if (response === "unreachable" || response.error === ETCD_ERRORS.unhealthy.text) return;
+
+      const isStillNeeded = !hasTransferred && member.isLeader && this.#health.isDiskStalled;
+      if (!isStillNeeded) return;
+      hasTransferred = true;
       this.#transferTo(id, "the leader's disk is stalled");
     };
     await Promise.all(this.#listCandidates().map(considerVoter));
-    this.#isAskingCandidates = false;
+    this.#isSearchingHealthyDisk = false;
   }
 
-  /**
-   * Transfers leadership to the first voter whose round trip to a majority is at least `ROUND_TRIP_SPEEDUP_MIN` times as fast as this
-   * leader's. This member remains the leader if there is no such voter, or if its own round trip takes at most half an election timeout.
-   */
-  async #searchBetterConnectedVoter(): Promise<void> {
+  /** If this leader's round trip to a majority is slow, transfers leadership to the first voter that reports a much faster one. */
+  async #transferToBetterConnectedVoter(): Promise<void> {
     const member = this.#member;
     const { term } = member.status;
     this.#nextSearchMs = member.nowMs() + SEARCH_INTERVAL_ELECTION_TIMEOUTS * member.parts.config.electionMs;
-    let isChosen = false;
+
+    let hasTransferred = false;
     const ownRoundTrip = majorityRoundTripMs(member);
     const considerVoter = async (id: MemberId): Promise<void> => {
       const [response, ownRoundTripMs] = await Promise.all([member.peers.call(id, { kind: CallKind.MAJORITY_ROUND_TRIP }), ownRoundTrip]);
-      if (response === "unreachable" || response.error !== "" || ownRoundTripMs <= member.parts.config.electionMs / 2) return;
-      const isCurrent = member.isLeader && member.status.term === term && !isChosen;
-      if (!isCurrent || response.roundTripMs * ROUND_TRIP_SPEEDUP_MIN > ownRoundTripMs) return;
-      isChosen = true;
+      if (response === "unreachable" || response.error !== "") return;
+
+      const isStillNeeded = !hasTransferred && member.isLeader && member.status.term === term && this.#isSlow(ownRoundTripMs);
+      const isGainTooSmall = response.roundTripMs * ROUND_TRIP_SPEEDUP_MIN > ownRoundTripMs;
+      if (!isStillNeeded || isGainTooSmall) return;
+      hasTransferred = true;
       this.#transferTo(id, "the links are slow");
     };
-    await Promise.all(member.raft.membership().voters.flatMap((id) => (id === member.id ? [] : [considerVoter(id)])));
+    const otherVoters = member.raft.membership().voters.filter((id) => id !== member.id);
+    await Promise.all(otherVoters.map(considerVoter));
   }
 
   #transferTo(transferee: MemberId | undefined, why: string): void {

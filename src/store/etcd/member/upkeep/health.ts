@@ -1,18 +1,19 @@
 import { type MemberId, NO_MEMBER } from "../../../../lib/base/index.js";
 import type { Log } from "../../../../lib/host/index.js";
+import { majority } from "../../../raft/index.js";
 import type { Raft } from "../../../raft/types.js";
 import type { EtcdCode } from "../../api/index.js";
 import { SWEEP_MS } from "../limits.js";
 import type { LogWriter } from "../log-writer.js";
 import type { ClockPort, LeadershipPort, ReadPort, StatePort } from "../ports.js";
 import type { MemberTimeouts } from "../timeouts.js";
+import { SlownessDetector } from "./slowness.js";
 
-// Decides whether a running member of the etcd-compatible store is healthy or sick. A sick member may serve clients worse than its
-// peers do. Two limits apply, and both are derived from the election timeout:
-// - `sickMs` is how long the leader may be silent, and how long a linearizable read may take.
-// - `diskStallMs` is how long a write to the Raft log may take.
-// A member that has recently exceeded half of either limit is "slow", which is an early warning. To measure its read latency, the
-// member issues linearizable reads of its own, which are called probes.
+// Decides whether a running member of the store is healthy or sick, so that clients can avoid a sick one. It watches three things:
+// - Contact: the leader must not be silent for `sickMs`.
+// - Reads: the member probes itself with linearizable reads, which must complete within `sickMs`.
+// - Disk: a write to the Raft log must complete within `diskStallMs`.
+// A member that has lost contact or fallen behind stays sick until a probe completes in time.
 
 /** The reason why a member is sick. */
 export type Sickness =
@@ -47,9 +48,6 @@ export interface HealthPort extends ClockPort, LeadershipPort, ReadPort, Pick<St
   readonly isBusy: boolean;
 }
 
-/** A member counts as slow for this many times `sickMs` after its last slow operation. */
-const SLOW_MEMORY_FACTOR = 2;
-
 /** An internal linearizable read. It completes only if the leader is reachable and has a majority, and this member keeps up. */
 interface Probe {
   /** The time from which the probe's duration is measured. An election can move it forward. */
@@ -61,32 +59,32 @@ export class Health implements MemberHealth {
   readonly #member: HealthPort;
   readonly #writer: Pick<LogWriter, "writingMs">;
   readonly #log: Log;
+  readonly #slowness: SlownessDetector;
   readonly #observers = new Set<() => void>();
-  readonly #lastMessageMs = new Map<MemberId, number>();
   #sickness: Sickness | undefined;
+
+  #lastCheckMs: number;
+  #leaderAtLastCheck = NO_MEMBER;
+  #appliedIndexAtLastCheck = 0;
   /** The total time for which this process was paused, for example by a blocked event loop. Peers do not count as silent during it. */
   #totalPauseMs = 0;
-  #lastCheckMs: number;
+
+  readonly #lastMessageMs = new Map<MemberId, number>();
   /** When this member last heard from the leader or, if it is the leader, from a majority. */
   #lastContactMs: number;
-  #leader = NO_MEMBER;
-  #appliedIndex = 0;
-  /** Pending probes, oldest first. The request timeout bounds their number. */
-  readonly #probes = new Set<Probe>();
-  /** Set when the member loses contact with the leader or lags behind it, and cleared when a probe completes within `sickMs`. */
-  #needsSuccessfulProbe = false;
+
+  /** The oldest probe comes first. The request timeout bounds their number. */
+  readonly #pendingProbes = new Set<Probe>();
   #lastProbeDurationMs = 0;
-  #hasCaughtUp = false;
-  #isSlow = false;
-  #lastSlowWriteMs = Number.NEGATIVE_INFINITY;
-  #lastSlowReadOrPauseMs = Number.NEGATIVE_INFINITY;
-  #lastElectionMs = 0;
-  readonly #slownessObservers = new Set<() => void>();
+  #hasEverCaughtUp = false;
+  /** Set when the member loses contact with the leader or lags behind it, and cleared when a probe completes in time. */
+  #isOutOfSync = false;
 
   constructor(member: HealthPort, writer: Pick<LogWriter, "writingMs">, log: Log) {
     this.#member = member;
     this.#writer = writer;
     this.#log = log;
+    this.#slowness = new SlownessDetector(member, () => this.#nowMs());
     this.#lastCheckMs = member.nowMs();
     this.#lastContactMs = this.#lastCheckMs;
   }
@@ -95,17 +93,17 @@ export class Health implements MemberHealth {
     return this.#sickness;
   }
   get isSlow(): boolean {
-    return this.#isSlow;
+    return this.#slowness.isSlow;
   }
   get hasSlowDisk(): boolean {
-    return this.#isRecent(this.#lastSlowWriteMs);
+    return this.#slowness.hasSlowDisk;
   }
   /**
    * True if the member has caught up since its start and is not known to lag again. It can be wrong after the process was
    * paused, and is kept only for programs that were written for Trimast 0.5.0.
    */
   get isCurrent(): boolean {
-    return this.#hasCaughtUp && !this.#needsSuccessfulProbe;
+    return this.#hasEverCaughtUp && !this.#isOutOfSync;
   }
   get isDiskStalled(): boolean {
     return this.#writer.writingMs() > this.#member.times.diskStallMs;
@@ -115,15 +113,14 @@ export class Health implements MemberHealth {
     return Math.max(this.#lastProbeDurationMs, this.#oldestProbeAgeMs);
   }
   get #oldestProbeAgeMs(): number {
-    const [oldest] = this.#probes;
+    const [oldest] = this.#pendingProbes;
     return oldest === undefined ? 0 : this.#nowMs() - oldest.startMs;
   }
-  /**
-   * True if clients may be served better by another member. That is the case for every sickness except "diskStalled": all disks may
-   * be equally slow, so a stalled disk counts only if this member has also lost contact with the leader or lags behind it.
-   */
+  /** True if clients may be served better by another member. */
   get isLeftBehind(): boolean {
-    return this.#sickness === "diskStalled" ? this.#needsSuccessfulProbe : this.#sickness !== undefined;
+    // A stalled disk alone is not enough, because all members' disks may be equally slow.
+    if (this.#sickness === "diskStalled") return this.#isOutOfSync;
+    return this.#sickness !== undefined;
   }
 
   onChange(run: () => void): { stop(): void } {
@@ -133,8 +130,7 @@ export class Health implements MemberHealth {
 
   /** Calls `run` after each change of `isSlow`, until `stop` is called. */
   onSlownessChange(run: () => void): { stop(): void } {
-    this.#slownessObservers.add(run);
-    return { stop: () => this.#slownessObservers.delete(run) };
+    return this.#slowness.onChange(run);
   }
 
   /** Records that a Raft message has arrived from a peer. */
@@ -148,9 +144,14 @@ export class Health implements MemberHealth {
     this.#lastCheckMs = this.#member.nowMs();
     const wasPaused = pauseMs > SWEEP_MS;
     if (wasPaused) this.#totalPauseMs += pauseMs;
-    this.#updateLeaderContact();
-    this.#startProbe();
-    this.#updateSlowness(pauseMs);
+
+    this.#updateLastContact();
+    this.#detectElection();
+    const isProbeDue = this.#isProbeDue();
+    this.#appliedIndexAtLastCheck = this.#member.state.appliedIndex;
+    if (isProbeDue) this.#startProbe();
+
+    this.#slowness.update({ pendingWriteMs: this.#writer.writingMs(), pendingReadMs: this.#oldestProbeAgeMs, pauseMs });
     // Skip the diagnosis after a pause: messages and write completions from that time have not been processed yet.
     if (!wasPaused) this.#setSickness(this.#diagnose());
   }
@@ -160,97 +161,89 @@ export class Health implements MemberHealth {
     return this.#member.nowMs() - this.#totalPauseMs;
   }
 
-  #updateSlowness(pauseMs: number): void {
-    const { sickMs, diskStallMs } = this.#member.times;
-    if (this.#writer.writingMs() > diskStallMs / 2) this.#lastSlowWriteMs = this.#nowMs();
-    // Reads that were slow under an earlier leader, or while there was none, say nothing about this member.
-    const readMs = Math.min(this.#oldestProbeAgeMs, this.#nowMs() - this.#lastElectionMs);
-    if (Math.max(pauseMs, readMs) > sickMs / 2) this.#lastSlowReadOrPauseMs = this.#nowMs();
-    const isSlow = this.hasSlowDisk || (this.#lastSlowReadOrPauseMs > this.#lastElectionMs && this.#isRecent(this.#lastSlowReadOrPauseMs));
-    if (isSlow === this.#isSlow) return;
-    this.#isSlow = isSlow;
-    for (const run of [...this.#slownessObservers]) run();
-  }
-
-  /** Slowness is remembered for a while, because an overloaded member looks fast between two slow operations. */
-  #isRecent(atMs: number): boolean {
-    return this.#nowMs() - atMs < SLOW_MEMORY_FACTOR * this.#member.times.sickMs;
-  }
-
-  #updateLeaderContact(): void {
+  #updateLastContact(): void {
     const { status, isLeader } = this.#member;
     const now = this.#nowMs();
     const heardMs = isLeader ? this.#majorityHeardMs() : (this.#lastMessageMs.get(status.leader) ?? 0);
     this.#lastContactMs = Math.min(now, Math.max(this.#lastContactMs, heardMs));
-    const isElection = status.leader !== this.#leader || status.leader === NO_MEMBER;
-    const { sickMs, readRetryMs } = this.#member.times;
-    if (isElection) {
-      // A delay caused by an election must not make this member sick. Limit the age of each pending probe, so that it has at least
-      // `readRetryMs` left, the interval at which a read is resent to the leader, before it reaches `sickMs`.
-      const earliestStartMs = now - sickMs + readRetryMs;
-      for (const probe of this.#probes) probe.startMs = Math.max(probe.startMs, earliestStartMs);
-      this.#lastElectionMs = now;
-    }
-    this.#leader = status.leader;
   }
 
-  /** Returns when this member last had contact with a majority: the oldest last-message time among the most recently heard majority. */
+  /** Returns when this member last had contact with a majority. With five voters, that is the third most recent message time. */
   #majorityHeardMs(): number {
     const { id, raft } = this.#member;
-    const times = raft.membership().voters.map((voter) => (voter === id ? this.#nowMs() : (this.#lastMessageMs.get(voter) ?? 0)));
-    return times.sort((a, b) => b - a)[Math.floor(times.length / 2)] ?? 0;
+    const { voters } = raft.membership();
+    const newestFirst = voters.map((voter) => (voter === id ? this.#nowMs() : (this.#lastMessageMs.get(voter) ?? 0))).sort((a, b) => b - a);
+    return newestFirst[majority(voters.length) - 1] ?? 0;
   }
 
-  /** A healthy member starts no probes while it has no requests and no entries to apply, so that an idle cluster does no extra work. */
-  #startProbe(): void {
-    const member = this.#member;
-    const { appliedIndex } = member.state;
-    const isApplying = appliedIndex !== this.#appliedIndex || member.raft.status().commit > appliedIndex;
-    this.#appliedIndex = appliedIndex;
-    // Normally only one probe is pending. More are started while entries are being applied, so that growing lag is noticed sooner,
-    // and while the leader is silent, because a probe that was sent before the network became slow would not reveal the problem.
-    const isLeaderSilent = this.#sickness === undefined && this.#leader !== NO_MEMBER && this.#nowMs() - this.#lastContactMs > SWEEP_MS;
-    const isProbeNeeded = this.#probes.size > 0 ? isLeaderSilent : this.#needsSuccessfulProbe || member.isBusy;
-    if (!isApplying && !isProbeNeeded) return;
-    const probe = { startMs: this.#nowMs() };
-    this.#probes.add(probe);
-    // `readable` performs a ReadIndex request and waits until that index is applied. The probe needs no call options.
-    const linearizableRead = member.readable({});
-    // `tell` registers callbacks for the outcome, like `then` on a promise.
-    linearizableRead.tell({
-      done: () => {
-        this.#probes.delete(probe);
-        this.#hasCaughtUp = true;
-        this.#lastProbeDurationMs = this.#nowMs() - probe.startMs;
-        if (!this.#needsSuccessfulProbe || this.#lastProbeDurationMs > member.times.sickMs) return;
-        this.#needsSuccessfulProbe = false;
-        this.#lastContactMs = this.#nowMs();
-        this.#setSickness(this.#diagnose());
-      },
-      failed: () => {
-        this.#probes.delete(probe);
-      },
-    });
-  }
+  #detectElection(): void {
+    const { status, times } = this.#member;
+    const isElection = status.leader !== this.#leaderAtLastCheck || status.leader === NO_MEMBER;
+    this.#leaderAtLastCheck = status.leader;
+    if (!isElection) return;
 
-  #diagnose(): Sickness | undefined {
-    const { outOfService, raft, state, times } = this.#member;
+    // A delay caused by an election must not make this member sick, so leave each pending probe enough time for one retry.
     const now = this.#nowMs();
-    const isSilent = now - this.#lastContactMs >= times.sickMs;
-    const isLate = this.#oldestProbeAgeMs >= times.sickMs;
+    const earliestStartMs = now - times.sickMs + times.readRetryMs;
+    for (const probe of this.#pendingProbes) probe.startMs = Math.max(probe.startMs, earliestStartMs);
+    this.#slowness.recordElection(now);
+  }
+
+  #isProbeDue(): boolean {
+    // While entries are being applied, probe at every check, so that growing lag is noticed early.
+    const isApplying = this.#member.state.appliedIndex !== this.#appliedIndexAtLastCheck || this.#hasUnappliedEntries();
+    if (isApplying) return true;
+
+    // Otherwise probe only for a reason, so that an idle, healthy cluster does no extra work.
+    if (this.#pendingProbes.size === 0) return this.#isOutOfSync || this.#member.isBusy;
+
+    // If the leader falls silent, add another probe: the pending one may have been sent before the network became slow.
+    const isLeaderSilent = this.#leaderAtLastCheck !== NO_MEMBER && this.#nowMs() - this.#lastContactMs > SWEEP_MS;
+    return this.#sickness === undefined && isLeaderSilent;
+  }
+
+  #hasUnappliedEntries(): boolean {
+    return this.#member.raft.status().commit > this.#member.state.appliedIndex;
+  }
+
+  #startProbe(): void {
+    const probe = { startMs: this.#nowMs() };
+    this.#pendingProbes.add(probe);
+    const linearizableRead = this.#member.readable({});
+    linearizableRead.tell({ done: () => this.#onProbeCompleted(probe), failed: () => void this.#pendingProbes.delete(probe) });
+  }
+
+  #onProbeCompleted(probe: Probe): void {
+    this.#pendingProbes.delete(probe);
+    this.#hasEverCaughtUp = true;
+    this.#lastProbeDurationMs = this.#nowMs() - probe.startMs;
+
+    const hasRecovered = this.#isOutOfSync && this.#lastProbeDurationMs <= this.#member.times.sickMs;
+    if (!hasRecovered) return;
+    this.#isOutOfSync = false;
+    this.#lastContactMs = this.#nowMs();
+    this.#setSickness(this.#diagnose());
+  }
+
+  /** Records whether the member has fallen out of sync, and returns the most serious sickness that applies. */
+  #diagnose(): Sickness | undefined {
+    const { outOfService, raft, times } = this.#member;
+    const hasLostContact = this.#nowMs() - this.#lastContactMs >= times.sickMs;
+    const isProbeOverdue = this.#oldestProbeAgeMs >= times.sickMs;
     const { isDiskStalled } = this;
-    this.#needsSuccessfulProbe ||= isSilent || isLate || (isDiskStalled && raft.status().commit > state.appliedIndex);
+    this.#isOutOfSync ||= hasLostContact || isProbeOverdue || (isDiskStalled && this.#hasUnappliedEntries());
+
     if (outOfService === "corrupt") return "dataDiffers";
     if (outOfService !== undefined) return "repairing";
-    // Raft has a `floor` if the end of this member's log was lost: it is the log position up to which the member must catch up again.
-    // A torn final write was never acknowledged, so losing it is harmless. `isProven` is true if the loss cannot be such a write.
-    const hasLostEntries = raft.floor()?.isProven === true;
-    if (hasLostEntries) return "repairing";
+    // Only a proven loss counts. An unproven one may be just a torn final write, which was never acknowledged.
+    const hasLostLogEntries = raft.floor()?.isProven === true;
+    if (hasLostLogEntries) return "repairing";
     if (isDiskStalled) return "diskStalled";
-    if (isSilent) return "noLeader";
-    if (!this.#needsSuccessfulProbe) return undefined;
-    // The member stays sick until a probe completes in time. Keep the previous reason, unless a probe has already exceeded `sickMs`.
-    return isLate ? "behind" : (this.#sickness ?? "behind");
+    if (hasLostContact) return "noLeader";
+    if (isProbeOverdue) return "behind";
+    // The symptoms are gone, but the member keeps its sickness until a probe completes in time.
+    if (this.#isOutOfSync) return this.#sickness ?? "behind";
+    return undefined;
   }
 
   #setSickness(sickness: Sickness | undefined): void {

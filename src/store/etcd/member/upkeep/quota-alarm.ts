@@ -36,7 +36,6 @@ export class QuotaAlarm {
       this.#exceededInState = undefined;
     };
     const linearizableRead = member.readable({});
-    // `tell` registers callbacks, like a promise's `then`. If the read fails, no alarm is raised this time.
     linearizableRead.tell({ done, failed: () => this.cancelPending() });
   }
 

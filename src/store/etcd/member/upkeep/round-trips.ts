@@ -1,5 +1,6 @@
 import type { MemberId } from "../../../../lib/base/index.js";
 import { CallKind } from "../../../../lib/wire/gen/trimast-peer.js";
+import { majority } from "../../../raft/index.js";
 import type { Raft } from "../../../raft/types.js";
 import type { Peers } from "../../peer/index.js";
 import { ROUND_TRIPS_KEPT, TICK_MS } from "../limits.js";
@@ -35,7 +36,8 @@ export async function roundTripMs(member: Pick<RoundTripDeps, "peers" | "nowMs">
 /** Measures how long this member would wait for a majority if it were the leader. */
 export function majorityRoundTripMs(member: RoundTripDeps): Promise<number> {
   const { voters } = member.raft.membership();
-  let responsesNeeded = Math.floor(voters.length / 2);
+  // This member is part of the majority itself.
+  let responsesNeeded = majority(voters.length) - 1;
   if (responsesNeeded === 0) return Promise.resolve(0);
   return new Promise((resolve) => {
     const measure = async (id: MemberId): Promise<void> => {

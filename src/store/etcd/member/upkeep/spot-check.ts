@@ -1,42 +1,39 @@
 import { crc32c, hexId, type MemberId, utf8 } from "../../../../lib/base/index.js";
 import { type AnswerInit, type Call, CallKind } from "../../../../lib/wire/gen/trimast-peer.js";
+import { majority } from "../../../raft/index.js";
 import { EtcdError } from "../../api/index.js";
 import type { State } from "../applier.js";
 import { SPOT_CHECK_BYTES, SPOT_CHECK_REVISIONS, SPOT_CHECK_UNDECIDED_MAX } from "../limits.js";
 import { ALL_MEMBERS, type ComparisonResult, type CorruptionPort, callUntilCaughtUp, compareAllData } from "./corruption.js";
 
-/** Summarizes counters that are equal on all members at the same index. Nearly any divergence in apply changes one of them permanently. */
-function hashCounters({ mvcc, auth, members }: State): number {
+// Detects divergence between members. Every few seconds, each member compares two checksums with those of its peers: a hash of its newest
+// records, and a summary of its counters. That costs the same for a store of any size. A member that differs from a majority raises the
+// CORRUPT alarm and stops serving.
+
+/** These counters are equal on all members at the same index. Nearly any divergence in apply changes one of them permanently. */
+function summarizeCounters({ mvcc, auth, members }: State): number {
   const counters = [mvcc.revision(), mvcc.compactRevision(), mvcc.sizeBytes(), mvcc.keyCount(), mvcc.alarms().length, auth.revision];
   return crc32c(utf8([...counters, auth.enabled, ...members.list().map((m) => m.id)].join()));
 }
 
-/**
- * Serves a peer's `SpotCheck` with this member's hashes: `hash` covers the requested revisions, and `summary` is the
- * protocol's name for the hash of the counters.
- */
+/** Responds to a peer's spot check with this member's checksums. */
 export function serveSpotCheck(state: State, { index, afterRevision, revision }: Call): AnswerInit {
   const { mvcc, appliedIndex } = state;
   if (appliedIndex < index) throw new EtcdError("futureRevision");
   if (mvcc.compactRevision() > afterRevision) throw new EtcdError("compacted");
   const hash = mvcc.hashRevisions({ after: afterRevision, upTo: revision, bytesMax: SPOT_CHECK_BYTES });
-  return { index: appliedIndex, summary: hashCounters(state), revision: mvcc.revision(), hash };
+  return { index: appliedIndex, summary: summarizeCounters(state), revision: mvcc.revision(), hash };
 }
 
-/**
- * Detects divergence between members. Every few seconds, each member compares its state's counters and a hash of its
- * newest records with those of the others, which costs the same for a store of any size. A member that differs from a
- * majority raises the CORRUPT alarm and stops serving.
- */
 export class SpotCheck {
-  /** The local member. `CorruptionPort` is the part of its interface that corruption checks use. */
   readonly #member: CorruptionPort;
   readonly #onDiverged: () => void;
   #hasDiverged: boolean;
   #isRunning = false;
-  /** The applied index of the last round in which all members responded. */
-  #lastCompleteIndex = -1;
+  /** The applied index of the last round in which all members responded and a majority was found. It need not be checked again. */
+  #fullyCheckedIndex: number | undefined;
   #lastAgreedRevision = 0;
+  /** The number of consecutive rounds that found a difference, but no majority on either side. */
   #undecidedRounds = 0;
 
   /** `onDiverged` is called in every round while this member's data differs from the majority's. */
@@ -52,27 +49,31 @@ export class SpotCheck {
     return this.#hasDiverged;
   }
 
-  /** Called when a peer connects. It may have been restarted with other data, so the comparison is repeated. */
-  linkCameUp(): void {
-    this.#lastCompleteIndex = -1;
+  /** The peer may have been restarted with other data, so the comparison is repeated. */
+  onPeerConnected(): void {
+    this.#fullyCheckedIndex = undefined;
   }
 
   async run(): Promise<void> {
     const member = this.#member;
     const { appliedIndex, mvcc } = member.state;
     if (this.#hasDiverged) this.#onDiverged();
-    // `hasState` is false while the member's key-value state is lost or is being replaced by a snapshot.
-    if (this.#isRunning || !member.hasState || appliedIndex === this.#lastCompleteIndex) return;
+    if (this.#isRunning || !member.hasState || appliedIndex === this.#fullyCheckedIndex) return;
+
     this.#isRunning = true;
     try {
       const revision = mvcc.revision();
       // With an active alarm, compare all data, because the difference may be in an older record.
-      const results = [...(this.#hasOwnCorruptAlarm() ? await compareAllData(member) : await this.#compareNewestRecords()).values()];
+      const resultsByPeer = this.#hasOwnCorruptAlarm() ? await compareAllData(member) : await this.#compareNewestRecords();
       // The results are void if a snapshot or a repair replaced the store during the comparison.
       if (member.stopped || !member.hasState || member.mvcc !== mvcc) return;
+
+      const results = [...resultsByPeer.values()];
       if (results.every((result) => result === "same")) this.#lastAgreedRevision = revision;
-      const hasMajority = await this.#actOnResults(results);
-      if (hasMajority && !results.includes("unknown")) this.#lastCompleteIndex = appliedIndex;
+
+      const verdict = judgeResults(results);
+      await this.#actOnVerdict(verdict, results);
+      if (verdict !== "undecided" && !results.includes("unknown")) this.#fullyCheckedIndex = appliedIndex;
     } finally {
       this.#isRunning = false;
     }
@@ -88,51 +89,61 @@ export class SpotCheck {
     const { state, mvcc } = member;
     const others = state.members.list().filter(({ id }) => id !== member.id);
     if (others.length === 0) return new Map();
+
+    // Hash the last SPOT_CHECK_REVISIONS revisions, except those that are already agreed on or compacted.
     const revision = mvcc.revision();
-    const afterRevision = Math.min(revision, Math.max(this.#lastAgreedRevision, revision - SPOT_CHECK_REVISIONS, mvcc.compactRevision()));
+    const skippedUpTo = Math.max(revision - SPOT_CHECK_REVISIONS, this.#lastAgreedRevision, mvcc.compactRevision());
+    const afterRevision = Math.min(revision, skippedUpTo);
     const call = { kind: CallKind.SPOT_CHECK, index: state.appliedIndex, afterRevision, revision };
-    const [hash, countersHash] = [
-      mvcc.hashRevisions({ after: afterRevision, upTo: revision, bytesMax: SPOT_CHECK_BYTES }),
-      hashCounters(state),
-    ];
+    const hash = mvcc.hashRevisions({ after: afterRevision, upTo: revision, bytesMax: SPOT_CHECK_BYTES });
+    const summary = summarizeCounters(state);
+
     const compareWith = async (id: MemberId): Promise<ComparisonResult> => {
-      // Retry for up to an election timeout if the peer lags (`behindMs`), but do not wait if it is unreachable (`awayMs`).
-      const response = await callUntilCaughtUp(member, id, call, { awayMs: 0, behindMs: member.parts.config.electionMs });
+      const waits = { waitIfUnreachableMs: 0, waitIfLaggingMs: member.parts.config.electionMs };
+      const response = await callUntilCaughtUp(member, id, call, waits);
       if (response === undefined) return "unknown";
-      // The hashes of the counters (`summary` in the response) are comparable only if both members are at the same index.
-      const isSame =
-        response.hash === hash && response.revision >= revision && (response.index !== call.index || response.summary === countersHash);
-      return isSame ? "same" : "different";
+
+      const recordsDiffer = response.hash !== hash || response.revision < revision;
+      // The counters are comparable only if both members are at the same index.
+      const countersDiffer = response.index === call.index && response.summary !== summary;
+      return recordsDiffer || countersDiffer ? "different" : "same";
     };
     return new Map(await Promise.all(others.map(async ({ id }) => [id, await compareWith(id)] as const)));
   }
 
-  /** Raises the alarm if necessary. Returns false if neither the agreeing nor the disagreeing members are a majority. */
-  async #actOnResults(results: readonly ComparisonResult[]): Promise<boolean> {
-    const member = this.#member;
-    const count = (result: ComparisonResult): number => results.filter((each) => each === result).length;
-    // `results` covers only the other members, so the cluster has one more.
-    const isMajority = (members: number): boolean => members * 2 > results.length + 1;
-    const isUndecided = !isMajority(count("same") + 1) && !isMajority(count("different"));
-    this.#undecidedRounds = isUndecided && count("different") > 0 ? this.#undecidedRounds + 1 : 0;
-    if (isUndecided) {
+  async #actOnVerdict(verdict: Verdict, results: readonly ComparisonResult[]): Promise<void> {
+    if (verdict === "undecided") {
+      this.#undecidedRounds = results.includes("different") ? this.#undecidedRounds + 1 : 0;
       // No single member can be blamed, so the alarm is raised for the whole cluster.
       if (this.#undecidedRounds >= SPOT_CHECK_UNDECIDED_MAX)
         await this.#raiseCorruptAlarm(ALL_MEMBERS, "members' data differ, and no majority agrees");
-      return false;
+      return;
     }
-    this.#hasDiverged = isMajority(count("different"));
-    if (!this.#hasDiverged) return true;
+
+    this.#undecidedRounds = 0;
+    this.#hasDiverged = verdict === "differsFromMajority";
+    if (!this.#hasDiverged) return;
     this.#onDiverged();
-    await this.#raiseCorruptAlarm(member.id, "this member's data differs from the majority's: it stops serving");
-    return true;
+    await this.#raiseCorruptAlarm(this.#member.id, "this member's data differs from the majority's: it stops serving");
   }
 
   async #raiseCorruptAlarm(memberId: MemberId, message: string): Promise<void> {
     const member = this.#member;
-    if (member.mvcc.alarms().some((active) => active.alarm === "corrupt" && (memberId === ALL_MEMBERS || active.memberId === memberId)))
-      return;
+    const corruptAlarms = member.mvcc.alarms().filter(({ alarm }) => alarm === "corrupt");
+    const isAlreadyRaised = corruptAlarms.some((active) => memberId === ALL_MEMBERS || active.memberId === memberId);
+    if (isAlreadyRaised) return;
+
     member.parts.host.log.error(message, { id: hexId(member.id), revision: member.mvcc.revision(), fix: "trimast verify" });
     await member.propose({ kind: "alarm", action: "activate", memberId, alarm: "corrupt" }, {});
   }
+}
+
+type Verdict = "agreesWithMajority" | "differsFromMajority" | "undecided";
+
+function judgeResults(peerResults: readonly ComparisonResult[]): Verdict {
+  // This member counts too, and agrees with itself.
+  const results: readonly ComparisonResult[] = [...peerResults, "same"];
+  const hasMajority = (result: ComparisonResult): boolean => results.filter((each) => each === result).length >= majority(results.length);
+  if (hasMajority("same")) return "agreesWithMajority";
+  return hasMajority("different") ? "differsFromMajority" : "undecided";
 }

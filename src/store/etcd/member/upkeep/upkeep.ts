@@ -1,7 +1,7 @@
 import type { MemberCounters } from "../counters.js";
 import type { Lessor } from "../lessor.js";
 import { CLUSTER_VERSION_CHECK_MS, FREE_DISK_CHECK_MS, LEASE_SCAN_MS, REPAIR_CHECK_MS, ROUND_TRIP_EVERY_MS, TUNING } from "../limits.js";
-import type { LimitsReplicator } from "../membership/cluster-version.js";
+import type { LimitsReplicator } from "../membership/cluster-limits.js";
 import type { MemberDeps } from "../options.js";
 import type { DecidePort, LeadershipPort, ProposePort, ReadPort, StatePort } from "../ports.js";
 import type { HardStateFile } from "../start/hard-state-file.js";

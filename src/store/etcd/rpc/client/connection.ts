@@ -68,7 +68,7 @@ export class Connection implements Calls {
 
   /** Goes on with these endpoints; false: they are the same. Streams to one that is gone end when it ends them. */
   moveTo(endpoints: readonly string[]): boolean {
-    return this.#endpoints.moveTo(endpoints);
+    return this.#endpoints.setUrls(endpoints);
   }
 
   /** `repeatable`: a read, which may be asked again elsewhere; a write whose outcome is unknown is never repeated. */
@@ -112,7 +112,7 @@ export class Connection implements Calls {
       const unfollow = this.#ends.cancelWhenEnded(context, () => call.cancel());
       const call = new UnaryCall(options, (outcome) => {
         unfollow();
-        if ("answer" in outcome) resolve(outcome.answer);
+        if ("response" in outcome) resolve(outcome.response);
         else reject(outcome.error);
       });
     });
@@ -128,7 +128,7 @@ export class Connection implements Calls {
       this.#metadata(context),
       this.#options(context),
       (error, answer) =>
-        done(error ? { error: fromStatus(error) } : { answer: method.response.decode(ReaderClass.create(answer as Buffer)) }),
+        done(error ? { error: fromStatus(error) } : { response: method.response.decode(ReaderClass.create(answer as Buffer)) }),
     );
   }
 
@@ -138,7 +138,7 @@ export class Connection implements Calls {
     return new Promise((resolve) => {
       const call = this.#once(client, { method: KVService.range, context, request: PROBE }, (outcome) => {
         this.#probes.delete(call);
-        resolve("answer" in outcome || !isUnfit(outcome.error));
+        resolve("response" in outcome || !isUnfit(outcome.error));
       });
       this.#probes.add(call);
     });

@@ -28,10 +28,14 @@ interface TrackedEndpoint<Channel> extends Endpoint<Channel> {
   lastProbe: { readonly isHealthy: boolean; readonly atMs: number } | undefined;
 }
 
+const hasOpenCalls = ({ failoverCallbacks }: TrackedEndpoint<unknown>): boolean => failoverCallbacks.size > 0;
+
 /**
- * Selects the endpoint of the etcd client. The client fails over only if the current endpoint fails a health probe or
- * does not respond, while another one passes. With a single endpoint, or if no endpoint has a quorum, there is no
- * failover. An idle client sends no probes.
+ * Selects the endpoint of the etcd client.
+ *
+ * While the client has calls, it probes the endpoints that they use. An endpoint becomes suspect if its probe fails or is overdue. All
+ * endpoints are then probed, and the client fails over to the first that passes. There is thus no failover if no endpoint has a quorum.
+ * A client that is idle, or has a single endpoint, sends no probes.
  */
 export class Endpoints<Channel extends { close(): void }> {
   readonly #options: EndpointsOptions<Channel>;
@@ -59,7 +63,7 @@ export class Endpoints<Channel extends { close(): void }> {
   }
 
   /** Replaces the list of endpoints with `urls`, and keeps the channels of those that remain. Returns false if it is unchanged. */
-  moveTo(urls: readonly string[]): boolean {
+  setUrls(urls: readonly string[]): boolean {
     const existing = new Map(this.#all.map((tracked) => [tracked.url, tracked]));
     if (urls.length === existing.size && urls.every((url) => existing.has(url))) return false;
     this.#all = urls.map((url) => existing.get(url) ?? this.#open(url));
@@ -86,23 +90,22 @@ export class Endpoints<Channel extends { close(): void }> {
     if (endpoint !== this.#current) return;
     const index = this.#all.indexOf(this.#current);
     const others = [...this.#all.slice(index + 1), ...this.#all.slice(0, index)];
-    this.#current = others.find((tracked) => this.#recentProbeResult(tracked) === true) ?? others[0] ?? this.#current;
+    const healthy = others.find((tracked) => this.#healthOf(tracked) === "healthy");
+    this.#current = healthy ?? others[0] ?? this.#current;
   }
 
   /** True if the endpoint failed its last probe, or its pending probe is overdue. */
   isSuspect(endpoint: Endpoint<Channel>): boolean {
     return (endpoint as TrackedEndpoint<Channel>).lastProbe?.isHealthy === false || this.pendingProbeMs(endpoint) >= SUSPECT_AFTER_MS;
   }
+
   /** Returns how long the endpoint's probe has been pending. */
   pendingProbeMs(endpoint: Endpoint<Channel>): number {
     const { probingSinceMs } = endpoint as TrackedEndpoint<Channel>;
     return probingSinceMs === undefined ? 0 : this.#nowMs() - probingSinceMs;
   }
 
-  /**
-   * Holds a write while the endpoint may be unresponsive, because a write cannot be retried. If all endpoints are known
-   * to be unhealthy, waiting would not help. Calls `send` once, possibly immediately.
-   */
+  /** Holds a write while the endpoint may be unresponsive, because a write cannot be retried. Calls `send` once, possibly immediately. */
   whenSafeToWrite(send: () => void): void {
     if (this.#isSafeToWrite()) return send();
     const release = (): void => {
@@ -126,16 +129,23 @@ export class Endpoints<Channel extends { close(): void }> {
   #open(url: string): TrackedEndpoint<Channel> {
     return { url, channel: this.#options.open(url), failoverCallbacks: new Set(), probingSinceMs: undefined, lastProbe: undefined };
   }
+
   #nowMs(): number {
     return this.#options.clock.monotonicMs();
   }
-  #recentProbeResult({ lastProbe }: TrackedEndpoint<Channel>): boolean | undefined {
-    return lastProbe !== undefined && this.#nowMs() - lastProbe.atMs <= PROBE_RESULT_TTL_MS ? lastProbe.isHealthy : undefined;
+
+  #healthOf({ lastProbe }: TrackedEndpoint<Channel>): "healthy" | "unhealthy" | "unknown" {
+    if (lastProbe === undefined || this.#nowMs() - lastProbe.atMs > PROBE_RESULT_TTL_MS) return "unknown";
+    return lastProbe.isHealthy ? "healthy" : "unhealthy";
   }
+
   #isSafeToWrite(): boolean {
     if (this.count === 1 || this.#isClosed) return true;
-    return this.#recentProbeResult(this.#current) === true || this.#all.every((tracked) => this.#recentProbeResult(tracked) === false);
+    if (this.#healthOf(this.#current) === "healthy") return true;
+    // If all endpoints are unhealthy, waiting would not help.
+    return this.#all.every((tracked) => this.#healthOf(tracked) === "unhealthy");
   }
+
   #releaseHeldWrites(): void {
     if (this.#isSafeToWrite()) for (const release of [...this.#heldWrites]) release();
   }
@@ -145,22 +155,32 @@ export class Endpoints<Channel extends { close(): void }> {
     this.#lastUsedMs = this.#nowMs();
     this.#timer ??= this.#options.clock.after(PROBE_TICK_MS, () => this.#tick());
   }
+
   #tick(): void {
-    const isBusy = this.#heldWrites.size > 0 || this.#all.some((tracked) => tracked.failoverCallbacks.size > 0);
-    const isActive = this.count > 1 && (isBusy || this.#nowMs() - this.#lastUsedMs < PROBE_EVERY_MS);
-    this.#timer = isActive ? this.#options.clock.after(PROBE_TICK_MS, () => this.#tick()) : undefined;
-    if (isActive) this.#sendDueProbes();
+    this.#timer = undefined;
+    if (this.count <= 1 || this.#isIdle()) return;
+    this.#timer = this.#options.clock.after(PROBE_TICK_MS, () => this.#tick());
+    this.#sendDueProbes();
+  }
+
+  #isIdle(): boolean {
+    if (this.#heldWrites.size > 0 || this.#all.some(hasOpenCalls)) return false;
+    return this.#nowMs() - this.#lastUsedMs >= PROBE_EVERY_MS;
   }
 
   #inUse(): readonly TrackedEndpoint<Channel>[] {
-    return this.#all.filter((tracked) => tracked === this.#current || tracked.failoverCallbacks.size > 0);
+    return this.#all.filter((tracked) => tracked === this.#current || hasOpenCalls(tracked));
   }
+
   #sendDueProbes(): void {
     const inUse = this.#inUse();
-    const isAnySuspect = inUse.some((tracked) => this.isSuspect(tracked));
-    for (const tracked of isAnySuspect ? this.#all : inUse) {
-      const ageMs = this.#nowMs() - (tracked.lastProbe?.atMs ?? Number.NEGATIVE_INFINITY);
-      if (tracked.probingSinceMs === undefined && ageMs >= (isAnySuspect ? PROBE_RETRY_MS : PROBE_EVERY_MS)) void this.#probe(tracked);
+    const needsAlternative = inUse.some((tracked) => this.isSuspect(tracked));
+    const targets = needsAlternative ? this.#all : inUse;
+    const intervalMs = needsAlternative ? PROBE_RETRY_MS : PROBE_EVERY_MS;
+    for (const tracked of targets) {
+      const isProbing = tracked.probingSinceMs !== undefined;
+      const isDue = tracked.lastProbe === undefined || this.#nowMs() - tracked.lastProbe.atMs >= intervalMs;
+      if (isDue && !isProbing) void this.#probe(tracked);
     }
   }
 
@@ -170,21 +190,29 @@ export class Endpoints<Channel extends { close(): void }> {
     tracked.probingSinceMs = undefined;
     tracked.lastProbe = { isHealthy, atMs: this.#nowMs() };
     if (this.#isClosed) return;
-    if (!isHealthy) this.#sendDueProbes();
-    // A healthy endpoint takes over from the suspect ones. A suspect that has not failed a probe, but whose probe is
-    // overdue, first gets a grace period in which to respond.
-    const suspects = isHealthy ? this.#inUse().filter((other) => this.isSuspect(other)) : [];
-    for (const suspect of suspects) {
-      if (suspect.lastProbe?.isHealthy === false) this.#failOver(suspect, tracked);
-      else this.#options.clock.after(FAILOVER_GRACE_MS, () => this.#failOver(suspect, tracked));
-    }
+
+    if (isHealthy) this.#replaceSuspectsWith(tracked);
+    else this.#sendDueProbes();
     this.#releaseHeldWrites();
   }
 
-  #failOver(suspect: TrackedEndpoint<Channel>, healthy: TrackedEndpoint<Channel>): void {
-    if (this.#isClosed || !this.isSuspect(suspect) || this.isSuspect(healthy) || !this.#all.includes(healthy)) return;
-    if (this.#recentProbeResult(this.#current) !== true || this.#current === suspect) this.#current = healthy;
-    for (const onFailover of [...suspect.failoverCallbacks]) onFailover();
+  /** A suspect whose probe is merely overdue first gets a grace period in which to respond. */
+  #replaceSuspectsWith(healthy: TrackedEndpoint<Channel>): void {
+    for (const suspect of this.#inUse().filter((tracked) => this.isSuspect(tracked))) {
+      const hasFailedProbe = suspect.lastProbe?.isHealthy === false;
+      if (hasFailedProbe) this.#failOver(suspect, healthy);
+      else this.#options.clock.after(FAILOVER_GRACE_MS, () => this.#failOver(suspect, healthy));
+    }
+  }
+
+  #failOver(from: TrackedEndpoint<Channel>, to: TrackedEndpoint<Channel>): void {
+    // Either endpoint may have changed during the grace period.
+    if (this.#isClosed || !this.isSuspect(from)) return;
+    if (this.isSuspect(to) || !this.#all.includes(to)) return;
+
+    const hasAlreadySwitched = this.#current !== from && this.#healthOf(this.#current) === "healthy";
+    if (!hasAlreadySwitched) this.#current = to;
+    for (const onFailover of [...from.failoverCallbacks]) onFailover();
     this.#releaseHeldWrites();
   }
 }

@@ -23,23 +23,27 @@ interface Watcher {
   /** The first revision that the caller has not seen; without a start revision it is 0 until the server confirms the watcher. */
   nextRevision: number;
   /** True once the caller has received the "created" response, which is not repeated after a failover. */
-  isAnnounced: boolean;
+  isCreationReported: boolean;
   isCancelled: boolean;
   /** Fragments are buffered until the last one arrives. Otherwise a broken stream would deliver half a revision. */
   fragments: WatchResponse[];
 }
 
-/** A watch stream that resumes at another endpoint after a failover, without missing or repeating events. */
+/**
+ * A watch stream that resumes at another endpoint after a failover, without missing or repeating events.
+ *
+ * It tracks the next revision of each watcher. When the underlying stream breaks, it opens a new one and creates all watchers again from
+ * those revisions. The new server assigns new watch IDs, so the IDs in responses are translated to those that the caller knows.
+ */
 export class ResumingWatch implements WatchStream {
   readonly #options: ResumingWatchOptions;
   readonly #sink: WatchSink;
-  readonly #watchers = new Map<bigint, Watcher>();
-  /** Watchers by the IDs that the current server has assigned. */
-  readonly #created = new Map<bigint, Watcher>();
-  /** Watchers that await confirmation. A server responds to create requests in order. */
-  #creating: Watcher[] = [];
+  readonly #byCallerId = new Map<bigint, Watcher>();
+  readonly #byServerId = new Map<bigint, Watcher>();
+  /** Watchers whose create request has no response yet. A server responds to these requests in order. */
+  #pendingCreates: Watcher[] = [];
   #stream: WatchStream | undefined;
-  #timer: Timer | undefined;
+  #reopenTimer: Timer | undefined;
   #lastResponse: WatchResponse | undefined;
   #nextId = 0n;
   #failedAttempts = 0;
@@ -55,28 +59,30 @@ export class ResumingWatch implements WatchStream {
 
   create(request: WatchCreateRequest): void {
     const id = request.watchId || this.#pickId();
-    const isDuplicate = this.#watchers.has(id);
+    const isDuplicate = this.#byCallerId.has(id);
     const watcher = {
       id,
       request,
       isDuplicate,
       nextRevision: request.startRevision,
-      isAnnounced: false,
+      isCreationReported: false,
       isCancelled: false,
       fragments: [],
     };
-    if (!isDuplicate) this.#watchers.set(id, watcher);
-    this.#creating.push(watcher);
+    if (!isDuplicate) this.#byCallerId.set(id, watcher);
+    this.#pendingCreates.push(watcher);
     this.#sendCreateRequest(watcher);
   }
+
   cancel(watchId: bigint): void {
-    const watcher = this.#watchers.get(watchId);
+    const watcher = this.#byCallerId.get(watchId);
     if (watcher === undefined) return;
-    this.#watchers.delete(watchId);
+    this.#byCallerId.delete(watchId);
     watcher.isCancelled = true;
-    for (const [serverId, candidate] of this.#created) if (candidate === watcher) this.#cancelOnServer(serverId);
-    if (watcher.isAnnounced) queueMicrotask(() => this.#confirmCancel(watcher));
+    for (const [serverId, candidate] of this.#byServerId) if (candidate === watcher) this.#cancelOnServer(serverId);
+    if (watcher.isCreationReported) queueMicrotask(() => this.#confirmCancel(watcher));
   }
+
   requestProgress(): void {
     this.#wantsProgress = true;
     this.#stream?.requestProgress();
@@ -91,13 +97,13 @@ export class ResumingWatch implements WatchStream {
   }
   close(): void {
     this.#isClosed = true;
-    this.#timer?.cancel();
+    this.#reopenTimer?.cancel();
     this.#stream?.close();
     this.#stream = undefined;
   }
 
   #pickId(): bigint {
-    while (this.#watchers.has(this.#nextId)) this.#nextId++;
+    while (this.#byCallerId.has(this.#nextId)) this.#nextId++;
     return this.#nextId++;
   }
 
@@ -106,12 +112,13 @@ export class ResumingWatch implements WatchStream {
     const stream = this.#options.open({
       deliver: (response) => this.#receive(response),
       closed: (error) => {
-        if (this.#created.size > 0 && this.#options.clock.monotonicMs() - openedMs >= WATCH_STABLE_MS) this.#failedAttempts = 0;
+        const wasStable = this.#byServerId.size > 0 && this.#options.clock.monotonicMs() - openedMs >= WATCH_STABLE_MS;
+        if (wasStable) this.#failedAttempts = 0;
         this.#onStreamClosed(error);
       },
     });
     this.#stream = stream;
-    for (const watcher of this.#creating) this.#sendCreateRequest(watcher);
+    for (const watcher of this.#pendingCreates) this.#sendCreateRequest(watcher);
     if (this.#wantsProgress) stream.requestProgress();
     if (this.#isPaused) stream.pause();
   }
@@ -130,10 +137,13 @@ export class ResumingWatch implements WatchStream {
     if (!isUnavailable(error)) return this.#fail(error);
     this.#failedAttempts++;
     if (this.#failedAttempts > this.#options.maxAttempts(error)) return this.#fail(error);
-    this.#creating = [...this.#created.values(), ...this.#creating];
-    this.#created.clear();
-    for (const watcher of this.#creating) watcher.fragments = [];
-    this.#timer = this.#options.clock.after(this.#failedAttempts > REWATCH_FAST_ATTEMPTS ? REWATCH_SLOW_PAUSE_MS : REWATCH_PAUSE_MS, () => {
+
+    this.#pendingCreates = [...this.#byServerId.values(), ...this.#pendingCreates];
+    this.#byServerId.clear();
+    for (const watcher of this.#pendingCreates) watcher.fragments = [];
+
+    const pauseMs = this.#failedAttempts > REWATCH_FAST_ATTEMPTS ? REWATCH_SLOW_PAUSE_MS : REWATCH_PAUSE_MS;
+    this.#reopenTimer = this.#options.clock.after(pauseMs, () => {
       try {
         this.#open();
       } catch (thrown) {
@@ -141,6 +151,7 @@ export class ResumingWatch implements WatchStream {
       }
     });
   }
+
   #fail(error: Parameters<WatchSink["closed"]>[0]): void {
     this.close();
     this.#sink.closed(error);
@@ -148,55 +159,84 @@ export class ResumingWatch implements WatchStream {
 
   #receive(response: WatchResponse): void {
     this.#lastResponse = response;
-    if (response.created) return this.#onCreated(response);
-    if (response.watchId === NO_WATCHER) {
-      this.#wantsProgress = false;
-      if (!response.canceled) for (const watcher of this.#created.values()) advanceNextRevision(watcher, response);
-      return this.#deliver(response);
-    }
-    const watcher = this.#created.get(response.watchId);
+    if (response.created) this.#onCreateResponse(response);
+    else if (response.watchId === NO_WATCHER) this.#onStreamWideResponse(response);
+    else this.#onWatcherResponse(response);
+  }
+
+  /** The response to a progress request applies to all watchers. */
+  #onStreamWideResponse(response: WatchResponse): void {
+    this.#wantsProgress = false;
+    if (!response.canceled) for (const watcher of this.#byServerId.values()) advanceNextRevision(watcher, response);
+    this.#deliver(response);
+  }
+
+  #onWatcherResponse(response: WatchResponse): void {
+    const watcher = this.#byServerId.get(response.watchId);
     if (watcher === undefined) return;
     if (response.fragment) {
       watcher.fragments.push(response);
       return;
     }
+
     if (response.canceled) {
-      this.#created.delete(response.watchId);
-      this.#watchers.delete(watcher.id);
-    } else advanceNextRevision(watcher, response);
-    const shouldDeliver = response.canceled || response.events.length > 0 || watcher.request.progressNotify;
-    if (shouldDeliver) for (const part of [...watcher.fragments.splice(0), response]) this.#deliver({ ...part, watchId: watcher.id });
+      this.#byServerId.delete(response.watchId);
+      this.#byCallerId.delete(watcher.id);
+    } else {
+      advanceNextRevision(watcher, response);
+    }
+
+    const isProgressNotification = !response.canceled && response.events.length === 0;
+    if (isProgressNotification && !watcher.request.progressNotify) return;
+    for (const part of [...watcher.fragments.splice(0), response]) this.#deliver({ ...part, watchId: watcher.id });
   }
 
-  #onCreated(response: WatchResponse): void {
-    const watcher = this.#creating.shift();
+  #onCreateResponse(response: WatchResponse): void {
+    const watcher = this.#pendingCreates.shift();
     if (watcher === undefined) return;
-    const { id, isAnnounced, isCancelled, isDuplicate } = watcher;
-    watcher.isAnnounced = true;
-    if (response.canceled) {
-      if (this.#watchers.get(id) === watcher) this.#watchers.delete(id);
-      if (!isAnnounced) this.#deliver(response);
-      else if (!isCancelled) this.#deliver({ ...response, watchId: id, created: false });
-      return;
-    }
-    if (isCancelled || isDuplicate) this.#cancelOnServer(response.watchId);
-    else this.#created.set(response.watchId, watcher);
-    if (isDuplicate) return this.#deliver({ ...response, watchId: NO_WATCHER, canceled: true, cancelReason: DUPLICATE_ID });
-    if (isAnnounced) return;
+    const isResuming = watcher.isCreationReported;
+    watcher.isCreationReported = true;
+
+    if (response.canceled) this.#onCreateRejected(watcher, response, isResuming);
+    else if (watcher.isDuplicate) this.#rejectDuplicate(response);
+    else this.#onCreateAccepted(watcher, response, isResuming);
+  }
+
+  #onCreateRejected(watcher: Watcher, response: WatchResponse, isResuming: boolean): void {
+    if (this.#byCallerId.get(watcher.id) === watcher) this.#byCallerId.delete(watcher.id);
+    if (!isResuming) return this.#deliver(response);
+    // To the caller this watcher is already running, so the rejection is delivered as a cancellation.
+    if (!watcher.isCancelled) this.#deliver({ ...response, watchId: watcher.id, created: false });
+  }
+
+  /** The server never sees the caller's IDs, so it has accepted the duplicate. Undo that, and deliver the error that etcd would send. */
+  #rejectDuplicate(response: WatchResponse): void {
+    this.#cancelOnServer(response.watchId);
+    this.#deliver({ ...response, watchId: NO_WATCHER, canceled: true, cancelReason: DUPLICATE_ID });
+  }
+
+  #onCreateAccepted(watcher: Watcher, response: WatchResponse, isResuming: boolean): void {
+    const wasCancelledMeanwhile = watcher.isCancelled;
+    if (wasCancelledMeanwhile) this.#cancelOnServer(response.watchId);
+    else this.#byServerId.set(response.watchId, watcher);
+    if (isResuming) return;
+
     watcher.nextRevision ||= response.header.revision + 1;
-    this.#deliver({ ...response, watchId: id });
-    if (isCancelled) this.#confirmCancel(watcher);
+    this.#deliver({ ...response, watchId: watcher.id });
+    if (wasCancelledMeanwhile) this.#confirmCancel(watcher);
   }
 
   #cancelOnServer(serverId: bigint): void {
-    this.#created.delete(serverId);
+    this.#byServerId.delete(serverId);
     this.#stream?.cancel(serverId);
   }
+
   /** Confirms the cancellation locally, because the server may be gone before it responds. */
   #confirmCancel({ id }: Watcher): void {
     const emptyFields = { created: false, compactRevision: 0, cancelReason: "", fragment: false, events: [] };
     if (this.#lastResponse !== undefined) this.#deliver({ ...emptyFields, header: this.#lastResponse.header, watchId: id, canceled: true });
   }
+
   #deliver(response: WatchResponse): void {
     if (!this.#isClosed) this.#sink.deliver(response);
   }

@@ -1,9 +1,9 @@
 import type { Clock, Timer } from "../../../../lib/host/index.js";
 import { asUnsent, type CallContext, EtcdError, GRPC, hasEnded, isUnavailable, RemoteError } from "../../api/index.js";
-import type { Endpoints } from "./endpoints.js";
+import type { Endpoint, Endpoints } from "./endpoints.js";
 import { ATTEMPTS_PER_ENDPOINT, UNANSWERED_PROBE_MS_MAX, WAIT_AFTER_FAILOVER_MS, WRITE_DELAY_MS_MAX } from "./limits.js";
 
-export type Outcome<Response> = { readonly answer: Response } | { readonly error: unknown };
+export type Outcome<Response> = { readonly response: Response } | { readonly error: unknown };
 
 export interface UnaryOptions<Channel extends { close(): void }, Response> {
   readonly endpoints: Endpoints<Channel>;
@@ -54,14 +54,17 @@ export class UnaryCall<Channel extends { close(): void }, Response> {
 
   #scheduleAttempt(): void {
     const { endpoints, isIdempotent, remainingMs, clock } = this.#options;
-    // `hasEnded` is true if the caller has cancelled the call or disconnected. `#send` then fails the call without sending it.
-    if (isIdempotent || hasEnded(this.#options.context)) return this.#send();
-    // A write cannot be retried once it is sent, so it is held back while the endpoint may be unresponsive. It is sent anyway after
-    // WRITE_DELAY_MS_MAX.
+    const isCancelled = hasEnded(this.#options.context);
+    if (isCancelled) return this.cancel();
+    if (isIdempotent) return this.#send();
+
+    // A write cannot be retried once it is sent, so it is held back while the endpoint may be unresponsive, for up to WRITE_DELAY_MS_MAX.
     endpoints.whenSafeToWrite(() => this.#send());
-    // gRPC enforces the deadline only for a request that was sent, so a write whose deadline may pass while it is held back needs its
-    // own timer.
-    if (this.#runningAttempts.size > 0 || this.#isSettled || remainingMs === undefined || remainingMs > WRITE_DELAY_MS_MAX) return;
+
+    // gRPC enforces the deadline only for a request that was sent, so a held write needs its own timer.
+    const isHeld = this.#runningAttempts.size === 0 && !this.#isSettled;
+    const mayExpireWhileHeld = isHeld && remainingMs !== undefined && remainingMs <= WRITE_DELAY_MS_MAX;
+    if (!mayExpireWhileHeld) return;
     this.#deadline ??= clock.after(remainingMs, () => this.#finish({ error: new RemoteError(GRPC.deadlineExceeded, "Deadline exceeded") }));
   }
 
@@ -82,34 +85,24 @@ export class UnaryCall<Channel extends { close(): void }, Response> {
     const endpoint = endpoints.current;
     const attemptNumber = ++this.#attempts;
     let giveUpTimer: Timer | undefined;
+
     const call = send(endpoint.channel, (outcome) => {
       cleanUp();
-      if (this.#isSettled || "answer" in outcome) return this.#finish(outcome);
-      if (wasNeverSent(outcome.error)) this.#unsentAttempts++;
-      // If a later attempt has already started, ignore this error and let that attempt determine the outcome.
-      if (attemptNumber < this.#attempts) return;
-      const isSafeToRetry = isIdempotent || wasNeverSent(outcome.error);
-      if (!this.#hasAttemptsLeft || !isUnavailable(outcome.error) || !isSafeToRetry) return this.#finish(outcome);
-      endpoints.reportUnavailable(endpoint);
-      this.#scheduleAttempt();
+      if ("response" in outcome) this.#finish(outcome);
+      else this.#onAttemptFailed(attemptNumber, endpoint, outcome.error);
     });
-    const giveUp = (): void => {
-      giveUpTimer = undefined;
-      // An endpoint is suspect if its latest health probe has failed or is overdue.
-      if (endpoints.isSuspect(endpoint)) this.#finish({ error: new EtcdError("timeoutConnectionLost") });
+
+    const onFailover = (): void => {
+      if (this.#isSuperseded(attemptNumber)) return;
+      if (isIdempotent && this.#hasAttemptsLeft) return this.#scheduleAttempt();
+      // The call cannot be retried, so wait a little longer for the previous endpoint, and give up unless it has recovered by then.
+      giveUpTimer ??= clock.after(this.#waitAfterFailoverMs(endpoint), () => {
+        giveUpTimer = undefined;
+        if (endpoints.isSuspect(endpoint)) this.#finish({ error: new EtcdError("timeoutConnectionLost") });
+      });
     };
-    // `registerCall` calls this callback on a failover. A read is retried immediately. A write, or a read that has no attempts
-    // left, keeps waiting for the previous endpoint's response. `giveUp` runs when the first of two limits is reached: the time since
-    // the failover, or the total time for which that endpoint has left its health probe unanswered.
-    const unregister = endpoints.registerCall(() => {
-      if (attemptNumber < this.#attempts) return;
-      if (isIdempotent && this.#hasAttemptsLeft) this.#scheduleAttempt();
-      else
-        giveUpTimer ??= clock.after(
-          Math.max(0, Math.min(WAIT_AFTER_FAILOVER_MS, UNANSWERED_PROBE_MS_MAX - endpoints.pendingProbeMs(endpoint))),
-          giveUp,
-        );
-    });
+    const unregister = endpoints.registerCall(onFailover);
+
     const cleanUp = (): void => {
       unregister();
       giveUpTimer?.cancel();
@@ -120,6 +113,29 @@ export class UnaryCall<Channel extends { close(): void }, Response> {
       call.cancel();
     };
     this.#runningAttempts.add(stop);
+  }
+
+  #onAttemptFailed(attemptNumber: number, endpoint: Endpoint<Channel>, error: unknown): void {
+    if (this.#isSettled) return;
+    if (wasNeverSent(error)) this.#unsentAttempts++;
+    if (this.#isSuperseded(attemptNumber)) return;
+
+    const isSafeToRetry = this.#options.isIdempotent || wasNeverSent(error);
+    const shouldRetry = this.#hasAttemptsLeft && isUnavailable(error) && isSafeToRetry;
+    if (!shouldRetry) return this.#finish({ error });
+    this.#options.endpoints.reportUnavailable(endpoint);
+    this.#scheduleAttempt();
+  }
+
+  /** Only the latest attempt may fail the call or cause a retry. */
+  #isSuperseded(attemptNumber: number): boolean {
+    return attemptNumber < this.#attempts;
+  }
+
+  /** The wait is shorter if the endpoint has already left its health probe unanswered for a long time. */
+  #waitAfterFailoverMs(endpoint: Endpoint<Channel>): number {
+    const probeTimeLeftMs = UNANSWERED_PROBE_MS_MAX - this.#options.endpoints.pendingProbeMs(endpoint);
+    return Math.max(0, Math.min(WAIT_AFTER_FAILOVER_MS, probeTimeLeftMs));
   }
 
   #finish(outcome: Outcome<Response>): void {

@@ -1,0 +1,88 @@
+import type { ClusterLimits } from "../../../mvcc/types.js";
+import type { MemberConfig } from "../options.js";
+import type { DecidePort } from "../ports.js";
+import { REPLICATED_LIMITS_VERSION } from "../versions.js";
+import { listOtherMembers, type OtherMember, runsCurrentVersion, type VersionDeps } from "./peer-versions.js";
+
+// All members must use the same storage quota and minimum lease TTL, because applying an entry must not depend on local settings. Members
+// exchange their settings when they connect, and the leader replicates the strictest through the Raft log.
+
+/** Returns the limits that follow from a member's own settings. The minimum TTL is chosen so that a lease survives a leader election. */
+export const localLimits = ({ quotaBytes, electionMs }: Pick<MemberConfig, "quotaBytes" | "electionMs">): ClusterLimits => ({
+  quotaBytes: Math.max(0, quotaBytes),
+  leaseTtlMinSeconds: Math.ceil((1.5 * electionMs) / 1_000),
+});
+
+/** Picks the smallest quota (0 means unlimited) and the largest minimum lease TTL. */
+function strictestLimits(all: readonly ClusterLimits[]): ClusterLimits {
+  const quotas = all.map((limits) => limits.quotaBytes).filter((bytes) => bytes > 0);
+  return {
+    quotaBytes: quotas.length === 0 ? 0 : Math.min(...quotas),
+    leaseTtlMinSeconds: Math.max(...all.map((limits) => limits.leaseTtlMinSeconds)),
+  };
+}
+
+export const computeClusterLimits = (member: VersionDeps, others: readonly OtherMember[]): ClusterLimits =>
+  strictestLimits([localLimits(member.parts.config), ...others.flatMap(({ view }) => view?.limits ?? [])]);
+
+export class LimitsReplicator {
+  readonly #member: VersionDeps & DecidePort;
+  #isProposing = false;
+  /** Identifies the term and the set of peer connections at the time of the last proposal. */
+  #lastConnectionsKey = "";
+  #lastCheckedQuotaBytes: number | undefined;
+
+  constructor(member: VersionDeps & DecidePort) {
+    this.#member = member;
+  }
+
+  /** Called after an election (before any request can reach the new leader's log), when a peer connects, and periodically. */
+  check(): void {
+    const member = this.#member;
+    if (!member.isLeader || this.#isProposing) return;
+
+    const { version, limits: effective } = member.state.members;
+    const others = listOtherMembers(member);
+    // Older Trimast releases ignore replicated limits and use their own flags, so wait until every member has been upgraded.
+    const allowsOlderVersions = version < REPLICATED_LIMITS_VERSION;
+    if (allowsOlderVersions && !others.every(runsCurrentVersion)) return;
+
+    const limits = computeClusterLimits(member, others);
+    const areInEffect = limits.quotaBytes === effective?.quotaBytes && limits.leaseTtlMinSeconds === effective.leaseTtlMinSeconds;
+    // A member that has just been upgraded may have ignored the last limits entry, so propose it again after every reconnection.
+    const connectionsKey = `${member.status.term} ${others.map(({ view }) => view?.upSinceMs).join()}`;
+    const hasPeerReconnected = others.length > 0 && connectionsKey !== this.#lastConnectionsKey;
+    const peerMayHaveMissedLimits = allowsOlderVersions && hasPeerReconnected;
+    if (!areInEffect || peerMayHaveMissedLimits) this.#propose(version, limits, connectionsKey);
+  }
+
+  #propose(version: number, limits: ClusterLimits, connectionsKey: string): void {
+    this.#isProposing = true;
+    this.#member.proposeAsLeader({ kind: "clusterVersion", version, limits }).then(
+      () => {
+        this.#isProposing = false;
+        this.#lastConnectionsKey = connectionsKey;
+      },
+      () => {
+        this.#isProposing = false;
+        // Forget the connections, so that the next check can propose again.
+        this.#lastConnectionsKey = "";
+      },
+    );
+  }
+
+  /** Logs a warning if the cluster's quota overrides this member's own. */
+  warnIfOverridden(): void {
+    const { parts, state } = this.#member;
+    const effective = state.members.limits?.quotaBytes;
+    const own = localLimits(parts.config).quotaBytes;
+    if (effective === undefined || effective === this.#lastCheckedQuotaBytes) return;
+    this.#lastCheckedQuotaBytes = effective;
+    if (effective === own) return;
+    const allowsOlderVersions = state.members.version < REPLICATED_LIMITS_VERSION;
+    const until = allowsOlderVersions
+      ? "all members run this release and are configured with the same quota"
+      : "no member has a smaller quota";
+    parts.host.log.warn(`the cluster's quota overrides this member's quota until ${until}`, { cluster: effective, member: own });
+  }
+}

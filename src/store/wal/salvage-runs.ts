@@ -1,0 +1,89 @@
+import type { SegmentHeader } from "./format.js";
+import { Replay } from "./replay.js";
+import type { ExpectedBatch, ReadBatch } from "./segment-reader.js";
+import type { SalvagedWal, WalRun, WalStart } from "./types.js";
+
+// Groups the intact batches of a corrupt write-ahead log into runs. Batches form a chain across the segment files: each has a sequence
+// number and the checksum of its predecessor. Damage breaks that chain, and each unbroken piece becomes one run of Raft entries.
+
+/** The index and term of a log entry. */
+type EntryId = WalStart;
+
+interface OpenRun {
+  /** Decodes the run's batches into entries. */
+  readonly replay: Replay;
+  /** The entry before the run. It is known only if the run begins at a segment header, which records the log's last entry. */
+  readonly precedingEntry: EntryId | undefined;
+}
+
+/** An idle writer may mark the end of the log with an empty batch, which the next batch overwrites. */
+export const isEndMarker = (batch: ReadBatch): boolean => batch.header.hint;
+
+export class RunCollector {
+  readonly #finished: WalRun[] = [];
+  #current: OpenRun | undefined;
+  /** The log starts after this entry, the last that was compacted away. Every header records it, and the newest value counts. */
+  #logStart: EntryId | undefined;
+  /** What the next batch must match to continue the current run. */
+  expectedBatch: ExpectedBatch | undefined;
+  /** The number that the writer would give to its next batch, judging by the batches and segment headers that were read. */
+  nextBatchNumber = 0;
+
+  beginSegment(header: SegmentHeader | undefined): void {
+    // A damaged header may have begun a new chain, so nothing continues across it.
+    if (header === undefined) return this.#finishRun();
+    const first = { sequence: header.firstBatch, previousCrc: header.previousCrc };
+    if (!this.#isExpected(first)) {
+      this.#finishRun();
+      this.#current = { replay: new Replay(header), precedingEntry: header.last };
+    }
+    this.#logStart = header.start;
+    this.#expectNext(first);
+  }
+
+  add(batch: ReadBatch): void {
+    const { header } = batch;
+    if (!this.#tryContinueRun(batch)) {
+      this.#finishRun();
+      // `Replay` requires the preceding entry, which is unknown here, so the log's start stands in for it.
+      this.#current = { replay: new Replay({ ...header, last: header.start }), precedingEntry: undefined };
+      this.#current.replay.add(batch);
+    }
+    this.#logStart = header.start;
+    // An end marker does not advance the chain: the next batch has the same number and predecessor.
+    this.#expectNext(isEndMarker(batch) ? header : { sequence: header.sequence + 1, previousCrc: header.headerCrc });
+  }
+
+  finish(): Pick<SalvagedWal, "start" | "runs"> {
+    this.#finishRun();
+    return { start: this.#logStart, runs: this.#finished };
+  }
+
+  /** Adds the batch to the current run. Returns false if it is not the expected batch, or if its entries do not fit the run. */
+  #tryContinueRun(batch: ReadBatch): boolean {
+    if (!this.#isExpected(batch.header)) return false;
+    const problem = this.#current?.replay.add(batch);
+    return problem === undefined;
+  }
+
+  #isExpected({ sequence, previousCrc }: ExpectedBatch): boolean {
+    return this.expectedBatch?.sequence === sequence && this.expectedBatch.previousCrc === previousCrc;
+  }
+
+  #expectNext({ sequence, previousCrc }: ExpectedBatch): void {
+    this.expectedBatch = { sequence, previousCrc };
+    this.nextBatchNumber = Math.max(this.nextBatchNumber, sequence);
+  }
+
+  #finishRun(): void {
+    this.expectedBatch = undefined;
+    if (this.#current === undefined) return;
+    const { replay, precedingEntry } = this.#current;
+    const entries = replay.all();
+    // A later batch may have overwritten the entry that the segment header records as the preceding one.
+    const [firstEntry] = entries;
+    const stillPrecedesRun = precedingEntry !== undefined && (firstEntry === undefined || firstEntry.index === precedingEntry.index + 1);
+    this.#finished.push({ before: stillPrecedesRun ? precedingEntry : undefined, entries, hardState: replay.hardState });
+    this.#current = undefined;
+  }
+}
