@@ -227,9 +227,9 @@ describe.skipIf(lacks(missingForMachines() ?? missingUnless(has("perl", ["-v"]),
     await fleet.stop("d");
     expect(await fleet.refusal("d", "recover", "--bump-revision", "0")).toContain("TE0002");
     const recover = ["recover", "--from", "last.db", "--yes", "--bump-revision", "5000"];
-    // The command is killed before its backup of the master's own data is complete, so its repeat must make that backup.
+    // The command is killed as it begins to back up the master's own data, so its repeat must make that backup.
     writeFileSync(join(fleet.directory, "killer.mjs"), KILLER);
-    const killer = ["env", "NODE_OPTIONS=--import=./killer.mjs", "KILL_AT=renameSync .*/backups/.*"];
+    const killer = ["env", "NODE_OPTIONS=--import=./killer.mjs", "KILL_AT=rmSync .*/recovering/LOCK"];
     expect((await fleet.exec("d", [...killer, ...fleet.command(...recover)])).code).not.toBe(0);
     expect(readMachineFile(fleet.dataDir("d"))?.phase.kind).toBe("recovering");
     const text = await fleet.trimast("d", ...recover);
