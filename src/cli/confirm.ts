@@ -17,7 +17,6 @@ export async function promptForConfirmation(question: string): Promise<boolean> 
  */
 export async function confirmDestructiveAction({ yes }: { readonly yes?: boolean }, command: string, out: Out): Promise<boolean> {
   if (yes) return true;
-  // The error code TE0205 means that a confirmation is required. Its default hint tells the user to pass --yes.
   if (!process.stdin.isTTY) throw new CliError("TE0205", `${command} cannot be undone`);
   if (await promptForConfirmation("go on?")) return true;
   out.print(warn(out.style, "nothing was changed"));

@@ -3,13 +3,11 @@ import { advise, type Fix, fixFor } from "../cluster/settings/index.js";
 // Lists every error code of the CLI with its exit code, title, explanation and suggested fix. A master is one instance of the control
 // plane, with a member of the etcd-compatible store.
 //
-// Some fixes depend on how the cluster was started, which is passed as `clusterKind`. For example, a cluster is stopped with
-// `trimast down` if it was started with `trimast up`, but with systemctl if it was set up with `trimast init`.
-// `advise(problem, clusterKind)` returns the text of the advice for a named problem.
-// `fixFor(problem)` defers the lookup until the error is printed.
+// Some fixes depend on how the cluster was started, so `advise` and `fixFor` look them up by problem and kind of cluster. For example,
+// a cluster is stopped with `trimast down` if it was started with `trimast up`, but with systemctl if it was set up with `trimast init`.
 
-/** `stayDown` (EX_CONFIG) tells systemd not to restart the service. */
-export const EXIT = { done: 0, failed: 1, usage: 2, notReady: 3, quorumLost: 4, locked: 5, stayDown: 78, interrupted: 130 } as const;
+/** The systemd unit does not restart the service after exit code 78 (EX_CONFIG). */
+export const EXIT = { done: 0, failed: 1, usage: 2, notReady: 3, quorumLost: 4, locked: 5, noRestart: 78, interrupted: 130 } as const;
 export type ExitCode = (typeof EXIT)[keyof typeof EXIT];
 
 /** Advises replacing a master that lost its data if other masters exist, and restoring a backup otherwise. */

@@ -15,7 +15,7 @@ const END = /[,;·)]| {2,}| or /;
 /** What npm says of a package's program that it runs, and of the checkout's `npm start`: no shell finds `trimast` by itself there. */
 const NPM_SCRIPTS = /^['"]?trimast\b|^node dist\/trimast\.js\b/;
 /** Commands in a hint as the user can type them. */
-export function toTypeableHint(hint: string, env = process.env): string {
+export function addNpxIfNeeded(hint: string, env = process.env): string {
   const isByNpm = NPM_SCRIPTS.test(env["npm_lifecycle_script"] ?? "");
   return isByNpm ? hint.replace(/(?<!npx )\btrimast (?=[a-z])/g, "npx trimast ") : hint;
 }
@@ -23,7 +23,7 @@ export function toTypeableHint(hint: string, env = process.env): string {
 /** Hints are written for the usual directory. For a cluster elsewhere each command in them names it: pasted as they are, they would act on
  *  another cluster. */
 export const addDataDirToHint = (hint: string, dataDir: string | undefined, env = process.env): string =>
-  toTypeableHint(withDirectory(hint, dataDir, env), env);
+  addNpxIfNeeded(withDirectory(hint, dataDir, env), env);
 function withDirectory(hint: string, dataDir: string | undefined, env: NodeJS.ProcessEnv): string {
   if (dataDir === undefined || dataDir === usualDirectory(env)) return hint;
   const name = getClusterNameOfDirectory(dataDir);

@@ -1,6 +1,6 @@
 import { resolveFix } from "../cluster/settings/index.js";
 import { type CliError, ERRORS, EXIT, type ExitCode } from "./errors.js";
-import { addDataDirToHint, toTypeableHint, typedDataDir, typedKind } from "./hints.js";
+import { addDataDirToHint, addNpxIfNeeded, typedDataDir, typedKind } from "./hints.js";
 import { bad, PLAIN, paint, printable, type Style, styleFor } from "./style.js";
 
 /** Where a verb's words go: data and results to standard output, errors to standard error. */
@@ -45,7 +45,7 @@ export function errorText(style: Style, error: CliError, args: readonly string[]
   lines.push(
     `    why:  ${ERRORS[error.code].why}`,
     `    fix:  ${addDataDirToHint(resolveFix(error.fix, typedKind(args)), typedDataDir(args))}`,
-    toTypeableHint(`    more: trimast explain ${error.code}`),
+    addNpxIfNeeded(`    more: trimast explain ${error.code}`),
   );
   return lines.join("\n");
 }

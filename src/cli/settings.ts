@@ -4,6 +4,7 @@ import { detectClusterKind } from "../cluster/directory/index.js";
 import type { Resolved } from "../cluster/settings/index.js";
 import {
   CLUSTER_WIDE_SETTINGS,
+  type ClusterSpec,
   defaultClusterSpec,
   defaultConfigPath,
   formatPeerAddresses,
@@ -16,16 +17,14 @@ import {
   readFlagOrEnv,
   resolveSpec,
   type SettingsLayer,
-  type SpecSources,
 } from "../cluster/settings/index.js";
 import { CliError } from "./errors.js";
 import { assertContainersSupported } from "./platform.js";
 import { userFileExists } from "./terminal/index.js";
 
-// Resolves the cluster settings for `trimast up`, `trimast master` and similar commands. They come from flags, TRIMAST_
-// environment variables, the user's configuration file, the spec (the complete settings) stored in the data directory, and the default
-// configuration files that are shipped with the package. A master is a control-plane process. `trimast up` starts all masters of a
-// cluster on this machine, and `trimast master` runs a single one.
+// Resolves the cluster settings for `trimast up`, which starts all masters (control-plane processes) of a cluster on this machine, and
+// for `trimast master`, which runs a single one. The result is the cluster's spec. It starts from the user's configuration file, the
+// spec stored in the data directory, or a built-in configuration file. Flags and TRIMAST_ environment variables override single settings.
 
 /** Lists the flags that override a key of the configuration file. Each has an example value, which error messages suggest. */
 const SETTING_FLAG_EXAMPLES = {
@@ -61,25 +60,11 @@ export const flagName = (key: string): string => key.replace(/[A-Z]/g, (letter) 
  */
 export function readSettingFlags(flags: SettingFlags, keys = ALL_FLAGS, env = process.env): SettingsLayer {
   const entries = keys.flatMap((key) => {
-    const name = flagName(key);
-    const variable = flags[key] !== undefined || FLAGS_WITHOUT_ENV_VARIABLE.includes(key) ? undefined : readFlagOrEnv(undefined, name, env);
-    const rawValue = flags[key] ?? variable?.value;
-    // `grpcServer` is set per master, so its value type is not in the table of cluster-wide settings.
-    const type = key === "grpcServer" ? oneOf(...GRPC_ADAPTERS) : CLUSTER_WIDE_SETTINGS[key].type;
-    // A type either describes a single value, which its `read` method parses, or a nested section of the configuration file.
-    if (rawValue === undefined || !("read" in type)) return [];
-    // `read` expects the path of the configuration file, and resolves relative paths against that file's directory. A path in a flag is
-    // relative to the working directory, so pass any path in that directory. It does not have to exist.
-    const pathInWorkingDirectory = resolve(name);
-    const value = type.read(rawValue, pathInWorkingDirectory);
-    if (value instanceof InvalidValue)
-      throw new CliError("TE0002", `${variable?.from ?? `--${name}`} ${value.why}`, {
-        fix: `leave it out, or --${name} ${SETTING_FLAG_EXAMPLES[key]}`,
-      });
-    return [[key, value]];
+    const value = readSettingFlag(key, flags[key], env);
+    return value === undefined ? [] : [[key, value]];
   });
   const layer: SettingsLayer = Object.fromEntries(entries);
-  // A container runtime was requested, so throw unless this is Linux.
+
   if (layer.runtime !== undefined) assertContainersSupported();
   const missing = layer.images?.find((file) => !userFileExists(file));
   if (missing !== undefined)
@@ -87,7 +72,30 @@ export function readSettingFlags(flags: SettingFlags, keys = ALL_FLAGS, env = pr
   return layer;
 }
 
-/** Returns true for `--ports auto`, which chooses free ports. `ports.from` is the name of the flag or variable that was set. */
+/** Returns undefined if neither the flag nor its environment variable is set. */
+function readSettingFlag(key: FlagKey, flagValue: SettingFlags[FlagKey], env: NodeJS.ProcessEnv): unknown {
+  const name = flagName(key);
+  const fallsBackToEnv = flagValue === undefined && !FLAGS_WITHOUT_ENV_VARIABLE.includes(key);
+  const variable = fallsBackToEnv ? readFlagOrEnv(undefined, name, env) : undefined;
+  const rawValue = flagValue ?? variable?.value;
+  if (rawValue === undefined) return undefined;
+
+  // `grpcServer` is set per master, so it is not in the table of cluster-wide settings.
+  const schema = key === "grpcServer" ? oneOf(...GRPC_ADAPTERS) : CLUSTER_WIDE_SETTINGS[key].type;
+  const isNestedSection = !("read" in schema);
+  if (isNestedSection) return undefined;
+
+  // Parse the value as if it came from a configuration file in the working directory, so that relative paths are resolved from there.
+  const placeholderConfigPath = resolve(name);
+  const value = schema.read(rawValue, placeholderConfigPath);
+  if (value instanceof InvalidValue)
+    throw new CliError("TE0002", `${variable?.from ?? `--${name}`} ${value.why}`, {
+      fix: `leave it out, or --${name} ${SETTING_FLAG_EXAMPLES[key]}`,
+    });
+  return value;
+}
+
+/** Returns true for `--ports auto`, which chooses free ports. */
 export function isAutoPorts(ports: Pick<Resolved<string>, "value" | "from"> | undefined): boolean {
   if (ports === undefined) return false;
   if (ports.value === "auto") return true;
@@ -98,26 +106,29 @@ export function isAutoPorts(ports: Pick<Resolved<string>, "value" | "from"> | un
 export const hasConfigOrMastersOption = (flags: ClusterFlags): boolean =>
   (readFlagOrEnv(flags.config, "config", process.env) ?? readFlagOrEnv(flags.masters, "masters", process.env)) !== undefined;
 
-/** `requested` is the spec before flags are applied. `isFromFile` is true if it was read from the file given by --config. */
-interface RequestedCluster extends Pick<SpecSources, "requested" | "isFromFile"> {
+interface RequestedCluster {
+  /** The spec before flags are applied. */
+  readonly spec: ClusterSpec;
+  readonly isFromUserFile: boolean;
   /** The path of the configuration, for error messages. */
   readonly origin: string;
 }
 
 /**
- * Reads the configuration file given by --config. With only --masters, returns the shipped default for that number of masters. With
- * neither, returns the spec stored in the data directory, or else the shipped default for three masters.
+ * Reads the configuration file given by --config. With only --masters, returns the built-in one for that number of masters. With
+ * neither, returns the spec stored in the data directory, or else the built-in one for three masters.
  */
 export async function readRequestedCluster(flags: ClusterFlags, stored?: Pick<ClusterFile, "spec" | "origin">): Promise<RequestedCluster> {
-  if (stored !== undefined && !hasConfigOrMastersOption(flags)) return { requested: stored.spec, isFromFile: false, origin: stored.origin };
+  if (stored !== undefined && !hasConfigOrMastersOption(flags)) return { spec: stored.spec, isFromUserFile: false, origin: stored.origin };
+
   const config = readFlagOrEnv(flags.config, "config", process.env);
   const masters = readFlagOrEnv(flags.masters, "masters", process.env);
   const count = Number(masters?.value ?? 3);
   if (!isMastersCount(count))
     throw new CliError("TE0002", `${masters?.from} ${masters?.value}: a quorum has 1, 3 or 5 masters`, { fix: "--masters 3" });
   if (config === undefined)
-    return { requested: defaultClusterSpec(count), isFromFile: false, origin: stored?.origin ?? defaultConfigPath(count) };
-  // `cluster-configs`, in the advice below, is the package's directory of configuration files.
+    return { spec: defaultClusterSpec(count), isFromUserFile: false, origin: stored?.origin ?? defaultConfigPath(count) };
+
   if (!userFileExists(config.value))
     throw new CliError("TE0101", `${config.from}: there is no file ${config.value}`, { fix: "ls cluster-configs" });
   const requestedSpec = await readClusterConfig(config.value);
@@ -125,7 +136,7 @@ export async function readRequestedCluster(flags: ClusterFlags, stored?: Pick<Cl
     throw new CliError("TE0002", `${masters.from} specifies ${count} masters, but ${config.value} has ${requestedSpec.masters.length}`, {
       fix: `leave ${masters.from} out`,
     });
-  return { requested: requestedSpec, isFromFile: true, origin: config.value };
+  return { spec: requestedSpec, isFromUserFile: true, origin: config.value };
 }
 
 export type ResolvedSettings = Resolution & Pick<RequestedCluster, "origin">;
@@ -135,12 +146,18 @@ export async function resolveUpSettings(
   flags: SettingFlags & { readonly ports?: string },
   stored: ClusterFile | undefined,
 ): Promise<ResolvedSettings> {
-  const { origin, ...cluster } = await readRequestedCluster(flags, stored);
-  const useAutoPorts = isAutoPorts(readFlagOrEnv(flags.ports, "ports", process.env));
-  return { origin, ...resolveSpec({ command: "up", ...cluster, flags: readSettingFlags(flags), wantsAutoPorts: useAutoPorts, stored }) };
+  const { origin, spec, isFromUserFile } = await readRequestedCluster(flags, stored);
+  const resolution = resolveSpec({
+    command: "up",
+    requested: spec,
+    isFromFile: isFromUserFile,
+    wantsAutoPorts: isAutoPorts(readFlagOrEnv(flags.ports, "ports", process.env)),
+    flags: readSettingFlags(flags),
+    stored,
+  });
+  return { origin, ...resolution };
 }
 
-/** The stored spec, the path that it came from (`origin`), the source of each setting (`provenance`), and the command that stored it. */
 type StoredSettings = Pick<ClusterFile, "spec" | "origin" | "provenance" | "startedBy">;
 
 /** Fills in which command started the cluster. Versions before 0.5.0 did not store that, and a rolling upgrade does not add it. */
@@ -149,24 +166,23 @@ export const withStartedBy = (dataDir: string, stored: StoredSettings): StoredSe
   startedBy: detectClusterKind(dataDir) === "up" ? "up" : "master",
 });
 
-/**
- * Resolves the settings of `trimast master`. Without a configuration file it uses the shipped default. It keeps the stored spec instead
- * if the cluster was started by `trimast up` or has other peer addresses, because the default does not describe such a cluster.
- */
+/** Resolves the settings of `trimast master`. Without --config it applies the built-in file, provided that this describes the cluster. */
 export async function resolveMasterSettings(flags: SettingFlags, stored?: StoredSettings): Promise<ResolvedSettings> {
-  const useStoredSpec =
-    stored !== undefined && (stored.startedBy === "up" || formatPeerAddresses(stored.spec) !== formatPeerAddresses(defaultClusterSpec(3)));
-  const { origin, requested: spec, isFromFile: isFromUserFile } = await readRequestedCluster(flags, useStoredSpec ? stored : undefined);
-  const isFromUserOrShippedFile = spec !== stored?.spec;
-  const sources = {
+  const needsStoredSpec = stored !== undefined && !isDescribedByBuiltInFile(stored);
+  const { origin, spec, isFromUserFile } = await readRequestedCluster(flags, needsStoredSpec ? stored : undefined);
+  const isStoredSpec = spec === stored?.spec;
+  const resolution = resolveSpec({
+    command: "master",
     requested: spec,
-    // If this is false, `resolveSpec` takes only the list of masters from `requested`. `trimast master` must apply all settings of the
-    // shipped default file too, so here that file counts like a file given by --config.
-    isFromFile: isFromUserOrShippedFile,
-    // Unlike the user's file, the shipped default file is not allowed to weaken a security setting.
+    // The built-in file counts as a file here, so that all its settings apply and not only its list of masters.
+    isFromFile: !isStoredSpec,
+    // Only the user's own file may weaken a security setting.
     isBuiltInFile: !isFromUserFile,
     flags: readSettingFlags(flags, MASTER_FLAGS),
     stored,
-  };
-  return { origin, ...resolveSpec({ command: "master", ...sources }) };
+  });
+  return { origin, ...resolution };
 }
+
+const isDescribedByBuiltInFile = ({ startedBy, spec }: StoredSettings): boolean =>
+  startedBy !== "up" && formatPeerAddresses(spec) === formatPeerAddresses(defaultClusterSpec(3));

@@ -34,8 +34,8 @@ export const printStartEvents =
       case "startsDone": {
         const { view } = event;
         for (const line of quorumLines(out.style, view)) out.print(line);
-        // `advise` returns the instructions for starting the stopped masters, which depend on how the cluster was set up.
-        const next = view.members.some((m) => m.state === "down") ? advise("mastersDown", detectClusterKind(dataDir)) : "trimast status";
+        const isAnyMasterDown = view.members.some((member) => member.state === "down");
+        const next = isAnyMasterDown ? advise("mastersDown", detectClusterKind(dataDir)) : "trimast status";
         if (!hasQuorum(view.quorum)) out.print(addDataDirToHint(`    next: ${next}`, dataDir));
       }
     }

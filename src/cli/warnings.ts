@@ -2,9 +2,8 @@ import { storedSettingsWarnings } from "../operations/start/index.js";
 import type { Out } from "./out.js";
 import { warn } from "./style.js";
 
-/** Prints a command's warnings, skipping undefined entries. */
+/** Prints a command's warnings to standard error, skipping undefined entries. */
 export function printWarnings(warnings: readonly (string | undefined)[], out: Out): void {
-  // `complain` writes a line to standard error.
   for (const warning of warnings) if (warning !== undefined) out.complain(warn(out.errorStyle, warning));
 }
 

@@ -106,6 +106,8 @@ async function attackAndCheck(field: Field, options: ChaosOptions): Promise<Chao
   const running = clients.map((c) => c.run());
   const nemesis = new Nemesis({
     ...options,
+    baseFaultMs: options.harmMs,
+    meanIntervalMs: options.calmMs,
     masters: field.forNemesis(() => acks.length),
     attacks: attacksOn(field),
     random: seededRandom(options.seed),

@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { ERRORS } from "../../src/cli/errors.js";
-import { addDataDirToHint, shellQuote, toTypeableHint, typedDataDir } from "../../src/cli/hints.js";
+import { addDataDirToHint, addNpxIfNeeded, shellQuote, typedDataDir } from "../../src/cli/hints.js";
 import { clustersFolder } from "../../src/cluster/directory/index.js";
 import { resolveFix } from "../../src/cluster/settings/advice.js";
 import { IS_WINDOWS } from "../kit/systems.js";
@@ -27,7 +27,7 @@ describe("commands in hints", () => {
     ["a script of a project", "vitest run", "trimast start m2 or npx trimast down"],
     ["trimast on the path", undefined, "trimast start m2 or npx trimast down"],
   ])("can be typed after %s", (_, script, says) => {
-    expect(toTypeableHint("trimast start m2 or npx trimast down", { npm_lifecycle_script: script })).toBe(says);
+    expect(addNpxIfNeeded("trimast start m2 or npx trimast down", { npm_lifecycle_script: script })).toBe(says);
   });
 
   test.each([

@@ -8,6 +8,13 @@ test.each([
 ])("recover claims no more than is known of a backup at revision 90 that is committed up to %s", (committedRevision, prompt, result) => {
   const backup = { revision: 90, committedRevision, savedAt: undefined, hasOtherKeys: false };
   expect(describeLosses({ name: "a", droppedMasters: [], revisionBump: 1, backup })[1]).toMatch(prompt);
-  const replaced = { kind: "replaced", name: "a", clusterId: "1", highestKnownRevision: 90, newRevision: 91, setAside: undefined } as const;
+  const replaced = {
+    kind: "dataReplaced",
+    name: "a",
+    clusterId: "1",
+    highestKnownRevision: 90,
+    newRevision: 91,
+    oldDataDir: undefined,
+  } as const;
   expect(describeKeptWrites({ ...replaced, committedRevision, keptRevision: 90 })).toMatch(result);
 });

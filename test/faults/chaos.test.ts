@@ -23,8 +23,8 @@ async function play(seed: number, count: number, leader: string | undefined) {
     masters: { names, leader: async () => leader, kill: harm, pause: harm, slow: harm, partition: cut, heal: async () => harmed.clear() },
     attacks: MINORITY_ATTACKS,
     random: seededRandom(seed),
-    harmMs: 100,
-    calmMs: 100,
+    baseFaultMs: 100,
+    meanIntervalMs: 100,
     nowMs: () => nowMs,
     wait: async (ms) => {
       nowMs += ms;

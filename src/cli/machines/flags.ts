@@ -26,13 +26,18 @@ export const resolveMachineDir = ({ dataDir }: Pick<MachineSetupFlags, "dataDir"
 
 export function readMachineSetupFlags(flags: MachineSetupFlags): MachineSetupOptions {
   const dataDir = resolveMachineDir(flags);
-  const phase = readMachineFile(dataDir)?.phase.kind;
   // After setup, the --images paths are only compared with the stored ones, so the archives need not exist any more.
-  // The phase "founding" means that an earlier `init` has not finished, and "joining" means the same for `join`.
-  const isSetUp = phase !== undefined && phase !== "founding" && phase !== "joining";
-  const images = isSetUp ? flags.images?.map((file) => resolve(file)) : readSettingFlags(flags, ["images"]).images;
-  // The systemd unit runs this same program. Here, `node` is the path of the Node.js executable, and `stayDownCode` is the exit code
-  // after which systemd must not restart the service.
-  const unit = { node: process.execPath, program: assertDefined(process.argv[1], "the path of the program"), stayDownCode: EXIT.stayDown };
+  const images = hasFinishedSetup(dataDir) ? flags.images?.map((file) => resolve(file)) : readSettingFlags(flags, ["images"]).images;
+  const unit = {
+    nodeJsPath: process.execPath,
+    program: assertDefined(process.argv[1], "the path of the program"),
+    noRestartExitCode: EXIT.noRestart,
+  };
   return { dataDir, name: flags.name, address: flags.address, images, hasNode: flags.node, systemdUnit: flags.service ? unit : undefined };
+}
+
+/** Returns whether this machine has finished founding a cluster or joining one. */
+function hasFinishedSetup(dataDir: string): boolean {
+  const phase = readMachineFile(dataDir)?.phase.kind;
+  return phase !== undefined && phase !== "founding" && phase !== "joining";
 }

@@ -28,12 +28,13 @@ export interface JoinFlags extends MachineSetupFlags {
  * a machine that has already joined.
  */
 export async function join(flags: JoinFlags, out: Out): Promise<ExitCode> {
-  const existingMachine =
-    flags.token === undefined && flags.tokenFile === undefined ? readMachineFile(resolveMachineDir(flags)) : undefined;
-  // The phase "ready" means that an earlier `init` or `join` has finished setting up this machine.
-  if (existingMachine?.phase.kind === "ready") {
+  const hasToken = flags.token !== undefined || flags.tokenFile !== undefined;
+  const existingMachine = hasToken ? undefined : readMachineFile(resolveMachineDir(flags));
+  const isReconnecting = existingMachine?.phase.kind === "ready";
+  if (isReconnecting) {
     const options = readOptions(flags);
-    printReconnected(await reconnectMachine(options, existingMachine), { name: existingMachine.name, server: options.server }, out);
+    const result = await reconnectMachine(options, existingMachine);
+    printReconnected(result, { name: existingMachine.name, server: options.server }, out);
   } else {
     const options = { token: readToken(flags), ...readOptions(flags) };
     await joinMachine(options, (event) => printEvent(event, options.dataDir, out));
@@ -50,14 +51,17 @@ const readOptions = (flags: JoinFlags): Omit<JoinOptions, "token"> => ({
 function readToken(flags: JoinFlags): JoinToken {
   if (flags.token !== undefined && flags.tokenFile !== undefined)
     throw new CliError("TE0002", "the token is given twice", { fix: "pass the token either on the command line or with --token-file" });
+
   const text = readSecretFlag("--token", flags.token, flags.tokenFile);
   const token = parseJoinToken(text ?? "");
   const fix = "run trimast token create on a master, which prints the complete join command";
   if (token === undefined) throw new CliError("TE0002", `the token is ${text === undefined ? "missing" : "incomplete"}`, { fix });
+
   if (flags.worker && !flags.node)
     throw new CliError("TE0002", "--worker cannot be combined with --no-node, because a worker runs only a node");
   // Only a token for masters has a `proof` part, an HMAC which shows that the token was created on a master.
-  if (!flags.worker && token.proof === undefined)
+  const isWorkerToken = token.proof === undefined;
+  if (!flags.worker && isWorkerToken)
     throw new CliError("TE0002", "this token is for workers", { fix: `add --worker; for a master: ${fix}` });
   return token;
 }
@@ -90,10 +94,13 @@ function printEvent(event: JoinEvent, dataDir: string, out: Out): void {
 
 function printReconnected(result: ReconnectResult, { name, server }: { readonly name: string; readonly server: string }, out: Out): void {
   const print = (line: string): void => out.print(ok(out.style, line));
-  // "ownAddress" means that the given address is this machine's. Otherwise the kind is this machine's role.
-  if (result.kind === "ownAddress") return print(`${name} is the master at ${result.host}: run this command on the other machines`);
-  if (result.kind === "master")
-    return print(`${name} is connected to ${result.peer} at ${result.host}, and learns the other masters' addresses from it`);
-  print(`${name} now uses ${server}, and learns the other masters' addresses from it`);
-  if (!result.isServiceRunning) out.print(warn(out.style, `its service is not running   fix: systemctl start ${SYSTEMD_UNIT_NAME}`));
+  switch (result.kind) {
+    case "ownAddress":
+      return print(`${name} is the master at ${result.host}: run this command on the other machines`);
+    case "master":
+      return print(`${name} is connected to ${result.peer} at ${result.host}, and learns the other masters' addresses from it`);
+    case "worker":
+      print(`${name} now uses ${server}, and learns the other masters' addresses from it`);
+      if (!result.isServiceRunning) out.print(warn(out.style, `its service is not running   fix: systemctl start ${SYSTEMD_UNIT_NAME}`));
+  }
 }

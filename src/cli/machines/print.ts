@@ -6,7 +6,7 @@ import type { Warning } from "../../operations/base/index.js";
 import { type LaunchEvent, MasterStartError } from "../../operations/machine/index.js";
 import { SYSTEMD_UNIT_NAME, unitWarnings } from "../../operations/service/index.js";
 import type { JoinCommand } from "../../operations/tokens/index.js";
-import { toTypeableHint } from "../hints.js";
+import { addNpxIfNeeded } from "../hints.js";
 import type { Out } from "../out.js";
 import { kubeconfigExportCommand } from "../platform.js";
 import { quorumLines } from "../printers.js";
@@ -27,18 +27,10 @@ export function printSetupEvent(event: Warning | LaunchEvent, dataDir: string, o
     case "unitStarted":
       out.print(ok(out.style, `${SYSTEMD_UNIT_NAME} is running, and will start at boot`));
       return printWarnings(unitWarnings(process.execPath, process.env), out);
-    // No systemd unit was started, so the user has to run the service. `toTypeableHint` puts `npx` before the command
-    // if this process was started through npm.
-    case "serviceNeeded":
-      return out.print(
-        warn(
-          out.style,
-          toTypeableHint(
-            `run this command under a service manager that restarts it whenever it exits: trimast serve${dataDirFlag(dataDir)}`,
-          ),
-        ),
-      );
-    // `event.part` is "master" or "node".
+    case "manualStartNeeded": {
+      const hint = `run this command under a service manager that restarts it whenever it exits: trimast serve${dataDirFlag(dataDir)}`;
+      return out.print(warn(out.style, addNpxIfNeeded(hint)));
+    }
     case "ready":
       return out.print(ok(out.style, `${event.part} ${event.name} is ready`));
   }

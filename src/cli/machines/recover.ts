@@ -16,10 +16,7 @@ import { printJoinCommands, printSetupEvent, rethrowStartError } from "./print.j
 export interface RecoverFlags extends MachineSetupFlags {
   /** The backup to restore. Without it, this machine's own data is used. */
   readonly from?: string;
-  /**
-   * The value of `--front`: a virtual IP address for clients, which is held by one healthy master at a time. `--no-front` sets it to
-   * false.
-   */
+  /** A virtual IP for clients, which one healthy master holds at a time. `--no-front` sets it to false. */
   readonly front?: string | false;
   readonly bumpRevision?: string;
   readonly yes?: boolean;
@@ -37,6 +34,7 @@ export async function recover(flags: RecoverFlags, out: Out): Promise<ExitCode> 
     for (const line of describeLosses(plan)) out.print(warn(out.style, line));
     return confirmDestructiveAction(flags, "recover", out);
   };
+
   const recovered = await recoverMachine(options, confirm, (event) => printEvent(event, options.dataDir, out)).catch(rethrowStartError);
   // There is no result if the user declined the confirmation.
   if (recovered === undefined) return EXIT.failed;
@@ -52,7 +50,6 @@ function parseBump(flag: string | undefined): number | undefined {
   if (flag === undefined) return undefined;
   const bump = wholeNumber(flag, "--bump-revision");
   if (bump >= 1 && bump <= BUMP_MAX) return bump;
-  // TE0002 is the error code for an invalid value.
   throw new CliError("TE0002", `--bump-revision ${flag}: must be between 1 and ${BUMP_MAX}`, {
     fix: "leave it out, or give more than the number of writes that this machine may have missed",
   });
@@ -61,42 +58,54 @@ function parseBump(flag: string | undefined): number | undefined {
 /** Returns the warnings that are shown before the confirmation prompt. */
 export function describeLosses({ name, droppedMasters, backup, revisionBump }: RecoveryPlan): readonly string[] {
   const removedMastersNote = `, without ${droppedMasters.join(", ")}. If those masters can be started, start them instead of recovering. Otherwise, make sure that they are stopped and not just unreachable`;
-  return [
-    `${name} becomes the only master of a new cluster${droppedMasters.length > 0 ? removedMastersNote : ""}`,
-    backup === undefined
-      ? `writes that ${name} has not received are lost: those made while it was down or disconnected, and the latest ones if they had not been replicated to it yet`
-      : `${describeLostWrites(backup)}; the backup was saved at ${backup.savedAt ?? "an unknown time"}`,
-    ...(backup?.hasOtherKeys
-      ? [
-          "the backup's CA or token signing keys differ from this machine's, which are kept: " +
-            "run trimast rotate tokens afterwards, to renew the tokens in Secrets",
-        ]
-      : []),
+  const warnings = [`${name} becomes the only master of a new cluster${droppedMasters.length > 0 ? removedMastersNote : ""}`];
+
+  if (backup === undefined) {
+    warnings.push(
+      `writes that ${name} has not received are lost: those made while it was down or disconnected, and the latest ones if they had not been replicated to it yet`,
+    );
+  } else {
+    warnings.push(`${describeLostWrites(backup)}; the backup was saved at ${backup.savedAt ?? "an unknown time"}`);
+  }
+
+  if (backup?.hasOtherKeys)
+    warnings.push(
+      "the backup's CA or token signing keys differ from this machine's, which are kept: " +
+        "run trimast rotate tokens afterwards, to renew the tokens in Secrets",
+    );
+
+  warnings.push(
     `the new revision will be the highest revision on this machine plus ${revisionBump}. Clients may have seen higher revisions elsewhere: ` +
       "after a recovery or restore on another machine, give a larger --bump-revision",
-  ];
+  );
+  return warnings;
 }
 
+/** A backup may end with writes that Raft had not committed. In that case `committedRevision` is lower than its `revision`. */
 function describeLostWrites({ revision, committedRevision }: NonNullable<RecoveryPlan["backup"]>): string {
   const lost = `all writes after revision ${revision} are lost`;
   if (committedRevision === revision) return lost;
-  return committedRevision === undefined
-    ? `${lost}, and earlier ones may be: it is unknown whether the backup's last revisions were committed`
-    : `${lost}, and those after revision ${committedRevision} may be, because the backup's later revisions are unconfirmed`;
+  if (committedRevision === undefined)
+    return `${lost}, and earlier ones may be: it is unknown whether the backup's last revisions were committed`;
+  return `${lost}, and those after revision ${committedRevision} may be, because the backup's later revisions are unconfirmed`;
 }
 
 function printEvent(event: RecoverEvent, dataDir: string, out: Out): void {
   const print = (line: string): void => out.print(ok(out.style, line));
-  if (event.kind === "ownDataSaved") return print(`saved a snapshot of ${event.name}'s data: ${event.path}`);
-  // The event "replaced" reports that the new cluster's data has replaced this master's old data. All other events are setup steps.
-  if (event.kind !== "replaced") return printSetupEvent(event, dataDir, out);
-  print(`${event.name} continues as the only master of cluster ${event.clusterId}, ${describeKeptWrites(event)}`);
-  const oldDataPath = event.setAside;
-  if (oldDataPath !== undefined) print(`its earlier data is kept in ${oldDataPath}`);
-  print(`the revision is raised to ${event.newRevision}; the highest revision known to this machine was ${event.highestKnownRevision}`);
+  switch (event.kind) {
+    case "ownDataSaved":
+      return print(`saved a snapshot of ${event.name}'s data: ${event.path}`);
+    case "dataReplaced":
+      print(`${event.name} continues as the only master of cluster ${event.clusterId}, ${describeKeptWrites(event)}`);
+      if (event.oldDataDir !== undefined) print(`its earlier data is kept in ${event.oldDataDir}`);
+      print(`the revision is raised to ${event.newRevision}; the highest revision known to this machine was ${event.highestKnownRevision}`);
+      return;
+    default:
+      return printSetupEvent(event, dataDir, out);
+  }
 }
 
-export function describeKeptWrites({ committedRevision, keptRevision }: Extract<RecoverEvent, { readonly kind: "replaced" }>): string {
+export function describeKeptWrites({ committedRevision, keptRevision }: Extract<RecoverEvent, { readonly kind: "dataReplaced" }>): string {
   if (committedRevision === keptRevision) return `with all writes up to revision ${keptRevision}; later ones are lost`;
   const caveat = "the old cluster may have given those revisions to other writes, which are lost like all later ones";
   if (committedRevision === undefined)

@@ -22,7 +22,7 @@ export async function remove(name: string, flags: RemoveFlags, out: Out): Promis
   const removed = await removeMachine(options, (event) => printEvent(event, out));
   if (removed === "oldMaster") return EXIT.done;
   const next = removed === "thisMachine" ? "trimast uninstall" : `trimast uninstall on ${name}, which still has its data and credentials`;
-  // `rotate authority` replaces the cluster's certificate authority.
+
   out.print(
     `    next: ${next}. If that machine may be compromised: trimast token rm for its token, trimast rotate authority, and trimast rotate tokens`,
   );
@@ -31,7 +31,7 @@ export async function remove(name: string, flags: RemoveFlags, out: Out): Promis
 
 function printEvent(event: RemoveEvent, out: Out): void {
   if (event.kind === "warning") return printWarnings([event.text], out);
-  // "votersSettled" follows when the remaining masters have adjusted the number of Raft voters to keep it odd.
+  // After a removal, the remaining masters adjust the number of Raft voters to keep it odd.
   if (event.kind === "votersSettled") return printVoters(event.view, out);
   const { name } = event;
   const lines = {

@@ -6,10 +6,7 @@ import { CliError, type ErrorCode, EXIT, type ExitCode, toCliError } from "../er
 import { toMasterStartCliError } from "../verbs/master.js";
 import { resolveMachineDir } from "./flags.js";
 
-/**
- * After these errors a restart would fail in the same way, so the process exits with `EXIT.stayDown`, which tells systemd not to restart
- * it.
- */
+/** After these errors a restart would fail in the same way, so the exit code tells systemd not to try. */
 const NON_RETRYABLE_CODES: readonly ErrorCode[] = [
   "TE0108", // The data is damaged and cannot be repaired.
   "TE0114", // Certificates are missing.
@@ -29,6 +26,6 @@ export async function serve(flags: { readonly dataDir?: string }): Promise<ExitC
     if (!(error instanceof MasterStartError || error instanceof OperationError)) throw error;
     const { code, message, fix, exit } =
       error instanceof MasterStartError ? await toMasterStartCliError(error.master, error.cause) : toCliError(error);
-    throw new CliError(code, message, { fix, cause: error.cause, exit: NON_RETRYABLE_CODES.includes(code) ? EXIT.stayDown : exit });
+    throw new CliError(code, message, { fix, cause: error.cause, exit: NON_RETRYABLE_CODES.includes(code) ? EXIT.noRestart : exit });
   });
 }

@@ -49,7 +49,6 @@ function warnIfLoopback(dataDir: string, server: string, out: Out): void {
   if (!isLoopback(hostOf(server))) return;
   // The suggested fix depends on the command with which the cluster was started.
   const fix = advise("loopbackOnly", detectClusterKind(dataDir));
-  // `complain` prints to standard error.
   out.complain(addDataDirToHint(`other machines cannot reach this address: ${fix}`, dataDir));
 }
 

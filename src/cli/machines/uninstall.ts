@@ -17,29 +17,30 @@ export interface UninstallFlags {
 
 /**
  * Implements `trimast uninstall`, which removes the systemd service, the pods and the data that `init` or `join` put on
- * this machine. `out` is the terminal to which it prints.
+ * this machine.
  */
 export async function uninstall(flags: UninstallFlags, out: Out): Promise<ExitCode> {
   const dataDir = resolveMachineDir(flags);
   const print = (line: string): void => out.print(ok(out.style, line));
   const confirm = ({ machine, data }: UninstallPlan): Promise<boolean> => {
-    out.print(
-      warn(out.style, `this will stop ${machine.name}${machine.node ? " and its pods" : ""}${data.length > 0 ? ", and delete:" : ""}`),
-    );
+    const podsNote = machine.node ? " and its pods" : "";
+    const deletionNote = data.length > 0 ? ", and delete:" : "";
+    out.print(warn(out.style, `this will stop ${machine.name}${podsNote}${deletionNote}`));
     for (const item of data) out.print(`      ${describeData(item)}`);
     return confirmDestructiveAction(flags, "uninstall", out);
   };
+  const onUnitRemoved = (): void => print(`removed ${SYSTEMD_UNIT_NAME}`);
+
   const result = await uninstallMachine(
     { dataDir, keepData: flags.keepData === true, confirm, deleteFiles: (deletion) => deleteCluster(dataDir, deletion, out) },
-    () => print(`removed ${SYSTEMD_UNIT_NAME}`),
+    onUnitRemoved,
   );
-  // "noMachine" means that `init` or `join` has not set up this directory. A systemd unit may still have existed.
-  if (result.kind === "noMachine")
+
+  if (result.kind === "notSetUp")
     print(result.hadUnit ? `removed ${SYSTEMD_UNIT_NAME}; no data was found in ${dataDir}` : `nothing is installed in ${dataDir}`);
   if (result.kind === "dataKept")
     print(`${result.name} is stopped, data kept in ${dataDir}. To start it again, repeat the command that set it up`);
-  // `mayBeListed` is true if the cluster may still list this machine as a member or a node.
-  if (result.kind === "deleted" && result.mayBeListed)
+  if (result.kind === "deleted" && result.mayStillBeInCluster)
     out.print(`    next: run trimast remove ${result.name} on a master, unless you already have`);
   return result.kind === "declined" ? EXIT.failed : EXIT.done;
 }

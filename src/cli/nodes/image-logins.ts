@@ -14,23 +14,27 @@ export interface LoginFlags {
   readonly creds?: string;
   readonly credsFile?: string;
 }
-/** Logins in the order in which they are tried. Undefined stands for an attempt without a login. */
-export type Logins = readonly (RegistryCredentials | undefined)[];
+
+const ANONYMOUS = undefined;
+/** Logins in the order in which they are tried. */
+export type Logins = readonly (RegistryCredentials | typeof ANONYMOUS)[];
 
 /**
  * Returns the credentials from `--creds` if it is set, and otherwise those saved by `docker login`. Call it only once,
- * because the flag may read standard input. Warnings are printed to standard error with `out.complain`.
+ * because the flag may read standard input.
  */
 export async function findLogins(action: "pull" | "push", image: string, flags: LoginFlags, out: Pick<Out, "complain">): Promise<Logins> {
   const creds = readSecretFlag("--creds", flags.creds, flags.credsFile);
   if (creds !== undefined) return [parseCreds(creds)];
+
   // This module is loaded lazily because it imports Kubernetes' schemas, which the other image commands do not need.
   const { DockerLogins } = await import("../../node/kubelet/logins/index.js");
   const log = { warn: (message: string, fields?: LogFields) => out.complain(`${message}: ${fields?.["why"]}`) };
   const folders = [process.env["DOCKER_CONFIG"] || join(homedir(), ".docker")];
   const logins = await new DockerLogins({ clock: createNodeClock(), log, folders, legacyFolders: [] }).for(image);
+  if (logins.length === 0) return [ANONYMOUS];
   // As on a node, an expired login must not prevent the pull of a public image.
-  return action === "pull" || logins.length === 0 ? [...logins, undefined] : logins;
+  return action === "pull" ? [...logins, ANONYMOUS] : logins;
 }
 
 /** Runs `work` with each login until the registry accepts one. If it rejects them all, throws the first error. */

@@ -81,7 +81,7 @@ const resolveDestination = async (flags: RestoreFlags): Promise<RestoreDestinati
   wantsAutoPorts: isAutoPorts(readFlagOrEnv(flags.ports, "ports", EMPTY_ENV)),
   // --config and --masters request a different configuration for the new cluster.
   requestedCluster: hasConfigOrMastersOption(flags)
-    ? await readRequestedCluster(flags).then(({ requested, ...source }) => ({ ...source, spec: requested }))
+    ? await readRequestedCluster(flags).then(({ isFromUserFile, ...source }) => ({ ...source, isFromFile: isFromUserFile }))
     : undefined,
   // If the restore is interrupted, the next startup tells the user to repeat this command.
   command: formatCommandLine(),

@@ -12,13 +12,16 @@ import { parseDurationFlag } from "../verbs/faults.js";
 
 /**
  * Implements `trimast verify`, which checks the files of stopped store members and compares the data of running ones.
- * It reports which data is intact ("sound") and how to fix the rest, and changes nothing.
+ * It reports which data is sound and how to fix the rest, and changes nothing.
  */
 export async function verify(flags: KvFlags, out: Out): Promise<ExitCode> {
-  const endpoints = readFlagOrEnv(flags.endpoints, "endpoints", process.env) === undefined ? undefined : resolveStoreEndpoints(flags);
-  // Endpoints may belong to any cluster, so the default directory is not assumed to be theirs.
-  const dataDir = endpoints !== undefined && flags.dataDir === undefined ? undefined : dataDirOf(flags.dataDir, process.env);
+  const hasEndpoints = readFlagOrEnv(flags.endpoints, "endpoints", process.env) !== undefined;
+  const endpoints = hasEndpoints ? resolveStoreEndpoints(flags) : undefined;
+  // Endpoints may belong to any cluster, so with them a data directory is checked only if the user names it.
+  const checksDataDir = !hasEndpoints || flags.dataDir !== undefined;
+  const dataDir = checksDataDir ? dataDirOf(flags.dataDir, process.env) : undefined;
   const timeoutMs = parseDurationFlag(flags.timeout, "--timeout") ?? KV_TIMEOUT_MS;
+
   const optionsFor = createClientOptionsFactory(flags);
   const clients: RemoteEtcd[] = [];
   const connect = (urls: readonly string[]): RemoteEtcd => {
@@ -28,6 +31,7 @@ export async function verify(flags: KvFlags, out: Out): Promise<ExitCode> {
   };
   // Validate the connection flags now, so that an invalid flag is a usage error rather than a failed check of a member.
   optionsFor([]);
+
   const report = await verifyStore({ dataDir, endpoints, timeoutMs, connect }).finally(() => {
     for (const client of clients) client.close();
   });
@@ -41,22 +45,33 @@ export async function verify(flags: KvFlags, out: Out): Promise<ExitCode> {
 
 const FORMATTERS = { sound: ok, unsound: bad, unknown: warn } as const;
 
-/**
- * Formats the checks in one block for each `subject`, which is a member, an endpoint or "cluster". Each line begins with the
- * `part` that was checked, such as "log" or "alarm".
- */
-function formatReport(style: Style, { verdict, checks }: VerifyReport, dataDir: string | undefined): string {
+/** Formats one block of checks for each member, endpoint or other subject, and then a summary. */
+function formatReport(style: Style, report: VerifyReport, dataDir: string | undefined): string {
+  const { verdict, checks } = report;
   const subjects = [...new Set(checks.map((check) => check.subject))];
   const partWidth = Math.max(...checks.map((check) => check.part.length));
-  const formatCheck = ({ part, verdict: checkVerdict, detail, fix }: Check): readonly string[] => [
-    FORMATTERS[checkVerdict](style, `${part.padEnd(partWidth)}  ${checkVerdict === "unknown" ? "unknown: " : ""}${detail}`),
-    ...(fix === undefined ? [] : [`    ${" ".repeat(partWidth)}  fix: ${addDataDirToHint(fix, dataDir)}`]),
-  ];
-  const blocks = subjects.flatMap((subject) => [subject, ...checks.filter((check) => check.subject === subject).flatMap(formatCheck)]);
-  const summaryFor = (kind: Check["verdict"], label: string): readonly string[] => {
-    const names = subjects.filter((subject) => checks.some((check) => check.subject === subject && check.verdict === kind));
+
+  const lines: string[] = [];
+  for (const subject of subjects) {
+    lines.push(subject);
+    for (const check of checks.filter((candidate) => candidate.subject === subject)) {
+      const detail = check.verdict === "unknown" ? `unknown: ${check.detail}` : check.detail;
+      lines.push(FORMATTERS[check.verdict](style, `${check.part.padEnd(partWidth)}  ${detail}`));
+      if (check.fix !== undefined) lines.push(`    ${" ".repeat(partWidth)}  fix: ${addDataDirToHint(check.fix, dataDir)}`);
+    }
+  }
+
+  const summary = [...summarize(report, subjects), "Nothing was changed."].join(" ");
+  return [...lines, "", FORMATTERS[verdict](style, summary)].join("\n");
+}
+
+/** Returns sentences such as "Not sound: m1, m2." */
+function summarize(report: VerifyReport, subjects: readonly string[]): readonly string[] {
+  if (report.verdict === "sound") return ["All is sound."];
+
+  const listSubjectsWith = (verdict: Check["verdict"], label: string): readonly string[] => {
+    const names = subjects.filter((subject) => report.checks.some((check) => check.subject === subject && check.verdict === verdict));
     return names.length === 0 ? [] : [`${label}: ${names.join(", ")}.`];
   };
-  const summary = verdict === "sound" ? ["All is sound."] : [...summaryFor("unsound", "Not sound"), ...summaryFor("unknown", "Unknown")];
-  return [...blocks, "", FORMATTERS[verdict](style, [...summary, "Nothing was changed."].join(" "))].join("\n");
+  return [...listSubjectsWith("unsound", "Not sound"), ...listSubjectsWith("unknown", "Unknown")];
 }

@@ -25,7 +25,7 @@ const countWatchesThatMissedEvents = ({ verdicts }: ChaosReport["client"]["watch
  */
 export function hasClientViolation({ client, journalProblem }: ChaosReport): boolean {
   if (journalProblem !== undefined) return false;
-  return client.conduct.length > 0 || countWatchesThatMissedEvents(client.watches) > 0;
+  return client.misconduct.length > 0 || countWatchesThatMissedEvents(client.watches) > 0;
 }
 
 export function formatChaosReport(style: Style, report: ChaosReport): string {
@@ -64,9 +64,9 @@ function clientCells({ client: { requestGaps, watches }, faults, journalProblem 
   if (journalProblem !== undefined) return ["unknown", "unknown", "unknown"];
   const fault = faults[index];
   const requestGap = fault && requestGaps.get(fault);
-  const watchGapMs = watches.gapsMs.get(index);
-  const { terminated = 0, resumed = 0, resumedAfterMs = 0 } = watches.byFault.get(index) ?? {};
-  const resumeDelay = resumed > 0 ? ` after ${formatShortDuration(resumedAfterMs)}` : "";
+  const watchGapMs = watches.maxDelayMsByFault.get(index);
+  const { terminated = 0, resumed = 0, maxResumeDelayMs = 0 } = watches.byFault.get(index) ?? {};
+  const resumeDelay = resumed > 0 ? ` after ${formatShortDuration(maxResumeDelayMs)}` : "";
   return [
     requestGap === undefined ? EMPTY_CELL : formatShortDuration(gapDurationMs(requestGap)),
     watchGapMs === undefined ? EMPTY_CELL : formatShortDuration(watchGapMs),
@@ -75,7 +75,7 @@ function clientCells({ client: { requestGaps, watches }, faults, journalProblem 
 }
 
 function clientLines(style: Style, report: ChaosReport): readonly string[] {
-  const { requests, serverErrors, failedWrites, conduct, watches } = report.client;
+  const { requests, serverErrors, failedWrites, misconduct, watches } = report.client;
   if (report.journalProblem !== undefined)
     return [warn(style, "the request logs are incomplete, so the command's requests and watches could not be checked")];
   if (requests === 0)
@@ -92,7 +92,7 @@ function clientLines(style: Style, report: ChaosReport): readonly string[] {
     (serverErrors < requests ? ok : warn)(style, `${pluralize(requests, "request")}, ${errors}`),
     ...possibleHangLines(style, report),
     ...watchLines(style, report),
-    ...conduct.map(({ user, text, count }) => bad(style, `conduct: ${user} ${text}${count > 1 ? ` (${count} times)` : ""}`)),
+    ...misconduct.map(({ user, text, count }) => bad(style, `conduct: ${user} ${text}${count > 1 ? ` (${count} times)` : ""}`)),
     ...(isClean ? [ok(style, "conduct: no broken rule was seen")] : []),
   ];
 }
@@ -110,8 +110,8 @@ function possibleHangLines(style: Style, { client: { lastServedMs }, faults, sta
 }
 
 function watchLines(style: Style, report: ChaosReport): readonly string[] {
-  const { opened, verdicts, findings, isComplete } = report.client.watches;
-  if (opened === 0) return [];
+  const { openedCount, verdicts, findings, isComplete } = report.client.watches;
+  if (openedCount === 0) return [];
 
   const interruptionWarning = warn(style, "watches: the last resumptions were not judged, because the check was interrupted");
   const terminatedCount = Object.values(verdicts).reduce((sum, count) => sum + count, 0);

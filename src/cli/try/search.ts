@@ -89,7 +89,7 @@ function setUpSearch({ command, settings, cleanup, printer, signal }: SearchCont
     prepareSearch(scenario, {
       command,
       tempDir: cleanup.directory,
-      registerForCleanup: (child) => cleanup.guard(child, /* isGroup */ true),
+      registerForCleanup: (child) => cleanup.killOnExit(child, /* isGroup */ true),
       signal: AbortSignal.any([signal, limit.graceExpiredSignal]),
       baselineBasePath,
       isParallel: jobs > 1,

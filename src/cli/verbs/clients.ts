@@ -17,34 +17,40 @@ export interface ClientsFlags {
  * they misuse the API, for example by retrying without backoff.
  */
 export async function clients(flags: ClientsFlags, out: Out): Promise<ExitCode> {
-  const view = await observeClients((await observeRunningCluster(flags)).view);
+  const cluster = await observeRunningCluster(flags);
+  const view = await observeClients(cluster.view);
   out.print(flags.output === "json" ? JSON.stringify(view, undefined, 2) : formatClients(out.style, view));
   return EXIT.done;
 }
 
 function formatClients(style: Style, view: ClientsView): string {
-  const { clients: all, sinceMs = Date.now() } = view;
+  const { sinceMs = Date.now(), unknown: mastersWithoutReport } = view;
+  const notes = view.clients.flatMap((client) => formatFaultsAndMisuse(style, client));
   // API misuse can only be detected if every master (control-plane process) has reported what it sent to its clients.
-  const mastersWithoutReport = view.unknown;
-  // The column "OF" shows what the user is a client of: the Kubernetes API, the store, or both.
-  const head = ["USER", "OF", "WATCHES", "LAG", "READS", "WRITES", "FAILED"];
-  const notes = all.flatMap(({ user, faults, conduct: misuses }) => [
-    ...faults.map((fault) => warn(style, describeClientFault(fault))),
-    ...misuses.map(({ text, count }) => bad(style, `${user} ${text}${count > 1 ? ` (${count} times)` : ""}`)),
-  ]);
   if (mastersWithoutReport.length > 0)
     notes.push(warn(style, `cannot check the clients for API misuse: no report from ${mastersWithoutReport.join(",")}`));
+
   return [
-    all.length === 0 ? "  no client has an open watch, or has made a request since counting began" : table([head, ...all.map(toTableRow)]),
+    formatTable(view.clients),
     "",
     ...notes,
     `    counted for ${formatAge(Math.max(0, Date.now() - sinceMs))}; counting stops 10 minutes after the last query or fault`,
   ].join("\n");
 }
 
+const formatFaultsAndMisuse = (style: Style, { user, faults, conduct }: ClientView): readonly string[] => [
+  ...faults.map((fault) => warn(style, describeClientFault(fault))),
+  ...conduct.map(({ text, count }) => bad(style, `${user} ${text}${count > 1 ? ` (${count} times)` : ""}`)),
+];
+
+function formatTable(clientViews: readonly ClientView[]): string {
+  if (clientViews.length === 0) return "  no client has an open watch, or has made a request since counting began";
+  return table([["USER", "OF", "WATCHES", "LAG", "READS", "WRITES", "FAILED"], ...clientViews.map(toTableRow)]);
+}
+
 function toTableRow({ user, sides, watches, reads, writes, failedWrites }: ClientView): readonly string[] {
   const lagMs = Math.max(0, ...watches.map((watch) => watch.lagMs));
-  // `sides` lists the servers that the user has called: "api" is the Kubernetes API, and "store" is the etcd API.
+  // A user may be a client of the Kubernetes API, of the store, or of both.
   const servers = sides.map((side) => (side === "api" ? "API" : side)).join(", ");
   return [
     user,

@@ -38,7 +38,7 @@ export async function configPrint(flags: ConfigFlags, out: Out): Promise<ExitCod
   if (flags.output === "json") {
     // The fields of the file, or of the directory, stay for programs that read them.
     const settings = Object.fromEntries(keys.map(({ key, value }) => [key, value]));
-    const { requested } = await readRequestedCluster(flags, readClusterFile(dataDir));
+    const { spec: requested } = await readRequestedCluster(flags, readClusterFile(dataDir));
     out.print(JSON.stringify({ ...requested, settings }, undefined, 2));
     return EXIT.done;
   }

@@ -8,7 +8,6 @@ import type { Out } from "../out.js";
  */
 export function envtest(flags: { readonly dir?: string }, out: Out): ExitCode {
   const options = { directory: flags.dir, script: process.argv[1] as string, env: process.env };
-  // `out.complain` prints the warnings to standard error.
   const directory = writeLaunchers(options, ({ text }) => out.complain(text));
   out.print(directory);
   return EXIT.done;

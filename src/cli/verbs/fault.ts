@@ -20,9 +20,8 @@ import { type FaultFlags, observeRunningCluster, parseDurationFlag } from "./fau
 import { kill } from "./kill.js";
 
 // Implements `trimast fault`, which injects a failure into the requests of one client of a running cluster, to test how that client
-// copes. The fault is set on the masters (the control-plane processes), and applies to one `side`: the Kubernetes API or the
-// etcd-compatible store. A fault "hits" when it affects a request. For the faults that kill the client or the Raft leader, this command
-// waits for the hit and then sends the signal itself.
+// copes. The masters (control-plane processes) inject it, either on the Kubernetes API side or on the side of the etcd-compatible store.
+// Some faults kill the client or the Raft leader. For those, this command waits until the fault hits a request, and sends the signal.
 
 export interface ClientFaultFlags extends FaultFlags {
   readonly user?: string;
@@ -31,9 +30,9 @@ export interface ClientFaultFlags extends FaultFlags {
   readonly verb?: string;
   /** Limits the fault to the object with this name. */
   readonly object?: string;
-  /** The number of matching writes to let pass before the first hit. */
+  /** The number of matching writes to let pass first. */
   readonly skip?: string;
-  /** The maximum number of hits. */
+  /** The maximum number of requests to affect. */
   readonly times?: string;
   readonly revision?: string;
   readonly pid?: string;
@@ -47,47 +46,60 @@ const LIST_FAULTS_ADVICE = "to list the faults, run trimast fault";
 
 /** Sets the fault on all running masters. Without arguments, it lists the available kinds of fault. */
 export async function fault(args: readonly string[], flags: ClientFaultFlags, out: Out): Promise<ExitCode> {
-  if (args.length === 0) return listFaults(flags, out);
+  if (args.length === 0) return printFaultKinds(flags, out);
+
   const requestedFault = parseFault(args, flags);
-  const victim = findProcessToKill(requestedFault.kind, flags.pid);
-  // `view` describes the cluster: `members` has the current state of each master, and `file` is the cluster's configuration file.
+  const clientProcess = findClientToKill(requestedFault.kind, flags.pid);
   const { view, dataDir } = await observeRunningCluster(flags);
+
   // A fault that kills must be removed when this command is interrupted, so listen for Ctrl-C before setting it.
   const killsProcess = killsClient(requestedFault.kind) || requestedFault.kind === "kill-leader";
-  const signal = killsProcess ? listenForInterrupt() : undefined;
-  const activeFault = await setClientFault(view, requestedFault).catch((error: unknown) => {
-    // TE0001 and TE0002 are the CLI's error codes for wrong usage and for an invalid value. `fix` is printed as advice.
+  if (killsProcess) {
+    const signal = listenForInterrupt();
+    const killingFault = await setAndPrintFault(view, requestedFault, flags.for, out);
+    return killOnFirstHit({ view, dataDir, fault: killingFault, clientProcess, signal }, out);
+  }
+
+  const activeFault = await setAndPrintFault(view, requestedFault, flags.for, out);
+  const hitNote = activeFault.hits > 0 ? "the fault has already affected open watches. " : "";
+  out.print(addDataDirToHint(`    ${hitNote}next: trimast clients, or trimast heal`, dataDir));
+  return EXIT.done;
+}
+
+async function setAndPrintFault(cluster: ClusterView, requested: ClientFault, duration: string | undefined, out: Out): Promise<FaultView> {
+  const activeFault = await setClientFault(cluster, requested).catch((error: unknown) => {
     throw error instanceof ClientFaultError ? new CliError("TE0002", error.message, { fix: LIST_FAULTS_ADVICE }) : error;
   });
-  const durationNote = flags.for === undefined ? "" : `, for ${flags.for}`;
+
+  const durationNote = duration === undefined ? "" : `, for ${duration}`;
   const effectOnClient = getFaultDefinition(activeFault.kind)[activeFault.side];
   out.print(ok(out.style, `${activeFault.user}: ${formatFault(activeFault)}${durationNote}: ${effectOnClient}`));
-  const skippedMasters = view.members.filter(({ state }) => state !== "running" && state !== "removed").map(({ name }) => name);
-  if (skippedMasters.length > 0)
-    out.print(
-      warn(
-        out.style,
-        `the fault was not set on ${skippedMasters.join(",")}: it can be set only on masters that are running on this machine`,
-      ),
-    );
-  const hasLocalNodes = (view.file.nodes ?? []).length > 0;
-  if (activeFault.side === "api" && activeFault.user === ADMINISTRATOR && hasLocalNodes)
+  warnOfSkippedMasters(cluster, out);
+  warnIfNodesAreAffected(cluster, activeFault, out);
+  return activeFault;
+}
+
+function warnOfSkippedMasters(cluster: ClusterView, out: Out): void {
+  const names = cluster.members.filter(({ state }) => state !== "running" && state !== "removed").map(({ name }) => name);
+  if (names.length === 0) return;
+  out.print(warn(out.style, `the fault was not set on ${names.join(",")}: it can be set only on masters that are running on this machine`));
+}
+
+function warnIfNodesAreAffected(cluster: ClusterView, { side, user }: FaultView, out: Out): void {
+  const hasLocalNodes = (cluster.file.nodes ?? []).length > 0;
+  if (side === "api" && user === ADMINISTRATOR && hasLocalNodes)
     out.print(
       warn(
         out.style,
         `the hollow nodes and the volumes that trimast up manages also use the user ${ADMINISTRATOR}, so the fault affects them too. Use a separate user for your client: kubectl --as NAME`,
       ),
     );
-  if (signal !== undefined) return killOnFirstHit({ view, dataDir, fault: activeFault, victim, signal }, out);
-  const hitNote = activeFault.hits > 0 ? "the fault has already affected open watches. " : "";
-  // `trimast clients` shows how the clients behave, and `trimast heal` removes the faults.
-  out.print(addDataDirToHint(`    ${hitNote}next: trimast clients, or trimast heal`, dataDir));
-  return EXIT.done;
 }
 
-function listFaults(flags: ClientFaultFlags, out: Out): ExitCode {
+function printFaultKinds(flags: ClientFaultFlags, out: Out): ExitCode {
   const setFlag = FAULT_FLAGS.find((flag) => flags[flag] !== undefined);
   if (setFlag !== undefined) throw new CliError("TE0001", `--${setFlag} requires a fault as an argument`, { fix: LIST_FAULTS_ADVICE });
+
   const rows = FAULT_KINDS.map((kind) => {
     // An effect is undefined if the fault does not exist on that side.
     const { api: apiEffect, store: storeEffect, extraParameter, injectionPoint } = getFaultDefinition(kind);
@@ -109,15 +121,19 @@ function parseFault([kind = "", ...rest]: readonly string[], flags: ClientFaultF
       fix: "trimast fault",
     });
   }
+
   const { api: apiEffect, extraParameter } = getFaultDefinition(kind);
+  const existsOnlyForStore = apiEffect === undefined;
   if (flags.user === undefined)
     throw new CliError("TE0001", "--user is required: the client to inject the fault for", { fix: "trimast clients" });
+
   const delayMs = extraParameter === "delay" ? parseDurationFlag(rest.pop(), "the delay") : undefined;
   const [target, extraArgument] = rest;
   if (extraArgument !== undefined)
     throw new CliError("TE0001", `unexpected argument ${extraArgument}: ${kind} takes only one resource or key`, {
       fix: "trimast fault --help",
     });
+
   const counts = {
     skip: parseCount(flags.skip, "--skip"),
     times: parseCount(flags.times, "--times"),
@@ -125,7 +141,7 @@ function parseFault([kind = "", ...rest]: readonly string[], flags: ClientFaultF
   };
   return {
     kind,
-    side: flags.store || apiEffect === undefined ? "store" : "api",
+    side: flags.store || existsOnlyForStore ? "store" : "api",
     user: flags.user,
     ...omitUndefined({ target, delayMs, verb: flags.verb, name: flags.object, forMs: parseDurationFlag(flags.for, "--for"), ...counts }),
   };
@@ -138,33 +154,38 @@ function parseCount(text: string | undefined, flag: string): number | undefined 
 }
 
 /** Validates --pid, and returns the client's process for a fault that kills the client. Returns undefined for any other fault. */
-function findProcessToKill(kind: FaultKind, pidFlag: string | undefined): TargetProcess | undefined {
+function findClientToKill(kind: FaultKind, pidFlag: string | undefined): TargetProcess | undefined {
   const pid = parseCount(pidFlag, "--pid");
-  if (!killsClient(kind) && pid === undefined) return undefined;
-  const fix = `trimast fault --user NAME ${killsClient(kind) ? kind : "kill"} --pid PID`;
-  if (!killsClient(kind)) throw new CliError("TE0001", `--pid is for the fault kill or kill-before, not for ${kind}`, { fix });
+  if (!killsClient(kind)) {
+    if (pid === undefined) return undefined;
+    throw new CliError("TE0001", `--pid is for the fault kill or kill-before, not for ${kind}`, {
+      fix: "trimast fault --user NAME kill --pid PID",
+    });
+  }
+
+  const fix = `trimast fault --user NAME ${kind} --pid PID`;
   if (pid === undefined) throw new CliError("TE0001", `${kind} needs --pid: a master does not know the process of its client`, { fix });
-  const victim = findTargetProcess(pid);
-  if (victim === undefined) throw new CliError("TE0002", `there is no process ${pid} to kill`, { fix });
-  return victim;
+  const clientProcess = findTargetProcess(pid);
+  if (clientProcess === undefined) throw new CliError("TE0002", `there is no process ${pid} to kill`, { fix });
+  return clientProcess;
 }
 
 interface KillOptions {
   readonly view: ClusterView;
   readonly dataDir: string;
   readonly fault: FaultView;
-  /** The client's process. If it is undefined, the Raft leader is killed instead. */
-  readonly victim: TargetProcess | undefined;
+  /** If this is undefined, the Raft leader is killed instead. */
+  readonly clientProcess: TargetProcess | undefined;
   readonly signal: AbortSignal;
 }
 
-async function killOnFirstHit({ victim, ...options }: KillOptions, out: Out): Promise<ExitCode> {
+async function killOnFirstHit({ clientProcess, ...options }: KillOptions, out: Out): Promise<ExitCode> {
   out.print("    waiting for the client's write; press Ctrl-C to remove the fault");
   const code = await runOnFaultHit(options, async () => {
-    if (victim === undefined) return kill("leader", { dataDir: options.dataDir }, out);
-    killTargetProcess(victim);
+    if (clientProcess === undefined) return kill("leader", { dataDir: options.dataDir }, out);
+    killTargetProcess(clientProcess);
     const writeOutcome = options.fault.kind === "kill-before" ? "is not stored" : "is stored";
-    out.print(styleAsError(out.style, `process ${victim.pid} killed (SIGKILL): its write ${writeOutcome}, and was never answered`));
+    out.print(styleAsError(out.style, `process ${clientProcess.pid} killed (SIGKILL): its write ${writeOutcome}, and was never answered`));
     return EXIT.done;
   });
   return code ?? EXIT.interrupted;

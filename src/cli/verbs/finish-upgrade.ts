@@ -22,7 +22,9 @@ const NO_ROLLBACK_NOTICE = "release 0.3.0 and earlier ones can no longer open th
 export async function finishUpgrade(flags: FinishUpgradeFlags, out: Out): Promise<ExitCode> {
   // Require explicit endpoints or a local cluster. The upgrade cannot be undone, and etcd's default address might belong
   // to another cluster.
-  if (readFlagOrEnv(flags.endpoints, "endpoints", process.env) === undefined) requireClusterFile(dataDirOf(flags.dataDir, process.env));
+  const hasExplicitEndpoints = readFlagOrEnv(flags.endpoints, "endpoints", process.env) !== undefined;
+  if (!hasExplicitEndpoints) requireClusterFile(dataDirOf(flags.dataDir, process.env));
+
   const endpoints = resolveStoreEndpoints(flags);
   const timeoutMs = parseDurationFlag(flags.timeout, "--timeout");
   const optionsFor = createClientOptionsFactory(flags);

@@ -27,6 +27,15 @@ export interface KubeconfigFlags {
   readonly dataDir?: string;
 }
 
+/** Grants a ClusterRole to a group. Without a namespace, it is created as a ClusterRoleBinding. */
+interface RoleBinding {
+  readonly name: string;
+  readonly role: string;
+  readonly namespace: string | undefined;
+  readonly group: string;
+  readonly expiresAt: string;
+}
+
 const RBAC = "rbac.authorization.k8s.io";
 const DAY_MS = 86_400_000;
 /** The certificate is backdated by this much because clocks differ, as Kubernetes' signer does. */
@@ -48,29 +57,39 @@ export async function kubeconfig(flags: KubeconfigFlags, out: Out): Promise<Exit
     throw new CliError("TE0002", `--server ${flags.server}: must be a URL such as https://192.0.2.10:6443`);
   const access = readAdminAccess(dataDir);
   if (flags.server !== undefined) checkServer(dataDir, flags.server);
-  const authority = readCa(dataDir, expiresMs);
+  const ca = readCaValidUntil(dataDir, expiresMs);
+
   // Bind the role to a group that is unique to this kubeconfig. Binding it to the user name would also restore access
   // for revoked certificates with that name.
   const id = randomBytes(GROUP_ID_BYTES).toString("hex");
-  const [group, binding] = [`trimast:kubeconfig:${id}`, `trimast:kubeconfig:${user}:${id}`];
+  const group = `trimast:kubeconfig:${id}`;
   const notBefore = new Date(Date.now() - BACKDATE_MS);
   const days = (expiresMs - notBefore.getTime()) / DAY_MS;
-  const clientCert = issue(authority, { commonName: user, organizations: [group], usages: ["client"], notBefore, days });
-  const expiresAt = new Date(expiresMs).toISOString();
-  await createRoleBinding({ ...flags, dataDir, group, binding, expiresAt });
+  const clientCert = issue(ca, { commonName: user, organizations: [group], usages: ["client"], notBefore, days });
+  const binding: RoleBinding = {
+    name: `trimast:kubeconfig:${user}:${id}`,
+    role: flags.role,
+    namespace: flags.namespace,
+    group,
+    expiresAt: new Date(expiresMs).toISOString(),
+  };
+  await createRoleBinding(dataDir, binding);
+
   // Reuse the administrator's connection settings, but replace the administrator's client certificate with the user's.
-  out.print(
-    kubeconfigText({ ...access, server: flags.server ?? access.server, admin: clientCert, name: `${user}@${access.name}` }).trimEnd(),
-  );
-  const { role, namespace } = flags;
-  const bindingRef = namespace === undefined ? `clusterrolebinding ${binding}` : `rolebinding -n ${namespace} ${binding}`;
-  // `out.complain` writes any message to standard error, and `ok` formats this one as a success.
-  out.complain(ok(out.errorStyle, `${user} has the role ${role} in ${namespace ?? "all namespaces"} until ${expiresAt}`));
-  out.complain(`    to revoke it: kubectl delete ${bindingRef}`);
+  const userAccess = { ...access, server: flags.server ?? access.server, admin: clientCert, name: `${user}@${access.name}` };
+  out.print(kubeconfigText(userAccess).trimEnd());
+  printBindingToStderr(user, binding, out);
+
   // During a rotation, ca.key holds both the old and the new key.
-  if (privateKeyPems(authority.keyPem).length > 1)
+  if (privateKeyPems(ca.keyPem).length > 1)
     out.complain(warn(out.errorStyle, "the CA is being rotated: create this kubeconfig again when that has finished"));
   return EXIT.done;
+}
+
+function printBindingToStderr(user: string, { name, role, namespace, expiresAt }: RoleBinding, out: Out): void {
+  const bindingRef = namespace === undefined ? `clusterrolebinding ${name}` : `rolebinding -n ${namespace} ${name}`;
+  out.complain(ok(out.errorStyle, `${user} has the role ${role} in ${namespace ?? "all namespaces"} until ${expiresAt}`));
+  out.complain(`    to revoke it: kubectl delete ${bindingRef}`);
 }
 
 /** Returns the API server's URL, the CA certificate and the administrator's client certificate. */
@@ -114,7 +133,7 @@ function parseTtl(text: string): number {
   return ms;
 }
 
-function readCa(dataDir: string, expiresMs: number): { readonly certPem: string; readonly keyPem: string } {
+function readCaValidUntil(dataDir: string, expiresMs: number): { readonly certPem: string; readonly keyPem: string } {
   const { ca, caKey } = readPki(dataDir);
   if (caKey === undefined)
     throw new CliError("TE0112", `${pkiDirectory(dataDir)} has no ca.key to sign with`, {
@@ -128,43 +147,16 @@ function readCa(dataDir: string, expiresMs: number): { readonly certPem: string;
   return { certPem: ca, keyPem: caKey };
 }
 
-interface RoleBindingOptions extends KubeconfigFlags {
-  readonly dataDir: string;
-  readonly group: string;
-  readonly binding: string;
-  readonly expiresAt: string;
-}
-async function createRoleBinding({ dataDir, role, namespace, group, binding, expiresAt }: RoleBindingOptions): Promise<void> {
+async function createRoleBinding(dataDir: string, binding: RoleBinding): Promise<void> {
   // Connect with the administrator's kubeconfig. This throws if the cluster is stopped.
   const access = readKubeconfig(requireRunningKubeconfigPath(dataDir));
   const client = new RestClient({ transport: httpsTransport(access), clock: createNodeClock(), userAgent: "trimast" });
-  const mustExist = async (kind: string, collection: string, name: string): Promise<void> => {
-    const path = `${collection}/${encodeURIComponent(name)}`;
-    const object = await client
-      .json<{ readonly metadata?: { readonly name?: string } }>({ method: "GET", path })
-      .catch((error: unknown) => {
-        if (!isNotFound(error)) throw error;
-      });
-    if (object?.metadata?.name !== name) throw new CliError("TE0002", `there is no ${kind} "${name}"`, { fix: `kubectl get ${kind}s` });
-  };
   try {
-    await mustExist("clusterrole", `/apis/${RBAC}/v1/clusterroles`, role);
-    if (namespace !== undefined) await mustExist("namespace", "/api/v1/namespaces", namespace);
-    const create = () =>
-      client.json({
-        method: "POST",
-        path: `/apis/${RBAC}/v1/${namespace === undefined ? "clusterrolebindings" : `namespaces/${namespace}/rolebindings`}`,
-        body: {
-          apiVersion: `${RBAC}/v1`,
-          kind: namespace === undefined ? "ClusterRoleBinding" : "RoleBinding",
-          metadata: { name: binding, labels: { "trimast.dev/kubeconfig": "true" }, annotations: { "trimast.dev/expires": expiresAt } },
-          roleRef: { apiGroup: RBAC, kind: "ClusterRole", name: role },
-          subjects: [{ apiGroup: RBAC, kind: "Group", name: group }],
-        },
-      });
-    // `createOnce` retries after a lost response. If the retry finds that the binding exists, the first attempt has succeeded.
+    await requireExists(client, "clusterrole", `/apis/${RBAC}/v1/clusterroles`, binding.role);
+    if (binding.namespace !== undefined) await requireExists(client, "namespace", "/api/v1/namespaces", binding.namespace);
+    // The POST is retried after a lost response. If the retry finds that the binding exists, the first attempt has succeeded.
     const onAlreadyCreated = () => undefined;
-    await createOnce(create, onAlreadyCreated);
+    await createOnce(() => postRoleBinding(client, binding), onAlreadyCreated);
   } catch (error) {
     if (error instanceof CliError || error instanceof OperationError) throw error;
     throw new CliError("TE0113", `cannot create the binding at ${access.server}: ${(error as Error).message}`, {
@@ -173,4 +165,27 @@ async function createRoleBinding({ dataDir, role, namespace, group, binding, exp
   } finally {
     client.close();
   }
+}
+
+async function requireExists(client: RestClient, kind: string, collectionPath: string, name: string): Promise<void> {
+  const path = `${collectionPath}/${encodeURIComponent(name)}`;
+  const object = await client.json<{ readonly metadata?: { readonly name?: string } }>({ method: "GET", path }).catch((error: unknown) => {
+    if (!isNotFound(error)) throw error;
+  });
+  if (object?.metadata?.name !== name) throw new CliError("TE0002", `there is no ${kind} "${name}"`, { fix: `kubectl get ${kind}s` });
+}
+
+function postRoleBinding(client: RestClient, { name, role, namespace, group, expiresAt }: RoleBinding): Promise<unknown> {
+  const collection = namespace === undefined ? "clusterrolebindings" : `namespaces/${namespace}/rolebindings`;
+  return client.json({
+    method: "POST",
+    path: `/apis/${RBAC}/v1/${collection}`,
+    body: {
+      apiVersion: `${RBAC}/v1`,
+      kind: namespace === undefined ? "ClusterRoleBinding" : "RoleBinding",
+      metadata: { name, labels: { "trimast.dev/kubeconfig": "true" }, annotations: { "trimast.dev/expires": expiresAt } },
+      roleRef: { apiGroup: RBAC, kind: "ClusterRole", name: role },
+      subjects: [{ apiGroup: RBAC, kind: "Group", name: group }],
+    },
+  });
 }

@@ -44,12 +44,15 @@ export async function rejoin(name: string, flags: RejoinFlags, out: Out): Promis
 }
 
 function printEvent(event: RejoinEvent, { name, dataDir }: { readonly name: string; readonly dataDir: string }, out: Out): void {
-  // "otherStarted" means that the operation also started another master that was stopped. `setAside` is the directory to which the old
-  // data was moved.
-  if (event.kind === "otherStarted") out.print(ok(out.style, `${event.name} started`));
-  else if (event.kind === "rejoined") {
-    if (event.removedId !== undefined) out.print(ok(out.style, `removed member ${event.removedId}`));
-    if (event.setAside !== undefined) out.print(ok(out.style, `the earlier data of ${name} is kept in ${event.setAside}`));
-    out.print(ok(out.style, `${name} is member ${event.id} of cluster ${event.clusterId}`));
-  } else printStartEvents(dataDir, out)(event);
+  const print = (line: string): void => out.print(ok(out.style, line));
+  switch (event.kind) {
+    case "otherMasterStarted":
+      return print(`${event.name} started`);
+    case "rejoined":
+      if (event.removedId !== undefined) print(`removed member ${event.removedId}`);
+      if (event.setAside !== undefined) print(`the earlier data of ${name} is kept in ${event.setAside}`);
+      return print(`${name} is member ${event.id} of cluster ${event.clusterId}`);
+    default:
+      return printStartEvents(dataDir, out)(event);
+  }
 }

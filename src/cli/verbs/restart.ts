@@ -22,7 +22,6 @@ function printEvent(event: RestartEvent, dataDir: string, out: Out): void {
     const versionNote = event.version === null ? "" : `, and runs ${event.version}`;
     out.print(ok(out.style, `${event.name} restarted${versionNote}   ${Math.round(event.tookMs)} ms`));
   } else if (event.kind === "restartsDone") {
-    // `event.view` is the cluster's status after the last restart.
     for (const line of quorumLines(out.style, event.view)) out.print(line);
   } else printStartEvents(dataDir, out)(event);
 }

@@ -1,4 +1,4 @@
-import { kubeconfigPath, type RingName } from "../../cluster/pki/index.js";
+import { type KeyRingName, kubeconfigPath } from "../../cluster/pki/index.js";
 import { createNodeClock } from "../../lib/host/node/index.js";
 import type { Phase, RotationKind } from "../../master/rotation/index.js";
 import { requireClusterFile } from "../../operations/observe/index.js";
@@ -43,34 +43,43 @@ const PHASE_RESULTS: Readonly<Record<RotationKind, Readonly<Record<Phase, string
  */
 export async function rotate(kind: RotationKind, flags: RotateFlags, out: Out): Promise<ExitCode> {
   const dataDir = dataDirOf(flags.dataDir, process.env);
-  const [graceMs, timeoutMs = 0] = [parseDurationFlag(flags.grace, "--grace"), parseDurationFlag(flags.timeout, "--timeout")];
+  const graceMs = parseDurationFlag(flags.grace, "--grace");
+  const timeoutMs = parseDurationFlag(flags.timeout, "--timeout") ?? 0;
   requireClusterFile(dataDir);
   const endpoints = resolveStoreEndpoints(flags);
   const resumeCommand = addDataDirToHint(`trimast rotate ${kind}`, flags.dataDir);
+
   const outcome = await rotateKeys({
-    ...{ dataDir, kind, graceMs, timeoutMs, endpoints },
+    dataDir,
+    kind,
+    graceMs,
+    timeoutMs,
+    endpoints,
     until: flags.until ?? "drop",
     skippedNodes: flags.skipNode ?? [],
     buildClientOptions: createClientOptionsFactory(flags),
     clock: createNodeClock(),
     report: (event) => out.print(describeEvent(event, kind, out)),
   });
-  if (outcome.kind === "timedOut") {
-    // TE0252 is the CLI's error code for an unfinished rotation.
-    const { what, fix } = describeWait(outcome.wait);
-    throw new CliError("TE0252", `timed out in phase ${outcome.phase}, waiting for ${what}`, {
-      fix: `${fix}; then: trimast rotate ${kind}`,
-    });
+
+  switch (outcome.kind) {
+    case "timedOut": {
+      const { waitingFor, fix } = describeWait(outcome.wait);
+      throw new CliError("TE0252", `timed out in phase ${outcome.phase}, waiting for ${waitingFor}`, {
+        fix: `${fix}; then: trimast rotate ${kind}`,
+      });
+    }
+    case "paused":
+      if (kind === "authority" && outcome.phase === "trust")
+        out.print("    now restart pods that read ca.crt only once, as client-go does: they then trust both CAs");
+      out.print(warn(out.style, `paused after ${outcome.phase}, and the old keys are still trusted; to continue: ${resumeCommand}`));
+      return EXIT.done;
+    case "finished": {
+      const steps = listFollowUps(outcome.rotated, dataDir).map((followUp) => `  - ${followUp}`);
+      out.print(["", "  Remaining manual steps:", ...steps].join("\n"));
+      return EXIT.done;
+    }
   }
-  if (outcome.kind === "paused" && kind === "authority" && outcome.phase === "trust")
-    out.print("    now restart pods that read ca.crt only once, as client-go does: they then trust both CAs");
-  if (outcome.kind === "paused")
-    out.print(warn(out.style, `paused after ${outcome.phase}, and the old keys are still trusted; to continue: ${resumeCommand}`));
-  else
-    out.print(
-      ["", "  Remaining manual steps:", ...listFollowUps(outcome.rotated, dataDir).map((followUp) => `  - ${followUp}`)].join("\n"),
-    );
-  return EXIT.done;
 }
 
 function describeEvent(event: RotationEvent, kind: RotationKind, { style }: Out): string {
@@ -82,38 +91,43 @@ function describeEvent(event: RotationEvent, kind: RotationKind, { style }: Out)
     case "grace":
       return `    waiting ${event.ms / 1_000} s for clients to read ${kind === "tokens" ? "their new tokens" : "the new CAs"} (--grace)`;
     case "waiting": {
-      const { what, fix } = describeWait(event.wait);
-      return `${warn(style, `${event.phase}: waiting for ${what}`)}\n    ${fix}`;
+      const { waitingFor, fix } = describeWait(event.wait);
+      return `${warn(style, `${event.phase}: waiting for ${waitingFor}`)}\n    ${fix}`;
     }
   }
 }
 
-function describeWait(wait: WaitReason): { readonly what: string; readonly fix: string } {
-  if (wait.kind === "error") return { what: `the cluster: ${wait.message}`, fix: "trimast status" };
-  const { on: waitingFor, pending } = wait;
-  const shown = pending.slice(0, NAMES_SHOWN_MAX).map(({ name, problem }) => (problem === undefined ? name : `${name} (${problem})`));
-  const names = `${shown.join(", ")}${pending.length > shown.length ? ` and ${pending.length - shown.length} more` : ""}`;
+function describeWait(wait: WaitReason): { readonly waitingFor: string; readonly fix: string } {
+  if (wait.kind === "error") return { waitingFor: `the cluster: ${wait.message}`, fix: "trimast status" };
+
+  const { pending } = wait;
+  const names = abbreviateList(pending.map(({ name, problem }) => (problem === undefined ? name : `${name} (${problem})`)));
   const nameArg = pending.length === 1 ? pending[0]?.name : "NAME";
   const plural = pending.length > 1 ? "s" : "";
-  // The rotation waits for masters, for nodes, or for API objects such as Secrets that still have old tokens.
-  if (waitingFor === "objects") return { what: names, fix: "the controllers replace tokens in Secrets: check that they are running" };
-  if (waitingFor === "masters")
-    return {
-      what: `master${plural} ${names}`,
-      fix: `start the master with this Trimast version, or if it is permanently lost: trimast remove ${nameArg}`,
-    };
-  return {
-    what: `node${plural} ${names}`,
-    fix: `start the node with this Trimast version, or continue without it: --skip-node ${nameArg}, or kubectl delete node ${nameArg}`,
-  };
+  switch (wait.on) {
+    case "objects":
+      return { waitingFor: names, fix: "the controllers replace tokens in Secrets: check that they are running" };
+    case "masters":
+      return {
+        waitingFor: `master${plural} ${names}`,
+        fix: `start the master with this Trimast version, or if it is permanently lost: trimast remove ${nameArg}`,
+      };
+    case "nodes":
+      return {
+        waitingFor: `node${plural} ${names}`,
+        fix: `start the node with this Trimast version, or continue without it: --skip-node ${nameArg}, or kubectl delete node ${nameArg}`,
+      };
+  }
 }
 
-/**
- * Lists the manual steps after a rotation. A `RingName` identifies one key ring, which holds the old and new keys for one purpose: "sa"
- * signs service account tokens, and the others are CAs.
- */
-function listFollowUps(rotated: readonly RingName[], dataDir: string): readonly string[] {
-  const followUps: Readonly<Record<RingName, readonly string[]>> = {
+function abbreviateList(names: readonly string[]): string {
+  const shown = names.slice(0, NAMES_SHOWN_MAX).join(", ");
+  return names.length > NAMES_SHOWN_MAX ? `${shown} and ${names.length - NAMES_SHOWN_MAX} more` : shown;
+}
+
+/** Lists the manual steps that remain after the service account key or the CAs were rotated. */
+function listFollowUps(rotated: readonly KeyRingName[], dataDir: string): readonly string[] {
+  const followUps: Readonly<Record<KeyRingName, readonly string[]>> = {
     sa: [
       "Replace tokens that were copied out of the cluster, from Secrets or from kubectl create token.",
       "Restart pods that read their token only once.",

@@ -1,5 +1,5 @@
 export { type FrontProxy, temporaryFrontProxy } from "./front-proxy.js";
-export { KeyRing, type RingKey, type RingName } from "./key-ring.js";
+export { KeyRing, type KeyRingName, type RingKey } from "./key-ring.js";
 export { type Access, accessParts, contextName, kubeconfigPath, kubeconfigText } from "./kubeconfig.js";
 export {
   adminAccess,

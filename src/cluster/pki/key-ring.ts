@@ -16,7 +16,7 @@ const COMMON_NAMES = {
   "front-proxy-ca": "front-proxy-ca",
   [STORE_AUTHORITY]: STORE_AUTHORITY,
 } as const;
-export type RingName = keyof typeof COMMON_NAMES;
+export type KeyRingName = keyof typeof COMMON_NAMES;
 
 export interface RingKey {
   readonly keyPem: string;
@@ -31,12 +31,12 @@ export interface RingKey {
  * writes the two files in an order that leaves a usable pair after a crash. A key's ID is its `publicKeyHash`.
  */
 export class KeyRing {
-  readonly name: RingName;
+  readonly name: KeyRingName;
   readonly keyFile: string;
   readonly #directory: string;
   readonly #certFile: string | undefined;
 
-  constructor(dataDir: string, name: RingName) {
+  constructor(dataDir: string, name: KeyRingName) {
     this.name = name;
     this.#directory = pkiDirectory(dataDir);
     this.keyFile = join(this.#directory, `${name}.key`);

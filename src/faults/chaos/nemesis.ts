@@ -23,9 +23,9 @@ export interface NemesisOptions {
   readonly attacks: readonly Attack[];
   readonly random: Random;
   /** The base duration of a fault. A fault lasts between 50% and 100% of this value multiplied by the attack's `durationFactor`. */
-  readonly harmMs: number;
-  /** The mean duration of the calm period between two faults. Each period lasts between 50% and 150% of this value. */
-  readonly calmMs: number;
+  readonly baseFaultMs: number;
+  /** The mean interval between two faults. Each one lasts between 50% and 150% of this value. */
+  readonly meanIntervalMs: number;
   readonly nowMs: () => number;
   readonly wait: (ms: number) => Promise<void>;
   /** This is awaited before each fault. */
@@ -45,10 +45,10 @@ export class Nemesis {
 
   /** Performs each attack once in random order, and then picks further attacks at random according to their weights. */
   async run(): Promise<void> {
-    const { attacks, random, calmMs, wait, beforeFault } = this.#options;
+    const { attacks, random, meanIntervalMs, wait, beforeFault } = this.#options;
     const untried = shuffle(random, attacks);
     while (!this.#isStopped) {
-      await wait(calmMs / 2 + random.below(calmMs));
+      await wait(meanIntervalMs / 2 + random.below(meanIntervalMs));
       if (!this.#isStopped) await beforeFault?.();
       if (!this.#isStopped) await this.#attack(untried.pop() ?? pickWeightedAttack(random, attacks));
     }
@@ -59,7 +59,7 @@ export class Nemesis {
   }
 
   async #attack(attack: Attack): Promise<void> {
-    const { masters, random, harmMs, nowMs, wait } = this.#options;
+    const { masters, random, baseFaultMs, nowMs, wait } = this.#options;
     const record: FaultRecord = {
       name: attack.name,
       victims: [],
@@ -68,7 +68,7 @@ export class Nemesis {
       healedMs: Number.POSITIVE_INFINITY,
     };
     this.faults.push(record);
-    const minDurationMs = (harmMs * attack.durationFactor) / 2;
+    const minDurationMs = (baseFaultMs * attack.durationFactor) / 2;
     try {
       // `perform` injects the fault, and resolves with the names of the affected masters when it is time to heal them.
       record.victims = await attack.perform({ masters, random, wait, durationMs: minDurationMs + random.below(minDurationMs) });

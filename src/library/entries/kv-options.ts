@@ -8,7 +8,7 @@ import { optional, readName, readSignal } from "../kv/index.js";
 
 // Validates the options of `open()` in `trimast/kv`, which embeds an etcd-compatible store member in the caller's
 // process, and converts them into a cluster configuration. Each `read...` function takes a value and its path for error
-// messages, and throws a TypeError (through `throwTypeError`) if the value is invalid.
+// messages, and throws a TypeError if the value is invalid.
 
 export interface OpenOptions {
   readonly dataDir: string;
@@ -44,31 +44,51 @@ export interface ResolvedOpenOptions {
 
 export const SINGLE_MEMBER_NAME = "embedded";
 const OPTIONS_PATH = "open: options";
-const { requireObject, requireBoolean, requireString: readString, optionsObject, withDefault, throwTypeError } = readers;
+const { requireObject, requireBoolean, requireString, optionsObject, withDefault, throwTypeError } = readers;
+
+/** Throws a TypeError if the options are invalid. */
+export function parseOpenOptions(input: unknown): ResolvedOpenOptions {
+  const options = readOptions(input);
+  const { history, peers, name = SINGLE_MEMBER_NAME, signal } = options;
+  const store =
+    history === undefined ? DEFAULT_STORE : { ...DEFAULT_STORE, autoCompaction: { kind: "periodic", retentionMs: history } as const };
+  // Each member is configured as a master (a control-plane process) that runs only the store.
+  const masters = peers === undefined ? [buildSingleMember(options)] : buildReplicatedMembers(options, peers);
+  const cluster = { name: SINGLE_MEMBER_NAME, store, masters };
+  return { cluster, name, dataDir: resolve(options.dataDir), initialState: options.join ? "existing" : "new", signal };
+}
 
 const readPath: readers.Validator<string> = (value, path) =>
-  resolve(readString(value, path) || throwTypeError(path, "the path of a file", value));
+  resolve(requireString(value, path) || throwTypeError(path, "the path of a file", value));
 
 function readPeers(value: unknown, path: string): ReadonlyMap<string, string> {
   const peers = new Map<string, string>();
-  for (const [name, address] of Object.entries(requireObject(value, path))) {
-    const peerPath = `${path}.${readName(name, `${path}: a key`)}`;
-    // Use a scheme without a default port, because URL would drop such a port.
-    const url = URL.canParse(`tcp://${readString(address, peerPath)}`) ? new URL(`tcp://${address}`) : undefined;
-    if (url === undefined || url.host !== address || !(Number(url.port) > 0)) return throwTypeError(peerPath, "host:port", address);
-    if (url.hostname === "0.0.0.0" || url.hostname === "[::]")
-      throwTypeError(peerPath, "an address at which the others reach that member", address);
-    if ([...peers.values()].includes(url.host)) throwTypeError(peerPath, "an address that no other peer has", address);
-    peers.set(name, url.host);
+  for (const [name, input] of Object.entries(requireObject(value, path))) {
+    readName(name, `${path}: a key`);
+    const peerPath = `${path}.${name}`;
+    const address = readPeerAddress(input, peerPath);
+    if ([...peers.values()].includes(address)) throwTypeError(peerPath, "an address that no other peer has", address);
+    peers.set(name, address);
   }
   return peers;
 }
 
+function readPeerAddress(value: unknown, path: string): string {
+  const address = requireString(value, path);
+  // Use a scheme without a default port, because URL would drop such a port.
+  const url = URL.canParse(`tcp://${address}`) ? new URL(`tcp://${address}`) : undefined;
+  const isHostAndPort = url !== undefined && url.host === address && Number(url.port) > 0;
+  if (!isHostAndPort) return throwTypeError(path, "host:port", address);
+
+  const isWildcard = url.hostname === "0.0.0.0" || url.hostname === "[::]";
+  return isWildcard ? throwTypeError(path, "an address at which the others reach that member", address) : address;
+}
+
 /** The first releases of `trimast/kv` had only these options. */
 const ORIGINAL_FIELDS = {
-  dataDir: (value: unknown, path: string) => readString(value, path) || throwTypeError(path, "the path of a directory", value),
+  dataDir: (value: unknown, path: string) => requireString(value, path) || throwTypeError(path, "the path of a directory", value),
   listen: optional((value, path) =>
-    /:\d{1,5}\/?$/.test(readString(value, path)) ? readString(value, path) : throwTypeError(path, "host:port", value),
+    /:\d{1,5}\/?$/.test(requireString(value, path)) ? requireString(value, path) : throwTypeError(path, "host:port", value),
   ),
 };
 const NEWER_FIELDS = {
@@ -76,63 +96,73 @@ const NEWER_FIELDS = {
   peers: optional(readPeers),
   tls: optional(optionsObject({ certFile: readPath, keyFile: readPath, trustedCaFile: readPath })),
   join: withDefault(requireBoolean, false),
-  history: optional((value, path) => parseDuration(readString(value, path)) || throwTypeError(path, 'a duration such as "1h"', value)),
+  history: optional((value, path) => parseDuration(requireString(value, path)) || throwTypeError(path, 'a duration such as "1h"', value)),
   signal: readSignal,
 };
-/** Rejects unknown fields. */
-const readAllFields = optionsObject({ ...ORIGINAL_FIELDS, ...NEWER_FIELDS });
-/** Emits a process warning for each unknown field, and leaves it out of the result. */
-const readOriginalFields = readers.objectOf(ORIGINAL_FIELDS);
-type Options = ReturnType<typeof readAllFields>;
 
-/** If only `dataDir` and `listen` are used, an unknown field causes just a warning, as in earlier versions. */
+const readStrictly = optionsObject({ ...ORIGINAL_FIELDS, ...NEWER_FIELDS });
+const dropUnknownFieldsWithWarning = readers.objectOf(ORIGINAL_FIELDS);
+type Options = ReturnType<typeof readStrictly>;
+
 function readOptions(options: unknown): Options {
-  const usesOnlyOriginalFields = Object.keys(requireObject(options, OPTIONS_PATH)).every((field) => !Object.hasOwn(NEWER_FIELDS, field));
-  return readAllFields(usesOnlyOriginalFields ? readOriginalFields(options, OPTIONS_PATH) : options, OPTIONS_PATH);
+  const usesNewerFields = Object.keys(requireObject(options, OPTIONS_PATH)).some((field) => Object.hasOwn(NEWER_FIELDS, field));
+  if (usesNewerFields) return readStrictly(options, OPTIONS_PATH);
+  // The program may have been written for one of the first releases, which did not reject unknown fields.
+  return readStrictly(dropUnknownFieldsWithWarning(options, OPTIONS_PATH), OPTIONS_PATH);
 }
 
 const insecureUrlMessage = (url: string): string =>
   `open: ${url.replace("http://", "")} is not a loopback address, and without TLS anybody on the network could read and change everything: add tls: { certFile, keyFile, trustedCaFile }`;
 
-/** Builds the settings of each store member. The cluster configuration calls a member a "master". */
-function buildMasterSpecs({ name, peers, listen, tls, join }: Options): readonly MasterSpec[] {
-  const scheme = tls === undefined ? "http" : "https";
-  const clientUrls = listen === undefined ? [] : [`${scheme}://${listen}`];
-  const files: TlsFiles | undefined = tls && { kind: "files", ...tls, clientCertAuth: true };
-  const peerTls = peers === undefined ? undefined : files;
-  const clientTls = listen === undefined ? undefined : files;
-  const tlsSettings = files === undefined ? {} : { tls: omitUndefined({ peer: peerTls, client: clientTls }) };
-  if (peers === undefined) {
-    if (name !== undefined || join) throw new TypeError(`${OPTIONS_PATH}.${join ? "join" : "name"} is for a replicated store: add peers`);
-    if (tls !== undefined && listen === undefined) throw new TypeError(`${OPTIONS_PATH}.tls has nothing to protect: add peers or listen`);
+const toUrl = (address: string, { tls }: Options): string => `${tls === undefined ? "http" : "https"}://${address}`;
+const toClientUrls = (options: Options): readonly string[] => (options.listen === undefined ? [] : [toUrl(options.listen, options)]);
+
+function toTlsSettings({ tls, peers, listen }: Options): Pick<MasterSpec, "tls"> {
+  if (tls === undefined) return {};
+  const files: TlsFiles = { kind: "files", ...tls, clientCertAuth: true };
+  const peer = peers === undefined ? undefined : files;
+  const client = listen === undefined ? undefined : files;
+  return { tls: omitUndefined({ peer, client }) };
+}
+
+function buildSingleMember(options: Options): MasterSpec {
+  const { name, listen, tls, join } = options;
+  if (name !== undefined || join) throw new TypeError(`${OPTIONS_PATH}.${join ? "join" : "name"} is for a replicated store: add peers`);
+  if (tls !== undefined && listen === undefined) throw new TypeError(`${OPTIONS_PATH}.tls has nothing to protect: add peers or listen`);
+
+  const clientUrls = toClientUrls(options);
+  const member = {
+    name: SINGLE_MEMBER_NAME,
+    clientUrls,
+    advertiseClientUrls: clientUrls,
     // A single member does not listen for peers, so it only advertises a placeholder, which is etcd's default peer URL.
-    const peerUrlFields = { peerUrls: [], advertisePeerUrls: ["http://localhost:2380"] };
-    const singleMaster = [{ name: SINGLE_MEMBER_NAME, clientUrls, advertiseClientUrls: clientUrls, ...peerUrlFields, ...tlsSettings }];
-    // A non-loopback address without TLS causes only a warning here, because earlier versions of Trimast accepted it.
-    for (const url of findExposedUrls(singleMaster)) process.emitWarning(insecureUrlMessage(url), "TrimastWarning");
-    return singleMaster;
-  }
-  if (name === undefined || !peers.has(name))
-    throwTypeError(`${OPTIONS_PATH}.name`, `one of the peers (${[...peers.keys()].join(", ")})`, name);
-  const masters = [...peers].map(([peer, address]): MasterSpec => {
-    const peerUrls = [`${scheme}://${address}`];
-    const common = { name: peer, peerUrls, advertisePeerUrls: peerUrls, ...tlsSettings };
-    if (peer !== name) return { ...common, clientUrls: [], advertiseClientUrls: [] };
+    peerUrls: [],
+    advertisePeerUrls: ["http://localhost:2380"],
+    ...toTlsSettings(options),
+  };
+
+  // A non-loopback address without TLS causes only a warning here, because earlier versions of Trimast accepted it.
+  for (const url of findExposedUrls([member])) process.emitWarning(insecureUrlMessage(url), "TrimastWarning");
+  return member;
+}
+
+function buildReplicatedMembers(options: Options, peers: ReadonlyMap<string, string>): readonly MasterSpec[] {
+  const localName = options.name;
+  if (localName === undefined || !peers.has(localName))
+    throwTypeError(`${OPTIONS_PATH}.name`, `one of the peers (${[...peers.keys()].join(", ")})`, localName);
+
+  const clientUrls = toClientUrls(options);
+  const tlsSettings = toTlsSettings(options);
+  const members = [...peers].map(([name, address]): MasterSpec => {
+    const peerUrls = [toUrl(address, options)];
+    const common = { name, peerUrls, advertisePeerUrls: peerUrls, ...tlsSettings };
+    if (name !== localName) return { ...common, clientUrls: [], advertiseClientUrls: [] };
     // Always advertise a client URL. Peers take it as proof that this member has run before, and can then reject it if
     // it comes back with an empty directory.
     return { ...common, clientUrls, advertiseClientUrls: clientUrls.length > 0 ? clientUrls : peerUrls };
   });
-  const [nonLoopbackUrl] = findExposedUrls(masters);
-  if (nonLoopbackUrl !== undefined) throw new TypeError(insecureUrlMessage(nonLoopbackUrl));
-  return masters;
-}
 
-/** Throws a TypeError if the options are invalid. */
-export function parseOpenOptions(input: unknown): ResolvedOpenOptions {
-  const options = readOptions(input);
-  const { history, name = SINGLE_MEMBER_NAME, signal } = options;
-  const store =
-    history === undefined ? DEFAULT_STORE : { ...DEFAULT_STORE, autoCompaction: { kind: "periodic", retentionMs: history } as const };
-  const cluster = { name: SINGLE_MEMBER_NAME, store, masters: buildMasterSpecs(options) };
-  return { cluster, name, dataDir: resolve(options.dataDir), initialState: options.join ? "existing" : "new", signal };
+  const [exposedUrl] = findExposedUrls(members);
+  if (exposedUrl !== undefined) throw new TypeError(insecureUrlMessage(exposedUrl));
+  return members;
 }

@@ -206,8 +206,7 @@ async function start(
     });
     disposers.defer(() => master.stop({ transfer: false }));
     await awaitMajority(master, signal);
-    // "moved" means that the store's only member was opened with new peer URLs, so the stored member list must be updated.
-    if (inspected?.peersCheck.kind === "moved")
+    if (inspected?.peersCheck.kind === "singleMemberMoved")
       await master.api.memberUpdate({ user: "root" }, { id: master.member.id, peerUrls: inspected.peersCheck.peerUrls });
     warnIfPeersDiffer(config, master.member, log);
     return master;
@@ -220,10 +219,9 @@ async function start(
 type MemberConfig = Omit<ResolvedOpenOptions, "signal">;
 
 /**
- * Compares the `name` and `peers` options with the stored member list. The result is "fits" if they match, "moved" if only the address
- * of a single-member store has changed, and "refused" for any other mismatch.
+ * Compares the `name` and `peers` options with the stored member list.
  *
- * Any result other than "fits" is returned only after the member has applied its Raft log, because after a crash the latest membership
+ * Any result other than "match" is returned only after the member has applied its Raft log, because after a crash the latest membership
  * change may exist only in the log. The member applies the log up to the commit index. The only member of a store applies all of it,
  * because it commits entries by itself.
  */
@@ -231,9 +229,9 @@ async function checkPeersAfterReplay(config: MemberConfig, member: StoreMember):
   const { commit, lastIndex } = member.raft.status();
   for (const endMs = member.nowMs() + REPLAY_MS_MAX; ; await sleep(REPLAY_POLL_MS)) {
     const [localMember, members] = [member.state.members.get(member.id), member.state.members.list()];
-    const peersCheck: PeersCheck = localMember === undefined ? { kind: "fits" } : checkPeers(config, localMember, members);
+    const peersCheck: PeersCheck = localMember === undefined ? { kind: "match" } : checkPeers(config, localMember, members);
     const isReplayed = member.state.appliedIndex >= (members.length === 1 ? lastIndex : commit);
-    if (peersCheck.kind === "fits" || isReplayed || member.stopped || member.nowMs() > endMs) return peersCheck;
+    if (peersCheck.kind === "match" || isReplayed || member.stopped || member.nowMs() > endMs) return peersCheck;
   }
 }
 
@@ -254,7 +252,7 @@ async function checkMemberIdentity(config: MemberConfig, member: StoreMember): P
 }
 
 function throwIfMismatch(config: MemberConfig, peersCheck: PeersCheck): void {
-  if (peersCheck.kind === "refused") throw new WrongDirectory(`${config.dataDir} belongs to ${peersCheck.why}`);
+  if (peersCheck.kind === "mismatch") throw new WrongDirectory(`${config.dataDir} belongs to ${peersCheck.directoryOwner}`);
 }
 
 function warnIfPeersDiffer(config: MemberConfig, member: StoreMember, log: Log): void {
@@ -269,7 +267,7 @@ function warnIfPeersDiffer(config: MemberConfig, member: StoreMember, log: Log):
  * proves that there is a majority, even an error such as permission denied.
  */
 async function awaitMajority(master: RunningMaster, signal: AbortSignal | undefined): Promise<void> {
-  const retryOptions = { what: "open", signal, limitMs: Number.POSITIVE_INFINITY };
+  const retryOptions = { description: "open", signal, timeoutMs: Number.POSITIVE_INFINITY };
   const probe = etcd.rangeRequest({ key: utf8("health"), countOnly: true });
   const read = async (context: etcd.CallContext) => master.member.stopped || master.api.range(context, probe);
   await createSession(master.api)

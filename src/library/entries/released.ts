@@ -1,7 +1,6 @@
-// Trimast 0.4.0 exported the class `MasterFaults`, and with it the type of the whole fault injector, which tests use to make
-// clients' requests fail or stall. These types freeze the members that were public then, so that later changes to the injector
-// do not change the package's API. "Released" means as published in that version, which is why none of the members can be
-// renamed. Nothing here exists at run time.
+// Freezes the types of the deprecated class `MasterFaults` as they were released in Trimast 0.4.0. That class exposes the whole fault
+// injector, which tests use to make clients' requests fail or stall. With these types, the injector can change without changing the
+// package's API. None of their members can be renamed, and nothing here exists at run time.
 import type { ActiveFault, Injector, WatchControls, WatchGate } from "../../faults/injector/index.js";
 import type * as table from "../../faults/table/index.js";
 import type { MasterFaults } from "../../master/faults/index.js";
@@ -20,18 +19,19 @@ interface Report extends Omit<table.ClientsReport, "faults" | "events"> {
   readonly events: readonly Event[];
 }
 
-/**
- * A fault that is currently set. A fault "hits" a request when it affects it.
- *
- * - `hits` counts the requests that it has hit.
- * - `skipped` counts the writes that it let pass before its first hit.
- * - `isSpent` is true once it has reached its maximum number of hits.
- * - `isUseless` is true if it is spent and can be removed. A fault that withholds responses or events stays set even when it is spent.
- * - `isDue` returns whether it should hit a given request now.
- * - `end` ends the fault, `whenEnded` registers a callback for that, and `ended` returns a promise for it.
- */
-interface ReleasedActiveFault
-  extends Pick<ActiveFault, "id" | "hits" | "skipped" | "isSpent" | "isUseless" | "isDue" | "whenEnded" | "ended" | "end"> {
+type UnchangedFaultMembers =
+  | "id"
+  | "hits" // The number of requests that the fault has affected.
+  | "skipped" // The number of writes that it let pass before its first hit.
+  | "isSpent" // It has reached its maximum number of hits.
+  | "isUseless" // It is spent and withholds no responses or events, so it can be removed.
+  | "isDue" // Returns whether it should hit a given request now.
+  | "whenEnded"
+  | "ended"
+  | "end";
+
+/** A fault that is currently set. */
+interface ReleasedActiveFault extends Pick<ActiveFault, UnchangedFaultMembers> {
   readonly fault: Fault;
   /** Returns the fault's current state as plain data. */
   view(nowMs: number): FaultView;
@@ -43,18 +43,18 @@ interface Gate extends Omit<WatchGate, "apply" | "id" | "noteProgress"> {
   apply(activeFault: ReleasedActiveFault): void;
 }
 
-/**
- * These members of the injector have the same types as in version 0.4.0.
- *
- * - `isActive` is false while no fault is set and no client activity is recorded.
- * - `end` ends one fault, `heal` ends all faults, and `stop` also shuts the injector down.
- * - `observe` turns on the recording of client activity for a few minutes, and `record` adds an event to the log.
- * - `observes` returns whether a given user's requests are recorded or targeted by a fault.
- * - `openWatches` lists the watches that are open.
- */
-type UnchangedMembers = "isActive" | "end" | "heal" | "stop" | "observe" | "openWatches" | "observes" | "record";
-/** Injects faults into the requests of the store's clients. A `subject` describes a request by its user, verb and keys. */
-interface StoreInjector extends Pick<Injector, UnchangedMembers> {
+type UnchangedInjectorMembers =
+  | "isActive" // A fault is set, or client activity is being recorded.
+  | "end" // Ends one fault.
+  | "heal" // Ends all faults.
+  | "stop"
+  | "observe" // Records client activity for the next few minutes.
+  | "openWatches"
+  | "observes" // Returns whether a user's requests are recorded or targeted by a fault.
+  | "record";
+
+/** Injects faults into the requests of the store's clients. */
+interface StoreInjector extends Pick<Injector, UnchangedInjectorMembers> {
   set(fault: Fault, id?: string): ReleasedActiveFault;
   listen(listener: (event: Event) => void): { stop(): void };
   faults(): readonly FaultView[];
@@ -63,13 +63,13 @@ interface StoreInjector extends Pick<Injector, UnchangedMembers> {
   /** Returns the fault that hits this request, if any, and counts the hit. `isEligible` selects the kinds of fault to consider. */
   take(
     at: ReleasedInjectionPoint,
-    subject: table.RequestAttributes,
+    request: table.RequestAttributes,
     isEligible?: (kind: Fault["kind"]) => boolean,
   ): ReleasedActiveFault | undefined;
   /** Returns the fault that hits a write which has just changed a key, if any, and counts the hit. */
-  takeStored(subject: table.RequestAttributes): ReleasedActiveFault | undefined;
+  takeStored(request: table.RequestAttributes): ReleasedActiveFault | undefined;
   /** Counts a hit of the fault on this request. */
-  hit(activeFault: ReleasedActiveFault, subject: table.RequestAttributes): void;
+  hit(activeFault: ReleasedActiveFault, request: table.RequestAttributes): void;
   /** Returns the fault that simulates a compaction of the watch's start revision, if any. */
   expiredFor(subject: table.WatchSubject, currentRevision?: number): ReleasedActiveFault | undefined;
   /** Calls the listener whenever a fault is set. Returns a function that removes the listener. */
@@ -105,16 +105,16 @@ interface ClientFaults {
   answer(request: Request): Promise<InjectorResult>;
 }
 
-/**
- * The faults of one master (an instance of the control plane).
- *
- * - `setDisk` slows down or hangs the master's disk. `brake` is the wrapper around the disk that delays its operations.
- * - `setClock` shifts the master's clock. `clockOffsetMs` is the current shift.
- * - `setLink` disrupts the connection to another master.
- * - `heal` ends the disk, clock and link faults.
- * - `own` describes the faults of the master itself (disk and clock), as opposed to those of its links and clients.
- */
-export interface ReleasedMasterFaults
-  extends Pick<MasterFaults, "brake" | "clockOffsetMs" | "own" | "setDisk" | "setClock" | "setLink" | "heal"> {
+type UnchangedMasterMembers =
+  | "brake" // The wrapper that delays the disk's operations.
+  | "clockOffsetMs"
+  | "own" // The current disk and clock faults.
+  | "setDisk"
+  | "setClock"
+  | "setLink"
+  | "heal"; // Ends the disk, clock and link faults.
+
+/** The faults of one master (a control-plane instance): those of its disk, its clock, its links to other masters, and its clients. */
+export interface ReleasedMasterFaults extends Pick<MasterFaults, UnchangedMasterMembers> {
   readonly clients: ClientFaults;
 }

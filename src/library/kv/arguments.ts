@@ -4,8 +4,7 @@ import { readers } from "../../store/etcd/checked/index.js";
 import { LOCK_TTL_SECONDS, TTL_SECONDS_MAX } from "./limits.js";
 
 // Validates the arguments of the `trimast/kv` handle's methods, which may come from untyped JavaScript. A `Validator<T>` takes a value
-// and its path for error messages, such as "options.ttl", and returns the parsed value or throws a TypeError. A validator is also called
-// a reader, because it parses the value.
+// and its path for error messages, such as "options.ttl", and returns the parsed value or throws a TypeError.
 
 const { bytes, requireObject, requireBoolean, optionsObject, withDefault, throwTypeError, requireString } = readers;
 type Validator<T> = readers.Validator<T>;
@@ -17,21 +16,22 @@ export const readKey: Validator<Bytes> = (value, path) => {
 };
 export const readName: Validator<string> = (value, path) => requireString(value, path) || throwTypeError(path, "a name", value);
 
-export const readSignal = optional<AbortSignal>((value, path) =>
-  typeof requireObject(value, path)["addEventListener"] === "function"
-    ? (value as AbortSignal)
-    : throwTypeError(path, "an AbortSignal", value),
-);
-const atLeast =
-  (minimum: number): Validator<number> =>
-  (value, path) =>
-    typeof value === "number" && Number.isSafeInteger(value) && value >= minimum
-      ? value
-      : throwTypeError(path, `a whole number of at least ${minimum}`, value);
+export const readSignal = optional<AbortSignal>((value, path) => {
+  const isSignal = typeof requireObject(value, path)["addEventListener"] === "function";
+  return isSignal ? (value as AbortSignal) : throwTypeError(path, "an AbortSignal", value);
+});
+
+function atLeast(minimum: number): Validator<number> {
+  return (value, path) => {
+    if (typeof value === "number" && Number.isSafeInteger(value) && value >= minimum) return value;
+    return throwTypeError(path, `a whole number of at least ${minimum}`, value);
+  };
+}
 
 /** Parses a duration string, such as "30s", and returns it in seconds. */
 export const readTtl: Validator<number> = (value, path) => {
-  const seconds = (typeof value === "string" ? (parseDuration(value) ?? 0) : 0) / 1000;
+  const ms = typeof value === "string" ? parseDuration(value) : undefined;
+  const seconds = (ms ?? 0) / 1000;
   const isValid = Number.isInteger(seconds) && seconds >= 1 && seconds <= TTL_SECONDS_MAX;
   return isValid ? seconds : throwTypeError(path, `whole seconds from "1s" to "${TTL_SECONDS_MAX / 3600}h"`, value);
 };
@@ -40,10 +40,7 @@ export const readTtl: Validator<number> = (value, path) => {
 const signal = readSignal;
 const prefix = withDefault(requireBoolean, false);
 const ifRevision = optional(atLeast(0));
-/**
- * `ifHeld` makes a write succeed only while the caller still holds a lock, or is still the leader of an election. `key` is the key of that
- * lock or leadership, and `fence` is its fencing token, which is the key's create revision.
- */
+/** The caller passes a lock or a leadership, which is identified by its key and fencing token. */
 const ifHeld = optional((value, path) => {
   const { key, fence } = requireObject(value, path);
   return { key: readName(key, `${path}.key`), fence: atLeast(1)(fence, `${path}.fence`) };

@@ -5,7 +5,8 @@ import * as validate from "./arguments.js";
 import { createElection } from "./election.js";
 import { oneKey, readRange, toText, update, withPrefix, write } from "./keys.js";
 import { grantLease, toLease } from "./lease.js";
-import { acquire, type LockEntry, runWhileHeld, toLock, tryAcquire } from "./lock.js";
+import { acquire, type Contender, toLock, tryAcquire } from "./lock.js";
+import { runWhileHeld } from "./run-while-held.js";
 import type { Session } from "./session.js";
 import type { Entry, Hold, Kv, Lock } from "./types.js";
 import { UpdateQueues } from "./update-queues.js";
@@ -15,27 +16,26 @@ import { flattenBatches, openWatch } from "./watch.js";
 // and delegates to the module for keys, watches, leases, locks or elections. The `Session` sends the etcd calls and
 // retries them.
 
-// Each validator returns its argument in checked form, or throws. `label` names the argument in the error, as in "get: key".
-const { bytes: requireBytes, callback: requireFunction } = readers;
+/** `label` names the argument in a validation error, as in "get: key". */
 const parseKeyRange = (key: unknown, prefix: boolean, label: string): KeyRange =>
-  prefix ? withPrefix(requireBytes(key, label)) : oneKey(validate.readKey(key, label));
+  prefix ? withPrefix(readers.bytes(key, label)) : oneKey(validate.readKey(key, label));
 
 function keyMethods(session: Session): Pick<Kv, "get" | "list" | "put" | "delete" | "update" | "watch"> {
   const updateQueues = new UpdateQueues(session);
   return {
     get: async (key, options) => {
       const range = oneKey(validate.readKey(key, "get: key"));
-      const readOptions = { what: `get "${toText(range.key)}"`, ...validate.readCallOptions(options, "get: options") };
+      const readOptions = { description: `get "${toText(range.key)}"`, ...validate.readCallOptions(options, "get: options") };
       return (await readRange(session, range, readOptions)).entries[0];
     },
     list: async (prefix, options) => {
-      const start = requireBytes(prefix, "list: prefix");
-      const readOptions = { what: `list "${toText(start)}"`, ...validate.readListOptions(options, "list: options") };
+      const start = readers.bytes(prefix, "list: prefix");
+      const readOptions = { description: `list "${toText(start)}"`, ...validate.readListOptions(options, "list: options") };
       return (await readRange(session, withPrefix(start), readOptions)).entries;
     },
     put: async (key, value, options) => {
       const { lease = NO_LEASE, ...conditions } = validate.readPutOptions(options, "put: options");
-      const put = putRequest({ key: validate.readKey(key, "put: key"), value: requireBytes(value, "put: value"), lease });
+      const put = putRequest({ key: validate.readKey(key, "put: key"), value: readers.bytes(value, "put: value"), lease });
       return (await write(session, put, conditions)).header.revision;
     },
     delete: async (key, options) => {
@@ -47,11 +47,11 @@ function keyMethods(session: Session): Pick<Kv, "get" | "list" | "put" | "delete
       return result?.kind === "deleteRange" ? result.deleted : 0;
     },
     update: async (key, change, options) => {
-      requireFunction(change, "update: change");
-      const checked = async (current: Entry | undefined) => requireBytes(await change(current), "update: the result of change");
+      readers.callback(change, "update: change");
+      const checkedChange = async (current: Entry | undefined) => readers.bytes(await change(current), "update: the result of change");
       const keyBytes = validate.readKey(key, "update: key");
       const conditions = validate.readUpdateOptions(options, "update: options");
-      return updateQueues.run(keyBytes, conditions.signal, () => update(session, keyBytes, checked, conditions));
+      return updateQueues.run(keyBytes, conditions.signal, () => update(session, keyBytes, checkedChange, conditions));
     },
     watch: (key, options) => {
       const { prefix, ...start } = validate.readWatchOptions(options, "watch: options");
@@ -63,40 +63,43 @@ function keyMethods(session: Session): Pick<Kv, "get" | "list" | "put" | "delete
 }
 
 function lockMethods(session: Session): Pick<Kv, "lock" | "tryLock"> {
-  const parseLockRequest = (verb: string, name: unknown, options: unknown) => ({
-    name: validate.readName(name, `${verb}: name`),
+  const parseLockRequest = (methodName: string, name: unknown, options: unknown) => ({
+    name: validate.readName(name, `${methodName}: name`),
     value: NO_BYTES,
-    ...validate.readLockOptions(options, `${verb}: options`),
+    ...validate.readLockOptions(options, `${methodName}: options`),
   });
+
   // The caller must release such a lock. If it does not, the lock is released when the handle is closed.
-  const toCallerOwnedLock = (lockEntry: LockEntry): Lock => {
-    lockEntry.lease.releaseOnClose();
-    return toLock(lockEntry);
+  const toCallerOwnedLock = (holder: Contender): Lock => {
+    holder.lease.releaseOnClose();
+    return toLock(holder);
   };
+
   // This implements both overloads: `lock(name, options)` returns the lock, and `lock(name, work, options)` holds it while `work` runs.
   const lock = async (name: unknown, workOrOptions?: unknown, lockOptions?: unknown): Promise<unknown> => {
-    if (typeof workOrOptions !== "function" && lockOptions === undefined)
-      return toCallerOwnedLock(await acquire(session, parseLockRequest("lock", name, workOrOptions)));
-    const work = requireFunction<(hold: Hold) => unknown>(workOrOptions, "lock: work");
+    const hasWork = typeof workOrOptions === "function" || lockOptions !== undefined;
+    if (!hasWork) return toCallerOwnedLock(await acquire(session, parseLockRequest("lock", name, workOrOptions)));
+
+    const work = readers.callback<(hold: Hold) => unknown>(workOrOptions, "lock: work");
     const lockRequest = parseLockRequest("lock", name, lockOptions);
-    const lockEntry = await acquire(session, lockRequest);
-    // `fence` is the lock's fencing token: the create revision of its key.
-    const outcome = await runWhileHeld(session, lockEntry, lockRequest.signal, (signal) =>
-      work({ key: lockEntry.key, fence: lockEntry.fence, signal }),
+    const holder = await acquire(session, lockRequest);
+    const outcome = await runWhileHeld(session, holder, lockRequest.signal, (signal) =>
+      work({ key: holder.key, fence: holder.fence, signal }),
     );
     if (outcome.kind === "lost") throw outcome.error;
     return outcome.value;
   };
+
   return {
     lock: lock as Kv["lock"],
     tryLock: async (name, options) => {
-      const lockEntry = await tryAcquire(session, parseLockRequest("tryLock", name, options));
-      return lockEntry && toCallerOwnedLock(lockEntry);
+      const holder = await tryAcquire(session, parseLockRequest("tryLock", name, options));
+      return holder && toCallerOwnedLock(holder);
     },
   };
 }
 
-/** `closeStore` is called once, after the handle has released what it holds. The methods need no `this`. */
+/** Creates the handle. `closeStore` is called once, after the handle has released its leases and locks. */
 export function createKv(session: Session, closeStore: () => Promise<void> | void): Kv {
   let closing: Promise<void> | undefined;
   const close = (): Promise<void> => {
@@ -106,10 +109,10 @@ export function createKv(session: Session, closeStore: () => Promise<void> | voi
   return {
     ...keyMethods(session),
     ...lockMethods(session),
-    lease: async (ttl, options) =>
-      toLease(
-        await grantLease(session, { ttl: validate.readTtl(ttl, "lease: ttl"), ...validate.readCallOptions(options, "lease: options") }),
-      ),
+    lease: async (ttl, options) => {
+      const grantOptions = { ttl: validate.readTtl(ttl, "lease: ttl"), ...validate.readCallOptions(options, "lease: options") };
+      return toLease(await grantLease(session, grantOptions));
+    },
     election: (name) => createElection(session, validate.readName(name, "election: name")),
     close,
     [Symbol.asyncDispose]: close,

@@ -22,12 +22,15 @@ import type { Entry, Hold } from "./types.js";
 // sends the calls and retries them.
 
 const ZERO_BYTE = Uint8Array.of(0);
+const LATEST_REVISION = 0;
+
 /** Decodes UTF-8. Invalid bytes become U+FFFD. */
 export const toText = (bytes: Bytes): string => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString();
 
 /** Converts an etcd key-value pair to an `Entry`. It copies the bytes, because a store in this process returns its internal buffers. */
 export function toEntry(kv: Pick<KeyValue, "key" | "value" | "modRevision" | "createRevision" | "lease">): Entry {
-  const [key, text] = [toText(kv.key), toText(kv.value)];
+  const key = toText(kv.key);
+  const text = toText(kv.value);
   const json = <T>(): T => {
     try {
       return JSON.parse(text) as T;
@@ -42,7 +45,7 @@ export function toEntry(kv: Pick<KeyValue, "key" | "value" | "modRevision" | "cr
 
 export const oneKey = (key: Bytes): KeyRange => ({ key, rangeEnd: NO_BYTES });
 export const withPrefix = (prefix: Bytes): KeyRange => ({ key: prefix.length === 0 ? ZERO_BYTE : prefix, rangeEnd: prefixEnd(prefix) });
-export const compareRevision = (key: Bytes, kind: "create" | "mod", number: number): Compare => ({
+export const revisionEquals = (key: Bytes, kind: "create" | "mod", number: number): Compare => ({
   ...oneKey(key),
   result: "equal",
   target: { kind, number },
@@ -50,13 +53,13 @@ export const compareRevision = (key: Bytes, kind: "create" | "mod", number: numb
 export const getFirstKey = (result: OpResult | undefined): KeyValue | undefined => (result?.kind === "range" ? result.kvs[0] : undefined);
 
 interface ReadOptions {
-  /** Describes the call in error messages, for example `update "my-key"`. */
-  readonly what: string;
+  /** Appears in error messages, for example `update "my-key"`. */
+  readonly description: string;
   readonly signal: AbortSignal | undefined;
   /** The maximum number of keys to return. */
   readonly limit?: number | undefined;
   /** The timeout for reading one page, including retries. */
-  readonly limitMs?: number;
+  readonly timeoutMs?: number;
 }
 export interface Snapshot {
   readonly entries: Entry[];
@@ -67,20 +70,22 @@ export interface Snapshot {
 export async function readRange(session: Session, range: KeyRange, readOptions: ReadOptions): Promise<Snapshot> {
   const { limit = Number.POSITIVE_INFINITY } = readOptions;
   const entries: Entry[] = [];
-  let key = range.key;
-  let revision = 0;
+  let pageStart = range.key;
+  let revision = LATEST_REVISION;
   for (;;) {
-    const request = rangeRequest({ ...range, key, revision, limit: Math.min(PAGE_KEYS, limit - entries.length) });
+    const request = rangeRequest({ ...range, key: pageStart, revision, limit: Math.min(PAGE_KEYS, limit - entries.length) });
     try {
       const page = await session.retry(readOptions, (context) => session.api.range(context, request));
-      if (revision === 0) revision = page.header.revision;
+      if (revision === LATEST_REVISION) revision = page.header.revision;
       entries.push(...page.kvs.map(toEntry));
       if (!page.more || entries.length >= limit) return { entries, revision };
-      key = Buffer.concat([assertDefined(page.kvs.at(-1), "the last key of a page that is not the final page").key, ZERO_BYTE]);
+
+      const lastKey = assertDefined(page.kvs.at(-1), "the last key of a page that is not the final page").key;
+      pageStart = Buffer.concat([lastKey, ZERO_BYTE]);
     } catch (error) {
       if (!hasCode(error, "compacted")) throw error;
-      key = range.key;
-      revision = 0;
+      pageStart = range.key;
+      revision = LATEST_REVISION;
       entries.length = 0;
     }
   }
@@ -89,7 +94,7 @@ export async function readRange(session: Session, range: KeyRange, readOptions: 
 interface Conditions {
   /** The write succeeds only if the key has this mod revision. 0 means that the key must not exist. */
   readonly ifRevision?: number | undefined;
-  /** The write succeeds only if the caller still holds this lock. `fence` is its fencing token: the create revision of the lock's key. */
+  /** The write succeeds only if the caller still holds this lock, which means that its key's create revision equals its fencing token. */
   readonly ifHeld?: Pick<Hold, "key" | "fence"> | undefined;
   readonly signal?: AbortSignal | undefined;
 }
@@ -105,19 +110,22 @@ export async function write(
 ): Promise<WithHeader<TxnResult>> {
   const name = toText(operation.key);
   const compare = [
-    ...(ifHeld === undefined ? [] : [compareRevision(utf8(ifHeld.key), "create", ifHeld.fence)]),
-    ...(ifRevision === undefined ? [] : [compareRevision(operation.key, "mod", ifRevision)]),
+    ...(ifHeld === undefined ? [] : [revisionEquals(utf8(ifHeld.key), "create", ifHeld.fence)]),
+    ...(ifRevision === undefined ? [] : [revisionEquals(operation.key, "mod", ifRevision)]),
   ];
   const request = { kind: "txn", compare, success: [operation], failure: compare.map(({ key }) => rangeRequest({ key })) } as const;
-  const what = `${operation.kind === "put" ? "put" : "delete"} "${name}"`;
+
+  const description = `${operation.kind === "put" ? "put" : "delete"} "${name}"`;
   const result = await session
-    .write({ what, signal }, (context) => session.api.txn(context, request))
+    .write({ description, signal }, (context) => session.api.txn(context, request))
     .catch((cause: unknown) => {
-      throw hasCode(cause, "leaseNotFound") ? new LeaseLost(`${what} was refused: its lease has ended`, { cause }) : cause;
+      throw hasCode(cause, "leaseNotFound") ? new LeaseLost(`${description} was refused: its lease has ended`, { cause }) : cause;
     });
   if (result.succeeded) return result;
+
+  // The responses are in the order of the conditions: the lock's key first, and the written key last.
   if (ifHeld !== undefined && getFirstKey(result.responses[0])?.createRevision !== ifHeld.fence)
-    throw new LockLost(`${what} was refused: "${ifHeld.key}" is not held any more`);
+    throw new LockLost(`${description} was refused: "${ifHeld.key}" is not held any more`);
   const current = getFirstKey(result.responses.at(-1));
   throw new RevisionConflict(name, ifRevision ?? 0, current && toEntry(current));
 }
@@ -132,16 +140,20 @@ export async function update(
   change: (current: Entry | undefined) => Promise<Bytes>,
   options: Conditions & { readonly lease: LeaseId | undefined },
 ): Promise<Entry> {
-  const read = async () => (await readRange(session, oneKey(key), { what: `update "${toText(key)}"`, signal: options.signal })).entries[0];
-  for (let tries = 1; ; tries++) {
-    const current = await read();
-    const put = putRequest({ key, value: await change(current), lease: options.lease ?? leaseId(current?.lease ?? 0n) });
+  for (let attempt = 1; ; attempt++) {
+    const { entries } = await readRange(session, oneKey(key), { description: `update "${toText(key)}"`, signal: options.signal });
+    const [current] = entries;
+    const value = await change(current);
+    const currentLease = leaseId(current?.lease ?? NO_LEASE);
+    const put = putRequest({ key, value, lease: options.lease ?? currentLease });
     try {
       const { revision } = (await write(session, put, { ...options, ifRevision: current?.revision ?? 0 })).header;
       return toEntry({ ...put, modRevision: revision, createRevision: current?.createRevision ?? revision });
     } catch (error) {
-      if (!(error instanceof RevisionConflict) || tries >= UPDATE_ATTEMPTS_MAX) throw error;
+      if (!(error instanceof RevisionConflict) || attempt >= UPDATE_ATTEMPTS_MAX) throw error;
     }
-    await sleep(session.clock, session.random.below(Math.min(2 ** tries, UPDATE_PAUSE_MS_MAX)), session.closing);
+
+    const backoffMs = session.random.below(Math.min(2 ** attempt, UPDATE_PAUSE_MS_MAX));
+    await sleep(session.clock, backoffMs, session.closing);
   }
 }

@@ -1,28 +1,26 @@
 import { assertDefined, type Bytes, utf8 } from "../../lib/base/index.js";
 import { putRequest, type RangeRequest, rangeRequest } from "../../store/etcd/api/index.js";
 import { hasCode, LeaseLost, LockLost, messageOf } from "./errors.js";
-import { compareRevision, getFirstKey, oneKey, toEntry, withPrefix } from "./keys.js";
+import { getFirstKey, oneKey, revisionEquals, toEntry, withPrefix } from "./keys.js";
 import { grantLease, type RenewingLease } from "./lease.js";
 import { CALL_MS_MAX } from "./limits.js";
 import { AbortScope } from "./scope.js";
 import type { Session } from "./session.js";
-import type { Entry, Hold, Lock } from "./types.js";
+import type { Entry, Lock } from "./types.js";
 import { followChanges } from "./watch.js";
 
 // Implements the locks and elections of `trimast/kv` with the same recipe as etcd's concurrency package. Each contender
-// creates the key NAME/LEASE_ID under its own lease, and the oldest key holds the lock. A key's create revision is its
-// fencing token (`fence`).
-//
-// An `AbortScope` is an AbortController that also aborts when one of its parent signals does. The parents are passed to its
-// constructor or added with `follow`, and `detach` removes them.
+// queues up by creating the key NAME/LEASE_ID under its own lease, and the contender with the oldest key holds the lock.
 
-/**
- * A contender's key in the queue of a lock or an election, with the lease that keeps it alive. `Hold` contributes the key,
- * its fencing token, and a signal that aborts when the key is lost.
- */
-export interface LockEntry extends Hold {
+export interface Contender {
+  readonly key: string;
+  /** The fencing token, which is the key's create revision. */
+  readonly fence: number;
+  /** Aborts when the key is lost. */
+  readonly signal: AbortSignal;
   readonly lease: RenewingLease;
 }
+
 export interface LockRequest {
   readonly name: string;
   readonly value: Bytes;
@@ -44,160 +42,138 @@ export function requireLease(name: string, entry: Entry): Entry {
   );
 }
 
-/**
- * Resolves when the key that was created at `createRevision` is gone, watching the changes after the revision `after`. If the
- * watch has missed changes, it delivers a "reset" with the key's current state instead.
- */
-async function awaitDeletion(session: Session, key: Bytes, position: { createRevision: number; after: number }, signal: AbortSignal) {
-  for await (const batch of followChanges(session, oneKey(key), position.after, signal))
-    for (const change of batch)
-      if (change.type === "delete" || (change.type === "reset" && change.entries[0]?.createRevision !== position.createRevision)) return;
+/** Resolves when the lock is held, waiting through outages. A contender that loses its key while it waits queues up again. */
+export async function acquire(session: Session, lockRequest: LockRequest): Promise<Contender> {
+  const timeoutMs = Number.POSITIVE_INFINITY;
+  for (;;) {
+    const lease = await grantLease(session, { ttl: lockRequest.ttl, signal: lockRequest.signal, timeoutMs });
+    const waiting = new AbortScope(lockRequest.signal, lease.signal);
+    try {
+      const { contender, isOldest } = await enqueue(session, lease, lockRequest, { signal: waiting.signal, timeoutMs });
+      waiting.addParent(contender.signal);
+      if (!isOldest) await waitUntilOldest(session, lockRequest.name, contender, waiting.signal);
+      waiting.signal.throwIfAborted();
+      return contender;
+    } catch (error) {
+      // This is not awaited, because the caller may have given up on an unresponsive store.
+      void lease.release();
+      if (!isKeyOrLeaseLost(error) || lockRequest.signal?.aborted) throw error;
+    } finally {
+      waiting.detach();
+    }
+  }
 }
 
-/**
- * Creates the contender's key, and watches for its loss. The transaction is safe to retry, because a second attempt
- * finds the key that the first one created.
- */
+/** Resolves with undefined if another contender holds the lock. */
+export async function tryAcquire(session: Session, lockRequest: LockRequest): Promise<Contender | undefined> {
+  const timeoutMs = CALL_MS_MAX;
+  const lease = await grantLease(session, { ttl: lockRequest.ttl, signal: lockRequest.signal, timeoutMs });
+  const scope = new AbortScope(lockRequest.signal, lease.signal);
+  try {
+    const { contender, isOldest } = await enqueue(session, lease, lockRequest, { signal: scope.signal, timeoutMs });
+    scope.addParent(contender.signal);
+    scope.signal.throwIfAborted();
+    if (isOldest) return contender;
+    await lease.release();
+    return undefined;
+  } catch (error) {
+    void lease.release();
+    throw error;
+  } finally {
+    scope.detach();
+  }
+}
+
+function isKeyOrLeaseLost(error: unknown): boolean {
+  if (error instanceof LeaseLost || hasCode(error, "leaseNotFound")) return true;
+  if (!(error instanceof LockLost)) return false;
+  // LockLost can also be caused by a request that the store rejected, such as a forbidden watch. Queueing up again would not help then.
+  const wasKeyDeleted = error.cause === undefined;
+  return wasKeyDeleted || error.cause instanceof LeaseLost;
+}
+
+/** Creates the contender's key. The transaction is safe to retry, because a second attempt finds the key that the first one created. */
 async function enqueue(
   session: Session,
   lease: RenewingLease,
   { name, value }: LockRequest,
-  call: { signal: AbortSignal; limitMs: number },
+  call: { signal: AbortSignal; timeoutMs: number },
 ) {
   const key = `${name}/${lease.id.toString(16)}`;
   const keyBytes = utf8(key);
   const request = {
     kind: "txn",
-    compare: [compareRevision(keyBytes, "create", 0)],
+    compare: [revisionEquals(keyBytes, "create", 0)],
     success: [putRequest({ key: keyBytes, value, lease: lease.id }), oldestKeyRequest(name)],
     failure: [rangeRequest({ key: keyBytes }), oldestKeyRequest(name)],
   } as const;
-  const result = await session.retryIdempotentWrite({ what: `lock "${name}"`, ...call }, (context) => session.api.txn(context, request));
-  const fence = result.succeeded
-    ? result.header.revision
-    : assertDefined(getFirstKey(result.responses[0]), "a key that exists").createRevision;
-  const oldest = requireLease(name, toEntry(assertDefined(getFirstKey(result.responses[1]), "a key in the queue")));
-  // This scope aborts when the key is lost, either with its lease or because it was deleted.
-  const keyScope = new AbortScope();
-  const isClientClosedError = (cause: unknown): boolean => cause === session.closing.reason;
-  const toLockLost = (cause: unknown): unknown =>
-    isClientClosedError(cause) ? cause : new LockLost(`"${name}" is not held any more: ${messageOf(cause)}`, { cause });
-  keyScope.follow(lease.signal, toLockLost);
-  awaitDeletion(session, keyBytes, { createRevision: fence, after: result.header.revision }, keyScope.signal).then(
-    () => keyScope.abort(new LockLost(`"${name}" is not held any more: its key was deleted`)),
-    (error: unknown) => keyScope.abort(toLockLost(error)),
+  const result = await session.retryIdempotentWrite({ description: `lock "${name}"`, ...call }, (context) =>
+    session.api.txn(context, request),
   );
-  const lockEntry: LockEntry = { key, fence, signal: keyScope.signal, lease };
-  return { lockEntry, isFirst: oldest.createRevision === fence };
+
+  const { revision } = result.header;
+  const [ownKeyResponse, oldestKeyResponse] = result.responses;
+  const createRevision = result.succeeded ? revision : assertDefined(getFirstKey(ownKeyResponse), "a key that exists").createRevision;
+  const oldest = requireLease(name, toEntry(assertDefined(getFirstKey(oldestKeyResponse), "a key in the queue")));
+
+  const signal = watchForLoss(session, name, lease, { key: keyBytes, createRevision, seenAtRevision: revision });
+  const contender: Contender = { key, fence: createRevision, signal, lease };
+  return { contender, isOldest: oldest.createRevision === createRevision };
+}
+
+interface ObservedKey {
+  readonly key: Bytes;
+  readonly createRevision: number;
+  readonly seenAtRevision: number;
+}
+
+/** Returns a signal that aborts when the contender's key is deleted, its lease ends, or the session closes. */
+function watchForLoss(session: Session, name: string, lease: RenewingLease, ownKey: ObservedKey): AbortSignal {
+  const toAbortReason = (cause: unknown): unknown => {
+    if (cause === session.closing.reason) return cause;
+    return new LockLost(`"${name}" is not held any more: ${messageOf(cause)}`, { cause });
+  };
+
+  const scope = new AbortScope();
+  scope.addParent(lease.signal, toAbortReason);
+  waitForDeletion(session, ownKey, scope.signal).then(
+    () => scope.abort(new LockLost(`"${name}" is not held any more: its key was deleted`)),
+    (error: unknown) => scope.abort(toAbortReason(error)),
+  );
+  return scope.signal;
+}
+
+async function waitForDeletion(session: Session, { key, createRevision, seenAtRevision }: ObservedKey, signal: AbortSignal): Promise<void> {
+  for await (const batch of followChanges(session, oneKey(key), seenAtRevision, signal)) {
+    for (const change of batch) {
+      if (change.type === "delete") return;
+      // After a compaction the watch delivers only the current state, in which the key may be missing or created again.
+      if (change.type === "reset" && change.entries[0]?.createRevision !== createRevision) return;
+    }
+  }
 }
 
 /**
  * Waits until this contender has the oldest key. It watches only the next older key, so that a release wakes a single
  * waiter. Each read also verifies that its own key still exists.
  */
-async function awaitTurn(session: Session, name: string, { key, fence }: LockEntry, signal: AbortSignal): Promise<void> {
-  const older = rangeRequest({ ...oldestKeyRequest(name), sortOrder: "descend", maxCreateRevision: fence - 1 });
-  const request = { kind: "txn", compare: [compareRevision(utf8(key), "create", fence)], success: [older], failure: [] } as const;
-  const call = { what: `lock "${name}"`, signal, limitMs: Number.POSITIVE_INFINITY };
+async function waitUntilOldest(session: Session, name: string, { key, fence }: Contender, signal: AbortSignal): Promise<void> {
+  const readPredecessor = rangeRequest({ ...oldestKeyRequest(name), sortOrder: "descend", maxCreateRevision: fence - 1 });
+  const ownKeyExists = revisionEquals(utf8(key), "create", fence);
+  const request = { kind: "txn", compare: [ownKeyExists], success: [readPredecessor], failure: [] } as const;
+  const call = { description: `lock "${name}"`, signal, timeoutMs: Number.POSITIVE_INFINITY };
   for (;;) {
     const { succeeded, responses, header } = await session.retry(call, (context) => session.api.txn(context, request));
     if (!succeeded) throw new LockLost(`"${key}" was deleted while waiting for the lock`);
     const predecessor = getFirstKey(responses[0]);
     if (predecessor === undefined) return;
     requireLease(name, toEntry(predecessor));
-    await awaitDeletion(session, predecessor.key, { createRevision: predecessor.createRevision, after: header.revision }, signal);
+    const observed = { key: predecessor.key, createRevision: predecessor.createRevision, seenAtRevision: header.revision };
+    await waitForDeletion(session, observed, signal);
   }
 }
 
-/** Resolves with undefined if the contender's key was lost while it waited, or if there is a holder and `shouldWait` is false. */
-async function acquireOnce(
-  session: Session,
-  lockRequest: LockRequest,
-  { shouldWait }: { shouldWait: boolean },
-): Promise<LockEntry | undefined> {
-  // A caller that waits for the lock retries its requests indefinitely. Otherwise the usual timeout for a store call applies.
-  const totalTimeoutMs = shouldWait ? Number.POSITIVE_INFINITY : CALL_MS_MAX;
-  const lease = await grantLease(session, { ttl: lockRequest.ttl, signal: lockRequest.signal, limitMs: totalTimeoutMs });
-  const waiting = new AbortScope(lockRequest.signal, lease.signal);
-  try {
-    const { lockEntry, isFirst } = await enqueue(session, lease, lockRequest, { signal: waiting.signal, limitMs: totalTimeoutMs });
-    waiting.follow(lockEntry.signal);
-    if (!isFirst && shouldWait) await awaitTurn(session, lockRequest.name, lockEntry, waiting.signal);
-    waiting.signal.throwIfAborted();
-    if (isFirst || shouldWait) return lockEntry;
-    await lease.release();
-    return undefined;
-  } catch (error) {
-    // This is not awaited, because the caller may have given up on an unresponsive store.
-    void lease.release();
-    const isEntryLost = error instanceof LeaseLost || error instanceof LockLost || hasCode(error, "leaseNotFound");
-    // A LockLost error with a cause other than the loss of the lease means that the store rejected a request, such as a watch that is
-    // not permitted. Queueing again would not help then.
-    const isRejectedByStore = error instanceof LockLost && error.cause !== undefined && !(error.cause instanceof LeaseLost);
-    const shouldQueueAgain = shouldWait && isEntryLost && !isRejectedByStore && !lockRequest.signal?.aborted;
-    if (!shouldQueueAgain) throw error;
-    return undefined;
-  } finally {
-    waiting.detach();
-  }
-}
-
-export const tryAcquire = (session: Session, lockRequest: LockRequest): Promise<LockEntry | undefined> =>
-  acquireOnce(session, lockRequest, { shouldWait: false });
-
-/** Resolves when the lock is held, waiting through outages. If a waiter's key is lost before it gets the lock, it safely queues again. */
-export async function acquire(session: Session, lockRequest: LockRequest): Promise<LockEntry> {
-  for (;;) {
-    const lockEntry = await acquireOnce(session, lockRequest, { shouldWait: true });
-    if (lockEntry !== undefined) return lockEntry;
-  }
-}
-
-export function toLock({ key, fence, signal, lease }: LockEntry): Lock {
+export function toLock({ key, fence, signal, lease }: Contender): Lock {
   const release = (): Promise<void> => lease.release();
   return { key, fence, signal, release, [Symbol.asyncDispose]: release };
-}
-
-export type Outcome<T> = { readonly kind: "done"; readonly value: T } | { readonly kind: "lost"; readonly error: LockLost };
-
-/**
- * Runs `work` and then releases the lock. It is not released earlier, even if the caller aborts or closes the client,
- * because `work` may still act as the holder.
- */
-export function runWhileHeld<T>(
-  session: Session,
-  lockEntry: LockEntry,
-  signal: AbortSignal | undefined,
-  work: (signal: AbortSignal) => T | Promise<T>,
-): Promise<Outcome<T>> {
-  const scope = new AbortScope(lockEntry.signal, signal);
-  const run = async (): Promise<Outcome<T>> => {
-    try {
-      const value = await work(scope.signal);
-      if (lockEntry.signal.reason instanceof LockLost) return { kind: "lost", error: lockEntry.signal.reason };
-      lockEntry.signal.throwIfAborted();
-      return { kind: "done", value };
-    } catch (error) {
-      if (lockEntry.signal.reason instanceof LockLost) return { kind: "lost", error: lockEntry.signal.reason };
-      // `work` can make a write conditional on holding the lock (the `ifHeld` option). Such a write may fail with LockLost
-      // before the watch reports the loss.
-      if (error instanceof LockLost && !(await isHeld(session, lockEntry))) return { kind: "lost", error };
-      // Replace a generic AbortError from `work` with the reason for which its signal was aborted.
-      throw error instanceof Error && error.name === "AbortError" && scope.signal.aborted ? scope.signal.reason : error;
-    } finally {
-      await lockEntry.lease.release();
-    }
-  };
-  const running = run();
-  session.delayCloseUntil(running);
-  return running;
-}
-
-async function isHeld(session: Session, { key, fence, signal }: LockEntry): Promise<boolean> {
-  const request = rangeRequest({ key: utf8(key) });
-  const reading = session.retry({ what: `get "${key}"`, signal }, (context) => session.api.range(context, request));
-  return reading.then(
-    ({ kvs }) => kvs[0]?.createRevision === fence,
-    () => false,
-  );
 }

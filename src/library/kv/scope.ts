@@ -12,11 +12,11 @@ export class AbortScope {
 
   constructor(...parents: readonly (AbortSignal | undefined)[]) {
     setMaxListeners(0, this.signal);
-    for (const parent of parents) if (parent !== undefined) this.follow(parent);
+    for (const parent of parents) if (parent !== undefined) this.addParent(parent);
   }
 
   /** Adds a parent signal. Its abort reason can be converted on the way. */
-  follow(parent: AbortSignal, mapReason = (reason: unknown): unknown => reason): void {
+  addParent(parent: AbortSignal, mapReason = (reason: unknown): unknown => reason): void {
     if (this.signal.aborted) return;
     const abort = (): void => this.abort(mapReason(parent.reason));
     if (parent.aborted) return abort();

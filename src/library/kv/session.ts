@@ -15,15 +15,15 @@ export interface SessionOptions {
 
 type Send<T> = (context: CallContext) => Promise<T>;
 interface Call {
-  /** Describes the call in error messages, such as `put "a"`. */
-  readonly what: string;
+  /** Appears in error messages, such as `put "a"`. */
+  readonly description: string;
   readonly signal: AbortSignal | undefined;
   /** The total timeout, across all attempts. With Infinity, the call is retried until the signal aborts. */
-  readonly limitMs?: number;
-  /** The timeout for each single attempt. Only `retry` uses it. */
-  readonly tryMs?: number;
-  /** A cleanup call keeps running while the handle closes. */
-  readonly isCleanup?: boolean;
+  readonly timeoutMs?: number;
+  /** Applies only to `retry`. */
+  readonly attemptTimeoutMs?: number;
+  /** Set for cleanup calls, such as lease revocations. */
+  readonly continuesWhileClosing?: boolean;
 }
 
 /**
@@ -57,51 +57,56 @@ export class Session {
 
   /** Retries a read or a lease call. These write no key, and are harmless if they are applied twice. */
   async retry<T>(call: Call, send: Send<T>): Promise<T> {
-    return this.#retryLoop(call, (signal) => this.#attempt(send, signal, call.tryMs ?? ATTEMPT_MS_MAX));
+    return this.#retryLoop(call, (signal) => this.#attempt(send, signal, call.attemptTimeoutMs ?? ATTEMPT_MS_MAX));
   }
 
   /** Retries an idempotent write. It fails with `StoreUnavailable` only if no attempt can have been applied. */
   async retryIdempotentWrite<T>(call: Call, send: Send<T>): Promise<T> {
-    let mayBeStored = false;
+    let mayBeApplied = false;
     try {
       return await this.#retryLoop(call, (signal) =>
         this.#attempt(send, signal, ATTEMPT_MS_MAX, DEADLINE_MARGIN_MS).catch((error: unknown) => {
-          if (isOutcomeUnknown(error, signal)) mayBeStored = true;
+          if (isOutcomeUnknown(error, signal)) mayBeApplied = true;
           throw error;
         }),
       );
     } catch (error) {
-      throw mayBeStored && error instanceof StoreUnavailable ? new OutcomeUnknown(call.what, error.cause) : error;
+      throw mayBeApplied && error instanceof StoreUnavailable ? new OutcomeUnknown(call.description, error.cause) : error;
     }
   }
 
-  /** Retries the write only if it was certainly not applied. */
-  async write<T>(call: Pick<Call, "what" | "signal">, send: Send<T>): Promise<T> {
+  /** Sends a write that must not be applied twice. It is retried only if the previous attempt was certainly not applied. */
+  async write<T>(call: Pick<Call, "description" | "signal">, send: Send<T>): Promise<T> {
     const deadlineMs = this.clock.monotonicMs() + CALL_MS_MAX;
     return this.#retryLoop(call, async (signal) => {
+      // Wait for watches that are still starting, so that they see this write.
       if (this.#startingWatches.size > 0) await unlessAborted(Promise.allSettled(this.#startingWatches), signal);
       signal.throwIfAborted();
-      const leftMs = deadlineMs - this.clock.monotonicMs();
-      // An attempt that cannot get its response in time would turn a known outcome into an unknown one.
-      if (leftMs <= DEADLINE_MARGIN_MS) throw new EtcdError("contextDeadline");
+
+      // Nothing has been written so far. With too little time left for a response, sending would only make the outcome unknown.
+      const remainingMs = deadlineMs - this.clock.monotonicMs();
+      if (remainingMs <= DEADLINE_MARGIN_MS) throw new EtcdError("contextDeadline");
+
       try {
-        return await this.#attempt(send, signal, leftMs, DEADLINE_MARGIN_MS);
+        return await this.#attempt(send, signal, remainingMs, DEADLINE_MARGIN_MS);
       } catch (error) {
-        // Errors such as a full or corrupt store are passed on unchanged, even if the outcome is unknown, because the
-        // caller needs to see and fix their cause.
-        throw isOutcomeUnknown(error, signal) && !isActionableStoreError(error) ? new OutcomeUnknown(call.what, error) : error;
+        // The caller needs to see errors such as a full or corrupt store unchanged, to fix their cause.
+        if (isActionableStoreError(error)) throw error;
+        throw isOutcomeUnknown(error, signal) ? new OutcomeUnknown(call.description, error) : error;
       }
     });
   }
 
+  /** Repeats `attempt` after transient errors. Fails with `StoreUnavailable` when the call's timeout has passed. */
   async #retryLoop<T>(
-    { what, signal, limitMs: totalTimeoutMs = CALL_MS_MAX, isCleanup }: Call,
+    { description, signal, timeoutMs = CALL_MS_MAX, continuesWhileClosing }: Call,
     attempt: (signal: AbortSignal) => Promise<T>,
   ): Promise<T> {
-    const scope = new AbortScope(signal, isCleanup ? this.#allCalls.signal : this.closing);
+    const scope = new AbortScope(signal, continuesWhileClosing ? this.#allCalls.signal : this.closing);
     let lastError: unknown;
-    if (Number.isFinite(totalTimeoutMs))
-      scope.abortAfter(this.clock, totalTimeoutMs, () => new StoreUnavailable(what, lastError ?? new EtcdError("timeout")));
+    if (Number.isFinite(timeoutMs))
+      scope.abortAfter(this.clock, timeoutMs, () => new StoreUnavailable(description, lastError ?? new EtcdError("timeout")));
+
     try {
       for (;;) {
         scope.signal.throwIfAborted();
@@ -109,6 +114,7 @@ export class Session {
           return await attempt(scope.signal);
         } catch (error) {
           if (!isTransient(error)) throw error;
+          // An attempt's own timeout says nothing about the cause, so it does not replace an earlier error.
           if (!hasCode(error, "contextDeadline")) lastError = error;
         }
         await sleep(this.clock, RETRY_PAUSE_MS, scope.signal);
@@ -118,13 +124,12 @@ export class Session {
     }
   }
 
+  /** Sends the call once. The store's deadline is `deadlineMarginMs` earlier than the timeout, so that its error can still arrive. */
   async #attempt<T>(send: Send<T>, signal: AbortSignal, attemptTimeoutMs: number, deadlineMarginMs = 0): Promise<T> {
     const scope = new AbortScope(signal).abortAfter(this.clock, attemptTimeoutMs, () => new EtcdError("contextDeadline"));
     try {
-      return await unlessAborted(
-        send({ signal: scope.signal, deadlineMonotonicMs: this.#nowMs() + attemptTimeoutMs - deadlineMarginMs }),
-        scope.signal,
-      );
+      const deadlineMonotonicMs = this.#nowMs() + attemptTimeoutMs - deadlineMarginMs;
+      return await unlessAborted(send({ signal: scope.signal, deadlineMonotonicMs }), scope.signal);
     } finally {
       scope.detach();
     }
@@ -158,8 +163,10 @@ export class Session {
   }
 }
 
-/** An abort reason is not a response from the store, whatever its class, so the outcome is unknown. */
-const isOutcomeUnknown = (error: unknown, signal: AbortSignal): boolean => error === signal.reason || outcomeOf(error) === "unknown";
+function isOutcomeUnknown(error: unknown, signal: AbortSignal): boolean {
+  const wasAbortedBeforeResponse = error === signal.reason;
+  return wasAbortedBeforeResponse || outcomeOf(error) === "unknown";
+}
 
 function keepWhilePending(set: Set<Promise<unknown>>, promise: Promise<unknown>): void {
   const remove = (): void => void set.delete(promise);

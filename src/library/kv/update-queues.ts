@@ -11,7 +11,7 @@ import type { Session } from "./session.js";
  */
 export class UpdateQueues {
   readonly #session: Session;
-  /** For each key, the functions that start its updates. The first one is running. */
+  /** For each key, the functions that start its updates, in order of arrival. The first update is running. */
   readonly #queues = new Map<string, Set<() => void>>();
 
   constructor(session: Session) {
@@ -19,20 +19,7 @@ export class UpdateQueues {
   }
 
   async run<T>(key: Bytes, signal: AbortSignal | undefined, update: () => Promise<T>): Promise<T> {
-    const name = latin1(key);
-    const queue = this.#queues.get(name) ?? new Set();
-    let begin = (): void => {};
-    const turn = new Promise<void>((resolve) => {
-      begin = resolve;
-    });
-    this.#queues.set(name, queue.add(begin));
-    if (queue.size === 1) begin();
-    const dequeue = (): void => {
-      if (!queue.delete(begin)) return;
-      const [first] = queue;
-      if (first === undefined) this.#queues.delete(name);
-      else first();
-    };
+    const { queue, turn, dequeue } = this.#enqueue(latin1(key));
     const waiting = new AbortScope(signal, this.#session.closing);
     try {
       await unlessAborted(turn, waiting.signal);
@@ -48,5 +35,25 @@ export class UpdateQueues {
       waiting.detach();
       dequeue();
     }
+  }
+
+  /** Adds an update to a key's queue. `turn` resolves when it may run, and `dequeue` passes the turn on. */
+  #enqueue(key: string) {
+    let start = (): void => {};
+    const turn = new Promise<void>((resolve) => {
+      start = resolve;
+    });
+    const queue = this.#queues.get(key) ?? new Set();
+    queue.add(start);
+    this.#queues.set(key, queue);
+    if (queue.size === 1) start();
+
+    const dequeue = (): void => {
+      if (!queue.delete(start)) return;
+      const [startNext] = queue;
+      if (startNext === undefined) this.#queues.delete(key);
+      else startNext();
+    };
+    return { queue, turn, dequeue };
   }
 }

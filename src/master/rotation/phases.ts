@@ -1,4 +1,4 @@
-import type { RingName } from "../../cluster/pki/index.js";
+import type { KeyRingName } from "../../cluster/pki/index.js";
 
 // `trimast rotate` replaces the service account signing key ("tokens") or the certificate authorities ("authority")
 // without downtime, in three phases. This module defines the phases, and the pure function that decides the command's next
@@ -7,7 +7,7 @@ import type { RingName } from "../../cluster/pki/index.js";
 /** The names of the key files that each kind of rotation replaces. */
 export const KEYS_BY_ROTATION_KIND = { tokens: ["sa"], authority: ["ca", "front-proxy-ca", "etcd-ca"] } as const satisfies Record<
   string,
-  readonly RingName[]
+  readonly KeyRingName[]
 >;
 export type RotationKind = keyof typeof KEYS_BY_ROTATION_KIND;
 

@@ -1,4 +1,4 @@
-import type { RingKey, RingName } from "../../cluster/pki/index.js";
+import type { KeyRingName, RingKey } from "../../cluster/pki/index.js";
 import { hexId, NO_BYTES, utf8, utf8Text } from "../../lib/base/index.js";
 import { type CallContext, type EtcdApi, prefixEnd, putRequest, type RequestOp, rangeRequest } from "../../store/etcd/api/index.js";
 import type { Phase, RotationKind } from "./phases.js";
@@ -15,10 +15,10 @@ export interface Rotation {
   readonly kind: RotationKind;
   readonly phase: Phase;
   /** Identifies the keys to rotate to. It maps the name of each key file (such as "ca" or "sa") to the hash of its new public key. */
-  readonly next: Readonly<Partial<Record<RingName, string>>>;
+  readonly next: Readonly<Partial<Record<KeyRingName, string>>>;
 }
 /** The new keys by file name. They are encrypted separately for each master. */
-export type NewKeys = Readonly<Partial<Record<RingName, RingKey>>>;
+export type NewKeys = Readonly<Partial<Record<KeyRingName, RingKey>>>;
 
 /** A master's response to a phase. */
 export type Report = { readonly phase: Phase } & (

@@ -18,7 +18,7 @@ const POLL_MS = 200;
 export type LaunchEvent =
   | { readonly kind: "unitStarted" }
   /** No systemd unit was installed and no service is running, so the user must start `trimast serve`. */
-  | { readonly kind: "serviceNeeded" }
+  | { readonly kind: "manualStartNeeded" }
   | { readonly kind: "ready"; readonly part: "master" | "node"; readonly name: string };
 
 export interface LaunchOptions {
@@ -43,7 +43,7 @@ export async function launchService(
     });
     report({ kind: "unitStarted" });
   } else if (readServiceProcesses(dataDir).service === undefined) {
-    report({ kind: "serviceNeeded" });
+    report({ kind: "manualStartNeeded" });
     return false;
   }
   const { name, role } = machine;

@@ -33,7 +33,7 @@ export type ReplaceEvent =
   | Warning
   | { readonly kind: "ownDataSaved"; readonly name: string; readonly path: string }
   | {
-      readonly kind: "replaced";
+      readonly kind: "dataReplaced";
       readonly name: string;
       readonly clusterId: string;
       /** All of the old cluster's writes up to this revision were kept. It is undefined if the backup does not tell. */
@@ -45,7 +45,7 @@ export type ReplaceEvent =
       /** The revision at which the new cluster starts. */
       readonly newRevision: number;
       /** The directory to which the member's earlier data was moved. */
-      readonly setAside: string | undefined;
+      readonly oldDataDir: string | undefined;
     };
 
 /**
@@ -89,7 +89,7 @@ export async function replaceCluster(
   // 3. Record that the data is complete, so that a rerun only bootstraps the new cluster.
   const recoveredMachine = writeMachineFile(dataDir, { ...nextMachineFile, phase: { kind: "founding" } });
   const revisions = { committedRevision, keptRevision, highestKnownRevision, newRevision: member.revision };
-  report({ kind: "replaced", name: machine.name, clusterId: member.clusterId, setAside: member.setAside, ...revisions });
+  report({ kind: "dataReplaced", name: machine.name, clusterId: member.clusterId, oldDataDir: member.setAside, ...revisions });
   return recoveredMachine;
 }
 

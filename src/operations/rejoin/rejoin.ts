@@ -25,7 +25,7 @@ import { type ConnectionOptions, chooseHealthyClient, createClients, type Rejoin
 
 export type RejoinEvent =
   | StartEvent
-  | { readonly kind: "otherStarted"; readonly name: string }
+  | { readonly kind: "otherMasterStarted"; readonly name: string }
   | ({ readonly kind: "rejoined" } & Rejoined);
 
 export interface RejoinOptions extends ConnectionOptions {
@@ -148,7 +148,7 @@ async function startOtherMasters(
       // The data directory keeps a copy of the scheduler's configuration file. The returned spec uses it if the original is missing.
       const startSpec = await syncSchedulerConfigCopy(dataDir, file.spec);
       await startMasters(dataDir, { file, spec: startSpec }, [name]);
-      report({ kind: "otherStarted", name });
+      report({ kind: "otherMasterStarted", name });
     } catch (error) {
       if (!(error instanceof MasterFailed || error instanceof MasterStuck)) throw error;
       report({ kind: "warning", text: error.message });

@@ -1,4 +1,4 @@
-import { KeyRing, kubeconfigPath, type RingName } from "../../cluster/pki/index.js";
+import { KeyRing, type KeyRingName, kubeconfigPath } from "../../cluster/pki/index.js";
 import { httpsTransport, RestClient, readKubeconfig, retryOnUnknownOutcome, pause as sleep } from "../../kube/client/index.js";
 import { writeBundle } from "../../lib/pki/index.js";
 import {
@@ -36,7 +36,7 @@ export type RotationEvent =
   | { readonly kind: "grace"; readonly phase: Phase; readonly ms: number };
 
 export type RotationOutcome =
-  | { readonly kind: "finished"; readonly rotated: readonly RingName[] }
+  | { readonly kind: "finished"; readonly rotated: readonly KeyRingName[] }
   | { readonly kind: "paused"; readonly phase: Phase }
   | { readonly kind: "timedOut"; readonly phase: Phase; readonly wait: WaitReason };
 
@@ -183,7 +183,7 @@ class RotationDriver {
     return this.#nodes?.pending ?? [];
   }
 
-  #readCaBundle(name: RingName): string {
+  #readCaBundle(name: KeyRingName): string {
     return writeBundle(new KeyRing(this.#options.dataDir, name).certificates());
   }
 

@@ -42,10 +42,9 @@ export type UninstallEvent = { readonly kind: "unitRemoved" };
 export type UninstallResult =
   | { readonly kind: "declined" }
   /** Neither `init` nor `join` has set up the directory. `hadUnit` is true if a systemd unit existed anyway and was removed. */
-  | { readonly kind: "noMachine"; readonly hadUnit: boolean }
+  | { readonly kind: "notSetUp"; readonly hadUnit: boolean }
   | { readonly kind: "dataKept"; readonly name: string }
-  /** `mayBeListed` is true if the cluster may still list the machine as a member or a node. */
-  | { readonly kind: "deleted"; readonly name: string; readonly mayBeListed: boolean };
+  | { readonly kind: "deleted"; readonly name: string; readonly mayStillBeInCluster: boolean };
 
 /**
  * Implements `trimast uninstall`, like `kubeadm reset`: it removes the service, pods and data that `init` or `join` set
@@ -54,7 +53,7 @@ export type UninstallResult =
 export async function uninstallMachine(options: UninstallOptions, report: Report<UninstallEvent>): Promise<UninstallResult> {
   const { dataDir, keepData } = options;
   const machine = readMachineFile(dataDir);
-  if (machine === undefined) return { kind: "noMachine", hadUnit: await removeUnit(dataDir) };
+  if (machine === undefined) return { kind: "notSetUp", hadUnit: await removeUnit(dataDir) };
   const { name } = machine;
   const view = readClusterFile(dataDir) && (await observeWholeCluster(dataDir));
   if (view !== undefined) throwIfQuorumWouldBeLost(view, machine);
@@ -71,7 +70,7 @@ export async function uninstallMachine(options: UninstallOptions, report: Report
   }
   // Delete machine.json last, so that a rerun after an interruption still recognizes the directory.
   await options.deleteFiles({ masterNames: [name], fileToDeleteLast: "machine.json" });
-  return { kind: "deleted", name, mayBeListed: mayStillBeListed(view, machine) };
+  return { kind: "deleted", name, mayStillBeInCluster: mayStillBeListed(view, machine) };
 }
 
 async function removePods(dataDir: string): Promise<void> {

@@ -13,9 +13,9 @@ import { ClusterMasters } from "./masters.js";
  * The base duration of a fault. A pause or a partition lasts one to two times as long, which exceeds the default
  * election timeout.
  */
-const FAULT_MS = 2_000;
+const BASE_FAULT_MS = 2_000;
 /** The mean time between two faults. */
-const BETWEEN_FAULTS_MS = 1_500;
+const MEAN_INTERVAL_MS = 1_500;
 const READ_EVERY_MS = 250;
 
 export interface ChaosOptions {
@@ -48,24 +48,17 @@ export async function runChaos({ dataDir, journalDir, seed, commandExited, inter
   const startMs = Date.now();
   const masters = new ClusterMasters(dataDir);
   const audit = new WriteAudit(masters.names, (name, range) => masters.history(name, range));
-  const [reader, stopping] = [new JournalReader(journalDir), new AbortController()];
+  const reader = new JournalReader(journalDir);
+  const stopping = new AbortController();
   let readUntilMs = startMs;
-  const readJournals = (beforeMs: number): void => {
-    readUntilMs = beforeMs;
-    for (const entry of reader.read(beforeMs)) {
-      clientStats.add(entry);
-      // `side` says whether the write came through the Kubernetes API or the etcd API.
-      if (entry.kind === "write") audit.add(entry.changed.map((change) => ({ ...change, side: entry.side, resource: entry.resource })));
-    }
-  };
-  // As in Jepsen, the nemesis injects the faults, one at a time. `attacks` lists the kinds of fault that it may choose,
-  // `harmMs` is the base duration of a fault, and `calmMs` is the mean time between two faults.
+
+  // As in Jepsen, the nemesis injects the faults, one at a time.
   const nemesis = new Nemesis({
     masters,
     attacks: MINORITY_ATTACKS,
     random: seededRandom(seed),
-    harmMs: FAULT_MS,
-    calmMs: BETWEEN_FAULTS_MS,
+    baseFaultMs: BASE_FAULT_MS,
+    meanIntervalMs: MEAN_INTERVAL_MS,
     nowMs: Date.now,
     wait: (ms) => sleep(ms, undefined, { signal: stopping.signal }).catch(() => {}),
     // Restore all masters first: the user's command may have killed one, and the cluster would lose its quorum if another failed.
@@ -76,17 +69,28 @@ export async function runChaos({ dataDir, journalDir, seed, commandExited, inter
     },
   });
   const clientStats: ClientStats = new ClientStats(nemesis.faults, (queries) => masters.matchingEvents(queries));
-  const masterProblems: string[] = [];
+
+  const readJournals = (beforeMs: number): void => {
+    readUntilMs = beforeMs;
+    for (const entry of reader.read(beforeMs)) {
+      clientStats.add(entry);
+      if (entry.kind === "write") audit.add(entry.changed.map((change) => ({ ...change, side: entry.side, resource: entry.resource })));
+    }
+  };
   readJournals(startMs);
   // The newest entries are left for the next read, because another master may still write an entry that precedes them.
   const readTimer = setInterval(() => readJournals(Date.now() - READ_EVERY_MS), READ_EVERY_MS);
+
+  const masterProblems: string[] = [];
   const nemesisRun = nemesis.run().catch((error: Error) => masterProblems.push(`fault injection stopped early: ${error.message}`));
   await commandExited;
+
   const endMs = Date.now();
   clearInterval(readTimer);
   nemesis.stop();
   stopping.abort();
   readJournals(Number.POSITIVE_INFINITY);
+
   const runFinalCheck = async (): Promise<void> => {
     await nemesisRun;
     if (masterProblems.length === 0) await masters.heal().catch((error: Error) => masterProblems.push(error.message));
@@ -98,6 +102,7 @@ export async function runChaos({ dataDir, journalDir, seed, commandExited, inter
   masters.stopHealing();
   if (masters.exitedUnexpectedly.size > 0)
     masterProblems.push(`${[...masters.exitedUnexpectedly].join(",")} exited, although --chaos did not cause that`);
+
   return {
     seed,
     startMs,

@@ -1,33 +1,14 @@
-import { adminAccess, kubeconfigText, readPki } from "../../cluster/pki/index.js";
-import type { ClusterSpec } from "../../cluster/settings/index.js";
 import { type FaultRecord, faultsDuring, type Gap } from "../../faults/chaos/index.js";
 import { type Misconduct, MisconductDetector, summarizeMisconduct } from "../../faults/conduct/index.js";
 import type { JournalEntry } from "../../faults/journal/index.js";
 import type { ClientEvent, ResponseEvent } from "../../faults/table/index.js";
-import { issue } from "../../lib/pki/index.js";
 import { type CountEvents, WatchStats, type WatchSummary } from "./watches.js";
 
 // `trimast run --chaos` runs a user's command against a cluster while it kills, pauses and partitions the masters (control-plane
 // processes). This module summarizes what the command experienced: its errors and its longest wait during each fault. It also collects
-// the command's violations of the rules for correct API use, such as retrying without backoff. Each violation is recorded as a
-// `Misconduct`. The input is the request log (journal) that each master writes.
+// the command's misconduct, such as retrying without backoff. The input is the journal of requests that each master writes.
 
-/**
- * The command gets its own user name. It may inject faults that target its own user, and those must not affect the cluster's nodes,
- * which would otherwise share the administrator's name with it.
- */
-const COMMAND_USER = "trimast-run";
-const VIOLATIONS_MAX = 10_000;
-
-/** Returns a kubeconfig with the administrator's permissions under another user name, or undefined if the cluster has no API. */
-export function commandKubeconfig(dataDir: string, spec: ClusterSpec): string | undefined {
-  const access = adminAccess(dataDir, spec);
-  const keyPem = access && readPki(dataDir).caKey;
-  if (access === undefined || keyPem === undefined) return undefined;
-  const admin = issue({ certPem: access.ca, keyPem }, { commonName: COMMAND_USER, organizations: ["system:masters"], usages: ["client"] });
-  // `alsoNamed` adds a second context, so that `--context trimast` works regardless of the name of the cluster.
-  return kubeconfigText({ ...access, admin }, { alsoNamed: ["trimast"] });
-}
+const MISCONDUCT_MAX = 10_000;
 
 export interface ClientSummary {
   readonly requests: number;
@@ -45,8 +26,8 @@ export interface ClientSummary {
   /** The time at which the command last received a response or an event. */
   readonly lastServedMs: number;
   readonly watches: WatchSummary;
-  /** The violations of the rules for API use: the latest violation for each rule and resource, with a count. */
-  readonly conduct: ReturnType<typeof summarizeMisconduct>;
+  /** The latest misconduct for each rule and resource, with a count. */
+  readonly misconduct: ReturnType<typeof summarizeMisconduct>;
 }
 
 export const gapDurationMs = ({ startMs, endMs }: Gap): number => endMs - startMs;
@@ -56,7 +37,7 @@ export class ClientStats {
   readonly #faults: readonly FaultRecord[];
   readonly #misconductDetector = new MisconductDetector();
   readonly #watches: WatchStats;
-  readonly #violations: Misconduct[] = [];
+  readonly #misconduct: Misconduct[] = [];
   readonly #counts = { requests: 0, serverErrors: 0, failedWrites: 0, writes: 0, lastServedMs: 0 };
   readonly #requestGaps = new Map<FaultRecord, Gap>();
   /** The time of the last response that was not a server error. */
@@ -76,57 +57,66 @@ export class ClientStats {
       ...this.#counts,
       requestGaps: this.#requestGaps,
       watches: this.#watches.summary,
-      conduct: summarizeMisconduct(this.#violations),
+      misconduct: summarizeMisconduct(this.#misconduct),
     };
   }
+
   /** Processes the next entry of a master's journal. */
   add(entry: JournalEntry): void {
-    // The tracker pairs each watch that was interrupted with the watch that the command opened to resume it.
-    const { tracker } = this.#watches;
     if (entry.kind === "response") return this.#addResponse(entry);
-    if (entry.kind === "journal ended") {
-      // The master that wrote this journal has stopped, which closed all watches that it served. Report each of them as reset. Otherwise
-      // the detector would mistake a reopened watch for the continuation of a different watch.
-      const closedWatches = tracker.endWatchesOfDeadMaster(entry);
-      for (const watch of closedWatches) this.#recordIfViolation({ ...watch, kind: "watch ended", how: "reset" });
-      return;
-    }
+    if (entry.kind === "journal ended") return this.#endWatchesOfDeadMaster(entry);
+
     // The tracker needs the commit time of every write, including the cluster's own, to measure how late watch events arrive.
+    const { tracker } = this.#watches;
     if (entry.kind === "write") tracker.recordCommit(entry.changed.at(-1)?.revision ?? 0, entry.atMs);
-    // `isOwn` marks the requests of the cluster's own masters and nodes, which are not part of the summary.
+
+    // Everything else ignores the cluster's own masters and nodes.
     if (entry.isOwn) return;
     if (entry.kind === "write") this.#counts.writes += entry.changed.length;
-    // "sent" means that a watch delivered events.
-    if (entry.kind === "sent") this.#counts.lastServedMs = entry.atMs;
-    this.#recordIfViolation(entry);
+    const isWatchDelivery = entry.kind === "sent";
+    if (isWatchDelivery) this.#counts.lastServedMs = entry.atMs;
+    this.#checkForMisconduct(entry);
     tracker.add(entry, entry.source);
   }
+
   /**
    * Checks whether the watches that the command has reopened by `nowMs` skipped or repeated events. Call it between faults: the check
    * needs the store's history, which a later compaction may remove.
    */
   evaluateWatches(nowMs: number): Promise<void> {
-    // A resumption is an interrupted watch together with its replacement. It is final once later journal entries cannot change it.
-    return this.#watches.evaluate((tracker) => tracker.takeFinalResumptions(nowMs));
+    return this.#watches.evaluateUntil(nowMs);
   }
+
   /** Checks all remaining watches, after the command has exited at `endMs`. */
   evaluateRemainingWatches(endMs: number): Promise<void> {
     return this.#watches.finish(endMs);
   }
 
-  #recordIfViolation(event: ClientEvent): void {
-    const violation = this.#misconductDetector.check(event);
-    if (violation !== undefined && this.#violations.length < VIOLATIONS_MAX) this.#violations.push(violation);
+  #endWatchesOfDeadMaster(entry: Extract<JournalEntry, { readonly kind: "journal ended" }>): void {
+    const closedWatches = this.#watches.tracker.endWatchesOfDeadMaster(entry);
+    // A dead master cannot log that its watches ended. The detector needs those events to match each reopened watch with the right one.
+    for (const watch of closedWatches) this.#checkForMisconduct({ ...watch, kind: "watch ended", how: "reset" });
   }
+
+  #checkForMisconduct(event: ClientEvent): void {
+    const misconduct = this.#misconductDetector.check(event);
+    if (misconduct !== undefined && this.#misconduct.length < MISCONDUCT_MAX) this.#misconduct.push(misconduct);
+  }
+
   #addResponse({ isError, isWrite, atMs }: ResponseEvent & { readonly atMs: number }): void {
     this.#counts.requests++;
     this.#counts.lastServedMs = atMs;
-    if (isError) this.#counts.serverErrors++;
-    if (isError && isWrite) this.#counts.failedWrites++;
-    if (isError) return;
-    const gap = this.#lastResponseMs === undefined ? undefined : { startMs: this.#lastResponseMs, endMs: atMs };
+    if (isError) {
+      this.#counts.serverErrors++;
+      if (isWrite) this.#counts.failedWrites++;
+      return;
+    }
+
+    if (this.#lastResponseMs !== undefined) this.#recordGap({ startMs: this.#lastResponseMs, endMs: atMs });
     this.#lastResponseMs = atMs;
-    if (gap === undefined) return;
+  }
+
+  #recordGap(gap: Gap): void {
     for (const fault of faultsDuring(this.#faults, gap)) {
       const longestGap = this.#requestGaps.get(fault);
       if (longestGap === undefined || gapDurationMs(gap) >= gapDurationMs(longestGap)) this.#requestGaps.set(fault, gap);

@@ -32,28 +32,35 @@ export class ClusterMasters implements Masters {
   async leader(): Promise<string | undefined> {
     return (await observeMembers(this.#dataDir, this.#readClusterFile())).quorum.leader ?? undefined;
   }
+
   async kill(name: string): Promise<void> {
     const master = this.#findProcess(name);
     this.#killed.add(name);
     signal(master, "SIGKILL");
-    if (!(await pollUntil(EXIT_TIMEOUT_MS, () => !isAlive(master) || undefined))) throw new Error(`${name} did not exit`);
+    const hasExited = await pollUntil(EXIT_TIMEOUT_MS, () => (isAlive(master) ? undefined : true));
+    if (!hasExited) throw new Error(`${name} did not exit`);
   }
+
   pause(name: string): void {
     signal(this.#findProcess(name), "SIGSTOP");
   }
+
   /** Partitions the masters in `side` from the others. */
   async partition(side: readonly string[]): Promise<void> {
     const others = this.names.filter((name) => !side.includes(name));
     for (const name of this.names) await this.#setNetworkFaults(name, { peers: side.includes(name) ? others : side, drop: true });
   }
+
   /** Delays the traffic between this master and all others. */
   slow(name: string, delayMs: number): Promise<void> {
     return this.#setNetworkFaults(name, { peers: "all", delayMs });
   }
+
   /** Reads one page of the store's changes in a range of revisions from this master. */
   history(name: string, range: RevisionRange): Promise<ChangesPage> {
     return this.#post(name, "/changes", range);
   }
+
   /**
    * Counts the events in the store's history that match each query. Any master can do that, because each first catches
    * up with the leader.
@@ -64,19 +71,25 @@ export class ClusterMasters implements Masters {
     return this.#post(master.name, "/matching-events", { queries });
   }
 
+  /** Resumes, reconnects and restarts all masters, and retries until each of them serves. */
   async heal(): Promise<void> {
     let lastError = "";
-    const attempt = () =>
-      this.#healOnce(this.#requireRunning()).then(
-        () => true,
-        (error: Error) => {
-          lastError = error.message;
-          return undefined;
-        },
-      );
-    if (!(await pollUntil(HEAL_MS_MAX, attempt, HEAL_RETRY_MS))) throw new Error(`the masters did not recover: ${lastError}`);
+    const attempt = async (): Promise<true | undefined> => {
+      // This error is not caught, because a stopped cluster ends the retries.
+      const file = this.#requireHealableCluster();
+      try {
+        await this.#healOnce(file);
+        return true;
+      } catch (error) {
+        lastError = (error as Error).message;
+        return undefined;
+      }
+    };
+    const isHealed = await pollUntil(HEAL_MS_MAX, attempt, HEAL_RETRY_MS);
+    if (!isHealed) throw new Error(`the masters did not recover: ${lastError}`);
     this.#killed.clear();
   }
+
   /** Prevents a `heal` that is still in progress from starting more masters. */
   stopHealing(): void {
     this.#isHealingStopped = true;
@@ -86,19 +99,23 @@ export class ClusterMasters implements Masters {
    * Returns the cluster file, or throws if the process that supervises the masters has exited. The cluster was then
    * stopped on purpose, and masters started now would outlive the run.
    */
-  #requireRunning(): ClusterFile {
+  #requireHealableCluster(): ClusterFile {
     const file = this.#readClusterFile();
     if (this.#isHealingStopped || file.supervisor === undefined || !isAlive(file.supervisor)) throw new Error("the cluster was stopped");
     return file;
   }
+
   async #healOnce(file: ClusterFile): Promise<void> {
     const running = listLiveMasters(file);
     for (const master of running) signal(master, "SIGCONT");
     await Promise.all(running.map(({ name }) => this.#setNetworkFaults(name, CLEAR_NETWORK_FAULTS)));
+
     const down = this.names.filter((name) => !running.some((master) => master.name === name));
     for (const name of down) if (!this.#killed.has(name)) this.exitedUnexpectedly.add(name);
-    this.#requireRunning();
+    // The cluster may have been stopped during the requests above.
+    this.#requireHealableCluster();
     await startMasters(this.#dataDir, { file, spec: file.spec }, down);
+
     // Check that each master can commit a write.
     for (const name of this.names) await this.#post(name, "/probe", {});
     // An API server starts later than its store. Wait for it, so that the next fault does not leave two of them down.
@@ -111,14 +128,17 @@ export class ClusterMasters implements Masters {
     if (file === undefined) throw new Error("the cluster was deleted");
     return file;
   }
+
   #findProcess(name: string): MasterProcess {
     const master = listLiveMasters(this.#readClusterFile()).find((candidate) => candidate.name === name);
     if (master === undefined) throw new Error(`${name} is down`);
     return master;
   }
+
   async #post<T>(name: string, path: string, body: object): Promise<T> {
     return controlPost<T>(this.#findProcess(name).socket, path, body, { timeoutMs: RESPONSE_MS_MAX });
   }
+
   #setNetworkFaults(name: string, request: FaultRequest): Promise<void> {
     return this.#post(name, "/faults", request);
   }

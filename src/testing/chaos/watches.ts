@@ -12,15 +12,9 @@ import {
 // `trimast run --chaos` runs the user's command while it injects faults into the masters (control-plane processes). This file
 // summarizes how the command resumed the watches that those faults terminated.
 //
-// `WatchResumptionTracker` produces one `Resumption` for each terminated watch, even if the client never reopened it. Each has one of
-// these verdicts:
-// - "fine": the client resumed the watch correctly.
-// - "repeated": the client received some events twice.
-// - "skipped": the client missed events.
-// - "would skip": the client resumed in a way that can miss events, but no event occurred in the meantime.
-// - "deaf": the client stopped listening. It never reopened the watch, although there were new events.
-// - "not judged": the evidence is inconclusive.
-// Some verdicts depend on which events occurred between two revisions. The tracker returns a query for those, which this file runs.
+// `WatchResumptionTracker` produces one `Resumption` for each terminated watch, with a verdict on how the client handled it. Some
+// verdicts depend on the store's history. For example, if a watch ended at revision 10 and was reopened at 15, the client skipped events
+// only if a watched key changed in between. The tracker returns a query for such a case, and this file runs it on a master.
 
 /** Asks a master how many events in the store's history match each query. The results are in the order of the queries. */
 export type CountEvents = (queries: readonly EventsQuery[]) => Promise<readonly MatchingEvents[]>;
@@ -38,21 +32,19 @@ export interface WatchFinding {
 export interface FaultWatchStats {
   readonly terminated: number;
   readonly resumed: number;
-  /** The longest time that a client took to reopen one of these watches. */
-  readonly resumedAfterMs: number;
+  readonly maxResumeDelayMs: number;
 }
 
 export interface WatchSummary {
-  /** The number of watches that the command opened. */
-  readonly opened: number;
+  readonly openedCount: number;
   /** Counts the watches that faults terminated, by verdict. */
   readonly verdicts: Readonly<Record<Verdict["kind"], number>>;
   /** Lists the resumptions with any verdict other than "fine". */
   readonly findings: readonly WatchFinding[];
   /** The watch statistics for each fault, keyed by its index in the run's list of faults. */
   readonly byFault: ReadonlyMap<number, FaultWatchStats>;
-  /** Maps each fault's index to the longest delivery gap during that fault: the time from an event's commit to its delivery. */
-  readonly gapsMs: ReadonlyMap<number, number>;
+  /** Maps each fault's index to the longest time from an event's commit to its delivery during that fault. */
+  readonly maxDelayMsByFault: ReadonlyMap<number, number>;
   /** This is true once `WatchStats.finish` has evaluated the last resumptions. It stays false if the run is interrupted before that. */
   readonly isComplete: boolean;
 }
@@ -61,8 +53,15 @@ export interface WatchSummary {
 const FINDINGS_MAX = 1_000;
 /** A master evaluates at most this many queries in one pass over its history. */
 const QUERIES_MAX = 200;
-/** `evaluate` stops sending queries after this time. Resumptions whose query was not sent are reported as "not judged". */
+/** An evaluation stops sending queries after this time. Resumptions whose query was not sent are reported as "not judged". */
 const EVALUATION_TIMEOUT_MS = 30_000;
+
+const toQueryKey = (query: EventsQuery): string => JSON.stringify(query);
+
+function toFindingKey({ watch, verdict }: Resumption): string {
+  const notJudgedReason = verdict.kind === "not judged" ? verdict.why : undefined;
+  return JSON.stringify([watch.user, watch.side, watch.resource, watch.selection, verdict.kind, notJudgedReason]);
+}
 
 const toFaultSpan = (fault: FaultRecord): FaultSpan => ({
   startMs: fault.startMs,
@@ -78,7 +77,14 @@ const toFaultSpan = (fault: FaultRecord): FaultSpan => ({
 export class WatchStats {
   readonly tracker: WatchResumptionTracker;
   readonly #countEvents: CountEvents;
-  readonly #verdicts = { fine: 0, repeated: 0, "would skip": 0, skipped: 0, deaf: 0, "not judged": 0 };
+  readonly #verdicts: Record<Verdict["kind"], number> = {
+    fine: 0,
+    repeated: 0, // The client received some events twice.
+    "would skip": 0, // It would have missed events if any had occurred.
+    skipped: 0, // It missed events.
+    deaf: 0, // It never reopened the watch, although there were new events.
+    "not judged": 0,
+  };
   readonly #findings = new Map<string, WatchFinding>();
   readonly #byFault = new Map<number, FaultWatchStats>();
   #isComplete = false;
@@ -94,60 +100,83 @@ export class WatchStats {
   }
 
   get summary(): WatchSummary {
-    const { openedCount: opened, maxDelayMsByFault: gapsMs } = this.tracker;
-    const findings = [...this.#findings.values()];
-    return { opened, verdicts: this.#verdicts, findings, byFault: this.#byFault, gapsMs, isComplete: this.#isComplete };
+    return {
+      openedCount: this.tracker.openedCount,
+      verdicts: this.#verdicts,
+      findings: [...this.#findings.values()],
+      byFault: this.#byFault,
+      maxDelayMsByFault: this.tracker.maxDelayMsByFault,
+      isComplete: this.#isComplete,
+    };
   }
 
   /**
-   * Runs the queries of the resumptions that `collectResumptions` takes from the tracker, and adds their verdicts to the summary. It is
-   * called repeatedly during the run, because a compaction may remove the history that the queries need.
+   * Evaluates the resumptions that nothing after `nowMs` can change any more. Call it repeatedly during the run, because a compaction
+   * may remove the history that the queries need.
    */
-  async evaluate(collectResumptions: (tracker: WatchResumptionTracker) => readonly PendingResumption[]): Promise<void> {
-    const resumptions = collectResumptions(this.tracker);
-    // Deduplicate the queries: identical watches that ended at the same time have the same query.
-    const queries = [...new Map(resumptions.flatMap(({ query }) => (query ? [[JSON.stringify(query), query] as const] : []))).values()];
-    const responses = new Map<string, MatchingEvents | undefined>();
-    const deadlineMs = performance.now() + EVALUATION_TIMEOUT_MS;
-    let unknownReason = "there was no time to read its history";
-    try {
-      while (queries.length > 0 && performance.now() < deadlineMs) {
-        const batch = queries.splice(0, QUERIES_MAX);
-        for (const [i, events] of (await this.#countEvents(batch)).entries()) responses.set(JSON.stringify(batch[i]), events);
-      }
-    } catch (error) {
-      unknownReason = `the history could not be read: ${(error as Error).message}`;
-    }
-    // Queries without a response get this result. Its `unknown` field tells the tracker why the counts cannot be trusted.
-    const unknownResult: MatchingEvents = { all: { count: 0 }, deletions: { count: 0 }, unknown: unknownReason };
-    // `conclude` takes the result of the resumption's query, if it has one, and returns the resumption with its verdict.
-    for (const { query, conclude } of resumptions) this.#add(conclude(query && (responses.get(JSON.stringify(query)) ?? unknownResult)));
+  async evaluateUntil(nowMs: number): Promise<void> {
+    await this.#evaluate(this.tracker.takeFinalResumptions(nowMs));
   }
 
   /** Evaluates all remaining resumptions. `endMs` is the time at which the run ended. */
   async finish(endMs: number): Promise<void> {
-    await this.evaluate((tracker) => tracker.finish(endMs));
+    await this.#evaluate(this.tracker.finish(endMs));
     this.#isComplete = true;
   }
 
-  #add(resumption: Resumption): void {
-    const { watch, verdict, fault, endedMs, resumedMs } = resumption;
-    this.#verdicts[verdict.kind]++;
-    if (fault !== undefined) {
-      const { terminated = 0, resumed = 0, resumedAfterMs: maxDelayMs = 0 } = this.#byFault.get(fault) ?? {};
-      this.#byFault.set(fault, {
-        terminated: terminated + 1,
-        resumed: resumed + Number(resumedMs !== undefined),
-        resumedAfterMs: Math.max(maxDelayMs, (resumedMs ?? endedMs) - endedMs),
-      });
+  async #evaluate(pending: readonly PendingResumption[]): Promise<void> {
+    // Identical watches that ended at the same time have the same query.
+    const uniqueQueries = new Map<string, EventsQuery>();
+    for (const { query } of pending) if (query !== undefined) uniqueQueries.set(toQueryKey(query), query);
+    const getResult = await this.#runQueries([...uniqueQueries.values()]);
+
+    for (const { query, conclude } of pending) {
+      const resumption = conclude(query && getResult(query));
+      this.#verdicts[resumption.verdict.kind]++;
+      this.#addToFaultStats(resumption);
+      if (resumption.verdict.kind !== "fine") this.#addToFindings(resumption);
     }
-    // Resumptions with the same key form one finding. `side` says whether the watch used the Kubernetes API or the etcd API, and
-    // `why` is the reason for a "not judged" verdict.
-    const key = JSON.stringify([watch.user, watch.side, watch.resource, watch.selection, verdict.kind, "why" in verdict && verdict.why]);
-    if (verdict.kind === "fine") return;
-    if (!this.#findings.has(key) && this.#verdicts[verdict.kind] > FINDINGS_MAX) return;
-    const { example = resumption, resumptionCount = 0, eventCount = 0 } = this.#findings.get(key) ?? {};
-    const newEventCount = "count" in verdict ? verdict.count : 0;
-    this.#findings.set(key, { example, resumptionCount: resumptionCount + 1, eventCount: eventCount + newEventCount });
+  }
+
+  /** Returns a function that looks up a query's result. If a query could not be run, its result says why the counts are unknown. */
+  async #runQueries(queries: readonly EventsQuery[]): Promise<(query: EventsQuery) => MatchingEvents> {
+    const results = new Map<string, MatchingEvents | undefined>();
+    const deadlineMs = performance.now() + EVALUATION_TIMEOUT_MS;
+    let unknownReason = "there was no time to read its history";
+    try {
+      for (let start = 0; start < queries.length && performance.now() < deadlineMs; start += QUERIES_MAX) {
+        const batch = queries.slice(start, start + QUERIES_MAX);
+        const batchResults = await this.#countEvents(batch);
+        for (const [i, query] of batch.entries()) results.set(toQueryKey(query), batchResults[i]);
+      }
+    } catch (error) {
+      unknownReason = `the history could not be read: ${(error as Error).message}`;
+    }
+
+    const unknownResult: MatchingEvents = { all: { count: 0 }, deletions: { count: 0 }, unknown: unknownReason };
+    return (query) => results.get(toQueryKey(query)) ?? unknownResult;
+  }
+
+  #addToFaultStats({ fault, endedMs, resumedMs }: Resumption): void {
+    if (fault === undefined) return;
+    const stats = { terminated: 0, resumed: 0, maxResumeDelayMs: 0, ...this.#byFault.get(fault) };
+    stats.terminated++;
+    if (resumedMs !== undefined) {
+      stats.resumed++;
+      stats.maxResumeDelayMs = Math.max(stats.maxResumeDelayMs, resumedMs - endedMs);
+    }
+    this.#byFault.set(fault, stats);
+  }
+
+  #addToFindings(resumption: Resumption): void {
+    const { verdict } = resumption;
+    const key = toFindingKey(resumption);
+    const existing = this.#findings.get(key);
+    if (existing === undefined && this.#verdicts[verdict.kind] > FINDINGS_MAX) return;
+
+    const finding = { example: resumption, resumptionCount: 0, eventCount: 0, ...existing };
+    finding.resumptionCount++;
+    if ("count" in verdict) finding.eventCount += verdict.count;
+    this.#findings.set(key, finding);
   }
 }

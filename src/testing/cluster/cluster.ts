@@ -115,9 +115,7 @@ async function startComponents(
   const cluster: StartedCluster["cluster"] = {
     client,
     as: (user, groups) => createClientAs(loopbackUser(user, groups)),
-    // If the world's `ownsStore` option is set, this client calls the store as etcd's root user. It then keeps its access
-    // even if the program under test enables etcd's authentication.
-    etcd: world.ownsStore ? asRoot(storeProxy) : storeProxy,
+    etcd: world.bypassesStoreAuth ? asRoot(storeProxy) : storeProxy,
     https: (credentials) => ports.https(credentials),
     grpc: (credentials) => ports.grpc(credentials),
     env: (credentials) => ports.env(credentials),

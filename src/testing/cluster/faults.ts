@@ -1,12 +1,19 @@
 import { type ActiveFault, FaultRefused, type Injector } from "../../faults/injector/index.js";
-import { type ClientFault, type FaultKind, getFaultDefinition, isFaultKind, killsClient, targetsPath } from "../../faults/table/index.js";
+import {
+  type ClientFault,
+  type FaultKind,
+  getFaultDefinition,
+  isFaultKind,
+  killsClient,
+  type Side,
+  targetsPath,
+} from "../../faults/table/index.js";
 import { omitUndefined } from "../../lib/base/index.js";
 import type { Masters } from "./masters.js";
 import type { Ports } from "./ports.js";
 import { type Duration, toMilliseconds } from "./world.js";
 
-// Implements `TestCluster.fault()`, which injects a failure into the requests of one client. A fault "hits" a request
-// when it affects it.
+// Implements `TestCluster.fault()`, which injects a failure into the requests of one client.
 
 /** A fault for one client. The fields are the arguments and flags of `trimast fault`. */
 export interface FaultOptions<Kind extends FaultKind = FaultKind>
@@ -29,6 +36,7 @@ export interface FaultOptions<Kind extends FaultKind = FaultKind>
 }
 
 export interface FaultHandle {
+  /** The number of requests that the fault has affected. */
   readonly hits: number;
   end(): void;
 }
@@ -37,40 +45,33 @@ const FIELDS = ["kind", "user", "target", "verb", "subresource", "skip", "times"
 
 /** Validates the options, resolves the resource name and the revision, and sets the fault. */
 export async function setFault(options: FaultOptions, injector: Injector, masters: Masters, ports: Ports): Promise<FaultHandle> {
-  const unknownField = Object.keys(options).find((field) => !FIELDS.includes(field));
-  if (unknownField !== undefined) throw new TypeError(`a fault has no field "${unknownField}": its fields are ${FIELDS.join(", ")}`);
+  checkFields(options);
   const { store, object: objectName, delay, for: duration, kill, ...fields } = options;
-  if (killsClient(options.kind) !== (kill !== undefined))
-    throw new TypeError(
-      'the fault "kill" or "kill-before" needs a function `kill` that terminates the client; other faults do not accept one',
-    );
+
   // An unknown kind has no definition. `injector.set` rejects it below.
   const definition = isFaultKind(options.kind) ? getFaultDefinition(options.kind) : undefined;
-  // A definition's `api` field describes the fault's effect on the Kubernetes API, if it has one.
   const existsOnlyForStore = definition !== undefined && definition.api === undefined;
   const side = store || existsOnlyForStore ? "store" : "api";
-  // Connection faults are injected at relays: TCP proxies that serve only this client, one for each of its endpoints.
-  // "endpoint-down" tests failover to another endpoint, so it needs a client with three endpoints. `requiredOption` is the option
-  // with which a test creates the relays.
-  const [relaysNeeded, requiredOption] = fields.kind === "endpoint-down" ? [3, "endpoints: 3"] : [1, "outages: true"];
-  const isConnectionFault = definition?.injectionPoint === "connection";
-  if (isConnectionFault && ports.countRelays(side, fields.user) < relaysNeeded)
-    throw new FaultRefused(
-      `${fields.kind} needs dedicated ports for this client: first call env(), https() or grpc() with { user, ${requiredOption} }`,
-    );
+  if (definition?.injectionPoint === "connection") requireRelays(ports, side, options);
+
   const runningMaster = masters.serving;
   if (runningMaster === undefined) throw new Error("no master is running");
-  // For API faults, `target` is a resource name as kubectl accepts it, such as "deploy". The API server resolves it to the full name,
-  // such as "deployments.apps". Kinds of fault that take a URL path as their target are an exception.
-  const target =
-    side === "api" && fields.target !== undefined && !targetsPath(fields.kind)
-      ? await (await runningMaster.ready()).resourceNamed(fields.target, objectName)
-      : fields.target;
+
+  let { target } = fields;
+  const targetsResource = side === "api" && !targetsPath(fields.kind);
+  if (target !== undefined && targetsResource) {
+    // Expand a name as kubectl accepts it, such as "deploy", to the full name, "deployments.apps".
+    const api = await runningMaster.ready();
+    target = await api.resourceNamed(target, objectName);
+  }
+
   const currentRevision = runningMaster.store.member.mvcc.revision();
   if ((fields.revision ?? 0) > currentRevision) throw new FaultRefused(`the store is only at revision ${currentRevision}`);
-  // If this kind of fault requires a revision and the caller gave none, use the current one.
-  const revision = fields.revision ?? (definition?.extraParameter === "revision" ? currentRevision : undefined);
-  const [delayMs, forMs] = [delay, duration].map((time) => (time === undefined ? undefined : toMilliseconds(time)));
+  const defaultRevision = definition?.extraParameter === "revision" ? currentRevision : undefined;
+  const revision = fields.revision ?? defaultRevision;
+  const delayMs = delay === undefined ? undefined : toMilliseconds(delay);
+  const forMs = duration === undefined ? undefined : toMilliseconds(duration);
+
   const activeFault = injector.set({ ...fields, side, ...omitUndefined({ target, revision, name: objectName, delayMs, forMs }) });
   if (kill !== undefined) onFirstHit(injector, activeFault, kill);
   if (options.kind === "kill-leader") onFirstHit(injector, activeFault, () => masters.kill("leader"));
@@ -80,6 +81,27 @@ export async function setFault(options: FaultOptions, injector: Injector, master
     },
     end: () => injector.end(activeFault.id),
   };
+}
+
+function checkFields(options: FaultOptions): void {
+  const unknownField = Object.keys(options).find((field) => !FIELDS.includes(field));
+  if (unknownField !== undefined) throw new TypeError(`a fault has no field "${unknownField}": its fields are ${FIELDS.join(", ")}`);
+
+  const hasKillFunction = options.kill !== undefined;
+  if (killsClient(options.kind) !== hasKillFunction)
+    throw new TypeError(
+      'the fault "kill" or "kill-before" needs a function `kill` that terminates the client; other faults do not accept one',
+    );
+}
+
+/** A connection fault can be injected only if the client connects through TCP relays of its own, one for each endpoint. */
+function requireRelays(ports: Ports, side: Side, { kind, user }: FaultOptions): void {
+  const testsFailover = kind === "endpoint-down";
+  const relaysNeeded = testsFailover ? 3 : 1;
+  if (ports.countRelays(side, user) >= relaysNeeded) return;
+
+  const option = testsFailover ? "endpoints: 3" : "outages: true";
+  throw new FaultRefused(`${kind} needs dedicated ports for this client: first call env(), https() or grpc() with { user, ${option} }`);
 }
 
 /** Runs `action` at the fault's first hit, and then ends the fault. */

@@ -25,12 +25,8 @@ export interface SharedDependencies {
   readonly injector: Injector;
   /** Opens the API server's outgoing connections, for example to webhooks. */
   readonly dial: Dial;
-  /** Returns the name of the master that currently serves clients. */
-  readonly serving: () => string | undefined;
-  /**
-   * Returns whether an API server that starts now takes over from another master. It must then skip the startup
-   * reconciliation of the built-in RBAC roles, because in a real cluster it would have been running before the failover.
-   */
+  readonly getServingName: () => string | undefined;
+  /** Returns whether an API server that starts now takes over from another master. */
   readonly isFailover: () => boolean;
 }
 
@@ -51,15 +47,13 @@ const ADVERTISED_ADDRESS = { ip: "192.0.2.1", port: 6443, scope: "none" } as con
 export class MasterInstance {
   readonly name: string;
   readonly store: MemoryMember;
-  /** This is undefined until the API server is ready. */
-  api: RunningApiServer | undefined;
+  readyApi: RunningApiServer | undefined;
   /** Killing this clock cancels all of the master's timers, which simulates the death of its process. */
   readonly #clock: KillableClock;
   readonly #shared: SharedDependencies;
-  /** Each function aborts one in-flight request or stream of a client. */
-  readonly #abortCallbacks = new Set<() => void>();
+  readonly #servingEndCallbacks = new Set<() => void>();
   #startPromise: Promise<RunningApiServer> | undefined;
-  /** The API server from the moment it is created, whereas `api` is set only once it is ready. */
+  /** The API server, even if it is not ready yet. */
   #createdApi: RunningApiServer | undefined;
   #loops: RunningLoops | undefined;
 
@@ -71,14 +65,13 @@ export class MasterInstance {
   }
 
   get isHealthy(): boolean {
-    // `sickness` is the reason why the store member is unhealthy, such as "noLeader". It is undefined for a healthy member.
-    const unhealthyReason = this.store.member.health.sickness;
-    return unhealthyReason === undefined;
+    return this.store.member.health.sickness === undefined;
   }
-  /** Registers `abort`, which is called if this master is killed or another one takes over. Returns a function that unregisters it. */
-  trackCall(abort: () => void): () => void {
-    this.#abortCallbacks.add(abort);
-    return () => void this.#abortCallbacks.delete(abort);
+
+  /** Registers a callback that runs if this master is killed or another one takes over. Returns a function that unregisters it. */
+  onServingEnd(callback: () => void): () => void {
+    this.#servingEndCallbacks.add(callback);
+    return () => void this.#servingEndCallbacks.delete(callback);
   }
 
   /** Makes this master serve clients, and starts its API server the first time. */
@@ -87,19 +80,22 @@ export class MasterInstance {
     this.#startPromise ??= this.#start();
     return this.#startPromise;
   }
+
   /** Like `serve`, but with a timeout: an API server that starts without a quorum, or is killed meanwhile, never becomes ready. */
   ready(): Promise<RunningApiServer> {
-    if (this.api !== undefined) return Promise.resolve(this.api);
+    if (this.readyApi !== undefined) return Promise.resolve(this.readyApi);
     return new Promise((resolve, reject) => {
       const fail = (): void => reject(new Error(`the API of ${this.name} did not start: it has no quorum, or was killed`));
-      const [startTimer, untrack] = [this.callIfStartTimesOut(fail), this.trackCall(fail)];
+      const startTimer = this.callIfStartTimesOut(fail);
+      const unregister = this.onServingEnd(fail);
       const cleanUp = (): void => {
         startTimer.cancel();
-        untrack();
+        unregister();
       };
       this.serve().then(resolve, reject).finally(cleanUp);
     });
   }
+
   /** Calls `fail` if the API server takes too long to start. Cancel the returned timer when it is ready. */
   callIfStartTimesOut(fail: () => void): Timer {
     let timer = this.#clock.after(LOAD_TIMEOUT_MS, () => {
@@ -109,22 +105,25 @@ export class MasterInstance {
     });
     return { cancel: () => timer.cancel() };
   }
-  /** Suspends the control loops, and aborts all in-flight calls so that the clients reconnect to another master. */
-  stopTakingClients(): void {
+
+  /** Suspends the control loops, and runs the callbacks that abort in-flight calls, so that the clients reconnect to another master. */
+  endServing(): void {
     this.#setLoopsSuspended(true);
-    const callbacks = [...this.#abortCallbacks];
-    this.#abortCallbacks.clear();
-    for (const abort of callbacks) abort();
+    const callbacks = [...this.#servingEndCallbacks];
+    this.#servingEndCallbacks.clear();
+    for (const callback of callbacks) callback();
   }
+
   kill(): void {
     this.#clock.kill();
     this.#loops = undefined;
-    this.stopTakingClients();
+    this.endServing();
   }
+
   /** Shuts down the control loops and the API server gracefully. The loops release their Leases, which needs a quorum. */
-  async stopServing(): Promise<void> {
+  async shutDownApiAndLoops(): Promise<void> {
     await this.#loops?.stop();
-    await this.api?.stop();
+    await this.readyApi?.stop();
   }
 
   /** Suspended control loops do no work and take no part in leader election. */
@@ -133,37 +132,37 @@ export class MasterInstance {
   }
 
   async #start(): Promise<RunningApiServer> {
-    const { world, loops, serving } = this.#shared;
-    const { keys, random, election } = world;
     const api = await startOrUnwind((disposers) => assembleApi(this.#apiOptions(), disposers));
     this.#createdApi = api;
     await api.ready;
-    this.api = api;
-    if (loops.length === 0) return api;
-    // Leader election uses this object to learn which masters are down, so that it can take over their Leases early. Only the
-    // serving master runs control loops here, so all other masters are reported as down.
-    const masterLiveness = { isDown: (master: string) => master !== serving(), onLost: () => ({ stop: () => {} }) };
-    const host = { clock: this.#clock, random: random.fork("loops"), log: SILENT };
+    this.readyApi = api;
+    if (this.#shared.loops.length > 0) this.#startLoops(api);
+    return api;
+  }
+
+  #startLoops(api: RunningApiServer): void {
+    const { world, loops, getServingName } = this.#shared;
+    const { keys, random, election } = world;
     this.#loops = startLoops({
       loops,
       api,
-      host,
+      host: { clock: this.#clock, random: random.fork("loops"), log: SILENT },
       name: this.name,
-      links: masterLiveness,
+      // Only the serving master runs control loops. Report the links to all others as down, so that it takes over their Leases early.
+      links: { isDown: (master) => master !== getServingName(), onLost: () => ({ stop: () => {} }) },
       caPem: keys.ca,
       signer: signerOf(keys),
       ...(election && { election }),
     });
-    if (serving() !== this.name) this.#setLoopsSuspended(true);
-    return api;
+    // Another master may have taken over while the API server started.
+    if (getServingName() !== this.name) this.#setLoopsSuspended(true);
   }
+
   #apiOptions(): Omit<ApiServerOptions, "audit"> {
     const { world, loops, injector, dial, isFailover } = this.#shared;
     const { keys, ids } = world;
     return {
-      // If the world's `ownsStore` option is set, the API server calls the store as etcd's root user. It then keeps its access
-      // even if a client enables etcd's authentication.
-      etcd: world.ownsStore ? asRoot(this.store.api) : this.store.api,
+      etcd: world.bypassesStoreAuth ? asRoot(this.store.api) : this.store.api,
       clock: this.#clock,
       dial,
       localWebhook: world.localWebhook,
@@ -178,7 +177,7 @@ export class MasterInstance {
       ...(keys.frontProxy && { frontProxy: keys.frontProxy }),
       caPem: keys.ca,
       advertise: ADVERTISED_ADDRESS,
-      // After a failover, the API server keeps the stored RBAC roles instead of reconciling them with the built-in ones.
+      // In a real cluster this API server would have started before the failover, so it must not reset the built-in RBAC roles now.
       keepsRoles: isFailover(),
       tls: toServerTls(keys),
       listen: [],

@@ -15,6 +15,9 @@ interface MasterSlot {
   startCount: number;
 }
 
+/** The dependencies that come from the caller. `Masters` supplies the others itself. */
+type MastersOptions = Omit<SharedDependencies, "getServingName" | "isFailover">;
+
 /** The timeout for a failover: an election and the start of an API server. */
 const FAILOVER_MS_MAX = 30_000;
 const POLL_MS = 2;
@@ -23,21 +26,21 @@ const STOP_MS_MAX = 5_000;
 
 /**
  * Runs the masters of an in-process test cluster as real Raft members on an in-memory network, and lets a test kill,
- * restart and partition them. One master serves all clients for as long as it is healthy. `shared.world` supplies the
- * clock and the randomness, which are either real or simulated.
+ * restart and partition them. One master serves all clients for as long as it is healthy.
  */
 export class Masters {
   readonly #shared: SharedDependencies;
   readonly #slots: readonly MasterSlot[];
   readonly #net: SimNet;
-  readonly #partitions = new Map<string, Timer | undefined>();
+  /** Maps the name of each partitioned master to the timer that ends its partition, if that has a duration. */
+  readonly #partitionTimers = new Map<string, Timer | undefined>();
   #serving: MasterInstance | undefined;
   #hasStarted = false;
   #isStopped = false;
 
-  private constructor(count: number, snapshot: MemoryStore | undefined, shared: Omit<SharedDependencies, "serving" | "isFailover">) {
+  private constructor(count: number, snapshot: MemoryStore | undefined, shared: MastersOptions) {
     const { clock, random } = shared.world;
-    this.#shared = { ...shared, serving: () => this.#serving?.name, isFailover: () => count > 1 && this.#hasStarted };
+    this.#shared = { ...shared, getServingName: () => this.#serving?.name, isFailover: () => count > 1 && this.#hasStarted };
     this.#slots = Array.from({ length: count }, (_, i) => ({
       name: `m${i + 1}`,
       number: i + 1,
@@ -49,11 +52,8 @@ export class Masters {
     const soon = (_ms: number, run: () => void): void => clock.soon(run);
     this.#net = new SimNet({ schedule: { nowMs: 0, at: soon, after: soon }, random: random.fork("net"), latencyMs: { min: 0, max: 0 } });
   }
-  static async start(
-    count: number,
-    snapshot: MemoryStore | undefined,
-    shared: Omit<SharedDependencies, "serving" | "isFailover">,
-  ): Promise<Masters> {
+
+  static async start(count: number, snapshot: MemoryStore | undefined, shared: MastersOptions): Promise<Masters> {
     const masters = new Masters(count, snapshot, shared);
     try {
       await Promise.all(masters.#slots.map((slot) => masters.#open(slot)));
@@ -69,10 +69,12 @@ export class Masters {
   get count(): number {
     return this.#slots.length;
   }
+
   /** Returns undefined while all masters are down. */
   get serving(): MasterInstance | undefined {
     return this.#serving;
   }
+
   /** If several members consider themselves leader, returns the one with the highest term. */
   get leader(): MasterInstance | undefined {
     const leaders = this.#running.filter(({ store }) => store.member.isLeader);
@@ -90,25 +92,28 @@ export class Masters {
     await this.#waitUntilServing();
     return slot.name;
   }
+
   async restart(name: string): Promise<void> {
     const slot = this.#resolveSlot(name);
     if (slot.instance !== undefined) throw new Error(`${slot.name} is running`);
     await this.#open(slot);
     await this.#waitUntilServing();
   }
+
   /** Disconnects a master from the others for `forMs`, or until `heal` if that is undefined. Returns the name of the master. */
   partition(nameOrRole: string, forMs: number | undefined): string {
     if (this.count === 1) throw new Error("a partition needs more than one master: startCluster({ masters: 3 })");
     const { name } = this.#resolveSlot(nameOrRole);
-    this.#partitions.get(name)?.cancel();
+    this.#partitionTimers.get(name)?.cancel();
     const end = (): void => {
-      this.#partitions.delete(name);
+      this.#partitionTimers.delete(name);
       this.#applyPartitions();
     };
-    this.#partitions.set(name, forMs === undefined ? undefined : this.#shared.world.clock.after(forMs, end));
+    this.#partitionTimers.set(name, forMs === undefined ? undefined : this.#shared.world.clock.after(forMs, end));
     this.#applyPartitions();
     return name;
   }
+
   /** Ends all partitions. */
   async heal(): Promise<void> {
     this.#endPartitions();
@@ -119,12 +124,15 @@ export class Masters {
     this.#isStopped = true;
     this.#endPartitions();
     const stopGracefully = async (): Promise<void> => {
-      await Promise.all(this.#running.map((instance) => instance.stopServing()));
+      await Promise.all(this.#running.map((instance) => instance.shutDownApiAndLoops()));
       await Promise.all(this.#running.map(({ store }) => store.stop()));
     };
+
+    // A graceful stop needs a quorum. Without one, the masters are killed immediately.
+    const graceMs = this.#hasQuorum ? STOP_MS_MAX : 0;
     let timer: Timer | undefined;
     const timeout = new Promise<void>((resolve) => {
-      timer = this.#shared.world.clock.after(this.#hasQuorum ? STOP_MS_MAX : 0, resolve);
+      timer = this.#shared.world.clock.after(graceMs, resolve);
     });
     await Promise.race([stopGracefully(), timeout]).finally(() => {
       timer?.cancel();
@@ -135,34 +143,45 @@ export class Masters {
   get #running(): readonly MasterInstance[] {
     return this.#slots.flatMap(({ instance }) => instance ?? []);
   }
+
   get #connected(): readonly MasterInstance[] {
-    return this.#running.filter(({ name }) => !this.#partitions.has(name));
+    return this.#running.filter(({ name }) => !this.#partitionTimers.has(name));
   }
+
   get #hasQuorum(): boolean {
     return this.#connected.length > this.count / 2;
   }
 
+  get #hasLeaderAndHealthyFollowers(): boolean {
+    return this.#connected.some((instance) => instance === this.leader) && this.#connected.every((instance) => instance.isHealthy);
+  }
+
   #resolveSlot(nameOrRole: string): MasterSlot {
     if (this.#isStopped) throw new Error("the cluster is stopped");
-    const { leader } = this;
-    if (nameOrRole === "leader" && leader === undefined) throw new Error("there is no leader now");
-    let name: string | undefined = nameOrRole;
-    if (nameOrRole === "leader") name = leader?.name;
-    if (nameOrRole === "follower") name = this.#running.find((instance) => instance !== leader)?.name;
+    const name = this.#resolveName(nameOrRole);
     const slot = this.#slots.find((candidate) => candidate.name === name);
     if (slot !== undefined) return slot;
-    throw new Error(
-      nameOrRole === "follower"
-        ? "no follower is running"
-        : `no master is named ${nameOrRole}: there are ${this.#slots.map((candidate) => candidate.name).join(", ")}`,
-    );
+    throw new Error(`no master is named ${name}: there are ${this.#slots.map((candidate) => candidate.name).join(", ")}`);
+  }
+
+  #resolveName(nameOrRole: string): string {
+    const { leader } = this;
+    if (nameOrRole === "leader") {
+      if (leader === undefined) throw new Error("there is no leader now");
+      return leader.name;
+    }
+    if (nameOrRole === "follower") {
+      const follower = this.#running.find((instance) => instance !== leader);
+      if (follower === undefined) throw new Error("no follower is running");
+      return follower.name;
+    }
+    return nameOrRole;
   }
 
   async #open(slot: MasterSlot): Promise<void> {
     const { world } = this.#shared;
     const clock = new KillableClock(world.clock);
     const random = world.random.fork(`store ${slot.name} ${++slot.startCount}`);
-    // The last argument is the position of the member in the cluster, such as number 2 of 3.
     const store = await openMember(
       slot.files,
       { clock, random, net: this.#net.host(slot.name, clock) },
@@ -174,6 +193,7 @@ export class Masters {
       if (this.#serving !== undefined) this.#chooseServing();
     });
   }
+
   #kill(slot: MasterSlot): void {
     const { instance } = slot;
     slot.instance = undefined;
@@ -185,51 +205,59 @@ export class Masters {
     if (this.#serving === undefined) this.#chooseServing();
   }
 
-  /** Picks the serving master. The leader is preferred, so that killing it also affects the clients. */
+  /** Moves the clients to another master if the serving one is down or unhealthy. */
   #chooseServing(): void {
     const previous = this.#serving;
     if (this.#isStopped || previous?.isHealthy) return;
-    const healthy = this.#connected.filter((instance) => instance.isHealthy);
-    const next = healthy.find((instance) => instance === this.leader) ?? healthy[0] ?? previous ?? this.#running[0];
+    const fallback = previous ?? this.#running[0];
+    const next = this.#findHealthyMaster() ?? fallback;
     if (next === previous) return;
+
     this.#serving = next;
-    previous?.stopTakingClients();
+    previous?.endServing();
     // The error is not lost: callers that need the API receive it.
     next?.serve().catch(() => undefined);
+  }
+
+  /** The leader is preferred, so that killing it also affects the clients. */
+  #findHealthyMaster(): MasterInstance | undefined {
+    const healthy = this.#connected.filter((instance) => instance.isHealthy);
+    return healthy.find((instance) => instance === this.leader) ?? healthy[0];
   }
 
   /** Waits for a leader and an API server, provided that the connected masters form a quorum. */
   async #waitUntilServing(): Promise<void> {
     const { clock } = this.#shared.world;
     const deadlineMs = clock.monotonicMs() + FAILOVER_MS_MAX;
-    const hasLeader = (): boolean =>
-      this.#connected.some((instance) => instance === this.leader) && this.#connected.every((instance) => instance.isHealthy);
-    while (this.count > 1 && this.#hasQuorum && !this.#isStopped && !hasLeader()) {
+    const canHoldElection = (): boolean => this.count > 1 && this.#hasQuorum && !this.#isStopped;
+    while (canHoldElection() && !this.#hasLeaderAndHealthyFollowers) {
       if (clock.monotonicMs() > deadlineMs) throw new Error(`the masters have no leader after ${FAILOVER_MS_MAX / 1_000} s`);
       await new Promise<void>((resolve) => clock.after(POLL_MS, resolve));
     }
+
     this.#chooseServing();
     if (!this.#hasQuorum || this.#isStopped) return;
     const serving = assertDefined(this.#serving, "a serving master, since there is a quorum");
     // Also stop waiting if this master is killed meanwhile, or another one takes over because it is partitioned.
     await new Promise<unknown>((resolve, reject) => {
-      // `trackCall` registers a callback for both of these events.
-      const untrack = serving.trackCall(() => resolve(undefined));
-      serving.serve().then(resolve, reject).finally(untrack);
+      const unregister = serving.onServingEnd(() => resolve(undefined));
+      serving.serve().then(resolve, reject).finally(unregister);
     });
   }
 
   #endPartitions(): void {
-    for (const timer of this.#partitions.values()) timer?.cancel();
-    this.#partitions.clear();
+    for (const timer of this.#partitionTimers.values()) timer?.cancel();
+    this.#partitionTimers.clear();
     this.#applyPartitions();
   }
+
   #applyPartitions(): void {
-    const isPartitioned = (name: string): boolean => this.#partitions.has(name);
-    // `setHole(from, to, true)` makes the link a black hole, which drops all traffic in that direction. With false, it is
-    // restored.
-    for (const from of this.#slots)
-      for (const to of this.#slots)
-        this.#net.setHole(from.name, to.name, from !== to && (isPartitioned(from.name) || isPartitioned(to.name)));
+    const isPartitioned = (name: string): boolean => this.#partitionTimers.has(name);
+    for (const from of this.#slots) {
+      for (const to of this.#slots) {
+        const isBlackHole = from !== to && (isPartitioned(from.name) || isPartitioned(to.name));
+        this.#net.setHole(from.name, to.name, isBlackHole);
+      }
+    }
   }
 }

@@ -16,8 +16,7 @@ import { normalizeNodeCount } from "./options.js";
 import type { World } from "./world.js";
 
 // Starts the hollow nodes of an in-process test cluster. As in Kubemark, a hollow node registers and reports pod
-// statuses like a kubelet, but runs no containers. All nodes share one kubelet endpoint. `stages` are the rules by
-// which their pods change state, and `World` supplies the clock, randomness and keys.
+// statuses like a kubelet, but runs no containers. All nodes share one kubelet endpoint.
 
 /** Every node reports the standard kubelet port in its status. The real port is random, and is kept out of the stored objects. */
 const KUBELET_PORT = 10_250;
@@ -26,10 +25,11 @@ const NODE_HOSTNAMES = [NODE_HOST, "localhost"];
 
 /** Returns the API server's dial function, which redirects connections for `KUBELET_PORT` to the real port of the kubelet endpoint. */
 export const dialNodes =
-  (running: () => RunningNodes | undefined, dialOthers = dialTcp): Dial =>
+  (getNodes: () => RunningNodes | undefined, dialOthers = dialTcp): Dial =>
   (target, signal) => {
     const isNode = NODE_HOSTNAMES.includes(target.host) && target.port === KUBELET_PORT;
-    return isNode ? dialTcp({ ...target, port: running()?.port ?? target.port }, signal) : dialOthers(target, signal);
+    if (!isNode) return dialOthers(target, signal);
+    return dialTcp({ ...target, port: getNodes()?.port ?? target.port }, signal);
   };
 
 export interface RunningNodes {
@@ -37,15 +37,22 @@ export interface RunningNodes {
   stop(): Promise<void>;
 }
 
+interface NodesOptions {
+  readonly nodes?: number;
+  /** The rules by which the pods change status. */
+  readonly stages?: readonly Stage[];
+}
+
 /** Resolves once all nodes have registered, or to undefined if none were requested. */
 export async function startNodes(
-  { nodes: requestedCount, stages = [] }: { readonly nodes?: number; readonly stages?: readonly Stage[] },
+  { nodes: requestedCount, stages = [] }: NodesOptions,
   { clock, random, keys }: World,
   client: RestClient,
   disposers: Disposers,
 ): Promise<RunningNodes | undefined> {
   const count = normalizeNodeCount(requestedCount);
   if (count === 0) return undefined;
+
   // The runtime looks up pods in the nodes, which are created further down. Until then, it finds no pods.
   let hollowNodes: HollowNodes | undefined;
   const runtime = hollowRuntime(
@@ -55,6 +62,7 @@ export async function startNodes(
   const access = new ApiReviewAuthorizer({ client, clock });
   const endpoint = await serveNode({ runtime, access, tls: { ...keys.node, ca: keys.ca }, host: NODE_HOST, port: 0 });
   disposers.defer(() => endpoint.close());
+
   const nodes = new HollowNodes({
     client,
     clock,
@@ -70,6 +78,7 @@ export async function startNodes(
   disposers.defer(() => Promise.all([nodes.stop(), provisioner?.stop()]));
   nodes.start();
   await nodes.registered();
+
   // The provisioner creates simulated volumes for PersistentVolumeClaims.
   const volumeBackend = hollowVolumeBackend((name) => nodes.has(name));
   provisioner = await startProvisioner({ client, clock, random: random.fork("claims"), log: SILENT, backend: volumeBackend, hollow: true });

@@ -2,8 +2,7 @@ import { isMastersCount, LOOPS } from "../../cluster/settings/index.js";
 import { nearest } from "../../lib/base/index.js";
 import type { ClusterOptions } from "./types.js";
 
-// Validates the options that a test passes to `startCluster`. `loops` selects the control loops that run (the built-in
-// controllers and the scheduler), and `stages` are the rules by which the pods of simulated nodes change state.
+// Validates the options that a test passes to `startCluster`.
 
 const OPTIONS = ["masters", "loops", "nodes", "stages", "apply"] as const satisfies readonly (keyof ClusterOptions)[];
 const VIRTUAL_TIME_OPTIONS = ["time", "seed", "startsAt"];
@@ -13,10 +12,12 @@ export function checkOptions(options: ClusterOptions): void {
   const { masters, loops, nodes, apply } = options;
   if (masters !== undefined && !isMastersCount(masters)) throw new RangeError(`masters must be 1, 3 or 5, not ${JSON.stringify(masters)}`);
   if (nodes !== undefined) checkNodes(nodes);
-  if (loops && loops !== true && !(Array.isArray(loops) && loops.every((loop) => LOOPS.includes(loop))))
+  const isListOfLoops = Array.isArray(loops) && loops.every((loop) => LOOPS.includes(loop));
+  if (loops && loops !== true && !isListOfLoops)
     throw new RangeError(`loops must be true or a list of ${LOOPS.join(", ")}, not ${JSON.stringify(loops)}`);
   if (apply !== undefined && !Array.isArray(apply))
     throw new TypeError('apply must be a list of files and folders, such as ["config/crd"]');
+
   if (options.stages?.length && normalizeNodeCount(nodes) === 0)
     process.emitWarning("the option stages has no effect without nodes", "TrimastWarning");
   for (const [name, value] of Object.entries(options))

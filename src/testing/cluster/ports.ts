@@ -10,15 +10,15 @@ import { assertDefined } from "../../lib/base/index.js";
 import { openLoopbackPort } from "../../master/process/index.js";
 import { type CallContext, type EtcdApi, EtcdError } from "../../store/etcd/api/index.js";
 import type { Masters } from "./masters.js";
-import { type Endpoints, type LoopbackServer, openEndpoints } from "./outages.js";
+import { type Endpoints, type LoopbackServer, openRelayEndpoints } from "./outages.js";
 import { HOST } from "./relay.js";
 import { toServerTls, type World } from "./world.js";
 
-// Opens the loopback ports through which programs outside this process reach an in-process test cluster. The cluster has two servers,
-// which a `Side` selects: "api" is the Kubernetes API server, and "store" is the etcd-compatible store.
+// Opens the loopback ports through which programs outside this process reach the two sides of an in-process test cluster: the
+// Kubernetes API server and the etcd-compatible store.
 //
-// A client normally connects to the server's port directly. To inject connection faults (outages) for one user, that user connects
-// through relays instead. A relay is a TCP proxy in front of the server's port, and appears to the client as one endpoint.
+// A client normally connects to the server's port directly. To simulate outages for one user, that user connects through TCP relays
+// instead. Each relay appears to the client as one endpoint.
 
 /** Describes a client outside this process: the user that it acts as, and how it connects to the cluster. */
 export interface Credentials {
@@ -38,7 +38,6 @@ export interface Credentials {
 interface PortsOptions {
   /** The environment that the test cluster runs in: its clock, TLS keys and settings. */
   readonly world: World;
-  /** `masters.serving` is the master that currently handles the requests of clients. It is undefined while all masters are down. */
   readonly masters: Masters;
   readonly injector: Injector;
   /** Handles a request to the Kubernetes API. */
@@ -72,7 +71,8 @@ export class Ports {
   /** Returns the API server's URL, and the text of a kubeconfig with which the user can access it. */
   async https({ user, groups, outages }: Credentials = {}): Promise<{ readonly server: string; readonly kubeconfig: string }> {
     if (outages && user === undefined) throw new TypeError("`outages` requires `user`");
-    const { ports } = await (outages && user !== undefined ? this.#open("api", user, 1) : this.#open("api", ALL_USERS, NO_RELAYS));
+    const needsOwnRelay = outages && user !== undefined;
+    const { ports } = await (needsOwnRelay ? this.#open("api", user, 1) : this.#open("api", ALL_USERS, NO_RELAYS));
     const server = `https://${HOST}:${ports[0]}`;
     return { server, kubeconfig: this.#options.world.keys.kubeconfig(server, user, groups) };
   }
@@ -80,14 +80,16 @@ export class Ports {
   /** Returns the store's URLs for this user, separated by commas. */
   async grpc({ user = ANONYMOUS_USER, outages, endpoints = 1 }: Credentials = {}): Promise<string> {
     if (endpoints !== 1 && endpoints !== 3) throw new RangeError(`endpoints must be 1 or 3, not ${endpoints}`);
-    const relayCount = outages || endpoints > 1 ? endpoints : NO_RELAYS;
+    const needsRelays = outages || endpoints > 1;
+    const relayCount = needsRelays ? endpoints : NO_RELAYS;
     const { ports } = await this.#open("store", user, relayCount);
     return ports.map((port) => `http://${HOST}:${port}`).join();
   }
 
   /** Returns the number of relays that were opened for this user: 0, 1 or 3. A user that has requested both 1 and 3 counts as 3. */
   countRelays(side: Side, user: string): number {
-    return [3, 1].find((relayCount) => this.#opened.has(toEndpointsKey(side, user, relayCount))) ?? 0;
+    if (this.#opened.has(toEndpointsKey(side, user, 3))) return 3;
+    return this.#opened.has(toEndpointsKey(side, user, 1)) ? 1 : NO_RELAYS;
   }
 
   /** Returns this process's environment with variables that point clients to this cluster, and none that point to another. */
@@ -110,21 +112,24 @@ export class Ports {
   #throwIfClosed(): void {
     if (this.#isClosed) throw new Error("the cluster is stopped");
   }
+
   /** Returns the ports to which this user connects, and opens them if they are not open yet. */
   #open(side: Side, user: string, relayCount: number): Promise<Endpoints> {
     this.#throwIfClosed();
     const open = async (): Promise<Endpoints> => {
       const server = await (side === "api" ? this.#openApi() : this.#openStore(user));
       if (relayCount === NO_RELAYS) return { ports: [server.port], close: () => server.close() };
-      return openEndpoints(server, { injector: this.#options.injector, side, user, endpointCount: relayCount });
+      return openRelayEndpoints(server, { injector: this.#options.injector, side, user, endpointCount: relayCount });
     };
-    const opened = this.#opened.get(toEndpointsKey(side, user, relayCount)) ?? open();
-    this.#opened.set(toEndpointsKey(side, user, relayCount), opened);
+    const key = toEndpointsKey(side, user, relayCount);
+    const opened = this.#opened.get(key) ?? open();
+    this.#opened.set(key, opened);
     return opened;
   }
+
   async #openApi(): Promise<LoopbackServer> {
     const { world } = this.#options;
-    // `withPasswords` accepts a bearer token as a basic authentication password, which is how image registry clients send it.
+    // Image registry clients send their bearer token as a basic authentication password, so accept that too.
     const handle = withPasswords((request) => {
       world.onApiRequest?.();
       return this.#options.handle(request);
@@ -132,9 +137,9 @@ export class Ports {
     const [listener] = await listen({ handle, clock: world.clock, tls: toServerTls(world.keys) }, [{ host: HOST, port: 0 }]);
     const { port, leaving: connectionDrainer, close } = assertDefined(listener, "a listener");
     // A relay only forwards encrypted bytes, so the "goaway" fault needs the server to send the HTTP/2 GOAWAY frames.
-    const sendGoawayOnAllConnections = () => connectionDrainer.sendAway();
-    return { port, sendAway: sendGoawayOnAllConnections, close };
+    return { port, sendAway: () => connectionDrainer.sendAway(), close };
   }
+
   /** Opens a store port for one user. Fault injection attributes calls without credentials on this port to `portUser`. */
   #openStore(portUser: string): Promise<LoopbackServer> {
     const { world, masters, injector, etcd } = this.#options;
@@ -142,18 +147,17 @@ export class Ports {
       if (masters.serving === undefined) throw new EtcdError("stopped");
       return masters.serving.store.member;
     };
-    // Fault injection must know which user makes each call. It normally assumes `portUser`. While etcd's authentication is enabled, it
-    // uses the call's auth token instead. `gate` is the interface to a store member's authentication layer.
-    const gate = {
+
+    // While the authenticator is on, fault injection identifies a caller by its etcd auth token instead of by the port.
+    const authenticator = {
       get on() {
-        // `trimast try` sets `ownsStore`, so that its faults still match by port if the program under test enables authentication.
-        const alwaysIdentifiesByPort = world.ownsStore;
-        const isAuthEnabled = masters.serving?.store.member.gate.on === true;
-        return !alwaysIdentifiesByPort && isAuthEnabled;
+        if (world.bypassesStoreAuth) return false;
+        const isEtcdAuthEnabled = masters.serving?.store.member.gate.on === true;
+        return isEtcdAuthEnabled;
       },
       identify: (context: CallContext) => getServingMember().gate.identify(context),
     };
-    const api = withClientFaults({ api: etcd, injector, clock: world.clock, authenticator: gate, defaultUser: portUser });
+    const api = withClientFaults({ api: etcd, injector, clock: world.clock, authenticator, defaultUser: portUser });
     return openLoopbackPort({ api, member: getServingMember, nowMs: () => world.clock.monotonicMs() });
   }
 }

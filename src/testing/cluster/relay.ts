@@ -11,7 +11,7 @@ interface RelayOptions {
    * Checks the OS user of a connecting client, and returns the reason for rejecting it, or undefined to accept it. The server cannot
    * do this check, because it sees only the relay as its client.
    */
-  readonly admit: AdmitSocket | undefined;
+  readonly findRejectionReason: AdmitSocket | undefined;
   /** Called when a client connects or sends data. */
   readonly onActivity: (relay: Relay) => void;
 }
@@ -25,32 +25,38 @@ export class Relay {
   readonly #options: RelayOptions;
   readonly #listener = createServer({ noDelay: true });
   readonly #clients = new Set<Socket>();
-  /** Maps each client that is not silenced to its server connection, which exists once the client is admitted. */
+  /**
+   * Maps each client to its connection to the server, which is undefined until the client has been accepted. A client that is silenced
+   * or reset is removed.
+   */
   readonly #upstreams = new Map<Socket, Socket | undefined>();
-  /** Both ends of a connection to the relay itself. They keep the OS from giving the port to another server while the relay is not listening. */
-  #placeholder: readonly Socket[] = [];
-  /** The number of `refuse` calls that are still in effect. */
+  #portReservation: readonly Socket[] = [];
+  /** The number of `refuseConnections` calls that are still in effect. */
   #refusals = 0;
-  #failure: Error | undefined;
+  #listenError: Error | undefined;
 
   private constructor(options: RelayOptions) {
     this.#options = options;
   }
+
   static async open(options: RelayOptions): Promise<Relay> {
     const relay = new Relay(options);
     const listener = relay.#listener;
     listener.maxConnections = CONNECTIONS_MAX;
     await once(listener.listen(0, HOST), "listening");
     relay.port = (listener.address() as AddressInfo).port;
+
+    // Reserve the port with a connection to the relay itself, so that the OS does not give it away while the relay is not listening.
     const selfConnection = connect(relay.port, HOST);
     const [[accepted]] = await Promise.all([once(listener, "connection"), once(selfConnection, "connect")]).catch((error: unknown) => {
       listener.close();
       throw error;
     });
-    relay.#placeholder = [selfConnection, accepted as Socket].map((socket) => socket.on("error", () => {}));
+    relay.#portReservation = [selfConnection, accepted as Socket].map((socket) => socket.on("error", () => {}));
+
     listener.on("connection", (client) => void relay.#accept(client).catch(() => client.destroy()));
     listener.on("error", (error) => {
-      relay.#failure = error;
+      relay.#listenError = error;
     });
     return relay;
   }
@@ -58,16 +64,18 @@ export class Relay {
   get hasClients(): boolean {
     return this.#upstreams.size > 0;
   }
-  reset(clients: readonly Socket[] = [...this.#clients]): void {
+
+  resetConnections(clients: readonly Socket[] = [...this.#clients]): void {
     for (const client of clients) {
-      this.#detach(client);
+      this.#closeUpstream(client);
       // A socket that is shutting down cannot be reset.
       if (client.writableEnded || client.destroyed) client.destroy();
       else client.resetAndDestroy();
     }
   }
+
   /** Refuses new connections until the returned function is called. */
-  refuse(): () => void {
+  refuseConnections(): () => void {
     if (this.#refusals === 0) this.#listener.close();
     this.#refusals++;
     return () => {
@@ -75,50 +83,56 @@ export class Relay {
       if (this.#refusals === 0) this.#listener.listen(this.port, HOST);
     };
   }
+
   /** Makes the open connections discard their input and send nothing. The returned function resets them. */
-  silence(): () => void {
+  silenceConnections(): () => void {
     const clients = [...this.#upstreams.keys()];
     for (const client of clients) {
-      this.#detach(client);
+      this.#closeUpstream(client);
       client.resume();
     }
-    return () => this.reset(clients);
+    return () => this.resetConnections(clients);
   }
+
   /**
    * Stops listening and resets all connections. Throws if the listener failed at any time, because the clients then suffered an outage
    * that the test did not ask for.
    */
   close(): void {
-    this.refuse();
-    this.reset();
-    for (const socket of this.#placeholder) socket.destroy();
-    if (this.#failure !== undefined) throw new Error(`port ${this.port} could not listen: ${this.#failure.message}`);
+    this.refuseConnections();
+    this.resetConnections();
+    for (const socket of this.#portReservation) socket.destroy();
+    if (this.#listenError !== undefined) throw new Error(`port ${this.port} could not listen: ${this.#listenError.message}`);
   }
 
   async #accept(client: Socket): Promise<void> {
-    const { serverPort, admit, onActivity } = this.#options;
+    const { serverPort, findRejectionReason, onActivity } = this.#options;
     this.#clients.add(client);
     this.#upstreams.set(client, undefined);
     client.on("error", () => client.destroy());
     client.on("close", () => {
-      this.#detach(client);
+      this.#closeUpstream(client);
       this.#clients.delete(client);
     });
-    const rejection = await admit?.(client);
-    if (rejection !== undefined) return this.reset([client]);
+
+    const rejectionReason = await findRejectionReason?.(client);
+    if (rejectionReason !== undefined) return this.resetConnections([client]);
     onActivity(this);
+    // The callback may have injected a fault that silenced or reset this client.
     if (!this.#upstreams.has(client)) return;
+
     const server = connect({ port: serverPort, host: HOST, noDelay: true });
     this.#upstreams.set(client, server);
     server.on("error", () => {
-      if (this.#upstreams.has(client)) this.reset([client]);
+      if (this.#upstreams.has(client)) this.resetConnections([client]);
     });
     client.pipe(server).pipe(client);
     client.on("data", () => {
       if (this.#upstreams.has(client)) onActivity(this);
     });
   }
-  #detach(client: Socket): void {
+
+  #closeUpstream(client: Socket): void {
     const server = this.#upstreams.get(client);
     this.#upstreams.delete(client);
     client.unpipe();

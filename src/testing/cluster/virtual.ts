@@ -3,8 +3,8 @@ import type { FaultKind } from "../../faults/table/index.js";
 import { type Random, seededRandom } from "../../lib/base/index.js";
 import type { Identifiers } from "../../lib/host/index.js";
 import { type ClusterSnapshot, startInWorld } from "./cluster.js";
+import { followStore } from "./follow-store.js";
 import { checkOptions } from "./options.js";
-import { followStore } from "./proxies.js";
 import { Trace } from "./trace.js";
 import type { ClusterOptions, TestCluster } from "./types.js";
 import { VirtualTime } from "./virtual-time.js";
@@ -70,7 +70,7 @@ async function startAt({ seed, startMs, from }: Beginning, options: ClusterOptio
     advanceTimeUntilSettled: during,
   };
   const { cluster, masters, takeSnapshot: image } = await time.during(startInWorld(world, options, from));
-  time.watchElsewhere(() => masters.serving?.api?.requestsElsewhere() ?? 0);
+  time.watchElsewhere(() => masters.serving?.readyApi?.requestsElsewhere() ?? 0);
   const member = () => masters.serving?.store.member;
   const trace = new Trace();
   const following = followStore(cluster.etcd, world, from === undefined ? 0 : (member()?.mvcc.revision() ?? 0), (events) =>

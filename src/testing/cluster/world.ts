@@ -25,7 +25,7 @@ export interface World extends Pick<Host, "clock" | "random">, Pick<ApiServerOpt
    * access if the program under test enables etcd's authentication. Fault injection then identifies the store's clients
    * by the port to which they connect, and never by their user name.
    */
-  readonly ownsStore?: boolean;
+  readonly bypassesStoreAuth?: boolean;
   /**
    * Keeps simulated time advancing while `work` is pending, and returns its result. Every promise that the test awaits is
    * wrapped in this function. With a real clock, it returns `work` unchanged.

@@ -47,13 +47,16 @@ export function runCleanupProcess<Flags>({ up, reset }: ClusterCommands<Flags>):
   };
 
   process.on("message", (request: CleanupRequest<Flags>) => {
-    // A "guard" request replaces the list of processes to kill, "done" announces the parent's normal exit, and the
-    // remaining kind, "up", starts the cluster.
-    if (request.kind === "guard") processesToKill = request.processes;
-    else if (request.kind === "done") isParentDone = true;
-    else {
-      Object.assign(process.env, request.env);
-      cluster = up(request.flags, join(directory, CLUSTER_FOLDER), shutdown.signal);
+    switch (request.kind) {
+      case "guard":
+        processesToKill = request.processes;
+        break;
+      case "done":
+        isParentDone = true;
+        break;
+      case "up":
+        Object.assign(process.env, request.env);
+        cluster = up(request.flags, join(directory, CLUSTER_FOLDER), shutdown.signal);
     }
   });
   process.on("disconnect", exitAfterCleanup);

@@ -13,8 +13,8 @@ export interface CleanupOptions<Code> {
 
 /**
  * Starts and controls the cleanup process of `trimast run` and `trimast try`. That child process owns their temporary directory and
- * cluster. It outlives this process just long enough to remove them, even if this process gets SIGKILL. It is also called the keeper:
- * its code is in `cleanup-main.ts`, and is bundled as keeper.js.
+ * cluster. It outlives this process just long enough to remove them, even if this process gets SIGKILL. Its code is in
+ * `cleanup-main.ts`, and is bundled as keeper.js.
  *
  * The caller defines the types of the flags for starting a cluster (`Flags`) and of the error codes of a failed startup (`Code`).
  */
@@ -27,12 +27,16 @@ export class CleanupProcess<Flags, Code> {
   private constructor(options: CleanupOptions<Code>) {
     this.#options = options;
     // Use a separate process group, so that a signal to this process's group does not kill the cleanup process.
-    const spawn = { stdio: ["ignore", "ignore", "ignore", "ipc"], detached: true, windowsHide: true } as const;
-    this.#child = startChild(process.execPath, [bundledScriptPath("keeper.js")], { ...spawn, stdio: [...spawn.stdio] });
+    this.#child = startChild(process.execPath, [bundledScriptPath("keeper.js")], {
+      stdio: ["ignore", "ignore", "ignore", "ipc"],
+      detached: true,
+      windowsHide: true,
+    });
     this.#child.on("message", (event: CleanupEvent<Code>) => {
       if (event.kind === "output") options.report(event);
     });
   }
+
   static async start<Flags, Code>(options: CleanupOptions<Code>): Promise<CleanupProcess<Flags, Code>> {
     const cleanup = new CleanupProcess<Flags, Code>(options);
     cleanup.#directory = (await cleanup.#waitForEvent("directory")).path;
@@ -43,16 +47,18 @@ export class CleanupProcess<Flags, Code> {
   get directory(): string {
     return this.#directory;
   }
+
   /** Starts a cluster in the directory, and returns its data directory when its nodes have joined. */
   async up(flags: Flags, env: NodeJS.ProcessEnv = {}): Promise<string> {
     this.#send({ kind: "up", flags, env });
     await this.#waitForEvent("ready");
     return join(this.#directory, CLUSTER_FOLDER);
   }
+
   /** Ensures that the child is killed if this process exits first. With `isGroup`, its whole process group is killed. */
-  guard(child: Child, isGroup: boolean): void {
+  killOnExit(child: Child, isGroup: boolean): void {
     if (child.pid === undefined) return;
-    // `getProcessRef` adds the process's start time to its PID, so that an unrelated process that reuses the PID is not killed.
+    // The reference includes the start time, so that an unrelated process that reuses the PID is not killed.
     const target = { ...getProcessRef(child.pid), isGroup };
     const sendProcessList = (): void => this.#send({ kind: "guard", processes: [...this.#processesToKill] });
     this.#processesToKill.add(target);
@@ -61,18 +67,21 @@ export class CleanupProcess<Flags, Code> {
       if (this.#processesToKill.delete(target)) sendProcessList();
     });
   }
+
   /** Resolves when the cleanup is complete. */
   async end(): Promise<void> {
     this.#send({ kind: "done" });
     if (this.#child.connected) this.#child.disconnect();
     await waitForEnd(this.#child);
-    if (this.#child.exitCode === 0 || this.#directory === "") return;
+    const isDirectoryLeft = this.#child.exitCode !== 0 && this.#directory !== "";
+    if (!isDirectoryLeft) return;
     this.#options.report({ kind: "warning", text: `${this.#directory} could not be removed; a later run tries again` });
   }
 
   #send(request: CleanupRequest<Flags>): void {
     if (this.#child.connected) this.#child.send(request, () => {});
   }
+
   #waitForEvent<Kind extends CleanupEvent<Code>["kind"]>(kind: Kind): Promise<Extract<CleanupEvent<Code>, { readonly kind: Kind }>> {
     return new Promise((resolve, reject) => {
       this.#child.on("message", (event: CleanupEvent<Code>) => {

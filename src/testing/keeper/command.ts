@@ -22,8 +22,8 @@ export class CommandNotStarted extends Error {
 export interface CommandOptions {
   readonly command: readonly string[];
   readonly env: NodeJS.ProcessEnv;
-  /** `guard` registers a child with the cleanup process. If `isGroup` is true, the child's descendants are killed with it. */
-  readonly cleanup: { guard(child: Child, isGroup: boolean): void };
+  /** The cleanup process. If `isGroup` is true, it kills the child's descendants too. */
+  readonly cleanup: { killOnExit(child: Child, isGroup: boolean): void };
   /** Signals that this emitter receives are passed on to the command. It is `process`, except in tests. */
   readonly signals: Pick<EventEmitter, "on">;
   readonly hasTerminal: boolean;
@@ -46,15 +46,17 @@ export async function startCommand({ command, env, cleanup, signals, hasTerminal
     signals.on(name, () => {
       wasInterrupted = true;
       // A terminal sends Ctrl-C to the command itself, and a second one would interrupt its cleanup.
-      if (name !== "SIGINT" || !hasTerminal) starting.then((child) => signalChild(child, name)).catch(() => {});
+      const isDeliveredByTerminal = name === "SIGINT" && hasTerminal;
+      if (!isDeliveredByTerminal) starting.then((child) => signalChild(child, name)).catch(() => {});
     });
   }
+
   const starting = startProgram(program, args, { stdio: "inherit", env });
   const child = await starting.catch((error: unknown) => {
     throw error instanceof ProgramError ? new CommandNotStarted(error) : error;
   });
   // On Windows, kill the whole process tree, because a batch file such as npm runs its programs as children of cmd.exe.
-  cleanup.guard(child, process.platform === "win32");
+  cleanup.killOnExit(child, process.platform === "win32");
   const exitCode = (): number => child.exitCode ?? SIGNAL_BASE + constants.signals[child.signalCode ?? "SIGKILL"];
   return { ended: waitForEnd(child).then(() => ({ code: exitCode(), wasInterrupted })) };
 }

@@ -5,12 +5,14 @@ import { readClusterFile } from "../../cluster/directory/index.js";
 import { formatRef, getProcessRef, parseRef, stateOf } from "../../lib/host/process/index.js";
 import { CLUSTER_FOLDER } from "./messages.js";
 
-// Manages the temporary directory of `trimast run` and `trimast try`. A cleanup process (the "keeper") owns the directory and removes
+// Manages the temporary directory of `trimast run` and `trimast try`. A cleanup process owns the directory and removes
 // it at the end. If that process is killed too, a later run finds the directory and removes it.
 
 const PREFIX = "trimast-run-";
-/** This file identifies the cleanup process that owns the directory, and also shows whether the directory is still in use. */
+/** This file identifies the cleanup process that owns the directory. That process renews the file's mtime as a heartbeat. */
 const OWNER_FILE = "keeper";
+const HEARTBEAT_MS = 10_000;
+const HEARTBEAT_TIMEOUT_MS = 6 * HEARTBEAT_MS;
 /** Removal is retried, because processes that are being killed may still write to the directory. */
 const REMOVE_RETRIES = 5;
 
@@ -33,27 +35,28 @@ export async function removeDirectory(directory: string, reset: (dataDir: string
 
 /** Lists this user's directories whose cleanup process was killed before it could remove them. */
 export function abandonedDirectories(): readonly string[] {
-  const isAbandoned = (directory: string): boolean => {
-    try {
-      const stats = lstatSync(directory);
-      // Nothing is opened in another user's directory: a FIFO there would block forever.
-      if (!stats.isDirectory() || stats.uid !== (process.getuid?.() ?? stats.uid)) return false;
-      const file = lstatSync(join(directory, OWNER_FILE));
-      // A container that shares this directory has its own PIDs, so check the mtime too: a live cleanup process keeps
-      // renewing it.
-      if (!file.isFile() || Date.now() - file.mtimeMs <= HEARTBEAT_TIMEOUT_MS) return false;
-      const owner = parseRef(readFileSync(join(directory, OWNER_FILE), "utf8"));
-      return owner !== undefined && stateOf(owner) === "gone";
-    } catch {
-      return false;
-    }
-  };
   const names = readdirSync(tmpdir()).filter((name) => name.startsWith(PREFIX));
   return names.map((name) => join(tmpdir(), name)).filter(isAbandoned);
 }
 
-const HEARTBEAT_MS = 10_000;
-const HEARTBEAT_TIMEOUT_MS = 6 * HEARTBEAT_MS;
+function isAbandoned(directory: string): boolean {
+  try {
+    const stats = lstatSync(directory);
+    // Nothing is opened in another user's directory: a FIFO there would block forever.
+    const belongsToOtherUser = process.getuid !== undefined && stats.uid !== process.getuid();
+    if (!stats.isDirectory() || belongsToOtherUser) return false;
+
+    // The owner may run in a container that has its own PIDs. Then only the heartbeat shows that it is alive.
+    const ownerFile = lstatSync(join(directory, OWNER_FILE));
+    const hasRecentHeartbeat = Date.now() - ownerFile.mtimeMs <= HEARTBEAT_TIMEOUT_MS;
+    if (!ownerFile.isFile() || hasRecentHeartbeat) return false;
+
+    const owner = parseRef(readFileSync(join(directory, OWNER_FILE), "utf8"));
+    return owner !== undefined && stateOf(owner) === "gone";
+  } catch {
+    return false;
+  }
+}
 
 /** Keeps renewing the owner file's mtime, which shows other runs that the directory is still in use. */
 export function startHeartbeat(directory: string): void {

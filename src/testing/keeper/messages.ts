@@ -1,6 +1,6 @@
 import type { ProcessRef } from "../../lib/host/process/index.js";
 
-// Defines the IPC messages between `trimast run` or `trimast try` and their cleanup process (the "keeper"), which owns
+// Defines the IPC messages between `trimast run` or `trimast try` and their cleanup process, which owns
 // the temporary cluster and removes it when its parent exits. Requests go to the cleanup process, and events come from it.
 
 /** A process that must not outlive the command. If `isGroup` is set, it leads a process group, which is killed with it. */

@@ -16,7 +16,7 @@ export function assertFileDoesNotExist(path: string): void {
  */
 export async function checkRecordable(dataDir: string, file: string, { needsQuorum }: { readonly needsQuorum: boolean }): Promise<void> {
   const { quorum } = await observeLocalCluster(dataDir);
-  // Even a live recording needs at least one running master (control-plane process). `quorum.up` counts them.
+  // Even a live recording needs at least one running master (control-plane process).
   if (!needsQuorum && quorum.up === 0)
     throw new OperationError("notRunning", `no master runs in ${dataDir}`, { fix: fixFor("mastersDown") });
   assertFileDoesNotExist(file);

@@ -174,11 +174,11 @@ export class Testbed {
       localWebhook,
       onApiRequest,
       // The cluster's own components must keep their access to the store even if the controller enables etcd's authentication.
-      ownsStore: true,
+      bypassesStoreAuth: true,
     };
     try {
       const started = await startInWorld(world, options, setupSnapshot);
-      const history = await History.read(started.cluster.etcd, () => started.masters.serving?.api?.storedResources() ?? new Map());
+      const history = await History.read(started.cluster.etcd, () => started.masters.serving?.readyApi?.storedResources() ?? new Map());
       testbed = new Testbed(config, { ...started, clock: world.clock }, history, invariants);
       return testbed;
     } catch (error) {

@@ -7,7 +7,7 @@ test("a signal that arrives before the keeper knows the command is passed on to 
   const { ended } = await startCommand({
     command: [process.execPath, "-e", "setTimeout(() => {}, 10_000)"],
     env: process.env,
-    cleanup: { guard: () => void signals.emit("SIGTERM") },
+    cleanup: { killOnExit: () => void signals.emit("SIGTERM") },
     signals,
     hasTerminal: false,
   });
