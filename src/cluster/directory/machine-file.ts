@@ -7,8 +7,8 @@ import { ClusterFileBroken, ClusterFileTooNew } from "./cluster-file.js";
 import { replaceFile } from "./durable-file.js";
 
 // This module reads and writes machine.json, which describes a machine that was set up with `trimast init` or `trimast join`
-// (like kubeadm's commands): its role, its address, and the progress of the setup. A master is a control-plane machine with
-// a member of the etcd-compatible store. The property names are stored in that file, so they cannot change.
+// (like kubeadm's commands): its role, its address, and the progress of the setup. A machine with the role "master" runs the control
+// plane, including a member of the etcd-compatible store. The property names are stored in that file, so they cannot change.
 
 /** The default data directory of `trimast init` and `trimast join`. */
 export const MACHINE_DIRECTORY = "/var/lib/trimast";

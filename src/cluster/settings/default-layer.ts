@@ -8,7 +8,7 @@ import type { SpecSources } from "./sources.js";
 const API_PORT = 6443;
 const DEFAULT_SIMULATED_NODES = 3;
 
-/** The masters of a new cluster share port 6443 as their common API endpoint. Their own API ports are 16443, 26443 and so on. */
+/** The masters of a new cluster share one API address (`front`) on port 6443. Their own API ports are 16443, 26443 and so on. */
 export const newClusterDefaults = ({ requested }: SpecSources, { runtime }: SettingsLayer): SettingsLayer => ({
   roles: ROLES,
   front: `https://127.0.0.1:${API_PORT}`,
@@ -19,11 +19,13 @@ export const newClusterDefaults = ({ requested }: SpecSources, { runtime }: Sett
 
 /** `configured` is the merge of all other layers, and `previous` has the settings with which the cluster last started. */
 export function buildDefaultLayer(sources: SpecSources, configured: SettingsLayer, previous: SettingsLayer): SettingsLayer {
+  // `trimast master` starts a single master, and has no default addresses. Without API addresses, it runs only the store.
   if (sources.command === "master") {
     const allMastersHaveApiUrl = configured.apiUrls !== undefined && !configured.apiUrls.includes(null);
     return { roles: allMastersHaveApiUrl ? ROLES : ["store"] };
   }
 
+  // `trimast up` uses the defaults of a new cluster, of which three apply only under a condition.
   return filterLayer(newClusterDefaults(sources, configured), (key) => {
     if (key === "front") return getsSharedAddress(previous);
     if (key === "nodes") return getsSimulatedNodes(sources, configured, previous);
@@ -41,8 +43,10 @@ function getsSharedAddress(previous: SettingsLayer): boolean {
 
 /** A user who selects the masters' components with `roles` gets only those components, and no nodes by default. */
 function getsSimulatedNodes({ flags, requested }: SpecSources, configured: SettingsLayer, previous: SettingsLayer): boolean {
-  // Roles that are merely carried over from the last start must not take away the nodes that the cluster had then.
-  if ("nodes" in previous) return flags?.roles === undefined && requested.roles === undefined;
+  // `configured.roles` may merely be carried over from the last start. A cluster that had nodes then loses them only if the user
+  // selects roles again.
+  const areRolesSelectedNow = flags?.roles !== undefined || requested.roles !== undefined;
+  if ("nodes" in previous) return !areRolesSelectedNow;
   return configured.roles === undefined;
 }
 

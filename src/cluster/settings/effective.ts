@@ -124,7 +124,8 @@ export function changedKeys(before: ClusterSpec, after: ClusterSpec): readonly E
   const oldValues = new Map(oldKeys.map(({ key, value }) => [key, value]));
   return effectiveKeys(after).filter(({ key, value, isDefault }) => {
     if (oldValues.has(key)) return !isDeepStrictEqual(oldValues.get(key), value);
-    // A section is listed under its own key only while it is unset. So if "tls.minVersion" was listed and now "tls" is, it was removed.
+    // The key was not listed before. A section that is set is listed by its keys ("tls.minVersion"), and one that is unset by its name
+    // ("tls"). So a new entry "tls" that takes the place of "tls.minVersion" means that the section was removed.
     const isRemovedSection = oldKeys.some((oldKey) => oldKey.key.startsWith(`${key}.`));
     return isRemovedSection || !isDefault;
   });

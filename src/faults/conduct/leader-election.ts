@@ -15,8 +15,9 @@ const NO_HOLDER = "";
 export class LeaderElectionCheck {
   /** The checks of all clients share and update this map, which is keyed by the Lease's name. */
   readonly #leases: Map<string, LeaseState>;
+  /** The `holderIdentity` that this client wrote into each Lease that it has acquired and not released. */
   readonly #ownIdentityByLease = new Map<string, string>();
-  /** The writes that the client attempts even when it is not the leader, such as creating its namespace. */
+  /** The writes that the client has attempted without being the leader, such as creating its namespace. */
   readonly #writesWithoutLease = new Set<string>();
 
   constructor(leases: Map<string, LeaseState>) {
@@ -51,6 +52,7 @@ export class LeaderElectionCheck {
 
   #isAllowedForNonLeader(write: EventOf<"write">): boolean {
     if (concernsLeaseOrEvent(write) || write.isDryRun) return true;
+    // For example, every replica tries to create the namespace at startup. Repeating that is harmless as long as nothing is stored.
     return write.outcome !== "stored" && this.#writesWithoutLease.has(toRequestKey(write));
   }
 

@@ -30,7 +30,7 @@ import { FAULTS_MAX, REPORTED_WATCHES_MAX, SHARED_COUNTERS_POLL_MS } from "./lim
 //
 // The events of each open watch pass through a `WatchGate`, so that a fault can delay them or end the watch.
 
-/** Watches are hit by the faults for watches, and by those for any call to the store. */
+/** An injection point is the stage of a request at which a fault applies. A watch passes two, because it is also a call to the store. */
 const WATCH_INJECTION_POINTS: readonly InjectionPoint[] = ["watch", "call"];
 
 interface ApiUser {
@@ -195,13 +195,13 @@ export class Injector {
   }
   /**
    * Returns the fault that makes this watch fail because its start revision has expired, if there is one. Such a fault simulates a
-   * compaction at `fault.revision`. Revisions from `currentRevision` on never count as compacted.
+   * compaction at `fault.revision`, or at `currentRevision` if that is lower.
    */
   expiredFor(subject: WatchSubject, currentRevision = Number.POSITIVE_INFINITY): ActiveFault | undefined {
     const { after: startAfterRevision } = subject;
     if (!this.isActive || startAfterRevision === undefined) return undefined;
-    // An etcd watch fails if the first revision that it would deliver is below the compaction revision. An API watch fails if the
-    // revision before that (its resourceVersion) is.
+    // After a compaction at revision 10, an etcd watch may start with event 10, that is, after revision 9. An API watch needs a
+    // resourceVersion of at least 10, so it may only start after revision 10.
     const neededRevision = subject.side === "store" ? startAfterRevision + 1 : startAfterRevision;
     return this.#dueFaults("watch", subject).find(({ fault }) => neededRevision < Math.min(fault.revision ?? 0, currentRevision));
   }
@@ -240,8 +240,9 @@ export class Injector {
 
   #hitNewWatch(gate: WatchGate, currentRevision: number | undefined): void {
     const { subject } = gate;
-    // An etcd watch may start at a future revision, so the current revision limits the simulated compaction only for API watches.
-    const compactionFault = this.expiredFor(subject, subject.side === "api" ? currentRevision : undefined);
+    // The Kubernetes API never treats its current revision as expired. An etcd watch may start at a future revision, so it has no cap.
+    const compactionRevisionMax = subject.side === "api" ? currentRevision : undefined;
+    const compactionFault = this.expiredFor(subject, compactionRevisionMax);
 
     for (const activeFault of WATCH_INJECTION_POINTS.flatMap((point) => this.#dueFaults(point, subject))) {
       // A fault with a `revision` simulates a compaction, and applies only if it is the one that expires this watch.

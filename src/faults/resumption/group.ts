@@ -25,8 +25,8 @@ export class WatchGroup {
   /** A client may catch up with a read of the group's keys instead of resuming at its last revision. */
   readonly reads = new ReadHistory();
   /**
-   * The last time at which a watch was opened whose predecessor is absent or uncertain. Such a watch may replace an ended
-   * watch with overlapping keys, so that ended watch must not be reported as never resumed.
+   * The last time at which this group got a new watch whose predecessor is absent or uncertain. The predecessor may be in another
+   * group: a client that watched "/a/b" may come back with a watch of "/a/". Its old watch must then not be reported as never resumed.
    */
   lastUnpairedOpeningMs = Number.NEGATIVE_INFINITY;
   /**
@@ -89,7 +89,8 @@ export class WatchGroup {
     const ended = findBestPredecessor(candidates, newWatch);
     if (ended === undefined) return this.#onUnpairedOpening(atMs);
 
-    // A wrong choice among the candidates matters only if a fault ended some candidates, but not the others.
+    // Suppose that a fault ended watch A, and the client closed watch B on purpose. If the new watch follows A, the client has resumed.
+    // If it follows B, the client has failed to resume A. So the choice matters if a fault ended only some of the candidates.
     const hasConflictingCandidate = candidates.some((other) => other.end.atMs < atMs && isEndedByFault(other) !== isEndedByFault(ended));
     if (hasConflictingCandidate) this.lastUnpairedOpeningMs = atMs;
     this.#link(ended, newWatch);
@@ -97,6 +98,7 @@ export class WatchGroup {
     const isReopenedLate = atMs - ended.end.atMs > ended.reopenTimeoutMs;
     const isOtherSoftware = ended.opening.client !== newWatch.opening.client;
     const isDoubtful = hasConflictingCandidate || isReopenedLate || isOtherSoftware;
+    // A watch that continues at exactly the old one's revision, from the same software, removes the doubt.
     this.#pairs.push({ ended, successor: newWatch, isAmbiguous: isDoubtful && !isExactMatch(ended, newWatch) });
   }
 
@@ -107,7 +109,10 @@ export class WatchGroup {
     this.awaitingSuccessor.splice(this.awaitingSuccessor.indexOf(ended), 1);
   }
 
-  /** A watch without a predecessor may be the real successor in a recent pair. Only exact matches remain certain. */
+  /**
+   * If A ends and then B and C are opened, B is paired with A, and C is left over. Yet C may be A's real successor, so the recent pairs
+   * become ambiguous, except for exact matches.
+   */
   #onUnpairedOpening(atMs: number): void {
     this.lastUnpairedOpeningMs = atMs;
     for (const pair of this.#pairs) if (isRecent(pair, atMs) && !isExactMatch(pair.ended, pair.successor)) pair.isAmbiguous = true;

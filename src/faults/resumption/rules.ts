@@ -38,7 +38,11 @@ const FINE: Verdict = { kind: "fine" };
 export const notJudged = (why: string): Verdict => ({ kind: "not judged", why });
 export const AMBIGUOUS_CLIENT = notJudged("it cannot be distinguished from another client of that user");
 
-/** Evaluates an ended watch and the successor with which the client resumed it. The first case that applies decides the verdict. */
+/**
+ * Evaluates an ended watch and the successor with which the client resumed it. Suppose that the old watch delivered the events up to
+ * revision 10. A successor that starts after 10 is fine. One that starts after 7 repeats the events 8 to 10. One that starts after 15
+ * leaves a gap, and skips the events 11 to 15 unless the client also reads the keys again.
+ */
 export function evaluateResumption(group: WatchGroup, pair: ResumptionPair): PendingVerdict {
   const { ended, successor } = pair;
   const { requestedRevision, startRevision, opening } = successor;
@@ -52,7 +56,8 @@ export function evaluateResumption(group: WatchGroup, pair: ResumptionPair): Pen
 
   if (pair.isAmbiguous) return fixedVerdict(AMBIGUOUS_CLIENT);
   // With sendInitialEvents, the client gets all existing objects and a bookmark that marks their end, so it cannot miss anything.
-  if (opening.initial === "marked") return fixedVerdict(FINE);
+  const usesSendInitialEvents = opening.initial === "marked";
+  if (usesSendInitialEvents) return fixedVerdict(FINE);
 
   const reads = findRelatedReads(group, pair);
   const completeReadRevisions = reads.filter(({ isPartial }) => !isPartial).map(({ revision }) => revision);
@@ -69,6 +74,7 @@ export function evaluateResumption(group: WatchGroup, pair: ResumptionPair): Pen
 
   // The client has missed the events in the gap. If the new watch first sends all existing objects, it can only miss deletions.
   const missable = opening.initial === undefined ? "all" : "deletions";
+  // A client that requests no revision starts wherever the store happens to be, so an empty gap is mere luck.
   const verdictIfNone: Verdict = requestedRevision === undefined ? { kind: "would skip" } : FINE;
   return {
     afterRevision: Math.max(caughtUpRevision, ...completeReadRevisions),
@@ -79,6 +85,7 @@ export function evaluateResumption(group: WatchGroup, pair: ResumptionPair): Pen
 
 /** A client must cover a gap between two watches with a read. Returns a verdict if it did, or if that cannot be determined. */
 function findExcuseForGap(group: WatchGroup, { ended, successor }: ResumptionPair, reads: readonly Read[]): Verdict | undefined {
+  // The list of recent reads has a size limit, so the read that covered the gap may have been dropped from it.
   const mayHaveLostReads = group.reads.droppedUntilMs >= ended.end.earliestReopenMs;
   // If the user also polls these keys, a read may be unrelated to the watch.
   const mayBePolling = reads.length > 0 && group.reads.lastPollMs > ended.opening.atMs;
@@ -86,7 +93,7 @@ function findExcuseForGap(group: WatchGroup, { ended, successor }: ResumptionPai
 
   const coversGap = (read: Read): boolean => {
     if (read.isPartial || read.revision < successor.startRevision) return false;
-    // If the new watch requested no revision, only a read after its opening is certain to cover the gap.
+    // If the new watch requested no revision, the read must come after its opening. Otherwise a write between the two would be missed.
     return successor.requestedRevision !== undefined || read.atMs >= successor.opening.atMs;
   };
   if (reads.some(coversGap)) return FINE;

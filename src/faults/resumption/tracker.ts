@@ -16,6 +16,8 @@ import { type EndedWatch, type FaultSpan, isEndedByFault, Watch, type WatchOpeni
 // Every master logs the requests that it serves in a journal. This file processes the journals' entries, pairs each watch
 // that a fault ended with the watch that resumes it (its successor), and reports whether the client skipped or repeated
 // events. For the pairing, watches are grouped by their user and their scope (the watched keys).
+//
+// It also measures each fault's delivery delay: the longest time from an event's commit until a watch sent it to the client.
 
 /** The outcome for one watch that a fault ended. */
 export interface Resumption {
@@ -164,6 +166,7 @@ export class WatchResumptionTracker {
   #addDelivery(watch: Watch, events: readonly ObjectVersion[], atMs: number): void {
     const firstRevision = events[0]?.revision ?? 0;
     const lastRevision = events.at(-1)?.revision ?? 0;
+    // Commit times are estimated from the first mention of a revision in any journal, which may be this delivery.
     this.#commits.record(lastRevision, atMs);
     watch.firstEvent ??= { revision: firstRevision, atMs };
     watch.recordEvent(lastRevision, atMs);
@@ -187,7 +190,8 @@ export class WatchResumptionTracker {
     const completeReads = findRelatedReads(group, pair).filter(({ isPartial }) => !isPartial);
     if (!pair.isAmbiguous) successor.priorCaughtUpRevision = Math.max(caughtUpRevision, ...completeReads.map(({ revision }) => revision));
 
-    if (ended.end.faultIndex === undefined && ended.end.how !== "killed") return undefined;
+    const mayBeCausedByFault = ended.end.faultIndex !== undefined || ended.end.how === "killed";
+    if (!mayBeCausedByFault) return undefined;
     return createPendingResumption(ended, verdict, (events) => {
       if (!pair.isAmbiguous) this.#delays.recordReconnection(successor, caughtUpRevision, events.all.first?.revision);
     });

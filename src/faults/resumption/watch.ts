@@ -68,7 +68,7 @@ export class Watch {
   readonly maxDelayMsByFault = new Map<number, number>();
   #progress: Progress;
   #lastDeliveryMs: number;
-  /** The recent periods in which the watch sent nothing, each with the watch's progress at that time. */
+  /** The recent periods in which the watch sent nothing, for example while its master was paused. `progressAt` looks them up. */
   readonly #idlePeriods: (Progress & { readonly untilMs: number; readonly fromMs: number })[] = [];
 
   constructor(opening: WatchOpening) {

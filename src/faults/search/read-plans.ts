@@ -150,9 +150,9 @@ function failLaterPage({ step, event }: Read, fault: PlannedFault, description: 
     const [restartPlan] = failAfterRestart(fault, description, baseline, PAGED_OBJECTS_MIN);
     if (restartPlan !== undefined) return restartPlan;
   }
-  // An etcd read is recorded as paged only from the second page on, so a later page exists.
+  // etcd has no continue tokens, so a read is marked as paged only if it continues an earlier read. This list thus has a later page.
   if (event.side === "store") return failOnce(fault, step, description);
-  // The API server forces a second page by shortening the first one, which works only if the list has enough objects.
+  // An API list may fit on one page. The fault then shortens that page to force a second one, which needs enough objects.
   return event.shown.length >= PAGED_OBJECTS_MIN ? failOnce(fault, step, description) : undefined;
 }
 

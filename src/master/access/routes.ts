@@ -1,7 +1,7 @@
 import type { Caller } from "./callers.js";
 
 // This table defines the authorization of the paths that Trimast adds to the Kubernetes API: its diagnostic endpoints and its image
-// registry. A master is a control-plane machine.
+// registry. They are served by each master (control-plane process).
 //
 // As in Kubernetes, a request must first be authorized for its non-resource URL. That is not enough for paths that expose objects,
 // because a rule for `nonResourceURLs: ["*"]` is not meant to grant access to objects. For those paths the caller must also meet one of

@@ -25,8 +25,9 @@ export function readSchedulerConfig(file: string): Profiles {
 function parseLegacyConfig(text: string, file: string): Profiles | undefined {
   try {
     // `parseLegacyYaml` is as lenient as the YAML parser of earlier versions. For example, it allows duplicate keys.
-    const profiles = mapListField(parseLegacyYaml(text), "profiles", (list) => list.map(convertLegacyProfile));
-    return parseSchedulerConfig(encodeJson(mapListField(profiles, "extenders", (list) => list.map(convertLegacyExtender))), file);
+    const withProfiles = mapListField(parseLegacyYaml(text), "profiles", (list) => list.map(convertLegacyProfile));
+    const converted = mapListField(withProfiles, "extenders", (list) => list.map(convertLegacyExtender));
+    return parseSchedulerConfig(encodeJson(converted), file);
   } catch {
     return undefined;
   }

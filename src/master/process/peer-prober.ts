@@ -7,6 +7,8 @@ import { type Ping, pingPeer, type StoreMember } from "../../store/etcd/member/i
 // Monitors a member's links (its connections to its peers), like etcd's prober, for the log and for `trimast status`. In each round it
 // pings every peer, because followers send each other nothing until they need to vote. Both ends ping, so the direction of a broken
 // link can be shown. Time is counted in rounds, so that a stall of this process is not mistaken for a silent peer.
+//
+// The pings also measure the round-trip time, and the drift of the peer's clock.
 
 /**
  * A link counts as broken after this many probe rounds without a frame or without a connection. A round lasts half an
@@ -43,8 +45,8 @@ function describeProblem({ cannotConnect, isSilent, isSlow }: LinkState): string
 }
 
 /**
- * Returns how far a peer's clock is ahead (negative if it is behind), if the drift exceeds the limit. If the round trip was too
- * slow to measure the drift, returns `previousMs`.
+ * Returns how far a peer's clock is ahead (negative if it is behind), or undefined if the drift is within the limit. If the drift is so
+ * close to the limit that this ping cannot tell, the previous result, `previousMs`, stays in effect.
  */
 export function estimateClockDrift({ roundTripMs, wallMs }: Ping, ownWallMs: number, previousMs: number | undefined): number | undefined {
   if (wallMs === undefined) return undefined;

@@ -45,7 +45,8 @@ export async function saveBackup({ store, file, dataDir, withVolumes }: SaveOpti
   const startMs = performance.now();
   const storedCluster = dataDir === undefined ? undefined : readClusterFile(dataDir);
   const clusterBackup = dataDir === undefined || storedCluster === undefined ? undefined : buildClusterBackup(dataDir, storedCluster);
-  const bytes = await writeBackup({ path: file, chunks: store.snapshot({}), cluster: clusterBackup }).catch((error: unknown) => {
+  const chunks = store.snapshot(/* context */ {});
+  const bytes = await writeBackup({ path: file, chunks, cluster: clusterBackup }).catch((error: unknown) => {
     throw error instanceof SnapshotDamaged ? new OperationError("snapshotUnreadable", error.message) : error;
   });
   const saved = { bytes, tookMs: performance.now() - startMs, clusterFile: clusterBackup && clusterBackupPath(file) };

@@ -27,10 +27,12 @@ import { restoreBackup } from "./restore.js";
 
 // `trimast join` and `trimast recover` replace the data of a stopped master. A master is a control-plane process, which runs one member
 // of the etcd-compatible store. These functions replace that member's data on disk. Old data is moved into a subfolder, and never deleted.
+//
+// A recovery always restores a snapshot. If the master's own data is to be used, `snapshotStoppedMember` first turns it into one.
 
 /** A stopped master whose data is to be replaced. */
 export interface StoppedMaster {
-  /** The cluster's directory. */
+  /** The data directory (--data-dir), which contains the member's own directory. */
   readonly dataDir: string;
   readonly cluster: ClusterSpec;
   readonly master: MasterSpec;
@@ -175,6 +177,7 @@ export function recoverMember(
   const directory = masterDirectory(dataDir, master.name);
   const restoreAndMove = async (staged: string): Promise<RecoveredMember> => {
     const restoreOptions = { cluster: { ...cluster, masters: [master] }, name: master.name, dataDir: staged, log };
+    // The new cluster's ID is derived from the old one, so that old members that come back can detect that they were replaced.
     const newId = successorClusterId(clusterId(BigInt(`0x${oldClusterId}`)));
     const restored = await restoreBackup({ ...restoreOptions, file: backup, bumpRevision, clusterId: newId });
     const setAsideDir = moveDataAside(directory);

@@ -8,7 +8,7 @@ import { type BackupInfo, readBackupInfo } from "../member-data/index.js";
 // `trimast recover` replaces a cluster that has lost its quorum with a new cluster, which it restores from a backup. The new cluster
 // inherits two things from the old one:
 // - The highest known revision. The new cluster starts at a higher one, so that clients never see the revision go backwards.
-// - A `RecoveryInfo`, with the IDs of the replaced clusters and the addresses of their masters (control-plane machines). If an old
+// - A `RecoveryInfo`, with the IDs of the replaced clusters and the addresses of their masters (control-plane processes). If an old
 //   master comes back, the new cluster tells it that it was replaced, which prevents a split brain.
 
 interface BackupScanInput {
@@ -36,7 +36,7 @@ export async function collectRecoveryInfoFromBackups(
       ({ message }: Error) => report({ kind: "warning", text: `the revision of a backup is unknown: ${message}` }),
     );
   const [latestBackup = restoredBackup] = [...backupInfos, restoredBackup].sort((a, b) => b.revision - a.revision);
-  // Take the masters only from these two backups. Other backups may list masters that have since been removed.
+  // Take the masters only from the latest backup and the restored one. Others may list masters that have since been removed.
   const oldMasters = [...knownInfo.oldMasters, ...toOldMasters([...latestBackup.members, ...restoredBackup.members])];
   // The old cluster may itself have been created by `trimast recover`. Its backups then contain the record of that earlier recovery,
   // whose old masters may still come back too.

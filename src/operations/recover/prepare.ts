@@ -25,7 +25,7 @@ import { unitOwnership } from "../service/index.js";
 // machine's own data or a backup. This module is the read-only first step, which gathers and validates the inputs.
 //
 // A master's settings come from two files. machine.json (`MachineFile`) has the settings that the cluster was created with, and the
-// operator can override them in settings.yaml.
+// operator can override them in settings.yaml. One of them is `front`, the API address that all masters share.
 
 export interface RecoverOptions extends MachineSetupOptions {
   /** The absolute path of a backup. Without it, the cluster continues with this master's own data. */

@@ -29,6 +29,7 @@ export async function checkRecoveryIsNeeded({
   backupWithKeys,
   usesOwnData,
 }: RecoveryCheckOptions): Promise<readonly MasterStatus[]> {
+  // `createStatusFetcher` takes the contents of cluster.json. Only `spec` matters here, so the other fields are placeholders.
   const file: ClusterFile = { formatVersion: 1, spec, origin: "", masters: [] };
   const urls = spec.masters.flatMap((m) => m.advertiseClientUrls.slice(0, 1));
   const fetchStatuses = (directory: string): Promise<readonly MasterStatus[]> => {

@@ -168,7 +168,8 @@ function resolveMemberSettings({ existing, requested }: PlanInput): RestorePlan 
     const resolution = resolveSpec({ command: "master", requested: existing.spec, isFromFile: false, stored: existing });
     return { ...resolution, origin: existing.origin };
   }
-  // `trimast master` reads all its settings from a file, so even the built-in default counts as one, and is used in full.
+  // `resolveSpec` takes only the list of masters from a spec that is not from a file. `trimast master` uses the whole spec, so
+  // `isFromFile` is true here even for the built-in default.
   const { spec, origin } = requested ?? defaultRequest();
   return { ...resolveSpec({ command: "master", requested: spec, isFromFile: true }), origin };
 }
@@ -177,13 +178,14 @@ function resolveMemberSettings({ existing, requested }: PlanInput): RestorePlan 
 function resolveClusterSettings({ requested, wantsAutoPorts = false }: PlanInput, previous: RecordedSettings | undefined): RestorePlan {
   const upOptions = { command: "up", wantsAutoPorts } as const;
   const { spec, isFromFile, origin } = requested ?? defaultRequest();
+  // There are no settings to inherit. The empty `inherited` still marks the cluster as not new, so seccomp is not turned on for its pods.
   if (previous === undefined) return { ...resolveSpec({ ...upOptions, requested: spec, isFromFile, inherited: {} }), origin };
 
   // Without a request, the restore is like a restart of the previous cluster, which keeps its masters, addresses and TLS settings.
   if (requested === undefined)
     return { ...resolveSpec({ ...upOptions, requested: previous.spec, isFromFile: false, stored: previous }), origin: previous.origin };
 
-  // A request may change all of those, so the previous settings only fill in what it leaves out.
+  // The user has requested a new set of masters, so the previous settings only fill in what the request leaves out.
   const targetSpec = isFromFile ? spec : withInheritedTls(previous.spec, spec);
   return { ...resolveSpec({ ...upOptions, requested: targetSpec, isFromFile, inherited: inheritedSettings(previous.spec) }), origin };
 }

@@ -8,8 +8,8 @@ import { throwVolumesError, volumePath } from "../backup/index.js";
 import { OperationError } from "../base/index.js";
 
 // A backup may include an archive of local PersistentVolumes. A restore unpacks it into a staging folder, and later "publishes" the
-// volumes by moving them into place. Their fingerprints are recorded in the restore's marker file, so that a retry removes only what
-// the restore itself created.
+// volumes by moving them into place. Before the move, it records each volume's fingerprint (inode and modification time) in the marker
+// file that marks the restore as unfinished. After a crash, the retry can thus remove exactly the volumes that the restore created.
 
 const importContainersModule = () => import("../../node/containers/index.js");
 
@@ -29,7 +29,7 @@ export const NO_VOLUMES: StagedVolumes = { publish: async () => ({ kind: "none" 
 
 /**
  * Unpacks the backup's volumes into the staging folder. It throws rather than overwrite an existing volume, which may
- * be newer.
+ * be newer. `recordedVolumes` are those that the cluster had. If the backup has no archive, they show which ones are missing.
  */
 export async function stageVolumes(snapshotPath: string, dataDir: string, recordedVolumes: readonly LocalVolume[]): Promise<StagedVolumes> {
   const archive = volumesBackupPath(snapshotPath);

@@ -10,6 +10,7 @@ import { ignoreNotFound } from "./nodes.js";
 // bundle. `renewTokenSecrets` and `publishBundles` return the objects that the rotation must still wait for.
 
 const SYSTEM_NAMESPACE = "kube-system";
+const ALL_NAMESPACES = "";
 const CA_KEY = "ca.crt";
 const toBase64 = (text: string): string => Buffer.from(text).toString("base64");
 const fromBase64 = (text: string | undefined): string => Buffer.from(text ?? "", "base64").toString();
@@ -18,7 +19,7 @@ const secretsIn = (client: RestClient, namespace?: string) => client.resource<Se
 const configMapsIn = (client: RestClient, namespace?: string) => client.resource<ConfigMap>(RESOURCES.configMaps, namespace);
 
 async function listTokenSecrets(client: RestClient): Promise<readonly Secret[]> {
-  const { items } = await secretsIn(client, "").listAll({ fieldSelector: "type=kubernetes.io/service-account-token" });
+  const { items } = await secretsIn(client, ALL_NAMESPACES).listAll({ fieldSelector: "type=kubernetes.io/service-account-token" });
   return items.filter(({ data }) => data?.["token"]);
 }
 
@@ -69,7 +70,7 @@ export async function publishBundles(
   const mayContainOldCa = phase !== "drop";
   const ca = { pem: bundles.ca, newCaHash: newKeyHashes.ca, mayContainOldCa };
   const frontProxyCa = { pem: bundles.frontProxyCa, newCaHash: newKeyHashes["front-proxy-ca"] ?? newKeyHashes.ca, mayContainOldCa };
-  // The master (control-plane process) that uses the data directory updates the bundles there as the rotation advances.
+  // `bundles` was read from the data directory, which only a running master (control-plane process) keeps up to date.
   if (!isCurrent(ca.pem, ca))
     throw new Error("the data directory does not have the rotation's current keys, because the master that uses it is not running");
 
@@ -97,7 +98,7 @@ const patchConfigMap = (client: RestClient, { metadata }: ConfigMap, data: objec
 
 /** Updates kube-root-ca.crt in every namespace. */
 async function updateRootCaConfigMaps(client: RestClient, ca: DesiredBundle): Promise<void> {
-  const { items } = await configMapsIn(client, "").listAll({ fieldSelector: `metadata.name=${CA_BUNDLE_CONFIG_MAP.name}` });
+  const { items } = await configMapsIn(client, ALL_NAMESPACES).listAll({ fieldSelector: `metadata.name=${CA_BUNDLE_CONFIG_MAP.name}` });
   for (const map of items) if (!isCurrent(map.data?.[CA_KEY], ca)) await patchConfigMap(client, map, { [CA_KEY]: ca.pem });
 }
 

@@ -54,8 +54,8 @@ export function superviseNode(dataDir: string, getArgs: () => readonly string[],
 async function runNodeWithRestarts(dataDir: string, getArgs: () => readonly string[], log: Log): Promise<never> {
   // Wait for the node process of the previous service instance to exit.
   while (readServiceProcesses(dataDir).node !== undefined) await sleep(NODE_RESTART_MS_MIN / 10);
-  // `trimast restart` requests a restart through the Node object, and only a worker may act on that. Otherwise anyone
-  // who may patch Nodes could restart the masters and break the quorum. WORKER_VARIABLE tells the node that it runs on a worker.
+  // `trimast restart` writes a request into the Node object. The node passes it on to this process, which restarts the whole service.
+  // A node does so only if WORKER_VARIABLE is set. Otherwise anyone who may patch Nodes could restart the masters and break the quorum.
   const env = { ...process.env, [WORKER_VARIABLE]: readMachineFile(dataDir)?.role === "worker" ? "1" : undefined };
   for (let backoffMs = NODE_RESTART_MS_MIN; ; ) {
     const startedAtMs = performance.now();

@@ -29,21 +29,20 @@ export function unitOwnership(dataDir: string): "absent" | "own" | "other" {
 
 export interface UnitOptions {
   readonly dataDir: string;
-  /** The path of the Node.js executable. */
-  readonly node: string;
+  readonly nodeJsPath: string;
   /** The path of the `trimast` command, which stays the same across upgrades. */
   readonly program: string;
   /** The exit code with which the service tells systemd not to restart it, because an operator must intervene. */
-  readonly stayDownCode: number;
+  readonly noRestartExitCode: number;
 }
 
 /** Quotes a word as systemd.syntax(7) requires: as in C, with `%` and `$` doubled. */
 const quote = (word: string): string => (/^[\w/.=@-]+$/.test(word) ? word : JSON.stringify(word).replace(/[%$]/g, "$&$&"));
 
-export function renderUnit({ dataDir, node, program, stayDownCode }: UnitOptions): string {
+export function renderUnit({ dataDir, nodeJsPath, program, noRestartExitCode }: UnitOptions): string {
   const directory = resolve(dataDir);
   // ENGINE_FLAGS are options for Node.js and V8. MACHINE_DIRECTORY is the default data directory, so it needs no flag.
-  const command = [node, ...ENGINE_FLAGS, program, "serve", ...(directory === MACHINE_DIRECTORY ? [] : ["--data-dir", directory])];
+  const command = [nodeJsPath, ...ENGINE_FLAGS, program, "serve", ...(directory === MACHINE_DIRECTORY ? [] : ["--data-dir", directory])];
   const environment = Object.entries(MASTER_ENVIRONMENT).map(([name, value]) => `${name}=${value}`);
   return `${unitHeader(dataDir)}
 # For changes of your own: systemctl edit trimast
@@ -59,7 +58,7 @@ ExecStart=${command.map(quote).join(" ")}
 Environment=${environment.join(" ")}
 Restart=always
 RestartSec=1
-RestartPreventExitStatus=${stayDownCode}
+RestartPreventExitStatus=${noRestartExitCode}
 # Containers outlive a restart.
 KillMode=process
 # Pods are killed before the master and the node, and a killed child does not stop the service.

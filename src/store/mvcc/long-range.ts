@@ -10,8 +10,12 @@ import { hasRevisionFilters, isDefaultOrder, isSorted, keySpan } from "./validat
 // Reads a key range in steps, so that a large read does not block the member's event loop. Each loop charges its work to a meter, and
 // yields when the budget of one step is spent.
 //
-// The read works on the in-memory index, where each key has a numbered slot in the key table, and each write has a position in the
-// revision log. It collects the slots in the range, filters and sorts them, and only then loads the records that it returns.
+// Every write of a key creates a record in the backend. The in-memory index has three parts:
+// - `tree` has the keys in order, and gives each key's "slot", which is its row number in `table`.
+// - `table` has, for each slot, the key and the "position" of its newest record in `log`.
+// - `log` has, for each position, the record's revision and the position of the same key's previous record.
+//
+// A read collects the slots in the range, filters and sorts them, and only then loads the records that it returns.
 
 /** As in etcd, the writes of one transaction share a main revision, and are numbered by sub revisions. */
 const ALL_SUB_REVISIONS = Number.POSITIVE_INFINITY;
@@ -83,7 +87,8 @@ class RangeReader {
     if (request.countOnly) return { kind: "range", kvs: NO_KVS, more: false, count: yield* this.#count(from, to) };
 
     const limit = request.limit > 0 ? request.limit : Number.POSITIVE_INFINITY;
-    // One key beyond the limit shows whether there are more. Like etcd, this also stops early if there is a sort target but no sort order.
+    // Without a sort order or filters, the scan stops one key beyond the limit, which shows whether there are more.
+    // If such a request still has a sort target, only the scanned keys are sorted, as in etcd.
     const canStopEarly = isDefaultOrder(request) && !hasRevisionFilters(request);
     const slotsMax = canStopEarly ? limit + 1 : Number.POSITIVE_INFINITY;
     let slots: number[] = [];
@@ -170,8 +175,8 @@ class RangeReader {
   }
 
   /**
-   * True for a read of a past revision. It must load records to get their revisions, because the index holds only the
-   * newest ones.
+   * True for a read of a past revision. The index has the version and create revision only of each key's newest record, so such a read
+   * must load records to filter or sort by them.
    */
   get #isHistorical(): boolean {
     return this.#revision < this.#store.readRevision;

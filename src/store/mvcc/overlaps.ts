@@ -25,6 +25,7 @@ interface Delete {
 
 type Write = Put | Delete;
 
+/** In the branch [put, txn, delete], the delete gets the place -1, all writes of the txn get 1, and the put gets 3. */
 const CHECK_ORDER = {
   delete: -1,
   nestedTxn: (opIndex: number): number => opIndex,
@@ -83,6 +84,10 @@ function byKey(a: Write, b: Write): number {
   return Number(a.kind === "put") - Number(b.kind === "put");
 }
 
+/**
+ * Sweeps over the keys in ascending order. A put conflicts with a delete that covers its key and that etcd checks before it. It is enough
+ * to test the covering delete that is checked first, so the deletes whose ranges have begun are kept in a heap by `checkOrder`.
+ */
 function hasConflict(writesByKey: readonly Write[]): boolean {
   const startedDeletes = new Heap<Delete>((a, b) => a.checkOrder < b.checkOrder);
   let previousPut: Put | undefined;
@@ -92,6 +97,7 @@ function hasConflict(writesByKey: readonly Write[]): boolean {
       continue;
     }
 
+    // Two puts of one key with the same `checkOrder` are in opposite branches of a nested transaction, which is allowed.
     const isDuplicatePut = previousPut?.key === write.key && previousPut.checkOrder !== write.checkOrder;
     if (isDuplicatePut) return true;
     previousPut = write;

@@ -5,6 +5,7 @@ import type { SalvagedWal, WalRun, WalStart } from "./types.js";
 
 // Groups the intact batches of a corrupt write-ahead log into runs. Batches form a chain across the segment files: each has a sequence
 // number and the checksum of its predecessor. Damage breaks that chain, and each unbroken piece becomes one run of Raft entries.
+// For example, if batch 4 of the batches 1 to 9 is damaged, one run has the entries of the batches 1 to 3, and another those of 5 to 9.
 
 /** The index and term of a log entry. */
 type EntryId = WalStart;
@@ -80,7 +81,8 @@ export class RunCollector {
     if (this.#current === undefined) return;
     const { replay, precedingEntry } = this.#current;
     const entries = replay.all();
-    // A later batch may have overwritten the entry that the segment header records as the preceding one.
+    // Raft may overwrite the end of its log. If the segment header records entry 20 as the last one, but the run begins at entry 18,
+    // then entry 20 does not precede the run.
     const [firstEntry] = entries;
     const stillPrecedesRun = precedingEntry !== undefined && (firstEntry === undefined || firstEntry.index === precedingEntry.index + 1);
     this.#finished.push({ before: stillPrecedesRun ? precedingEntry : undefined, entries, hardState: replay.hardState });

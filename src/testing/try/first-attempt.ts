@@ -7,7 +7,7 @@ import type { Testbed } from "./testbed.js";
 import type { PlanResult } from "./types.js";
 
 // `trimast try` tests a controller once for each plan of faults. A plan that fails is replayed to confirm the failure, but only its
-// first attempt saves files for the user.
+// first attempt saves files for the user. Each attempt has its own `Testbed`: a cluster, the controller's processes and a log.
 
 export type NumberedPlan = Pick<PlanResult, "number" | "plan">;
 export type Failure = { readonly finding: Finding; readonly step: number };

@@ -86,11 +86,13 @@ export async function* readPages(
     from = pageEnd;
     revision = page.revision;
     if (isTruncated) {
+      // Continue only to the end of the last item's resource, with a page size that suits its objects.
       const resourcePrefix = resourceOf(lastItem.key);
       size.adaptTo(page.items.filter(({ key }) => key.startsWith(resourcePrefix)));
       const resourceEndsWithinSpan = resourcePrefix !== "" && prefixRangeEnd(resourcePrefix) < span.to;
       to = resourceEndsWithinSpan ? prefixRangeEnd(resourcePrefix) : span.to;
     } else {
+      // That resource is finished. Continue with the rest of the span.
       size.reset();
       to = span.to;
     }

@@ -17,7 +17,8 @@ const NOTIFY_INTERVAL_MS = 1_000;
  * recovery, which makes them stop. The addresses are listed in the recovery record, which is kept in this cluster's store.
  *
  * An operator can overrule the recovery on the old cluster, for example if it was only a test. The old masters then ignore it and keep
- * serving, also on the virtual IP of the API. So before this cluster takes that address, it tries to contact each old master once.
+ * serving, also on the API's virtual IP, which both clusters are configured to use. So this class also decides whether this cluster may
+ * take that address. It may not until each old master has been tried once, nor while one of them keeps serving.
  */
 export class OldMasterNotifier {
   readonly #context: MasterStartContext;
@@ -27,8 +28,8 @@ export class OldMasterNotifier {
   /** Addresses with a request in flight. They are skipped, so that an unresponsive one does not delay the others. */
   readonly #inFlightUrls = new Set<string>();
   /**
-   * The old masters for which that first attempt has not finished. Those that are discovered later are not added, because this cluster
-   * would then have to give up the virtual IP again.
+   * The old masters for which the first attempt at contact has not finished yet. The set is filled only once: adding an old master that
+   * is discovered later would make this cluster give up a virtual IP that it already holds.
    */
   #uncontactedUrls: Set<string> | undefined;
   /** The old masters, or undefined until the recovery record has been read. */
@@ -43,7 +44,10 @@ export class OldMasterNotifier {
     if (!peersUseClusterCa(context)) this.#oldMasters = [];
   }
 
-  /** Returns the masters of rival clusters, for `trimast status`. A rival is a predecessor or successor that serves beside this cluster. */
+  /**
+   * Returns the masters of rival clusters, for `trimast status`. A rival serves at the same time as this cluster. It is either a
+   * predecessor, which this cluster was meant to replace, or a successor, which was meant to replace this cluster.
+   */
   get rivals(): readonly RivalStatus[] {
     return [...this.#recordedRivals(), ...this.#recentlyDetectedRivals()];
   }
@@ -56,7 +60,7 @@ export class OldMasterNotifier {
 
   #recentlyDetectedRivals(): readonly RivalStatus[] {
     return this.#guard.replacementDetector.rivalClusters.recent.map(({ kind, at }) => {
-      // Members with empty data directories may have founded this cluster a second time. The status has a flag for that, not a kind.
+      // Members that lost their data have bootstrapped a second cluster with the same ID. The status lists it as a special successor.
       if (kind === "founding") return { kind: "successor", at, isSecondFounding: true };
       return { kind, at };
     });
@@ -69,7 +73,7 @@ export class OldMasterNotifier {
    */
   get mustYieldVirtualIp(): boolean {
     const areAllContacted = this.#oldMasters?.length === 0 || this.#uncontactedUrls?.size === 0;
-    // A pending decision means that this cluster may itself have been replaced, in which case this member has to stop.
+    // While the detector is still deciding whether a newer cluster has replaced this one, that cluster may hold the address.
     const mayBeReplaced = this.#guard.replacementDetector.hasPendingDecision;
     return mayBeReplaced || !areAllContacted || this.rivals.some(({ kind }) => kind === "predecessor");
   }

@@ -56,7 +56,10 @@ async function inspectOnce(location: string, options: InspectOptions): Promise<D
 const fileName = (number: number, extension: "ldb" | "log"): string => `${String(number).padStart(6, "0")}.${extension}`;
 const readRequiredFile = (path: string): Promise<Buffer> => requireFile(path, "read", () => readFile(path));
 
-/** LevelDB writes its CURRENT file before any data. If that file is lost, it would create a new database and delete the existing data. */
+/**
+ * Returns whether any table or log has contents. LevelDB writes its CURRENT file before any data, so data without that file means that
+ * the file was lost. LevelDB would then create a new database and delete the data.
+ */
 async function hasData(location: string, names: readonly string[]): Promise<boolean> {
   for (const name of names.filter((each) => /\.(ldb|log)$/.test(each))) {
     const path = join(location, name);
@@ -98,6 +101,7 @@ async function readManifest(path: string, options: InspectOptions): Promise<Mani
 function liveLogs(names: readonly string[], { logNumber }: Manifest): readonly string[] {
   const logNumbers = names.filter((name) => /^\d+\.log$/.test(name)).map((name) => Number.parseInt(name, 10));
   const numbers = [logNumber, ...logNumbers.filter((number) => number > logNumber).sort((a, b) => a - b)];
+  // The MANIFEST of a new database has the log number 0, which stands for no log.
   return numbers.filter((number) => number > 0).map((number) => fileName(number, "log"));
 }
 

@@ -19,6 +19,7 @@ const MAGIC = 0xdb4775248b80fb57n;
  */
 const TRAILER_BYTES = 5;
 const UNCOMPRESSED = 0;
+const U32_BYTES = 4;
 
 /** The position and size of a block, excluding its trailer. */
 interface BlockHandle {
@@ -74,7 +75,7 @@ const sliceBlock = (bytes: Buffer, { offset, size }: BlockHandle): Buffer => byt
 function verifyBlock(block: Buffer, path: string, handle: BlockHandle): Buffer {
   const isComplete = block.length === handle.size + TRAILER_BYTES;
   const crcOffset = handle.size + 1;
-  if (isComplete && block.readUInt32LE(crcOffset) === maskCrc(crc32c(block, 0, 0, crcOffset))) return block;
+  if (isComplete && block.readUInt32LE(crcOffset) === maskCrc(crc32c(block, /* crc */ 0, /* from */ 0, crcOffset))) return block;
   throw new BackendDamaged(`${path} at byte ${handle.offset}: block checksum does not match`);
 }
 
@@ -93,15 +94,18 @@ async function readRange(file: FileHandle, { path, bytes }: Table, { offset, siz
 }
 
 /**
- * Yields the values of a verified index or metaindex block. An entry is three lengths (shared key, rest of the key, value), the rest of
- * the key and the value. The entries are followed by u32 offsets and their u32 count.
+ * Yields the block handles that are the values of a verified index or metaindex block. The layout is:
+ *
+ *   block:  entries | restart offsets (u32 each) | number of offsets (u32) | trailer
+ *   entry:  length of shared key prefix | length of key suffix | length of value | key suffix | value
  */
 function* readBlockHandles(block: Buffer, path: string): Generator<BlockHandle> {
   const size = block.length - TRAILER_BYTES;
-  // The backend never compresses. If another program did, the backend's own checksums on its values still cover the data.
-  if (block[size] !== UNCOMPRESSED) return;
-  const offsetCount = block.readUInt32LE(size - 4);
-  const entriesEnd = size - 4 * (offsetCount + 1);
+  // Trimast never compresses blocks. If another program has, they are skipped: each stored value also has a checksum of its own.
+  const compressionType = block[size];
+  if (compressionType !== UNCOMPRESSED) return;
+  const countPosition = size - U32_BYTES;
+  const entriesEnd = countPosition - U32_BYTES * block.readUInt32LE(countPosition);
   const entries = new FieldReader(block.subarray(0, entriesEnd), path);
   while (!entries.isAtEnd) {
     // Skip the length of the prefix that this key shares with the previous key.

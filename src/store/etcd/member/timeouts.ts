@@ -23,21 +23,22 @@ export interface MemberTimeouts {
   readonly memberHealthyMs: number;
 
   /**
-   * The leader gives a client its word that a lease is renewed only if a majority has acknowledged a heartbeat that was sent at most this
-   * long ago. A deposed or paused leader can thus renew leases for this long at most. A new leader extends every lease by the same amount,
-   * so that none expires earlier than its client was told.
+   * The leader confirms a lease renewal only if a majority has acknowledged a heartbeat that was sent at most this long ago. If this is
+   * 1 s, a deposed leader may confirm renewals for up to 1 s, and the new leader never learns of them. The new leader therefore adds 1 s
+   * to every lease, so that none expires earlier than its client was told.
    */
   readonly leaseWordMs: number;
   /**
-   * A lease renewal normally waits for a new round of heartbeats, but skips it if the last round is at most this old. The price is that,
-   * for this long, a deposed leader may renew a lease that was already revoked. etcd allows three heartbeat intervals.
+   * To meet the condition above, a renewal normally waits for a new round of heartbeats. It skips the wait if the last round is no older
+   * than this shorter time. During this time, a deposed leader may thus renew a lease that the new leader has already revoked. In etcd,
+   * that window is three heartbeat intervals.
    */
   readonly leaseFreshMs: number;
 
   /** The revocation of an expired lease is proposed again if it has not been applied after this long. etcd uses 3 s. */
   readonly leaseRetryMs: number;
   /**
-   * A member considers itself sick if it has not heard from a leader, or has lagged behind the leader, for this long. If only the
+   * A member considers itself unhealthy if it has not heard from a leader, or has lagged behind the leader, for this long. If only the
    * leader had failed, the other members would normally have elected a new one by then.
    */
   readonly sickMs: number;

@@ -53,22 +53,23 @@ function listPossibleCauses({ deniedRequests, processes }: Testbed, finding: Fin
 
 /** Handles a finding that has outlasted its timeout. This returns only if the controller gets more time to recover. */
 export function endRunOrKeepWaiting(run: RunState, timedOutFinding: Finding): void {
-  // The controller may just be waiting for a lock that its killed process holds. Expiring that lease restarts the recovery timeout.
+  // After a kill, the restarted controller may be waiting for a lock that is still attached to an etcd lease of its previous process
+  // (an orphan). Expire those leases, which also restarts the recovery timeout.
   if (run.replica.etcdLeases.hasOrphans) {
     void run.replica.etcdLeases.expireOrphans();
     return;
   }
 
   const finding = excuseExpiredKeys(run, timedOutFinding);
-  // An extra leased key suggests that a lock has two holders, so it gets no extra time.
+  // A leased key that the runs without faults did not have suggests that a lock has two holders. That fails the run at once.
   if (finding.differences.some(isExtraLeasedKey)) endRun(run, finding);
   const keepsWaiting = run.extendedWait.startOrContinue(finding);
   if (!keepsWaiting) endRun(run, finding);
 }
 
 /**
- * A run revokes etcd leases to simulate their expiry. If the controller never renews such a lease, it may mean the keys to expire, so
- * their absence is removed from the finding. If nothing else was wrong, this ends the run as inconclusive.
+ * A run revokes etcd leases to simulate their expiry, which deletes their keys. A controller that never renews a lease probably wants
+ * its keys to expire, so those missing keys are removed from the finding. If nothing else was wrong, the run ends as inconclusive.
  */
 function excuseExpiredKeys(run: RunState, finding: Finding): Finding {
   const { unrenewedKeyGroups } = run.replica.etcdLeases;

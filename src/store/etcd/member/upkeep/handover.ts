@@ -73,7 +73,10 @@ export class LeaderTransferMonitor {
     return latencyMs > this.#member.parts.config.electionMs / 2;
   }
 
-  /** A member applies only what is on its own disk. Entries that are committed beyond that were therefore persisted by the others. */
+  /**
+   * This leader applies an entry only once its own disk has it. If the commit index is 12 while the stalled leader has applied 10, the
+   * followers must have formed a majority for 11 and 12, so their disks work.
+   */
   #areOtherDisksWorking(): boolean {
     return this.#member.raft.status().commit > this.#member.state.appliedIndex;
   }
@@ -92,8 +95,8 @@ export class LeaderTransferMonitor {
     this.#isSearchingHealthyDisk = true;
     let hasTransferred = false;
     const considerVoter = async (id: MemberId): Promise<void> => {
-      // This call doubles as a disk check, because a voter with a slow disk rejects it as "unhealthy". Other errors do not disqualify
-      // the voter: early Trimast versions do not know the call.
+      // Ask the voter for its round-trip time to a majority. The time is not needed here, but a voter with a slow disk rejects the call
+      // as "unhealthy". Other errors do not disqualify the voter, because early Trimast versions do not know the call.
       const response = await member.peers.call(id, { kind: CallKind.MAJORITY_ROUND_TRIP });
       if (response === "unreachable" || response.error === ETCD_ERRORS.unhealthy.text) return;
 

@@ -4,6 +4,8 @@ import { REWATCH_FAST_ATTEMPTS, REWATCH_PAUSE_MS, REWATCH_SLOW_PAUSE_MS, WATCH_S
 
 /** The watch ID of responses that belong to no particular watcher. */
 const NO_WATCHER = -1n;
+/** In a create request, this watch ID lets the server choose one. */
+const AUTO_WATCH_ID = 0n;
 const DUPLICATE_ID = "mvcc: duplicate watch ID provided on the WatchStream";
 
 export interface ResumingWatchOptions {
@@ -128,7 +130,7 @@ export class ResumingWatch implements WatchStream {
    * notifications, so that an idle watcher's `nextRevision` advances and has not been compacted when the watcher must resume.
    */
   #sendCreateRequest({ request, nextRevision }: Watcher): void {
-    this.#stream?.create({ ...request, watchId: 0n, startRevision: nextRevision, progressNotify: true });
+    this.#stream?.create({ ...request, watchId: AUTO_WATCH_ID, startRevision: nextRevision, progressNotify: true });
   }
 
   #onStreamClosed(error: Parameters<WatchSink["closed"]>[0]): void {
