@@ -25,7 +25,8 @@ import { DirectoryNotEmpty, fingerprintWal, moveBackToStaging, moveOutOfStaging,
  *   (caller)  put the persistent volumes, the PKI and the settings (cluster.json) into place
  *   finish    remove the marker
  *
- * No member starts while the marker exists. A retry or a rollback deletes a member's data only if its WAL still matches the fingerprint.
+ * No member starts while the marker exists, except with versions before 0.4.0, which ignore it. Such a member may have accepted new
+ * writes, so a retry or a rollback deletes a member's data only if its WAL still matches the fingerprint in the marker's `logs`.
  */
 export class RestoreTransaction {
   readonly #root: string;

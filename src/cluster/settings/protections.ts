@@ -5,6 +5,8 @@ import type { ClusterSpec, MasterSpec, ServingSettings } from "./spec.js";
 // A protection is a security setting, such as TLS, encryption at rest or the audit log. A restart or restore with other
 // settings could drop one by accident, so this module compares the previous settings with the next ones, and refuses or
 // reports each weakening. A `ClusterSpec` holds all settings of a cluster, and its `masters` are the control-plane processes.
+//
+// The end of the file merges the protections of one spec into another.
 
 interface Protection {
   /** Returns true if `next` is less secure than `previous`. */
@@ -137,11 +139,12 @@ const ALLOW_LISTS = ["allowedUsers", "allowedHosts", "allowedOrigins"] as const;
 type AllowListKey = (typeof ALLOW_LISTS)[number];
 
 /**
- * Merges the security settings that a master was running with into the cluster's stored settings. The result is at
- * least as strict as the stored settings, and keeps their ports.
+ * A master may be started with flags (`running`) that are stricter than the cluster's `stored` settings. This adds those protections to
+ * the stored settings, so that a later startup without the flags is detected as a weakening. All else, such as ports, stays as stored.
  */
 export function mergeSecuritySettings(running: ClusterSpec, stored: ClusterSpec): ClusterSpec {
-  const listsToNarrow = ALLOW_LISTS.filter((key) => weakenedIfAllowListGrows(key)(running, stored));
+  const isStoredListWider = (key: AllowListKey): boolean => weakenedIfAllowListGrows(key)(running, stored);
+  const listsToNarrow = ALLOW_LISTS.filter(isStoredListWider);
   const needsClientTls = isClientTlsRemoved(running, stored);
   const masters = stored.masters.map((master) => {
     const runningMaster = running.masters.find(({ name }) => name === master.name);

@@ -9,7 +9,8 @@ import type { EndedWatch, Watch } from "./watch.js";
 //   4, 5  It starts at a later revision, or requested none.
 //   6     It was opened by different client software, according to the request headers.
 //
-// The even rank applies if the old watch had already ended when the new one was opened, and the odd rank if it was still open.
+// In each pair, the first rank applies if the old watch's end was recorded before the new one was opened. The second applies if the end
+// was recorded afterwards, which happens when a server is slow to notice that a client has gone.
 const EXACT_REVISION_RANK = 0;
 const EARLIER_REVISION_RANK = 2;
 const LATER_REVISION_RANK = 4;

@@ -4,6 +4,9 @@ import { SCOPES_PER_USER_MAX } from "./limits.js";
 import { covers, isSingleKey, overlaps } from "./scope.js";
 import type { EndedWatch, WatchOpening } from "./watch.js";
 
+// Part of the check that clients resume their watches correctly after a fault. The check pairs each ended watch with its successor, the
+// new watch that resumes it. It tracks reads too, because a client may catch up by reading the watched keys again.
+
 /** Groups one user's watches by their scope (key range and selectors), because a watch is resumed by one with the same scope. */
 export class UserGroups {
   readonly #byScope = new Map<string, WatchGroup>();
@@ -65,7 +68,10 @@ export class UserGroups {
   }
 }
 
-/** A replacement has overlapping keys, was opened after the watch ended, and is not known to resume another watch. */
+/**
+ * Returns whether the group has a watch that may have replaced the ended one. Such a watch has overlapping keys, was opened after the
+ * end, and is unpaired: it is not known to be the successor of any watch.
+ */
 function mayHoldReplacement({ firstOpening, lastUnpairedOpeningMs }: WatchGroup, { opening, end }: EndedWatch): boolean {
   if (firstOpening.scope === undefined || opening.scope === undefined) return false;
   return lastUnpairedOpeningMs >= end.earliestReopenMs && overlaps(firstOpening.scope, opening.scope);

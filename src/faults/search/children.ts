@@ -16,6 +16,7 @@ interface ObjectBody {
   readonly data?: Readonly<Record<string, string>>;
 }
 
+/** A key that was written through the etcd API is not a Kubernetes object, so its body is empty. */
 export const parseBody = (item: Item): ObjectBody => (isPlainKey(item) ? {} : (parseItem(item) as ObjectBody));
 
 export const hasOwner = (item: Item | undefined): boolean => item !== undefined && parseBody(item).metadata?.ownerReferences !== undefined;

@@ -105,6 +105,7 @@ export function learnRelations(runs: readonly Run[], isIgnored: (difference: Dif
   const snapshotsAfter = (step: number): readonly Snapshot[] => runs.flatMap((run) => run[step]?.snapshot ?? []);
   const randomFieldsByStep = firstRun.map((_, step) => findRandomFields(snapshotsAfter(step)));
 
+  // The user can exclude fields from the comparison. `isIgnored` takes a difference, so the field is passed as one with empty values.
   const isCompared = (field: FieldRef): boolean => !isIgnored({ ...field, expected: "", actual: "" });
   return {
     equal: randomFieldsByStep.map((fields) => groupEqualFields(fields.filter(isCompared))),
@@ -122,7 +123,10 @@ function groupEqualFields(fields: readonly FieldWithValues[]): readonly FieldGro
   return [...groups.values()].filter((group) => group.length > 1);
 }
 
-/** Values from the controller's startup, such as its webhook's certificate, may be generated again when a fault restarts it. */
+/**
+ * Leaves out the values that the controller generates at startup, such as its webhook's certificate. They need not stay constant,
+ * because a fault may restart the controller.
+ */
 function findGeneratedAfterStartup(randomFieldsByStep: readonly (readonly FieldWithValues[])[]): readonly FieldRef[] {
   const startupValues = new Set(randomFieldsByStep[STARTUP_STEP]?.map(({ values }) => values.join()));
   const laterFields = randomFieldsByStep.flat().filter(({ values }) => !startupValues.has(values.join()));

@@ -6,6 +6,9 @@ import type { ResourceClient, WriteOptions } from "./resource-client.js";
 // Compile-time types for the client's create and update calls. They use two looser forms of an API type `T`:
 // - `Input<T>` makes every field optional. Programs use it to declare the objects that they build.
 // - `Sendable<T>` is wider still. It is everything that the API accepts, such as `null` for any field, or a number for a quantity.
+//
+// The remaining types make a misspelled or mistyped field in an argument a compile error. For example, `CheckedAgainst` maps
+// `{ replicaz: number }` to `{ replicaz: never }`, and an argument must have both its own type and the mapped one.
 
 /**
  * An object as programs write it. Any field may be absent, because the server applies defaults. An enumeration may be
@@ -71,6 +74,8 @@ type PartlyTyped<O, T> = O & NoInfer<CheckedAgainst<O, Sendable<T>>>;
  *
  * In `Parameters<typeof pods.update>` or in a mock of the method, there is no argument, so `O` falls back to `Named`. The parameter is
  * then an `Input<T>`, so that such code need not handle `null` or numeric quantities.
+ *
+ * `O extends unknown` is always true. It makes the compiler check each member of a union separately.
  */
 type UpdateArgument<O extends Named, T> = O &
   NoInfer<O extends unknown ? (IsOnlyNamed<O> extends true ? NamedObject<T> : CheckedAgainst<O, Sendable<T>>) : never>;

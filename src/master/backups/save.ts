@@ -11,7 +11,7 @@ import { type SnapshotChunks, type WriteBackupOptions, writeBackup } from "./wri
 export interface SaveBackupOptions {
   /** The data directory that contains cluster.json, not the store member's subdirectory. */
   readonly dataDir: string;
-  /** The master's name. Calls with the same name must not overlap. */
+  /** The name of the master (control-plane process) that saves the backup. Calls with the same name must not overlap. */
   readonly name: string;
   readonly reason: BackupReason;
   readonly chunks: SnapshotChunks;

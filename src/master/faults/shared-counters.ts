@@ -6,7 +6,7 @@ import type { FaultCounters, SharedCountersLocation } from "../../faults/injecto
 
 /** The fault let a matching write pass, because it is set to trigger only after a number of writes. */
 const SKIPPED_WRITE_MARKER = 0;
-/** The fault hit watches that were already open. All such markers together count as one hit. */
+/** The fault hit the watches that were open when it was injected. Each master may write this, but it counts as one hit in total. */
 const OPEN_WATCHES_MARKER = 1;
 /** A master claims a hit by writing this value plus its index among the masters. */
 const FIRST_MASTER_MARKER = 2;
@@ -19,6 +19,9 @@ const COUNTED_HITS_MAX = 10_000_000;
 /**
  * A file to which each master appends one byte per event. The kernel orders the appends, so all masters agree on which hits are within
  * the fault's limit. That needs neither a quorum nor a lock that a paused master could hold.
+ *
+ * For example, with a limit of one hit, m1 and m2 append their markers at the same time and read the file back. Both see that m2's marker
+ * came first, so only m2 injects the fault.
  */
 class FileCounters implements FaultCounters {
   readonly isShared = true;

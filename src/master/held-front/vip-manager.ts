@@ -92,7 +92,8 @@ export class VipManager {
     this.#timer?.cancel();
     await this.#currentStep;
     const wasHeld = this.#heldAddress !== undefined;
-    // `planStep` waits for a while after each store request. Forget the last request, so that the final step releases the lease now.
+    // A stopped master is not eligible for the lease, so one more step releases it. `planStep` pauses after each store request, so the
+    // time of the last request is reset to skip that pause.
     this.#leaseState = { ...this.#leaseState, lastRequestMs: INITIAL_LEASE_STATE.lastRequestMs };
     await this.#step().catch((error: Error) => this.#recordFailure(error));
     this.#interfaceAddress.close();
@@ -167,8 +168,8 @@ export class VipManager {
     const { modRevision } = this.#leaseState;
     const step = planStep(this.#leaseState, view, timing);
 
-    const hasVipExpired = this.#heldAddress === undefined || timing.nowMs >= this.#heldAddress.untilMs;
-    if (step === "removeVip" || step === "releaseLease" || hasVipExpired) await this.#removeVip();
+    const isVipAbsentOrExpired = this.#heldAddress === undefined || timing.nowMs >= this.#heldAddress.untilMs;
+    if (step === "removeVip" || step === "releaseLease" || isVipAbsentOrExpired) await this.#removeVip();
 
     if (step === "releaseLease") {
       await this.#requestStore((context) => deleteLease(store, context, modRevision));
@@ -177,6 +178,7 @@ export class VipManager {
       const holdsLease = await this.#requestStore((context) => writeLease(store, context, lease));
       if (holdsLease) await this.#addOrExtendVip(timing.nowMs);
     } else if (step === "confirmLeadership") {
+      // Under the NOSPACE alarm, this takes the place of a lease renewal.
       const isStillLeader = await this.#requestStore((context) => this.#confirmLeadership(context, view));
       if (isStillLeader) await this.#addOrExtendVip(timing.nowMs);
     }

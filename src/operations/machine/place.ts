@@ -99,6 +99,7 @@ export async function runPreflightChecks(dataDir: string, setup: MachineSetup, u
       throw new OperationError("wrongMachineState", `${dataDir} contains a cluster created by trimast up or trimast master`, {
         fix: "use another --data-dir",
       });
+    // The directory holds no cluster yet, so no master's subdirectory is expected in it.
     throwIfUnrelatedFiles(dataDir, { masters: [] });
   }
   throwIfDiskFull(dataDir);

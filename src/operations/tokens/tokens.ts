@@ -39,7 +39,7 @@ export async function createJoinCommand(
   const defaultTtlMs = role === "master" ? MASTER_TOKEN_TTL_MS : WORKER_TOKEN_TTL_MS;
   const expiration = new Date(Date.now() + (ttlMs ?? defaultTtlMs)).toISOString();
   const bearer = await createBootstrapToken(clientOptions, { expiration, [TOKEN_KEYS.role]: role });
-  // A join token has the form BOOTSTRAP_TOKEN:CA_HASH. A token for joining as a master (control-plane machine) has a third part,
+  // A join token has the form BOOTSTRAP_TOKEN:CA_HASH. A token for adding a master (control-plane process) has a third part,
   // an HMAC that proves that it was created on a master.
   const proof = role === "master" ? [computeMasterProof(dataDir, { bearer, expiration })] : [];
   const token = [bearer, computeCaPin(clientOptions.ca ?? ""), ...proof].join(":");

@@ -53,6 +53,7 @@ export interface StoppedMember {
 }
 
 const WAL_DIRECTORY = "wal";
+const UNKNOWN_MEMBER_ID = memberId(0n);
 type LoadedState = NonNullable<MemberScan["state"]>;
 
 /**
@@ -84,7 +85,7 @@ async function inspect(memberDir: MemberDirectory, copies: BackendCopies): Promi
 
   // Handle a missing directory first, because `createNodeDisk` would create it.
   if (statSync(directory, { throwIfNoEntry: false }) === undefined) {
-    const id = configuredIds(memberDir)?.id ?? memberId(0n);
+    const id = configuredIds(memberDir)?.id ?? UNKNOWN_MEMBER_ID;
     return { name, findings: [noDataFinding(toAdviceTarget(memberDir, id))] };
   }
 
@@ -142,30 +143,32 @@ async function resolveIds(memberDir: MemberDirectory, disk: Disk): Promise<Ids |
   const { configured } = memberDir;
   // Only a member that joined later or was restored has an identity file. Its IDs cannot be derived from the configuration.
   const hasIdentityFile = (await disk.readFile(IDENTITY_FILE)) !== undefined;
-  const derivedIds = hasIdentityFile ? undefined : configuredIds(memberDir);
+  const idsFromConfig = hasIdentityFile ? undefined : configuredIds(memberDir);
 
   // An initial member of a single-machine cluster always uses the IDs from the configuration.
   const isSingleMachine = configured !== undefined && !hasRemoteMasters(configured.cluster, configured.master);
-  if (isSingleMachine && !hasIdentityFile) return derivedIds;
+  if (isSingleMachine && !hasIdentityFile) return idsFromConfig;
 
   // Any other member prefers the IDs in its term and vote files or in its WAL.
   const storedIds = await readMemberIdentity(disk, WAL_DIRECTORY).catch((error: unknown) => {
     if (error instanceof WalCorrupt) return undefined;
     throw error;
   });
-  return storedIds === undefined ? derivedIds : { id: memberId(storedIds.memberId), clusterId: clusterId(storedIds.clusterId) };
+  return storedIds === undefined ? idsFromConfig : { id: memberId(storedIds.memberId), clusterId: clusterId(storedIds.clusterId) };
 }
 
+/** Runs startup's scan of the WAL and the backend, but on the read-only disk and on a copy of the backend. */
 function readMemberDirectory(
   memberDir: MemberDirectory,
   from: { readonly disk: Disk; readonly ids: Ids; readonly copies: BackendCopies },
 ): Promise<MemberScan> {
   const { disk, ids, copies } = from;
-  const expectedIds = configuredIds(memberDir);
+  const idsFromConfig = configuredIds(memberDir);
   const initialMembers = memberDir.configured === undefined ? [] : bootstrapMembers(memberDir.configured.cluster);
-  const isBootstrapMember = expectedIds?.id === ids.id && expectedIds.clusterId === ids.clusterId;
+  // A member that joined later or was restored has other IDs, and its log does not start from the configured member list.
+  const isBootstrapMember = idsFromConfig?.id === ids.id && idsFromConfig.clusterId === ids.clusterId;
   // Seeds are the peers that a member contacts before its log tells it the membership.
-  const seeds = initialMembers.filter((m) => m.id !== expectedIds?.id);
+  const seeds = initialMembers.filter((m) => m.id !== idsFromConfig?.id);
   const store = memberDir.configured?.cluster.store ?? DEFAULT_STORE;
   return scanMemberStorage(
     {

@@ -78,7 +78,8 @@ export function chooseInspection(current: Current, lastShutdown: ShutdownKind): 
 
 function requiredContents(current: Current): InspectOptions["mustContain"] {
   if (current.used) return "checkpoint";
-  // A backend is only ever raised to this format while its database is open, so the database must exist.
+  // A new backend starts with `FORMAT.packs`, and may have crashed before it created its database. The later format is recorded only while
+  // the database is open, so it proves that a database existed.
   if (current.format >= FORMAT.locksOutOlderReleases) return "database";
   return "nothing";
 }

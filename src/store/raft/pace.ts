@@ -65,6 +65,7 @@ export class Pace {
       this.#windowBytes = Math.max(bytesMin, Math.min(this.#windowBytes, bytesInFlight) / 2);
       this.#shrunkAt = now;
     } else if (isWindowHalfFull) {
+      // A mostly unused window does not grow, because fast acknowledgements then do not show that the link can carry more.
       this.#windowBytes = Math.min(bytesMax, this.#windowBytes + bytes / 2);
     }
   }
@@ -72,7 +73,7 @@ export class Pace {
   #updateBaseline(delay: number, bytesInFlight: number): void {
     const { bytesMin, queueingMax } = this.#limits;
     // A long delay without a queue means that the link itself has become slower. The baseline must then rise, or the link would count
-    // as congested forever. It is set so that this delay lies in the middle of the tolerated range.
+    // as congested forever. For example, with a `queueingMax` of 100, a delay of 300 sets it to 250, so delays up to 350 are tolerated.
     const isUnqueued = bytesInFlight <= bytesMin * UNQUEUED_FACTOR;
     const hasLinkSlowed = isUnqueued && delay > this.#baselineDelay + queueingMax;
     this.#baselineDelay = hasLinkSlowed ? delay - queueingMax / 2 : Math.min(this.#baselineDelay, delay);

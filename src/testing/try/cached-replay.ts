@@ -36,6 +36,7 @@ export async function runWithCachedBaseline(
     const { result } = await runFirstAttempt({ config, baseline, invariants }, { number: 1, plan: file.plan }, options, {
       isReportable: isRecordedFinding,
     });
+    // Only the recorded failure is reportable, so both verdicts refer to it. "accepted" means that the user's `--accept` file lists it.
     const hasFailedAsRecorded = result.verdict === "failed" || result.verdict === "accepted";
     if (!hasPassedInTime(result) && !hasFailedAsRecorded) return undefined;
     if (result.files !== undefined) writeFileSync(result.files.plan, serializePlanFile({ ...file, scenario: config.scenario }));

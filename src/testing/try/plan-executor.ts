@@ -22,7 +22,13 @@ import { FIRST_REPLICA_USER, SECOND_REPLICA_USER } from "./users.js";
 // run. A plan is a list of actions, each scheduled before or after a step. Some actions act directly, for example by killing the
 // controller. Most pass a fault to the injector, which intercepts the controller's requests and counts those that the fault hits.
 //
-// The controller has a limited time to recover, which `recordDisruption` restarts.
+// After a disruption, such as a kill, the controller has a limited time to recover. `testbed.recordDisruption` starts that time anew.
+// The testbed holds what belongs to the run: the cluster, the injector, the child processes and the recorded requests.
+//
+// A fault that lasts for a while ends in one of these ways:
+// - A timed fault ends `fault.forMs` after it was injected. If its timer is deferred, that time counts from the start of the next step.
+// - A timed fault with `action.lastsMs` ends that long after its first hit.
+// - An open-ended fault is ended by a later action: "hold" (silence a watch) by "release", "stop" by "start", "cordon" by "uncordon".
 
 type SetFaultAction = ActionTiming & Extract<Action, { readonly do: "set" }>;
 
@@ -142,7 +148,7 @@ export class PlanExecutor {
     return readFaults.reduce((sum, { hits }) => sum + hits, 0);
   }
 
-  /** A plan grants a grace period if even a correct client backs off after its fault, as after an outage of the server. */
+  /** Returns whether even a correct client backs off after the plan's fault, as after a server outage. Such plans have a grace period. */
   get #causesBackoff(): boolean {
     return this.#plan?.graceMs !== undefined;
   }
@@ -159,8 +165,8 @@ export class PlanExecutor {
   }
 
   /**
-   * Ends the timed faults when the controller exits. Otherwise it would crash-loop until the server is back, which tests
-   * nothing new and exhausts the restart limit.
+   * If the controller exits during a fault such as a server outage, this ends the fault early. Otherwise the controller would crash-loop
+   * until the server is back, which tests nothing new and exhausts the restart limit.
    */
   onControllerExit(): void {
     if (!this.#causesBackoff) return;
@@ -184,8 +190,8 @@ export class PlanExecutor {
 
   /** Ends the open-ended fault ahead of schedule, for a step that cannot finish while the fault lasts. */
   async endOpenEndedFault(): Promise<void> {
-    const release = this.#plan?.actions.find((action) => ["release", "start", "uncordon"].includes(action.do));
-    if (release !== undefined) await this.#execute(release);
+    const endingAction = this.#plan?.actions.find((action) => ["release", "start", "uncordon"].includes(action.do));
+    if (endingAction !== undefined) await this.#execute(endingAction);
   }
 
   async finish(): Promise<void> {
@@ -198,7 +204,7 @@ export class PlanExecutor {
   async #execute(action: ActionTiming & Action): Promise<void> {
     switch (action.do) {
       case "set":
-        // The controller may not have started yet, but its ports must exist before a fault can block them.
+        // The ports through which the controller reaches the cluster must exist before a fault can block them, even before its startup.
         if (isConnectionFault(action)) await this.#testbed.processes.openPorts();
         if (this.#needsDeferredTimer(action)) return this.#injectFaultWithDeferredTimer(action.fault);
         return this.#injectFaultWithHandlers(action.fault, action.lastsMs);
@@ -309,6 +315,7 @@ export class PlanExecutor {
    */
   #needsDeferredTimer(action: SetFaultAction): boolean {
     const { kind, forMs } = action.fault;
+    // The user's steps are numbered from 1. Other numbers stand for the controller's startup and for the end of the run.
     const isBeforeStep = "before" in action && this.#testbed.config.scenario.steps[action.before - 1] !== undefined;
     const isDelayOrOutage = kind === "watch-late" || kind === "server-away";
     const isTimedFromFirstHit = action.lastsMs !== undefined;

@@ -64,6 +64,7 @@ export class RunProcesses {
   async startReplica(user: string): Promise<GroupProcess> {
     const { command, scenario, keys, hasMounts } = this.#config;
     const env = await this.#buildEnv(user);
+    // If the pod's volumes can be mounted at their real paths, the controller can also use an in-cluster configuration, as in a pod.
     const inClusterConfig = hasMounts ? { ca: keys.ca, server: readServerUrl(env) } : undefined;
     const container = await this.#podEmulator?.ensureContainer(user, this.#ensureRunDirectory(), inClusterConfig);
     this.containerEnv = container?.env ?? {};
@@ -108,8 +109,8 @@ export class RunProcesses {
   }
 
   /**
-   * Connects the API server to the controller's webhook. It retries until the webhook's timeout, because a controller may be idle
-   * before its port is open, and that race must not fail a step.
+   * Connects the API server to the controller's webhook. A test step begins once the controller seems idle, which may be before it has
+   * opened its webhook port. So that the step does not fail, a refused connection is retried until the webhook's timeout.
    */
   readonly dialWebhook: Dial = async (target, signal) => {
     for (; ; await sleep(POLL_MS, undefined, { signal })) {
@@ -167,6 +168,7 @@ export class RunProcesses {
    */
   async #namespacePrefix(name: string, env: NodeJS.ProcessEnv): Promise<readonly string[]> {
     if (!this.#config.scenario.isolates || this.#isSetup) return [];
+    // The second replica listens on the same ports as the first, so it needs its own namespace. All other processes share one.
     return this.#networks.enter(name === SECOND_REPLICA_USER ? "second" : "first", env);
   }
 

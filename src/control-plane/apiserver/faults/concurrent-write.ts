@@ -14,8 +14,8 @@ import { isPersisted, resourceTypeOf } from "./subjects.js";
 export const touchObject = (exchange: Exchange): Promise<void> => bumpResourceVersion(exchange.api, keyOf(targetOf(exchange)));
 
 /**
- * Like `touchObject`, but also adds an annotation. It bypasses admission, because the client whose request is waiting may itself
- * be the admission webhook. If a real writer gets there first, there is no retry, because that write has the same effect.
+ * Like `touchObject`, but also adds an annotation. It writes to the store directly and bypasses admission, because the client under test
+ * may itself be the admission webhook. If a real writer changes the object first, that provokes the same conflict, so there is no retry.
  */
 export async function injectConcurrentWrite(exchange: Exchange): Promise<void> {
   const resourceType = resourceTypeOf(exchange);
@@ -33,7 +33,10 @@ export async function injectConcurrentWrite(exchange: Exchange): Promise<void> {
   if (result.kind === "ok") await cacher.waitFor(result.revision);
 }
 
-/** The annotation's value is the object's UID, which distinguishes it from a copy that a controller made from another object. */
+/**
+ * Controllers often copy annotations from one object to another. The annotation's value is therefore the UID of the object that it was
+ * injected into, so that a copied annotation does not count.
+ */
 const hasCompetingAnnotation = ({ metadata }: KubeObject): boolean =>
   metadata.annotations?.[COMPETING_WRITER.annotation] === (metadata.uid ?? "");
 

@@ -13,9 +13,11 @@ const VERSIONS_MAX = 16;
  * Looks up the object version that an unconditional update or delete has overwritten, so that fault tests can detect a
  * client that overwrote a change it never saw. `exchange` is the request that made the write.
  *
- * In the result, `createdAt` is the revision that created the object, and `revision` is that of the overwritten version. For an
- * update, it is the last revision that changed anything other than status and metadata, which other controllers modify all
- * the time. Returns undefined if the store's history does not reach back far enough.
+ * In the result, `createdAt` is the revision that created the object, and `revision` is that of the overwritten version. Returns
+ * undefined if the store's history does not reach back far enough.
+ *
+ * For an update, changes to status and metadata do not count, because other controllers make them all the time. If the spec changed at
+ * revision 10 and only the status at 12, an update at 13 has overwritten revision 10.
  */
 export async function findOverwrittenVersion(
   exchange: Exchange,
@@ -38,7 +40,8 @@ export async function findOverwrittenVersion(
   let version = await readVersionAt(previousRevision);
   for (let count = 0; version !== undefined && count < VERSIONS_MAX; count++) {
     const revisions = { revision: version.modRevision, createdAt: version.createRevision };
-    if (exchange.info.verb !== "update" || revisions.revision === revisions.createdAt) return revisions;
+    const isFirstVersion = version.modRevision === version.createRevision;
+    if (exchange.info.verb !== "update" || isFirstVersion) return revisions;
     const previous = await readVersionAt(revisions.revision - 1);
     if (previous !== undefined && !equalJson(extractContent(previous.value), extractContent(version.value))) return revisions;
     version = previous;

@@ -24,6 +24,7 @@ export function injectReadFaults(injector: Injector, attributes: RequestAttribut
   if (kind !== undefined) throw internalError(`injected by the fault ${kind}`);
 }
 
+/** Serves a get, and records the object version that the client was `shown`, and the key and revision that the read `covers`. */
 export async function serveGet(injector: Injector, exchange: Exchange, attributes: RequestAttributes, serve: Serve): Promise<ApiResponse> {
   let clientLearnedState = true;
   try {
@@ -39,7 +40,7 @@ export async function serveGet(injector: Injector, exchange: Exchange, attribute
   }
 }
 
-/** The version in the watch cache is at least as new as the version in the response. */
+/** Approximates the version in the response by the one in the watch cache, which is at least as new. */
 function readCachedVersion(exchange: Exchange, name: string): ObjectVersion {
   const { api, info } = exchange;
   const keyPrefix = prefixOf({ row: resourceTypeOf(exchange), namespace: info.namespace });
@@ -47,6 +48,7 @@ function readCachedVersion(exchange: Exchange, name: string): ObjectVersion {
   return cached ? { name, revision: cached.revision } : { name, revision: api.cacher.revision, isGone: true };
 }
 
+/** Serves and records a list. A fault may make the list stale, or shorten its pages. */
 export async function serveList(injector: Injector, exchange: Exchange, attributes: RequestAttributes, serve: Serve): Promise<ApiResponse> {
   const limit = Number(exchange.info.query.get("limit"));
   // A list with resourceVersion=0 is served from the watch cache, without pagination.

@@ -80,7 +80,8 @@ function buildGuardFlags(
     // If true, existing data determines the member's IDs, regardless of the two IDs above.
     identityFromData: launchMode.identityFromData,
     forceNewCluster,
-    // Reject a leftover --force-new-cluster flag that an earlier startup has already applied.
+    // A --force-new-cluster flag may be left over from an earlier startup. A master inside a cluster's directory (`trimast up` or
+    // `trimast master`) rejects it, while the etcd-compatible `trimast etcd` only warns.
     rejectsRepeatedForce: enclosingClusterDir(context) !== undefined,
   };
 }

@@ -26,11 +26,15 @@ import { enclosingClusterDir, type MasterStartContext } from "./start-context.js
 //
 // - The start record, a file outside the master's data directory that is written once the master has a WAL. It lets the
 //   guard tell a wiped data directory from a new member.
-// - The siblings, which are the other masters whose data directories are in the same cluster directory.
+// - The siblings, which are the other masters in the same cluster directory. That is the directory with cluster.json, in which each
+//   master of this host has its data directory.
 // - The recovery record. When `trimast recover` replaces a lost cluster with a new one, it writes this record into the new
 //   cluster's store. Masters of the old cluster stop when they learn of the recovery.
 
-/** The start record is kept in the data directory's parent. Unless that is a cluster directory, it may belong to another program. */
+/**
+ * The start record is kept under the data directory's parent. Trimast owns that parent only if it is a cluster directory. With
+ * `trimast etcd --data-dir /var/lib/etcd`, for example, the parent is /var/lib, where no record should be created.
+ */
 const ownsParentDirectory = (context: MasterStartContext): boolean => enclosingClusterDir(context) !== undefined;
 
 /** The caller must hold the lock on the master's data directory. */
@@ -74,6 +78,7 @@ function trustsRecoveryReports(context: MasterStartContext): boolean {
 
 function findStartRecord(context: MasterStartContext): StartRecord | undefined {
   const record = readStartRecord(context.dataDir);
+  // In a directory that Trimast does not own, the file may be another program's, so it counts only if it contains a cluster ID.
   const isWrittenByTrimast = ownsParentDirectory(context) || record?.clusterId !== undefined;
   return isWrittenByTrimast ? record : undefined;
 }

@@ -33,11 +33,12 @@ export function restoreRunsFromStatus(pod: Pod, observed: Observed): Observed {
 /** Adds the runs that only the status knows to those of the runtime, and returns all of them, newest first. */
 function mergeRuns(runtimeRuns: readonly ContainerRun[], reported: readonly ContainerRun[]): readonly ContainerRun[] {
   const isKnownToRuntime = ({ id, attempt }: ContainerRun): boolean => runtimeRuns.some((run) => run.id === id || run.attempt === attempt);
-  // The newest run determines the container's state, so a restored run must not sort before one that is still alive.
+  // The run with the highest attempt number determines the container's state. If attempt 0 is running, restoring an exited attempt 3
+  // would make the container appear to have exited.
   const hidesLiveRun = ({ attempt }: ContainerRun): boolean => runtimeRuns.some((run) => run.state !== "exited" && run.attempt < attempt);
   const lostRuns = reported.filter((run) => !isKnownToRuntime(run) && !hidesLiveRun(run));
   const mergedRuns = [...runtimeRuns, ...lostRuns].sort((a, b) => b.attempt - a.attempt);
-  // A stale status may list old runs that the kubelet has since garbage-collected, so drop those.
+  // Keep a restored run only if it is among the newest two. An older one comes from a stale status, and has been garbage-collected.
   return mergedRuns.filter((run, i) => i < REPORTED_RUNS || runtimeRuns.includes(run));
 }
 

@@ -69,6 +69,7 @@ function chooseMaster({ file, members }: ClusterView): MemberView | undefined {
   const responding = members.filter((m) => m.status !== undefined && getApiUrl(file.spec, m) !== undefined);
   const healthy = responding.filter((m) => isHealthy(m.status));
   const candidates = healthy.length > 0 ? healthy : responding;
+  // Only masters on this machine have the state "running".
   return candidates.find((m) => m.state === "running") ?? candidates[0];
 }
 

@@ -4,6 +4,8 @@
 //
 // The upper 16 bits of a nonce are the directory tag. The tag is chosen at the first boot and then stays the same, so it identifies a
 // data directory and its copies. A wiped directory gets a new tag.
+//
+// `compareWithRecordedBoot` is the check of a handshake. `decideAfterRejection` decides what the rejected member does next.
 
 /** Identifies one boot of a member. The nonce distinguishes two boots with the same count, such as those of a directory and its copy. */
 export interface RecordedBoot {
@@ -69,9 +71,12 @@ export type RejectionDecision =
   | { readonly kind: "keepRunning"; readonly rule: "secondBootstrap" };
 
 /**
- * Decides whether a member must stop after a peer has rejected its handshake. The fault may be the peer's. For example, all members start
- * without their disks and bootstrap a second cluster. It has the same IDs as the first, because IDs are derived from flags. If one of
- * them returns with its original disk, the others reject it, but it has the real data and must keep running.
+ * Decides whether a member must stop after a peer has rejected its handshake. Usually it must, but the peer may be the one with the wrong
+ * data. For example:
+ * 1. m1, m2 and m3 start while their disks are not mounted, and bootstrap a second, empty cluster. It has the same IDs as the first,
+ *    because IDs are derived from flags.
+ * 2. m1 restarts with its original disk. m2 and m3 reject it, because they have recorded the boot of its empty directory.
+ * 3. m1 finds that their boots contradict its own records too. It has the real data, so it keeps running ("secondBootstrap").
  */
 export function decideAfterRejection({
   peerContinuity,
@@ -81,16 +86,18 @@ export function decideAfterRejection({
 }: HandshakeRejection): RejectionDecision {
   // A member without client writes loses nothing by stopping, so its directory is treated as wiped.
   if (hasNoClientWrites) {
-    // Each side contradicts the other's record, so it is unknown which of them has its original directory.
+    // Each side contradicts the other's record, so this member may be the one with its original directory, and may try again.
     if (peerContinuity === "contradicts") return { kind: "stop", rule: "directoryWiped", isPermanent: false };
     // The stop is permanent, because the peers may be down at the next startup and unable to reject the member.
     return { kind: "stop", rule: "directoryWiped", isPermanent: true };
   }
 
-  // If either side recognizes the other's directory, they are in the same cluster, and the peer's record can be trusted.
+  // The member has client writes, so it was not just wiped. Either its directory is an old copy, or the peer is in a second cluster.
+  // If either side recognizes the other's directory, they are in the same cluster, which leaves only the old copy.
   const isCertainlySameCluster = peerContinuity === "continues" || hasSeenThisDirectory;
   if (isCertainlySameCluster) return { kind: "stop", rule: "oldCopy", isPermanent: true };
 
+  // Without a usable record of the peer there is no proof, so the member stops but may try again.
   const isProbablySameCluster = peerContinuity === "unknown" && isPeerAMember;
   if (isProbablySameCluster) return { kind: "stop", rule: "oldCopy", isPermanent: false };
 

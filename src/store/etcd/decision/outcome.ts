@@ -78,7 +78,10 @@ export type Effect =
   | { readonly kind: "storeIdentity"; readonly ids: MemberAndClusterId }
   /** Records that --force-new-cluster has been used, so that it does not take effect again if the operator leaves it set. */
   | { readonly kind: "markForceUsed" }
-  /** Records that this member ignores the cluster that was created to replace its own (the successor), as a peer already does. */
+  /**
+   * A successor is a cluster that was created to replace this member's cluster, and normally prevents the startup. The peer `peerName`
+   * ignores this successor, for example on an operator's instruction. The effect records that this member ignores it too.
+   */
   | { readonly kind: "overruleSuccessor"; readonly successorId: string; readonly peerName: string }
   /** Logs a warning that --force-new-cluster has no effect, because the data directory is empty. */
   | { readonly kind: "warnForceHasNoEffect" }

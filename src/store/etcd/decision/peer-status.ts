@@ -5,6 +5,8 @@ import { type Ballot, decideElection, type Electorate } from "../../raft/index.j
 //
 // For example, a member must stop if its cluster has been replaced by a successor, which is a new cluster that
 // --force-new-cluster or `trimast recover` created from the old cluster's data.
+//
+// The reports also say whether members have lost data. From that, `canElect` predicts whether they could still elect a leader.
 
 export const PEER_STATUS_BYTES_MAX = 64 * 1024;
 
@@ -75,10 +77,11 @@ export const decodeNextVoters = (next: PeerStatus["nextVoters"]): Electorate["ne
 
 /**
  * Trimast extends Raft's election for members that have lost data. Only a member with a complete log casts an ordinary vote (`true`).
- * The others qualify theirs with "doubt" or "loss". The candidate with the most up-to-date log wins in either of two cases:
+ * A member votes "doubt" if it may have lost entries, and "loss" if it certainly has. The candidate with the most up-to-date log wins in
+ * either of two cases:
  * - A majority has cast ordinary votes.
- * - Every voter has voted, and fewer than a majority have voted "loss". Each committed entry was stored on a majority, so at least one
- *   voter should still have it.
+ * - Every voter has voted, and fewer than a majority have voted "loss". For example, a committed entry was stored on two of m1, m2 and
+ *   m3. If only m1 has lost data, m2 or m3 still has the entry, and would not vote for a candidate that lacks it.
  */
 const VOTE_BY_DATA_LOSS = { none: true, possible: "doubt", proven: "loss" } as const satisfies Record<DataLoss, Ballot>;
 

@@ -74,14 +74,15 @@ export async function scanDirectory(deps: GuardDeps, identity: Identity): Promis
   if (plan.kind === "refuse") return { ...usedDirectory, loss: undefined, hasUncommittedConfChange: false, mayHaveLostEntries: true };
 
   const { commit } = plan.hardState;
-  const needsSnapshot = plan.state === "snapshot";
+  // A member whose applied state is lost plans to fetch it as a snapshot.
+  const hasState = plan.state !== "snapshot";
   return {
     ...usedDirectory,
     removedMemberIds: listRemovedMemberIds(plan.entries.filter(({ index }) => index <= commit)),
     hasUncommittedConfChange: plan.entries.some(({ kind, index }) => kind === "membership" && index > commit),
     // A log that may have lost acknowledged entries gets a floor: the position that it must reach again.
     mayHaveLostEntries: plan.floor !== undefined,
-    loss: classifyLoss(!needsSnapshot, plan.floor),
+    loss: classifyLoss(hasState, plan.floor),
   };
 }
 

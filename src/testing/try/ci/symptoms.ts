@@ -35,12 +35,12 @@ function summarizeStably({ kind, text }: Finding): string {
   return kind === "check" || kind === "died" ? line : maskVarying(line);
 }
 
-/** Depending on timing, the same bug shows as a controller that is deaf to changes or as a wrong state, so both count as one kind. */
+/** Depending on timing, the same bug shows as a controller that misses changes ("deaf") or as a wrong state, so both count as one kind. */
 export const normalizeFindingKind = (kind: FindingKind): FindingKind => (kind === "deaf" ? "state" : kind);
 
 function describeDifference(kind: FindingKind, { object, path, isMissing }: Difference): string {
   if (path !== WHOLE_OBJECT) return `${object} ${path}`;
-  // The controller deleted this object too often, which says nothing about whether it exists in the end.
+  // A "deleted" finding means that the controller deleted the object too often. The object need not be missing or surplus in the end.
   if (kind === "deleted") return object;
   return `${object} ${isMissing ? "(missing)" : "(surplus)"}`;
 }

@@ -18,8 +18,8 @@ export async function waitUntil(run: RunState, isDone: () => boolean | Promise<b
 
     const finding = testbed.finding ?? executor.finding;
     if (finding !== undefined && !isIgnored(run, finding)) endRun(run, finding);
-    if (run.stepElapsedMs > computeMaxStepMs(run))
-      endRun(run, createFinding("restless", `step ${run.step} and its rest do not end by the plan's deadline`));
+    const hasFailedToBecomeIdle = run.stepElapsedMs > computeMaxStepMs(run);
+    if (hasFailedToBecomeIdle) endRun(run, createFinding("restless", `step ${run.step} and its rest do not end by the plan's deadline`));
     await superviseController(run);
 
     const isFinished = await isDone();
@@ -40,9 +40,12 @@ function isIgnored({ baseline }: RunState, { kind, differences }: Finding): bool
 function computeMaxStepMs(run: RunState): number {
   if (run.plan === undefined) return Number.POSITIVE_INFINITY;
   const faultsMs = run.plan.actions.reduce((sum, action) => sum + getFaultDurationMs(action), 0);
-  const baselineMs = run.baseline?.runs[0]?.[run.step]?.tookMs ?? 0;
+  const baselineStepMs = run.baseline?.runs[0]?.[run.step]?.tookMs ?? 0;
+  const stepAndRecoveryMs = baselineStepMs + run.recoveryTimeoutMs;
   const otherTimeoutsMs = resolveStepLimitMs(run.testbed.config.scenario) + PROCESS_START_TIMEOUT_MS + TAKEOVER_MS_MAX;
-  return otherTimeoutsMs + run.extendedWait.totalExtensionMs + DEADLINE_FACTOR * (baselineMs + run.recoveryTimeoutMs) + faultsMs;
+  // A controller that misses the recovery timeout may be given extra time, to see whether it recovers late.
+  const { totalExtensionMs } = run.extendedWait;
+  return otherTimeoutsMs + totalExtensionMs + DEADLINE_FACTOR * stepAndRecoveryMs + faultsMs;
 }
 
 /** Only an action that sets a fault can have a duration. Either the action or the fault specifies it. */

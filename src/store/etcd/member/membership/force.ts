@@ -13,8 +13,9 @@ import { beginIncarnation, type IncarnationSource } from "./new-incarnation.js";
 
 // Implements --force-new-cluster, which turns one surviving member into a single-member cluster.
 //
-// The cluster keeps its ID, so the ID cannot keep the former members out. Instead, each use of the flag begins a new incarnation of the
-// cluster, and appends it to the stored lineage. Members compare their lineages when they connect, and so recognize a former member.
+// The cluster keeps its ID, so the ID cannot keep the former members out. Instead, each use of the flag begins a new generation of the
+// cluster, called an incarnation. Each member stores the list of these, called the lineage. Members compare their lineages when they
+// connect, and recognize a former member because its lineage lacks the latest incarnation.
 
 /** This marker file is created when --force-new-cluster is applied, and removed at the first startup without the flag. */
 export const FORCED_FILE = "forced";
@@ -84,9 +85,16 @@ export async function forceNewCluster(
     beginLog: (start, initialHardState) => wal.reset(start, initialHardState),
   });
 
-  // The survivor's data now defines the cluster. It has no lost entries to fetch, and can no longer count as an outdated or wiped copy,
-  // so clear everything that was recorded in relation to the former peers.
-  await hardStateFile.update({ floor: undefined, hasPeers: false, isRetired: false, wasWiped: false, peerBoots: new Map() });
+  // The survivor's data now defines the cluster, so clear everything that was recorded in relation to the former peers.
+  await hardStateFile.update({
+    // The floor is the log position up to which lost entries had to be fetched from peers.
+    floor: undefined,
+    hasPeers: false,
+    // Members record each other's startups to detect a wiped or outdated data directory, which is then retired from use.
+    isRetired: false,
+    wasWiped: false,
+    peerBoots: new Map(),
+  });
   deps.onRule?.("forced");
   return { base, hardState, lineage };
 }

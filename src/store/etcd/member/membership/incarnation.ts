@@ -58,7 +58,8 @@ export class IncarnationTracker implements IncarnationChecker {
     if (this.#successor === undefined) return undefined;
     const { lastSeenMs, ...successor } = this.#successor;
     const sinceLastSeenMs = this.#member.nowMs() - lastSeenMs;
-    if (sinceLastSeenMs > this.#member.times.answerMs) return undefined;
+    const peerResponseTimeoutMs = this.#member.times.answerMs;
+    if (sinceLastSeenMs > peerResponseTimeoutMs) return undefined;
     return { ...successor, ageMs: successor.ageMs + sinceLastSeenMs };
   }
 
@@ -98,14 +99,16 @@ export class IncarnationTracker implements IncarnationChecker {
 
   #onNewerLineage(peer: MemberId, handshake: HandshakeLineage, newerIncarnations: Lineage): void {
     const member = this.#member;
-    // --force-new-cluster removes every member except the survivor, so any other member that the peer lists was added afterwards.
+    // The peer knows of a use of --force-new-cluster that this member does not. That removed every member except the survivor. So if the
+    // peer lists this member, and this member was not the survivor, it must have been added afterwards.
     const hasJoinedNewIncarnation = handshake.listsReceiver && !wasSurvivor(newerIncarnations, member.id);
     if (hasJoinedNewIncarnation) {
       this.#pendingLineageWrite ??= this.#copyLineage(handshake.incarnations).catch(this.#onFatalError);
       return;
     }
 
-    // A member that is still joining has not been replaced: it has no data, and the peer may simply not know about it yet.
+    // Otherwise this member was left behind in the old cluster, unless it is still joining and the peer does not know about it yet.
+    // A joining member has no data, so it is not even in its own member list.
     const isStillJoining = !this.#isListedMember(member.id);
     const [successor] = newerIncarnations;
     if (isStillJoining || successor === undefined) return;
