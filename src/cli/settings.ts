@@ -59,11 +59,8 @@ export const flagName = (key: string): string => key.replace(/[A-Z]/g, (letter) 
  * those of the configuration file.
  */
 export function readSettingFlags(flags: SettingFlags, keys = ALL_FLAGS, env = process.env): SettingsLayer {
-  const entries = keys.flatMap((key) => {
-    const value = readSettingFlag(key, flags[key], env);
-    return value === undefined ? [] : [[key, value]];
-  });
-  const layer: SettingsLayer = Object.fromEntries(entries);
+  const layer: SettingsLayer = {};
+  for (const key of keys) Object.assign(layer, readSettingFlag(key, flags[key], env));
 
   if (layer.runtime !== undefined) assertContainersSupported();
   const missing = layer.images?.find((file) => !userFileExists(file));
@@ -72,18 +69,18 @@ export function readSettingFlags(flags: SettingFlags, keys = ALL_FLAGS, env = pr
   return layer;
 }
 
-/** Returns undefined if neither the flag nor its environment variable is set. */
-function readSettingFlag(key: FlagKey, flagValue: SettingFlags[FlagKey], env: NodeJS.ProcessEnv): unknown {
+/** Returns an object with this one setting, or an empty one if neither the flag nor its environment variable is set. */
+function readSettingFlag(key: FlagKey, flagValue: SettingFlags[FlagKey], env: NodeJS.ProcessEnv): SettingsLayer {
   const name = flagName(key);
   const fallsBackToEnv = flagValue === undefined && !FLAGS_WITHOUT_ENV_VARIABLE.includes(key);
   const variable = fallsBackToEnv ? readFlagOrEnv(undefined, name, env) : undefined;
   const rawValue = flagValue ?? variable?.value;
-  if (rawValue === undefined) return undefined;
+  if (rawValue === undefined) return {};
 
   // `grpcServer` is set per master, so it is not in the table of cluster-wide settings.
   const schema = key === "grpcServer" ? oneOf(...GRPC_ADAPTERS) : CLUSTER_WIDE_SETTINGS[key].type;
   const isNestedSection = !("read" in schema);
-  if (isNestedSection) return undefined;
+  if (isNestedSection) return {};
 
   // Parse the value as if it came from a configuration file in the working directory, so that relative paths are resolved from there.
   const placeholderConfigPath = resolve(name);
@@ -92,7 +89,7 @@ function readSettingFlag(key: FlagKey, flagValue: SettingFlags[FlagKey], env: No
     throw new CliError("TE0002", `${variable?.from ?? `--${name}`} ${value.why}`, {
       fix: `leave it out, or --${name} ${SETTING_FLAG_EXAMPLES[key]}`,
     });
-  return value;
+  return { [key]: value };
 }
 
 /** Returns true for `--ports auto`, which chooses free ports. */
