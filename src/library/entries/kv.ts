@@ -82,7 +82,7 @@ export interface EmbeddedStore {
 }
 
 // Each of these readers takes an argument that may come from untyped JavaScript, and returns it with its type or throws a TypeError.
-const { bytes, callback, requireBoolean, listOf, objectOf, throwTypeError, requireString } = readers;
+const { requireBytes: bytes, callback, requireBoolean, listOf, objectOf, throwTypeError, requireString } = readers;
 /** A starting member logs a warning if it has not reached a majority of its peers after this time. */
 const WAIT_WARNING_MS = 10_000;
 /** The longest time that `checkPeersAfterReplay` waits for the member to apply its Raft log. */
@@ -282,7 +282,12 @@ const readRemoteOptions = objectOf({
     return endpoints.length > 0 ? endpoints : throwTypeError(`${path}.length`, "1 or more", 0);
   },
   tls: optional(
-    objectOf({ ca: optional(bytes), cert: optional(bytes), key: optional(bytes), insecureSkipVerify: optional(requireBoolean) }),
+    objectOf({
+      ca: optional(requireBytes),
+      cert: optional(requireBytes),
+      key: optional(requireBytes),
+      insecureSkipVerify: optional(requireBoolean),
+    }),
   ),
   user: optional(objectOf({ name: requireString, password: requireString })),
   ignoreProxy: optional(requireBoolean),
@@ -330,4 +335,4 @@ export const rangeRequest = (input: RangeInput): etcd.RangeRequest =>
 /** Builds a complete put request. By default it has no lease and does not return the previous value. */
 export const putRequest = (input: PutInput): etcd.PutRequest => etcd.putRequest(withBytes(input, "key", "value") as etcd.PutRequest);
 /** The `rangeEnd` of all keys with this prefix. */
-export const prefixEnd = (prefix: BytesInput): Bytes => etcd.prefixEnd(bytes(prefix, "prefixEnd: prefix"));
+export const prefixEnd = (prefix: BytesInput): Bytes => etcd.prefixEnd(requireBytes(prefix, "prefixEnd: prefix"));

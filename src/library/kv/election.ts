@@ -17,7 +17,7 @@ function toLeadership(session: Session, holder: Contender): Leadership {
   return {
     ...toLock(holder),
     proclaim: async (value) => {
-      const put = putRequest({ key: utf8(holder.key), value: readers.bytes(value, "proclaim: value"), lease: holder.lease.id });
+      const put = putRequest({ key: utf8(holder.key), value: readers.requireBytes(value, "proclaim: value"), lease: holder.lease.id });
       await write(session, put, { ifHeld: holder });
     },
   };
@@ -63,7 +63,7 @@ async function* leaderChanges(name: string, batches: Batches): AsyncGenerator<En
 export function createElection(session: Session, name: string): Election {
   const readLockRequest = (methodName: string, value: unknown, options: unknown) => ({
     name,
-    value: readers.bytes(value, `${methodName}: value`),
+    value: readers.requireBytes(value, `${methodName}: value`),
     ...readLockOptions(options, `${methodName}: options`),
   });
   return {

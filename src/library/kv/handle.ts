@@ -18,7 +18,7 @@ import { flattenBatches, openWatch } from "./watch.js";
 
 /** `label` names the argument in a validation error, as in "get: key". */
 const parseKeyRange = (key: unknown, prefix: boolean, label: string): KeyRange =>
-  prefix ? withPrefix(readers.bytes(key, label)) : oneKey(validate.readKey(key, label));
+  prefix ? withPrefix(readers.requireBytes(key, label)) : oneKey(validate.readKey(key, label));
 
 function keyMethods(session: Session): Pick<Kv, "get" | "list" | "put" | "delete" | "update" | "watch"> {
   const updateQueues = new UpdateQueues(session);
@@ -29,13 +29,13 @@ function keyMethods(session: Session): Pick<Kv, "get" | "list" | "put" | "delete
       return (await readRange(session, range, readOptions)).entries[0];
     },
     list: async (prefix, options) => {
-      const start = readers.bytes(prefix, "list: prefix");
+      const start = readers.requireBytes(prefix, "list: prefix");
       const readOptions = { description: `list "${toText(start)}"`, ...validate.readListOptions(options, "list: options") };
       return (await readRange(session, withPrefix(start), readOptions)).entries;
     },
     put: async (key, value, options) => {
       const { lease = NO_LEASE, ...conditions } = validate.readPutOptions(options, "put: options");
-      const put = putRequest({ key: validate.readKey(key, "put: key"), value: readers.bytes(value, "put: value"), lease });
+      const put = putRequest({ key: validate.readKey(key, "put: key"), value: readers.requireBytes(value, "put: value"), lease });
       return (await write(session, put, conditions)).header.revision;
     },
     delete: async (key, options) => {
@@ -48,7 +48,8 @@ function keyMethods(session: Session): Pick<Kv, "get" | "list" | "put" | "delete
     },
     update: async (key, change, options) => {
       readers.callback(change, "update: change");
-      const checkedChange = async (current: Entry | undefined) => readers.bytes(await change(current), "update: the result of change");
+      const checkedChange = async (current: Entry | undefined) =>
+        readers.requireBytes(await change(current), "update: the result of change");
       const keyBytes = validate.readKey(key, "update: key");
       const conditions = validate.readUpdateOptions(options, "update: options");
       return updateQueues.run(keyBytes, conditions.signal, () => update(session, keyBytes, checkedChange, conditions));

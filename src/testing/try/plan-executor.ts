@@ -11,6 +11,7 @@ import {
 import { getFaultDefinition, killsClient, LEASES } from "../../faults/table/index.js";
 import { onFirstHit } from "../cluster/inside/index.js";
 import { type ChildDamage, cordonNodes, damageChild } from "./damage.js";
+import { FaultTimers } from "./fault-timers.js";
 import { STALE_CACHE_LAG_MS, TAKEOVER_MS_MAX } from "./limits.js";
 import { LostUpdateCheck } from "./lost-update-check.js";
 import { ControllerReplica } from "./replica.js";
@@ -22,13 +23,11 @@ import { FIRST_REPLICA_USER, SECOND_REPLICA_USER } from "./users.js";
 // run. A plan is a list of actions, each scheduled before or after a step. Some actions act directly, for example by killing the
 // controller. Most pass a fault to the injector, which intercepts the controller's requests and counts those that the fault hits.
 //
-// After a disruption, such as a kill, the controller has a limited time to recover. `testbed.recordDisruption` starts that time anew.
+// After a disruption, such as a kill, the controller has a limited time to recover. `testbed.recordDisruption` restarts that time.
 // The testbed holds what belongs to the run: the cluster, the injector, the child processes and the recorded requests.
 //
-// A fault that lasts for a while ends in one of these ways:
-// - A timed fault ends `fault.forMs` after it was injected. If its timer is deferred, that time counts from the start of the next step.
-// - A timed fault with `action.lastsMs` ends that long after its first hit.
-// - An open-ended fault is ended by a later action: "hold" (silence a watch) by "release", "stop" by "start", "cordon" by "uncordon".
+// A timed fault ends after its duration. An open-ended fault is ended by a later action: "hold" (silence a watch) by "release", "stop"
+// by "start", and "cordon" by "uncordon".
 
 type SetFaultAction = ActionTiming & Extract<Action, { readonly do: "set" }>;
 
@@ -65,15 +64,12 @@ export class PlanExecutor {
   readonly #replica: ControllerReplica;
   readonly #plan: Plan | undefined;
   readonly #injectedFaults: ActiveFault[] = [];
-  /** Lists all faults that were injected with a duration, including those that have already ended. */
-  readonly #timedFaults: ActiveFault[] = [];
+  readonly #timers: FaultTimers;
   readonly #pendingTasks = new Set<Promise<unknown>>();
   readonly #silencedWatch: SilencedWatch;
   /** What stays unavailable until a later action: the controller is stopped, or the nodes are cordoned. */
   #keptUnavailable: "controller" | "nodes" | undefined;
   #lostUpdateCheck: LostUpdateCheck | undefined;
-  /** A fault that is already active, but whose duration is counted only from the start of the next test step. */
-  #deferredTimer: { readonly activeFault: ActiveFault; readonly forMs: number } | undefined;
   /** True once the plan has acted directly, for example by killing the controller, rather than through a request. */
   #hasActedDirectly = false;
   /** This is set while the second replica has yet to become the leader. */
@@ -83,6 +79,9 @@ export class PlanExecutor {
     this.#testbed = testbed;
     this.#replica = replica;
     this.#plan = plan;
+    // A plan has a grace period if even a correct controller backs off after its fault.
+    const causesBackoff = plan?.graceMs !== undefined;
+    this.#timers = new FaultTimers({ testbed, causesBackoff, trackTask: (work) => this.#trackTask(work) });
     this.#silencedWatch = new SilencedWatch(testbed, (fault) => this.#injectFault(fault));
     this.allowsControllerExit = plan?.excusesExit === true;
     testbed.processes.hasConnectionFaults = plan?.actions.some(isConnectionFault) === true;
@@ -115,18 +114,13 @@ export class PlanExecutor {
       this.#lostUpdateCheck?.isPending === true ||
       this.#takeoverDeadlineMs !== undefined ||
       this.#silencedWatch.isSecondFaultPending ||
-      this.#hasRunningTimer
+      this.#timers.isInjectorCountingDown
     );
   }
 
   /** Returns whether a fault with a duration is active, even if its timer has not started yet. */
   get hasTimedFault(): boolean {
-    return this.#deferredTimer !== undefined || this.#hasRunningTimer;
-  }
-
-  /** Returns whether the injector is counting down the duration of any fault. */
-  get #hasRunningTimer(): boolean {
-    return this.#testbed.injector.faults().some(({ leftMs }) => leftMs !== undefined);
+    return this.#timers.isWaitingForStep || this.#timers.isInjectorCountingDown;
   }
 
   /** Returns the progress of a plan that kills the store's Raft leader. While it is under way, a step may lose its connection too. */
@@ -148,11 +142,6 @@ export class PlanExecutor {
     return readFaults.reduce((sum, { hits }) => sum + hits, 0);
   }
 
-  /** Returns whether even a correct client backs off after the plan's fault, as after a server outage. Such plans have a grace period. */
-  get #causesBackoff(): boolean {
-    return this.#plan?.graceMs !== undefined;
-  }
-
   // ---- Calls from the run
 
   poll(): void {
@@ -164,13 +153,8 @@ export class PlanExecutor {
     this.#pollTakeover();
   }
 
-  /**
-   * If the controller exits during a fault such as a server outage, this ends the fault early. Otherwise the controller would crash-loop
-   * until the server is back, which tests nothing new and exhausts the restart limit.
-   */
   onControllerExit(): void {
-    if (!this.#causesBackoff) return;
-    for (const { id, hits } of this.#timedFaults) if (hits > 0) this.#testbed.injector.end(id);
+    this.#timers.onControllerExit();
   }
 
   /** Carries out the plan's actions that are due at this point, and returns whether there were any. */
@@ -182,10 +166,7 @@ export class PlanExecutor {
 
   /** Starts the timer of a fault that must overlap the step. Call it once the step has sent a request, or is no longer expected to. */
   onStepBegun(): void {
-    if (this.#deferredTimer === undefined) return;
-    const { activeFault, forMs } = this.#deferredTimer;
-    this.#deferredTimer = undefined;
-    void this.#trackTask(this.#endAfter(activeFault, forMs));
+    this.#timers.onStepBegun();
   }
 
   /** Ends the open-ended fault ahead of schedule, for a step that cannot finish while the fault lasts. */
@@ -291,22 +272,10 @@ export class PlanExecutor {
       ...(getFaultDefinition(fault.kind).extraParameter === "revision" && { revision }),
     });
     this.#injectedFaults.push(activeFault);
-    if (fault.forMs !== undefined) this.#registerTimedFault(activeFault);
+    if (fault.forMs !== undefined) this.#timers.register(activeFault);
     if (fault.kind === "endpoint-down" && this.#testbed.config.scenario.endpoints !== 3)
       this.inconclusiveReason = "endpoint-down needs --endpoints 3";
     return activeFault;
-  }
-
-  #registerTimedFault(activeFault: ActiveFault): void {
-    this.#timedFaults.push(activeFault);
-    // The controller cannot recover while the fault lasts, so its time to recover counts from the end.
-    if (this.#causesBackoff) activeFault.whenEnded(() => this.#testbed.recordDisruption(`${activeFault.fault.kind} is over`));
-  }
-
-  async #endAfter(activeFault: ActiveFault, ms: number): Promise<void> {
-    const timer = setTimeout(() => this.#testbed.injector.end(activeFault.id), ms);
-    await activeFault.ended();
-    clearTimeout(timer);
   }
 
   /**
@@ -320,12 +289,11 @@ export class PlanExecutor {
     const isDelayOrOutage = kind === "watch-late" || kind === "server-away";
     const isTimedFromFirstHit = action.lastsMs !== undefined;
     const isTimedFromInjection = forMs !== undefined && !isTimedFromFirstHit;
-    return isBeforeStep && isDelayOrOutage && isTimedFromInjection && this.#deferredTimer === undefined;
+    return isBeforeStep && isDelayOrOutage && isTimedFromInjection && !this.#timers.isWaitingForStep;
   }
 
   #injectFaultWithDeferredTimer({ forMs = 0, ...fault }: PlannedFault): void {
-    this.#deferredTimer = { activeFault: this.#injectFault(fault), forMs };
-    this.#registerTimedFault(this.#deferredTimer.activeFault);
+    this.#timers.startAtNextStep(this.#injectFault(fault), forMs);
   }
 
   /** Injects the fault. If it is meant to kill the controller or the Raft leader, the kill follows at its first hit. */
@@ -337,13 +305,7 @@ export class PlanExecutor {
     // process do not queue behind that request.
     if (killsClient(fault.kind)) whenHit(() => this.#replica.restart(KILLED_LOG_TEXT, { beforeStart: () => injector.end(activeFault.id) }));
     if (fault.kind === "kill-leader") whenHit(() => cluster.kill("leader"));
-
-    if (durationAfterHitMs === undefined) return;
-    this.#registerTimedFault(activeFault);
-    // A connection fault may have hit already, because it resets the open connections when it is injected.
-    if (activeFault.hits > 0 && getFaultDefinition(fault.kind).injectionPoint === "connection")
-      void this.#trackTask(this.#endAfter(activeFault, durationAfterHitMs));
-    else whenHit(() => this.#endAfter(activeFault, durationAfterHitMs));
+    if (durationAfterHitMs !== undefined) this.#timers.startAtFirstHit(activeFault, durationAfterHitMs);
   }
 
   /** Registers background work that `finish` waits for. If the work fails, the run is inconclusive. */

@@ -24,11 +24,11 @@ import {
   type WatchCreateRequest,
 } from "../api/index.js";
 import {
-  bytes,
   listOf,
   objectOf,
   oneOf,
   requireBoolean,
+  requireBytes,
   requireId,
   requireInteger,
   requireLeaseId,
@@ -49,7 +49,7 @@ const falseByDefault = withDefault(requireBoolean, false);
 const zeroByDefault = withDefault(requireInteger, 0);
 const optional = <T>(validate: Validator<T>): Validator<T | undefined> => withDefault(validate, undefined);
 const kind = <const K extends string>(name: K): Validator<K> => withDefault(oneOf(name), name);
-const KEY_RANGE_FIELDS = { key: bytes, rangeEnd: withDefault(bytes, NO_BYTES) } as const;
+const KEY_RANGE_FIELDS = { key: requireBytes, rangeEnd: withDefault(requireBytes, NO_BYTES) } as const;
 
 const signal: Validator<AbortSignal> = (value, path) => {
   const { aborted, addEventListener } = requireObject(value, path);
@@ -100,8 +100,8 @@ export const range = objectOf<RangeRequest>({
 
 const putFields = objectOf<PutRequest>({
   kind: kind("put"),
-  key: bytes,
-  value: bytes,
+  key: requireBytes,
+  value: requireBytes,
   lease: withDefault(requireLeaseId, NO_LEASE),
   prevKv: falseByDefault,
   ignoreValue: falseByDefault,
@@ -122,7 +122,7 @@ const TARGETS: Readonly<Record<CompareTarget["kind"], Validator<CompareTarget>>>
   version: numericTarget,
   create: numericTarget,
   mod: numericTarget,
-  value: objectOf({ kind: oneOf("value"), value: bytes }),
+  value: objectOf({ kind: oneOf("value"), value: requireBytes }),
   lease: objectOf({ kind: oneOf("lease"), lease: requireLeaseId }),
   // The protobuf decoder produces this kind if the target matches none of the values of etcd's CompareTarget enum.
   mismatch: objectOf({ kind: oneOf("mismatch") }),

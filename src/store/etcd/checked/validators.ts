@@ -24,7 +24,7 @@ export const requireString: Validator<string> = (value, path) =>
 
 /** Checks the tag instead of using `instanceof`, because test runners and `node:vm` have their own Uint8Array class. */
 const isBytes = (value: unknown): value is Bytes => ArrayBuffer.isView(value) && Reflect.get(value, Symbol.toStringTag) === "Uint8Array";
-export const bytes: Validator<Bytes> = (value, path) => {
+export const requireBytes: Validator<Bytes> = (value, path) => {
   if (typeof value === "string") return utf8(requireString(value, path));
   return isBytes(value) ? Buffer.from(value) : throwTypeError(path, "a string or a Uint8Array", value);
 };
