@@ -1,7 +1,10 @@
 import type { PlanResult } from "../../testing/try/types.js";
 import { collectRaces, countVerdict, estimateMs, hasRecovered, isPartial, summarizeBaseline, type TryReport } from "./report.js";
 
-/** Builds the output of `trimast try -o json`, which tests a controller once for each plan of faults. Scripts depend on these keys. */
+/**
+ * Builds the output of `trimast try -o json`. That command runs a controller first without faults (the baseline), and then once for each
+ * plan of faults. Scripts depend on these keys.
+ */
 export function reportJson(report: TryReport) {
   const { results, tookMs, baseline } = report;
   return {
@@ -15,7 +18,9 @@ export function reportJson(report: TryReport) {
     passed: countVerdict(report, "passed"),
     failed: countVerdict(report, "failed"),
     accepted: countVerdict(report, "accepted"),
+    // The controller recovered, but only after the timeout.
     late: countVerdict(report, "late"),
+    // The controller reached the expected states, but through a different sequence of changes than in the baseline.
     anotherTrace: countVerdict(report, "another trace"),
     races: collectRaces(report),
     denied: report.deniedRequests,

@@ -10,12 +10,11 @@ import { hasTrimastWal } from "./owned.js";
 import { IDENTITY_FILE, masterDirectory, REMOVED_FILE } from "./paths.js";
 import { StartRefused } from "./start-failures.js";
 
-/**
- * The contents of `started/NAME.json` in the cluster's directory, which records that a master (a store member) has run
- * and had a WAL. The file is outside the master's own directory, so that a wiped directory is not mistaken for a new
- * member, which could vote twice. IDs are hexadecimal. They are absent if the file is damaged, in which case its
- * existence still proves the earlier start.
- */
+// Detects a master (a control-plane process, with its store member) that has lost its data, and builds the error for it. A master whose
+// directory was wiped looks like a new one, but must not start as one, because it could vote twice in a Raft term. So once m1 has a WAL
+// in its member directory, DATA-DIR/m1, that fact is recorded outside of it, in DATA-DIR/started/m1.json.
+
+/** The contents of that file. The hexadecimal IDs are absent if it is damaged, but its existence then still proves the earlier start. */
 export interface StartRecord {
   readonly id?: string;
   readonly clusterId?: string;

@@ -95,7 +95,10 @@ export interface Provenance {
   readonly ports?: PortMode | undefined;
 }
 
-/** Builds the record that is stored together with `spec`. A setting without an entry in `origins` counts as "chosen". */
+/**
+ * Builds the record that is stored together with `spec`. From the next start's point of view, this command's flags and defaults are an
+ * earlier command's choices, so they are recorded as "chosen". So is a setting without an entry in `origins`.
+ */
 export function buildProvenance(
   spec: ClusterSpec,
   { origins, ports }: Pick<Provenance, "ports"> & { readonly origins: Origins },

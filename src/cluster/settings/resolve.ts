@@ -30,6 +30,12 @@ import { checkChangesSinceLastStart, ignoredAddressWarnings, masterCountWarnings
 //   5. the flags
 //
 // To discard an inherited or retained value, the user lists its key under `spec.unset` in the configuration file.
+//
+// Two commands use this. `trimast up` starts a whole cluster, and keeps its name, addresses and flags across restarts. `trimast master`
+// starts one master (control-plane process), and treats its configuration file as complete.
+//
+// In `SpecSources`, `stored` is what the last start saved, and `requested` is the spec that the command asks for. If `isFromFile` is true,
+// `requested` is the content of the configuration file. Otherwise there is no such file.
 
 export interface Resolution {
   /** The merged settings. With `--ports auto`, a new cluster's free ports are chosen later and are not in this spec yet. */
@@ -121,7 +127,6 @@ function buildLayers(context: MergeContext): Layers {
 function isRetained(key: LayerKey, context: MergeContext): boolean {
   const { isFromFile, command, previous, stored } = context;
   if (!isFromFile) return true;
-  // `trimast master` treats its file as the complete configuration, whereas `trimast up` remembers the flags of earlier runs.
   if (command === "master") return false;
   if (isPermanent(key, context)) return true;
   if (isListedAsUnset(key, context)) return false;
@@ -157,7 +162,7 @@ function findOrigin(key: LayerKey, { previous, stored }: MergeContext, layers: L
 /** Warns about values that are retained although the user may have tried to remove them. */
 function retainedValueWarnings(context: MergeContext, layers: Layers): readonly string[] {
   const { retained } = layers;
-  const defaults = newClusterDefaults(context, {});
+  const defaults = newClusterDefaults(context, /* configured settings */ {});
   // A value of unknown origin may have come from the file, and the user may have deleted it there to get the default back.
   const possiblyDeleted = layerKeys(retained)
     .filter((key) => findOrigin(key, context, layers) === "unknown" && !isPermanent(key, context))

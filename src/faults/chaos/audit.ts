@@ -51,8 +51,8 @@ type ReadHistory = (master: string, range: RevisionRange) => Promise<ChangesPage
 
 /**
  * Verifies that acknowledged writes are in each master's history. It works in rounds, because a compaction removes the
- * evidence. Data loss truncates a log from the end, so each round only needs to recheck the newest verified writes: if
- * those are still present, so are all earlier ones.
+ * evidence. Each round checks the new writes, and also rechecks those that the previous round verified. Older ones need no recheck,
+ * because data loss truncates a log from the end: if the previous round's writes are still present, so are all earlier ones.
  */
 export class WriteAudit {
   readonly #masters: readonly string[];
@@ -101,8 +101,9 @@ export class WriteAudit {
     this.#lostCount += masterByLostWrite.size;
     for (const [write, master] of masterByLostWrite) if (this.#examples.length < EXAMPLES_MAX) this.#examples.push({ ...write, master });
 
-    const newestWrites = newWrites.length > 0 ? newWrites : writes;
-    this.#lastVerified = new Set(newestWrites.filter((write) => !masterByLostWrite.has(write)));
+    // A round without new writes passes the previous round's writes on, so that the next round has something to recheck.
+    const writesToRecheck = newWrites.length > 0 ? newWrites : writes;
+    this.#lastVerified = new Set(writesToRecheck.filter((write) => !masterByLostWrite.has(write)));
   }
 
   async *#findMissing(master: string, writes: readonly AuditedWrite[]): AsyncGenerator<AuditedWrite> {
@@ -117,8 +118,10 @@ export class WriteAudit {
       if (page.kind === "changes") {
         const log = new CommittedLog(page.changes);
         yield* writesInPage.filter((write) => !log.has(write));
-      } else if (writesInPage.some((write) => !this.#lastVerified.has(write)))
-        this.#uncheckedReasons.add("some writes were compacted before they were checked");
+      } else {
+        const wereAllCheckedBefore = writesInPage.every((write) => this.#lastVerified.has(write));
+        if (!wereAllCheckedBefore) this.#uncheckedReasons.add("some writes were compacted before they were checked");
+      }
     }
   }
 }

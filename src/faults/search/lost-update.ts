@@ -41,8 +41,8 @@ export function checkLostUpdate(history: readonly Change[], controllerEvents: re
   const write = findWrite(removal);
   if (removal.isGone || write?.verb !== "update") return { kind: "passed" };
 
-  // The controller may remove an annotation that it has seen. If the request does not reveal whether it has, the controller gets the
-  // benefit of the doubt for the objects that it created.
+  // Removing the annotation is not a lost update if the controller had read it first. `knowsRival` says whether it had, judging by the
+  // managedFields in its request. If the request has none, the removal counts as deliberate only on an object that the controller created.
   const isCreatedByController = writes.some(({ verb }) => verb === "create");
   const isDeliberate = write.knowsRival ?? isCreatedByController;
   if (isDeliberate) return { kind: "passed" };

@@ -110,6 +110,7 @@ function createRequestFilter(write: Write, { rules }: Baseline): RequestFilter {
     const hasFixedName = rules.occursInEveryRun(toSnapshotId(write, name));
     return { side, target: resource, verb, subresource, ...(hasFixedName && { name }) };
   }
+  // For an etcd write, `resource` holds the key.
   const keyOrPrefix = rules.occursInEveryRun(resource) ? resource : keyPrefixOf(resource);
   return { side, verb, ...omitUndefined({ target: keyOrPrefix || undefined }) };
 }

@@ -43,6 +43,7 @@ export class MemoryFiles {
   kill(): void {
     this.log.kill();
     this.disk.kill();
+    // A backend can write only while this counter has the value from when the backend was opened.
     this.store.life++;
   }
 }

@@ -39,16 +39,20 @@ interface RotationTarget {
 }
 
 /**
- * Carries out a key rotation on one master. `trimast rotate` writes the current phase (trust the new key, sign with it, drop
- * the old one) to the store. Each master polls that record, updates its key files, reloads them, and reports back.
+ * Carries out a key rotation on one master (control-plane process). `trimast rotate` writes the current phase (trust the new key, sign
+ * with it, drop the old one) to the store. Each master polls that record, updates its key files, reloads them, and reports back.
  *
- * The same poll also exchanges CA certificates that a master has renewed because they were about to expire.
+ * A master that does not have the new private keys reports a temporary public key. `trimast rotate` encrypts the new keys with it and
+ * writes them to the store, where a later poll finds them.
+ *
+ * The poll has a second job. When one master has renewed a CA certificate that was about to expire, its agent publishes the certificate
+ * in the store, and the other masters' agents install it.
  */
 export class KeyRotationAgent {
   readonly #options: KeyRotationAgentOptions;
   readonly #rotationStore: RotationStore;
   readonly #task: DelayedTask;
-  /** A temporary key pair. The new private keys are encrypted to it before they are sent through the store. */
+  /** The temporary key pair for receiving the new private keys. */
   #recipient: Recipient | undefined;
   /** The versions of the key files and of the rotation record at the last successful poll. */
   #lastVersions = { files: "", record: "" };
@@ -138,7 +142,6 @@ export class KeyRotationAgent {
       this.#recipient ??= new Recipient();
       const encryptedKeys = state.encryptedKeys.get(memberId);
       const decrypted = encryptedKeys && this.#recipient.open(encryptedKeys);
-      // This report makes `trimast rotate` send the keys, so a later poll finds them.
       if (decrypted === undefined) return { phase, kind: "needsKeys", publicKey: this.#recipient.publicKey };
       trustNewKey(target, JSON.parse(decrypted) as NewKeys);
     }

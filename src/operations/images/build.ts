@@ -63,7 +63,8 @@ function throwSaveError(error: Error): never {
 /** Moves the build context to the end of the arguments, because buildah ignores options that follow it. */
 function moveBuildContextToEnd(args: readonly string[]): readonly string[] {
   const [first, ...rest] = args;
-  return first === undefined || first.startsWith("-") || rest.length === 0 ? args : [...rest, first];
+  const startsWithContext = first !== undefined && !first.startsWith("-");
+  return startsWithContext && rest.length > 0 ? [...rest, first] : args;
 }
 
 export async function chooseEngine(requested: Engine | undefined): Promise<Engine> {

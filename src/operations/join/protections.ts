@@ -46,6 +46,7 @@ export function checkSecuritySettingsForJoin(
     const weakerThanCurrent = currentSpec === undefined ? [] : findKeysWeakerThan(currentSpec);
     if (weakerThanCurrent.length > 0) throw weakensMachineError(weakerThanCurrent, ownFile);
 
+    // Only the exempt keys remain at this point.
     return weakerThanCluster.map((key) => `${ownFile} allows more in ${key} than the master through which this machine joins`);
   });
 }

@@ -59,10 +59,10 @@ export async function launchService(
   return true;
 }
 
-/** If the service has not run stably for this long, it is considered stopped or crash-looping. */
-const UNSTABLE_MS_MAX = 60_000;
-/** The service counts as running stably once its process has been up for this long. */
-const STABLE_AFTER_MS = UNSTABLE_MS_MAX / 2;
+/** The service counts as stable while its current process is older than this. */
+const STABLE_AFTER_MS = 30_000;
+/** If this much time passes in which the service is never stable, it is considered stopped or crash-looping. */
+const UNSTABLE_MS_MAX = 2 * STABLE_AFTER_MS;
 
 /** Returns a function to call at each poll. It tracks the service's PID, and returns true once the service is stopped or crash-looping. */
 function createInstabilityCheck(dataDir: string): () => boolean {

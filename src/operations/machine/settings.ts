@@ -88,8 +88,8 @@ export function readLastSpec(dataDir: string): ClusterSpec | undefined {
 }
 
 /**
- * Saves the settings as the baseline for the next startup's checks. The caller must have verified that they drop no
- * security setting.
+ * Saves the spec in cluster.json. The next startup compares its own spec with this one to detect dropped security settings, so the
+ * caller must have verified that this one drops none.
  */
 export function recordSpec(dataDir: string, spec: ClusterSpec): void {
   updateClusterFile(dataDir, (file) => ({ formatVersion: 1, masters: [], ...file, spec, origin: machineFilePath(dataDir) }));

@@ -8,6 +8,9 @@ import { prepareRecovery, type RecoverOptions, type RecoveryContext } from "./pr
 import { noDataError, type ReplaceEvent, replaceCluster } from "./replace.js";
 import { checkRecoveryIsNeeded } from "./survivors.js";
 
+// `trimast recover` replaces a cluster that has permanently lost its quorum with a new cluster. The only master (control-plane process)
+// of the new cluster runs on this machine, and starts from its own data or from a backup.
+
 /** The summary that the user must confirm before anything is changed. */
 export interface RecoveryPlan {
   readonly name: string;
@@ -21,7 +24,10 @@ export interface RecoveryPlan {
 
 interface PlannedBackup {
   readonly revision: number;
-  /** The backup has all of its cluster's writes up to this revision. It is undefined if that is unknown. */
+  /**
+   * The last revision that is known to be committed, or undefined if that is unknown. It can be below `revision`, because a backup that
+   * an earlier recovery saved may include uncommitted Raft entries.
+   */
   readonly committedRevision: number | undefined;
   readonly savedAt: string | undefined;
   /** True if the backup's CAs or service account key differ from those on this machine. */
@@ -38,10 +44,7 @@ export interface RecoveryResult {
 export type RecoverEvent = ReplaceEvent | LaunchEvent;
 type Confirm = (plan: RecoveryPlan) => Promise<boolean>;
 
-/**
- * Implements `trimast recover`, for a cluster that has permanently lost its quorum. It makes this machine the only
- * master of a new cluster, using its own data or a backup. Returns undefined if the user does not confirm the plan.
- */
+/** Runs the recovery, or resumes an interrupted one. Returns undefined if the user does not confirm the plan. */
 export async function recoverMachine(
   options: RecoverOptions,
   confirm: Confirm,
@@ -50,7 +53,8 @@ export async function recoverMachine(
   const recovery = await prepareRecovery(options, report);
   const { dataDir, machine, systemdUnit } = recovery;
 
-  // An earlier run may have replaced the store's data, and then been interrupted before it had bootstrapped the new cluster.
+  // The machine's state file has the phase "founding" from the replacement of the store's data until the new cluster is bootstrapped.
+  // Finding that phase here means that an earlier run was interrupted in between.
   const isDataReplaced = machine.phase.kind === "founding";
   const requestsOtherData = options.from !== undefined || options.revisionBump !== undefined;
   const canResume = isDataReplaced && !requestsOtherData;

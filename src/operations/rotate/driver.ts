@@ -24,9 +24,11 @@ import { RotationRejectedError, requestContext, type StoreSession } from "./sess
 // This is the coordinator of `trimast rotate`, which replaces the cluster's CAs (the rotation kind "authority") or its service account
 // signing key (the kind "tokens"). A rotation has three phases: "trust" the new key, "sign" with it, and "drop" the old one.
 //
-// The coordinator writes the current phase to the store (etcd), and polls until the phase is confirmed. That means that each master
-// (control-plane process) has written a status report to the store, and, where the phase requires it, that the API objects are updated
-// and the nodes have acknowledged it. An interrupted rotation is resumed by running the command again.
+// The coordinator writes the current phase to the store (etcd), and polls until the phase is confirmed. That takes up to three things:
+// 1. Each master (control-plane process) has reported in the store that it has applied the phase.
+// 2. If the phase requires it, the API objects that hold CA bundles or tokens are updated.
+// 3. If the phase requires it, the nodes have acknowledged it.
+// The next phase then begins, after a grace period if pods need one. An interrupted rotation is resumed by running the command again.
 
 export type WaitReason = Extract<NextAction, { readonly kind: "wait" }> | { readonly kind: "error"; readonly message: string };
 
@@ -144,8 +146,8 @@ class RotationDriver {
   }
 
   /**
-   * Does the work of the current phase, and returns what to do next. `decideNextAction` is a pure function that requests one action at
-   * a time. The action's result, a list of what the phase is still waiting for, becomes part of its next input.
+   * Does the work of the current phase, and returns what to do next. `decideNextAction` does no I/O, so it asks for the work that it
+   * needs. For example, it returns "notifyNodes", and is then called again with the nodes that have not confirmed the phase yet.
    */
   async #evaluatePhase(
     store: StoreSession,
@@ -189,7 +191,7 @@ class RotationDriver {
 
   async #beginPhaseWhenDue({ rotationStore, state }: StoreSession, rotation: Rotation, nextPhase: Phase): Promise<void> {
     if (isCaRotation(rotation)) {
-      // Local processes reload the master's kubeconfig without confirming it, so give them time.
+      // Other processes on a master's machine use its kubeconfig. They send no confirmation, so give them time to reload that file.
       if (!this.#hasWaited(LIMITS.PHASE_PAUSE_MS)) return;
       // Join tokens are deleted because a removed machine could use one to obtain a node certificate from the new CA.
       if (nextPhase === "sign") await this.#withApi(deleteJoinTokens);

@@ -65,6 +65,7 @@ export async function uninstallMachine(options: UninstallOptions, report: Report
   await stopService(dataDir);
   await removePods(dataDir);
   if (keepData) {
+    // Restore the original phase, so that the machine can be started again.
     writeMachineFile(dataDir, machine);
     return { kind: "dataKept", name };
   }
@@ -88,9 +89,11 @@ function throwIfQuorumWouldBeLost({ members, quorum }: ClusterView, { name }: Ma
     });
 }
 
+/** Returns whether a cluster may continue to exist with this machine in it, so that the user must also run `trimast remove` there. */
 function mayStillBeListed(view: ClusterView | undefined, { name, role }: MachineFile): boolean {
-  const memberList = view && clusterMembers(view.members);
-  return role === "worker" || (memberList !== undefined && memberList.length > 1 && memberList.some((m) => m.name === name));
+  const memberList = (view && clusterMembers(view.members)) ?? [];
+  const isOneOfSeveralMembers = memberList.length > 1 && memberList.some((m) => m.name === name);
+  return role === "worker" || isOneOfSeveralMembers;
 }
 
 function listData(dataDir: string, { name }: MachineFile): readonly StoredData[] {

@@ -3,7 +3,8 @@ import { type Finding, soundFinding, unknownFinding, unsoundFinding } from "./ch
 
 // This is the part of `trimast verify` that turns the scan of a stopped member's directory into findings. There is one finding for each
 // stored component: the record of the Raft term and vote (the "promise record" in messages), the log, and the key-value state. A fourth
-// finding predicts whether the next startup will load the data, repair it or fail. It uses the same plan as a real startup.
+// finding predicts the next startup. It comes from `planStartup`, with which a real startup decides whether to "bootstrap" a new member,
+// to "resume" from the data (after repairing it, if necessary), or to "refuse" to start.
 
 /** The member that a suggested fix refers to: its name, its ID and its peer URLs. */
 export type AdviceTarget = Parameters<typeof buildAdvice>[1];
@@ -20,6 +21,7 @@ export interface DescribeOptions {
 export function describeMemberScan(scan: MemberScan, options: DescribeOptions): readonly Finding[] {
   const { member, areFlagsKnown, hasSeparateWalDir } = options;
   const { onDisk } = scan;
+  // A member can repair more if it has peers to fetch data from. If its flags are unknown, assume at first that it has peers.
   const plan = planStartup(areFlagsKnown ? onDisk : withAssumedFlags(onDisk, { hasConfiguredPeers: true }));
   if (plan.kind === "bootstrap") return [noDataFinding(member)];
   const componentFindings = [hardStateFinding(scan), logFinding(onDisk, plan), stateFinding(scan, plan)];
@@ -84,12 +86,13 @@ function isRefusedBecauseOfLog({ refusal, why }: Extract<StartupPlan, { kind: "r
   return isAboutLogOrRecord && !why.includes("promise record");
 }
 
-/** If the end of the log may have been lost, the plan has a log position up to which the member must catch up. */
+/** The plan has a `floor` if the end of the log may have been lost. It is the log position up to which the member must catch up. */
 const mayHaveLostEntries = (plan: ResumePlan): boolean => plan.floor !== undefined;
 
 function lostEntriesFinding(plan: ResumePlan): Finding {
   const cause = plan.logDamage ?? "this was detected during an earlier startup, and the member has not caught up since";
-  if (plan.floor?.isProven) return unsoundFinding("log", `acknowledged entries are missing: ${cause}`);
+  const isLossProven = plan.floor?.isProven;
+  if (isLossProven) return unsoundFinding("log", `acknowledged entries are missing: ${cause}`);
   return unknownFinding("log", `entries may be missing, as after a power cut: ${cause}`, "start the member, and verify again");
 }
 

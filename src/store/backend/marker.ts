@@ -8,9 +8,11 @@ import { removeDisposableFile } from "../disposal/index.js";
 export const MARKER_FILE = "RUNNING";
 
 /**
- * How the previous process shut down. `clean`: it closed the backend and removed the marker. `killed`: it exited
- * without closing the backend. `suspect`: it found corruption, or exited before it had read the database successfully.
- * A corrupt block can abort the process in native code, so after `suspect` every block is verified first.
+ * How the previous process shut down:
+ * - "clean": it closed the backend and removed the marker.
+ * - "killed": it exited without closing the backend.
+ * - "suspect": it found corruption, or exited before it had read the database successfully. A corrupt block can abort the process
+ *   inside LevelDB, so the next start verifies every block before it opens the database.
  */
 export type ShutdownKind = "clean" | "killed" | "suspect";
 

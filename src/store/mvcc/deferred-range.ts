@@ -17,9 +17,10 @@ export class DeferredRange implements RangeResult {
 
   constructor(store: Store, request: RangeRequest) {
     const revision = revisionToRead(store, request);
-    // A revision above the current one is the running transaction's own. The read then sees the writes that the transaction has
-    // made so far, but not its later ones.
-    const visibleWrites = revision > store.current ? store.pendingWriteCount : undefined;
+    // A transaction's writes get the revision after `store.current`. A read at that revision must see the writes that the transaction
+    // has made so far, but not its later ones: in [put a, range, put b], the range sees only a.
+    const seesOwnTransaction = revision > store.current;
+    const visibleWrites = seesOwnTransaction ? store.pendingWriteCount : undefined;
     this.steps = () => readRangeInSteps(store, request, revision, new WorkMeter(LONG_RANGE_WORK_PER_STEP), visibleWrites);
   }
   get #materialized(): RangeResult {

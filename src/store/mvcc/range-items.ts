@@ -5,11 +5,18 @@ import { encodeRecord, IndexKeyValue } from "./record.js";
 import type { Store } from "./store.js";
 import { hasRevisionFilters } from "./validate.js";
 
-// Helpers for range reads, which work on the in-memory index. There, each key has a numbered slot in the key table, and each write has a
-// position (`pos`) in the revision log. Values are not in the index: they are in the records that the backend stores.
+// Helpers for range reads, which work on the in-memory index. The index has three parts:
+// - `store.table` has a numbered slot for each key.
+// - `store.tree` keeps the keys in order.
+// - `store.log` has a position (`pos`) for each write. `log.main(pos)` is the write's main revision, as in etcd's (main, sub) pairs.
+// Values are not in the index: they are in the records that the backend stores.
 
 export const NO_KVS: readonly KeyValue[] = [];
 
+/**
+ * Estimates the work of loading a record. One unit of work is a visit to one key in the index, and a read may do READ_STEP_WORK units
+ * before it must yield to the event loop.
+ */
 export const recordReadCost = (store: Store, pos: number): number => RECORD_WORK + store.log.bytes(pos) / BYTES_PER_WORK;
 
 /** Serves a range request for a single key. */
@@ -37,7 +44,8 @@ export function tryQuickCount(store: Store, from: string, to: string | undefined
   if (revisionsSince > Math.min(count, READ_STEP_WORK)) return undefined;
 
   let visitedWrites = 0;
-  log.walk(revision + 1, 0, (pos) => {
+  // Visit the writes after `revision`, oldest first, until the callback returns false.
+  log.walk(revision + 1, /* sub revision */ 0, (pos) => {
     visitedWrites++;
     if (visitedWrites > READ_STEP_WORK) return false;
 

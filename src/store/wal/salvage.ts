@@ -31,7 +31,8 @@ interface Segment {
 }
 
 /**
- * Reads whatever is still intact in a log that `openWal` has rejected as corrupt. It writes nothing. In the result,
+ * Reads whatever is still intact in a log that `openWal` has rejected as corrupt. It writes nothing. In the result, `isEndKnown` is true
+ * if it is certain that nothing was written after the last intact batch, so that no entries are missing at the end of the log.
  * `position` tells how far the files reach: it has the numbers of the newest segment and of the next batch.
  */
 export async function salvageWal(options: Pick<WalOptions, "disk" | "directory">, identity: WalIdentity): Promise<SalvagedWal> {
@@ -61,7 +62,7 @@ function readValidHeader(bytes: Bytes, segmentNumber: number, identity: WalIdent
   return hasSameIdentity && header.sequence === segmentNumber ? header : undefined;
 }
 
-/** Adds the segment's intact batches to `runs`. Its end is known if it is certain that nothing was written after the last of them. */
+/** Adds the segment's intact batches to `runs`, and determines whether the last of them is the last one that was written. */
 function scanSegment({ segmentNumber, bytes, header }: Segment, identity: WalIdentity, runs: RunCollector): { isEndKnown: boolean } {
   // The checksums are salted. If the header with the salt is damaged, the salt can be derived again.
   const seed = saltSeed(header?.salt ?? saltOf(identity, segmentNumber));
@@ -83,8 +84,9 @@ function scanSegment({ segmentNumber, bytes, header }: Segment, identity: WalIde
 
   const trailingBytes = bytes.subarray(lastBatchEnd);
   const hasWrongSize = header !== undefined && bytes.length !== header.sizeBytes;
+  // A truncated file may have lost later batches, and a batch header in the trailing bytes proves that there was one.
   if (hasWrongSize || hasBatchHeader(trailingBytes, seed, runs.nextBatchNumber)) return { isEndKnown: false };
-  // A later batch would have overwritten the end marker.
+  // An end marker is an empty batch that an idle writer appends and its next batch overwrites. It is intact, so there was no next batch.
   if (hasEndMarker) return { isEndKnown: true };
   return { isEndKnown: header !== undefined && isUnwritten(trailingBytes, header, runs.expectedBatch) };
 }
@@ -109,8 +111,8 @@ function hasBatchHeader(bytes: Bytes, seed: number, minBatchNumber: number): boo
 }
 
 /**
- * Whether the rest of a segment holds no further batch. A newly created (`fresh`) file must be all zeros there. A reused
- * file still contains old data, which must not look like a damaged copy of the expected batch.
+ * Whether the rest of a segment holds no further batch. A newly created (`fresh`) file must be all zeros there. A file that was recycled
+ * from an obsolete segment still contains old data, which must not look like a damaged copy of the batch that would come next.
  */
 function isUnwritten(trailingBytes: Bytes, { fresh }: SegmentHeader, expected: ExpectedBatch | undefined): boolean {
   if (expected === undefined || trailingBytes.length < SECTOR_BYTES) return false;

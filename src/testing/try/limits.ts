@@ -62,8 +62,8 @@ export const PROCESS_START_TIMEOUT_MS = 60_000;
  */
 export const STEP_LIMIT_MS = 60_000;
 /**
- * In a run with faults, a test step's overall deadline is this factor times the sum of its baseline duration and the
- * recovery timeout. The other timeouts are added on top.
+ * In a run with faults, a test step's overall deadline is DEADLINE_FACTOR * (its duration in the baseline + the recovery timeout).
+ * The timeouts above and the durations of the faults are added to that.
  */
 export const DEADLINE_FACTOR = 3;
 /** At the end of a run, the shell gets this long to run any EXIT traps that the steps have set. */
@@ -84,7 +84,7 @@ export const STALL_ELAPSED_MS_MAX = 50;
 export const BUSY_TIME_FACTOR = 0.2;
 /** Checking whether the controller needs the CPU reads two files for each thread, so it is done only once in this many polls. */
 export const POLLS_PER_BUSY_CHECK = 3;
-/** If this process was idle for less than this during a poll, the poll counts as busy anyway, and that check is skipped. */
+/** If this process, which runs the test cluster, was idle for less than this during a poll, the cluster counts as needing the CPU. */
 export const IDLE_MS_MIN = 2;
 
 // ---- Restarts and faults

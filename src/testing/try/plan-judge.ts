@@ -15,10 +15,16 @@ import type { PlanResult } from "./types.js";
 // `trimast try` tests a controller once for each plan of faults, and compares the result with a baseline of runs without faults. This
 // file runs a plan and decides its verdict. A failure (a `Finding`) counts only if a replay reproduces it, and if it is not a race that
 // also occurs without faults. Failures with the same likely cause are reported only once.
+//
+// After a fault, the controller must reach the baseline's state within a recovery timeout. If it does not, it may get extra time. The
+// verdict is "late" if it recovers in that time, and otherwise the failure is called persistent.
 
 const toValueKey = ({ object, path, actual }: Difference): string => `${object} ${path} ${actual}`;
 
-/** The key includes the request that the fault hit: the controller may recover from the same failure if another request caused it. */
+/**
+ * Identifies a persistent failure. The key includes `failedCall`, the request that the fault hit, because a controller that never recovers
+ * from a failed create may still recover from a failed update that has the same symptoms.
+ */
 const toPersistenceKey = (plan: Plan, finding: Finding, failedCall: string | undefined): string =>
   `${describeFailedCall(plan, failedCall)}\n${toCauseKey(finding)}`;
 
@@ -31,7 +37,7 @@ export class PlanJudge {
    * cause have ended.
    */
   readonly #confirmationsByCause = new Map<string, Promise<boolean>>();
-  /** Holds the failures that remained even when the controller got extra time, so that later plans can skip that wait. */
+  /** Holds the keys of the persistent failures. A later plan that fails in the same way gets no extra time. */
   readonly #persistentFindings = new Set<string>();
   /** Holds the unexpected field values that appeared before any fault was injected, and so come from a race in the controller. */
   readonly #racingValues = new Set<string>();
@@ -55,6 +61,7 @@ export class PlanJudge {
       isWorthWaiting: ({ failedCall }, finding) => this.#isWorthWaiting(plan, finding, failedCall),
     });
     const { outcome } = firstResult;
+    // There is nothing to confirm if the plan found no failure, or one that the user has accepted as known.
     if (!("finding" in outcome) || firstResult.verdict === "accepted") return firstResult;
 
     if (outcome.kind === "race") for (const difference of outcome.finding.differences) this.#racingValues.add(toValueKey(difference));
@@ -70,8 +77,8 @@ export class PlanJudge {
 
   /** Decides whether a controller that has missed the recovery timeout gets extra time, to tell a slow recovery from none. */
   #isWorthWaiting(plan: Plan, finding: Finding, failedCall: string | undefined): boolean {
-    const { hasDeadline, acceptedFindings } = this.#options;
-    if (hasDeadline || this.#persistentFindings.has(toPersistenceKey(plan, finding, failedCall))) return false;
+    const { hasDeadline: isExtraTimeDisabled, acceptedFindings } = this.#options;
+    if (isExtraTimeDisabled || this.#persistentFindings.has(toPersistenceKey(plan, finding, failedCall))) return false;
     return !this.#isRace(finding) && !acceptedFindings.accept(plan, finding);
   }
 
@@ -108,8 +115,8 @@ export class PlanJudge {
     // More runs without faults may show that these fields vary anyway.
     if (hasOnlyFieldDifferences(finding)) await this.#prepared.recordMoreBaselineRuns();
     for (let attempts = 0; attempts < CONFIRMATIONS_MAX && !this.#isRace(finding); attempts++) {
-      // Wait beyond the recovery timeout only for a different failure, which may be temporary. If the same failure appears again, it is
-      // confirmed without that wait.
+      // If the replay shows the same failure at the recovery timeout, that confirms it. If it shows a different failure, it gets extra
+      // time, because that one may be temporary.
       const isWorthWaiting = (_: Testbed, otherFinding: Finding): boolean =>
         !this.#options.hasDeadline && !isSameFinding(finding, otherFinding);
       const replay = await runPlanOnce(this.#prepared, plan, { isWorthWaiting });

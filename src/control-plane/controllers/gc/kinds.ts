@@ -46,6 +46,7 @@ export class OwnerKinds {
     const version = reference.apiVersion.slice(reference.apiVersion.indexOf("/") + 1);
     if (this.#versions.get(key)?.includes(version) !== true) return { kind: "unmapped" };
     if (graph.isAbsent(dependent, reference)) return { kind: "absent" };
+    // `#versions` also remembers kinds that are no longer served. The API server cannot be asked about an owner of such a kind.
     const resource = this.#served.get(key);
     if (resource === undefined) return { kind: "unmapped" };
     if (!resource.namespaced) return { kind: "ask", resource, namespace: "" };

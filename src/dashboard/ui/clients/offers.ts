@@ -56,7 +56,7 @@ const getHeading = ({ kind }: ClientFault): string | undefined => HEADINGS[getFa
 function buildFault(kind: ClientFault["kind"], { user, side, target, delayMs, forMs }: FormValues): ClientFault {
   const { extraParameter } = getFaultDefinition(kind);
   const fault = { kind, side, user, ...(extraParameter === "delay" && { delayMs }), ...(forMs > 0 && { forMs }) };
-  // Any revision will do for validation. The server fills in the real one.
+  // The target is included only if the fault is valid with it. Any revision will do for that check: the server fills in the real one.
   const problemWithTarget = validateFault({ ...fault, target, ...(extraParameter === "revision" && { revision: 1 }) });
   return target !== "" && problemWithTarget === undefined ? { ...fault, target } : fault;
 }

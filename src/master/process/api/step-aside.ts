@@ -25,9 +25,9 @@ export const OTHERS_UNKNOWN_WATCH_LIFETIME_MS = 5_000;
 export const NO_QUORUM_WATCH_LIFETIME_MS = 30_000;
 
 /**
- * When all masters are overloaded, one of them often happens to be ready, but moving clients to it would only add work. So if its
- * sickness may be due to load, a master at first steps aside only for a fast master: one whose latencies have recently been well within
- * the health limits. After this time at the latest, any ready master will do.
+ * When all masters are overloaded, one of them often happens to be ready, but moving clients to it would only add work. So a master
+ * whose sickness may be due to load at first steps aside only for a fast master. That is one that passes `/readyz?unlessSlow`, because
+ * its latencies have recently been well within the health limits. After this time at the latest, any ready master will do.
  */
 export const FAST_MASTER_WAIT_MS_MAX = 30_000;
 
@@ -103,6 +103,7 @@ export class StepAside {
     const outage = this.#outage;
     if (outage === undefined) return true;
 
+    // The timer is set before the probe, so that it also fires while a probe hangs. A conclusive result cancels it.
     outage.goawayTimer ??= host.clock.after(GOAWAY_DELAY_MS, () => promptReconnect({ endsWatches: false }));
     const others = await probeOtherMasters(this.#needsFastMaster(outage) ? "/readyz?unlessSlow" : "/readyz");
     // The member may have recovered during the probe.
@@ -134,7 +135,7 @@ export class StepAside {
     if (this.#isAside || health.sickness === undefined) return false;
     const waitMs = FAST_MASTER_WAIT_MS[health.sickness] ?? 0;
     const nowMs = host.clock.monotonicMs();
-    // The wait begins again when the sickness changes, so the outage as a whole has a limit too.
+    // `waitMs` starts again whenever the sickness changes. The second limit keeps alternating sicknesses from extending it forever.
     return nowMs < this.#healthChangedMs + waitMs && nowMs < outage.beganMs + FAST_MASTER_WAIT_MS_MAX;
   }
 

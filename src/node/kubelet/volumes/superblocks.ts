@@ -7,7 +7,8 @@ import { runProgram } from "../../../lib/host/programs/index.js";
 const [KIB, MIB, GIB] = [2 ** 10, 2 ** 20, 2 ** 30];
 /** This many bytes are read at each offset, which covers all the fields that are checked. */
 const READ_BYTES = 128;
-/** The number of XFS allocation groups is unknown, so every count from 2 up to this one is tried. */
+const XFS_BLOCK_BYTES = 4 * KIB;
+/** XFS has 4 allocation groups, or more with stripes or many CPUs. The number is unknown, so every count from 2 up to this is tried. */
 const XFS_GROUPS_MAX = 64;
 const XFS_GROUP_BLOCKS_MAX = 2 ** 28 - 1;
 
@@ -35,12 +36,13 @@ const LAYOUTS: readonly SuperblockLayout[] = [
   },
   {
     type: "XFS",
-    // Look for the second allocation group. There are 4 groups, or more with stripes or many CPUs, and each is smaller than 1 TiB.
+    // The second allocation group begins with a backup, so the backup's offset equals the size of one group. That size is either the
+    // device's size divided by the number of groups, or the maximum of just under 1 TiB.
     offsets: (deviceBytes) => {
-      const blocks = Math.floor(deviceBytes / (4 * KIB));
+      const deviceBlocks = Math.floor(deviceBytes / XFS_BLOCK_BYTES);
       const groupCounts = Array.from({ length: XFS_GROUPS_MAX - 1 }, (_, i) => i + 2);
-      const sizes = groupCounts.flatMap((count) => [Math.floor(blocks / count), Math.ceil(blocks / count)]);
-      return [...sizes, XFS_GROUP_BLOCKS_MAX].map((size) => size * 4 * KIB);
+      const blocksPerGroup = groupCounts.flatMap((count) => [Math.floor(deviceBlocks / count), Math.ceil(deviceBlocks / count)]);
+      return [...blocksPerGroup, XFS_GROUP_BLOCKS_MAX].map((blocks) => blocks * XFS_BLOCK_BYTES);
     },
     isSuperblock: (bytes) => bytes.toString("latin1", 0, 4) === "XFSB",
     repairCommand: "xfs_repair",

@@ -46,7 +46,8 @@ export async function requestClientCertificate(
 /** Requests a certificate with a bootstrap token, and chooses the key for it. */
 export async function requestWithToken(credentials: HttpsOptions, node: NodeIdentity & { readonly isJoining?: boolean }): Promise<Pair> {
   const { directory, isJoining } = node;
-  // A pending key is tried first, because its request may have been approved while the node was down.
+  // A new key is tried first in two cases. During `trimast join`, the current key may have been revoked by `trimast remove`. And if a new
+  // key is already pending, its request may have been approved while the node was down.
   const prefersNewKey = isJoining || PENDING_CERT_FILES.readKey(directory) !== undefined;
   if (!prefersNewKey) return requestClientCertificate(credentials, node, "current");
 

@@ -45,10 +45,11 @@ export class NodeKeyRotator {
   readonly #informers: InformerFactory;
   readonly #task: DelayedTask;
   #configMap: ConfigMap | undefined;
-  /** The last CA bundle that was taken from the ConfigMap. */
-  #adoptedBundle: string | undefined;
+  /** The ConfigMap's CA bundle at the last successful sync. */
+  #lastSyncedBundle: string | undefined;
   /** The last CA bundle that was passed to `onCaChanged`. */
   #announcedBundle: string | undefined;
+  /** The JSON of the last rotation request that this node has confirmed. */
   #confirmedRequest: string | undefined;
   #failures = 0;
 
@@ -93,7 +94,7 @@ export class NodeKeyRotator {
         // One Node is enough to report the problem, even if this process simulates many.
         await this.#annotate(nodeNames.slice(0, 1), { [ROTATION_PROBLEM_ANNOTATION]: message });
     }
-    // This turns off the task's own retry, which has a fixed interval.
+    // `DelayedTask` would retry at a fixed interval if this were false. The retry with backoff has already been scheduled above.
     return true;
   }
 
@@ -101,12 +102,13 @@ export class NodeKeyRotator {
     const { access, kubeconfig, realNode, onCaChanged } = this.#options;
     const ca = this.#configMap?.data?.["ca.crt"];
     if (access.ca === undefined) return;
-    if (ca && ca !== this.#adoptedBundle && ca !== access.ca) {
+    const isNewBundle = ca !== this.#lastSyncedBundle && ca !== access.ca;
+    if (ca && isNewBundle) {
       await this.#testCaBundle(ca);
       if (realNode !== undefined) saveCaBundle({ kubeconfig, directory: realNode.directory }, ca);
       Object.assign(access, { ca });
     }
-    this.#adoptedBundle = ca;
+    this.#lastSyncedBundle = ca;
     if (access.ca !== this.#announcedBundle) onCaChanged(access.ca);
     this.#announcedBundle = access.ca;
   }
@@ -124,9 +126,9 @@ export class NodeKeyRotator {
 
   /**
    * Applies one phase of a rotation, and confirms it by annotating the Nodes. The phases are "trust" (accept the new keys too), "sign"
-   * (use them) and "drop" (reject the old ones). `trimast rotate` prints the errors after this node's name.
+   * (use them) and "drop" (reject the old ones). The errors call the node "it", because `trimast rotate` prints them after its name.
    */
-  async #applyAndConfirmPhase({ phase, step, authority: newCaKeyHash }: RotationRequest): Promise<void> {
+  async #applyAndConfirmPhase({ phase, step: requestId, authority: newCaKeyHash }: RotationRequest): Promise<void> {
     const { access, nodeNames, realNode } = this.#options;
     // A rotation of the token signing key has no new CA, and only needs the pods' tokens renewed.
     if (newCaKeyHash !== undefined) {
@@ -138,8 +140,9 @@ export class NodeKeyRotator {
       if (phase === "drop" && bundle.length > newCas.length) throw new Error("it still trusts the old CA");
     }
     await realNode?.renewVolumes();
-    await this.#annotate(nodeNames, { [ROTATION_ANNOTATION]: step, [ROTATION_PROBLEM_ANNOTATION]: null });
+    await this.#annotate(nodeNames, { [ROTATION_ANNOTATION]: requestId, [ROTATION_PROBLEM_ANNOTATION]: null });
   }
+
   async #replaceCertificates(newCas: readonly X509Certificate[]): Promise<void> {
     const { access, kubeconfig, realNode } = this.#options;
     const isSignedByOldCa = (cert: string | undefined): boolean =>

@@ -13,6 +13,8 @@ import {
 
 // The checks for the first startup of a member, whose data directory is empty. They do no I/O. Each returns a rejection, undefined if it
 // passes, or a request for more evidence, which the caller fetches before it runs the checks again.
+//
+// An initial member is one that bootstraps the cluster (--initial-cluster-state=new), as opposed to one that joins it later.
 
 /**
  * Decides whether a member may create a new WAL. Two cases are unsafe. A member that has lost its WAL could vote twice
@@ -30,8 +32,8 @@ export function checkFirstStart(identity: Identity, evidence: Evidence): CheckRe
 
 /** Rejects an empty data directory if local files show that the member once had data. */
 export function checkNotStartedBefore({ id, isInitialMember, isRestored }: Identity, { machineRecord }: Evidence): CheckResult {
-  // The machine records each member that runs on it, outside the data directory. A member that was removed and added again has a new ID
-  // and rightly starts empty, so the record of its old ID does not count.
+  // `machineRecord` is a file outside the data directory, which shows that a member of this name has run here, and with which ID. For a
+  // joining member, only a record of the same ID counts: if it was removed and added again, it has a new ID and rightly starts empty.
   const hasRunOnThisMachine = machineRecord !== undefined && (isInitialMember || machineRecord.id === hexId(id));
   if (hasRunOnThisMachine) return rejectStart({ rule: "directoryWiped", id, evidenceSource: "machineRecord" });
 
@@ -49,7 +51,7 @@ function checkSiblingDirectories({ isInitialMember, clusterId }: Identity, { sib
 
 /**
  * Rejects the startup if a peer runs etcd rather than Trimast. Their peer protocols are incompatible, so both would retry forever.
- * The peers' member lists are requested together with the probe for etcd, which saves the next check a round trip.
+ * While replies are missing, this also requests each peer's local member list, which saves `checkPeerMemberLists` a round trip.
  */
 export function checkNoEtcdPeers(evidence: Evidence): CheckResult {
   const { replies } = evidence;

@@ -8,10 +8,13 @@ import type { StartRule } from "../decision/index.js";
 export const RULES = {
   // Elections after a loss of data.
   //
-  // Raft assumes that a voter never loses log entries that it has acknowledged, but a damaged disk can break that assumption. A voter
-  // that may have lost entries therefore records a "floor", which is the last log position that it may have acknowledged. Until its
-  // log reaches the floor again, it "objects" to any candidate whose log ends before the floor, because that candidate may be missing
-  // committed entries. A vote with an objection does not count towards a majority. It counts only if all voters vote for the candidate.
+  // Raft assumes that a voter never loses log entries that it has acknowledged, but a damaged disk can break that assumption. Suppose that
+  // m1 and m2 have committed entry 10 while m3 is at entry 8, and that m2's disk then loses entries 9 and 10. In standard Raft, m2 could
+  // elect m3, and both entries would be gone.
+  //
+  // m2 therefore records a "floor": the term and index of the last entry that it may have acknowledged. Until its log reaches the floor
+  // again, it attaches an "objection" to its vote for a candidate whose log ends before the floor. Such a vote does not count towards a
+  // majority. It counts only if all voters vote for the candidate, so that a voter that still has the entries (m1) can refuse.
   objectionInDoubt: "a voter whose last write may be torn objects to a candidate",
   objectionAfterLoss: "a voter that lost entries objects to a candidate",
   objectionWithoutState:

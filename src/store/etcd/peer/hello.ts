@@ -13,8 +13,8 @@ import {
 // rejecting the peer, or ACCEPTED. Besides comparing IDs and versions, they guard against two dangers:
 //
 // - A member whose data directory was wiped or replaced by an old copy, and which may have forgotten its Raft votes. To detect this,
-//   each boot of a member has a counter and a random nonce. The member sends them in the handshake, and its peers record them and
-//   reject a later boot that contradicts the record. A boot is one start of the member's process, and the wire format calls it `start`.
+//   each boot (process start) of a member has a counter and a random nonce, which it sends in `Hello.start` and its peers record.
+//   For example, if m2 has recorded boot 7 of m1, and m1 later announces boot 5, then m1 runs on an old copy and m2 rejects it.
 // - A member that was left behind by --force-new-cluster. Each use of that flag begins a new incarnation of the cluster, which keeps
 //   the cluster ID. `Hello.lineage` lists the incarnations that the sender's cluster has gone through.
 
@@ -52,7 +52,7 @@ export interface BootRecords {
 export interface IncarnationChecker {
   /** Returns the `lineage` field for a handshake to that member. */
   describeTo(id: MemberId): LineageInit;
-  /** False if that member belongs to another incarnation of the cluster. */
+  /** False if that member belongs to another incarnation of the cluster. As a side effect, this member learns of a newer incarnation. */
   admit(id: MemberId, lineage: Lineage | undefined): boolean;
 }
 
@@ -95,7 +95,10 @@ export const areDifferentBoots = (a: Boot | undefined, b: Boot | undefined): boo
 
 export interface IncomingPeer {
   readonly isMember: boolean;
-  /** The boot of the process that currently responds at the member's address. */
+  /**
+   * The boot of the process that this member has reached at the peer's address. An incoming connection with a different boot must come
+   * from a second process that uses the peer's member ID.
+   */
   readonly connectedBoot: Boot | undefined;
 }
 
@@ -124,7 +127,10 @@ export function rejectsOwnBoot({ boots, clusterId, self, wasRemoved }: HelloOpti
   return deniesCurrentBoot && isForThisMember && !wasRemoved(memberId(hello.memberId));
 }
 
-/** A peer that rejects this member's boot reports its own boot, and the directory tag that it has recorded for this member. */
+/**
+ * What a peer reports when it rejects this member's boot. The tag shows what has happened to this member's data directory: an old copy
+ * still has the recorded tag, whereas a wiped directory has a new one.
+ */
 export interface RejectionReport {
   /** The current boot of the rejecting peer. */
   readonly start: Boot | undefined;
@@ -155,7 +161,8 @@ export interface HelloResponseCheck {
 
 /** Checks the response to this member's own handshake. If both sides reject the connection, the peer's reason is reported. */
 export function checkHelloResponse(options: HelloOptions, hello: Hello, expected: MemberId): HelloResponseCheck {
-  // The checks run even if the peer has refused, because `checkIncarnation` is how a member learns of a --force-new-cluster.
+  // The checks run even if the peer has refused, because their call of `incarnation.admit` is how this member learns that the peer's
+  // cluster has been through --force-new-cluster.
   const ownCheck = checkResponder(options, hello, expected);
   return { ...ownCheck, why: hello.refused || ownCheck.why };
 }

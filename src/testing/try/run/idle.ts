@@ -8,6 +8,9 @@ import { waitUntil } from "./wait.js";
 // `trimast try` tests a controller by running the user's test steps, first without faults (the baseline runs) and then with faults.
 // After each step, the controller must become idle within the recovery timeout. In a run with faults, the cluster must then be in the
 // same state as in the baseline runs.
+//
+// "Idle" means that the controller has been quiet for the run's idle threshold. That is the user's `--quiet` period, which baseline runs
+// lengthen to measure the pauses in the controller's work, and which later runs may shorten if those pauses were short.
 
 /** Waits until the controller is idle and the cluster is in the expected state. Throws `RunEnded` if the run cannot continue. */
 export async function waitUntilIdle(run: RunState): Promise<void> {
@@ -15,15 +18,16 @@ export async function waitUntilIdle(run: RunState): Promise<void> {
   await waitUntil(run, () => wait.poll());
   recordRecovery(run);
 
-  // These faults modify the controller's objects, so later steps could not be compared with the baseline. The run passes here.
-  if (run.executor.childDamage !== undefined || run.executor.hasInjectedCompetingWrite) throw new RunEnded(getPassingOutcome(run));
+  // Some faults edit or delete the controller's objects. Later steps could not be compared with the baseline, so the run passes here.
+  const hasFaultModifiedObjects = run.executor.childDamage !== undefined || run.executor.hasInjectedCompetingWrite;
+  if (hasFaultModifiedObjects) throw new RunEnded(getPassingOutcome(run));
   run.lastIdleState = new Map(run.testbed.history.currentState);
   checkHistory(run);
 }
 
 class IdleWait {
   readonly #run: RunState;
-  /** The user's `--quiet` period: the normal time without activity after which the controller counts as idle. */
+  /** The user's `--quiet` period. */
   readonly #quietMs: number;
   readonly #writesFailingInBaseline: readonly string[];
   /** The start of the wait moves forward for as long as the controller is starting or a fault is in progress. */
@@ -60,6 +64,7 @@ class IdleWait {
 
   #isIdle(): boolean {
     const run = this.#run;
+    // `poll` keeps `#startMs` at the current time while the controller is starting or a fault is in progress.
     const hasWaitBegun = run.testbed.nowMs !== this.#startMs;
     const isJustAfterFault = run.msSinceDisruption < this.#quietMs * AFTER_FAULT_FACTOR;
     return hasWaitBegun && !isJustAfterFault && run.isControllerQuietFor(run.idleThresholdMs);
@@ -72,6 +77,7 @@ class IdleWait {
     return this.#cachedComparison.isExpected;
   }
 
+  /** True if the controller exited in this step of the baseline runs, but is still running now. */
   #hasYetToExit(): boolean {
     const { expectedAfterStep, replica } = this.#run;
     return expectedAfterStep?.hasExited === true && !replica.process?.hasEnded;
@@ -98,18 +104,22 @@ class IdleWait {
   /** Returns true if the wait has succeeded after all, and false if the controller gets more time. Otherwise it ends the run. */
   #handleTimeout(): boolean {
     const run = this.#run;
-    // Baseline runs use a longer idle threshold, to discover pauses in the controller's work. A controller that writes a heartbeat may
-    // never be quiet for that long, so start again with the normal threshold.
-    if (run.defaultIdleThresholdMs > this.#quietMs) {
+    // A controller that writes a heartbeat may never be quiet for the lengthened threshold of a baseline run. Start the wait again with
+    // the plain `--quiet` period.
+    const isThresholdLengthened = run.defaultIdleThresholdMs > this.#quietMs;
+    if (isThresholdLengthened) {
       run.defaultIdleThresholdMs = this.#quietMs;
       run.writesPeriodically = true;
       this.#startMs = run.testbed.nowMs;
       return false;
     }
+    // An earlier call of `endRunOrKeepWaiting` may have granted extra time, to tell a slow recovery from none.
     if (run.extendedWait.isRunning) return false;
 
     // A heartbeat may arrive just as the time runs out, so it is enough that the controller was idle towards the end of the wait.
-    const wasRecentlyIdle = this.#lastIdleMs > this.#startMs + run.recoveryTimeoutMs / 2 + run.extendedWait.currentExtensionMs;
+    // With a recovery timeout of 10 s, that means in the last 5 s, whether or not the wait was extended.
+    const finalPeriodStartMs = this.#startMs + run.recoveryTimeoutMs / 2 + run.extendedWait.currentExtensionMs;
+    const wasRecentlyIdle = this.#lastIdleMs > finalPeriodStartMs;
     if (wasRecentlyIdle && findStateDifferences(run).length === 0) return true;
 
     endRunOrKeepWaiting(run, wasRecentlyIdle ? describeWrongState(run) : describeNeverIdle(run));

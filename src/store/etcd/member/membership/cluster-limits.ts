@@ -43,13 +43,15 @@ export class LimitsReplicator {
 
     const { version, limits: effective } = member.state.members;
     const others = listOtherMembers(member);
-    // Older Trimast releases ignore replicated limits and use their own flags, so wait until every member has been upgraded.
+    // Older Trimast releases ignore replicated limits and use their own flags. While the cluster version still admits such releases,
+    // propose limits only if no member actually runs one.
     const allowsOlderVersions = version < REPLICATED_LIMITS_VERSION;
     if (allowsOlderVersions && !others.every(runsCurrentVersion)) return;
 
     const limits = computeClusterLimits(member, others);
     const areInEffect = limits.quotaBytes === effective?.quotaBytes && limits.leaseTtlMinSeconds === effective.leaseTtlMinSeconds;
-    // A member that has just been upgraded may have ignored the last limits entry, so propose it again after every reconnection.
+    // A peer may have run an older release when it applied the last limits entry, and so ignored it. Its upgrade shows up here as a new
+    // connection, so the limits are proposed again whenever the start time of a connection, or the term, has changed.
     const connectionsKey = `${member.status.term} ${others.map(({ view }) => view?.upSinceMs).join()}`;
     const hasPeerReconnected = others.length > 0 && connectionsKey !== this.#lastConnectionsKey;
     const peerMayHaveMissedLimits = allowsOlderVersions && hasPeerReconnected;
@@ -58,6 +60,7 @@ export class LimitsReplicator {
 
   #propose(version: number, limits: ClusterLimits, connectionsKey: string): void {
     this.#isProposing = true;
+    // The limits are a field of the entry that sets the cluster version. The version itself stays the same.
     this.#member.proposeAsLeader({ kind: "clusterVersion", version, limits }).then(
       () => {
         this.#isProposing = false;

@@ -11,8 +11,8 @@ import type { RecordedBoot } from "../../decision/index.js";
 // The record helps to detect two kinds of loss:
 // - A truncated WAL, because the record says how far the WAL had been written.
 // - A data directory that was wiped or replaced by an old copy. Each boot (process start) of a member has a counter and a random
-//   nonce. The member sends both in its handshake with a peer. The peer records them, and rejects a later handshake that contradicts
-//   them.
+//   nonce, which it sends in its handshakes and its peers record. For example, if m2 has recorded boot 7 of m1, and m1 later announces
+//   boot 5, then m1 runs on an old copy and m2 rejects the handshake.
 
 /** The facts that a member must not forget, even if its WAL is damaged. */
 export interface HardStateRecord {
@@ -24,8 +24,8 @@ export interface HardStateRecord {
   /** The nonces of the most recent boots, newest first. */
   readonly nonces: readonly number[];
   /**
-   * The upper 16 bits of a nonce are a tag that identifies the data directory. This is true if all boots of this directory have used
-   * the same tag, which is not the case if an older version of Trimast created the directory.
+   * True if all boots of this directory have had the same upper 16 bits in their nonces. These bits are then a tag by which peers
+   * recognize the directory. It is false if an older version of Trimast created the directory, because those randomized the whole nonce.
    */
   readonly hasOneTag?: boolean;
   /** The WAL had been written at least up to this segment file and batch of entries. If it ends earlier, it was truncated. */
@@ -39,7 +39,7 @@ export interface HardStateRecord {
   readonly floor: Floor | undefined;
   /**
    * The term and index of the last snapshot that the member began to install. A crash during the installation can leave the key-value
-   * state ahead of the log. If the state is at this position, that does not indicate a truncated log.
+   * state ahead of the log, which normally means that the log was truncated. A state at exactly this position is recognized as harmless.
    */
   readonly installingSnapshot: LogPosition | undefined;
   /** True if the cluster has other voting members, so that this member can fetch a snapshot if it loses its key-value state. */
@@ -53,7 +53,7 @@ export interface HardStateRecord {
   readonly wasWiped?: boolean;
   /**
    * True if a peer has rejected the handshake of the last boot, but the evidence was not enough to set `isRetired`. The next boot then
-   * reuses the counter and the nonce, so that restarting does not get the member past the peer's check.
+   * reuses the counter and the nonce. Otherwise each restart would raise the counter, until the peer no longer saw it as out of date.
    */
   readonly wasBootRejected?: boolean;
   /** True if this member raised the NOSPACE alarm for its own disk, and is therefore responsible for clearing it. */

@@ -6,9 +6,9 @@ import type { State } from "../applier.js";
 import { SPOT_CHECK_BYTES, SPOT_CHECK_REVISIONS, SPOT_CHECK_UNDECIDED_MAX } from "../limits.js";
 import { ALL_MEMBERS, type ComparisonResult, type CorruptionPort, callUntilCaughtUp, compareAllData } from "./corruption.js";
 
-// Detects divergence between members. Every few seconds, each member compares two checksums with those of its peers: a hash of its newest
-// records, and a summary of its counters. That costs the same for a store of any size. A member that differs from a majority raises the
-// CORRUPT alarm and stops serving.
+// Detects divergence between members. Every few seconds, each member compares two checksums with those of its peers: `hash` covers its
+// newest records, and `summary` covers counters such as the number of keys. That costs the same for a store of any size. A member that
+// differs from a majority raises the CORRUPT alarm and stops serving.
 
 /** These counters are equal on all members at the same index. Nearly any divergence in apply changes one of them permanently. */
 function summarizeCounters({ mvcc, auth, members }: State): number {
@@ -16,7 +16,10 @@ function summarizeCounters({ mvcc, auth, members }: State): number {
   return crc32c(utf8([...counters, auth.enabled, ...members.list().map((m) => m.id)].join()));
 }
 
-/** Responds to a peer's spot check with this member's checksums. */
+/**
+ * Responds to a peer's spot check with this member's checksums. `index` is the peer's applied index, and the hash covers the revisions
+ * after `afterRevision` up to `revision`.
+ */
 export function serveSpotCheck(state: State, { index, afterRevision, revision }: Call): AnswerInit {
   const { mvcc, appliedIndex } = state;
   if (appliedIndex < index) throw new EtcdError("futureRevision");
@@ -103,6 +106,7 @@ export class SpotCheck {
       const response = await callUntilCaughtUp(member, id, call, waits);
       if (response === undefined) return "unknown";
 
+      // The peer has applied at least as many entries as this member, so a lower revision means that it is missing writes.
       const recordsDiffer = response.hash !== hash || response.revision < revision;
       // The counters are comparable only if both members are at the same index.
       const countersDiffer = response.index === call.index && response.summary !== summary;
@@ -134,7 +138,7 @@ export class SpotCheck {
     if (isAlreadyRaised) return;
 
     member.parts.host.log.error(message, { id: hexId(member.id), revision: member.mvcc.revision(), fix: "trimast verify" });
-    await member.propose({ kind: "alarm", action: "activate", memberId, alarm: "corrupt" }, {});
+    await member.propose({ kind: "alarm", action: "activate", memberId, alarm: "corrupt" }, /* call context */ {});
   }
 }
 
