@@ -82,7 +82,7 @@ export interface EmbeddedStore {
 }
 
 // Each of these readers takes an argument that may come from untyped JavaScript, and returns it with its type or throws a TypeError.
-const { requireBytes: bytes, callback, requireBoolean, listOf, objectOf, throwTypeError, requireString } = readers;
+const { requireBytes, callback, requireBoolean, listOf, objectOf, throwTypeError, requireString } = readers;
 /** A starting member logs a warning if it has not reached a majority of its peers after this time. */
 const WAIT_WARNING_MS = 10_000;
 /** The longest time that `checkPeersAfterReplay` waits for the member to apply its Raft log. */

@@ -6,7 +6,7 @@ import { LOCK_TTL_SECONDS, TTL_SECONDS_MAX } from "./limits.js";
 // Validates the arguments of the `trimast/kv` handle's methods, which may come from untyped JavaScript. A `Validator<T>` takes a value
 // and its path for error messages, such as "options.ttl", and returns the parsed value or throws a TypeError.
 
-const { requireBytes: bytes, requireObject, requireBoolean, optionsObject, withDefault, throwTypeError, requireString } = readers;
+const { requireBytes, requireObject, requireBoolean, optionsObject, withDefault, throwTypeError, requireString } = readers;
 type Validator<T> = readers.Validator<T>;
 export const optional = <T>(read: Validator<T>): Validator<T | undefined> => withDefault(read, undefined);
 
