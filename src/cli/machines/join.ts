@@ -30,6 +30,7 @@ export interface JoinFlags extends MachineSetupFlags {
 export async function join(flags: JoinFlags, out: Out): Promise<ExitCode> {
   const hasToken = flags.token !== undefined || flags.tokenFile !== undefined;
   const existingMachine = hasToken ? undefined : readMachineFile(resolveMachineDir(flags));
+  // The machine file records this machine's setup, whose phase is "ready" once it is complete.
   const isReconnecting = existingMachine?.phase.kind === "ready";
   if (isReconnecting) {
     const options = readOptions(flags);

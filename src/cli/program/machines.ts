@@ -4,8 +4,8 @@ import type { ExitCode } from "../errors.js";
 import type { Out } from "../out.js";
 import { addClusterSelectionFlags } from "../which-cluster.js";
 
-// Defines the commands and flags for a cluster that spans several machines. A master is a machine that runs the control plane and a
-// member of the etcd-compatible store. By default it is also a node, so it runs pods. A worker is only a node.
+// Defines the commands and flags for a cluster that spans several machines. A master is a process that runs the control plane and a
+// member of the etcd-compatible store. By default its machine is also a node, so it runs pods. A worker machine is only a node.
 
 type SetExitCode = (code: ExitCode) => void;
 

@@ -10,7 +10,8 @@ import type { SpecSources } from "./sources.js";
 import type { ClusterSpec } from "./spec.js";
 
 // When a cluster starts, its flags, configuration file and stored settings are merged into a spec. These functions return warnings
-// for the cases in which that spec may surprise the user.
+// for the cases in which that spec may surprise the user. In `SpecSources`, `requested` is the spec as the file gives it, and `stored`
+// holds the spec of the last start.
 
 /**
  * Warns about settings that the file resets to their defaults or makes less secure than at the last start. Throws if such a weakening
@@ -20,6 +21,7 @@ export function checkChangesSinceLastStart(sources: SpecSources, spec: ClusterSp
   const { requested, isFromFile, isBuiltInFile = false, stored } = sources;
   if (stored === undefined) return [];
   const userFile = isFromFile && !isBuiltInFile ? requested : undefined;
+  // Only a file of the user's own may weaken a security setting. Without one, this call throws for any weakening.
   const weakened = checkWeakenedSettings({ previous: stored.spec, next: spec, file: userFile });
   if (!isFromFile) return [];
 
@@ -40,6 +42,7 @@ export function unusedSettingWarnings(sources: SpecSources, { roles = [] }: Sett
   const { command, requested, isFromFile, flags } = sources;
   const userSettings: SettingsLayer = { ...(isFromFile && specToLayer(requested)), ...flags };
   return COMPONENTS.flatMap((component) => {
+    // `front` is the API address that all masters share. The built-in file sets it too, so it may not be the user's choice.
     const configuredKeys = component.config.filter((key) => key !== "front" && userSettings[key]);
     // A component outside the masters, such as a node, can run only if the masters serve the API.
     const requiredRole = component.runsOn === "master" ? component.name : "apiserver";
@@ -55,7 +58,10 @@ const noEffectWarning = (keys: readonly LayerKey[], why: string): readonly strin
 
 const hostOf = (url: string | undefined): string => (url === undefined ? "localhost" : parseHostAndPort(url).host);
 
-/** Warns about addresses and TLS settings in the file that do not take effect. */
+/**
+ * Warns about addresses and TLS settings in the file that do not take effect. `portMode` says whether the cluster was created with
+ * free ports that Trimast picked ("auto"), or with the configured ones ("fixed").
+ */
 export function ignoredAddressWarnings({ requested }: SpecSources, spec: ClusterSpec, portMode: PortMode | undefined): readonly string[] {
   const warnings: string[] = [];
   // The port mode is unknown only if the stored addresses differ from the file's, and nothing records how they were chosen.

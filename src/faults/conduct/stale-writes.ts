@@ -11,6 +11,7 @@ export class StaleWriteCheck {
   record(event: ClientEvent): void {
     const { resource } = event;
     if (event.kind === "write") this.#recordVersions(resource, event.changed);
+    // A "sent" event is a watch's delivery. `shown` holds the versions that the client received.
     if (event.kind === "read" || event.kind === "sent") this.#recordVersions(resource, event.shown);
 
     const isList = event.kind === "read" && event.revision !== undefined;
@@ -21,10 +22,11 @@ export class StaleWriteCheck {
     const { replaced, resource, name, verb } = write;
     // The replaced version is recorded only for deletions, and for updates without a resourceVersion.
     if (replaced === undefined) return undefined;
-    // A client that has not seen the object exist overwrites it on purpose.
+    // If the client has never seen the object, or last saw it deleted, the write cannot be based on a stale copy.
     const lastSeen = this.#seenVersions.get(`${resource} ${name}`);
     if (lastSeen === undefined || lastSeen.isGone) return undefined;
 
+    // A client that has listed the resource counts as knowing all its objects as of that list's revision.
     const knownRevision = Math.max(lastSeen.revision, this.#listRevisions.get(resource) ?? 0);
     const object = formatObjectPath(write);
     if (verb === "delete" && knownRevision < replaced.createdAt) {

@@ -4,7 +4,10 @@ import type { EventOf, MisconductDetails } from "./misconduct.js";
 type EndedWatch = EventOf<"watch ended">;
 type OpenedWatch = EventOf<"watch opened">;
 
-/** Follows one client's Kubernetes and etcd watches, and detects those that it resumes at the wrong revision. */
+/**
+ * Follows one client's Kubernetes and etcd watches, and detects those that it resumes at the wrong revision. Suppose that a watch sent
+ * revision 10, and ended before it could send 14. Resuming `after` 9 is too early, and repeats an event. Resuming `after` 14 is too late.
+ */
 export class WatchResumptionCheck {
   /** The watches that the server ended, and that the client has yet to resume. */
   #endedWatches: EndedWatch[] = [];

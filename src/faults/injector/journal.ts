@@ -57,6 +57,7 @@ export class Journal {
     this.#events.push(event);
     this.#objectCount += countObjects(event);
     if (this.#events.length <= JOURNAL_EVENTS_MAX && this.#objectCount <= JOURNAL_OBJECTS_MAX) return;
+    // The journal is full, so drop its older half.
     const dropped = this.#events.splice(0, Math.ceil(this.#events.length / 2));
     for (const old of dropped) this.#objectCount -= countObjects(old);
     this.#sinceMs = (dropped.at(-1)?.atMs ?? 0) + 1;

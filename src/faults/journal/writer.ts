@@ -29,15 +29,17 @@ export function startJournalFile(injector: Injector, side: Side, folder = proces
   let bytes = 0;
   const tryAppend = (line: Buffer): boolean => {
     bytes += line.length;
+    if (bytes > bytesMax) return false;
     try {
-      if (bytes <= bytesMax) appendFileSync(file, line);
-      return bytes <= bytesMax;
+      appendFileSync(file, line);
+      return true;
     } catch {
       return false;
     }
   };
   const write = (line: JournalLine): void => {
     if (tryAppend(Buffer.from(`${JSON.stringify(line)}\n`))) return;
+    // The journal is now incomplete, so stop recording and mark the file.
     subscription.stop();
     injector.onResponse = undefined;
     try {

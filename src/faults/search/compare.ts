@@ -140,6 +140,7 @@ class NormalizedSnapshot {
 
   /** Returns the item's ID, or a pattern such as "pods/default/web-* of statefulsets.apps/default/web". */
   #groupNameOf(item: Item, depth = 0): string {
+    // A key with an etcd lease is always grouped by its prefix, as in "locks/* with a lease".
     if (!item.isLeased && this.#rules.occursInEveryRun(idOf(item))) return idOf(item);
 
     const { generateName = "", ownerReferences } = readMetadata(item);

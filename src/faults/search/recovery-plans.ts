@@ -13,6 +13,7 @@ export function recoveryPlans(baseline: Baseline): readonly Plan[] {
     if (lastStep === undefined) return [];
     return [breakWatchTwice(watch, lastStep, "watch-end"), breakWatchTwice(watch, lastStep, "watch-expire")];
   });
+  // The remaining plans are only for a long-running controller, and not for a program that exits like a Job.
   if (baseline.exitsWhenDone) return watchPlans;
 
   const writePlans = firstWritesPerStep(baseline).flatMap((write) => [
@@ -38,6 +39,7 @@ function breakWatchTwice(watch: WatchTarget, step: number, firstFault: "watch-en
 /** Stops the controller for one step, and injects a fault at the first write with which it catches up. */
 function disruptWriteAfterDowntime({ step, filter, label }: FirstWrite, kind: "write-error" | "kill"): Plan {
   const downtime = downtimePlan(step, step);
+  // The fault is set before the step, but can hit only after it, when the controller runs again.
   const secondFaultText = kind === "kill" ? `it is killed after its ${label}` : `its ${label}, fails`;
   return {
     kind: "second-fault",

@@ -9,14 +9,14 @@ const isAtOrBelow = (path: string, parent: string): boolean =>
 /**
  * Collects the fields that differ between runs of a test even without faults, so that comparisons can mask (skip) them.
  *
- * Most such fields, such as a generated password, are masked whatever their value is. An enum is masked only for the values that were
- * seen: if a status was "Pending" in one run and "Ready" in another, "Failed" is still reported.
+ * Most such fields, such as a generated password, are fully masked: any value is accepted. If a field's values do not look random, it is
+ * also reported as a `Race`, a likely race condition. A race whose values are single words is taken for an enum, and is masked only for
+ * the values that were seen: if a status was "Pending" in one run and "Ready" in another, "Failed" is still reported.
  */
 export class VaryingFields {
   readonly #fullyMaskedPathsByObject = new Map<string, Set<string>>();
   readonly #racesByField = new Map<string, Race>();
 
-  /** The varying fields whose values do not look random, which suggests a race condition. They include the enums. */
   get races(): readonly Race[] {
     return [...this.#racesByField.values()];
   }
@@ -57,8 +57,13 @@ export class VaryingFields {
 const listEnumFields = (races: readonly Race[]): string[] =>
   races.filter(hasEnumValues).map(({ object, path }) => toFieldKey(object, path));
 
-/** Masks the parent of a field that only some runs have, because its name may be random and differ again in the next run. */
+/**
+ * If only some runs have a field, its name may be random and differ again in the next run, so its parent is masked: "data" instead of
+ * "data.x7k2p". A path with brackets is cut at the first one: "spec.ports[2].name" becomes "spec.ports".
+ */
 function choosePathToMask({ path, expected, actual }: Difference): string {
+  const existsInBothRuns = expected !== ABSENT && actual !== ABSENT;
+  if (existsInBothRuns) return path;
   const parentEnd = path.includes("[") ? path.indexOf("[") : path.lastIndexOf(".");
-  return (expected === ABSENT || actual === ABSENT) && parentEnd > 0 ? path.slice(0, parentEnd) : path;
+  return parentEnd > 0 ? path.slice(0, parentEnd) : path;
 }

@@ -127,10 +127,11 @@ export class FaultInjectingWatchStream implements WatchStream {
     if (watcher !== undefined) return this.#sendThroughGate(watcher, response);
 
     if (this.#expired.has(response.watchId)) return;
+    // A response that belongs to no watcher is a progress notification for the whole stream.
     this.#deliverStreamProgress(response);
   }
 
-  /** A progress notification for the whole stream promises that no older event follows, so it is dropped while events are held back. */
+  /** A progress notification promises that no older event follows, so it is dropped while any gate holds events back. */
   #deliverStreamProgress(response: WatchResponse): void {
     if ([...this.#watchers.values()].some(({ gate }) => gate.isHolding)) return;
     if (response.events.length === 0) for (const { gate } of this.#watchers.values()) gate.noteProgress(response.header.revision);

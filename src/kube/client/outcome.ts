@@ -58,8 +58,11 @@ export interface ConditionalChange<T> {
 }
 
 /**
- * Applies a change at most once, because applying it again could undo what another client did in between. After an
- * unknown outcome it repeats only the same conditional write. Resolves with false if there was nothing to change.
+ * Reads an object and changes it, and starts over after an ordinary conflict. Resolves with false if there was nothing to change.
+ *
+ * It never starts over after an unknown outcome. Suppose that a write cordons a node, its response is lost, and another client uncordons
+ * the node. Starting over would cordon it a second time. Instead, the same conditional write is repeated, and fails. The caller then
+ * gets the error of the lost response.
  */
 export async function changeOnce<T>({ read, isDone, write }: ConditionalChange<T>): Promise<boolean> {
   const isOutdated = (error: unknown): boolean => isConflict(error) || isAlreadyExists(error);

@@ -44,13 +44,14 @@ export async function countMatchingEvents(member: StoreMember, queries: readonly
 
   const counters = new EventCounters(queries);
   const range = { from, to, prevKv: counters.all.some(({ counter }) => counter.needsValues), signal: AbortSignal.timeout(READ_MS_MAX) };
-  const compacted = await visitHistory(
+  const interruptingCompaction = await visitHistory(
     (sink) => member.openWatch(sink, {}),
     range,
     (event) => counters.add(event),
   );
   return counters.all.map(({ query, counter: { result } }) => {
-    const mayBeIncomplete = from > query.after + 1 || compacted !== undefined;
+    const missesFirstRevisions = from > query.after + 1;
+    const mayBeIncomplete = missesFirstRevisions || interruptingCompaction !== undefined;
     return mayBeIncomplete ? { ...result, unknown: "the history was compacted, or is too long" } : result;
   });
 }

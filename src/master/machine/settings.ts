@@ -12,9 +12,12 @@ import {
 import { omitUndefined, parseHostAndPort } from "../../lib/base/index.js";
 import { httpsUrl } from "./address.js";
 
-// A master (control-plane machine) set up by `trimast init` or `trimast join` has no configuration file that lists all masters.
-// This module builds its `ClusterSpec`, the complete description of the cluster, from the settings that all masters share, the
-// operator's settings.yaml, and the store's member list.
+// A master (control-plane process) set up by `trimast init` or `trimast join` has no configuration file that lists all masters.
+// This module builds its `ClusterSpec`, the complete description of the cluster, from three sources:
+// - `MasterSettings`, which all masters share: the cluster-wide settings, ports and TLS, without any master's name or address;
+// - the operator's settings.yaml, which overrides those;
+// - the store's member list, which has the names and addresses.
+// The last two functions do the reverse, and extract the member list and the `MasterSettings` from a spec.
 
 /**
  * The settings file that operators edit. It is read on every startup. Omitted settings keep the values that the cluster
@@ -38,10 +41,11 @@ export async function resolveMachineSpec(initialSettings: MasterSettings, file: 
   const placeholderMaster = buildMasterSpec(initialSettings, /* name */ "", "127.0.0.1");
   const { masters = [placeholderMaster], previousSpec } = sources;
 
-  const { cluster, serving = initialSettings.serving ?? {} } = existsSync(file) ? await readSettingsFile(file) : { cluster: {} };
+  const fileSettings = existsSync(file) ? await readSettingsFile(file) : undefined;
   const { name, store } = initialSettings.cluster;
   // The file has the serving options, such as the allowed hosts, only once, whereas a spec has them for each master.
-  const specFromFile = { name, store, ...cluster, masters: masters.map((master) => ({ ...master, serving })) };
+  const serving = fileSettings?.serving ?? initialSettings.serving ?? {};
+  const specFromFile = { name, store, ...fileSettings?.cluster, masters: masters.map((master) => ({ ...master, serving })) };
   const initialSpec = { ...initialSettings.cluster, masters: [placeholderMaster] };
 
   return resolveSpec({
@@ -69,7 +73,8 @@ const portOf = (url: string): number => parseHostAndPort(url).port;
 
 /** Builds the spec of a master that listens on `host`, with the cluster's shared ports. */
 export function buildMasterSpec({ ports, tls, serving }: MasterSettings, name: string, host: string): MasterSpec {
-  const [client, peer] = [[httpsUrl(host, ports.client)], [httpsUrl(host, ports.peer)]];
+  const client = [httpsUrl(host, ports.client)];
+  const peer = [httpsUrl(host, ports.peer)];
   const urls = { clientUrls: client, advertiseClientUrls: client, peerUrls: peer, advertisePeerUrls: peer };
   return { name, ...urls, apiUrl: httpsUrl(host, ports.api), tls, ...omitUndefined({ serving }) };
 }
@@ -86,6 +91,7 @@ export interface ListedMaster {
 export function buildClusterSpec(settings: MasterSettings, localMaster: MasterSpec, listed: readonly ListedMaster[]): ClusterSpec {
   const others = listed.flatMap(({ name, peerUrls, clientUrls }): MasterSpec[] => {
     const [client] = clientUrls;
+    // A master that has never started has no client URL yet.
     if (client === undefined || name === localMaster.name) return [];
     const urls = { clientUrls, advertiseClientUrls: clientUrls, peerUrls, advertisePeerUrls: peerUrls };
     return [{ ...buildMasterSpec(settings, name, hostOf(client)), ...urls }];

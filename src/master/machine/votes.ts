@@ -1,6 +1,6 @@
 import { DEMOTION_DELAY_MS, DEMOTION_DELAY_WITH_LEARNER_MS, VOTERS_MAX } from "./limits.js";
 
-// Each master (control-plane machine) runs one member of the store. The masters keep the number of Raft voters odd, and as large as
+// Each master (control-plane process) runs one member of the store. The masters keep the number of Raft voters odd, and as large as
 // possible up to VOTERS_MAX, by promoting and demoting themselves. Every master evaluates the same pure rule, and acts only if the rule
 // selects it.
 
@@ -58,5 +58,6 @@ function planDemotion(voters: readonly ObservedMember[], learners: readonly Obse
 
   const toDemote = voters.findLast((member) => member.canPromoteOrDemoteItself && !member.isLeader);
   if (toDemote === undefined) return undefined;
+  // A learner that is not ready yet may still make the demotion unnecessary, so the delay is longer if there is one.
   return { kind: "demote", id: toDemote.id, delayMs: learners.length > 0 ? DEMOTION_DELAY_WITH_LEARNER_MS : DEMOTION_DELAY_MS };
 }

@@ -20,8 +20,9 @@ const listCaCertificates = (dataDir: string) =>
     const ring = new KeyRing(dataDir, name);
     return ring.certificates().map((certificate) => ({ ring, certificate }));
   });
-/** Returns true for a CA certificate that comes from a renewal and has not expired. */
-const isValidRenewedCa = (certificate: X509Certificate): boolean => isRenewedCa(certificate) && isValidForAtLeast(certificate, 0);
+
+const isUnexpired = (certificate: X509Certificate): boolean => isValidForAtLeast(certificate, 0);
+const isValidRenewedCa = (certificate: X509Certificate): boolean => isRenewedCa(certificate) && isUnexpired(certificate);
 export const hasRenewedCa = (dataDir: string): boolean =>
   listCaCertificates(dataDir).some(({ certificate }) => isValidRenewedCa(certificate));
 
@@ -32,15 +33,16 @@ export const hasRenewedCa = (dataDir: string): boolean =>
 export async function syncRenewedCas(dataDir: string, rotationStore: RotationStore, state: RotationState): Promise<boolean> {
   let hasChanged = false;
   for (const { ring, certificate } of listCaCertificates(dataDir)) {
-    const id = publicKeyHash(certificate);
-    const published = readBundle(state.renewedCaPems.get(id) ?? "").find(
-      (candidate) => publicKeyHash(candidate) === id && candidate.verify(certificate.publicKey) && isValidForAtLeast(candidate, 0),
+    const keyHash = publicKeyHash(certificate);
+    // A certificate from the store is trusted only if it has the local CA's key, and is signed with that key.
+    const published = readBundle(state.renewedCaPems.get(keyHash) ?? "").find(
+      (candidate) => publicKeyHash(candidate) === keyHash && candidate.verify(certificate.publicKey) && isUnexpired(candidate),
     );
     if (published !== undefined && isNewer(published, certificate)) {
       ring.replaceCertificate(published);
       hasChanged = true;
     } else if (isValidRenewedCa(certificate) && (published === undefined || isNewer(certificate, published))) {
-      await rotationStore.publishRenewedCa(id, certificate.toString());
+      await rotationStore.publishRenewedCa(keyHash, certificate.toString());
     }
   }
   return hasChanged;

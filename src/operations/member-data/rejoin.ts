@@ -53,8 +53,8 @@ type MemberEntry = MemberAndClusterId & { readonly replacedMember?: Member | und
 
 /** Finds a member that an interrupted call added but that never started. Its ID is safe to use, because it has never voted. */
 async function findUnstartedMember({ api, master, dataDir, timeoutMs }: RejoinOptions): Promise<MemberEntry | undefined> {
-  // This read must work without a quorum. If the learner limit was reached, the interrupted call added a voter, and a cluster of two
-  // voters has no quorum until that voter starts.
+  // This read must work without a quorum. A member is normally added as a learner, but as a voter if the cluster allows no more learners.
+  // If the interrupted call has thus added m2 as a voter beside a lone m1, there is no quorum until m2 starts.
   const { header, members } = await api.memberList({ deadlineMonotonicMs: performance.now() + timeoutMs }, { linearizable: false });
   const entry = members.find((m) => hasPeerUrl(m, master.advertisePeerUrls));
   if (entry === undefined || (await mayHaveStarted(dataDir, entry))) return undefined;

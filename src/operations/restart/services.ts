@@ -12,6 +12,8 @@ import { tlsFor } from "../store-tls/index.js";
 // A master (control-plane process) that runs under a service manager such as systemd must be restarted through it, or there would be
 // two processes for one master. `trimast restart` therefore only asks such a master to exit, and its service starts it again.
 
+const RESTART_REQUEST_TIMEOUT_MS = 5 * STATUS_TIMEOUT_MS;
+
 /** Returns whether a service manager runs the cluster's masters. */
 export function isRunByServices(dataDir: string, { file, members }: ClusterView): boolean {
   const isSetUpByInitOrJoin = isMachineDirectory(dataDir);
@@ -47,13 +49,14 @@ export function prepareServiceRestart(dataDir: string, { name, status, clientUrl
     const tls = tlsFor({}, [clientUrl], { dataDir, file: requireClusterFile(dataDir) });
     const admin = new RemoteAdmin({ endpoints: [clientUrl], ignoreProxy: true, ...omitUndefined({ tls }) });
     await admin
-      .restart({ deadlineMonotonicMs: performance.now() + 5 * STATUS_TIMEOUT_MS })
+      .restart({ deadlineMonotonicMs: performance.now() + RESTART_REQUEST_TIMEOUT_MS })
       .catch((error: Error) => Promise.reject(toRestartError(name, error)))
       .finally(() => admin.close());
   };
 }
 
 function adviseManualRestart(dataDir: string): string {
+  // The advice depends on whether `trimast init` installed the service, or the operator wrote a unit that runs `trimast master`.
   const setupCommand = isMachineDirectory(dataDir) ? "init" : "master";
   const advice = `${advise("needsRestart", setupCommand)}, on one machine at a time`;
   if (setupCommand === "init") return advice;

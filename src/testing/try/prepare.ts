@@ -66,6 +66,7 @@ export class PreparedSearch {
   async recordBaseline(onRunFinished: (runs: number) => void = () => {}): Promise<void> {
     const { scenario, isParallel } = this.config;
     const addRun = (): Promise<void> => this.#addRun().then(() => onRunFinished(this.#stepsByRun.length));
+    // The first run is always alone. The others use the idle threshold that it has measured.
     await addRun();
     if (isParallel) await awaitParallelRuns(Array.from({ length: BASELINE_RUNS - 1 }, addRun));
     else for (let count = 1; count < BASELINE_RUNS; count++) await addRun();
@@ -93,7 +94,7 @@ export class PreparedSearch {
     return this.#extraBaselineRuns;
   }
 
-  /** The threshold must leave the program enough of its timeout (`--patience`) to do its work. */
+  /** The first run uses this threshold. It is at most half of the timeout (`--patience`), which leaves the other half for real work. */
   get #maxIdleThresholdMs(): number {
     const { quietMs, patienceMs } = this.config.scenario;
     return Math.min(FIRST_RUN_IDLE_FACTOR * quietMs, patienceMs / 2);
@@ -141,11 +142,11 @@ async function awaitParallelRuns(runs: readonly Promise<void>[]): Promise<void> 
 
 /** Throws if an --ignore rule, such as `deployments:status.replicas`, matches nothing. Such a rule is probably misspelled. */
 function checkIgnoreRules({ config, history, initialState }: Testbed): void {
-  const objects = [...history.resources, ...initialState.keys(), ...history.changes.map(({ item }) => idOf(item))];
+  const knownNames = [...history.resources, ...initialState.keys(), ...history.changes.map(({ item }) => idOf(item))];
   const matchesAnything = (rule: string): boolean => {
-    // An object may exist only after a fault, so it is enough that the rule's resource exists.
-    const wholeResourceRule = `${rule.split(/[/:]/)[0]}:*`;
-    return objects.some((object) => ruleMatchesObject(wholeResourceRule, object) || ruleMatchesObject(rule, object));
+    // An object may exist only after a fault, so it is enough that the rule's resource ("deployments") exists.
+    const [resource] = rule.split(/[/:]/);
+    return knownNames.some((name) => ruleMatchesObject(`${resource}:*`, name) || ruleMatchesObject(rule, name));
   };
   const unmatchedRule = config.scenario.ignore?.find((rule) => !matchesAnything(rule));
   if (unmatchedRule !== undefined)

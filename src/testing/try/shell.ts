@@ -168,6 +168,7 @@ export class StepShell {
         ? "unset ETCDCTL_ENDPOINTS"
         : `export ETCDCTL_ENDPOINTS="\${ETCDCTL_ENDPOINTS-\${ETCD_ENDPOINTS-}}"`;
 
+    // After the step `cd app; exit 0`, the next step must repeat `cd app`. Once a subshell survives, it keeps the replayed state.
     const previous = this.#step;
     if (previous?.status === SUBSHELL_ALIVE) this.#commandsToReplay = "";
     if (previous?.status === SUBSHELL_EXITED) this.#commandsToReplay += `${previous.shellStateCommands}\n`;

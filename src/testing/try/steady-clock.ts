@@ -20,6 +20,7 @@ export class SteadyClock implements Clock {
 
   monotonicMs(): number {
     const nowMs = this.#clock.monotonicMs();
+    // The heartbeat reads this clock every POLL_MS, so a much longer gap is a stall. At most STALL_ELAPSED_MS_MAX of a gap count as time.
     this.#stalledMs += Math.max(0, nowMs - this.#lastReadMs - STALL_ELAPSED_MS_MAX);
     this.#lastReadMs = nowMs;
     return nowMs - this.#stalledMs;

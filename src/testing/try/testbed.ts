@@ -54,7 +54,9 @@ import { isControllerUser } from "./users.js";
  * is capped, so that a stall of this process is not mistaken for idleness.
  */
 function toRunTimeMs({ idleMs, busyMs }: { readonly idleMs: number; readonly busyMs: number }): number {
-  return (idleMs + busyMs * BUSY_TIME_FACTOR) * Math.min(1, POLL_ELAPSED_MS_MAX / (idleMs + busyMs));
+  const weightedMs = idleMs + busyMs * BUSY_TIME_FACTOR;
+  const fractionWithinCap = Math.min(1, POLL_ELAPSED_MS_MAX / (idleMs + busyMs));
+  return weightedMs * fractionWithinCap;
 }
 
 export class Testbed {
@@ -101,7 +103,7 @@ export class Testbed {
   failedCall: string | undefined;
   /** Counts all requests on the API server's socket, from any user. */
   apiRequestCount = 0;
-  /** The watches that the controller keeps retrying, and that a fault keeps failing. */
+  /** A watch is added each time that a fault fails it, except for the fault's first few hits. It is removed when it is reopened. */
   readonly #repeatedlyFailingWatches = new Set<string>();
   #shortenedPageCount = 0;
 
@@ -294,7 +296,8 @@ export class Testbed {
     if (misconduct !== undefined && misconduct.rule !== this.waivedRule)
       this.#finding ??= { kind: "conduct", text: `it ${misconduct.text}`, differences: [] };
 
-    // Reads and no-op writes do not count as activity, because a controller may poll. Other writes are seen by the store's watch.
+    // Writes that change something are counted as activity by `storeWatch` in the constructor. Reads and no-op writes do not count,
+    // because an idle controller may poll.
     if (event.kind === "watch opened") this.#onWatchOpened(event);
     if (event.kind === "sent") this.#onWatchDelivery(event);
     if (event.kind === "fault") this.#onFaultHit(event);

@@ -4,9 +4,10 @@ import { parseChallenge } from "./challenge.js";
 import { RegistryError } from "./errors.js";
 import { ERROR_BYTES_MAX, ERROR_CHARS_MAX } from "./limits.js";
 
-// This module reads the HTTP responses of an image registry, and turns error responses into RegistryErrors that say
-// whether a retry may help. The code "unavailable" means that it may. The code "notFound" covers not only a 404, but every
-// permanent failure that is not about authorization, such as an oversized response.
+// This module reads the HTTP responses of an image registry, and turns error responses into RegistryErrors with one of three codes:
+// - "unavailable": the server is failing or overloaded. The request is retried only if the error also has a `retryAfterMs`.
+// - "unauthorized": access was denied.
+// - "notFound": any other failure, such as a 404 or an oversized response.
 
 /** A response, and the URL that it came from after all redirects. */
 export interface Reply {
@@ -94,6 +95,8 @@ const joinStrings = (values: readonly unknown[]): string =>
 /** The header has seconds or a date (RFC 9110, 10.2.3). A date is compared with the server's own clock, since the node's may differ. */
 function parseRetryAfter({ headers }: IncomingMessage): number {
   const { "retry-after": value = "", date = "" } = headers;
-  const waitMs = /^\d+$/.test(value) ? Number(value) * 1000 : Date.parse(value) - (Date.parse(date) || Date.now());
+  if (/^\d+$/.test(value)) return Number(value) * 1000;
+  const serverNowMs = Date.parse(date) || Date.now();
+  const waitMs = Date.parse(value) - serverNowMs;
   return waitMs > 0 ? waitMs : 0;
 }

@@ -7,6 +7,9 @@ import { type Next, POD_STATES, type Stage } from "./stages.js";
 // Hollow nodes simulate pods without running containers. A stage, as in KWOK, is a user's rule for that simulation:
 // pods that match a selector move from one state to the next after a delay. This module parses a YAML file of stages.
 // The file's stages take precedence over the built-in ones, and the first stage that matches a pod applies to it.
+//
+// The parser works on YAML nodes, because they have the positions for error messages. `map.get(key, true)` returns such a node instead of
+// its plain value.
 
 /** Reports an invalid stage. The message has the file, line and column, and explains how to fix it. */
 export class StageError extends Error {

@@ -40,7 +40,7 @@ export interface NodeNetworkingOptions {
 
 /** `isFormer(nodeName)` returns whether this machine had that node name before it was renamed. */
 interface LocalCloudSettings extends Pick<LocalCloudOptions, "isFormer"> {
-  /** The directory that contains the nodes' state directories. Nodes with the same key share one instance of the provider. */
+  /** The parent of the nodes' state directories. Nodes with the same `nodesRoot` share one instance of the provider. */
   readonly nodesRoot: string;
 }
 

@@ -8,6 +8,7 @@ import { maskCrc } from "./encoding.js";
  */
 const BLOCK_BYTES = 32 * 1024;
 const HEADER_BYTES = 7;
+const LENGTH_OFFSET = 4;
 const TYPE_OFFSET = 6;
 const [FULL, FIRST, MIDDLE, LAST] = [1, 2, 3, 4];
 
@@ -52,7 +53,7 @@ export function readRecords(file: Buffer, path: string): RecordFile {
 
 const blockEnd = (offset: number): number => offset - (offset % BLOCK_BYTES) + BLOCK_BYTES;
 const startsRecord = (type: number | undefined): boolean => type === FULL || type === FIRST;
-const fragmentEnd = (file: Buffer, offset: number): number => offset + HEADER_BYTES + file.readUInt16LE(offset + 4);
+const fragmentEnd = (file: Buffer, offset: number): number => offset + HEADER_BYTES + file.readUInt16LE(offset + LENGTH_OFFSET);
 
 /** Returns undefined unless a complete fragment with the right checksum starts at `offset`. */
 function readPayload(file: Buffer, offset: number): Buffer | undefined {
@@ -69,9 +70,10 @@ function readPayload(file: Buffer, offset: number): Buffer | undefined {
 function classifyTail(file: Buffer, offset: number, path: string): Tail {
   if (offset + HEADER_BYTES > file.length) return "truncated";
   const end = fragmentEnd(file, offset);
-  // Do not search the payload of a truncated fragment for records, because a client's value may look like one.
-  if (end > file.length && end <= blockEnd(offset)) {
+  const looksTruncated = end > file.length && end <= blockEnd(offset);
+  if (looksTruncated) {
     if (hasWrongLength(file, offset)) throw new BackendDamaged(`${path} at byte ${offset}: the length of a record is wrong`);
+    // The rest of the file is this fragment's payload. It is not searched for records, because a client's value may look like one.
     return "truncated";
   }
   // If a valid record follows, the invalid fragment is corruption in the middle of the file and not a torn last write.
@@ -89,6 +91,7 @@ function classifyTail(file: Buffer, offset: number, path: string): Tail {
 function hasWrongLength(file: Buffer, offset: number): boolean {
   const stored = file.readUInt32LE(offset);
   let crc = 0;
+  // Try every payload length from 0 on. Each round extends the checksum by one byte, starting with the type, which ends the header.
   for (let end = offset + HEADER_BYTES; end <= file.length; end++) {
     crc = crc32c(file, crc, end - 1, end);
     if (maskCrc(crc) === stored && (end === file.length || readPayload(file, end) !== undefined)) return true;

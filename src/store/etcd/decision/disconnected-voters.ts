@@ -8,6 +8,10 @@ import { collectMemberLists, followUpQueries, hasMajorityWithout, type PeerMembe
 // the voters to which it has no Raft connection. There are two reasons to stop:
 // - The other voters were restored from a backup, which gave them a new cluster ID, but this member was not.
 // - The other voters have removed this member, for example through --force-new-cluster.
+//
+// A removal is proven if so many voters report it that the rest are no majority. `PeerMonitor.awaitRemoval` handles that case. This file
+// handles an unproven removal: m1 was forced into a cluster of its own, and is the only one of three voters to tell m3 that it is removed.
+// If m3 is still starting and m1 has a leader, m3 stops, so that it cannot form a second cluster with m2.
 
 /** The information that a running member has about the voters that are not connected to it. */
 export interface DisconnectedVotersInput {
@@ -18,7 +22,10 @@ export interface DisconnectedVotersInput {
   readonly removedBy: readonly MemberId[];
   /** True if this member has no data beyond what it got at bootstrap or from a backup. */
   readonly hasNoUniqueData: boolean;
-  /** True during startup, unless a peer has announced a --force-new-cluster, on which `ReplacementDetector` decides. */
+  /**
+   * Whether an unproven removal may stop this member. It may only during startup, and only if no peer has announced a
+   * --force-new-cluster in its handshake. After such an announcement, `ReplacementDetector` decides instead.
+   */
   readonly checksUnprovenRemoval: boolean;
   /** The replies so far. The caller has already requested the local member lists of the disconnected voters. */
   readonly replies: RepliesByTopic;
@@ -52,6 +59,7 @@ export function decideOnDisconnectedVoters(input: DisconnectedVotersInput): Disc
   const votersBlockingQuorum = hasMajorityWithout(voters.length, otherClusterVoters.length) ? [] : otherClusterVoters;
   const possiblyForcedVoters = findPossiblyForcedVoters(input, reachableVoters);
 
+  // Find out whether these voters have a leader, and whether the other cluster was restored from a backup.
   const pendingQueries = requestMissingReplies(
     replies,
     followUpQueries([...votersBlockingQuorum, ...possiblyForcedVoters], "linearizableMembers"),
@@ -84,7 +92,7 @@ function shouldYieldToOtherCluster({ replies, hasNoUniqueData }: DisconnectedVot
 
 /**
  * Finds the voters that may have been started with --force-new-cluster. Versions before 0.5.0 do not announce that, so the only sign is
- * that a minority reports this member as removed. A proven removal is skipped, because `PeerMonitor.awaitRemoval` acts on it.
+ * that they report an unproven removal of this member.
  */
 function findPossiblyForcedVoters(input: DisconnectedVotersInput, reachableVoters: readonly PeerMemberList[]): readonly PeerMemberList[] {
   if (!input.checksUnprovenRemoval || isRemovalProven(input)) return [];
@@ -92,8 +100,8 @@ function findPossiblyForcedVoters(input: DisconnectedVotersInput, reachableVoter
 }
 
 /**
- * A single report of this member's removal is no proof: that peer may have used --force-new-cluster while the others
- * kept their quorum. The removal is proven only if the voters that do not report it are not a majority.
+ * With three voters, m1's report that m3 is removed is no proof: m1 may have used --force-new-cluster while m2 and m3 kept their quorum.
+ * If m2 reports it too, the removal is proven, because m3 alone is no majority.
  */
 export const isRemovalProven = ({ voters, removedBy }: Pick<DisconnectedVotersInput, "voters" | "removedBy">): boolean =>
   removedBy.length > 0 && !hasMajorityWithout(voters.length, removedBy.length);

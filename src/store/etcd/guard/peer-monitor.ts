@@ -34,7 +34,10 @@ const LEADERLESS_CHECKS_MAX = 5;
 
 export interface PeerMonitorDeps {
   readonly member: StoreMember;
-  /** Detects that this cluster has been replaced by another, through --force-new-cluster or a disaster recovery. */
+  /**
+   * Detects that this cluster has been replaced by another, through --force-new-cluster or a disaster recovery. It then decides in the
+   * background whether this member must stop. If so, its `waitForDecisions` rejects.
+   */
   readonly replacementDetector: ReplacementDetector;
   readonly peerClient: PeerQueryClient;
   readonly timers: StoppableTimers;
@@ -84,8 +87,10 @@ export class PeerMonitor {
   }
 
   /**
-   * Called after a peer has reported this member's removal. Resolves when the member should stop, with true if the member has applied
-   * the removal itself or enough voters confirm it.
+   * Called after a peer has reported this member's removal. One report is no proof, because that peer may have split off with
+   * --force-new-cluster while the others kept their quorum. So this waits, and resolves only when the member should stop:
+   * - with true if the removal is certain, because this member has applied it or enough voters report it;
+   * - with false if it is uncertain, but the member has had no leader for a while, or has stopped anyway.
    */
   async awaitRemoval(): Promise<boolean> {
     const { member, replacementDetector, timers } = this.#deps;
@@ -144,8 +149,8 @@ export class PeerMonitor {
     const disconnected = this.#disconnectedVoters();
     let replies = await peerClient.queryAll(NO_REPLIES, queriesForUrls(collectPeerUrls(disconnected), "localMembers"), memberListTimeoutMs);
 
-    // A voter that has left this cluster may now be in one that replaces it. The detector must learn of that, or the remaining members
-    // could form a majority beside the new cluster.
+    // Let the detector examine the handshakes, and the voters that have left this cluster. For example, if m1 was recovered into a new
+    // cluster while m2 and m3 were down, those two must find that out, or they would form a majority of the old cluster beside it.
     replacementDetector.detectForceNewCluster();
     const lists = collectMemberLists(replies, "localMembers", disconnected);
     const listsWithoutSelf = lists.filter((list) => list.clusterId !== identity.clusterId || !includesMember(list, identity.id));
@@ -153,8 +158,8 @@ export class PeerMonitor {
 
     // Each round either reaches a decision, or fetches the further replies that the decision needs.
     for (;;) {
-      // A single handshake reports both a --force-new-cluster and this member's removal, and it can arrive during any await. There must
-      // be no await between these two reads, so that they are consistent.
+      // One handshake reports both a --force-new-cluster and this member's removal. If it arrived during an await between these two
+      // reads, the decision would see the removal without its cause, and could stop a member that the detector would keep running.
       const hasSeenForceNewCluster = replacementDetector.detectForceNewCluster();
       const removalReports = this.#collectRemovalReports();
       await replacementDetector.waitForDecisions();
@@ -179,6 +184,7 @@ export class PeerMonitor {
     }
   }
 
+  /** Returns true if the data comes from a backup, and this member has not yet run in the restored cluster. */
   #isFreshlyRestored(): boolean {
     const { identity } = this.#guardDeps;
     return identity.isRestored && !hasStarted(this.#deps.member.state.members.get(identity.id));
@@ -213,10 +219,11 @@ export class PeerMonitor {
       if (this.#loggedPeers.has(key)) continue;
       this.#loggedPeers.add(key);
 
-      // If the other cluster is in use and this member has never run in it, the mistake is probably on this side.
-      const listsThisMember = members.some((m) => m.peerUrls.some((peerUrl) => flags.peerUrls.includes(peerUrl)) && hasStarted(m));
-      const isOtherClusterOlder = !identity.isRestored && !listsThisMember && members.some(hasStarted);
-      const fix = isOtherClusterOlder
+      // If the other cluster is in use and this member has never run in it, this member probably has the wrong data. That does not apply
+      // to a member that was restored from a backup, whose peer has more likely missed the restore.
+      const hasRunInOtherCluster = members.some((m) => m.peerUrls.some((peerUrl) => flags.peerUrls.includes(peerUrl)) && hasStarted(m));
+      const isOwnDataSuspect = !identity.isRestored && !hasRunInOtherCluster && members.some(hasStarted);
+      const fix = isOwnDataSuspect
         ? `if the peer's cluster is the correct one, ${messageContext.dataDir} contains a separately bootstrapped cluster, or data from before a restore. Stop this master, then: ${messageContext.rejoinFix}`
         : "if that peer has data from before a restore, or bootstrapped a cluster by mistake, stop it and add it to this cluster again";
       const clusters = { "its-cluster": hexId(clusterId), "our-cluster": hexId(identity.clusterId) };

@@ -36,6 +36,7 @@ export async function prepareStart(deps: GuardDeps): Promise<StartDecision> {
   let evidence: Evidence = {
     flags,
     directory: await readDirectory(deps),
+    // The host's own record of this member's last start. It is kept outside the data directory, so it survives a wipe.
     machineRecord: hostRecords.machineRecord,
     replies: NO_REPLIES,
     mayWaitForPeers: true,
@@ -49,6 +50,7 @@ export async function prepareStart(deps: GuardDeps): Promise<StartDecision> {
       case "scanDirectory":
         return { scan: await scanDirectory(deps, request.identity) };
       case "readSiblings":
+        // Siblings are the other members on this machine.
         return { siblings: await hostRecords.readSiblings() };
       case "wait":
         if (waitDeadlineMs === undefined) {
@@ -83,7 +85,8 @@ async function applyEffect(effect: Effect, { host, messageContext }: GuardDeps):
       // --force-new-cluster may stay in the member's systemd unit. The marker file makes later startups ignore it.
       return updateForcedMarker(host.disk, { isFlagSet: true, markerExists: false });
     case "overruleSuccessor":
-      // A peer keeps running although a successor was created to replace this cluster. The marker file lets this member do the same.
+      // A successor is a cluster that was created to replace this one, as by `trimast recover`, and normally prevents the startup. A peer
+      // has decided to ignore it and keeps running, so the marker file records that this member ignores it too.
       return writeMarker(host, `overruled-${effect.successorId}`, [`${effect.peerName} keeps running`]);
     case "warnForceHasNoEffect":
       return host.log.warn(`${FORCE_FLAG} has no effect: there is no data yet`, {});

@@ -43,7 +43,7 @@ export class StateStore implements Backend {
   #condition: StateCondition = "sound";
   #isDamaged = false;
   /** True if the damaged files were renamed, but opening an empty backend failed. The next attempt then skips the renaming. */
-  #isQuarantined = false;
+  #canSkipRenaming = false;
   #isClosed = false;
   /** Incremented whenever the contents are replaced or lost, so that an MVCC index that was built earlier cannot read the new contents. */
   #generation = 0;
@@ -90,14 +90,14 @@ export class StateStore implements Backend {
     if (!this.#isDamaged) return;
     await this.closeIfDamaged();
 
-    // In a running member, discarding the backend only renames its files.
-    if (!this.#isQuarantined) await this.#deps.discardBackend();
+    // `discardBackend` renames the files, and deletes nothing.
+    if (!this.#canSkipRenaming) await this.#deps.discardBackend();
     const empty = await this.#deps.openBackend().catch((error: unknown) => {
-      const mustQuarantineNewFiles = isCorruptionError(error);
-      this.#isQuarantined = !mustQuarantineNewFiles;
+      // If the newly created files are damaged too, the next attempt must rename them as well.
+      this.#canSkipRenaming = !isCorruptionError(error);
       throw error;
     });
-    this.#isQuarantined = false;
+    this.#canSkipRenaming = false;
 
     if (this.#isClosed) {
       await empty.close();

@@ -49,6 +49,7 @@ export class PodTokens {
         path: `/api/v1/namespaces/${namespace}/serviceaccounts/${name}/token`,
         body: { spec: { audiences: audience === API_AUDIENCE ? [] : [audience], expirationSeconds: TOKEN_SECONDS } },
       });
+      // The API server reports a token's JWT ID (`jti`) as the credential ID of each request that uses the token.
       const { jti } = JSON.parse(Buffer.from(status.token.split(".")[1] ?? "", "base64url").toString()) as { readonly jti: string };
       this.#replicaByCredentialId.set(`JTI=${jti}`, replica);
       tokens.set(audience, status.token);

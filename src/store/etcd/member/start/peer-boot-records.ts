@@ -22,6 +22,7 @@ export class PeerBootRecords implements BootRecords {
 
   /** This member's current boot, as it is sent to peers. */
   get own(): Boot {
+    // `nonces` has the newest first. `hasOneTag` is false for a directory from an older release, whose nonces were entirely random.
     const { bootCount, nonces, hasOneTag = false } = this.#hardStateFile.record;
     return { count: bootCount, nonce: nonces[0] ?? 0, earlierNonces: nonces.slice(1), hasOneTag };
   }
@@ -47,7 +48,7 @@ export class PeerBootRecords implements BootRecords {
     this.#hardStateFile.update({ peerBoots: new Map(peerBoots).set(id, { count, nonce }) }).catch(this.#fatal);
   }
 
-  /** Forgets removed peers, and records whether the cluster has other voters. */
+  /** Forgets removed peers. It also records whether there are other voters, from which this member could fetch lost data. */
   membersChanged(members: ClusterMembers, self: MemberId): void {
     const { record } = this.#hardStateFile;
     const hasPeers = hasOtherVoters(members, self);

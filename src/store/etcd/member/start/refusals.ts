@@ -22,12 +22,12 @@ export class WrongDirectory extends Error {
  * the closest of those four.
  */
 const PUBLIC_REASON_CODES = {
-  votesUnknown: "votesUnknown",
-  lineageUnknown: "votesUnknown",
-  oldCopy: "oldCopy",
-  onlyLogLost: "onlyLogLost",
-  logAbsent: "onlyLogLost",
-  onlyStateLost: "onlyStateLost",
+  votesUnknown: "votesUnknown", // The member cannot tell how it has voted.
+  lineageUnknown: "votesUnknown", // The two lineage files, which record every use of --force-new-cluster, are damaged.
+  oldCopy: "oldCopy", // The directory was emptied, or replaced by an older copy.
+  onlyLogLost: "onlyLogLost", // The cluster's only copy of the Raft log is damaged.
+  logAbsent: "onlyLogLost", // The files of the Raft log are missing.
+  onlyStateLost: "onlyStateLost", // The cluster's only copy of the key-value state is damaged.
 } as const satisfies Record<Refusal, Refusal>;
 
 /** The data directory is damaged in a way that the member cannot repair by itself. Nothing in it was deleted. */
@@ -63,12 +63,10 @@ export function buildAdvice(refusal: Refusal, config: AdviceContext): string {
       return `This member's earlier Raft votes are unknown: ${replaceAdvice}`;
     case "oldCopy":
       return `The directory was emptied or restored from an older copy, so this member has forgotten its votes and acknowledged entries: restore the directory that it last ran with, or ${replaceAdvice}`;
-    // The two lineage files record whether and when the cluster was restarted with --force-new-cluster.
     case "lineageUnknown":
       return `Nothing was changed: copy lineage.1 from another member, or ${replaceAdvice}. If there is no other member, delete lineage.1 and lineage.2`;
     case "logAbsent":
       return `Nothing was changed: mount the disk that holds the Raft log or restore the log's files, and start the member again. If the log is permanently lost, and the other members have a leader: ${replaceAdvice}. If there is no such leader, restore a snapshot, or force a single-member cluster: ${forceAdvice}`;
-    // In the last two cases, the cluster's only copy of the log or of the key-value state is damaged.
     case "onlyLogLost":
       return `Acknowledged writes may be missing, and no other member has them. Nothing was changed: repair the file, restore a snapshot, or continue with the readable entries: ${forceAdvice}`;
     case "onlyStateLost":

@@ -13,7 +13,8 @@ import { SlownessDetector } from "./slowness.js";
 // - Contact: the leader must not be silent for `sickMs`.
 // - Reads: the member probes itself with linearizable reads, which must complete within `sickMs`.
 // - Disk: a write to the Raft log must complete within `diskStallMs`.
-// A member that has lost contact or fallen behind stays sick until a probe completes in time.
+// A member that fails the first or second test is out of sync, and stays sick until a probe completes in time. A member is also sick
+// while its data is being repaired, or differs from that of its peers.
 
 /** The reason why a member is sick. */
 export type Sickness =
@@ -182,9 +183,11 @@ export class Health implements MemberHealth {
     this.#leaderAtLastCheck = status.leader;
     if (!isElection) return;
 
-    // A delay caused by an election must not make this member sick, so leave each pending probe enough time for one retry.
+    // A delay caused by an election must not make this member sick, so leave each pending probe enough time for one retry. For example,
+    // if a probe is overdue after 2 s and a retry takes 0.5 s, no probe counts as older than 1.5 s during the election.
     const now = this.#nowMs();
-    const earliestStartMs = now - times.sickMs + times.readRetryMs;
+    const probeAgeMsMax = times.sickMs - times.readRetryMs;
+    const earliestStartMs = now - probeAgeMsMax;
     for (const probe of this.#pendingProbes) probe.startMs = Math.max(probe.startMs, earliestStartMs);
     this.#slowness.recordElection(now);
   }
@@ -197,7 +200,8 @@ export class Health implements MemberHealth {
     // Otherwise probe only for a reason, so that an idle, healthy cluster does no extra work.
     if (this.#pendingProbes.size === 0) return this.#isOutOfSync || this.#member.isBusy;
 
-    // If the leader falls silent, add another probe: the pending one may have been sent before the network became slow.
+    // A probe is pending. If the leader falls silent, the network may just have become slow. The pending probe may have been sent before
+    // that and still complete in time, so only a new one is sure to measure the delay.
     const isLeaderSilent = this.#leaderAtLastCheck !== NO_MEMBER && this.#nowMs() - this.#lastContactMs > SWEEP_MS;
     return this.#sickness === undefined && isLeaderSilent;
   }
@@ -231,11 +235,13 @@ export class Health implements MemberHealth {
     const hasLostContact = this.#nowMs() - this.#lastContactMs >= times.sickMs;
     const isProbeOverdue = this.#oldestProbeAgeMs >= times.sickMs;
     const { isDiskStalled } = this;
-    this.#isOutOfSync ||= hasLostContact || isProbeOverdue || (isDiskStalled && this.#hasUnappliedEntries());
+    const isStuckBehindDisk = isDiskStalled && this.#hasUnappliedEntries();
+    this.#isOutOfSync ||= hasLostContact || isProbeOverdue || isStuckBehindDisk;
 
     if (outOfService === "corrupt") return "dataDiffers";
     if (outOfService !== undefined) return "repairing";
-    // Only a proven loss counts. An unproven one may be just a torn final write, which was never acknowledged.
+    // Raft has a floor, a log position that it must reach again, while this member may lack entries that it once acknowledged. Only a
+    // proven loss counts. An unproven one may be just a torn final write, which was never acknowledged.
     const hasLostLogEntries = raft.floor()?.isProven === true;
     if (hasLostLogEntries) return "repairing";
     if (isDiskStalled) return "diskStalled";

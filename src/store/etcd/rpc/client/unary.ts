@@ -61,7 +61,8 @@ export class UnaryCall<Channel extends { close(): void }, Response> {
     // A write cannot be retried once it is sent, so it is held back while the endpoint may be unresponsive, for up to WRITE_DELAY_MS_MAX.
     endpoints.whenSafeToWrite(() => this.#send());
 
-    // gRPC enforces the deadline only for a request that was sent, so a held write needs its own timer.
+    // `whenSafeToWrite` calls back synchronously if it can, so the write is being held if no attempt is running now. gRPC enforces the
+    // deadline only for a request that was sent, so a held write needs its own timer.
     const isHeld = this.#runningAttempts.size === 0 && !this.#isSettled;
     const mayExpireWhileHeld = isHeld && remainingMs !== undefined && remainingMs <= WRITE_DELAY_MS_MAX;
     if (!mayExpireWhileHeld) return;
