@@ -9,7 +9,7 @@ import { ok, warn } from "../style.js";
 import { type MachineSetupFlags, readMachineSetupFlags } from "./flags.js";
 import { printJoinCommands, printSetupEvent, rethrowStartError } from "./print.js";
 
-// Implements `trimast recover`, the disaster recovery after a majority of the masters (control-plane machines) is permanently lost. Like
+// Implements `trimast recover`, the disaster recovery after a majority of the masters (control-plane processes) is permanently lost. Like
 // etcd's --force-new-cluster, it makes this machine the only master of a new cluster, from its own data or from a backup. The
 // revision is bumped, so that clients never see it go back.
 
@@ -81,7 +81,10 @@ export function describeLosses({ name, droppedMasters, backup, revisionBump }: R
   return warnings;
 }
 
-/** A backup may end with writes that Raft had not committed. In that case `committedRevision` is lower than its `revision`. */
+/**
+ * A backup may end with writes that Raft had not committed. Suppose that it reaches revision 100, and `committedRevision` is 98. The old
+ * cluster may then have committed different writes as 99 and 100, and those are lost too.
+ */
 function describeLostWrites({ revision, committedRevision }: NonNullable<RecoveryPlan["backup"]>): string {
   const lost = `all writes after revision ${revision} are lost`;
   if (committedRevision === revision) return lost;

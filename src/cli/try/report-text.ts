@@ -30,14 +30,10 @@ export const SAVED_BASELINE_LINE = '  compared with the baseline in the plan fil
 
 export function baselineLine(style: Style, baseline: Baseline): string {
   const { runs, writes, watches, maskedFields } = summarizeBaseline(baseline);
-  const masked =
-    maskedFields === 0
-      ? ""
-      : `; ${pluralize(maskedFields, "field differs", "fields differ")} between them, and ${maskedFields === 1 ? "is" : "are"} not compared`;
-  const head = ok(
-    style,
-    `${runs} runs without faults agree: ${pluralize(writes, "write")}, ${pluralize(watches, "watch", "watches")}${masked}`,
-  );
+  const differingFields = pluralize(maskedFields, "field differs", "fields differ");
+  const maskedNote = maskedFields === 0 ? "" : `; ${differingFields} between them, and ${maskedFields === 1 ? "is" : "are"} not compared`;
+  const activity = `${pluralize(writes, "write")}, ${pluralize(watches, "watch", "watches")}`;
+  const head = ok(style, `${runs} runs without faults agree: ${activity}${maskedNote}`);
   const names = [...baseline.masked.slice(0, FIELDS_SHOWN), ...(maskedFields > FIELDS_SHOWN ? ["... use -o json to see all"] : [])];
   return [head, ...names.map((name) => `    ${paint(style, "dim", name)}`)].join("\n");
 }
@@ -79,6 +75,7 @@ function headingSuffix(result: PlanResult, hasDeadline: boolean): string | undef
   const { verdict, outcome, isConfirmationInterrupted } = result;
   switch (verdict) {
     case "failed": {
+      // With a hard deadline (--patience or --plan), the run did not wait to see whether the controller would recover late.
       const mayOnlyBeSlow = hasDeadline && mightRecoverWithMoreTime(result);
       return mayOnlyBeSlow ? "" : ": wrong behavior";
     }
@@ -132,7 +129,15 @@ function totalsLine(style: Style, report: TryReport): string {
   return format(style, `${passed} of ${plans} passed${tail}`);
 }
 
-const OTHER_VERDICTS = ["late", "another trace", "race", "accepted", "not reached", "inconclusive", "unconfirmed"] as const;
+const OTHER_VERDICTS = [
+  "late", // The controller recovered, but only after the timeout.
+  "another trace",
+  "race", // A field differed from the baseline, but it also varies without faults.
+  "accepted", // The failure is listed in the --accept file.
+  "not reached", // The fault was never triggered.
+  "inconclusive",
+  "unconfirmed",
+] as const;
 const SUMMARY_LABELS: Readonly<Record<string, string>> = { "another trace": "with another trace", race: "with a race" };
 
 /** Counts the plans that neither passed nor failed, as in ["2 late", "1 with a race"]. */

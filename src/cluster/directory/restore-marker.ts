@@ -75,14 +75,17 @@ export const replaceMarker = (directory: string, marker: RestoreMarker): void =>
 
 export const isInProgress = ({ owner }: RestoreMarker): boolean => owner !== undefined && isAlive(owner);
 
-/** Throws StartRefused if a restore into this cluster directory or member directory has not finished. */
+/**
+ * Throws StartRefused if a restore into this directory has not finished. It may be a cluster's data directory, such as data/, or one
+ * member's, such as data/m1/. For a member, the marker may be in the parent directory.
+ */
 export function throwIfRestoreUnfinished(directory: string): void {
   const ownMarker = readRestoreMarker(directory);
   if (ownMarker !== "absent") throw unfinishedRestoreError(directory, ownMarker === "unreadable" ? EMPTY_MARKER : ownMarker);
   const parentMarker = readParentMarker(directory);
   if (parentMarker !== undefined) throw unfinishedRestoreError(dirname(resolve(directory)), parentMarker);
-  // The cluster directory may not be the parent, if the member directory is a symlink or a mount. So check for staged
-  // files too.
+  // If a member's directory is reached through a symlink or a mount, its parent is not the directory with the marker. The folder in
+  // which the restore prepares the member's files still reveals it.
   if (existsSync(join(directory, STAGING_FOLDER))) throw unfinishedRestoreError(directory, EMPTY_MARKER);
 }
 

@@ -23,7 +23,10 @@ function formatMasterNames(rivals: readonly RivalStatus[], relation: Relation): 
 const KEEP_ONE_CLUSTER_FIX = "unless this is a drill, stop the masters of one cluster, and add them to the other";
 const STOP_EMPTY_MASTERS_FIX = "stop the masters that started with an empty directory; then mount their disks, or add them as new members";
 
-/** The reports of all members are merged. To print them only once, they are returned only for the first member that reports a rival. */
+/**
+ * Is called for each member in turn. The problems concern the whole cluster and should be printed once, so the first member that
+ * reports a rival gets all of them, and the other members get none.
+ */
 export function findSplitBrainProblems(member: MemberView, members: readonly MemberView[]): readonly ClusterProblem[] {
   const firstReporter = members.find(({ status }) => status?.rivals?.length);
   if (firstReporter?.name !== member.name) return [];

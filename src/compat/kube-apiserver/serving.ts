@@ -43,10 +43,12 @@ export function readAddresses(flags: Flags) {
 
 /** Returns the address to publish in the endpoints of the `kubernetes` Service. */
 function readAdvertisedAddress(flags: Flags, listenHost: string, port: number): Advertised {
-  const advertised = chooseAdvertisedAddress({ host: flags.text("advertise-address") || listenHost, port }, undefined);
+  const ownAddress = { host: flags.text("advertise-address") || listenHost, port };
+  const advertised = chooseAdvertisedAddress(ownAddress, /* sharedUrl */ undefined);
   if (isIP(advertised.ip) === 6)
     throw new FlagError(`${advertised.ip} cannot be advertised, because the primary Service IP family is IPv4: set --advertise-address`);
-  // By default, a server that listens on all interfaces advertises the machine's address as its own.
+  // For a wildcard address, `advertised.ip` is the machine's address. The scope "own" says that it reaches this server, and is not a
+  // placeholder.
   const usesMachineAddress = WILDCARD_ADDRESSES.includes(listenHost) && flags.text("advertise-address") === "";
   return usesMachineAddress ? { ...advertised, scope: "own" } : advertised;
 }

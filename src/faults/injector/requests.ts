@@ -21,7 +21,10 @@ export interface InjectorResponse {
   readonly reports: readonly ClientsReport[];
 }
 
-/** With a `counterFile`, the masters count the fault's hits together in that file, and each marks its own hits with its index. */
+/**
+ * Creates the request for the injector of one master (control-plane process). With a `counterFile`, all masters count the affected
+ * requests together, so that a fault that is limited to one request does not hit one on each master.
+ */
 export function createSetRequest(id: string, fault: ClientFault, counterFile: string | undefined, masterIndex: number): InjectorRequest {
   return { kind: "set", id, fault, ...(counterFile !== undefined && { tally: { file: counterFile, seat: masterIndex } }) };
 }
@@ -32,8 +35,11 @@ export function handleInjectorRequest(
   openCounter: (location: SharedCountersLocation) => FaultCounters,
 ): InjectorResponse {
   switch (request.kind) {
-    case "set":
-      return { set: injector.viewOf(injector.set(request.fault, request.id, request.tally && openCounter(request.tally))), reports: [] };
+    case "set": {
+      const sharedCounters = request.tally && openCounter(request.tally);
+      const activeFault = injector.set(request.fault, request.id, sharedCounters);
+      return { set: injector.viewOf(activeFault), reports: [] };
+    }
     case "end":
       injector.end(request.id);
       return { reports: [] };

@@ -14,6 +14,7 @@ export interface ObservedEnd extends Pick<WatchTermination, "how" | "atMs"> {
 export function describeTermination(watch: Watch, end: ObservedEnd, faults: readonly FaultSpan[]): WatchTermination {
   const faultIndex = findCause(watch, end, faults);
   const faultSpan = faultIndex === undefined ? undefined : faults[faultIndex];
+  // If the master died, `end.atMs` is only a lower bound. The watch cannot have ended before the fault that ended it began.
   const atMs = Math.max(end.atMs, faultSpan?.startMs ?? 0);
   return { how: end.how, faultIndex, faultSpan, earliestReopenMs: findEarliestReopenMs(end.how, atMs, faultSpan), atMs };
 }
@@ -27,21 +28,29 @@ function findCause(
   const index = faultIndexesDuring(faults, atMs, noticedMs).at(-1);
   if (index === undefined || isTimeout) return undefined;
 
-  // A client that opens and closes a watch within one fault closes its watches routinely.
+  // If the client opened the watch after the fault began and then closed it itself, the watch was just short-lived.
   const isRoutineClose = how === "by the client" && watch.opening.atMs > (faults[index]?.startMs ?? 0);
   return isRoutineClose ? undefined : index;
 }
 
-/** A client may reopen its watch on another master before the old master has recorded the end. */
+/**
+ * Returns the earliest time at which the client may have reopened the watch on another master. That can be before `endMs`, because the
+ * old master records a disconnection up to `CLOSE_DELAY_MS` late.
+ */
 function findEarliestReopenMs(how: WatchTermination["how"], endMs: number, fault: FaultSpan | undefined): number {
+  // For a killed master, `endMs` is already the earliest possible end.
   if (how === "killed") return endMs;
   // A paused master notices only after the pause that its client has disconnected.
   if (fault?.isPause) return fault.startMs;
   return endMs - CLOSE_DELAY_MS;
 }
 
-/** `faults` must be in chronological order. */
+/**
+ * Returns the indexes of the faults that overlap the period. A fault counts until `FAULT_AFTERMATH_MS` after it was healed, because
+ * clients notice the recovery late. `faults` must be in chronological order.
+ */
 export function faultIndexesDuring(faults: readonly FaultSpan[], fromMs: number, toMs: number): readonly number[] {
-  const first = faults.findLastIndex(({ healedMs }) => healedMs + FAULT_AFTERMATH_MS < fromMs) + 1;
+  const lastEndedBeforePeriod = faults.findLastIndex(({ healedMs }) => healedMs + FAULT_AFTERMATH_MS < fromMs);
+  const first = lastEndedBeforePeriod + 1;
   return faults.slice(first).flatMap(({ startMs }, i) => (startMs <= toMs ? [first + i] : []));
 }

@@ -18,14 +18,14 @@ export interface Invariants {
 }
 
 /**
- * Exposes each resource as a list under its plural, and under its full name with `_` for dots and dashes. Returns the compiler's error
- * message for an invalid expression.
+ * Compiles the expressions, or returns the compiler's error message. Each resource is a list variable with two names: for example,
+ * "deployments.apps" is available as `deployments` and as `deployments_apps`.
  */
 export function compileInvariants(expressions: readonly string[], resources: readonly string[]): Invariants | string {
   const names = resources.flatMap((resource) =>
     [resource.split(".")[0] ?? "", resource].map((name) => [name.replace(/[.-]/g, "_"), resource] as const),
   );
-  // If two resources have the same plural, the first one gets it.
+  // If two resources have the same plural, the first one gets it. The list is reversed because a Map keeps the last duplicate.
   const variables = new Map([...names.toReversed(), [KEYS_VARIABLE, PLAIN_KEY_RESOURCE]]);
   const celEnvironment = environment({ variables: Object.fromEntries([...variables.keys()].map((name) => [name, DYN_DECL])) });
   const compiled = expressions.map((expression) => compile(expression, celEnvironment));
@@ -37,7 +37,7 @@ export function compileInvariants(expressions: readonly string[], resources: rea
 export class InvariantChecker {
   readonly #invariants: Invariants;
   readonly #items: Map<string, Item>;
-  readonly #values = new WeakMap<Item, Json>();
+  readonly #parsedItems = new WeakMap<Item, Json>();
 
   constructor(invariants: Invariants, start: Snapshot) {
     this.#invariants = invariants;
@@ -86,8 +86,8 @@ export class InvariantChecker {
     const items = [...this.#items.values()].filter((item) => item.resource === resource);
     if (variable === KEYS_VARIABLE) return Object.fromEntries(items.map(({ name, text }) => [name, text]));
     return items.map((item) => {
-      const value = this.#values.get(item) ?? (parseItem(item) as Json);
-      this.#values.set(item, value);
+      const value = this.#parsedItems.get(item) ?? (parseItem(item) as Json);
+      this.#parsedItems.set(item, value);
       return value;
     });
   }

@@ -11,6 +11,7 @@ import { findWriteTargets, type WriteTarget } from "./write-plans.js";
 // `{ before: 2, do: "stop" }` stops the controller before step 2.
 
 export function lifecyclePlans(baseline: Baseline): readonly Plan[] {
+  // These plans are for long-running controllers, not for a program that exits like a Job.
   if (baseline.exitsWhenDone) return [];
 
   const run = firstRunOf(baseline);
@@ -98,15 +99,20 @@ function pausePlans(baseline: Baseline): readonly Plan[] {
 
   return firstWritesPerStep(baseline)
     .filter(({ step, hasLaterWriteInStep }) => step > electedInStep && hasLaterWriteInStep)
-    .map(({ step, filter, label }) => ({
-      kind: "pause",
-      text: `it is paused at its ${label}, until a second copy has taken over and acted`,
-      actions: [
-        // The fault only selects the write at which the controller gets SIGSTOP. Nothing is killed.
-        { before: STARTUP_STEP, do: "pause", fault: { kind: "kill", ...filter, times: 1 } },
-        { before: Math.min(step + 2, run.length), do: "resume" },
-      ],
-    }));
+    .map(({ step, filter, label }) => {
+      const stepAfterNext = step + 2;
+      const endOfRun = run.length;
+      // A "kill" fault intercepts the matching write. In a "pause" action, the test runner then sends SIGSTOP instead of SIGKILL.
+      const atFirstWrite = { kind: "kill", ...filter, times: 1 } as const;
+      return {
+        kind: "pause",
+        text: `it is paused at its ${label}, until a second copy has taken over and acted`,
+        actions: [
+          { before: STARTUP_STEP, do: "pause", fault: atFirstWrite },
+          { before: Math.min(stepAfterNext, endOfRun), do: "resume" },
+        ],
+      };
+    });
 }
 
 /** The first write with which the controller reacts to a test step. */

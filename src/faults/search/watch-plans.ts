@@ -38,7 +38,7 @@ function createPlansForWatch(watch: WatchTarget, baseline: Baseline): readonly P
 
   const plans = [
     ...createDeletePairs.flatMap((pair) => [createSilencePlan(watch, pair, "watch-expire"), createSilencePlan(watch, pair, "watch-gone")]),
-    // Test later steps first, because a client that wrongly resumes from an old revision then gets more events twice.
+    // Test later steps first. The longer the history, the more events a client gets twice if it wrongly resumes from an old revision.
     ...steps.toReversed().flatMap((step) => createPlansForStep(watch, step)),
     ...createDisconnectPlans(watch, STARTUP_STEP),
     ...stepsWithOtherWatches.map((step) => createDelayPlan(watch, step)),
@@ -49,7 +49,7 @@ function createPlansForWatch(watch: WatchTarget, baseline: Baseline): readonly P
 const faultsOf = ({ actions }: Plan): readonly PlannedFault[] => actions.flatMap((action) => ("fault" in action ? [action.fault] : []));
 
 function createPlansForStep(watch: WatchTarget, step: number): readonly Plan[] {
-  // Only a watch of the Kubernetes API can be reset, so an etcd watch is closed instead.
+  // Only a watch of the Kubernetes API (the side "api") can be reset, so an etcd watch is closed instead.
   const endings: readonly Ending[] = ["watch-expire", "watch-gone", watch.side === "api" ? "watch-reset" : "watch-end"];
   return [...createDisconnectPlans(watch, step), ...endings.map((ending) => createSilencePlan(watch, [step, step], ending))];
 }
@@ -106,7 +106,8 @@ export function findCreateDeletePairs(run: readonly StepRecord[], watch: WatchTa
   for (const [step, stepRecord] of run.entries()) {
     for (const { name, isGone: isDeleted = false } of findDeliveredObjects(stepRecord, watch)) {
       const previous = lastTransitions.get(name);
-      if (previous?.isDeleted === isDeleted) continue;
+      const isMereUpdate = previous?.isDeleted === isDeleted;
+      if (isMereUpdate) continue;
       const followsEarlierTestStep = previous !== undefined && previous.step > STARTUP_STEP && previous.step < step;
       if (followsEarlierTestStep) pairs.set(`${previous.step} ${step}`, [previous.step, step]);
       lastTransitions.set(name, { step, isDeleted });

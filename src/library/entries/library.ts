@@ -20,7 +20,7 @@ export type { RunningMaster, ServeRemote } from "../../master/process/index.js";
 export {
   /** Computes the ID of a new cluster, as etcd does. */
   clusterIdOf,
-  /** Like `startFailureOf`, but returns only the error codes that the first releases had. */
+  /** Like `startFailureOf`, but reports the codes that were added after the first releases as "other". */
   failureOf,
   /** Computes the ID of a member of a new cluster, as etcd does. */
   memberIdOf,

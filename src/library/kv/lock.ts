@@ -87,7 +87,8 @@ export async function tryAcquire(session: Session, lockRequest: LockRequest): Pr
 function isKeyOrLeaseLost(error: unknown): boolean {
   if (error instanceof LeaseLost || hasCode(error, "leaseNotFound")) return true;
   if (!(error instanceof LockLost)) return false;
-  // LockLost can also be caused by a request that the store rejected, such as a forbidden watch. Queueing up again would not help then.
+  // A LockLost without a cause means that the key was deleted. Otherwise the cause is the lost lease, or a request that the store
+  // rejected, such as a forbidden watch. After a rejection, queueing up again would not help.
   const wasKeyDeleted = error.cause === undefined;
   return wasKeyDeleted || error.cause instanceof LeaseLost;
 }

@@ -23,7 +23,7 @@ export class UpdateQueues {
     const waiting = new AbortScope(signal, this.#session.closing);
     try {
       await unlessAborted(turn, waiting.signal);
-      // After this time the next update starts anyway, which avoids a deadlock if this update's callback waits for it.
+      // After this time the next update starts anyway. Otherwise a callback that itself calls `update()` on the same key would deadlock.
       const timer = this.#session.clock.after(UPDATE_QUEUE_WAIT_MS_MAX, dequeue);
       return await update().finally(() => timer.cancel());
     } catch (error) {

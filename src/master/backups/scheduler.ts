@@ -176,7 +176,7 @@ export class BackupScheduler {
     const { spec, addedNodes = [] } = readClusterFile(dataDir) ?? { spec: specAtStartup };
     const usesDefaultSettings = specAtStartup.backups === undefined && spec.backups === undefined;
     if (usesDefaultSettings) return { spec, addedNodes };
-    // `saveBackup` follows `spec.backups`, and an edit of that section must not take effect until the master restarts.
+    // `saveBackup` reads its settings from `spec.backups`. Pass those from startup, because an edit must wait for the master's restart.
     return { spec: { ...spec, backups: settings }, addedNodes };
   }
 

@@ -1,5 +1,5 @@
 // These are the limits and timeouts for machines that were set up with `trimast init` or `trimast join`. A master is a
-// control-plane machine with a store member. "The service" is `trimast serve`, which runs the machine's master and node.
+// control-plane process with a store member. "The service" is `trimast serve`, which runs the machine's master and node.
 
 export const PORTS = { client: 2379, peer: 2380, api: 6443 } as const;
 
@@ -28,7 +28,7 @@ export const CAUGHT_UP_LAG_MAX = 1_000;
  * removes one voter just before adding another.
  */
 export const DEMOTION_DELAY_MS = 3_000;
-/** This longer delay applies instead while there is a learner that is not ready yet. */
+/** This longer delay applies while a learner is not ready yet, because promoting it would make the number odd without a demotion. */
 export const DEMOTION_DELAY_WITH_LEARNER_MS = 60_000;
 
 /** How often a master that cannot reach a peer queries the other masters for that peer's address. */

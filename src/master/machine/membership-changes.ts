@@ -11,7 +11,8 @@ const TRANSIENT_CODES: ReadonlySet<EtcdCode> = new Set([
   "unhealthy",
   "learnerNotReady",
   "notForLearner",
-  // A new member's ID is derived from its peer URLs and the current second. If a removed member had that ID, this error is returned.
+  // Adding a member fails with this error if a removed member had the same ID. The ID is derived from the peer URLs and the current
+  // time in seconds, so a later attempt gets a different one.
   "memberNotFound",
   // A member with that URL was added after the member list was read, for example by an earlier attempt.
   "peerUrlExists",

@@ -82,9 +82,9 @@ export class MembershipReconciler {
   }
 
   /**
-   * Queries reachable peers for the current addresses of unreachable ones. If two masters both changed their IP,
-   * neither can reach the other, and Raft cannot deliver the update if the leader has a stale address. A third master
-   * may be connected to both.
+   * Queries reachable peers for the current addresses of unreachable ones. Suppose that the leader m1 and the follower m2 both get new
+   * IP addresses. Each dials the other's old address, so Raft cannot replicate an updated member list to m2. But both can still dial m3,
+   * which thereby learns their new addresses.
    */
   async #findMovedPeers(): Promise<void> {
     const { member, fetchStatus } = this.#options;
@@ -134,7 +134,7 @@ export class MembershipReconciler {
   async #changeOwnRole(change: RoleChange, membersAtDecision: readonly Member[]): Promise<void> {
     const { member } = this.#options;
     // The decision may be based on a stale member list, so compare the list again after a linearizable read barrier.
-    await member.readable({});
+    await member.readable(/* context */ {});
     if (votersFingerprint(member.state.members.list()) !== votersFingerprint(membersAtDecision)) return;
 
     if (change.kind === "promote") await this.#api.memberPromote(AS_ROOT, member.id);

@@ -33,8 +33,8 @@ import {
 import { validateReferencedFiles } from "../start/index.js";
 import type { JoinCommand } from "../tokens/index.js";
 
-// A master is a control-plane machine. Its settings have two layers: the initial settings, which `init` stores in machine.json, and the
-// operator's settings.yaml, which overrides them. Both files are in the data directory.
+// `trimast init` sets up a machine to run a master (a control-plane process). The master's settings have two layers: the initial settings
+// in machine.json, and the operator's settings.yaml, which overrides them. Both files are in the data directory.
 
 export interface InitOptions extends MachineSetupOptions {
   /** The path of a configuration file, which becomes the machine's settings.yaml. */
@@ -114,6 +114,7 @@ function throwIfConfigOverridesFlags(
   effective: MasterSettings["cluster"],
 ): void {
   const fix = "leave one of them out";
+  // `front` is the API's address, and `holdFront` makes the masters assign it as a virtual IP. The flag --front sets both.
   const keepsVirtualIp = effective.front === fromFlags.front && effective.holdFront;
   if (front !== undefined && !keepsVirtualIp)
     throw new OperationError("wrongValue", `--front and ${config} both set the shared API address`, { fix });
@@ -140,7 +141,8 @@ async function checkRepeatedInit(machine: MachineFile, options: InitOptions, rep
   if (phase.kind === "recovering")
     throw new OperationError("wrongMachineState", `the recovery of ${name} has not finished`, { fix: "trimast recover" });
   throwIfUninstalling(machine);
-  // If `trimast join` was attempted on the machine that created the cluster but was not accepted, it has left a token with an empty ID.
+  // A stored token shows that the machine was set up by `trimast join`, not by `init`. A token with an empty ID does not count: it is
+  // left by a join attempt that was never accepted.
   const hasUsedJoinToken = token !== undefined && token.id !== "";
   if (hasUsedJoinToken && !needsBootstrap(machine))
     throw new OperationError(

@@ -55,6 +55,7 @@ export async function resetCluster({ dataDir, confirm, removeContext }: ResetOpt
   if (!(await confirm(volumes))) return { kind: "declined" };
 
   const stoppedMasterCount = await stopAll(dataDir).catch((error: unknown) => {
+    // If cluster.json is unreadable, `readMasterNames` has already checked that no master is running.
     if (error instanceof ClusterFileBroken) return 0;
     throw error;
   });
@@ -74,7 +75,8 @@ export async function deleteClusterFiles({
 }: DeleteOptions): Promise<readonly string[]> {
   await removeLocalNodes(dataDir);
   // Remove the volumes that an interrupted restore has left in its staging folder.
-  await discardVolumes(dataDir, {});
+  const volumesOutsideStaging = {};
+  await discardVolumes(dataDir, volumesOutsideStaging);
   await removeContext();
   // Free the name that `--name` registered for this cluster.
   unregisterClusterName(dataDir);
@@ -83,10 +85,10 @@ export async function deleteClusterFiles({
 
   const expectedLayout = clusterFolder(masterNames);
   const keptTopLevelEntries = removeTrimastFiles(dataDir, expectedLayout, fileToDeleteLast);
-  const unrelatedPaths = listUnrelatedFiles(dataDir, expectedLayout);
+  const keptFullPaths = listUnrelatedFiles(dataDir, expectedLayout);
   if (keptTopLevelEntries.length === 0) return [];
-  // Prefer a full path such as "m1/notes.txt" to its top-level entry "m1".
-  return unrelatedPaths.length > 0 ? unrelatedPaths : keptTopLevelEntries;
+  // Both lists describe what is left. A full path such as "m1/notes.txt" tells the user more than its top-level entry "m1".
+  return keptFullPaths.length > 0 ? keptFullPaths : keptTopLevelEntries;
 }
 
 /**
@@ -131,7 +133,8 @@ function readMasterNames(dataDir: string): readonly string[] | undefined {
  */
 function readRestoringMasterNames(dataDir: string): readonly string[] | undefined {
   const marker = readRestoreMarker(dataDir);
-  if (typeof marker !== "object") return undefined;
+  if (marker === "absent" || marker === "unreadable") return undefined;
+  // The marker lists relative paths, so "." means that this is one member's own directory and not a cluster's.
   const isSingleMemberDirectory = marker.members.includes(".");
   return isSingleMemberDirectory ? undefined : marker.members;
 }

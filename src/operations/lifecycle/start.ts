@@ -69,6 +69,7 @@ export async function startCluster({ dataDir, names, all, report }: StartOptions
     const nodeProcessNames = await startNodes(dataDir, nodes, report);
     started.add(...nodeProcessNames);
   } else if (await hasQuorumOnceConnected(dataDir, report)) {
+    // With --all, the nodes and other components are started too, but they cannot become ready without a quorum.
     await startStoppedComponents(dataDir, started, report);
   }
 

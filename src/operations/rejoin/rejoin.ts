@@ -40,8 +40,10 @@ export interface RejoinOptions extends ConnectionOptions {
 
 /**
  * Implements `trimast rejoin`, for a master (a control-plane process with a store member) whose data is lost or damaged.
- * Like `etcdctl member remove` and `member add`, it makes the stopped master a new member, which gets its data from the others. If
- * `isStarted` is false, the user must start the master's service.
+ * Like `etcdctl member remove` and `member add`, it makes the stopped master a new member, which gets its data from the others.
+ *
+ * In a local cluster, whose masters all run on this machine, the command also starts the master. Otherwise it returns
+ * `isStarted: false`, and the user must start the master's service.
  */
 export async function rejoinMaster(options: RejoinOptions): Promise<{ readonly isStarted: boolean }> {
   const { dataDir, name, timeoutMs, report } = options;
@@ -129,8 +131,8 @@ async function throwIfRunningElsewhere(master: MasterSpec): Promise<void> {
 }
 
 /**
- * Starts the other local masters, because `trimast up` does not start any while one has lost its data. They are started
- * one at a time, so that one failure does not stop the rest.
+ * Starts the other local masters, because the membership change needs a quorum. They may all be down, since `trimast up` refuses to
+ * start a cluster in which a master has lost its data. They are started one at a time, so that one failure does not stop the rest.
  */
 async function startOtherMasters(
   { dataDir, spec, master }: RejoinTarget,

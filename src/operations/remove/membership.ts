@@ -10,10 +10,10 @@ import { tlsFor } from "../store-tls/index.js";
 // Each master (control-plane process) runs one member of the etcd-compatible store. These steps of `trimast remove` take that member out
 // of the Raft cluster without losing the quorum.
 
-const isVoter = ({ status }: MemberView): boolean => status !== undefined && status.role !== "learner";
+const isRespondingVoter = ({ status }: MemberView): boolean => status !== undefined && status.role !== "learner";
 
 export function throwIfQuorumWouldBeLost({ members, quorum }: ClusterView, leaving: MemberView): void {
-  if (!isVoter(leaving)) return;
+  if (!isRespondingVoter(leaving)) return;
   const healthy = members.filter((m) => m !== leaving && isHealthy(m.status));
   const voterCount = quorum.members;
   if (voterCount === 1) {
@@ -24,7 +24,7 @@ export function throwIfQuorumWouldBeLost({ members, quorum }: ClusterView, leavi
     });
   }
 
-  const keepsQuorum = healthy.filter(isVoter).length >= majority(voterCount - 1);
+  const keepsQuorum = healthy.filter(isRespondingVoter).length >= majority(voterCount - 1);
   if (keepsQuorum) return;
   const down = members.filter((m) => m.state !== "removed" && !isHealthy(m.status)).map((m) => m.name);
   throw new OperationError(
@@ -46,11 +46,12 @@ export async function withStoreClients<T>(
 ): Promise<T> {
   const clients: RemoteEtcd[] = [];
   const connectTo: ConnectToMembers = (members) => {
-    const respondingVoters = members.filter(isVoter);
+    const respondingVoters = members.filter(isRespondingVoter);
     // Prefer voters, because a learner rejects membership changes. If only a learner is left, it is about to be
     // promoted.
     const endpoints = (respondingVoters.length > 0 ? respondingVoters : members).map((m) => m.clientUrl || m.peerUrl);
-    const client = new RemoteEtcd({ endpoints, ignoreProxy: true, ...omitUndefined({ tls: tlsFor({}, endpoints, { dataDir, file }) }) });
+    const tls = tlsFor(/* flags */ {}, endpoints, { dataDir, file });
+    const client = new RemoteEtcd({ endpoints, ignoreProxy: true, ...omitUndefined({ tls }) });
     clients.push(client);
     return client;
   };
@@ -65,14 +66,16 @@ export async function withStoreClients<T>(
  */
 export async function removeMember({ members, quorum }: ClusterView, leaving: MemberView, connectTo: ConnectToMembers): Promise<void> {
   const remaining = members.filter((m) => m !== leaving);
-  const isOnlyVoter = quorum.members === 1 && isVoter(leaving);
-  const successor = isOnlyVoter ? remaining.find((m) => isHealthy(m.status)) : undefined;
+  const isOnlyVoter = quorum.members === 1 && isRespondingVoter(leaving);
+  const learnerToPromote = isOnlyVoter ? remaining.find((m) => isHealthy(m.status)) : undefined;
   const remainingClient = connectTo(remaining);
   const leavingClient = connectTo([leaving]);
 
   await retryStoreRequest(async (context) => {
-    const successorEntry = successor && (await findInMemberList(context, leavingClient, successor));
-    if (successorEntry?.isLearner) await leavingClient.memberPromote(context, successorEntry.id);
+    // The promotion is sent to the leaving member, because no other voter exists yet.
+    const learnerEntry = learnerToPromote && (await findInMemberList(context, leavingClient, learnerToPromote));
+    if (learnerEntry?.isLearner) await leavingClient.memberPromote(context, learnerEntry.id);
+
     const leavingEntry = await findInMemberList(context, remainingClient, leaving);
     if (leavingEntry !== undefined) await remainingClient.memberRemove(context, leavingEntry.id);
   });

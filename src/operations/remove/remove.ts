@@ -15,6 +15,10 @@ import { findAdminClientOptions } from "../observe/api/index.js";
 import { observeWholeCluster } from "../observe/index.js";
 import { removeMember, throwIfQuorumWouldBeLost, withStoreClients } from "./membership.js";
 
+// Removes a machine from the cluster. The command also accepts the name of an "old master". After `trimast recover` has replaced a
+// cluster with a new one, the new cluster keeps a list of the old cluster's masters, and keeps trying to tell them to stop. Removing an
+// old master only takes it off that list.
+
 export interface RemoveOptions {
   readonly dataDir: string;
   /** The machine's name, or the address of a master that never started. */
@@ -29,10 +33,6 @@ export type RemoveEvent =
   /** After a master has left, the others promote or demote themselves to keep the number of voters odd. `view` is the state afterwards. */
   | { readonly kind: "votersSettled"; readonly view: ClusterView };
 
-/**
- * The kind of machine that was removed. An `oldMaster` belonged to a cluster that `trimast recover` has replaced. The new cluster keeps
- * trying to tell such a master that it was replaced, and removing the master only stops these attempts.
- */
 export type RemovedMachineKind = "thisMachine" | "otherMachine" | "oldMaster";
 
 interface RemovalContext extends RemoveOptions {

@@ -108,18 +108,21 @@ function lacksCaToCompare(dataDir: string, backup: ClusterBackup | undefined): b
   return caFile !== undefined && !existsSync(join(dataDir, "pki", caFile));
 }
 
-/** Checks the files that the settings refer to, such as an encryption configuration. Returns warnings. */
+/**
+ * Checks the files that the settings refer to, such as an encryption configuration. Throws if a file that the user has newly configured
+ * for this restore is unusable. Returns a warning if a file from the backup's settings is, because the user can copy it here later.
+ */
 async function checkReferencedFiles(dataDir: string, { spec, existingCluster, keysSource }: PreparedRestore): Promise<readonly string[]> {
   const localSpec = { ...spec, masters: spec.masters.filter((m) => !isRemoteMaster(dataDir, m)) };
 
-  // If this restore adds a file to the previous settings, a missing or invalid file is an error.
-  const previousSpec = (existingCluster ?? keysSource?.backup)?.spec;
-  await validateNewlyReferencedFiles(localSpec, previousSpec);
+  // The validation runs only if the first spec refers to a file that the second does not.
+  const specBeforeUserChanges = (existingCluster ?? keysSource?.backup)?.spec;
+  await validateNewlyReferencedFiles(localSpec, specBeforeUserChanges);
 
-  // Check again, this time counting the backup's files as new. They cause only a warning, because the user can copy them here later.
+  const specAlreadyOnThisMachine = existingCluster?.spec;
   const fix =
     "copy the file to this machine before starting the cluster, or start it with a --config file that lists the setting in spec.unset";
-  return validateNewlyReferencedFiles(localSpec, existingCluster?.spec).then(
+  return validateNewlyReferencedFiles(localSpec, specAlreadyOnThisMachine).then(
     () => [],
     (error: Error) => [`the cluster keeps the backup's settings, and cannot start yet: ${error.message}   fix: ${fix}`],
   );

@@ -57,8 +57,8 @@ async function callFinishUpgrade(
 }
 
 /**
- * Makes every member with backups enabled save one. An unreachable member is only a warning, except for `required`,
- * which is known to be reachable.
+ * Makes every member with backups enabled save one, and throws if a member reports that it cannot. A failed request is only a warning,
+ * unless it went to `required`, the member through which the version will be raised.
  */
 async function backUpAll(
   members: readonly RemoteOptions[],

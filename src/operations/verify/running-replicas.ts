@@ -10,6 +10,7 @@ import { type ConnectOptions, deadlineIn, type RunningMember } from "./running.j
 /** The minimum timeout for a hash request, which reads the whole store. */
 const HASH_TIMEOUT_MS_MIN = 120_000;
 const CATCH_UP_POLL_MS = 50;
+const LATEST_REVISION = 0;
 
 /**
  * Returns a `Replica` for each running member: a handle with which its data can be hashed at a revision that the members have in common.
@@ -50,9 +51,12 @@ async function waitForIndex(member: RunningMember, index: number, { timeoutMs }:
 
 async function fetchHash(api: RemoteEtcd, revision: number, timeoutMs: number): Promise<HashKvResult> {
   const result = await api.hashKv(deadlineIn(timeoutMs), revision);
-  if (result.header.revision !== revision) return result;
-  // At the compaction revision, a member may return a hash that it cached before compacting, which would differ from
-  // that of a restarted member. Revision 0 (the current one) bypasses the cache.
-  const current = await api.hashKv(deadlineIn(timeoutMs), 0);
-  return current.header.revision === revision ? current : result;
+  const isAtLatestRevision = result.header.revision === revision;
+  if (!isAtLatestRevision) return result;
+
+  // An idle store may have been compacted at this very revision. A member then returns the hash that it cached before compacting, while
+  // a restarted member hashes the compacted data, so equal stores would seem to differ. Asking for the latest revision bypasses the cache.
+  const uncached = await api.hashKv(deadlineIn(timeoutMs), LATEST_REVISION);
+  const wasWrittenMeanwhile = uncached.header.revision !== revision;
+  return wasWrittenMeanwhile ? result : uncached;
 }

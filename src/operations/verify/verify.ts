@@ -31,8 +31,8 @@ export interface VerifyReport {
 }
 
 /**
- * The maximum number of comparison attempts. A concurrent compaction can invalidate one, and a member's status may
- * report a revision that lags behind its applied index.
+ * The comparison of running members is retried, because it can fail although their data is the same. A compaction may run between two
+ * hash requests, or a member's status may pair its applied index with an outdated revision.
  */
 const COMPARISON_ATTEMPTS_MAX = 3;
 

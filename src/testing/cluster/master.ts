@@ -177,7 +177,8 @@ export class MasterInstance {
       ...(keys.frontProxy && { frontProxy: keys.frontProxy }),
       caPem: keys.ca,
       advertise: ADVERTISED_ADDRESS,
-      // In a real cluster this API server would have started before the failover, so it must not reset the built-in RBAC roles now.
+      // An API server resets the built-in RBAC roles when it starts. A real failover starts no server, and so leaves the roles alone.
+      // Here the server starts only when it takes over, so it must skip the reset.
       keepsRoles: isFailover(),
       tls: toServerTls(keys),
       listen: [],

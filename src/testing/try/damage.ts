@@ -3,8 +3,8 @@ import { RESOURCES } from "../../kube/api/index.js";
 import type { Testbed } from "./testbed.js";
 
 // `trimast try` tests a controller by injecting faults. This file injects the faults that delete or modify a child object, which
-// is an object or pod that the controller created and is expected to repair. An `Item` is one stored API object, and a `Snapshot`
-// holds all items by ID.
+// is an object or pod that the controller created and is expected to repair. It also has the fault that cordons all nodes.
+// An `Item` is one stored API object, and a `Snapshot` holds all items by ID.
 
 export type DamageAction = Extract<Action, { readonly do: "delete child" | "edit child" | "fail pod" | "evict pod" }>;
 /** Records which action was applied to which child object. */
@@ -39,7 +39,10 @@ export async function damageChild(testbed: Testbed, action: DamageAction): Promi
   return { action, victim };
 }
 
-/** Omits the damaged child: a failed or terminating object may linger, and must not count as its own replacement. */
+/**
+ * Returns the state in which to look for the controller's repair. It omits the damaged child, because a failed or terminating object may
+ * linger, and must not be mistaken for its replacement.
+ */
 export function withoutDamagedObject(state: Snapshot, { action, victim }: ChildDamage): Snapshot {
   // An edited child is repaired in place.
   if (action.do === "edit child") return state;

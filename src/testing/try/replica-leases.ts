@@ -20,7 +20,7 @@ export class ReplicaLeases {
   readonly #baselineEvents: readonly ClientEvent[];
   /** The leases of killed processes that are still valid. */
   readonly #orphans: GrantedLease[] = [];
-  /** The keys that were deleted with each revoked lease, grouped by prefix. For example, "locks/694d" is in "locks/* with a lease". */
+  /** For each revoked lease, the groups of keys that were deleted with it. A group is a label for a prefix: "locks/* with a lease". */
   readonly #keyGroupsByRevokedLease = new Map<string, readonly string[]>();
 
   constructor(testbed: Testbed, user: string, baselineEvents: readonly ClientEvent[]) {
@@ -34,8 +34,8 @@ export class ReplicaLeases {
     const { etcd } = this.#testbed.cluster;
     const id = leaseId(BigInt.asIntN(64, BigInt(`0x${hexId}`)));
     try {
-      const { keys } = await etcd.leaseTimeToLive({}, { id, keys: true });
-      await etcd.leaseRevoke({}, id);
+      const { keys } = await etcd.leaseTimeToLive(/* context */ {}, { id, keys: true });
+      await etcd.leaseRevoke(/* context */ {}, id);
       this.#keyGroupsByRevokedLease.set(hexId, keys.map(utf8Text).map(keyPrefixOf).map(formatLeasedKeysLabel));
       return true;
     } catch {
@@ -62,7 +62,10 @@ export class ReplicaLeases {
     await Promise.all(leases.map((lease) => this.expire(lease)));
   }
 
-  /** Returns the deleted key groups whose leases the controller does not renew. It probably means them to expire. */
+  /**
+   * Returns the groups of keys that were deleted with a lease that the controller never renews. Such keys are probably meant to expire,
+   * so the test does not blame the controller if they stay missing.
+   */
   get unrenewedKeyGroups(): readonly string[] {
     return this.#findLeases(this.#testbed.events).flatMap(({ id, isRenewed }) =>
       isRenewed ? [] : (this.#keyGroupsByRevokedLease.get(id) ?? []),
@@ -70,10 +73,12 @@ export class ReplicaLeases {
   }
 
   /**
-   * Returns the leases that were granted in `events`. A process may be killed before its first renewal, and lease IDs differ between
-   * runs. A lease therefore counts as renewed (`isRenewed`) if this run or a baseline run renewed any lease with the same TTL.
+   * Returns the leases that were granted in `events`. `isRenewed` tells whether the controller normally renews such a lease. The lease's
+   * own history cannot show that, because the process may have been killed before the first renewal. So it is true if any lease with the
+   * same TTL was renewed, in this run or in a run without faults.
    */
   #findLeases(events: readonly ClientEvent[]): readonly GrantedLease[] {
-    return findGrantedLeases(events, [...this.#baselineEvents, ...this.#testbed.events]);
+    const eventsToSearchForRenewals = [...this.#baselineEvents, ...this.#testbed.events];
+    return findGrantedLeases(events, eventsToSearchForRenewals);
   }
 }

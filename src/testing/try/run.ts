@@ -12,8 +12,10 @@ import type { Outcome } from "./types.js";
  * Performs one run of `trimast try`, which tests a controller by injecting faults. A run starts the controller and executes the user's
  * test steps, waiting after each until the controller is idle.
  *
- * A baseline run has no faults, and records the cluster's state after each step. Every other run injects the faults of one plan, and
- * must reach the same states. Any wait can end the run early by throwing `RunEnded`.
+ * A baseline run has no faults, and records the cluster's state after each step. Every other run follows a plan, which is a list of
+ * actions that start or end faults before or after given steps. Such a run must reach the same states as the baseline runs.
+ *
+ * If the controller does not recover in time, the wait for it ends the run by throwing `RunEnded`.
  */
 export class Run {
   /** A baseline run adds one record for the controller's startup, and one for each step. */
@@ -38,6 +40,7 @@ export class Run {
     try {
       await runBeforeEach(testbed);
       await this.#runSteps();
+      // Run the user's --check command, which verifies the final result.
       await runCheck(
         testbed,
         (isDone) => waitUntil(state, isDone),
@@ -50,7 +53,7 @@ export class Run {
       if (error instanceof RunEnded) return error.outcome;
       throw error;
     } finally {
-      // Stop the controller first, or it would react to whatever is released when the faults end.
+      // Stop the controller first. Ending the faults releases the events that they held back, and it would react to them.
       await testbed.processes.killAll();
       await executor.finish();
     }
@@ -91,7 +94,10 @@ export class Run {
     if (hadActions && !overlapsStep) await waitUntilIdle(this.#state);
   }
 
-  /** The wait is bounded, because a controller that has not seen a deletion may keep recreating what the garbage collector removes. */
+  /**
+   * Gives the controller time to act on its outdated view. The wait has a deadline, because the controller may never become quiet: if
+   * it has missed the deletion of an owner, it keeps recreating the children that the garbage collector removes.
+   */
   async #waitUntilQuietDuringFault(): Promise<void> {
     const state = this.#state;
     const deadlineMs = state.testbed.nowMs + state.typicalStepMs + state.idleThresholdMs;
@@ -104,7 +110,10 @@ export class Run {
     if (isBaselineRun) this.stepRecords.push(createStepRecord(this.#state));
   }
 
-  /** A watch that was never reopened normally shows in the next step. After the last step, it needs this explicit check. */
+  /**
+   * Fails the run if the controller does not reopen a watch that a fault has ended. Normally the next step reveals that, because the
+   * controller does not react to it, but the last step has no next one.
+   */
   async #waitForReopenedWatches(): Promise<void> {
     const state = this.#state;
     const { testbed } = state;

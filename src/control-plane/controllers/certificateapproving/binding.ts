@@ -39,7 +39,7 @@ export interface NodeCertRequest {
 
 export interface NodeNameStatus {
   /**
-   * A name is "in use" if it belongs to a master (a control-plane host), or if a kubelet has reported status on its Node. It is
+   * A name is "in use" if it belongs to a control-plane machine, or if a kubelet has reported status on its Node. It is
    * "prepared" if the Node exists but has no status yet.
    */
   readonly state: "no node" | "prepared" | "in use";

@@ -6,8 +6,9 @@ import type { ControllerContext } from "../framework/types.js";
 type Owner = ApiObject & { readonly spec: { readonly template: PodTemplateSpec } };
 
 /**
- * Protects a workload controller for a short time after it wins leader election. Its informer caches may be missing the
- * former leader's last writes, which no expectations cover, so it could create the same pods again.
+ * Keeps a workload controller from creating duplicate pods just after it wins leader election. Its informer caches may be missing the
+ * pods that the former leader created last. Expectations (a controller's count of its pending creations) normally prevent duplicates,
+ * but they were in the former leader's memory.
  */
 export class TakeoverGuard {
   readonly #context: ControllerContext;

@@ -6,7 +6,7 @@ import { isRecord } from "../../../lib/base/index.js";
 import type { ListedMaster } from "../settings.js";
 
 // These are the JSON request and responses that `trimast join` exchanges with an existing master. A machine joins
-// either as a worker, or as a master (a control-plane machine with a store member).
+// either as a worker, or to run a master (a control-plane process with a store member).
 
 interface JoiningMachine {
   readonly name: string;

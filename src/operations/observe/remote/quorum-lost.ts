@@ -27,7 +27,10 @@ export async function isQuorumLost(
   const list = await Promise.any(lists).catch(() => undefined);
   if (list === undefined) return false;
   const results = await Promise.all(list.members.filter((m) => !m.isLearner).map((m) => probeMember(m, probeOptions)));
-  if (results.includes("hasLeader") || !results.includes("noLeader")) return false;
+
+  if (results.includes("hasLeader")) return false;
+  // Failed connections alone prove nothing, because the problem may be on this machine.
+  if (!results.includes("noLeader")) return false;
   // Only the members whose state is unknown could still have a leader, and only if there are enough of them for a majority.
   return results.filter((result) => result === "unknown").length < majority(results.length);
 }

@@ -43,6 +43,7 @@ function decideWithIdentity(identity: Identity, evidence: Evidence, mayForce: bo
   const lostDataCheck = directory.hasData ? undefined : checkNotStartedBefore(identity, evidence);
   if (lostDataCheck !== undefined) return lostDataCheck;
 
+  // `hasData` covers only the WAL and the database. The file with Raft's term and vote, which also holds the IDs, may exist without them.
   const isEmpty = !directory.hasData && directory.idsInRaftData === undefined;
   if (isEmpty) return decideFirstStart(identity, evidence);
 
@@ -63,8 +64,9 @@ function decideFirstStart(identity: Identity, evidence: Evidence): Decision {
 }
 
 /**
- * Rejects a data directory from before a snapshot restore, if another member's directory on this host (a sibling) belongs to the
- * restored cluster. If the operator has put back the old directories of all members on this host, the check passes.
+ * Rejects a data directory from before a snapshot restore. Suppose that m1, m2 and m3 on this host were restored, which gave them a new
+ * cluster ID, and the operator then puts back m1's old directory. m1 is rejected, because the other directories (its siblings) belong to
+ * the restored cluster. If all three old directories are put back, the restore has been undone, and the check passes.
  */
 function checkNotFromBeforeRestore(identity: Identity, { directory, machineRecord, siblings }: Evidence): CheckResult {
   // The machine records, outside the data directory, which cluster this member last ran in or was restored into.
@@ -107,8 +109,9 @@ function checkMissingLog(identity: Identity, evidence: Evidence): CheckResult {
 /**
  * Passes if the cluster has a leader or could elect one with this member's help. Returns "noLeader" otherwise.
  *
- * This member's help can matter because Trimast extends Raft: members that may have lost entries can still elect a leader if the vote is
- * unanimous. Peers whose own WAL is missing do not reply to queries, and so are not counted.
+ * Trimast extends Raft: a member that may have lost entries does not count toward a majority. It does count in a unanimous vote, provided
+ * that only a minority has certainly lost entries. So if m1 is intact and m2 may have lost entries, they need the vote of this member,
+ * m3. Peers whose own WAL is missing do not reply to queries, and so are not counted.
  */
 function checkLeaderAvailable(identity: Identity, evidence: Evidence, scan: UsedDirectoryScan): CheckResult | "noLeader" {
   const { replies } = evidence;
@@ -136,8 +139,8 @@ function checkLeaderAvailable(identity: Identity, evidence: Evidence, scan: Used
  * Restarts the member, unless its cluster was replaced by a new one through --force-new-cluster or `trimast recover`. The data
  * directory has a marker file for each such replacement, with the new cluster's ID and the URLs of the member's old peers.
  *
- * An operator can overrule a replacement on any one member, to keep the old cluster running. If a peer reports that, this member
- * records the same choice and starts too.
+ * An operator may decide to keep the old cluster running anyway, which overrules the new cluster (its successor). It is enough to do
+ * that on one member: if a peer reports that choice, this member records it and starts too.
  */
 function restartUnlessReplaced(identity: Identity, { directory, replies }: Evidence): Decision {
   const effects: Effect[] = [];

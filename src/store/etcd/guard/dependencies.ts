@@ -56,8 +56,9 @@ export interface HostRecords {
   readRecovery(member: StoreMember): Promise<Recovery | undefined>;
   /**
    * Whether to act on a peer's report that `trimast recover` has replaced this cluster. It is false in two cases:
-   * - Peers are not authenticated with the cluster's CA.
-   * - This cluster is still being created. Until its own recovery record is stored, it is unknown which cluster is newer.
+   * - Peers are not authenticated with the cluster's CA, so anyone could send such a report.
+   * - This cluster is still being created, perhaps by an even later recovery. Until its own recovery record is stored, it cannot tell
+   *   whether it or the peer's cluster is the newer one.
    */
   trustsRecoveryReports(): boolean;
   /**

@@ -16,7 +16,8 @@ import type { Testbed } from "../testbed.js";
 import type { Outcome } from "../types.js";
 import { FIRST_REPLICA_USER } from "../users.js";
 
-// `trimast try` tests a controller by running the user's test steps many times. This file holds the state of one such run.
+// `trimast try` tests a controller by running the user's test steps many times. This file holds the state of one such run. After each
+// step, the run waits until the controller is idle. After a fault, the controller has until the recovery timeout to correct the state.
 
 export type RunMode = BaselineRun | PlanRun;
 
@@ -35,12 +36,14 @@ interface PlanRun {
 }
 
 export class RunState {
+  /** The run's cluster, with its clock and its record of the controller's requests. */
   readonly testbed: Testbed;
   /** The plan and the baseline are both undefined in a baseline run. */
   readonly plan: Plan | undefined;
   readonly baseline: Baseline | undefined;
   readonly replica: ControllerReplica;
   readonly executor: PlanExecutor;
+  /** Tracks the extra time that the controller may get after the recovery timeout. */
   readonly extendedWait: ExtendedWait;
   /**
    * Recognizes objects that are allowed to be missing. If the plan hides a step from the controller, such as a scale-up that a later
@@ -83,7 +86,7 @@ export class RunState {
     return this.testbed.nowMs - this.stepStart.testbedMs;
   }
 
-  /** Returns how long this step took in the last baseline run. The first one is not typical, because it waits longer. */
+  /** Returns how long this step took in the last baseline run. The first baseline run is slower, because its idle threshold is longer. */
   get typicalStepMs(): number {
     return this.baseline?.runs.at(-1)?.[this.step]?.tookMs ?? 0;
   }
@@ -118,7 +121,8 @@ export class RunState {
    */
   get idleThresholdMs(): number {
     const { quietMs } = this.testbed.config.scenario;
-    // The pauses were measured with a single replica. With two, the faster one reaches the state before the other has acted.
+    // The baseline's pauses were measured with one replica and schedulable nodes, and do not apply otherwise. With two replicas, for
+    // example, a short wait could end after the faster one has reached the expected state, but before the slower one has acted.
     const hasTwoReplicas = this.executor.secondReplica !== undefined && this.replica.process?.hasEnded === false;
     if (hasTwoReplicas || this.executor.hasCordonedNodes) return quietMs;
 

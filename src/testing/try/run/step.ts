@@ -7,6 +7,8 @@ import { waitUntil } from "./wait.js";
 
 // Runs one test step (a shell command) of `trimast try`, which tests a controller by injecting faults. A fault can affect the step too,
 // for example if the step needs the controller's webhook or waits for its work. That must not be blamed on the controller.
+//
+// An open-ended fault, such as a stopped controller, has no duration. It normally lasts until the test ends it after the step.
 
 /** Runs the step, and retries it once if it failed while the controller was unavailable. Throws `RunEnded` if it does not succeed. */
 export async function runStep(run: RunState, script: string): Promise<void> {
@@ -48,7 +50,7 @@ export async function runStep(run: RunState, script: string): Promise<void> {
 async function bringControllerBack(run: RunState): Promise<void> {
   const { testbed, executor, replica } = run;
   await executor.endOpenEndedFault();
-  // A paused controller stays paused, and a second replica takes over.
+  // A paused controller is not resumed. Instead, wait until a second replica has taken over from it.
   const isTakeoverPending = (): boolean => executor.isControllerPaused && executor.hasFaultInProgress;
   await waitUntil(run, () => !replica.isStarting && !isTakeoverPending());
 
@@ -67,18 +69,24 @@ async function attemptStep(run: RunState, script: string): Promise<Command> {
   return command;
 }
 
-/** Returns whether the step's command has ended. */
+/**
+ * Returns whether the step's command has ended. While the command runs, this also ends a fault that blocks it, and enforces the step's
+ * time limit.
+ */
 async function pollStep(run: RunState, command: Command, script: string): Promise<boolean> {
   const { testbed, executor } = run;
   const limitMs = resolveStepLimitMs(testbed.config.scenario);
-  // A step may wait for the controller without sending any request, for example by polling its port. Only the elapsed time shows that.
-  const isOverdue = run.isControllerQuietFor(limitMs / 2) || run.stepElapsedMs > run.typicalStepMs + limitMs / 2;
+  // A step may wait for the controller without sending any request, for example by polling the controller's port. Assume that it does
+  // after half of the time limit, which leaves the other half for it to finish.
+  const halfLimitMs = limitMs / 2;
+  const isOverdue = run.isControllerQuietFor(halfLimitMs) || run.stepElapsedMs > run.typicalStepMs + halfLimitMs;
 
+  // A fault with a duration starts its timer only when the step has begun, so that it cannot expire while the command is still starting.
   const hasBegun = testbed.stepFirstRequestMs !== undefined || command.hasEnded || isOverdue;
   if (hasBegun) executor.onStepBegun();
   if (command.hasEnded) return true;
 
-  // An open-ended fault, such as a stopped controller, normally outlasts the step. A step that waits for the controller would deadlock.
+  // Break the deadlock in which the step waits for the controller, while the fault that blocks the controller waits for the step's end.
   if (executor.hasOpenEndedFault && (isOverdue || isBlockedOnController(run))) await executor.endOpenEndedFault();
 
   const isTimedOut = run.isControllerQuietFor(limitMs + run.graceMs) && !executor.hasFaultInProgress;
@@ -91,7 +99,10 @@ async function pollStep(run: RunState, command: Command, script: string): Promis
   return false;
 }
 
-/** A step counts as blocked only some time after its first request. A fault that ended before that request would test nothing. */
+/**
+ * Returns true if the step has sent a request and the controller has then stayed quiet. Before that request the step is merely starting,
+ * and ending the fault so early would test nothing.
+ */
 function isBlockedOnController(run: RunState): boolean {
   const { nowMs, stepFirstRequestMs, config } = run.testbed;
   const sinceFirstRequestMs = stepFirstRequestMs === undefined ? 0 : nowMs - stepFirstRequestMs;

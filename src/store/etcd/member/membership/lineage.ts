@@ -54,6 +54,7 @@ type LineageComparison =
 /** Tells how `lineage` relates to `reference`. For example, [A, B, C] is newer than [A], by the incarnations [B, C]. */
 export function compareLineages(lineage: Lineage, reference: Lineage): LineageComparison {
   const referenceId = reference.at(-1)?.id;
+  // This counts the incarnations up to and including the reference's latest. It is 0 if `lineage` lacks that one, or `reference` is empty.
   const sharedLength = lineage.findIndex(({ id }) => id === referenceId) + 1;
   if (reference.length > 0 && sharedLength === 0) return { kind: "olderOrUnrelated" };
   if (sharedLength === lineage.length) return { kind: "same" };

@@ -4,6 +4,9 @@ import type { Entry, HardState, LogPosition } from "../../../raft/types.js";
 import { applyEntriesOffline, type State } from "../applier.js";
 import { checkpointMeta } from "../snapshots/checkpoints.js";
 
+// After --force-new-cluster or a restore, a cluster continues with the same data but different members. This is called a new
+// incarnation of the cluster.
+
 type IncarnationOrigin =
   /** --force-new-cluster was used on the surviving member with this ID, which becomes the only member. The cluster keeps its ID. */
   | { readonly kind: "survivor"; readonly id: MemberId }
@@ -25,9 +28,8 @@ export interface IncarnationTarget {
 }
 
 /**
- * Starts a new incarnation of a cluster: the same data with new members, after --force-new-cluster or a restore. It
- * applies the remaining entries, writes a checkpoint and starts a new log. This is the only way to change the
- * membership outside the Raft log, and the new log starts after the change so that no replay can undo it.
+ * Applies the remaining entries, saves the state with its new members as a checkpoint, and starts an empty Raft log. This is the only
+ * membership change that bypasses the log. The old log must go, because replaying its entries could bring the former members back.
  *
  * In the result, `base` is the position of the last applied entry, after which the new log starts.
  */

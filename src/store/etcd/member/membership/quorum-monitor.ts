@@ -36,9 +36,9 @@ export interface QuorumMonitorDeps extends ClockPort, LeadershipPort, Pick<State
 /**
  * Monitors the cluster's quorum from one member's point of view, for two purposes. Nothing is persisted.
  *
- * First, it measures the quorum's age, which is how long the cluster has had a quorum without interruption. An operator who believes that
- * the cluster is dead may create a replacement with --force-new-cluster or `trimast recover`. If the old cluster then meets its
- * replacement, it normally shuts down. It keeps running if its quorum is older than the replacement, because then it was never dead.
+ * First, it measures the quorum's age, which is how long the cluster has had a quorum without interruption. The age matters after a
+ * disaster recovery. Suppose that an operator believes m1 and m2 to be dead, and forces a new cluster on m3. When m1 and m2 learn of that
+ * cluster, they normally shut down. But if their quorum is older than the new cluster, they were serving all along, and keep running.
  *
  * Second, while there is no leader, it queries the other voters and logs why none can be elected.
  */
