@@ -73,12 +73,13 @@ export function readSettingFlags(flags: SettingFlags, keys = ALL_FLAGS, env = pr
 function readSettingFlag(key: FlagKey, flagValue: SettingFlags[FlagKey], env: NodeJS.ProcessEnv): SettingsLayer {
   const name = flagName(key);
   const fallsBackToEnv = flagValue === undefined && !FLAGS_WITHOUT_ENV_VARIABLE.includes(key);
-  const variable = fallsBackToEnv ? readFlagOrEnv(undefined, name, env) : undefined;
+  const variable = fallsBackToEnv ? readFlagOrEnv(/* flag */ undefined, name, env) : undefined;
   const rawValue = flagValue ?? variable?.value;
   if (rawValue === undefined) return {};
 
   // `grpcServer` is set per master, so it is not in the table of cluster-wide settings.
   const schema = key === "grpcServer" ? oneOf(...GRPC_ADAPTERS) : CLUSTER_WIDE_SETTINGS[key].type;
+  // The table also has sections that group other settings. These cannot be parsed from a flag.
   const isNestedSection = !("read" in schema);
   if (isNestedSection) return {};
 
@@ -163,7 +164,10 @@ export const withStartedBy = (dataDir: string, stored: StoredSettings): StoredSe
   startedBy: detectClusterKind(dataDir) === "up" ? "up" : "master",
 });
 
-/** Resolves the settings of `trimast master`. Without --config it applies the built-in file, provided that this describes the cluster. */
+/**
+ * Resolves the settings of `trimast master`. Without --config or --masters, it starts from the built-in file for three masters. It starts
+ * from the stored spec instead if the cluster has other peer addresses than that file, or was started by `trimast up`.
+ */
 export async function resolveMasterSettings(flags: SettingFlags, stored?: StoredSettings): Promise<ResolvedSettings> {
   const needsStoredSpec = stored !== undefined && !isDescribedByBuiltInFile(stored);
   const { origin, spec, isFromUserFile } = await readRequestedCluster(flags, needsStoredSpec ? stored : undefined);
@@ -171,7 +175,7 @@ export async function resolveMasterSettings(flags: SettingFlags, stored?: Stored
   const resolution = resolveSpec({
     command: "master",
     requested: spec,
-    // The built-in file counts as a file here, so that all its settings apply and not only its list of masters.
+    // `resolveSpec` applies all settings of a file, whether the user's or the built-in one. Of any other spec it uses only the masters.
     isFromFile: !isStoredSpec,
     // Only the user's own file may weaken a security setting.
     isBuiltInFile: !isFromUserFile,

@@ -45,9 +45,13 @@ export const withVerdict = ({ results }: Pick<TryReport, "results">, verdict: Pl
 export const countVerdict = (report: Pick<TryReport, "results">, verdict: PlanResult["verdict"]): number =>
   withVerdict(report, verdict).length;
 
+/** Returns whether the controller reached the right state after the faults, even if it did so late. */
 export const hasRecovered = (result: PlanResult): boolean => hasPassedInTime(result) || result.verdict === "late";
 
-/** Writes to bookkeeping objects, such as leader election Leases, are not counted. Fields are masked if they vary between the runs. */
+/**
+ * Counts what the baseline has recorded. Writes to bookkeeping objects, such as leader election Leases, are left out. Masked fields are
+ * those that comparisons ignore, because they vary even between runs without faults.
+ */
 export function summarizeBaseline(baseline: Baseline) {
   const { runs, bookkeepingIds, masked } = baseline;
   const firstRunEvents = (runs[0] ?? []).flatMap(({ events }) => events);
@@ -68,6 +72,7 @@ export function findingLines({ outcome }: PlanResult, maxDifferences: number): r
   return [...text.split("\n"), ...differences.slice(0, maxDifferences).flatMap(differenceLines), ...more];
 }
 
+/** A failed plan is replayed to confirm the failure. If that replay was interrupted, the plan does not count as completed. */
 const countCompletedPlans = ({ results }: TryReport): number => results.filter((result) => !result.isConfirmationInterrupted).length;
 
 export const isPartial = (report: TryReport): boolean => countCompletedPlans(report) < report.totalPlanCount;

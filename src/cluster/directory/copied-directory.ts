@@ -8,12 +8,12 @@ import type { ClusterProcess, DirectoryRef } from "./process-state.js";
 //
 // - The top-level `directory` reveals that the file was copied. In a copy, it keeps naming the original until a master (control-plane
 //   process) is started there.
-// - Each process entry names the directory in which that process was started. Older versions start processes in a copy without
-//   updating the top-level field, and those processes must not be mistaken for the original's.
+// - Each process entry names the directory in which that process was started. This is needed because an older Trimast version may start
+//   m1 in the copy and leave the top-level field unchanged. The entry of m1 then does not name the original, so m1 counts as the copy's.
 
 /**
- * Prepares the content of cluster.json for writing, by recording the path and inode of `dataDir` in it. The field `copiedFrom` is left
- * out, because `withoutOriginalProcesses` computes it whenever the file is read.
+ * Prepares the content of cluster.json for writing, by recording the path and inode of `dataDir` in it. `copiedFrom`, the original's path
+ * if this is a copy, is not stored: `withoutOriginalProcesses` computes it whenever the file is read.
  */
 export function withDirectory({ copiedFrom, ...file }: ClusterFile, dataDir: string): ClusterFile {
   const directory = { path: realpathSync(dataDir), inode: readInode(dataDir) };

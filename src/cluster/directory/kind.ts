@@ -8,7 +8,7 @@ import { hasTrimastWal } from "./owned.js";
 import { argumentsPath, DEFAULT_DATA_DIR, masterDirectory } from "./paths.js";
 
 // The kind of a cluster is the command that started it: `trimast up`, `trimast master`, `trimast init` and so on. Error
-// messages use it to suggest a command that fits the user's setup.
+// messages use it to suggest a command that fits the user's setup. This module detects the kind, and chooses the default data directory.
 
 /**
  * Returns the kind of cluster in a data directory, or `fallback` if it contains no cluster. This is called while
@@ -33,12 +33,13 @@ export function detectClusterKind(dataDir: string | undefined, fallback: Cluster
  */
 function inferKind(dataDir: string, { spec, masters: startedMasters }: ClusterFile): ClusterKind {
   if (spec.masters.some(({ name }) => existsSync(argumentsPath(dataDir, name)))) return "up";
-  // `spec.masters` lists all configured masters. `isNetworkedCluster` is true if some of them may be on other machines.
+  // Without argument files, a master that has run must have been started by `trimast master`. That command is also needed if some masters
+  // are on other machines. What remains is a restored local cluster that has not run yet, which `trimast up` can start.
   const areAllMastersLocal = spec.masters.every(({ name }) => existsSync(masterDirectory(dataDir, name)));
   const runsMastersSeparately = startedMasters.length > 0 || !areAllMastersLocal || isNetworkedCluster(spec);
   return runsMastersSeparately ? "master" : "up";
 }
 
-/** Returns the default for --data-dir: the project's directory, or the machine-wide one if only that exists. */
+/** Returns the default for --data-dir: the one in the working directory, or that of `trimast init` and `join` if only that exists. */
 export const defaultDataDir = (): string =>
   !existsSync(DEFAULT_DATA_DIR) && isMachineDirectory(MACHINE_DIRECTORY) ? MACHINE_DIRECTORY : DEFAULT_DATA_DIR;

@@ -12,8 +12,8 @@ export type FetchMemberStatus = (clientUrl: string) => Promise<MasterStatus | un
 const ROUNDS_MAX = 3;
 
 /**
- * True if the member is on another machine. Such a member has the state "connected" if it has responded or a peer has a
- * connection to it. Otherwise it is "unreachable", and has no local process.
+ * True if the member is on another machine. Only such a member can have the state "connected", which means that it has responded or that
+ * a peer has a connection to it. The state "unreachable" also applies to local processes, which `isUnreachableRemote` excludes.
  */
 const isRemote = (m: MemberView): boolean => m.state === "connected" || isUnreachableRemote(m);
 
@@ -55,7 +55,7 @@ async function withClientUrls(members: readonly MemberView[], fetchStatus: Fetch
   return members.map((m) => (m.status === undefined ? m : { ...m, status: { ...m.status, members: completeList } }));
 }
 
-/** Adds and removes members to match the cluster's member list, which may be newer than the local cluster.json. */
+/** Matches the view to the cluster's member list, which may be newer than cluster.json: adds new members, and marks removed ones. */
 function alignWithMemberList(members: readonly MemberView[]): readonly MemberView[] {
   // This is the member list as reported by the member that has applied the most entries.
   const memberList = clusterMembers(members);

@@ -4,7 +4,10 @@ import type { FaultSpan, Watch } from "./watch.js";
 
 /**
  * Measures how long watch events took from their commit to their delivery during each fault of a chaos run, such as a paused master
- * (control-plane process). Delays are first collected per watch, and added to the totals once it is known when the client left it.
+ * (control-plane process).
+ *
+ * Delays are first collected per watch, because some turn out not to count: after a pause, a master may send events to a client that has
+ * long since reconnected elsewhere. `addToTotals` later merges the others into `maxMsByFault`.
  */
 export class DeliveryDelays {
   /** The key is the index of the fault. */
@@ -24,24 +27,28 @@ export class DeliveryDelays {
   }
 
   /**
-   * Records the delay of the first event that a client missed while it reconnected. Its old watch had reached `caughtUpRevision`.
-   * `firstSkippedRevision` is that of the first event between the old and the new watch, if there is one.
+   * Records the delay of the first event that a client missed while it reconnected. Suppose that its old watch had delivered everything
+   * up to revision 10 (`caughtUpRevision`):
+   * - If the new watch starts after 15, an event at 12 (`firstSkippedRevision`) is never delivered. Its delay counts until the new watch
+   *   was opened.
+   * - If the new watch starts after 10 or earlier, nothing is skipped. The delay counts until that watch delivers its first event.
    */
   recordReconnection(newWatch: Watch, caughtUpRevision: number, firstSkippedRevision: number | undefined): void {
     const record = (revision: number, untilMs: number): void => {
+      // The new watch may repeat events that the client already has. The client was waiting only for later revisions.
       const commitMs = this.#commits.estimateCommitMs(Math.max(revision, caughtUpRevision + 1));
       this.#recordDelay(this.maxMsByFault, commitMs, untilMs);
     };
 
     const { startRevision, firstEvent, opening } = newWatch;
     if (startRevision > caughtUpRevision) {
-      // A skipped event is never delivered, so its delay counts until the new watch was opened.
       if (firstSkippedRevision !== undefined) record(firstSkippedRevision, opening.atMs);
     } else if (firstEvent !== undefined) record(firstEvent.revision, firstEvent.atMs);
   }
 
   addToTotals({ maxDelayMsByFault, end, successor }: Watch): void {
-    // After a pause, a master may send events to a client that has long since reconnected elsewhere. Those delays do not count.
+    // The successor is the watch with which the client resumed this one. If it was opened before the master saw this one end, the delays
+    // during the fault that ended this watch do not count.
     const hadClientLeft = end !== undefined && successor !== undefined && successor.opening.atMs < end.atMs;
     for (const [faultIndex, delayMs] of maxDelayMsByFault) {
       if (hadClientLeft && faultIndex === end.faultIndex) continue;

@@ -7,8 +7,11 @@ export interface Read extends Pick<ReadCoverage, "revision" | "isPartial"> {
 }
 
 /**
- * Holds a client's latest reads of keys that it also watches. After a broken watch, a read shows that the client caught up, unless the
- * client polls these keys anyway. A read counts as polling if a watch was already open, and none was opened shortly before or after it.
+ * Holds a client's latest reads of keys that it also watches, for the check that it misses no events when a fault breaks its watch.
+ *
+ * A client may catch up by reading the keys again, just before or after it opens a new watch. But if it polls the keys anyway, such a
+ * read may be a coincidence, so this class also detects polling. A read is a poll if it happens while a watch is open, and the client
+ * opens no watch within READ_AFTER_OPEN_MS before or after it.
  */
 export class ReadHistory {
   readonly recent: Read[] = [];

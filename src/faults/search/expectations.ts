@@ -47,7 +47,8 @@ export function requiredWatches({ expectedAfterStep }: Baseline, eventsSinceProc
   const endedByServer = eventsSinceProcessStart.filter((event) => event.kind === "watch ended" && event.how !== "by the client");
   const mustBeOpened = (watch: WatchTarget): boolean => [...startupWatches, ...endedByServer].some((other) => isSameWatch(watch, other));
 
-  // A key with an etcd lease is typically a lock. After a fault, a different client may be the one that waits for it.
+  // A key with an etcd lease is typically a lock, which a client watches only while it waits for it. After a fault, the client that
+  // waited in the baseline may hold the lock instead, so such a watch is not required.
   const leasedKeys = [...finalState.snapshot.values()].filter(({ isLeased }) => isLeased);
   const watchesLock = (watch: WatchTarget): boolean => leasedKeys.some(({ name }) => isSameWatch(watch, { side: "store", resource: name }));
 

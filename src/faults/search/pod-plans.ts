@@ -5,7 +5,8 @@ import { findReadyField, isReady, reportsAllPodsReady } from "./readiness.js";
 import { type Difference, type Finding, idOf, type Plan, type Snapshot, type StepRecord } from "./types.js";
 
 // Generates the fault plans with which `trimast try` fails, evicts or delays the pods of the controller under test. The pods are found
-// in the baseline, a recording of the user's test steps without faults.
+// in the baseline, a recording of the user's test steps without faults. The file also has the check for delayed pods: the controller must
+// not report a resource as ready while its pods are still pending.
 
 export function podPlans(baseline: Baseline): readonly Plan[] {
   const run = firstRunOf(baseline);
@@ -17,7 +18,7 @@ export function podPlans(baseline: Baseline): readonly Plan[] {
   const createdIds = idsCreatedBy(record.events, record.snapshot);
   const createsPodsDirectly = findRunningPods(record.events, record.snapshot).some((pod) => createdIds.has(idOf(pod)));
   const watchesPods = baseline.expectedAfterStep[firstStepWithPods]?.watches.some(({ resource }) => resource === "pods");
-  // Such a controller cannot notice that a pod has failed.
+  // Only the controller itself can replace a pod that it has created directly, and without a watch it cannot notice the pod's failure.
   if (createsPodsDirectly && !watchesPods) return pendingPlans;
 
   const nextStep = firstStepWithPods + 1;
@@ -46,7 +47,9 @@ function pendingPodsPlan(baseline: Baseline, step: number): Plan | undefined {
   const addedPods = runningPods.filter((pod) => !previousSnapshot.has(idOf(pod)));
   if (addedPods.length === 0) return undefined;
 
-  // Find the objects whose readiness depends on the new pods. If other pods already run, only a claim about all pods does.
+  // Find the objects that must not report readiness while the new pods are pending. For the first pods, these are the objects that became
+  // ready in this step. After scaling from 2 pods to 3, an object may rightly stay `Available`, so only those count whose status claims
+  // that all pods are ready.
   const areFirstPods = findRunningPods(eventsThroughStep(run, step - 1), previousSnapshot).length === 0;
   const becameReady = (id: string): boolean => isReady(snapshot.get(id)) && !isReady(previousSnapshot.get(id));
   const claimsAllPodsReady = (id: string): boolean => reportsAllPodsReady(snapshot.get(id));

@@ -223,6 +223,7 @@ export class FaultInjectingCalls {
     if (activeFault.fault.kind === "kill-before") await this.#waitForFaultEnd(activeFault, context);
     const errorCode = WRITE_ERROR_CODES[activeFault.fault.kind];
     if (errorCode !== undefined) throw new EtcdError(errorCode);
+    // The only remaining kind is "write-conflict".
     if (comparison !== undefined) await this.#causeConflict(comparison.key, context);
   }
 

@@ -5,7 +5,7 @@ import type { ObjectMeta } from "./gen/types.js";
 /**
  * Widens a type to everything that the API accepts for it. Any field may be absent or null, a quantity may be a number,
  * a time may be a Date, an integer may be a bigint, and an enumeration may be any string. `Extra` is an additional type
- * that is accepted in place of a string.
+ * that is accepted in place of a string, such as Date within a time field. A type that already allows any JSON becomes `unknown`.
  */
 export type Sendable<T, Extra = never> = Json extends T
   ? unknown
@@ -38,5 +38,7 @@ type ExtraTypesOf<T, Field> =
 /**
  * Yields `Then` if `T` has exactly the field names of one of the `Owner` types. One name is not enough: `value` is a
  * quantity in a metric, but a string in an environment variable.
+ *
+ * `Owner extends unknown` tests each type of the union separately. The tuples check that each set of names contains the other.
  */
 type IfSameFields<T, Owner, Then> = Owner extends unknown ? ([keyof T, keyof Owner] extends [keyof Owner, keyof T] ? Then : never) : never;

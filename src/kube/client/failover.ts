@@ -61,7 +61,7 @@ export class FailoverTransport implements Transport {
         if (!(error instanceof TransportError) || request.signal?.aborted || failovers >= FAILOVERS_MAX) throw error;
 
         const isUnsent = wasNeverSent(error);
-        // If the monitor has closed a connection during this attempt, a search has just chosen a server.
+        // The monitor closes connections only after a search. If it has closed one during this attempt, another search is unnecessary.
         const hasJustChosenServer = monitor.closedCount !== closedCountBefore;
         if (isUnsent && !hasJustChosenServer) await this.#searchForReadyServer(server, "unreachable");
 
@@ -76,8 +76,8 @@ export class FailoverTransport implements Transport {
   #searchForReadyServer(suspect: string, reason: SuspicionReason): Promise<void> {
     return this.#servers.doubt(suspect, reason, async (servers) => {
       const readiness = await findReady(servers, this.#options);
-      // If a silent server has responded again during the search, report no ready server, so that the client stays with it. When all
-      // servers are slow, a client that switched every time would never finish a request.
+      // The reason "silent" means that the suspect had stopped responding. If it has resumed during the search, report no ready server, so
+      // that the client stays with it. When all servers are slow, a client that switched every time would never finish a request.
       const wasOnlySlow = reason === "silent" && !this.#connectionsByServer.get(suspect)?.monitor.hasUnresponsiveConnection;
       return wasOnlySlow ? { ...readiness, ready: undefined } : readiness;
     });

@@ -29,6 +29,7 @@ export interface MachineInfo {
   readonly hasPerl: boolean;
 }
 
+/** The Linux capabilities that are needed to assign the VIP, each with its bit position in a capability mask. */
 const CAPABILITIES = { CAP_NET_ADMIN: 12n, CAP_NET_RAW: 13n } as const;
 const NO_MAC = "00:00:00:00:00:00";
 const LOAD_BALANCER_ADVICE = "or use a load balancer as spec.front, without spec.holdFront";
@@ -67,6 +68,7 @@ function isReserved(cidr: Cidr, { bytes }: Ip): boolean {
   // A point-to-point subnet, such as a /31, reserves no addresses.
   if (hostBitCount(cidr) <= 1) return false;
   const networkBytes = masked(cidr);
+  // This is the address's offset within the subnet, such as 258 for 10.0.1.2 in 10.0.0.0/16.
   const hostNumber = bytes.reduce((sum, byte, i) => 256 * sum + byte - (networkBytes[i] ?? 0), 0);
   const isIpv4Broadcast = bytes.length === 4 && hostNumber === 2 ** hostBitCount(cidr) - 1;
   return hostNumber === 0 || isIpv4Broadcast;

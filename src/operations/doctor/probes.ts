@@ -11,6 +11,8 @@ import { classifyWriteFailure, existingFolder } from "../../lib/host/folders/ind
 import { configuredProxy, type Protocol } from "../../lib/host/proxy/index.js";
 import { observeWholeCluster } from "../observe/index.js";
 
+// Implements the checks of `trimast doctor`, which reports whether this machine can run masters (control-plane processes) and containers.
+
 /** An fdatasync that takes longer than this makes every write slow. */
 const SLOW_SYNC_MS = 10;
 const SYNC_PROBES = 20;
@@ -42,7 +44,7 @@ export async function diagnose({ dataDir, env }: DoctorOptions): Promise<readonl
   ];
 }
 
-/** The node that runs containers is optional, so nothing here keeps the masters from starting. */
+/** Missing support for containers is only a warning, because the masters can run without it. */
 async function checkContainerSupport(): Promise<readonly Finding[]> {
   const { checkMachine } = await import("../../node/containers/index.js");
   const checks = await checkMachine();
@@ -130,6 +132,7 @@ function checkIpv6(): Promise<Finding> {
   });
 }
 
+/** Describes what Trimast connects to with each protocol. */
 const PROXY_USES = { https: "registries", http: "registries without TLS", grpc: "stores that --endpoints names" } as const;
 
 function checkProxies(env: NodeJS.ProcessEnv): Finding {

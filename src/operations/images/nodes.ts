@@ -19,9 +19,8 @@ export interface LocalNode {
 }
 
 /**
- * Returns the nodes in one root directory, with a running node first. Of the possible roots, it uses the first that has a running
- * node, or else the first that has any node. A node's directory is named after the host, so this scans each root in case the host
- * name has changed.
+ * Returns the nodes of a single root directory, with a running node first. If several roots are possible, it chooses the first one that
+ * has a running node, or else the first one that has any node.
  */
 export async function findNodes(location: NodeLocation): Promise<readonly LocalNode[]> {
   const roots =
@@ -38,6 +37,8 @@ export async function findNodes(location: NodeLocation): Promise<readonly LocalN
   if (stopped === undefined) throw new OperationError("noNode", `no node keeps images in ${roots.join(" or ")}`);
   return stopped;
 }
+
+/** A root has a subdirectory for each node, named after the host. All are listed, because the host name may have changed. */
 function listRuntimeDirectories(root: string): readonly string[] {
   const names = existsSync(root) ? readdirSync(root) : [];
   return names.flatMap((name) => runtimeDirectory(join(root, name)) ?? []);

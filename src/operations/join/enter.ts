@@ -28,8 +28,8 @@ import { validateNewlyReferencedFiles } from "../start/index.js";
 import { type JoinEndpoint, sendJoinRequest } from "./inviter.js";
 import { checkSecuritySettingsForJoin } from "./protections.js";
 
-// These are the steps of `trimast join` that contact the cluster and change the data directory, for a worker and for a
-// master (a control-plane machine with a store member).
+// These are the steps of `trimast join` that contact the cluster and change the data directory. A machine joins either as a worker, or
+// to run a master (a control-plane process with a store member).
 //
 // machine.json records a machine's setup. Its `phase` is "joining" during these steps and "ready" afterwards, and Trimast's systemd
 // service starts only in the phase "ready". A machine that has joined before may join again, for example after it was removed.
@@ -89,8 +89,8 @@ export async function joinAsMaster(
   const existingMaster = readExistingMaster(dataDir);
   const previousSettings = existingMaster && (await readPreviousSettings(dataDir, existingMaster));
 
-  // 1. Claim the token with a random secret, so that only this machine can use it again. The secret is saved before it is sent,
-  // because a retry after a crash must send the same one.
+  // 1. Send the join request. It includes `claim`, a random secret, and the cluster accepts a used token again only with the same claim.
+  // The claim is therefore saved before it is sent, so that this machine can retry after a crash.
   const { claim } = machine.token;
   writeMachineFile(dataDir, existingMaster === undefined ? machine : withClaim(existingMaster, claim));
   const request = { role: "master", name, address, proof: token.proof ?? "", claim } as const;

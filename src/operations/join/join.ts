@@ -40,9 +40,8 @@ export type JoinEvent =
   | { readonly kind: "votersSettled"; readonly view: ClusterView };
 
 /**
- * Implements `trimast join`, which adds this machine to a cluster as a worker or as a master (control-plane node). It
- * can be repeated after an interruption at any step. A master whose data is lost or outdated becomes a new store
- * member.
+ * Implements `trimast join`, which adds this machine to a cluster, as a worker or to run a master (control-plane process). It can be
+ * repeated after an interruption at any step. A master whose data is lost or outdated becomes a new store member.
  */
 export async function joinMachine(options: JoinOptions, report: Report<JoinEvent>): Promise<void> {
   const { dataDir, systemdUnit } = options;
@@ -128,10 +127,10 @@ function throwIfOtherCluster(dataDir: string, { role, name, phase }: MachineFile
   const hasSameCa = computeCaPin(readKubeconfig(kubeconfig).ca ?? "") === computeCaPin(serverCa ?? "");
   if (hasSameCa) return;
 
-  // The CA also differs if the machine has missed a CA rotation. A master assumes so if the server is one of its known peers.
+  // The CA also differs if this machine was down during a CA rotation. If the server is one of its known peers, that is the likely cause.
   const isKnownPeer = readClusterFile(dataDir)?.spec.masters.some((m) => m.name !== name && m.apiUrl === server);
   if (role === "master" && isKnownPeer) return;
-  // On a worker, the operator accepts the new CA by stopping the service first.
+  // A worker cannot tell the two cases apart, so the operator confirms the new CA by stopping Trimast's service before the join.
   if (role === "worker" && readServiceProcesses(dataDir).service === undefined) return;
 
   throw new OperationError(

@@ -21,7 +21,7 @@ import { findCommittedRevision } from "./committed-revision.js";
 import { collectRecoveryInfoFromBackups } from "./inheritance.js";
 import type { RecoveryContext } from "./prepare.js";
 
-// `trimast recover` is run on one master (control-plane machine) after the cluster has permanently lost its quorum. This file has the
+// `trimast recover` is run on the machine of one master after the cluster has permanently lost its quorum. This file has the
 // step that replaces the data of that master's store member with the data of a new single-member cluster. The new data is restored from
 // a backup: either the one that the user passed with --from, or one that is first taken of the member's own data.
 //
@@ -68,6 +68,8 @@ export async function replaceCluster(
   writeMachineFile(dataDir, { ...machine, knownRevision, recovery: knownInfo, phase });
   await stopService(dataDir);
   if (sourceBackup?.settingsAndKeys !== undefined) installBackupKeys(dataDir, sourceBackup.settingsAndKeys);
+
+  // With --from (`sourceBackup`), the member's own data is saved only as a precaution. Without it, that data is what gets restored.
   if (sourceBackup !== undefined && isDataIntact) await saveOwnDataIfPossible(context, report);
   const backupPath = sourceBackup?.path ?? (await saveOwnDataOrAbort(context, report));
   const restoredBackup = await readBackupInfo(backupPath);
@@ -82,7 +84,8 @@ export async function replaceCluster(
 
   // 2. Record the backup's path. The member's directory is about to be overwritten, so a rerun must read the backup instead.
   writeMachineFile(dataDir, { ...nextMachineFile, phase: { ...phase, backup: backupPath, isDataIntact: false } });
-  const member = await recoverMember(toStoppedMaster(context), backupPath, oldClusterId, targetRevision - keptRevision);
+  const bumpFromBackup = targetRevision - keptRevision;
+  const member = await recoverMember(toStoppedMaster(context), backupPath, oldClusterId, bumpFromBackup);
   // Save the settings with this master as the only one, because the next startup compares its settings with the saved ones.
   recordSpec(dataDir, { ...localMaster.spec, masters: [localMaster.master] });
 

@@ -47,7 +47,8 @@ export async function serveMachine(dataDir: string, log: Log): Promise<never> {
   const machine = readReadyMachine(dataDir);
   recordProcess(dataDir, "service", process.pid);
 
-  // On a full disk, let the node free space first by evicting pods. That needs a quorum without this machine's master.
+  // On a full disk, run only the node, so that it can free space by evicting pods. The process then exits, and is restarted. Evictions
+  // need a quorum, so this is skipped if the other masters have none without this one.
   if (machine.node !== undefined && isDiskFull(dataDir) && !(await isMasterNeeded(dataDir, machine)))
     await runNodeUntilDiskHasSpace(dataDir, machine, log, /* minWaitMs */ 0);
 
@@ -118,6 +119,7 @@ async function serveMaster(dataDir: string, storedMachine: MachineFile, log: Log
 
   // Import this now, because a package upgrade deletes the running version's files.
   const { createStatusFetcher } = await import("../observe/remote/index.js");
+  // The reconciler runs in the background, and keeps this master's entry in the store's member list up to date.
   new MembershipReconciler({
     member,
     fetchStatus: (url) => createStatusFetcher(dataDir, requireClusterFile(dataDir))(url),

@@ -34,11 +34,12 @@ export class BackendCopies {
 
   open(directory: string): Promise<Backend> {
     return new Promise((resolve, reject) => {
-      const use = withBackendCopy(directory, (backend) => {
+      // `withBackendCopy` deletes the copy when its callback finishes, so the callback stays pending until `close` releases it.
+      const copyDeleted = withBackendCopy(directory, (backend) => {
         resolve(backend);
         return new Promise<void>((release) => this.#releaseCallbacks.push(release));
       });
-      this.#pendingCleanups.push(use.catch(reject));
+      this.#pendingCleanups.push(copyDeleted.catch(reject));
     });
   }
 

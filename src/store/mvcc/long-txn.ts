@@ -48,8 +48,9 @@ export class ReadOnlyTxn {
     const errorCode = checkRangeRevision(this.#store, request);
     if (errorCode !== undefined) throw new EtcdError(errorCode);
     const result = yield* readRangeInSteps(this.#store, request, revisionToRead(this.#store, request, this.#revision), this.#meter);
-    // Reading a single key does not use the meter, so charge it here: a transaction may read many large keys.
-    if (this.#meter.spend(RECORD_WORK + (result.kvs[0]?.encoded?.length ?? 0) / BYTES_PER_WORK)) yield;
+    // `readRangeInSteps` counts no work for a single key. Count it here, because a transaction may read many large keys one by one.
+    const firstRecordBytes = result.kvs[0]?.encoded?.length ?? 0;
+    if (this.#meter.spend(RECORD_WORK + firstRecordBytes / BYTES_PER_WORK)) yield;
     return result;
   }
 

@@ -11,7 +11,8 @@ import type { Floor, LogPosition, Message, Objection } from "./types.js";
  *
  * B therefore records a floor: a log position at or beyond everything that it may have acknowledged. Until its own log reaches the floor
  * again, it attaches an objection to its vote for any candidate whose log ends below the floor. Such a vote does not count toward a
- * majority. It helps the candidate only if all voters grant their votes (see `tallyVotes`).
+ * majority. It helps the candidate only if all voters grant their votes (see `tallyVotes`). That includes A, which still has entry 10
+ * and would refuse C.
  *
  * `state.config.onRule` and `state.faults` are test hooks, which count branches and enable deliberate bugs.
  */
@@ -38,7 +39,8 @@ export function floorObjection(
   candidate: LogPosition & { readonly hasWholeTerm?: boolean | undefined },
 ): Objection | undefined {
   if (state.floor === undefined || reaches(candidate, state.floor)) return undefined;
-  // A candidate that was the leader of the floor's term created all entries of that term, so it cannot be missing any.
+  // `hasWholeTerm` means that the candidate was the leader of its log's last term, and still has every entry that it created. If that is
+  // the floor's term, this member cannot have acknowledged any entry beyond the candidate's log.
   if (candidate.hasWholeTerm === true && candidate.term === state.floor.term) {
     state.config.onRule?.("formerLeaderTrusted");
     return undefined;
@@ -79,7 +81,7 @@ export function checkAcknowledged(state: State, acknowledged: Index): void {
   // The floor may already cover this loss.
   if (state.floor?.isProven === true && reaches(state.floor, { term: state.term, index: acknowledged })) return;
   state.config.onRule?.("lossRevealed");
-  // Further acknowledgements may still be on their way to the leader, so the highest acknowledged index is unknown.
+  // The floor cannot be `acknowledged` itself: the leader may know of index 10 while an acknowledgement of 12 is still on its way.
   state.floor = raiseFloor(state.floor, { term: state.term, index: UNKNOWN_INDEX, isProven: true });
   state.floorWriteDue = true;
 }

@@ -13,6 +13,9 @@ import { objectNameFromKey, resourceTypeOf, type Serve } from "./subjects.js";
 
 // Serves a write of a client under test: injects the faults that precede the write, runs the normal handler, records the result in the
 // injector's journal, and injects the faults that follow the write. An `Exchange` is the request with its context.
+//
+// `injector.take(point, attributes)` returns a fault that is set for that point in the handling of this request, and counts one use of it.
+// To "touch" an object is to give it a new resourceVersion, which causes a watch event.
 
 const RETRY_AFTER_SECONDS = 1;
 
@@ -22,7 +25,10 @@ interface Observations {
   /** A deletion, or an update without a resourceVersion, can overwrite a version that the client has never seen. */
   isUnconditional: boolean;
   isDryRun: boolean;
-  /** Whether an update includes the change of a rival client that an earlier fault simulated. It is undefined if that is unknown. */
+  /**
+   * The fault "write-rival" changes an object as a competing client would. This is true if the client's update includes that change,
+   * and undefined if that is unknown.
+   */
   knowsRival?: boolean | undefined;
 }
 
@@ -73,7 +79,8 @@ export async function serveWrite(
   const replaced = isUnconditional ? await findOverwrittenVersion(exchange, firstWrite) : undefined;
   injector.record(attributes, { kind: "write", outcome: "stored", changed, ...omitUndefined({ holder, knowsRival, replaced }) });
 
-  // "echo-late" delays the watch event for this write. A change to the owner makes the client reconcile while its cache is still stale.
+  // The fault "echo-late" tests a controller whose cache lacks its own write, by delaying the watch event for that write. Touching the
+  // written object's owner makes the controller reconcile during the delay.
   if (faultBeforeWrite?.fault.kind === "echo-late" && lastValue !== undefined) await touchOwner(exchange, lastValue);
   await injectAfterWrite(injector, exchange, attributes);
   return response;
@@ -131,7 +138,8 @@ async function injectBeforeWrite(injector: Injector, exchange: Exchange, attribu
       await touchObject(exchange);
       return activeFault;
     case "echo-late":
-      // An extra watch event makes the client reconcile before it has seen its own write. Only a patch still succeeds after that.
+      // Touch the object before the delay begins, so that the client gets an event and reconciles without having seen its own write.
+      // This is done only for a patch, because the new resourceVersion would make an update fail with a conflict.
       if (verb === "patch") await touchObject(exchange);
       delayWatchEvents(injector, activeFault, attributes);
       return activeFault;

@@ -51,20 +51,24 @@ async function mount({ device, folder }: Disk, { fsType, isReadOnly, flags }: Di
   const contentType = await detectContentType(device);
   if (contentType === undefined && isReadOnly)
     throw new ConfigError(`${device} has no file system, and a read-only volume is not formatted`);
+
   const mode = isReadOnly || flags.includes("ro") ? "ro" : "rw";
   const existingMode = await readSuperblockMode(device);
+  const isMountedElsewhere = existingMode !== undefined;
   if (contentType === undefined) await format(device, type);
-  else if (mode === "rw" && existingMode === undefined) await repair(device);
+  else if (mode === "rw" && !isMountedElsewhere) await repair(device);
+
   await mkdir(folder, { recursive: true, mode: 0o750 });
   // All mounts of a device share one superblock, so an additional mount must first use the existing mode, and is
   // remounted below if needed.
-  const options = [...(flags.length === 0 ? [] : ["-o", flags.join()]), (existingMode ?? mode) === "ro" ? "-r" : "-w"];
+  const initialMode = existingMode ?? mode;
+  const options = [...(flags.length === 0 ? [] : ["-o", flags.join()]), initialMode === "ro" ? "-r" : "-w"];
   await runProgram("mount", ["-t", type, ...options, "--", device, folder], LONG_TIMEOUT).catch((error: Error) => {
     const why =
       contentType === undefined || contentType === type ? error.message : `it holds ${contentType}, and the volume's fsType is ${type}`;
     throw new ConfigError(`cannot mount ${device}: ${why}`, { cause: error });
   });
-  if (existingMode !== undefined && existingMode !== mode) await remount({ device, folder }, mode);
+  if (initialMode !== mode) await remount({ device, folder }, mode);
 }
 
 /** Changes the mode of a mount. If that fails, it unmounts the folder, so that no pod gets the volume in the wrong mode. */

@@ -23,6 +23,7 @@ import {
 /** Rejects --force-new-cluster if it would split a cluster that has a quorum or can regain one, and allows it otherwise. */
 export function decideForceNewCluster(identity: Identity, evidence: Evidence): Decision {
   const { scan, replies } = evidence;
+  // A blank directory never gets here, so this is true only if the directory has not been scanned yet.
   if (scan?.kind !== "used") return { kind: "scanDirectory", identity };
 
   // Members that appear only in unapplied WAL entries are queried too, because they may be part of a quorum.
@@ -30,11 +31,13 @@ export function decideForceNewCluster(identity: Identity, evidence: Evidence): D
   const peers = knownPeers(evidence, storedMembers);
   const isPeerInOwnCluster = ({ clusterId, memberId }: PeerMemberList) => clusterId === identity.clusterId && memberId !== identity.id;
   const omitsThisMember = (list: PeerMemberList) => !includesMember(list, identity.id);
+  // A peer can be asked for two member lists: its local one, which needs no quorum, and one from a linearizable read.
   const peersThatReplied = (topic: MemberListTopic) => collectMemberLists(replies, topic, peers).filter(isPeerInOwnCluster);
   const reachablePeers = peersThatReplied("localMembers");
   // A linearizable read succeeds only with a leader. It can take seconds to fail, so it is requested only when a check needs it.
   const peersWithLeader = peersThatReplied("linearizableMembers");
 
+  // Check 1 needs a linearizable list from the peers that do not list this member, and check 2 needs the status of each peer.
   const pendingQueries = requestMissingReplies(
     replies,
     queriesForUrls(collectPeerUrls(peers), "localMembers"),
@@ -43,8 +46,8 @@ export function decideForceNewCluster(identity: Identity, evidence: Evidence): D
   );
   if (pendingQueries !== undefined) return pendingQueries;
 
-  // Check 1: the cluster runs without this member. The flag may have been left in a systemd unit, so it is also marked as used.
-  // Otherwise, restarting this member while that cluster is down would create a second cluster.
+  // Check 1: the cluster has removed this member, and runs without it. The flag takes effect only once, and this attempt uses it up.
+  // Otherwise a flag that was left in a systemd unit would create a second cluster as soon as this member restarted with its peers down.
   const peersWithoutThisMember = peersWithLeader.filter(omitsThisMember);
   if (peersWithoutThisMember.length > 0)
     return rejectStart(
@@ -67,8 +70,11 @@ export function decideForceNewCluster(identity: Identity, evidence: Evidence): D
 }
 
 /**
- * A member without a WAL is left out of the election, which an undefined `loss` expresses. It could vote only after a normal startup,
- * which is risky: if this directory is a copy, the peers would from then on reject the original directory as outdated.
+ * Describes this member's part in the election that check 2 predicts. `loss` says whether it has lost log entries, and is undefined if
+ * it cannot vote at all.
+ *
+ * A member without a WAL counts as unable to vote. Counting it could make check 2 tell the operator to start it without the flag. If
+ * its directory is a copy, the peers would record that startup, and from then on reject the original directory as outdated.
  */
 function describeLocalVoter({ id }: Identity, { directory }: Evidence, scan: UsedDirectoryScan): LocalVoter {
   return { id, loss: directory.hasWal ? scan.loss : undefined, hasUncommittedConfChange: scan.hasUncommittedConfChange };

@@ -29,6 +29,7 @@ export function resolveIdentity(evidence: Evidence): IdentityResult {
   const { flags, directory } = evidence;
   const { idsInRaftData, identityFile } = directory;
 
+  // The IDs in the Raft data override the flags for a member of an existing cluster, or if the caller asks for that (`identityFromData`).
   const prefersStoredIds = flags.initialState === "existing" || flags.identityFromData;
   if (prefersStoredIds && idsInRaftData !== undefined) {
     const matchesFlags = idsInRaftData.id === flags.id && idsInRaftData.clusterId === flags.clusterId;
@@ -44,7 +45,8 @@ export function resolveIdentity(evidence: Evidence): IdentityResult {
   // Without an identity file, the member either joins an existing cluster for the first time, or is an initial member.
   if (identityFile === "absent") return flags.initialState === "existing" ? resolveFromPeers(evidence) : resolved(asInitialMember(flags));
 
-  // A restore from a backup records the IDs that its flags yielded. The member must be started with flags that yield the same ones.
+  // A restore from a backup stores the member ID and the cluster ID that it has derived from --initial-cluster. If the flags yield other
+  // IDs now, the member is being started with a different member list than it was restored with.
   const mustMatchFlags = !prefersStoredIds && identityFile.restoreFlagsClusterId !== undefined;
   if (mustMatchFlags && (identityFile.restoreFlagsClusterId !== flags.clusterId || identityFile.id !== flags.id))
     return rejectStart({ rule: "flagsChangedSinceRestore", storedIds: identityFile });
@@ -61,24 +63,30 @@ function fromStoredIds({ id, clusterId }: MemberAndClusterId, { flags, directory
   return {
     id,
     clusterId,
+    // In the member list from the flags, replace this member's derived ID with the stored one.
     members: flags.members.map((m) => (m.id === flags.id ? { ...m, id } : m)),
     isInitialMember: false,
     isRestored: typeof identityFile === "object" && identityFile.restoreFlagsClusterId !== undefined,
   };
 }
 
-/** Looks in the peers' member lists for the entry that `member add` has created for this member's peer URL. */
+/**
+ * Looks in the peers' member lists for the entry that `member add` has created for this member's peer URL. As in etcd, that entry is
+ * "unstarted" until the member has run for the first time.
+ */
 function resolveFromPeers(evidence: Evidence): IdentityResult {
   const { flags, replies, mayWaitForPeers } = evidence;
   const peers = knownPeers(evidence);
   // If the flags list no peers, the member starts with the IDs derived from its flags, and waits until the others dial it.
   if (peers.length === 0) return resolved({ ...asInitialMember(flags), isInitialMember: false });
 
-  // Upstream etcd has a different peer protocol. This check also requests the peers' local member lists.
+  // Reject peers that run upstream etcd, whose peer protocol differs. The check first requests each peer's local member list, which may
+  // be stale but needs no quorum. Those lists are used below.
   const rejectionOrRequest = checkNoEtcdPeers(evidence);
   if (rejectionOrRequest !== undefined) return rejectionOrRequest;
 
-  // The cluster may need this member to reach a quorum, so linearizable reads are tried only if the local lists are inconclusive.
+  // A linearizable read may be impossible: after m2 is added to a cluster of only m1, there is no quorum until m2 runs. So it is tried
+  // only if the local lists do not agree on an unstarted entry.
   const localLists = collectMemberLists(replies, "localMembers", peers);
   if (!haveSameUnstartedEntry(localLists, flags)) {
     const pendingQueries = requestMissingReplies(replies, followUpQueries(localLists, "linearizableMembers"));

@@ -77,7 +77,8 @@ export class StartGuard {
     });
     const peerMonitor = new PeerMonitor(deps, { member, replacementDetector, peerClient, timers: this.#timers });
 
-    // From here on `handlePeerRequest` responds, even on a learner, which may be the only member to know that a wiped peer has run before.
+    // From here on, `handlePeerRequest` responds. It does so on a learner too: a peer that starts with a wiped directory asks the others
+    // whether it has run before, and a learner may be the only one that knows.
     this.#opened = { member, api: new MemberApi(member, member.parts.config), replacementDetector, peerMonitor };
     if (this.#isRemovalPending) this.onMemberRemoved();
   }
@@ -98,6 +99,7 @@ export class StartGuard {
     const { member, replacementDetector, peerMonitor } = assertDefined(this.#opened, "an open member");
     this.#isServingMemberList = true;
 
+    // To bootstrap or join, `StartGuard.check` has queried the peers a moment ago, so they need not be checked again.
     const hasJustQueriedPeers = this.#startKind === "bootstrap" || this.#startKind === "join";
     const startCheck = hasJustQueriedPeers ? Promise.resolve() : peerMonitor.checkAtStart();
     // Avoid an unhandled rejection if this method throws before the promise is awaited.

@@ -45,6 +45,9 @@ interface ReplacementDetectorDeps {
  * exception is a cluster that has had a quorum since before the successor existed, because a disaster recovery drill must not stop
  * production. Such a cluster overrules the successor: it keeps running, and ignores that successor from then on.
  *
+ * For example, m1 was forced into a new cluster 5 minutes ago. If m2 and m3 have had a quorum for an hour, they overrule it. If they were
+ * down, and regained their quorum only a minute ago, they stop.
+ *
  * A successor from --force-new-cluster is detected in the peer handshake, and one from `trimast recover` in a peer's status report.
  */
 export class ReplacementDetector {
@@ -86,6 +89,7 @@ export class ReplacementDetector {
    * must stop. Returns true if this process has ever seen such a successor.
    */
   detectForceNewCluster(): boolean {
+    // Each use of the flag begins a new incarnation of the cluster, with an ID that members exchange in their handshakes.
     const { successor } = this.#member.incarnation;
     if (successor === undefined) return this.#hasSeenForcedSuccessor;
     const memberName = this.#member.state.members.get(successor.member)?.name || hexId(successor.member);
@@ -144,23 +148,24 @@ export class ReplacementDetector {
     if (this.#isFromRunningPredecessor(peerStatus, ownStatus)) this.rivalClusters.record({ kind: "predecessor", at: name });
 
     if (!isSuccessorOf(peerStatus, ownStatus)) return;
-    // A member that has lost its key-value state cannot tell whether its own cluster was recovered even later.
+    // This cluster may come from an even later recovery than the peer's. The record of that is a key in the store, so a member that has
+    // lost its key-value state cannot tell.
     if (!this.#member.hasState) return;
     if (this.#guardDeps.hostRecords.trustsRecoveryReports())
       this.#decideOnSuccessor({ id: clusterId, memberName: name, createdBy: "recover", ageMs: recovery?.ageMs });
   }
 
   /**
-   * Whether this cluster is itself a successor, which the peer's cluster has overruled. While such a predecessor runs, this cluster does
-   * not claim the Kubernetes API's virtual IP.
+   * Checks for the reverse situation: this cluster is the successor, and the peer belongs to the old cluster (the predecessor), which has
+   * overruled it. While the predecessor runs, this cluster does not claim the Kubernetes API's virtual IP.
    */
   #isFromRunningPredecessor(peerStatus: PeerStatus, ownStatus: PeerStatus): boolean {
-    // --force-new-cluster keeps the cluster ID, so such a successor is identified by an incarnation ID, which each use of the flag creates.
-    const { incarnations = [] } = this.#member.incarnation.describeTo(this.#member.id);
-    if (incarnations.some(({ id = 0n }) => peerStatus.overruled.includes(hexId(id)))) return true;
+    // --force-new-cluster keeps the cluster ID, so such a successor is identified by its incarnation ID.
+    const { incarnations: ownIncarnations = [] } = this.#member.incarnation.describeTo(this.#member.id);
+    if (ownIncarnations.some(({ id = 0n }) => peerStatus.overruled.includes(hexId(id)))) return true;
 
-    // A successor from `trimast recover` is identified by its cluster ID. The test for an ancestor excludes a cluster that is left over
-    // from an earlier recovery drill, which may have overruled this one too.
+    // A successor from `trimast recover` is identified by its cluster ID. Suppose that two drills have recovered first B and then this
+    // cluster from backups of A. Both A and B may have overruled this cluster, but only its ancestor A counts as the predecessor.
     const mayBeAncestor = peerStatus.recovery === undefined || ownStatus.recovery?.ancestors.includes(peerStatus.clusterId) === true;
     return mayBeAncestor && peerStatus.overruled.includes(ownStatus.clusterId);
   }
@@ -230,8 +235,8 @@ export class ReplacementDetector {
 
   async #isOlderVersionWithLeader(url: string): Promise<boolean> {
     const { identity } = this.#guardDeps;
-    // Only an older version serves its member list but no status report. The list is requested first, because a current version
-    // that is still starting begins to serve its report no later than its list.
+    // An older version serves its member list but no status report, whereas a current one serves the report whenever it serves the list.
+    // The list is requested first. Otherwise a current version that finished starting between the two requests would look like an old one.
     const localList = await this.#peerClient.fetchMemberList(url, "localMembers", PEER_STATUS_TIMEOUT_MS);
     if (localList === undefined) return false;
     const status = await this.#peerClient.fetchStatus(url);

@@ -93,7 +93,10 @@ const adviceContext = (id: MemberId, { flags, messageContext }: ErrorContext): A
   advertisePeerUrls: flags.peerUrls,
 });
 
-/** The member's data is gone. The advice depends on the evidence that the member has run before. */
+/**
+ * The member's data is gone. The advice depends on what shows that the member had data before: a record elsewhere on this machine, a
+ * peer's report that an earlier startup has stored, a peer's reply just now, or the record of a restore from a backup.
+ */
 function lostDataError({ id, evidenceSource }: RejectionByRule<"directoryWiped">, context: ErrorContext): Error {
   const { name, dataDir, rejoinFix } = context.messageContext;
   if (evidenceSource === "machineRecord") return context.messageContext.createMissingDataError();

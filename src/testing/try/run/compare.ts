@@ -17,6 +17,7 @@ import type { RunState } from "./state.js";
 // `trimast try` tests a controller by injecting faults. After each test step, this file compares the run with the baseline, which was
 // recorded without faults.
 
+/** An expected omission is an object that the controller had no reason to create, because the fault hid a test step from it. */
 const isRelevant = (run: RunState, difference: Difference): boolean =>
   !run.isExpectedOmission(difference) && !run.baseline?.isIgnored(difference);
 
@@ -27,7 +28,8 @@ export function findStateDifferences(run: RunState): readonly Difference[] {
   const { baseline, executor } = run;
   const expected = run.expectedAfterStep?.snapshot;
   if (expected === undefined || baseline === undefined) return [];
-  // A simulated competing writer adds an annotation, which the controller may copy or hash. The states are then no longer comparable.
+  // One kind of fault acts as a competing client, and annotates an object. The controller may copy or hash that annotation, so the state
+  // can then no longer be compared with the baseline.
   if (executor.hasInjectedCompetingWrite) return [];
 
   const { currentState } = run.testbed.history;
@@ -40,7 +42,8 @@ export function findStateDifferences(run: RunState): readonly Difference[] {
 
   return [
     ...findDifferences(expected, currentState, baseline.rules),
-    // A random value, such as a password, differs in every run. It must still match its copies, or stay unchanged.
+    // A random value, such as a password, differs in every run, so only its relations are checked: if in the baseline it equals another
+    // field, or stays the same between steps, it must do so here too.
     ...findBrokenRelations(baseline.relations, run.step, currentState, run.lastIdleState),
   ].filter((difference) => isRelevant(run, difference));
 }
@@ -64,6 +67,7 @@ export function checkHistory(run: RunState): void {
   // Harmless differences are of interest only if a fault may have caused them.
   if (differences.length === 0 || run.isBeforeFirstFault) return;
   const text = `${formatAfterStep(step)}, the state is right, and only its history differs`;
+  // "another trace" is the outcome of a run that has reached the right state by a different sequence of changes.
   run.differentHistoryOutcome ??= { kind: "another trace", finding: { kind: "state", text, differences }, step };
 }
 

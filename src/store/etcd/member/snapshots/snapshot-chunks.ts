@@ -7,7 +7,7 @@ import type { BackendSnapshot } from "../../../backend/types.js";
 
 /**
  * Yields chunks of about `chunkBytes`, each with its records as parallel arrays of keys and values. The first chunk also carries the
- * snapshot's metadata, and the last one a checksum of the whole stream.
+ * snapshot's metadata (`head`), and the last one a checksum of the whole snapshot (`total`). `stream` is the ID of the transfer.
  */
 export async function* splitIntoChunks(
   snapshot: BackendSnapshot,

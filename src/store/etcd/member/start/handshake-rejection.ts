@@ -62,7 +62,7 @@ export class HandshakeRejectionHandler {
     return [...this.#rejectedAtMs].flatMap(([id, rejectedAtMs]) => (rejectedAtMs >= sinceMs ? [id] : []));
   }
 
-  /** True if it is certain that this member has never acknowledged a client write. */
+  /** True if it is certain that this member has never acknowledged a client write. Such a member loses nothing by stopping. */
   get hasNoClientWrites(): boolean {
     const { state, raft, hasState, parts } = this.#member;
     const { lastIndex } = raft.status();
@@ -88,8 +88,9 @@ export class HandshakeRejectionHandler {
     const { hardStateFile, halt } = this.#deps;
     if (stopped) return;
 
+    // Without its state, this member has no member list, and assumes that the peer is on it.
     const isPeerAMember = !hasState || state.members.get(from) !== undefined;
-    // Part of every nonce is a tag that identifies the data directory.
+    // Part of every nonce is a tag that identifies the data directory. The peer reports the tag that it has recorded for this member.
     const [currentNonce = 0] = hardStateFile.record.nonces;
     const hasSeenThisDirectory = recordedDirectoryTag === directoryTag(currentNonce);
     const decision = decideAfterRejection({
@@ -106,15 +107,15 @@ export class HandshakeRejectionHandler {
     const error = wasWiped ? createWipedDirectoryError(parts.config) : new CannotRecover("oldCopy", why, parts.config);
     halt();
 
-    // A retired directory does not boot again. After a mere rejection, the next boot reuses this boot's counter and nonce. Otherwise each
-    // restart would raise the counter, until the peer no longer recognized the directory as out of date.
+    // `isRetired` prevents any further boot from this directory. `wasBootRejected` allows another attempt, but with this boot's counter
+    // and nonce. Otherwise each restart would raise the counter, until the peer no longer recognized the directory as out of date.
     const persistedOutcome: Partial<HardStateRecord> = decision.isPermanent ? { isRetired: true, wasWiped } : { wasBootRejected: true };
     hardStateFile.update(persistedOutcome).then(() => parts.fatal(error), parts.fatal);
   }
 
   /**
-   * Clears `wasBootRejected` once every peer has accepted this boot. If the flag stayed set, the next boot would reuse the counter and
-   * nonce, and peers could not tell the data directory from a copy that was taken now.
+   * Called when a peer connects. It clears `wasBootRejected` once every peer has accepted this boot. If the flag stayed set, the next boot
+   * would reuse the counter and nonce, and peers could not tell the data directory from a copy that was taken now.
    */
   linkCameUp(): void {
     if (this.#deps.hardStateFile.record.wasBootRejected && this.#member.peers.views().every(({ up }) => up))

@@ -30,6 +30,8 @@ import { BOOTSTRAP_SNAPSHOT, type DiskContents, EMPTY_LOG_POSITION, planStartup,
 //
 // A member that may have lost acknowledged entries has a `floor`: the log position that its log must reach again. Until then,
 // its vote is restricted, so that it does not help to elect a leader that lacks those entries.
+//
+// `onRule` is a test hook, which is told the name of each rare code path that is taken.
 
 /** A member's open storage, and the Raft instance that was created from it. */
 interface StartedStorage {
@@ -124,6 +126,7 @@ class Startup {
     const { host, config, walDirectory, createWal } = this.#deps;
     this.#scan = undefined;
     const isInitialMember = config.initialMembers.length > 0;
+    // An initial member starts as if from a snapshot at index 1 that contains only the member list.
     const start = isInitialMember ? BOOTSTRAP_SNAPSHOT : EMPTY_LOG_POSITION;
     const hardState = { term: start.term, vote: NO_MEMBER, commit: start.index };
     const members = new ClusterMembers(config.clusterId, config.initialMembers);
@@ -211,8 +214,8 @@ class Startup {
 
     if (plan.state === "replay" && scan.initialMembers !== undefined) {
       if (isStateDamaged) onRule?.("stateReplayed");
-      // Each earlier repair that failed has left a damaged copy of the state on disk. A complete log contains every write in those
-      // copies, so they can be deleted.
+      // A repair moves the damaged state aside (quarantines it), so each repair that failed has left another copy on disk. The extra
+      // copies can be deleted if the log goes back to the bootstrap and has lost nothing, because it then contains all of their writes.
       const isLogComplete = plan.floor === undefined;
       if (isStateDamaged && isLogComplete)
         await removeFailedRepairs(host.disk, ".", { readableUpTo: BOOTSTRAP_SNAPSHOT.index, logStartsAfter: plan.base.index });
@@ -249,8 +252,9 @@ class Startup {
   #recordBoot(wal: Wal, { term, vote }: HardState, extraFields: Partial<HardStateRecord>): Promise<void> {
     const { record } = this.#hardStateFile;
     const nonces = [nextNonce(record.nonces[0], this.#deps.host.random.uint32()), ...record.nonces].slice(0, NONCES_MAX);
-    // If a peer rejected the last boot, its count and nonce are reused. A restart loop would otherwise push the conflicting nonce out of
-    // the history, and peers would accept the member.
+    // A peer rejects a boot if the member's recent nonces conflict with the one that the peer has recorded. After such a rejection, the
+    // count and nonce are reused. Otherwise each restart would add a nonce, the conflicting one would drop out of the list after
+    // NONCES_MAX restarts, and the peer would accept the outdated directory.
     const bootFields: Partial<HardStateRecord> = record.wasBootRejected
       ? { wasBootRejected: false }
       : { bootCount: record.bootCount + 1, nonces };
@@ -311,7 +315,7 @@ function createFirstRecord({ config }: MemberDeps, { onDisk: { log } }: MemberSc
     vote: NO_MEMBER,
     bootCount: 0,
     nonces: [],
-    // Each boot generates a nonce, whose upper 16 bits are its tag. All nonces of this directory will share one tag, which identifies it.
+    // This tells peers that all boot nonces of this directory have the same upper 16 bits (a tag), by which they can recognize it.
     hasOneTag: true,
     walPosition: log.kind === "absent" ? { segment: 0, batch: 0 } : log.position,
     logEndAtShutdown: undefined,

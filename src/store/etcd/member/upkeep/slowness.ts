@@ -1,6 +1,9 @@
 import type { MemberTimeouts } from "../timeouts.js";
 
-/** A member counts as slow for this many times `sickMs` after its last slow operation. */
+// A store member counts as unhealthy if it is out of touch with the leader for `sickMs`, and its disk counts as stalled if a write takes
+// `diskStallMs`. This module gives an earlier warning: the member is slow if a recent delay has exceeded half of the respective limit.
+
+/** After its last slow operation, a member still counts as slow for `sickMs` multiplied by this factor. */
 const SLOW_MEMORY_FACTOR = 2;
 
 interface Delays {
@@ -12,7 +15,6 @@ interface Delays {
   readonly pauseMs: number;
 }
 
-/** Gives an early warning: a member is slow if a recent delay has exceeded half of the limit at which it would count as sick. */
 export class SlownessDetector {
   readonly #member: { readonly times: MemberTimeouts };
   readonly #nowMs: () => number;
