@@ -132,7 +132,7 @@ function version(out: Out): ExitCode {
   );
   return EXIT.done;
 }
-/** The etcd release whose interface is served; test/cli/etcd.test.ts holds it equal to the member's. */
+/** The etcd release whose interface is served; test/cli/etcd-flags.test.ts holds it equal to the member's. */
 export const etcdVersion = (): string => "3.7.1";
 
 function help(out: Out): ExitCode {

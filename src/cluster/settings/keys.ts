@@ -27,7 +27,7 @@ const onceExperimental = <T>(name: string, form: FlagForm<T>): EtcdFlag<T> => ({
 
 // ---------------------------------------------------------------- spec.store
 
-/** Every key has a default here, and so has every setting. The member's own are the same (test/master/config.test.ts): to know them from there
+/** Every key has a default here, and so has every setting. The member's own are the same (test/cluster/config.test.ts): to know them from there
  *  would load a store into programs that only start processes. */
 export const STORE = {
   token: key({

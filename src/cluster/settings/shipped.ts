@@ -13,7 +13,7 @@ export const isMastersCount = (n: number): n is MastersCount => n in SHIPPED;
 
 export const CLUSTER_NAMES = { 1: "one-master", 3: "three-masters", 5: "five-masters" } as const;
 
-/** What cluster-configs/*.yaml say, without reading YAML: a start must not wait for a parser. test/master/config.test.ts holds the two
+/** What cluster-configs/*.yaml say, without reading YAML: a start must not wait for a parser. test/cluster/config.test.ts holds the two
  *  equal. */
 export function defaultClusterSpec(count: MastersCount): ClusterSpec {
   return {

@@ -19,17 +19,17 @@ const TRANSIENT_CODES: ReadonlySet<EtcdCode> = new Set([
 ]);
 
 /**
- * Retries a membership change until it is accepted. `change` must reread the member list each time, because an attempt that timed out
- * may have been applied.
+ * Retries a store request after transient errors. It must be safe to repeat, because an attempt that timed out may have been applied.
+ * A membership change must therefore reread the member list each time.
  */
 export async function retryStoreRequest<T>(
-  change: (context: CallContext) => Promise<T>,
+  request: (context: CallContext) => Promise<T>,
   attemptMs = MEMBERSHIP_CHANGE_MS_MAX / 2,
 ): Promise<T> {
   const deadlineMs = performance.now() + MEMBERSHIP_CHANGE_MS_MAX;
   for (;;) {
     try {
-      return await change({ deadlineMonotonicMs: performance.now() + attemptMs });
+      return await request({ deadlineMonotonicMs: performance.now() + attemptMs });
     } catch (error) {
       const isTransient = isUnavailable(error) || (error instanceof EtcdError && TRANSIENT_CODES.has(error.code));
       if (!isTransient || performance.now() > deadlineMs) throw error;

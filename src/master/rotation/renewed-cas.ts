@@ -21,8 +21,8 @@ const listCaCertificates = (dataDir: string) =>
     return ring.certificates().map((certificate) => ({ ring, certificate }));
   });
 
-const isUnexpired = (certificate: X509Certificate): boolean => isValidForAtLeast(certificate, 0);
-const isValidRenewedCa = (certificate: X509Certificate): boolean => isRenewedCa(certificate) && isUnexpired(certificate);
+const isValidNow = (certificate: X509Certificate): boolean => isValidForAtLeast(certificate, 0);
+const isValidRenewedCa = (certificate: X509Certificate): boolean => isRenewedCa(certificate) && isValidNow(certificate);
 export const hasRenewedCa = (dataDir: string): boolean =>
   listCaCertificates(dataDir).some(({ certificate }) => isValidRenewedCa(certificate));
 
@@ -36,7 +36,7 @@ export async function syncRenewedCas(dataDir: string, rotationStore: RotationSto
     const keyHash = publicKeyHash(certificate);
     // A certificate from the store is trusted only if it has the local CA's key, and is signed with that key.
     const published = readBundle(state.renewedCaPems.get(keyHash) ?? "").find(
-      (candidate) => publicKeyHash(candidate) === keyHash && candidate.verify(certificate.publicKey) && isUnexpired(candidate),
+      (candidate) => publicKeyHash(candidate) === keyHash && candidate.verify(certificate.publicKey) && isValidNow(candidate),
     );
     if (published !== undefined && isNewer(published, certificate)) {
       ring.replaceCertificate(published);

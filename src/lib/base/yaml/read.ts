@@ -152,14 +152,14 @@ function firstError({ errors }: Document): YAMLError | undefined {
   return errors.find(({ code, pos }) => code === "BAD_SCALAR_START" && pos[0] === first?.pos[0]) ?? first;
 }
 
-function composeFirst(parsed: Tokens, { extraDocuments: further = "refused", ...options }: YamlOptions): YamlReadResult {
+function composeFirst(parsed: Tokens, { extraDocuments = "refused", ...options }: YamlOptions): YamlReadResult {
   const { tokens, lines, text } = parsed;
   const documents = new Composer(options).compose(tokens, true, text.length);
   // The `true` above makes the composer yield a document even for empty input.
   const document = documents.next().value as Document.Parsed;
   const error = firstError(document);
   if (error !== undefined) return createSyntaxError(parsed, error);
-  const second = further === "ignored" ? undefined : documents.next().value;
+  const second = extraDocuments === "ignored" ? undefined : documents.next().value;
   if (second) return createError(lines, second.range[0], "MULTIPLE_DOCS", "the file has multiple documents: keep one");
   return { kind: "document", document, lines };
 }

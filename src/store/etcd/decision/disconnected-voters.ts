@@ -85,7 +85,7 @@ export function decideOnDisconnectedVoters(input: DisconnectedVotersInput): Disc
  * empty cluster, this member may have the only copy of the data, so it yields only if it has nothing to lose.
  */
 function shouldYieldToOtherCluster({ replies, hasNoUniqueData }: DisconnectedVotersInput, itsVoters: readonly PeerMemberList[]): boolean {
-  // Older versions do not report `isRestored`, and are assumed to have been restored.
+  // A peer that does not say, because it runs an older version or did not reply, is assumed to have been restored.
   const mayBeRestored = itsVoters.some(({ url }) => replies.status.get(url)?.isRestored !== false);
   return mayBeRestored || hasNoUniqueData;
 }

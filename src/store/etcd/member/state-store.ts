@@ -90,7 +90,7 @@ export class StateStore implements Backend {
     if (!this.#isDamaged) return;
     await this.closeIfDamaged();
 
-    // `discardBackend` renames the files, and deletes nothing.
+    // In a running member, `discardBackend` renames the files, and deletes nothing.
     if (!this.#canSkipRenaming) await this.#deps.discardBackend();
     const empty = await this.#deps.openBackend().catch((error: unknown) => {
       // If the newly created files are damaged too, the next attempt must rename them as well.
