@@ -97,17 +97,17 @@ async function findRespondingMember(
   try {
     return await Promise.any(attempts);
   } catch (failure) {
-    const endpoints = members.flatMap((member) => member.endpoints);
-    throw chooseMostUsefulError((failure as AggregateError).errors, endpoints, timeoutMs);
+    throw chooseMostUsefulError((failure as AggregateError).errors, members, timeoutMs);
   }
 }
 
-/** Chooses what to report after the request has failed on every endpoint. */
-function chooseMostUsefulError(errors: readonly unknown[], endpoints: readonly string[], timeoutMs: number): unknown {
+/** Chooses what to report after the request has failed everywhere. `errors` has one entry for each of the `members`. */
+function chooseMostUsefulError(errors: readonly unknown[], members: readonly RemoteOptions[], timeoutMs: number): unknown {
+  const endpoints = members.flatMap((member) => member.endpoints);
   const rejection = errors.find((error) => error instanceof EtcdError && !isUnavailable(error));
   if (rejection !== undefined) return toStoreOperationError(rejection, endpoints, timeoutMs);
 
-  const outdatedEndpoints = endpoints.filter((_, index) => hasGrpcCode(errors[index], GRPC.unimplemented));
+  const outdatedEndpoints = members.flatMap((member, index) => (hasGrpcCode(errors[index], GRPC.unimplemented) ? member.endpoints : []));
   if (outdatedEndpoints.length > 0) return upgradeBlockedError(`not running this release: ${outdatedEndpoints.join(", ")}`);
 
   const errorOfReachableMember = errors.find((error) => !hasGrpcCode(error, GRPC.unavailable));
