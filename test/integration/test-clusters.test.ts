@@ -4,7 +4,7 @@ import { pathToFileURL } from "node:url";
 import { promisify } from "node:util";
 import { expect, test } from "vitest";
 
-/** `trimast/testing` in a process of its own, which has nothing else to keep it alive. */
+/** Runs `trimast/testing` in a separate process, which only a leaked handle could keep alive. */
 
 const SCRIPT = `
 import { RESOURCES, startCluster } from ${JSON.stringify(pathToFileURL(resolve("dist/lib/testing.js")).href)};

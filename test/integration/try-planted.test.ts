@@ -1,4 +1,4 @@
-// The short form of `npm run chaos -- planted`: each bug is found by its kind of fault, and its twin passes the same plan.
+// A short form of `npm run chaos -- planted`: each planted bug is found by its kind of fault, and the fixed program passes the same plan.
 import { afterAll, beforeAll, describe, test } from "vitest";
 import { Workshop } from "../kit/command-line.js";
 import { missingProgram } from "../kit/missing.js";
@@ -6,7 +6,7 @@ import { lacks } from "../kit/needs.js";
 import { isPlantedName, PLANTED, plantedCommand } from "../planted/table.js";
 
 const QUICK = ["--quiet", "400ms", "--patience", "1500ms"];
-/** The fault, the alarm, and words of its report. */
+/** Lists for each program the fault that exposes its bug, the expected kind of finding, and a pattern that the finding must match. */
 const FINDINGS = {
   resizer: ["kill", "state", /db-volume.*data\.text/],
   issuer: ["write-timeout", "state", /db-token-\*.*"exists".*"2 exist"/],

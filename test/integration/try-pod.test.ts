@@ -1,4 +1,4 @@
-// `trimast try --for` with `--isolate`: a program that knows only the paths of its pod.
+// Tests `trimast try --for` with `--isolate` on a program that reads its files from the mount paths of its pod.
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { afterAll, beforeAll, describe, test } from "vitest";
@@ -43,7 +43,7 @@ EOF`;
 const STEPS = `kubectl -n shop patch secret keys -p '{"stringData":{"key":"second"}}'
 until kubectl -n shop get configmap seen-second-loud; do sleep 0.1; done
 test ! -e ${PATHS[0]}`;
-/** It uses only the in-cluster configuration, exits once on purpose, and again at any failed write. */
+/** This program uses only the in-cluster configuration. It exits once on purpose, and again whenever a write gets a 5xx response. */
 const PROGRAM = `import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { request } from "node:https";
 import { setTimeout as sleep } from "node:timers/promises";

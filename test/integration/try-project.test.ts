@@ -1,4 +1,5 @@
-// `trimast try` as a project uses it in CI: installed by manifests, with a webhook on a fixed port, and with alarms that it lives with.
+// Tests `trimast try` as a project uses it in CI: with an operator installed by manifests, a webhook on a fixed port, and accepted
+// findings.
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { afterAll, beforeAll, describe, test } from "vitest";
@@ -50,7 +51,7 @@ items:
 EOF`;
 const STEPS = `echo '{"apiVersion":"v1","kind":"ConfigMap",
 "metadata":{"name":"db","labels":{"app":"x"}},"data":{"size":"1"}}' | kubectl create --raw /api/v1/namespaces/default/configmaps -f -`;
-/** After a failed write it deletes the Secret before it tries again, which its Role does not allow. Its port opens late. */
+/** After a failed write, this operator deletes the Secret before it retries, which its Role forbids. Its webhook port opens late. */
 const OPERATOR = `import { readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:https";
 import { call, putSecret, reconcileEach, SECRETS } from "${new URL("../planted/kit.mjs", import.meta.url)}";

@@ -1,4 +1,4 @@
-// Programs that `trimast try` must not call wrong, and findings that it must not lose.
+// Checks `trimast try` for false positives and for missed findings.
 import { afterAll, beforeAll, describe, test } from "vitest";
 import { Workshop } from "../kit/command-line.js";
 import { missingProgram } from "../kit/missing.js";
@@ -38,7 +38,7 @@ async function search(name: string, program: string, flags: readonly string[], s
 
 describe.skipIf(lacks(missingProgram("etcdctl")))("trimast try", () => {
   test.concurrent("calls a slow retry late, and lets it fail as a plan", async ({ expect }) => {
-    // A busy machine stretches the patience, so the delay is counted in runs of the check: 51 fit into the default patience.
+    // The recovery timeout stretches on a busy machine, so the delay is counted in runs of the check: 51 fit into the default timeout.
     const program = `await loop((value) => put("out", value).catch(() => appendFileSync(process.env.TRIMAST_TRY_DIR + "/dropped", "")));`;
     const check = 'cd "$TRIMAST_TRY_DIR"; echo >> checks; test ! -e dropped || test $(wc -l < checks) -gt 60';
     const { code, stdout } = await search("late", program, ["--only", "write-throttle", "--check", check]);

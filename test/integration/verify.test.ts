@@ -46,14 +46,14 @@ beforeEach(() => {
   cpSync(template.path("d"), at.path("d"), { recursive: true, filter: (path) => !path.endsWith(".sock") });
 });
 afterEach(async () => {
-  // Quicker than the command that `close` would start. Some tests leave a directory that it refuses.
+  // This is faster than the `down` process that `close` would spawn. It may fail, because some tests leave a damaged directory.
   await runInProcess(["down", "--data-dir", at.path("d")]);
   await at.close();
 });
 
 const VERIFY = ["verify", "-o", "json", ...PATIENT] as const;
 const verify = async (dataDir = "d") => reportOf(await runInProcess([...VERIFY, "--data-dir", at.path(dataDir)]));
-/** In a process of its own, where paths are shown as they were typed. */
+/** Runs `verify` in a child process, so that paths can be relative and are reported as they were typed. */
 const verifyAsTyped = async (...args: readonly string[]) => reportOf(await at.run([...VERIFY, ...args]));
 
 function reportOf({ code, stdout, stderr }: Ended) {
@@ -238,7 +238,7 @@ describe("running", () => {
     await at.done("start", "--all", ...D);
     await at.done("snapshot", "save", "b.db", ...PATIENT, ...D);
     await ask(at, "down");
-    // A restored log does not begin at the cluster's birth, so the state cannot be replayed from it.
+    // A restored log does not reach back to the cluster's bootstrap, so the state cannot be replayed from it.
     const R = ["--data-dir", "r"] as const;
     await at.done("snapshot", "restore", "b.db", ...R);
     await at.done("up", "--detach", ...R);

@@ -4,7 +4,7 @@ import { lacks } from "../kit/needs.js";
 import { type Calibration, calibrate, conductFindings, type Outcome } from "../libraries/calibrate.js";
 import { NODE_SUBJECTS } from "../libraries/subjects.js";
 
-/** Its first fault kills the leader, and its fifth another master. */
+/** With this seed, the first fault kills the leader and the fifth kills another master. */
 const SEED = 2;
 const KILLS = 2;
 const RUN_MS_MAX = 300_000;

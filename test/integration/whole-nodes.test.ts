@@ -1,4 +1,5 @@
-// One master and two nodes with real pods, on two machines (network namespaces): `m1` has the administrator's kubeconfig, `m2` joined with a token.
+// Runs one master and two nodes with real pods on two machines (network namespaces). The node `m1` uses the administrator's kubeconfig,
+// and `m2` joins with a token.
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { closeSync, cpSync, existsSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -49,7 +50,7 @@ describe.skipIf(lacks(missingForNodeCluster()))("nodes on two machines", () => {
   });
   const showLogs = () => onTestFailed(() => console.error(["master", ...NAMES].map((what) => lan.log(what)).join("\n---\n")));
 
-  /** With nsenter, because `ip netns exec` hides the cgroups. Logs stay in the node's directory. */
+  /** Starts a node through nsenter, because `ip netns exec` hides the cgroups. Pod logs stay in the node's directory. */
   function startNode(name: Name, access: readonly string[]): void {
     const place = ["--name", name, "--address", ADDRESSES[name], "--root-dir", rootOf(name), "--pod-logs-dir", "off"];
     const [program = "", ...args] = lan.inside(name, [process.execPath, PROGRAM, "node", ...access, ...place]);
@@ -57,7 +58,7 @@ describe.skipIf(lacks(missingForNodeCluster()))("nodes on two machines", () => {
     nodes.set(name, spawn(program, args, { ...cwd(), stdio: ["ignore", log, log, "ipc"] }));
     closeSync(log);
   }
-  /** As the end of a parent process does. Returns the exit code. */
+  /** Closes the node's IPC channel, as the exit of its parent would, and returns the node's exit code. */
   async function disconnect(name: Name): Promise<number | null | undefined> {
     const child = nodes.get(name);
     if (child?.connected) child.disconnect();
@@ -80,7 +81,7 @@ describe.skipIf(lacks(missingForNodeCluster()))("nodes on two machines", () => {
     writeFileSync(join(directory, "image.tar"), testImage());
     await lan.trimast("desk", ["certs", "--config", "c.yaml", "--out", "certs"], cwd());
     cpSync(join(directory, "certs/m1"), join(directory, "master"), { recursive: true });
-    // Before its master: it has to wait.
+    // Start the node before its master, to check that it waits for the API server.
     startNode("m1", ["--kubeconfig", "master/kubeconfig", "--runtime", "containers", "--images", "image.tar"]);
     await until("m1 has opened its runtime", () => existsSync(join(rootOf("m1"), "m1/runtime/images")));
     lan.start("master", "m1", ["master", "--config", "c.yaml", "--name", "m1", "--data-dir", "master"], cwd());
@@ -174,7 +175,7 @@ describe.skipIf(lacks(missingForNodeCluster()))("nodes on two machines", () => {
     showLogs();
     await until("both nodes are measured", async () => (await kubectl("top", "nodes", "--no-headers")).trim().split("\n").length === 2);
     await until("the pod is measured", async () => (await kubectl("top", "pods")).includes("web"));
-    // A server that is installed for the group gets its requests, even one that does not answer.
+    // An APIService for the metrics group overrides the built-in one, even if its backend is unavailable.
     const service = { namespace: "kube-system", name: "metrics-server" };
     const spec = { group: "metrics.k8s.io", version: "v1beta1", service, groupPriorityMinimum: 100, versionPriority: 100 };
     await apply({ apiVersion: "apiregistration.k8s.io/v1", kind: "APIService", metadata: { name: "v1beta1.metrics.k8s.io" }, spec });

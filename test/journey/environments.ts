@@ -5,20 +5,20 @@ import { expect } from "vitest";
 import { until } from "../kit/until.js";
 import { Project } from "./project.js";
 
-/** Several things that users' machines have, combined so that a few journeys cover them all. */
+/** A combination of quirks of users' machines. Each environment has several, so that a few end-to-end runs cover them all. */
 export interface Environment {
-  /** Anyone may play the first. The others need root and run containers, in a network namespace. */
+  /** "any" runs as the current user. The others need root, and run containers in a network namespace. */
   readonly user: "any" | "root" | "ordinary";
   readonly folder: string;
   readonly umask?: string;
-  /** `base` is the folder around the project. */
+  /** `base` is the project's parent directory. */
   variables(place: { readonly base: string; readonly proxy: string }): Readonly<Record<string, string>>;
   prepare?(base: string): void;
   whileRunning?(project: Project, asRoot: Project): Promise<void>;
   whileStopped?(project: Project): Promise<void>;
 }
 
-/** The device is the test's own: a fault would replace it. */
+/** The test creates its own null device, because a bug could replace the real /dev/null with a file. */
 const NULL_DEVICE = "null";
 const HAS_CONTEXT = /^current-context: "?trimast-/m;
 const beside = (project: Project, name: string): string => project.path(`../${name}`);
@@ -38,7 +38,7 @@ export const ENVIRONMENTS: Readonly<Record<string, Environment>> = {
       LANG: "tr_TR.UTF-8",
       LC_ALL: "tr_TR.UTF-8",
       TZ: "Asia/Kathmandu",
-      // With these the library yaml prints all that it parses, keys included.
+      // These variables make the `yaml` library print everything that it parses, including private keys.
       LOG_STREAM: "stdout",
       LOG_TOKENS: "1",
     }),

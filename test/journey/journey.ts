@@ -1,3 +1,4 @@
+// An end-to-end run of the commands that a new user types, from `up` to `reset`, against an installed copy of the package.
 import assert from "node:assert/strict";
 import { cpSync, existsSync } from "node:fs";
 import { join } from "node:path";
@@ -6,12 +7,12 @@ import { freePorts } from "../kit/ports.js";
 import { PROGRAM, type Project } from "./project.js";
 
 export interface JourneyOptions {
-  /** The program `node` as commands of the project name it. */
+  /** The name or path of Node.js in the commands that `run` and `try` start. */
   readonly node: string;
   /** Further flags of the first `up`. */
   readonly up?: readonly string[];
   readonly container?: object;
-  /** Called while the first cluster runs with all its masters, and after it was stopped. */
+  /** `whileRunning` is called while all masters of the first cluster are up, and `whileStopped` after `down`. */
   whileRunning?(): Promise<void>;
   whileStopped?(): Promise<void>;
   progress?(step: string): void;
@@ -20,7 +21,7 @@ export interface JourneyOptions {
 export const CLIENT = "client.mjs";
 export const copyClient = (project: Project): void => cpSync(join("test/journey", CLIENT), project.path(CLIENT));
 
-/** Shells and Windows give each of these a meaning. */
+/** Each of these arguments needs quoting or special handling in a shell or on Windows. */
 export const ODD_ARGUMENTS = ["two words", 'a"b', "%PATH%", "$HOME", "a&b|c", "^(x)!", "", "ends\\", "ü"];
 
 type Step = (project: Project, options: JourneyOptions) => Promise<unknown>;
@@ -66,7 +67,7 @@ const STEPS: Readonly<Record<string, Step>> = {
   },
 };
 
-/** Starts it as envtest does, on the cluster's store. */
+/** Starts `trimast kube-apiserver` on the cluster's store, as envtest would. */
 async function kubeApiserver(project: Project): Promise<void> {
   const { masters } = JSON.parse(project.read(".trimast/cluster.json")).spec as { masters: { clientUrls: string[] }[] };
   const { certPem, keyPem } = selfSigned({ commonName: "api", dnsNames: [], ips: ["127.0.0.1"], usages: ["server"] });

@@ -12,7 +12,7 @@ type Variables = Readonly<Record<string, string | undefined>>;
 
 /** How commands start: as which user, with which variables, and on which machine. */
 export interface Shell {
-  /** The command line that starts Node.js. It must end in that process, so that signals reach it. */
+  /** The command line that starts Node.js. A wrapper must exec it or forward signals to it. */
   readonly node: readonly string[];
   readonly env: Variables;
 }
@@ -22,7 +22,7 @@ export interface Running {
   stop(): Promise<Ended>;
 }
 
-/** A user's folder, in which commands are typed. */
+/** A user's project directory, in which the tests run commands. */
 export class Project {
   readonly directory: string;
   readonly shell: Shell;
@@ -77,7 +77,7 @@ export class Project {
   trimast(...args: readonly string[]): Promise<string> {
     return this.node([PROGRAM, ...args]);
   }
-  /** For a command that is expected to fail. */
+  /** Runs a `trimast` command that may fail, and returns its exit code and output. */
   attempt(...args: readonly string[]): Promise<Ended> {
     return this.start([PROGRAM, ...args]).ended;
   }

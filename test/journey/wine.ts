@@ -1,5 +1,5 @@
-// `npm run windows`: the packed package and the journey without containers, with the Windows build of Node.js under Wine.
-// It needs `wine`, and `micromamba` to install that build. WINDOWS_NODE names the folder of another one.
+// `npm run windows` installs the packed package and runs journey.ts, without containers, on the Windows build of Node.js under Wine. It
+// needs `wine`, and `micromamba` to install that build. Set WINDOWS_NODE to the directory of another build to use that instead.
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
@@ -8,9 +8,9 @@ import { join, resolve } from "node:path";
 import { CLIENT, copyClient, ODD_ARGUMENTS, travel } from "./journey.js";
 import { Project } from "./project.js";
 
-/** conda-forge has no newer one for Windows. */
+/** conda-forge has no newer Node.js for Windows. */
 const NODE_PACKAGE = "nodejs=22.22";
-/** Wine's cmd.exe expands variables once more in what `%*` stands for. That of Windows does not. */
+/** Unlike the real cmd.exe, Wine's expands variables again in the value of `%*`, so arguments with `%` are left out. */
 const BATCH_ARGUMENTS = ODD_ARGUMENTS.filter((argument) => !argument.includes("%"));
 
 const run = (program: string, args: readonly string[], options: object = {}): string =>

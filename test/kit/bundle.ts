@@ -2,7 +2,10 @@ import { execFileSync } from "node:child_process";
 
 const BUNDLES = new Map<string, string>();
 
-/** A TypeScript program as a file that Node runs. Each start through run-ts.mjs would take a second process, and a quarter of a second. */
+/**
+ * Bundles a TypeScript program once, and returns the bundle's path. Starting it through run-ts.mjs would cost an extra process and a
+ * quarter of a second each time.
+ */
 export function bundleOf(entry: string): string {
   const bundle =
     BUNDLES.get(entry) ?? execFileSync(process.execPath, ["scripts/run-ts.mjs", entry, "--print-bundle"], { encoding: "utf8" });

@@ -10,7 +10,7 @@ export interface Reply {
 }
 export type Caller = Pick<RequestOptions, "ca" | "cert" | "key" | "maxVersion"> & { readonly headers?: Readonly<Record<string, string>> };
 
-/** One request on a connection of its own. `line`: "GET /version". */
+/** Sends one HTTPS request on a new connection. `line` has the method and the path, such as "GET /version". */
 export function call(port: number, caller: Caller, line: string, body?: object): Promise<Reply> {
   const [method, path] = line.split(" ");
   const headers = { "content-type": "application/json", ...caller.headers };
@@ -23,7 +23,7 @@ export function call(port: number, caller: Caller, line: string, body?: object):
   });
 }
 
-/** A launcher of `trimast envtest`'s folder, started as envtest starts it. */
+/** A server process with captured output, such as one of the launchers that `trimast envtest` writes. */
 export class Launched {
   readonly #child: ChildProcess;
   readonly #closed: Promise<unknown>;

@@ -2,12 +2,12 @@ import { readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 
 export interface Example {
-  /** Page and line, as the name of a file without its ending. */
+  /** A file name without extension, made of the page's name and the block's line number. */
   readonly file: string;
   readonly code: string;
-  /** Of a block that begins with ```ts title="NAME". */
+  /** The NAME of a block that begins with ```ts title="NAME". */
   readonly title: string | undefined;
-  /** It imports vitest, which must run it. */
+  /** Whether the example imports vitest, and so must be run by it. */
   readonly isTest: boolean;
 }
 

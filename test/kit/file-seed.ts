@@ -1,5 +1,5 @@
 import fc from "fast-check";
 import { RUN_SEED } from "./seeds.js";
 
-// Before each test file: properties draw their values from the run's seed, and settings of the previous file in this process end.
+// This runs before each test file. It seeds fast-check with the run's seed, and resets any settings left by the previous file.
 fc.configureGlobal({ seed: RUN_SEED });

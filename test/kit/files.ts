@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { lstatSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
-/** Every path below a directory with its times and contents: equal before and after what changes nothing. */
+/** Lists every path below a directory with its timestamps and content hash, so that a test can check that nothing was modified. */
 export function fingerprint(directory: string): readonly string[] {
   return [".", ...readdirSync(directory, { recursive: true, encoding: "utf8" })].sort().map((name) => {
     const stats = lstatSync(join(directory, name), { bigint: true });
@@ -15,7 +15,7 @@ export function fingerprint(directory: string): readonly string[] {
   });
 }
 
-/** Flips a bit of the first place that has this text, in the first file below the directory that has it. */
+/** Flips a bit in the first occurrence of `text`, in the first file below the directory that contains it. */
 export function flipBitIn(directory: string, text: string): void {
   for (const name of readdirSync(directory, { recursive: true, encoding: "utf8" }).sort()) {
     const path = join(directory, name);

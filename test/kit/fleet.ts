@@ -6,9 +6,9 @@ import { readServiceProcesses } from "../../src/operations/service/processes.js"
 import { cleanEnvironment, Lan } from "./machines.js";
 import { until } from "./until.js";
 
-/** Commands and tests run in the checkout; a bundle of this file lies elsewhere. */
+/** The path is relative to the working directory (the checkout), because this file may run from a bundle elsewhere. */
 const PROGRAM = resolve("dist/trimast.js");
-/** As the unit has them. */
+/** The restart delay and the exit code that prevents a restart mirror the systemd unit. */
 const RESTART_MS = 1_000;
 const STAY_DOWN = 78;
 const COMMAND_MS_MAX = 600_000;
@@ -17,7 +17,7 @@ const LOG_TAIL = 3_000;
 export interface Outcome {
   readonly code: number | null;
   readonly stdout: string;
-  /** Both outputs. */
+  /** stdout and stderr, interleaved. */
   readonly text: string;
 }
 export interface FleetStatus {
@@ -27,11 +27,14 @@ export interface FleetStatus {
 interface Service {
   child?: ChildProcess;
   timer?: NodeJS.Timeout;
-  /** It has ended with the code after which systemd starts it no more. */
+  /** Whether the service exited with the code after which systemd does not restart it. */
   staysDown: boolean;
 }
 
-/** Machines for `init` and `join`: network namespaces with a data directory each, and a stand-in for the unit that starts `serve`. */
+/**
+ * Simulates machines for `init` and `join`. Each is a network namespace with a data directory, and this class supervises its `serve`
+ * process as systemd would.
+ */
 export class Fleet {
   readonly directory = mkdtempSync(join(tmpdir(), "trimast-fleet-"));
   readonly lan = new Lan(this.directory);
@@ -79,7 +82,7 @@ export class Fleet {
       clearTimeout(limit),
     ) as Promise<Outcome>;
   }
-  /** Anything but success is an error with the command's words. */
+  /** Returns the command's stdout. If the command fails, throws an error with its output. */
   async run(on: string, command: readonly string[], input?: string): Promise<string> {
     const { code, stdout, text } = await this.exec(on, command, input);
     if (code !== 0) throw new Error(`${on}: ${command.slice(1).join(" ")}: exit code ${code}\n${text}`);
@@ -91,7 +94,7 @@ export class Fleet {
   trimast(on: string, ...args: readonly string[]): Promise<string> {
     return this.run(on, this.command(...args));
   }
-  /** What a command says that must fail. */
+  /** Runs a `trimast` command that must fail, and returns its output. */
   async refusal(on: string, ...args: readonly string[]): Promise<string> {
     const { code, text } = await this.exec(on, this.command(...args));
     if (code === 0) throw new Error(`${on}: trimast ${args.join(" ")} was not refused\n${text}`);
@@ -101,7 +104,7 @@ export class Fleet {
   setupFlags(name: string): readonly string[] {
     return ["--name", name, ...this.#setup];
   }
-  /** Resolves with the arguments of the lines that it prints. */
+  /** Runs `init`, starts the service, and returns the arguments of the `join` commands that `init` printed. */
   async init(name: string, ...more: readonly string[]): Promise<readonly (readonly string[])[]> {
     const text = await this.trimast(name, "init", ...this.setupFlags(name), ...more);
     this.powerOn(name);
@@ -116,11 +119,11 @@ export class Fleet {
     return joinLines(await until(`${on} makes a token`, () => this.trimast(on, "token", "create", ...flags)))[0] ?? [];
   }
 
-  /** `before`: a program that starts the command, such as `nice`. */
+  /** `before` is a wrapper that starts the command, such as `nice`. */
   async status(on: string, before: readonly string[] = []): Promise<FleetStatus> {
     return JSON.parse((await this.exec(on, [...before, ...this.command("status", "-o", "json")])).stdout) as FleetStatus;
   }
-  /** Waits until all of these are healthy, and there are no other members. */
+  /** Waits until the cluster has a leader and exactly this many voters and learners, all healthy. */
   async expectMembers(on: string, voters: number, learners = 0, look = () => this.status(on)): Promise<FleetStatus> {
     const settled = async (): Promise<FleetStatus> => {
       const status = await look();
@@ -158,7 +161,7 @@ export class Fleet {
     return this.#services.get(name)?.staysDown === true;
   }
 
-  /** As `systemctl stop`, or with SIGKILL as a crash that nothing restarts. */
+  /** Stops the service like `systemctl stop`. With SIGKILL, it simulates a crash without a restart. */
   async stop(name: string, signal: NodeJS.Signals = "SIGTERM"): Promise<void> {
     const { child, timer } = this.#services.get(name) ?? {};
     this.#services.delete(name);
@@ -169,20 +172,20 @@ export class Fleet {
     const hasEnded = (): boolean => child === undefined || child.exitCode !== null || child.signalCode !== null;
     await until(`the service of ${name} ends`, () => hasEnded() && readServiceProcesses(this.dataDir(name)).node === undefined);
   }
-  /** The cable goes first, so that the others see no connection close. */
+  /** Takes the link down before it kills the service, so that peers do not see their connections close. */
   async powerOff(name: string): Promise<void> {
     this.lan.setLink(name, "down");
     await this.stop(name, "SIGKILL");
   }
 
-  /** For the machine's processes that start after the first call. */
+  /** Shifts the machine's clock. Only processes that start after the first call are affected. */
   shiftClock(name: string, ms: number): void {
     const file = join(this.directory, `${name}.clock`);
     writeFileSync(file, String(ms));
     this.#clocks.set(name, { CLOCK_SHIFT_FILE: file, NODE_OPTIONS: `--require ${JSON.stringify(resolve("test/kit/shifted-clock.cjs"))}` });
   }
 
-  /** As a new lease from DHCP. */
+  /** Replaces the machine's IP address, as a new DHCP lease would. */
   changeAddress(name: string, address: string): void {
     const ip = (verb: string, which = ""): void => {
       const [program = "", ...args] = this.lan.inside(name, ["ip", "address", verb, `${which}/24`, "dev", "eth0"]);
@@ -201,7 +204,7 @@ export class Fleet {
     return join(this.directory, "_logs", `${name}.log`);
   }
 
-  /** `keepsFiles`: for a look after a failure. */
+  /** Set `keepsFiles` to keep the data and logs for inspection after a failure. */
   async close({ keepsFiles = false } = {}): Promise<void> {
     await Promise.all([...this.#services.keys()].map((name) => this.stop(name, "SIGKILL")));
     for (const name of this.addresses.keys())

@@ -13,7 +13,7 @@ function definition(kind: string, plural: string, scope = "Namespaced"): object 
     spec: { group: GATEWAY_GROUP, scope, versions, names: { kind, plural } },
   };
 }
-/** Installs CRDs without a schema in place of the Gateway API's, and waits for Trimast's class. */
+/** Installs schemaless stand-ins for the Gateway API's CRDs, and waits for Trimast's GatewayClass. */
 export async function installGatewayApi({ api }: NodeCluster): Promise<void> {
   await api.apply(
     definition("HTTPRoute", "httproutes"),

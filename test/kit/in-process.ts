@@ -4,8 +4,8 @@ import { runProgram } from "../../src/cli/program/program.js";
 import type { Ended } from "./command-line.js";
 
 /**
- * A command of the command line without a process, whose start costs more than most commands do.
- * It is for commands that start no process and wait for no signal. Paths must be absolute.
+ * Runs a CLI command in this process, because spawning one takes longer than most commands do. Use it only for commands that start no
+ * process and wait for no signal. Paths must be absolute.
  */
 export async function runInProcess(args: readonly string[]): Promise<Ended> {
   const printed = { stdout: "", stderr: "" };
@@ -24,7 +24,7 @@ export async function runInProcess(args: readonly string[]): Promise<Ended> {
   return { code, ...printed };
 }
 
-/** What it prints; anything but success is an error with its output. */
+/** Returns the command's stdout. If the command fails, throws an error with its output. */
 export async function doneInProcess(...args: readonly string[]): Promise<string> {
   const { code, stdout, stderr } = await runInProcess(args);
   if (code !== 0) throw new Error(`trimast ${args.join(" ")}: exit code ${code}\n${stdout}\n${stderr}`);

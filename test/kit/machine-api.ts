@@ -15,7 +15,7 @@ import { until } from "./until.js";
 
 const SILENCE_MS_MAX = 60_000;
 const CONNECT_MS_MAX = 10_000;
-/** Of a response with Retry-After, as in client-go. */
+/** A response with Retry-After is retried this many times, as in client-go. */
 const RETRIES_MAX = 10;
 const RETRY_MS = 1_000;
 const NAMESPACE = "default";
@@ -61,8 +61,8 @@ function pathOf({ group, version, resource, namespaced }: Resource, namespace = 
 }
 
 /**
- * The API of a cluster in another network namespace, from this process. Each start of kubectl takes 0.3 s of CPU, and the first
- * `kubectl apply` makes a master build its OpenAPI documents, which takes 2 s. Objects are in the namespace `default`.
+ * A client for an API server in another network namespace. It replaces kubectl, which takes 0.3 s of CPU per start, and whose first
+ * `apply` makes a master spend 2 s on its OpenAPI documents. The default namespace is `default`.
  */
 export class MachineApi {
   readonly #inside: Inside;
@@ -72,7 +72,7 @@ export class MachineApi {
   #dialer: ChildProcess | undefined;
   #access: Access | undefined;
 
-  /** `inside`: the command line that runs a command on the machine. */
+  /** `inside` wraps a command line so that it runs in the machine's network namespace. */
   constructor(inside: Inside, kubeconfig: string) {
     this.#inside = inside;
     this.#kubeconfig = kubeconfig;
@@ -95,7 +95,7 @@ export class MachineApi {
   async names(resource: TypedResource<ApiObject>): Promise<readonly string[]> {
     return (await this.list(resource)).map(({ metadata }) => metadata.name);
   }
-  /** Messages of an object's events, one a line. */
+  /** Returns the messages of an object's events, one per line. */
   async events(name: string): Promise<string> {
     const events = await this.list(RESOURCES.events, { fieldSelector: `involvedObject.name=${name}` });
     return events.map(({ message }) => message).join("\n");
@@ -104,7 +104,7 @@ export class MachineApi {
     return this.text(`${pathOf(RESOURCES.pods)}/${pod}/log?${new URLSearchParams(query)}`);
   }
 
-  /** Server-side apply, in this order. Unknown fields are errors. */
+  /** Applies the objects in order with server-side apply. Unknown fields are errors. */
   async apply(...objects: readonly object[]): Promise<void> {
     for (const object of objects as readonly Manifest[]) {
       const path = `${await this.#pathOfManifest(object)}?fieldManager=test&force=true&fieldValidation=Strict`;
@@ -115,7 +115,7 @@ export class MachineApi {
   async patch(resource: Resource, name: string, object: object): Promise<void> {
     await this.#request("PATCH", `${pathOf(resource)}/${name}`, { type: "application/strategic-merge-patch+json", object });
   }
-  /** As `kubectl delete --now`: returns when the objects are gone. */
+  /** Deletes the objects and waits until they are gone, like `kubectl delete --now`. */
   async delete(resource: Resource, ...names: readonly string[]): Promise<void> {
     const paths = names.map((name) => `${pathOf(resource)}/${name}`);
     for (const path of paths) await this.#request("DELETE", `${path}?gracePeriodSeconds=1`);
@@ -173,7 +173,7 @@ export class MachineApi {
       await sleep(RETRY_MS);
     }
   }
-  /** All messages until the server closes. */
+  /** Collects all messages until the server closes the WebSocket. */
   async #readWebSocket(path: string): Promise<readonly Uint8Array[]> {
     const sent = await this.#open("GET", path, {
       ...{ connection: "Upgrade", upgrade: "websocket", "sec-websocket-version": "13" },
@@ -208,7 +208,7 @@ export class MachineApi {
     // After the response has begun, its own stream reports errors.
     return sent.on("error", () => {});
   }
-  /** The file changes when the CA is rotated. */
+  /** Reads the kubeconfig for every request, because it changes when the CA is rotated. */
   #readAccess(): Access {
     const kubeconfig = readFileSync(this.#kubeconfig, "utf8");
     if (this.#access?.kubeconfig === kubeconfig) return this.#access;

@@ -36,7 +36,7 @@ export const readKeys: Call<readonly string[]> = async (api, context) => {
   return kvs.map(({ key }) => Buffer.from(key).toString());
 };
 
-/** Stores as `trimast master` runs them on machines of their own, but on loopback: master mN has the data directory hN. */
+/** Runs `trimast master` processes as if on separate machines, but on loopback. Master mN has the data directory hN. */
 export class MachineFolders {
   readonly #at: Workshop;
   readonly #ports: readonly number[];
@@ -61,7 +61,7 @@ export class MachineFolders {
   start(n: number, config: string, ...flags: readonly string[]): Service {
     return this.run(n, ["master", "--name", `m${n}`, "--config", config, "--data-dir", `h${n}`, ...flags]);
   }
-  /** Any command that goes on, in the place of master `n`. */
+  /** Starts any long-running `trimast` command, and tracks it as master `n`. */
   run(n: number, args: readonly string[]): Service {
     const child = spawn(process.execPath, [PROGRAM, ...args], { cwd: this.#at.directory, env: { ...process.env, NO_COLOR: "1" } });
     let output = "";
@@ -99,7 +99,7 @@ export class MachineFolders {
   }
   put = (n: number, key: string) => this.ask(n, putKey(key));
   keys = (n: number): Promise<readonly string[]> => this.ask(n, readKeys);
-  /** Until all members have published themselves, and master `n` knows it. */
+  /** Waits until master `n` reports that all members have published their client URLs. */
   async allStarted(n: number): Promise<void> {
     await this.ask(n, async (api, context) =>
       (await api.memberList(context, { linearizable: true })).members.every((m) => m.clientUrls.length > 0),

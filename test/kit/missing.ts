@@ -20,7 +20,7 @@ export function missingProgram(...programs: readonly string[]): Missing {
   const absent = programs.find((program) => !has(program, VERSION_ARGUMENTS[program]));
   return absent === undefined ? undefined : notInstalled(absent);
 }
-/** For a program that was looked up in another way. */
+/** Like `missingProgram`, but the caller has already checked whether the program exists. */
 export const missingUnless = (isThere: unknown, program: string): Missing => (isThere ? undefined : notInstalled(program));
 export const missingRoot = (): Missing => (process.platform === "linux" && process.getuid?.() === 0 ? undefined : "needs root on Linux");
 export const missingLinux = (): Missing => (process.platform === "linux" ? undefined : "needs Linux");

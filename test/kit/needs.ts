@@ -9,8 +9,8 @@ declare module "vitest" {
 }
 
 /**
- * For `skipIf`: true if one of the reasons holds, which is then reported at the end of the run.
- * A file that calls this needs more than Node.js, so `npm test` leaves it to `npm run test:all`.
+ * Returns true, for `skipIf`, if a prerequisite is missing. The reason is reported at the end of the run. A file that calls this needs
+ * more than Node.js, so it runs in `npm run test:all` but not in `npm test`.
  */
 export function lacks(...reasons: readonly Missing[]): boolean {
   const reason = reasons.find((each) => each !== undefined);
@@ -23,7 +23,7 @@ export function lacks(...reasons: readonly Missing[]): boolean {
 type Declare = (title: string, body: () => unknown) => void;
 const ignore: Declare = () => {};
 
-/** For the few tests of a file that need more than Node.js: only these are left to `npm run test:all`. */
+/** Declares individual tests that need more than Node.js. `npm test` omits them, but still runs the rest of their file. */
 export function needing(...reasons: readonly Missing[]): { readonly test: Declare; readonly describe: Declare } {
   if (process.env["TRIMAST_TEST_TIER"] === "quick") return { test: ignore, describe: ignore };
   const isLacking = lacks(...reasons);

@@ -1,3 +1,4 @@
+// Builds certificate signing requests from raw ASN.1, so that tests can submit unusual subjects and encodings.
 import { sign } from "node:crypto";
 import { bits, explicit, integer, OBJECT_IDS, octets, oid, sequence, set, utf8Text, writePem } from "../../src/lib/pki/codec/index.js";
 import { keyPemOf, newKeyPair } from "../../src/lib/pki/index.js";

@@ -1,11 +1,11 @@
 import { spawnSync } from "node:child_process";
 
-/** Everything that plays a seed of the run: the scenarios of the simulators, and the campaigns of chaos. */
+/** The randomized tests that use the run's seed: simulator scenarios and chaos campaigns. */
 export type Campaign =
   | ("safety" | "starts" | "liveness" | "kubernetes" | "writes" | "simulated loops" | "raft")
   | ("store" | "definitions" | "disks" | "loops" | "nodes" | "traffic" | "volumes" | "watches" | "webhooks" | "real writes");
 
-/** Seeds that once found a bug, which every run plays again. A property keeps its counterexample as a test of its own instead. */
+/** Every run replays these seeds, which once found a bug. A property test's counterexample becomes a separate test instead. */
 const PINNED: readonly { readonly campaign: Campaign; readonly seed: number; readonly found: string }[] = [
   { campaign: "safety", seed: 202, found: "a member without its log waited for a leader that needed its vote" },
   { campaign: "safety", seed: 2141, found: "a snapshot that was never begun counted as sent" },
@@ -19,13 +19,13 @@ const PINNED: readonly { readonly campaign: Campaign; readonly seed: number; rea
   { campaign: "liveness", seed: 88221491, found: "a probe that left just before a link became slow delayed the notice of it" },
 ];
 
-/** Seeds are 32-bit numbers, and a sweep counts up from the run's. */
+/** Seeds have 32 bits. This limit leaves room for a sweep to count up from the run's seed. */
 const SEED_MAX = 2 ** 31 - 1;
 const HASH_DIGITS = 7;
-/** Without Git, as in a downloaded archive. It lies beyond the fixed seeds of the simulators. */
+/** This seed is used without Git, as in a downloaded archive. It is above the simulators' fixed seeds. */
 const SEED_WITHOUT_HISTORY = 1_000_000;
 
-/** `TRIMAST_SEED`, or the first digits of the committed sources' hash: a commit plays the same seeds on every day and machine. */
+/** Returns `TRIMAST_SEED`, or the first digits of the Git hash of src/, so that a commit always runs with the same seeds. */
 export function seedOfRun(env: NodeJS.ProcessEnv): number {
   const given = env["TRIMAST_SEED"];
   if (given === undefined) {

@@ -20,12 +20,12 @@ export interface ApiEvent {
 export const configMapsPath = (namespace: string): string => `/api/v1/namespaces/${namespace}/configmaps`;
 export const revisionOf = (object: ApiObject): number => Number(object.metadata.resourceVersion);
 
-/** Plain HTTP/1.1 as the user of KUBECONFIG. It repeats nothing by itself. */
+/** A plain HTTP/1.1 client with the credentials from KUBECONFIG. It never retries. */
 export class ApiCalls {
   readonly #agent: Agent;
   readonly #headers: Readonly<Record<string, string>>;
 
-  /** The report of `run --chaos` leaves out the requests of a witness, because they are marked as the cluster's own. */
+  /** A "witness" marks its requests as a cluster component's, so that the report of `run --chaos` ignores them. */
   constructor(role: "client" | "witness") {
     const kubeconfig = process.env["KUBECONFIG"] as string;
     this.#headers = role === "witness" ? { [COMPONENT_HEADER]: "true" } : {};

@@ -1,3 +1,4 @@
+// Checks the watch findings of `run --chaos` against the events that the clients actually received.
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { PROGRAM } from "../kit/api.js";
@@ -8,10 +9,10 @@ import type { Side, WatcherRecord } from "./record.js";
 import { type Finding, findDisagreements, parseFindings } from "./report.js";
 import type { Subject } from "./subjects.js";
 
-/** `run` calls a watch that never came back deaf after this time. */
+/** `run` reports a watch that has not been reopened for this long. */
 const DEAF_MS = 30_000;
 const OUTPUT_BYTES_MAX = 256 * 1024 * 1024;
-/** The shell holds `run` before its first fault. The driver might take too long to start. */
+/** This wrapper suspends `run` before its first fault. The driver might start too slowly to do that itself. */
 const HOLD_PARENT = ["sh", "-c", 'kill -STOP $PPID; exec "$@"', "sh"];
 
 export interface Outcome {
@@ -35,7 +36,7 @@ interface CalibrationOptions {
   readonly signal: AbortSignal;
 }
 
-/** Runs clients of one side in one `run --chaos`, each on its own keys. */
+/** Runs store clients or API clients together in one `run --chaos`, each on its own keys. */
 export async function calibrate({ side, subjects, seed, kills, signal }: CalibrationOptions): Promise<Calibration> {
   const clients = subjects.map((subject) => ({ name: subject.name, command: installClient(subject), isDeaf: subject.bug === "deaf" }));
   const plan: Plan = { side, clients, kills, afterFirstKillMs: clients.some(({ isDeaf }) => isDeaf) ? DEAF_MS : 0 };
@@ -56,5 +57,5 @@ export async function calibrate({ side, subjects, seed, kills, signal }: Calibra
   return { report, outcomes };
 }
 
-/** No client here breaks a rule of conduct, so each such line is a false report. */
+/** Returns the report's "conduct" findings. No client here breaks those rules, so each is a false positive. */
 export const conductFindings = (report: string): readonly string[] => report.match(/conduct: (?!no broken).*/g) ?? [];

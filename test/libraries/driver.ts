@@ -19,15 +19,15 @@ const ERROR_TAIL_LENGTH = 2_000;
 export interface ClientPlan {
   readonly name: string;
   readonly command: readonly string[];
-  /** The driver does not wait for such a client to catch up. */
+  /** The client never reconnects, so the driver does not wait for it to catch up. */
   readonly isDeaf: boolean;
 }
 export interface Plan {
   readonly side: Side;
   readonly clients: readonly ClientPlan[];
-  /** The run goes on until so many masters were killed and started again. */
+  /** The run continues until this many masters have been killed and restarted. */
   readonly kills: number;
-  /** It also goes on for so long after the first of them. */
+  /** The run also continues for at least this long after the first kill. */
   readonly afterFirstKillMs: number;
 }
 
@@ -39,7 +39,7 @@ interface Watcher {
   readonly receipts: Receipt[];
 }
 
-// The parent is `run`, which `calibrate` has stopped. Its faults begin when every watch is open, so that none is spent on a client's start.
+// The parent is `run`, which `calibrate` has suspended. It is resumed once every watch is open, so that no fault is wasted on startup.
 const resumeFaults = (): boolean => process.kill(process.ppid, "SIGCONT");
 process.on("exit", resumeFaults);
 for (const name of ["SIGINT", "SIGTERM"]) process.on(name, () => process.exit(1));
@@ -50,7 +50,7 @@ const readCluster = (): ClusterFile => JSON.parse(readFileSync(join(dataDir, "cl
 const { spec } = readCluster();
 const endpoints = spec.masters.map((master) => (plan.side === "api" ? master.apiUrl : master.clientUrls[0]) as string);
 
-/** One watcher stays with each master, so that every kill ends a watch. Two more can fail over, and share their keys. */
+/** One watcher is pinned to each master, so that every kill breaks a watch. Two more can fail over, and share their keys. */
 function planWatchers(client: ClientPlan): Watcher[] {
   const watcherAt = (name: string, at: readonly string[]): Watcher => {
     const scope = plan.side === "api" ? `${client.name}-${name}` : `${client.name}/${name}/`;

@@ -19,23 +19,23 @@ export interface Receipt {
   readonly atMs: number;
 }
 
-/** What one watcher's own list proves. */
+/** The result of comparing what one watcher received with the committed changes. */
 export interface WatcherRecord {
   readonly client: string;
   readonly scope: string;
-  /** It was given every master, or the shared address. */
+  /** Whether the watcher was given all masters' endpoints, or their shared address. */
   readonly canFailOver: boolean;
   readonly received: number;
   readonly repeated: number;
-  /** Changes that neither an event nor a read gave it, although it got later ones. */
+  /** Changes that the watcher received in neither an event nor a list, although it received later ones. */
   readonly skipped: readonly Change[];
-  /** The runs of consecutive changes among them. Each comes from one resumption. */
+  /** The number of runs of consecutive skipped changes. Each run comes from one resumption of the watch. */
   readonly holes: number;
-  /** Changes after its last receipt. They might still have come. */
+  /** Changes after the last one that the watcher received. They might still have arrived. */
   readonly pending: readonly Change[];
-  /** It did not catch up after the last kill. */
+  /** Whether the watcher failed to catch up after the last kill. */
   readonly isDeaf: boolean;
-  /** From the acknowledgement of a write to the event or the read that gave it to the watcher. */
+  /** The longest delay between the acknowledgement of a write and the event or list that delivered it. */
   readonly longestGapMs: number;
 }
 
@@ -55,7 +55,7 @@ function findCoveringList(receipts: readonly Receipt[], change: Change): Receipt
   return next?.kind === "list" ? next : undefined;
 }
 
-/** Compares a watcher's list with the changes of its scope. */
+/** Compares what a watcher received with the committed changes of its scope. */
 export function compareWithHistory(receipts: readonly Receipt[], history: readonly Change[]) {
   const events = receipts.filter(({ kind }) => kind !== "list");
   const firstReceipts = new Map(events.toReversed().map((event) => [identify(event), event]));

@@ -14,14 +14,14 @@ type Kind = keyof typeof PHRASES;
 export interface Finding {
   readonly scope: string;
   readonly kind: Kind;
-  /** It counts events, or the watches that are deaf or were not judged. */
+  /** The number of events, or of watches if the kind is "deaf" or "not judged". */
   readonly count: number;
   readonly resumptions: number;
   readonly firstRevision: number | undefined;
   readonly text: string;
 }
 
-/** Reads the text that a user gets, so that the check covers the report's last step too. */
+/** Parses the printed report, so that the check also covers its formatting. */
 export function parseFindings(report: string): readonly Finding[] {
   return [...report.matchAll(/, watch of (?:configmaps \((\S+)\)|(\S+)\*): (.*)/g)].map(([, namespace, prefix, text = ""]) => {
     const kind = (Object.keys(PHRASES) as Kind[]).find((name) => PHRASES[name].test(text));
@@ -40,11 +40,11 @@ export function parseFindings(report: string): readonly Finding[] {
   });
 }
 
-/** A watch without a version gets the present state, which makes up for every change but a deletion. */
+/** A watch without a resourceVersion starts with the current state, which makes up for every missed change except a deletion. */
 export const lostChanges = ({ bug }: Subject, changes: readonly Change[]): readonly Change[] =>
   changes.filter(({ kind }) => bug !== "loses deletions" || kind === "delete");
 
-/** Compares the findings about one scope with the lists of its watchers. */
+/** Compares the findings about one scope with what its watchers received. */
 function compareScope(subject: Subject, records: readonly WatcherRecord[], findings: readonly Finding[]): readonly string[] {
   const skipped = records.flatMap((record) => lostChanges(subject, record.skipped));
   const missing = [...skipped, ...records.flatMap((record) => lostChanges(subject, record.pending))];
@@ -56,7 +56,7 @@ function compareScope(subject: Subject, records: readonly WatcherRecord[], findi
   const countResumptions = (...kinds: readonly Kind[]): number =>
     findings.reduce((sum, { kind, resumptions }) => sum + (kinds.includes(kind) ? resumptions : 0), 0);
   const wrong = findings.filter((finding) => !isTrue(finding)).map(({ text }) => `false report: ${text}`);
-  // The present state that a watch without a version gets splits one hole into several, so those cannot be counted.
+  // The initial events of a watch without a resourceVersion split one gap into several, so at most one gap is counted.
   const holes = subject.bug === "loses deletions" ? Math.min(skipped.length, 1) : records.reduce((sum, record) => sum + record.holes, 0);
   if (holes > countResumptions("skipped", "would skip", "not judged"))
     wrong.push(
@@ -67,7 +67,7 @@ function compareScope(subject: Subject, records: readonly WatcherRecord[], findi
   return wrong;
 }
 
-/** Returns each false report about a client, and each loss in its own lists that the report is silent about. */
+/** Returns each false finding about a client, and each loss of events that the report misses. */
 export function findDisagreements(subject: Subject, records: readonly WatcherRecord[], findings: readonly Finding[]): readonly string[] {
   return [...new Set(records.map(({ scope }) => scope))].flatMap((scope) => {
     const isOfScope = (item: { readonly scope: string }): boolean => item.scope === scope;

@@ -6,7 +6,7 @@ import type { Side, WatcherRecord } from "./record.js";
 import { lostChanges } from "./report.js";
 import { LIBRARIES, SUBJECTS, type Subject } from "./subjects.js";
 
-/** About every third fault is a kill. The driver sees only those. */
+/** The driver can only count kills, and about every third fault is one. */
 const FAULTS_PER_KILL = 3;
 const HEADER = ["CLIENT", "RECEIVED", "SKIPPED", "REPEATED", "DEAF", "GAP, ONE MASTER", "GAP, ALL MASTERS", "REPORT"];
 
@@ -45,7 +45,7 @@ function toRow(subject: Subject, outcomes: readonly Outcome[]): readonly string[
   ];
 }
 
-/** If a seed has more kills than usual, its run ends early, and one with the next seed plays the rest. */
+/** Injects at least `faults` faults. A seed with more kills than usual ends its run early, so the next seed supplies the rest. */
 async function playFaults(side: Side, all: readonly Subject[], faults: number, seed: number): Promise<readonly Calibration[]> {
   const subjects = all.filter((subject) => subject.side === side);
   const stopping = new AbortController();

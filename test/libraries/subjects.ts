@@ -3,12 +3,12 @@ import type { STORE_WAYS } from "./clients/node/store.js";
 import type { Side } from "./record.js";
 
 export interface Subject {
-  /** A way of `clients/node`, or another folder of `clients`. */
+  /** A key of STORE_WAYS or API_WAYS, or the name of a directory in `clients`. */
   readonly name: string;
   readonly side: Side;
-  /** The bug that a planted client has. */
+  /** The deliberate bug that the report must find in this client. */
   readonly bug?: "skips" | "loses deletions" | "deaf";
-  /** Both run in a copy of the client's folder. A client of Node.js has neither. */
+  /** `build` and `command` use a copy of the client's directory. Node.js clients have neither. */
   readonly build?: readonly (readonly string[])[];
   readonly command?: (folder: string) => readonly string[];
 }

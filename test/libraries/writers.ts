@@ -7,7 +7,7 @@ import { callUnary, connect } from "./store-calls.js";
 
 const RETRY_MS = 50;
 const TRIES_MAX = 1_000;
-/** With this many objects alive, a watch without a version always begins with some. */
+/** Deletions lag by this many objects, so that a watch without a resourceVersion always gets initial events. */
 const LIVE_OBJECTS = 3;
 const VERBS = ["create", "update", "delete"] as const;
 
@@ -43,7 +43,7 @@ function retryAcross(endpoints: readonly string[]) {
   };
 }
 
-/** Each transaction also creates a key that no client watches. That makes a repetition harmless, and gives it the first one's revision. */
+/** Each transaction also creates a marker key that no client watches. It makes retries idempotent, and records the commit's revision. */
 export function storeWriter(endpoints: readonly string[], scopes: readonly string[]): Writer {
   const history: Change[] = [];
   const retry = retryAcross(endpoints);
@@ -71,7 +71,7 @@ export function storeWriter(endpoints: readonly string[], scopes: readonly strin
   return { history, write, close: async () => {} };
 }
 
-/** A deletion's response has no revision, so the witness's watch supplies the history. */
+/** The response to a deletion has no resourceVersion, so this writer takes its history from a watch of its own (`#witness`). */
 export class ApiWriter implements Writer {
   readonly #scopes: readonly string[];
   readonly #servers: readonly string[];
@@ -120,7 +120,7 @@ export class ApiWriter implements Writer {
     });
   }
 
-  /** Returns whether the first try succeeded. A repetition may find its work done, which 404 and 409 mean here. */
+  /** Returns whether the first attempt succeeded. 409 to a POST and 404 otherwise mean that an earlier attempt was applied. */
   async #send(method: string, path: string, body?: object): Promise<boolean> {
     let tries = 0;
     await this.#retry(async (server) => {

@@ -1,7 +1,7 @@
 /** Finds functions and names mutants by the text of a source file. It relies on the formatter: only top-level code begins in column 1. */
 
 interface Position {
-  /** Both count from 1. */
+  /** Lines and columns count from 1. */
   readonly line: number;
   readonly column: number;
 }

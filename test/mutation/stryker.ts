@@ -7,7 +7,7 @@ import type { Target } from "./targets.js";
 import type { FileReport } from "./verdict.js";
 
 const MANIFESTS = "test/mutation/stryker";
-/** Below node_modules, Stryker finds the project's Vitest, and `npm ci` removes it again. */
+/** Stryker is installed below node_modules, so that it finds the project's Vitest and `npm ci` removes it. */
 const INSTALLED = join(realpathSync("node_modules"), ".trimast/stryker");
 const PACKAGES = join(INSTALLED, "node_modules/@stryker-mutator");
 /** A timeout counts as a kill, so a busy machine must not reach it. Stryker ends endless loops earlier by counting their rounds. */

@@ -2,8 +2,8 @@ export interface Target {
   /** The files to mutate, each with "all" or with the names of its top-level functions to mutate. */
   readonly sources: Readonly<Record<string, "all" | readonly string[]>>;
   /**
-   * Patterns of the test files that must notice. They run once for each mutant, so they must take milliseconds. Leave properties out: they
-   * are slow, and with random values they would kill a mutant on one night and miss it on the next.
+   * Patterns of the test files that must kill the mutants. They run once per mutant, so they must take milliseconds. Leave out property
+   * tests: they are slow, and their random values would kill a mutant in one run and miss it in the next.
    */
   readonly tests: readonly string[];
 }

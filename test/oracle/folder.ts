@@ -6,13 +6,13 @@ import { missingForFolder, type Subject, startSubject } from "./subjects.js";
 const REPORT_CHARS_MAX = 20_000;
 
 interface Options {
-  /** Default: all of the folder. */
+  /** The scenario files to run. By default, all files in the folder run. */
   readonly files?: readonly string[];
   /** Scenarios that mostly wait are spread over several clusters, which run side by side. */
   readonly clusters?: number;
 }
 
-/** Declares a test for each file: no file may differ from what Kubernetes answered in more steps than are written down. */
+/** Declares a test for each file, which fails if more steps differ from Kubernetes' recorded responses than `openSteps` allows. */
 export function testFolder(folder: ApiFolder, { files = apiFiles(folder), clusters = 1 }: Options = {}): void {
   const isLacking = lacks(missingForFolder(folder));
   for (let cluster = 0; cluster < clusters; cluster++)

@@ -6,7 +6,7 @@ import { testFolder } from "./folder.js";
 import { SCENARIOS } from "./paths.js";
 import { parseScenario } from "./player/scenario.js";
 
-/** In these the old client has other features, or reads other things from the server. In the rest it only words its output otherwise. */
+/** Only for these topics does kubectl 1.27 have different features or send different requests. Elsewhere only its wording differs. */
 const PLAYED = ["apply", "auth", "describe", "discover", "events", "scale"].map((topic) => `k27-${topic}.a.scn`);
 
 testFolder("kubectl-1.27", { files: PLAYED });

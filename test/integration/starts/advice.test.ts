@@ -42,7 +42,7 @@ function commandsIn(text: string): readonly (readonly string[])[] {
   return [...commands].map((command) => command.split(" ").slice(1));
 }
 
-/** Runs each advised command, and returns their verbs. Only `up` gets a flag, so that it ends. */
+/** Runs each advised command as printed, and returns their verbs. Only `up` is changed: it gets `--detach`, so that it exits. */
 async function follow(text: string, type: Run = run, directory = at.directory): Promise<readonly string[]> {
   const commands = commandsIn(text);
   for (const args of commands) {
@@ -73,7 +73,7 @@ async function ofUp(): Promise<void> {
   expect(await lan.keys(3), LOST).toEqual(["a", "b"]);
 }
 
-/** `up` or `start --all` would found the other machines' masters in this one's directory. */
+/** The advice must not be `up` or `start --all`, which would bootstrap the other machines' masters in this machine's directory. */
 async function ofMaster(): Promise<void> {
   const D = ["--data-dir", "h3"];
   lan.configure("c.yaml", 1, 2, 3);
@@ -92,7 +92,7 @@ async function ofMaster(): Promise<void> {
   expect(await lan.keys(3), LOST).toEqual(["a"]);
 }
 
-/** Shows the machine's directory at its usual place, in a mount namespace of the command's own. */
+/** Links the machine's data directory to /var/lib/trimast. It must run in a private mount namespace. */
 const AT_USUAL_PLACE = `mount -t tmpfs none /var/lib && ln -s "$TRIMAST_DATA_DIR" /var/lib/trimast && exec env -u TRIMAST_DATA_DIR -u KUBECONFIG "$@"`;
 
 async function ofInit(): Promise<void> {
@@ -118,7 +118,7 @@ async function ofInit(): Promise<void> {
   expect(await until("a is read", () => fleet.trimast("a", "kv", "get", "a", "-o", "value")), LOST).toBe("1\n");
   await fleet.stop("a");
 
-  // A worker's directory, without the node that a real one would run.
+  // Make the directory look like a worker's, without running a node.
   const file = join(fleet.dataDir("a"), "machine.json");
   writeFileSync(file, JSON.stringify({ ...JSON.parse(readFileSync(file, "utf8")), role: "worker" }));
   for (const name of ["kubeconfig", "cluster.json"]) rmSync(join(fleet.dataDir("a"), name));
@@ -139,7 +139,7 @@ async function ofEtcd(): Promise<void> {
   expect(await lan.keys(1), LOST).toEqual(["a"]);
 }
 
-/** Its port is taken, while its store runs. */
+/** Starts an API server on a port that is in use, against a running store, and follows the error's advice. */
 async function ofApiServer(argsFor: (store: string, port: string) => readonly string[]): Promise<void> {
   lan.configure("c.yaml", 1);
   lan.start(1, "c.yaml");

@@ -2,7 +2,7 @@ import { generateKeyPairSync } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 
-/** The flags without which `kube-apiserver` does not start. The token `admin` is an administrator's. */
+/** Writes the files that `kube-apiserver` needs to start, and returns its flags. The bearer token `admin` is in system:masters. */
 export function kubeApiserverFlags(directory: string, store: number, port: number): readonly string[] {
   const [key, tokens] = [join(directory, "sa.key"), join(directory, "tokens.csv")];
   writeFileSync(key, generateKeyPairSync("ec", { namedCurve: "P-256" }).privateKey.export({ type: "pkcs8", format: "pem" }));

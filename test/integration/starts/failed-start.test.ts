@@ -21,7 +21,8 @@ import { until } from "../../kit/until.js";
 import { kubeApiserverFlags } from "./api-kit.js";
 import { prove } from "./table.js";
 
-// The exit of a command would hide a leak. So ways that run in one process are started here, by the function that their command calls.
+// A process exit would hide leaked handles, so single-process servers are started in this process, by the function that their command
+// calls.
 
 const KINDS = ["client", "peer", "secondPeer", "http", "metrics", "api", "front"] as const;
 type Kind = (typeof KINDS)[number];
@@ -93,7 +94,7 @@ prove("a failed start leaves nothing open", {
       expect(stderr).toContain(`TE0107 port ${ports.client} (client address of m1) is used by "`);
       if (process.platform === "linux") expect(stderr).toContain(`(pid ${process.pid})`);
       expect(stderr).toContain("trimast up --data-dir d --ports auto");
-      // The command checks a new file itself, so only one that is on record can fail in the master.
+      // `up` validates a newly configured file itself. To make the master fail, start once and corrupt the file afterwards.
       expect(await up()).toMatchObject({ code: 0 });
       await shop.done("down", "--data-dir", "d");
       shop.write("policy.yaml", "kind: Wrong\n");

@@ -68,7 +68,7 @@ function master(): void {
   });
 }
 
-/** Each test goes on from the one before. */
+/** These tests share one cluster, and each depends on the state that the previous one left. */
 function init(): void {
   let fleet: Fleet;
   const status = async (...flags: readonly string[]) => (await fleet.exec("a", fleet.command("status", ...flags))).stdout;

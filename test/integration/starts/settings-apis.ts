@@ -1,3 +1,4 @@
+// The cases of settings.test.ts for the standalone API servers, the embedded store and `startCluster`.
 import { rmSync } from "node:fs";
 import { resolve } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
@@ -32,14 +33,14 @@ interface Place {
   readonly storePort: number;
   readonly port: number;
 }
-/** "access": authentication and admission. "all": encryption and audit too. */
+/** Selects the settings to configure: "access" sets authentication and admission, and "all" adds encryption and audit logging. */
 type Level = "none" | "access" | "all";
 interface Server {
   /** Puts the settings in place, and returns the command line. */
   configure(place: Place, level: Level): readonly string[];
   admin(shop: Workshop): Caller;
   readonly readyLine: string;
-  /** A flag of the other command. */
+  /** A flag that belongs to the other API server command, and that this one must reject. */
   readonly misplaced: string;
 }
 const auditLogOf = (port: number): string => `d/audit-127.0.0.1-${port}.log`;
@@ -120,7 +121,7 @@ function captureWarnings(): () => string {
   return () => spy.mock.calls.map(([text]) => text).join("\n");
 }
 
-// Where an earlier release accepted an option that has no effect, its programs must keep running: they get a warning.
+// An ineffective option that an earlier release accepted causes only a warning, so that existing programs keep running.
 export const EFFECT = {
   "kube-apiserver": hasEffect(KUBE_APISERVER),
   apiserver: hasEffect(APISERVER),

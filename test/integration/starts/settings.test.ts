@@ -43,7 +43,7 @@ async function during<T extends object>(at: Workshop, args: readonly string[], l
   return { seen, stderr };
 }
 
-/** One master from a cluster file. `start` reports which of the settings in SET are in force. */
+/** Prepares a single-master cluster from a config file. `start` reports which of the settings in SET are in effect. */
 async function clusterOf(command: readonly string[]) {
   const at = workshop();
   const [client, peer, apiserver, front] = (await freePorts(4)).map((port) => `127.0.0.1:${port}`);
@@ -70,7 +70,7 @@ const hasEffect = (command: readonly string[]) => () =>
   test("keys that are added later count, and an unknown one is refused", async () => {
     const { at, args, start } = await clusterOf(command);
     expect((await start({})).seen).toEqual([false, false, false]);
-    // The start after these two shows that neither protection has come on record.
+    // These two starts fail. The next one succeeds, which shows that neither the encryption nor the TLS setting was persisted.
     expect(await at.run(args({ encryptionConfig: "c.yaml" }))).toMatchObject({ code: 1, stderr: expect.stringContaining("c.yaml") });
     const mistyped = { tls: { client: { certFile: "none.crt", keyFile: "none.key" } } };
     expect(await at.run(args(mistyped))).toMatchObject({ code: 1, stderr: expect.stringContaining("none.") });

@@ -4,8 +4,8 @@ export const WAYS = ["up", "master", "init", "etcd", "kube-apiserver", "apiserve
 export type Way = (typeof WAYS)[number];
 
 /**
- * What every way to start promises. A way that is listed under a promise is exempt for the reason given; every other one needs a proof in
- * the file of that promise.
+ * The guarantees that hold however Trimast is started. A way to start that is listed under a guarantee is exempt for the reason given.
+ * Every other way needs a test in the file named above the guarantee.
  */
 export const PROMISES = {
   // settings.test.ts
@@ -32,7 +32,7 @@ export const PROMISES = {
   },
 } as const satisfies Record<string, Partial<Record<Way, string>>>;
 
-/** One row of the table. A proof declares the tests of its cell. A cell with neither a proof nor a reason fails, and so does one with both. */
+/** Declares the tests of one guarantee, and a test that each way to start has either tests or an exemption, but not both. */
 export function prove(promise: keyof typeof PROMISES, proofs: Partial<Record<Way, () => void>>): void {
   const reasons: Partial<Record<Way, string>> = PROMISES[promise];
   describe(promise, () => {

@@ -1,4 +1,4 @@
-// What `trimast/client` adds for other people's programs. `npm run check` holds the lines that must not compile.
+// Tests the public API of `trimast/client`. `npm run check` verifies the lines that must not compile.
 import { mkdirSync, writeFileSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, expectTypeOf, test } from "vitest";

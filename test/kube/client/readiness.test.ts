@@ -4,7 +4,7 @@ import type { AddressInfo } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
 import { findReady } from "../../../src/kube/client/index.js";
 
-/** Answers with these codes in turn, and then no more. */
+/** Starts a server that responds with these status codes in order, and leaves later requests hanging. */
 async function serve(...codes: number[]): Promise<string> {
   const server = createServer((_request, response) => {
     const code = codes.shift();

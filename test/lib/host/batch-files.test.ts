@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { buildBatchCommand, findBatchFile } from "../../../src/lib/host/programs/batch-files.js";
 
-// `npm run windows` starts real batch files. These tables hold the rules on any system.
+// These tables check the lookup and quoting rules on any OS. `npm run windows` runs real batch files.
 
 const FILES = [
   "C:\\node\\npm",

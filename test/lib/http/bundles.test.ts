@@ -52,7 +52,7 @@ interface Case {
   readonly isTrusted: boolean;
 }
 const pinned = (name: string, shown: Issued, isTrusted: boolean): Case => ({ name, shown, bundle: shown, isTrusted });
-/** The same authority with a certificate that has expired. */
+/** An expired certificate with the subject and key of the intermediate CA. */
 const expiredMiddle: Issued = {
   ...middle,
   certPem: writeCertificate({
@@ -65,7 +65,7 @@ const expiredMiddle: Issued = {
   }),
 };
 
-/** The decisions of `Certificate.Verify` in Go's crypto/x509. `other`: the usage that the side under test does not need. */
+/** The expected results follow `Certificate.Verify` in Go's crypto/x509. `other` is the key usage that is wrong for this peer. */
 const casesFor = (other: "client" | "server"): readonly Case[] => [
   { name: "the root", shown: chain(leaf, middle), bundle: root, isTrusted: true },
   { name: "the intermediate", shown: leaf, bundle: middle, isTrusted: true },
@@ -191,7 +191,7 @@ describe("the store's ports", () => {
   });
 });
 
-/** The name and key of `subject` under the name of `issuer`, which has not signed it. */
+/** Returns a certificate with the name and key of `subject` that names `issuer` as its issuer, but is signed by an unrelated key. */
 function forge(subject: Issued, issuer: Issued, leftMs = DAY_MS): Issued {
   const real = new X509Certificate(subject.certPem);
   const certPem = writeCertificate({

@@ -22,7 +22,7 @@ function clientOf(protocol: Protocol, field: Field) {
   onTestFinished(() => made.close());
   return made;
 }
-/** Without the heads of the open requests. */
+/** Returns the buffered bytes that count against the budget with this limit, excluding the headers of open requests. */
 function bodyBytesIn(limit: number): number {
   getMemoryBudget(limit).recount();
   return getMemoryBudget(limit).buffered;

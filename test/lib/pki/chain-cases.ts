@@ -12,7 +12,7 @@ const extension = (id: string, value: Buffer, isCritical: boolean) =>
 const limitedTo = (length: number) => [extension("2.5.29.19", sequence(boolean(true), integer(Uint8Array.of(length))), true)];
 const unknown = (isCritical: boolean) => extension("1.3.9999.1", sequence(), isCritical);
 
-/** `days` are counted from now. `of` has the key that is certified again. */
+/** Creates a certificate that is signed by `by`, or self-signed. `days` is its validity relative to now. It reuses the key of `of`. */
 export function make(
   name: string,
   { by, of, days = [-5, 9], extensions = CA }: { by?: Issued; of?: Issued; days?: number[]; extensions?: readonly Uint8Array[] } = {},
@@ -27,7 +27,7 @@ export function make(
     certPem: writeCertificate({ subject, issuer, key: createPublicKey(keyPem), signer, validity: { from, to }, extensions }),
   };
 }
-/** Each is new, so that no port has it in its cache. */
+/** Creates a new client certificate on each call, so that no listener has it cached. */
 export const user = (by: Issued, more = {}): Issued => make("alice", { by, extensions: CLIENT, ...more });
 
 const [PAST, FUTURE] = [
@@ -41,7 +41,7 @@ const currentOldRoot = make("old", { of: oldRoot });
 const cross = make("root", { of: root, by: oldRoot, days: [-5, 99] });
 const stranger = make("stranger");
 
-/** A user below new intermediates, sent in this order; 0 is the root, and the highest number is the user's issuer. */
+/** Returns a client certificate and its CAs in the given order. 0 is the root, and the highest number is the client's issuer. */
 function inOrder(...order: number[]): Issued[] {
   const line = [root];
   for (let i = 1; i <= Math.max(...order); i++) line.push(make(`level ${i} of ${order.join("")}`, { by: line.at(-1) as Issued }));
@@ -55,7 +55,7 @@ function belowLimit(length: number): Issued[] {
   const limited = make("limited", { by: root, extensions: limitedTo(length) });
   return [...below(CA, limited), limited];
 }
-/** The user's issuer has a sound certificate under the root, and one with a fault under the stranger. */
+/** Returns a chain with two paths: the client's issuer has a valid certificate from `root`, and a `faulty` one from `stranger`. */
 function twoWays(faulty: object): Issued[] {
   const issuer = make("both", { by: root });
   return [user(issuer), issuer, make("both", { of: issuer, by: stranger, ...faulty })];
@@ -65,12 +65,12 @@ export interface ChainCase {
   readonly name: string;
   readonly sent: readonly Issued[];
   readonly bundle: readonly Issued[];
-  /** The names of the bundle's certificates to which a chain leads. Empty: the client is refused. */
+  /** The names of the bundle's certificates to which a valid chain leads. If there are none, the client is rejected. */
   readonly trustedBy: readonly string[];
 }
 const row = (name: string, sent: Issued[], trustedBy: string[], bundle = [root]): ChainCase => ({ name, sent, bundle, trustedBy });
 
-/** What `Certificate.Verify` of Go's crypto/x509 decides for a client. */
+/** The expected results are those of `Certificate.Verify` in Go's crypto/x509 for a client certificate. */
 export const CHAIN_CASES: readonly ChainCase[] = [
   row("two intermediates in order", inOrder(2, 1), ["root"]),
   row("the CA bundle in root-first order", inOrder(0, 1, 2), ["root"]),
@@ -106,7 +106,7 @@ export const CHAIN_CASES: readonly ChainCase[] = [
   row("an issuer for servers", below([...CA, ...usageExtensions(["server auth"])]), []),
   row("a path length that is met", belowLimit(1), ["root"]),
   row("a path length that is exceeded", belowLimit(0), []),
-  // In these rows the handshake succeeds by the first way, so it does not judge the second.
+  // In these rows the TLS handshake succeeds through the first path, so it does not validate the second.
   row("a second way", twoWays({}), ["root", "stranger"], [root, stranger]),
   row("a second way that has expired", twoWays({ days: PAST }), ["root"], [root, stranger]),
   row("a second way through no CA", twoWays({ extensions: [basicConstraints("none")] }), ["root"], [root, stranger]),

@@ -16,10 +16,13 @@ export async function take(watch: Watch<Change>, count: number): Promise<string[
   return seen;
 }
 
-/** `n` is a key or name of this row's own. */
+/** `n` is a key or lock name that no other test case uses. */
 type Row = (kv: Kv, n: string, api: KvApi) => Promise<void>;
 
-/** What etcd's client decides (by its file), and what this handle adds. Played in memory, on disk, over gRPC and against etcd. */
+/**
+ * The behavior of `Kv`, tested in memory, on disk, over gRPC and against etcd. A title that starts with a Go file name follows that file
+ * of etcd's client. The other cases cover what `Kv` adds.
+ */
 export const DECISIONS: Readonly<Record<string, Row>> = {
   "keys: text, bytes and JSON return as they were put": async (kv, n) => {
     const revision = await kv.put(n, '{"é":1}');

@@ -3,21 +3,21 @@ import { createNodeClock, createNodeRandom } from "../../../src/lib/host/node/in
 import { createKv, type Kv, Session } from "../../../src/library/kv/index.js";
 import { type EtcdApi, EtcdError, type WatchSink } from "../../../src/store/etcd/api/index.js";
 
-/** Runs twenty times as fast, so that a TTL of "10s" takes half a second. The store's own clock is real, so it never expires first. */
+/** Runs twenty times as fast, so that a TTL of "10s" takes half a second. The store uses real time, so it never expires a lease first. */
 export function fastClock(): Clock {
   const clock = createNodeClock();
   return { ...clock, monotonicMs: () => clock.monotonicMs() * 20, after: (ms, run) => clock.after(ms / 20, run) };
 }
 
-/** A handle on a real member, over a link that the test breaks. */
+/** A `Kv` client of a real member, over a connection into which the test injects faults. */
 export class FaultyLink {
   readonly kv: Kv;
   /** Methods whose next response is lost, after the store has carried the call out. */
   readonly loses = new Set<keyof EtcdApi>();
   readonly calls: string[] = [];
-  /** Runs after each response of this method. */
+  /** Hooks by method, which run after the store has responded and before the client gets the response. */
   readonly after = new Map<keyof EtcdApi, () => Promise<unknown>>();
-  /** What these methods fail with, without reaching the store. */
+  /** Calls of these methods fail with the given error, without reaching the store. */
   readonly fails = new Map<keyof EtcdApi, () => Error>();
   pauses = 0;
   #isCut = false;

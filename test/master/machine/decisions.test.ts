@@ -9,7 +9,10 @@ import { renderUnit } from "../../../src/operations/service/systemd.js";
 import { IS_WINDOWS } from "../../kit/systems.js";
 
 describe("votes", () => {
-  /** `L` leads, `V` votes, `l` learns. After it: `-` silent, `~` behind, `x` not run by `serve`. Ids count from 1. */
+  /**
+   * Parses a member list: `L` is the leader, `V` a voter and `l` a learner. The suffix `-` means unreachable, `~` lagging, and `x` not run
+   * by `serve`. IDs count from 1.
+   */
   const seatsOf = (text: string): ObservedMember[] =>
     text.split(" ").map(([role, mark], at) => ({
       id: BigInt(at + 1),
@@ -157,7 +160,7 @@ describe("addresses", () => {
   ])("%s", (_, own, expected) => expect(findReplacementAddress(at("eth0", "10.0.0.1"), "10.0.0.100", own)).toBe(expected));
 });
 
-// Windows has no systemd, and other paths.
+// Windows has no systemd, and its paths have a different syntax.
 test.skipIf(IS_WINDOWS)("the unit runs serve without flags, and quotes a directory that needs it", () => {
   const facts = { nodeJsPath: "/usr/bin/node", program: "/usr/bin/trimast", noRestartExitCode: 78 };
   expect(renderUnit({ ...facts, dataDir: "/var/lib/trimast" })).toMatch(/^ExecStart=\/usr\/bin\/node --.* \/usr\/bin\/trimast serve$/m);

@@ -21,7 +21,7 @@ afterEach(() => {
   for (const directory of [a, b]) rmSync(directory, { recursive: true });
 });
 
-/** What a master that starts in this directory trusts, and which CA has signed its certificate. */
+/** Loads the PKI as a starting master does, and returns the CAs that it trusts and the CA that signed its certificate. */
 function started(directory: string) {
   const { ca, serverCert } = ensurePki(directory, WANTS);
   const issuer = findIssuer(new X509Certificate(serverCert), readBundle(ca));
@@ -48,7 +48,7 @@ test("a master starts in each phase, after a crash between a phase's two files, 
     installSharedKeys(b, sharedKeys(a));
     expect(started(b)).toEqual(after);
     expect(new KeyRing(b, "ca").find(id)).toEqual(key);
-    // An earlier phase undoes nothing.
+    // Repeating an earlier phase must not undo a later one.
     ring.trust(key);
     expect(started(a)).toEqual(after);
   }

@@ -105,7 +105,7 @@ describe.each([
     const server = (createServer as typeof http.createServer)((request, response) => {
       request.resume().on("end", () => response.end(name));
     }) as Server;
-    // The server must not close idle connections itself, or the test could not tell who did.
+    // The server must not close idle connections itself, because the test checks that the proxy does.
     Object.assign(server, { keepAliveTimeout: 0 });
     server.on("connection", (socket) => sockets.add(socket.on("close", () => sockets.delete(socket))));
     await once(server.listen(0, address), "listening");

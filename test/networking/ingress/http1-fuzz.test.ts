@@ -1,5 +1,5 @@
-// Differential fuzzing of ingress' HTTP/1.1 parser against Node's (llhttp), over in-memory streams. Smuggling needs two parsers that accept the
-// same bytes and disagree on where a message ends.
+// Differential fuzzing of the ingress proxy's HTTP/1.1 parser against Node's (llhttp), over in-memory streams. Request smuggling needs two
+// parsers that accept the same bytes and disagree on where a message ends.
 import http, { type IncomingMessage } from "node:http";
 import type { Socket } from "node:net";
 import { Duplex } from "node:stream";
@@ -58,7 +58,7 @@ interface ParsedResponse {
   readonly body: string;
 }
 
-/** Undefined: malformed or incomplete. The connection closes after these bytes. */
+/** Parses these bytes, followed by EOF, with Node's client. Returns undefined if the response is malformed or incomplete. */
 function responseByNode(wire: string): Promise<ParsedResponse | undefined> {
   const socket = memorySocket();
   return new Promise((resolve) => {
@@ -119,7 +119,7 @@ test("a request that the fast path accepts is the same request to Node, and ends
   expect(accepted).toBeGreaterThan(CASES / 10);
 });
 
-/** What Go's client, and so most proxies, accept although llhttp does not. */
+/** Go's client, and therefore most proxies, accept these deviations although llhttp rejects them. */
 const LENIENT = [
   /(?:^|[^\r])\n/, // lines that end in LF alone
   /\r\n[0-9a-f]+[\t ]*[;\t ][^\n]*\n/i, // blanks after a chunk's size, and extensions, which are dropped unread
@@ -134,7 +134,7 @@ test("a response that both accept has the same status and body, and ingress acce
     const ours = responseByIngress([wire]);
     if (ours === undefined || ours.status < 200) continue;
     const label = JSON.stringify(wire);
-    // Only the body's own length may be passed on to the client.
+    // The forwarded headers must not contain Transfer-Encoding or a bare CR or LF, which could change the framing for the client.
     expect(ours.lines, label).not.toMatch(/^transfer-encoding:|[^\r]\n|\r[^\n]/im);
     const theirs = await responseByNode(wire.slice(0, ours.end));
     if (theirs === undefined && LENIENT.some((pattern) => pattern.test(wire))) continue;

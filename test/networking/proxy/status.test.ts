@@ -22,7 +22,7 @@ test.each([
   expect([response.status, await response.text()]).toEqual([code, expect.stringMatching(text)]);
 });
 
-// macOS does not have this address.
+// macOS does not configure 127.0.0.2 on its loopback interface.
 test.skipIf(process.platform === "darwin")("other addresses of the machine do not answer", async () => {
   await expect(fetch(`http://127.0.0.2:${(await serve()).port}/metrics`)).rejects.toMatchObject({ cause: { code: "ECONNREFUSED" } });
 });

@@ -1,4 +1,4 @@
-// Each row is one decision of the registry client. The source is containerd's core/remotes/docker, unless the row says otherwise.
+// Each row tests one rule of the registry client. The rules follow containerd's core/remotes/docker, unless the row names another source.
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import type { OutgoingHttpHeaders } from "node:http";
 import { type AddressInfo, connect } from "node:net";
@@ -17,7 +17,7 @@ import { makeImage } from "./image.js";
 import { type Served, startRegistry, type TestRegistry } from "./registry.js";
 import { sha256 } from "./tar.js";
 
-// The waits between attempts are recorded instead of spent.
+// Backoff delays are recorded, and return immediately.
 const waits = vi.hoisted((): number[] => []);
 vi.mock("node:timers/promises", async (original) => ({
   ...(await original<object>()),
@@ -43,7 +43,7 @@ interface Seen {
   readonly index: number;
   readonly method: string;
   readonly url: string;
-  /** Basic is decoded, and "-" stands for none. */
+  /** The Authorization header with Basic credentials decoded, or "-" if it is absent. */
   readonly authorization: string;
   form?: string;
 }
@@ -67,12 +67,12 @@ interface Row extends ByMock<Behaviour> {
   readonly partial?: number;
   /** The error's code, and its message with the names of the mocks in place of their addresses. Default: success. */
   readonly error?: readonly unknown[];
-  /** The different authorizations that a mock got, in order. */
+  /** The distinct Authorization headers that each mock must receive, in order. */
   readonly sees?: ByMock<readonly string[]>;
   /** All requests that a token service got. */
   readonly asked?: ByMock<readonly string[]>;
   readonly requests?: ByMock<number>;
-  /** Default: none. */
+  /** The expected backoff delays in milliseconds. By default, none is expected. */
   readonly waits?: readonly number[];
   readonly check?: () => void;
 }
@@ -467,7 +467,7 @@ async function startMock(behaviour: Behaviour | undefined, content: Served): Pro
   return mock;
 }
 
-/** Returns the address of a server that ends TLS in front of the registry. */
+/** Starts a TLS-terminating proxy in front of the registry, and returns its address. */
 async function startHttps() {
   const port = Number(mocks.registry.host.split(":")[1]);
   const server = createServer({ cert: certificate.certPem, key: certificate.keyPem }, (socket) =>

@@ -53,14 +53,14 @@ const sized = (storage: string) => ({ resources: { requests: { storage } } });
 const request = (name: string, storage: string, of = client) => claims(of).patch(name, "merge", { spec: sized(storage) });
 const setStatus = (name: string, status: object) => claims().patch(name, "merge", { status }, { subresource: "status" });
 
-/** A claim of 1Mi as the volume controller leaves it. Returns its volume's name. */
+/** Creates a PVC of 1Mi and binds it as the volume controller would. Returns the name of its PV. */
 async function bind(name: string, volumeMode: "Block" | "Filesystem", node = "n1"): Promise<string> {
   const spec = { accessModes: ["ReadWriteOnce" as const], storageClassName: "standard", volumeMode, ...sized("1Mi") };
   const claim = await claims().create({ metadata: { name }, spec });
   const volumeName = volumeNameOf(claim);
   const path = join(root, volumeName);
   await volumeFolder(root).create(volumeName, { claim: `default/${name}`, bytes: 0n, isBlockDevice: false });
-  // By hand, since the node makes disks only where it can attach them.
+  // The test creates the backing file itself, because a node creates block volumes only if it can attach them.
   if (volumeMode === "Block") {
     rmSync(path, { recursive: true });
     writeFileSync(path, "data");

@@ -17,10 +17,10 @@ const missingLoops = () => (existsSync("/dev/loop-control") ? undefined : "needs
 const missingXfs = () => (readFileSync("/proc/filesystems", "utf8").includes("xfs") ? undefined : "needs a kernel with XFS");
 const run = (program: string, ...args: string[]): string => execFileSync(program, args, { encoding: "utf8", stdio: "pipe" }).trim();
 
-/** A volume on a new device, and its claim. `start` gives the content of the device's first bytes. */
+/** Creates a PV on a new loop device, and its PVC. `start` gives the content of the device's first bytes. */
 function disk({ fsType = "", mebibytes = 16, start = Buffer.alloc(0), mountOptions = [] as string[] } = {}) {
   const real = mkdtempSync(join(tmpdir(), "disks-"));
-  // The kernel lists mounts by their real paths.
+  // Go through a symlink, to check that mounts are found although the kernel lists them by their real paths.
   const root = join(real, "link");
   symlinkSync(real, root);
   const file = join(root, "disk");

@@ -25,7 +25,7 @@ const OPEN = recorded({ allowedUsers: "*" });
 const PROTECTED = recorded({ ...FILES, ...TLS });
 const ENCRYPTED = recorded({ encryptionConfig: "/old.yaml" });
 
-/** Lists the settings of these tests that a cluster has. */
+/** Lists which of the settings under test are enabled in `spec`. */
 const traitsOf = (spec: ClusterSpec): string =>
   Object.entries({
     encryption: spec.encryptionConfig,

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { comparePairs, evaluateComparisons, type Replica } from "../../../src/operations/verify/compare.js";
 
 interface Shape {
-  /** By revision; a missing one is compacted. */
+  /** The member's hash at each revision. A revision without an entry counts as compacted. */
   readonly hashes: Readonly<Record<number, number>>;
   readonly revision?: number;
   readonly index?: number;

@@ -6,7 +6,7 @@ import type { ApiObject } from "./objects.js";
 
 export const STRATEGIC_PATCH = "application/strategic-merge-patch+json";
 export const MERGE_PATCH = "application/merge-patch+json";
-/** Eight for requests, and one for each of the two watches. */
+/** Eight connections are for requests, and two are for the watches. */
 const CONNECTIONS_MAX = 10;
 const WATCH_SECONDS = 600;
 const RELIST_PAUSE_MS = 300;
@@ -16,7 +16,7 @@ export interface Reply {
   readonly body: unknown;
 }
 export interface Watcher<T> {
-  /** The result of a list: all objects that exist. */
+  /** Called after each list with all objects that exist. */
   replace(objects: readonly T[]): void;
   update(object: T): void;
   delete(object: T): void;
@@ -32,7 +32,7 @@ export class Client {
     this.log = log;
   }
 
-  /** Logs a refusal, except for 404 and 409: objects come and go. */
+  /** Sends a request and logs an error response, except for 404 and 409, which concurrent changes make normal. */
   async send(method: string, path: string, body?: object, type = "application/json"): Promise<Reply> {
     if (this.#isClosed) throw new Error("the fake nodes have stopped");
     // The user agent names the field manager.

@@ -4,7 +4,7 @@ import { Nodes } from "./nodes.js";
 import { Pods } from "./pods.js";
 
 const HEARTBEAT_MS = 5_000;
-/** The scenarios count on these. */
+/** The recorded scenarios depend on these names. */
 export const FAKE_NODE_NAMES: readonly string[] = ["node-0", "node-1", "node-2"];
 
 export interface FakeNodes {

@@ -21,7 +21,7 @@ const NODE_INFO = {
   architecture: "amd64",
 };
 
-/** What a fake node reports. Capacity and addresses that a scenario gave it stay. */
+/** Returns the status that a fake node reports. It preserves any capacity and addresses that a scenario has set. */
 export function nodeStatus(node: Node, { address, now }: { readonly address: string; readonly now: string }): object {
   const existing = node.status ?? {};
   const conditions = HEALTHY.map((healthy) => {

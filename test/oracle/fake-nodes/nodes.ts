@@ -7,7 +7,7 @@ const ZONES = ["zone-a", "zone-b", "zone-c"];
 const LEASES = "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases";
 const LEASE_SECONDS = 40;
 
-/** A change of these needs a new status immediately. */
+/** A change of the node's UID or `fake/` annotations triggers an immediate status update. */
 const inputsOf = ({ metadata }: Node): string =>
   JSON.stringify([metadata.uid, Object.entries(metadata.annotations ?? {}).filter(([key]) => key.startsWith("fake/"))]);
 
@@ -15,7 +15,7 @@ export class Nodes implements Watcher<Node> {
   readonly #client: Client;
   readonly #ownNames: readonly string[];
   readonly #onChange: (name: string) => void;
-  /** Own nodes, and those with the label `fake/managed`. */
+  /** The nodes in `#ownNames`, and those with the label `fake/managed`. */
   readonly #managed = new Map<string, Node>();
   readonly #serials = new Map<string, number>();
 
@@ -58,7 +58,7 @@ export class Nodes implements Watcher<Node> {
     this.#managed.delete(node.metadata.name);
   }
 
-  /** Whether the node is managed here and does not play dead. */
+  /** Whether the node is managed here and its heartbeats are not disabled by annotation. */
   isAlive(name: string): boolean {
     const node = this.#managed.get(name);
     return node !== undefined && instruction(node, "heartbeat") !== "false";
@@ -88,7 +88,7 @@ export class Nodes implements Watcher<Node> {
     const { name, uid } = node.metadata;
     const patch = { metadata: { uid }, status: this.#statusOf(node) };
     if ((await this.#client.send("PATCH", `/api/v1/nodes/${name}/status`, patch, STRATEGIC_PATCH)).status === 404) return;
-    // Leases have microseconds.
+    // A Lease's renewTime is a MicroTime, which needs six fractional digits.
     const renewTime = new Date().toISOString().replace("Z", "000Z");
     if ((await this.#client.send("PATCH", `${LEASES}/${name}`, { spec: { renewTime } }, MERGE_PATCH)).status !== 404) return;
     await this.#client.send("POST", LEASES, {

@@ -80,7 +80,7 @@ export const instruction = (object: ApiObject, name: string): string | undefined
 export const conditionOf = (conditions: readonly Condition[] | undefined, type: string): Condition | undefined =>
   conditions?.find((condition) => condition.type === type);
 
-/** A condition keeps its time while its status stays. */
+/** A condition keeps its lastTransitionTime until its status changes. */
 export const transitionTime = (existing: Condition | undefined, status: string, now: string): string =>
   (existing?.status === status ? existing.lastTransitionTime : undefined) ?? now;
 

@@ -79,7 +79,7 @@ function phaseOf(state: PodState): string {
   return state.kind === "running" ? "Running" : "Pending";
 }
 
-/** The body of a strategic merge patch. */
+/** Returns the pod's new status, to be sent as a strategic merge patch. */
 export function podStatus(pod: Pod, facts: Facts): PodStatus {
   const { state, now, hostIP } = facts;
   const { containers, initContainers = [], hostNetwork } = pod.spec;
@@ -110,7 +110,7 @@ export function podStatus(pod: Pod, facts: Facts): PodStatus {
   };
 }
 
-/** A status without its times: equal summaries need no write. */
+/** Summarizes a status without its timestamps. If the summary is unchanged, no update is needed. */
 export function summarize({ phase, observedGeneration, conditions, containerStatuses, initContainerStatuses }: PodStatus = {}): string {
   const stateOf = (status: ContainerStatus) => [status.name, status.ready, Object.keys(status.state ?? {})[0]];
   return JSON.stringify([

@@ -1,4 +1,4 @@
-// Moves the pods of fake nodes through their lives.
+// Simulates the lifecycle of the pods that are bound to fake nodes.
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, STRATEGIC_PATCH, type Watcher } from "./client.js";
 import type { Nodes } from "./nodes.js";
@@ -12,7 +12,7 @@ const EXIT_KILLED = 137;
 const pathOf = ({ metadata }: Pod): string => `/api/v1/namespaces/${metadata.namespace}/pods/${metadata.name}`;
 const hasEnded = (pod: Pod): boolean => pod.status?.phase === "Succeeded" || pod.status?.phase === "Failed";
 
-/** Undefined: the pod keeps running. */
+/** Returns the exit code that the pod's annotations request, or undefined if the pod keeps running. */
 function exitCodeOf(pod: Pod): number | undefined {
   const index = pod.metadata.annotations?.["batch.kubernetes.io/job-completion-index"];
   const code = (index === undefined ? undefined : instruction(pod, `exit.${index}`)) ?? instruction(pod, "exit");
@@ -22,11 +22,11 @@ function exitCodeOf(pod: Pod): number | undefined {
 export class Pods implements Watcher<Pod> {
   readonly #client: Client;
   readonly #nodes: Nodes;
-  /** By path. */
+  /** Pods are keyed by their API path. */
   readonly #pods = new Map<string, Pod>();
   readonly #busy = new Set<string>();
   readonly #dirty = new Set<string>();
-  /** By UID. */
+  /** Maps each pod's UID to its IP address. */
   readonly #addresses = new Map<string | undefined, string>();
   /** Starts from the clock, so that a restart does not hand out the same addresses. */
   #addressSerial = Math.floor(Date.now() / 1000) & 0x7fff;
@@ -90,7 +90,7 @@ export class Pods implements Watcher<Pod> {
     await this.#client.send("DELETE", pathOf(pod), options);
   }
 
-  /** The pod as it is stored afterwards; undefined if the write was refused. */
+  /** Updates the pod's status if it has changed. Returns the stored pod, or undefined if the update was rejected. */
   async #report(pod: Pod, state: PodState): Promise<Pod | undefined> {
     const status = podStatus(pod, {
       state,
@@ -114,7 +114,7 @@ export class Pods implements Watcher<Pod> {
     return stored;
   }
 
-  /** The newest version of this pod, not of a successor with its name. */
+  /** Returns the latest version of this pod, or undefined if it was deleted or replaced by one with the same name. */
   #cached(pod: Pod): Pod | undefined {
     const cached = this.#pods.get(pathOf(pod));
     return cached?.metadata.uid === pod.metadata.uid ? cached : undefined;

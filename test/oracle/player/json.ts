@@ -18,7 +18,7 @@ export function parseJson(text: string): Json | undefined {
 /** The layout of JSON in recordings. */
 export const formatJson = (value: Json): string => JSON.stringify(value, undefined, 1);
 
-/** Keys are unique, so no two compare equal. */
+/** Sorts an object's entries by key. Keys are unique, so the comparator needs no case for equality. */
 export const sortedEntries = (value: JsonObject): readonly (readonly [string, Json])[] =>
   Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1));
 

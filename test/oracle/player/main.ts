@@ -1,4 +1,4 @@
-// The player's command line. Exit code 1 if an answer differs, 2 for wrong usage.
+// Replays scenarios against a server, and checks or records its responses. Exits with 1 if a response differs, and 2 on a usage error.
 import { readFileSync, writeFileSync } from "node:fs";
 import { basename } from "node:path";
 import { parseArgs } from "node:util";

@@ -21,7 +21,7 @@ const FIELDS = new Map<string, (value: Json) => Json>([
 /** An age in a row of a Table. */
 const AGE_CELL = /^(\d+[smhdy]){1,2}( ago)?$|^<invalid>$/;
 
-/** `key`: the field that holds the value, or the list that it is in. */
+/** `key` is the name of the field that holds the value, or that holds the list containing it. */
 export function maskJson(value: Json, options: MaskOptions, key = ""): Json {
   if (isList(value)) return value.map((item) => maskJson(item, options, key));
   if (isObject(value)) return maskObject(value, options);

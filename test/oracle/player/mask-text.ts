@@ -63,7 +63,7 @@ export function maskText(text: string): string {
   return masked.split("\n").map(collapseSpaces).join("\n");
 }
 
-/** Column widths depend on masked values. Indentation stays. */
+/** Collapses column padding, which depends on the width of masked values. Indentation is preserved. */
 function collapseSpaces(line: string): string {
   const indent = /^ */.exec(line)?.[0] ?? "";
   const rest = line.slice(indent.length).replace(/ {2,}|\t+/g, "  ");
@@ -87,7 +87,7 @@ function ageColumns(line: string): readonly number[] {
   return columns.sort((a, b) => b - a);
 }
 
-/** Ages in kubectl's tables. A blank line ends a table. */
+/** Masks the age columns of kubectl's tables. A blank line ends a table. */
 function maskAges(text: string): string {
   let columns: readonly number[] = [];
   const lines = text.split("\n").map((line) => {
@@ -103,7 +103,7 @@ function maskAges(text: string): string {
 const INVALID_VALUE = "Invalid value: ";
 const DUMP = /Invalid value: \{\\*"[A-Z]/;
 
-/** `Invalid value: {...}` with an object that is printed under its Go field names. */
+/** Masks the object in `Invalid value: {...}` if it is printed with its Go field names. */
 function maskDumps(text: string): string {
   const at = text.search(DUMP);
   if (at < 0) return text;

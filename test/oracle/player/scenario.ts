@@ -1,4 +1,4 @@
-// The .scn format, read and written. ../README.md describes it.
+// Parses and formats .scn files. ../README.md describes the format.
 
 const KINDS = { "+": "file", $: "shell", "~": "retry", "@": "request", "&": "watch", "%": "events", "^": "capture" } as const;
 type Mark = keyof typeof KINDS;
@@ -11,7 +11,7 @@ export interface Step {
   /** A file's content, standard input or a request body. */
   readonly input: string[];
   readonly headers: string[];
-  /** As recorded, with their prefixes. */
+  /** The recorded output lines, including their prefixes. */
   readonly answers: string[];
 }
 /** A comment or a blank line. */
@@ -52,7 +52,7 @@ function linesOf(entry: Entry): readonly string[] {
 
 export const formatScenario = (entries: readonly Entry[]): string => `${entries.flatMap(linesOf).join("\n").replace(/\n+$/, "")}\n`;
 
-/** Output as lines of an answer. */
+/** Converts output to the prefixed lines in which a scenario records it. */
 export function answerLines(prefix: "  " | "! ", text: string): readonly string[] {
   if (text === "") return [];
   const lines = text.replace(/\n$/, "").split("\n");

@@ -1,4 +1,4 @@
-// HTTP to the server under test. It uses nothing of Trimast, so that a defect there cannot hide itself.
+// An HTTP client for the server under test. It shares no code with Trimast, so that a bug on both sides cannot cancel out.
 import { readFileSync } from "node:fs";
 import http, { type IncomingMessage } from "node:http";
 import https from "node:https";
@@ -57,14 +57,14 @@ export class Server {
     return this.#url.protocol === "http:" ? http : https;
   }
 
-  /** Resolves when the response's headers have arrived. `idleMs` 0: no limit. */
+  /** Resolves when the response's headers have arrived. An `idleMs` of 0 disables the idle timeout. */
   open({ method, path, headers = {}, body }: Request, idleMs = REQUEST_IDLE_MS_MAX): Promise<IncomingMessage> {
     const length = body === undefined || hasHeader(headers, "transfer-encoding") ? {} : { "Content-Length": Buffer.byteLength(body) };
     const all = { ...this.#credentials, Accept: "application/json", ...length, ...headers };
     return new Promise((done, fail) => {
       const options = { host: this.#url.hostname, port: this.#url.port, method, path, agent: this.#agent, headers: all };
       const request = this.#transport.request(options, (response) => {
-        // A broken response counts with what has arrived.
+        // If the response is cut off, the caller uses the part that has arrived.
         response.on("error", () => {});
         done(response.setEncoding("utf8"));
       });

@@ -2,7 +2,7 @@ import { API_WAYS } from "./api.js";
 import { STORE_WAYS } from "./store.js";
 import type { Follow } from "./watcher.js";
 
-// The first argument names the way of watching. The others are those of every client (test/libraries/README.md).
+// The first argument selects the watch strategy. The rest are the same for every client (see test/libraries/README.md).
 const WAYS: Readonly<Record<string, Follow>> = { ...STORE_WAYS, ...API_WAYS };
 const [way = "", ...watchers] = process.argv.slice(2);
 const follow = WAYS[way];

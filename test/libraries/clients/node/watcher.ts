@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
 export const RETRY_MS = 500;
-/** A planted client takes this long between its read and its watch, so that some writes fall between them. */
+/** A deliberately buggy client waits this long between its read and its watch, so that some writes fall between them. */
 export const PROCESSING_MS = 1_500;
 
 export interface Watcher {
