@@ -12,7 +12,7 @@ import { pollUntil, startEtcd } from "./systems.js";
 export interface ApiSystem {
   readonly server: string;
   readonly token: string;
-  /** Of the member below it; undefined where there is none. */
+  /** The metrics URL of a store member. Only Trimast sets it. */
   readonly metrics?: string;
   /** By `performance.now()`: when its first process was started, and when it was ready. */
   readonly startedMs: number;
@@ -45,7 +45,7 @@ export function call(side: Pick<ApiSystem, "server" | "token">, method: string, 
   });
 }
 
-/** Both are asked with the token of a service account that may do everything: the administrator's certificate spares a server that work. */
+/** Returns the token of a cluster-admin service account. Both servers must verify a token: a client certificate costs less. */
 async function account(ask: (method: string, path: string, body: object) => Promise<Called>): Promise<string> {
   const binding = {
     apiVersion: "rbac.authorization.k8s.io/v1",
@@ -77,7 +77,7 @@ export interface PeerSystem extends ApiSystem {
   readonly pids: readonly number[];
 }
 
-/** A kube-apiserver on three etcds: what it acknowledges is on two disks of three, as with us. */
+/** Starts a kube-apiserver on three etcd members, so that an acknowledged write is on two of three disks, as in Trimast. */
 export async function startPeer(binary: string, etcdBinary: string): Promise<PeerSystem> {
   const directory = mkdtempSync(join(tmpdir(), "trimast-bench-api-"));
   const administrator = "administrator";
@@ -121,7 +121,7 @@ export async function startPeer(binary: string, etcdBinary: string): Promise<Pee
     throw error;
   });
   const readyMs = performance.now();
-  // What every namespace has is made by a controller that does not run here.
+  // No controller runs here to create the default service account.
   const token = await account((method, path, body) => call(side, method, path, body));
   const pids = [child, ...etcd.members.map((member) => member.process)].flatMap((each) => each?.pid ?? []);
   return { server: side.server, token, administratorToken: administrator, pids, startedMs, readyMs, stop };

@@ -7,14 +7,14 @@ export const TYPE = { data: 0, headers: 1, rstStream: 3, settings: 4, ping: 6, g
 export const FLAG = { endStream: 1, ack: 1, endHeaders: 4 } as const;
 const HEAD_BYTES = 9;
 const DEFAULT_WINDOW = 65_535;
-/** Never given back: no run of a bench fills it, and so no server ever waits for this client. */
+/** No benchmark exhausts this flow-control window, so it is never replenished and no server waits for this client. */
 const WINDOW = 0x7fff_ffff;
 const INITIAL_WINDOW_SIZE = 4;
-/** What a server says beside data; what is longer is kept in part, for an error's text. */
+/** Frames other than DATA are truncated to this size, which is enough for an error message. */
 const CONTROL_BYTES_KEPT = 1_024;
-/** All that a server wrote in one go is read in one. */
+/** The read buffer is large enough to take a server's whole write in one read. */
 const READ_BYTES = 1024 * 1024;
-/** One for all: node hands on what it read before it reads anything else. */
+/** All connections share this buffer, because Node.js delivers each read before it starts the next. */
 export const INPUT = Buffer.allocUnsafeSlow(READ_BYTES);
 
 export function frame(type: number, flags: number, streamId: number, payload: Bytes): Buffer {
@@ -45,11 +45,11 @@ export interface RawHandlers {
   failed(why: string): void;
 }
 
-/** HTTP/2 for load alone. A client that copies what it gets costs more than the server that it measures: this one only walks over frames. */
+/** An HTTP/2 client for generating load. It only scans frames, since copying responses would cost more than the measured server. */
 export class RawConnection {
   readonly #on: RawHandlers;
   readonly #socket: Socket;
-  /** The frame that is being read: how much of it is still to come, and its head while that is not whole. */
+  /** These fields track the current frame: its remaining payload bytes, and as much of its header as has arrived. */
   #frameLeft = 0;
   readonly #head = Buffer.alloc(HEAD_BYTES);
   #headHave = 0;

@@ -20,7 +20,7 @@ const BACK_MS_MAX = 300_000;
 const ASKED = 100;
 const SHORT_ASKED = 3;
 
-/** One master without loops, whose pods are copies put straight into the store: a minute, where a real rollout takes twenty. */
+/** Times the restart of a master without controllers. Copying pods straight into the store takes a minute; a real rollout takes twenty. */
 export async function reloadBench(options: BenchOptions): Promise<Row[]> {
   const nodes = isShort(options) ? 10 : options.nodes;
   const pod = await runningPod();
@@ -50,7 +50,7 @@ export async function reloadBench(options: BenchOptions): Promise<Row[]> {
 }
 const row = (name: string, ms: number): Row => ({ name, unit: "ms", better: "lower", ours: [ms], peer: [] });
 
-/** As it is stored. */
+/** Returns the stored JSON of a running pod, taken from a temporary cluster. */
 async function runningPod(): Promise<string> {
   const api = await TestApi.start(1, { loops: true, nodes: 1 });
   const store = new RemoteEtcd({ endpoints: api.stores });

@@ -13,7 +13,7 @@ const probe = mountSmallDisk(1);
 probe?.remove();
 const isLacking = lacks(probe === undefined ? NO_SMALL_DISK : undefined, missingProgram("prlimit"));
 
-// Side by side, because they mostly wait.
+// The tests run concurrently, because they mostly wait.
 vi.setConfig({ maxConcurrency: 3 });
 for (const accident of Object.values(ACCIDENTS)) {
   test.skipIf(isLacking).concurrent(`${accident.says}: ${accident.expected}`, async ({ expect }) => {

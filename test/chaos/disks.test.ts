@@ -4,7 +4,7 @@ import { lacks } from "../kit/needs.js";
 import { seedsOf } from "../kit/seeds.js";
 import { disksReportText, isGoodDisks, runDisksChaos, type ScenarioName } from "./disks/run.js";
 
-/** The first pass through a situation only finds its steps, so each with kills comes twice. */
+/** The first run of a scenario only discovers its steps, so each scenario that kills at a step runs twice. */
 const SCRIPT: readonly ScenarioName[] = [
   ...(["killedStarts", "killedUnderLoad", "killedReceiving", "restore"] as const).flatMap((name) => [name, name]),
   ...(["damaged", "unreadable", "damaged", "damaged"] as const),

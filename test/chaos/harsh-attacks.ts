@@ -2,7 +2,7 @@ import { type Attack, killAttack, MINORITY_ATTACKS, shuffle } from "../../src/fa
 import type { TestMaster } from "../kit/masters.js";
 import { type Field, wait } from "./field.js";
 
-/** In the order that pinned seeds rely on. */
+/** Pinned seeds rely on this order. */
 export const FAULTS = [
   "kill leader",
   "kill",
@@ -18,7 +18,7 @@ export const FAULTS = [
   "disk full",
 ] as const;
 
-/** The attacks of `trimast run --chaos`, and those that no client is expected to sit through. */
+/** Returns the attacks of `trimast run --chaos`, plus harsher ones that clients are not expected to tolerate. */
 export function attacksOn(field: Field): readonly Attack[] {
   const own = (name: string, weight: number, perform: Perform): Attack => ({
     name,
@@ -50,7 +50,7 @@ const rollingRestart: Perform = async ({ field, random }) => {
   return order;
 };
 
-/** Little room is left for one master: the others have room, so writes go on. */
+/** Nearly fills one master's disk. The others have free space, so writes continue. */
 const leaveLittleRoom: Perform = async ({ field, durationMs: harmMs }) => {
   if (!field.smallDisk) return [];
   const { master } = field.smallDisk;
@@ -60,14 +60,14 @@ const leaveLittleRoom: Perform = async ({ field, durationMs: harmMs }) => {
   return [master];
 };
 
-/** Nothing is left: the master may end, and must come back with everything when there is room. */
+/** Fills one master's disk. The master may exit, and must return with all its data once space is freed. */
 const fillDisk: Perform = async ({ field, durationMs: harmMs }) => {
   if (!field.smallDisk) return [];
   const { master } = field.smallDisk;
   const before = field.crashes.length;
   field.fill(0);
   await wait(harmMs);
-  // A write that failed for want of room ends the process, on purpose: nothing that happens to this master now is a surprise.
+  // A master exits on purpose if a write fails for lack of space, so its crashes during this fault are not reported.
   field.crashes.splice(
     before,
     field.crashes.length - before,

@@ -5,7 +5,7 @@ import { advise, CLUSTER_KINDS, type ClusterKind, PROBLEMS, resolveFix } from ".
 import { defaultClusterSpec } from "../../src/cluster/settings/index.js";
 import { Workshop } from "../kit/command-line.js";
 
-/** Commands that found a second cluster, or are refused, in any other kind. */
+/** In any other kind of cluster, these commands would be refused or would create a second cluster. */
 const ONLY_FOR: readonly (readonly [RegExp, readonly ClusterKind[]])[] = [
   [/trimast (up|start|down|reset|restart)\b/, ["up"]],
   [/trimast (master|rejoin|snapshot restore)\b/, ["up", "master"]],

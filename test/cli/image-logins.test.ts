@@ -26,7 +26,7 @@ let service: ImageService;
 /** The logins that the node was given, and what the command wrote to standard error. */
 let tried: string[] = [];
 let complaints: string[] = [];
-/** How the node's registry fails, by the login. */
+/** Maps each login to the error that the registry returns for it. */
 let failures: Row["fails"];
 beforeEach(async () => {
   base = mkdtempSync(join(tmpdir(), "trimast-image-logins-"));

@@ -1,4 +1,4 @@
-// Other users' text reaches a terminal as text.
+// Control characters in untrusted strings must be escaped before they reach a terminal.
 import { expect, test } from "vitest";
 import { processOut } from "../../src/cli/out.js";
 import { paint } from "../../src/cli/style.js";

@@ -19,7 +19,7 @@ const file = (keys: object) =>
     JSON.stringify({ apiVersion: "trimast.dev/v1alpha1", kind: "Cluster", spec: { masters: [master(1)], ...keys } }),
     "/c.yaml",
   );
-/** One start, as the next one finds it in cluster.json. */
+/** Resolves the settings of one start, and returns them as the next start would read them from cluster.json. */
 function start(keys: object, more: Partial<SpecSources> = {}) {
   const resolved = resolveSpec({ command: "up", requested: file(keys), isFromFile: true, ...more });
   const stored = { spec: resolved.spec, provenance: buildProvenance(resolved.spec, resolved) };

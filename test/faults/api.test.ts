@@ -19,7 +19,7 @@ const user = "app";
 const appOf = (cluster: TestCluster) => cluster.as(user, ["system:masters"]);
 const named = (name: string) => ({ metadata: { name } });
 
-/** A cluster with the ConfigMap "a"; `mine` are the calls of the user at whom faults are aimed. */
+/** Starts a cluster with the ConfigMap "a". Faults target the client `mine`, and leave `theirs` alone. */
 async function scene(masters = 1) {
   const cluster = await virtualCluster({ masters });
   const mine = appOf(cluster).resource(RESOURCES.configMaps, "default");
@@ -32,7 +32,7 @@ async function scene(masters = 1) {
     a,
     names: async () => (await theirs.list()).items.map(({ metadata }) => metadata.name),
     fault: (kind: FaultKind, more: Partial<FaultOptions> = {}) => cluster.fault({ kind, user, ...more }),
-    /** The names of the events that have come, and then how the watch ended. */
+    /** Opens a watch. The returned function advances time, and lists the object names received so far and how the watch ended. */
     watch: async (maps = mine, resourceVersion = a.metadata.resourceVersion) => {
       const seen: string[] = [];
       const events = await maps.watch({ resourceVersion, bookmarks: false });
@@ -349,7 +349,7 @@ describe("over sockets", () => {
       until("the watch is open", () => cluster.clients().clients.some((one) => one.user === user && one.watches.length > 0));
     return { cluster, server, tls: { ca, cert, key }, watching, maps: cluster.client.resource(RESOURCES.configMaps, "default") };
   }
-  /** One request, as far as it has come. */
+  /** Sends a request, and returns an object that is updated as the response arrives. */
   function send(
     { server, tls }: Awaited<ReturnType<typeof served>>,
     version: string,

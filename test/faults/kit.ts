@@ -8,11 +8,11 @@ export async function virtualCluster(options: ClusterOptions = {}): Promise<Virt
   return cluster;
 }
 
-/** Those of connections are in outages.test.ts. */
+/** Lists the fault kinds of one side, except connection faults, which outages.test.ts covers. */
 export const kindsOf = (side: Side): readonly FaultKind[] =>
   FAULT_KINDS.filter((kind) => getFaultDefinition(kind)[side] !== undefined && getFaultDefinition(kind).injectionPoint !== "connection");
 
-/** How a call has ended so far, without waiting for it. */
+/** Tracks a call without awaiting it: `state` is "waiting", "done" or the error message. */
 export function outcomeOf(call: Promise<unknown>): { state: string } {
   const outcome = { state: "waiting" };
   call.then(

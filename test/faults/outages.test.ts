@@ -7,7 +7,7 @@ import { outcomeOf } from "./kit.js";
 
 const user = "app";
 
-/** A connection on which a request has been answered. */
+/** Opens a connection and completes one request on it. */
 async function open(url: string): Promise<ClientHttp2Session> {
   const session = connect(url, { rejectUnauthorized: false }).on("error", () => {});
   onTestFinished(() => session.destroy());

@@ -43,7 +43,7 @@ function referenceOf(run: (n: number) => readonly StepRecord[]): Baseline {
   if (learned.kind !== "agreed") throw new Error(JSON.stringify(learned));
   return learned.baseline;
 }
-/** What differs from three runs that ended in `state(n)`. */
+/** Lists how `actual` differs from a baseline of three runs that ended in `state(n)`. */
 function compare(state: (n: number) => readonly Item[], actual: readonly Item[]): readonly string[] {
   const { rules: lens } = referenceOf((n) => [phase(state(n))]);
   return findDifferences(snapshot(...state(1)), snapshot(...actual), lens).map(

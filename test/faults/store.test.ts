@@ -14,7 +14,7 @@ import { type FaultOptions, startCluster } from "../../src/testing/cluster/index
 import { until } from "../kit/until.js";
 import { kindsOf, outcomeOf } from "./kit.js";
 
-/** Over gRPC, and so in the machine's time: only a port has faults. */
+/** Store faults are injected only at a port, so these tests use gRPC and run in real time. */
 
 const user = "app";
 const KEYS = { key: utf8("k/"), rangeEnd: prefixEnd(utf8("k/")) };
@@ -43,7 +43,7 @@ async function scene(masters = 1) {
     names: async () => (await theirs.range({}, rangeRequest(KEYS))).kvs.map(({ key }) => utf8Text(key).slice(2)),
     fault: (kind: FaultKind, more: Partial<FaultOptions> = {}) => cluster.fault({ kind, user, store: true, ...more }),
     held: () => cluster.clients().clients.find((one) => one.user === user)?.watches[0]?.heldEvents,
-    /** The keys of each response that has come, and then how the watch ended. */
+    /** Opens a watch. `seen` collects the keys of each response, and then how the watch ended. */
     watch: async (more: Partial<WatchCreateRequest> = {}, api: EtcdApi = mine, context: CallContext = {}) => {
       const seen: string[] = [];
       let isCreated = false;
@@ -184,7 +184,7 @@ const EFFECTS: Partial<Record<FaultKind, () => Promise<void>>> = {
     const { seen, stream } = await watch();
     await theirs.put({}, putOf("b"));
     await soon(held).toBe(1);
-    // A report of progress would promise that "b" does not exist.
+    // A progress notification ahead of the held event would wrongly tell the client that it has missed nothing.
     stream.requestProgress();
     await mine.range({}, rangeRequest(KEYS));
     await cluster.heal();

@@ -1,4 +1,4 @@
-// Plays the table of src/master/access: each route, and each socket that is found open on a real machine, as each kind of caller.
+// Checks the table in src/master/access by trying each route, and each open socket of a test machine, as each kind of caller.
 import type { ChildProcess } from "node:child_process";
 import { chmodSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -19,10 +19,10 @@ const API = `https://${MASTER}:6443`;
 const DASHBOARD = "http://127.0.0.1:6480";
 const NOBODY = 65_534;
 const RBAC = "rbac.authorization.k8s.io";
-/** It lives for milliseconds, and has no guard to try. */
+/** This listener exists only for milliseconds, and has no access check to test. */
 const NOT_PLAYED = ["Relay of a gRPC probe"];
 
-/** As access-probe.cjs reads it, with the outcomes that mean yes and, besides the usual ones, no. */
+/** This is the input of access-probe.cjs. `admitted` is the outcome of a success, and `refused` adds a status to `REFUSALS`. */
 interface Attempt {
   readonly kind: string;
   readonly url?: string;
@@ -91,7 +91,7 @@ describe.skipIf(lacks(missingForNodeCluster()))("the table of access", () => {
     return { on: "a", token: (await fleet.run("a", ["kubectl", "create", "token", name])).trim() };
   }
 
-  /** What tries a socket of `ss`, by row. Nothing for one that the table does not know. */
+  /** Returns the attempts for a socket that `ss` listed, keyed by table row, or undefined if the table has no row for it. */
   function attemptsAt({ protocol, address, pid }: { protocol: string; address: string; pid: number }): Record<string, Attempt> | undefined {
     const http = (url: string, more = {}) => ({ kind: "http", url, admitted: 200, ...more });
     const connect = (to: object, kind = "connect") => ({ kind, to, admitted: "open" });

@@ -49,7 +49,7 @@ test("nodes that end: restart, start --all and up exit with 3, and start the oth
 });
 
 test("a master that ends: up, start --all and restart exit with 3; one that waits for a majority is no failure", async () => {
-  // Makes the workshop end what runs there.
+  // This registers the data directory with the workshop, which stops its processes after the test.
   await at.run(["status", ...D]);
   const expectEnded = ({ code, stderr, killed }: Awaited<ReturnType<typeof runAndKill>>): void =>
     expect([code, stderr]).toEqual([3, expect.stringContaining(`TE0404 ${killed} exited after starting`)]);

@@ -23,7 +23,7 @@ const MISSING = {
   ordinary: missingForRoot ?? (ordinary === undefined ? NO_ORDINARY_USER : undefined),
 };
 
-/** It becomes ready only if a user other than root can enter its root, and read what the node has written for it. */
+/** This container becomes ready only if a non-root user can enter its root filesystem and read the files that the node provides. */
 const NOT_ROOT = {
   name: "web",
   image: "test:1",
@@ -33,7 +33,7 @@ const NOT_ROOT = {
   readinessProbe: { tcpSocket: { port: 8080 }, periodSeconds: 1 },
 };
 
-/** Without a range of IDs, a rootless node has no other user. */
+/** Without a subordinate UID range, a rootless node can run containers only as their root user. */
 const ONLY_ROOT = { ...NOT_ROOT, securityContext: {} };
 const hasIdRange = (): boolean => existsSync("/etc/subuid") && readFileSync("/etc/subuid", "utf8").trim() !== "";
 
@@ -75,7 +75,7 @@ async function play({ user, folder, umask, variables, prepare, whileRunning, whi
   });
   expect(readFileSync(proxied, "utf8")).toBe("");
 
-  // This shows that the variables were in force, and that a store elsewhere is reached as etcdctl reaches it.
+  // This shows that the proxy variables were in effect, and that a remote store is reached through the proxy, as with etcdctl.
   await project.attempt("kv", "get", "a", "--endpoints", "store.invalid:2379", "--timeout", "60s");
   expect(readFileSync(proxied, "utf8")).toMatch(/^(store\.invalid:2379\n)+$/);
 }

@@ -1,4 +1,4 @@
-// A start never founds a cluster by accident, and the command that a refusal names works.
+// A start never bootstraps a new cluster by accident, and the command that each refusal suggests works.
 import { cpSync, existsSync, readdirSync, renameSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
@@ -174,9 +174,9 @@ describe("masters with directories of their own", () => {
     for (const [i, refusal] of refusals.entries()) {
       expect(refusal).toContain("TE0120 m1 at");
       expect(readdirSync(at.path(`h${i + 2}/m${i + 2}`))).toEqual(["LOCK"]);
-      // The second time finds the member added.
+      // For m2, `rejoin` runs twice. The second run finds the member already added.
       for (let time = 0; time < 2 - i; time++) await at.done(...advised(refusal, "rejoin"), "--timeout", "3s");
-      // A learner that has not started costs no quorum.
+      // A learner that has not started does not affect the quorum.
       await lan.put(1, "kept");
       lan.start(i + 2, "three.yaml");
       expect(await lan.keys(i + 2), LOST).toEqual(["kept"]);
@@ -194,7 +194,7 @@ describe("masters with directories of their own", () => {
       /another cluster.*h2\/m2 contains a separately bootstrapped cluster.*trimast rejoin m2/.test(second[0]?.output() ?? ""),
     );
     await lan.kill(2, 3);
-    // The second finds the only place for a learner taken.
+    // Only one learner is allowed at a time, so the second `rejoin` finds that slot taken.
     for (const n of [2, 3]) await at.done("rejoin", `m${n}`, "--config", "three.yaml", "--data-dir", `h${n}`);
     for (const n of [2, 3]) lan.start(n, "three.yaml");
     expect(await lan.keys(2), LOST).toEqual(["kept"]);
@@ -267,7 +267,7 @@ describe(FORCE, () => {
       lan.start(n, "three.yaml");
       await lan.allStarted(n);
     }
-    // As after a power cut: nobody is there to contradict the flag that was left in the unit.
+    // As after a power cut, no peer is running that could make m1 refuse the flag that was left in its unit.
     await lan.close();
     const forgotten = lan.start(1, "three.yaml", FORCE);
     await until("the flag does not act again", () => forgotten.output().includes("has already taken effect"));

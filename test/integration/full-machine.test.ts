@@ -1,4 +1,4 @@
-// A machine of `join` whose disk is filled by a pod's volume.
+// A pod's volume fills the disk of a machine that was added with `trimast join`.
 import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -13,7 +13,7 @@ import { until } from "../kit/until.js";
 import { testImage } from "../node/containers/machine.js";
 
 const SETTINGS = "apiVersion: trimast.dev/v1alpha1\nkind: Cluster\nspec: { podLogsDir: 'off', containerLogsDir: 'off' }\n";
-/** It also takes all room that comes free later. */
+/** The script keeps writing, so it also uses up any space that is freed later. */
 const FILL =
   "until ls /data/go; do sleep 0.2; done >/dev/null 2>&1; while :; do dd if=/dev/zero of=/data/fill bs=64k count=4000 conv=notrunc; sleep 0.2; done";
 const items = [

@@ -1,4 +1,4 @@
-// Three masters on three machines (network namespaces) hold the front's address themselves, while its holder is lost in each way.
+// Three masters in network namespaces manage the front's virtual IP. It must move to another master however its holder fails.
 import { execFileSync } from "node:child_process";
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -45,7 +45,7 @@ describe.skipIf(lacks(missingForMachines() ?? missingUnless(has("perl", ["-v"]),
     return until("one holds it", () => holders()[0]);
   };
 
-  /** The client sends nothing meanwhile, so only an announcement can change its cache. */
+  /** The client sends nothing meanwhile, so only a gratuitous ARP can update its neighbour cache. */
   async function expectMoveFrom(lost: string): Promise<void> {
     const next = await until("another master holds it", () => holders().find((name) => name !== lost));
     expect(holders(), violation("two masters hold the front's address")).not.toContain(lost);
@@ -57,7 +57,7 @@ describe.skipIf(lacks(missingForMachines() ?? missingUnless(has("perl", ["-v"]),
     lan = new Lan(cwd);
     for (const name of MASTERS) lan.add(name, addressOf(name));
     lan.add("desk", "10.77.0.50");
-    // Its own probes would find the new holder too, some seconds later.
+    // Delay the client's own ARP probes, which would find the new holder within seconds even without an announcement.
     on("desk", "sh", "-c", "echo 3600 > /proc/sys/net/ipv4/neigh/eth0/delay_first_probe_time");
     writeFileSync(join(cwd, "c.yaml"), configOf(FRONT, MASTERS));
     await lan.trimast("desk", ["certs", "--config", "c.yaml", "--out", "certs"], { cwd });

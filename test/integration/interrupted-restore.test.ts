@@ -33,7 +33,7 @@ beforeAll(async () => {
 });
 afterAll(() => at.close());
 
-/** False: the command ended before that point. */
+/** Runs a command and kills it at `point`. Returns false if the command finished before that. */
 async function isKilled(point: number | string, args: readonly string[]): Promise<boolean> {
   const env = { KILL_AT: String(point), NODE_OPTIONS: `--import ${pathToFileURL(at.path("killer.mjs"))}` };
   const { code, stderr } = await at.run(args, { env });
@@ -81,7 +81,7 @@ describe("a restore that is killed", () => {
   });
 
   test("is refused by every kind of start, with the command to repeat", async () => {
-    // As a file system that is mounted there.
+    // The lost+found folder imitates a file system that is mounted at m1.
     mkdirSync(at.path("mounted/m1/lost+found"), { recursive: true });
     expect(await isKilled(1, restoreTo("mounted"))).toBe(true);
     const starts = [["up"], ["start", "--all"], ["master", "--name", "m1"], ["etcd"]].map((verb) => [...verb, "--data-dir", "mounted"]);
@@ -158,7 +158,7 @@ test.skipIf(lacks(missingProgram("etcd")))(
       await api.deleteRange({}, { kind: "deleteRange", key: Buffer.from("gone"), rangeEnd: Buffer.alloc(0), prevKv: false });
     });
     await withEtcd("SIGKILL", async (api) => {
-      // Its log says that an entry is committed only with a later one.
+      // etcd's WAL records that an entry is committed only when a later one is written, so several writes are needed.
       for (let i = 0; i < 3; i++) await expect(api.put({}, put("refused"))).rejects.toThrow(/space exceeded/);
     });
     const args = ["import", "etcd", "--masters", "1", "--ports", "auto", "--data-dir", "imported"];

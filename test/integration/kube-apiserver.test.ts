@@ -100,7 +100,7 @@ describe.skipIf(lacks(missingLinux()))("in envtest's place", () => {
     expect([folder.startsWith(shop.path("cache")), readdirSync(folder).sort()]).toEqual([true, ["etcd", "kube-apiserver", "kubectl"]]);
     const run = (name: string) => execFileSync(`${folder}/${name}`, ["--version"], { encoding: "utf8" });
     expect([run("kubectl"), run("kube-apiserver")]).toEqual(["kubectl --version\n", "Kubernetes v1.36.0\n"]);
-    // Its own launcher is no kubectl.
+    // The generated kubectl launcher must not be mistaken for a real kubectl on the PATH.
     expect((await shop.run(["envtest"], { env: { ...env, PATH: folder } })).stderr).toContain("no kubectl on the PATH");
 
     shop.write("theirs/kube-apiserver", "a binary");

@@ -1,4 +1,4 @@
-// The handle of `trimast/kv` beside etcd and etcdctl, and on several members. install.test.ts runs it in three processes.
+// Tests `trimast/kv` against etcd and etcdctl, and with several members. install.test.ts runs it in three processes.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync, rmSync } from "node:fs";
@@ -43,7 +43,7 @@ test.skipIf(lacks(missingProgram("etcdctl")))("etcdctl takes part in locks and e
     onTestFinished(() => void child.kill("SIGKILL"));
     return run;
   };
-  // Longer than the test may take, so that no lease expires on a busy machine.
+  // The TTL exceeds the test's timeout, so that no lease expires on a busy machine.
   const lock = await kv.lock("l", { ttl: "10m" });
   const locker = etcdctl("lock", "--ttl=600", "l");
   await queued(kv, "l", 2);

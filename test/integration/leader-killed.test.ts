@@ -1,4 +1,4 @@
-// The one real cluster of the quick tier: the README's first minute, without kubectl.
+// This is the only test with a real cluster in the quick tier. It follows the README's first steps, without kubectl.
 import { expect, onTestFinished, test } from "vitest";
 import { TestApi } from "../kit/api.js";
 import { until } from "../kit/until.js";

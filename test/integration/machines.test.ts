@@ -1,4 +1,4 @@
-// One cluster of `init` and `join` through its life, on network namespaces and without pods. Each test goes on from the one before.
+// Follows the lifecycle of one `init`/`join` cluster, in network namespaces and without pods. Each test depends on the previous one.
 import { once } from "node:events";
 import { existsSync, mkdirSync, readFileSync, rmSync, utimesSync, watch, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -165,7 +165,7 @@ describe.skipIf(lacks(missingForMachines() ?? missingUnless(has("perl", ["-v"]),
 
   test("the last survivor recovers with all writes, and an old majority that returns is refused", async () => {
     await put("c", "k/3");
-    // It comes back as Ready at an address that the machine no longer has.
+    // The recovery restores this Node as Ready, at an address that its machine no longer has.
     const ready = { conditions: [{ type: "Ready", status: "True" }], addresses: [{ type: "InternalIP", address: "10.78.0.1" }] };
     const lease = { apiVersion: "coordination.k8s.io/v1", kind: "Lease", metadata: { name: "a", namespace: "kube-node-lease" } };
     const items = [{ apiVersion: "v1", kind: "Node", metadata: { name: "a" }, status: ready }, lease];

@@ -1,4 +1,4 @@
-// Each kind of connection tries to make a real master hold more than its cap. The kernel's peak of its resident memory must stay below.
+// Floods a real master with each kind of connection. Its peak RSS, as the kernel reports it, must stay below the cap.
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { connect, type Socket } from "node:net";
@@ -12,7 +12,7 @@ import { TestApi } from "../kit/api.js";
 import { lacks } from "../kit/needs.js";
 
 const MB = 1_000_000;
-/** The limit, the master itself, and garbage. */
+/** The cap allows for the connections' memory limit, the master's own memory, and uncollected garbage. */
 const CAP_BYTES = 1.8 * CONNECTIONS_BYTES_MAX;
 const MASK = Buffer.alloc(4);
 const CONFIG_MAPS = "/api/v1/namespaces/default/configmaps";
@@ -41,10 +41,10 @@ interface Flood {
   readonly name: string;
   readonly port: "store" | "http/1.1" | "h2";
   readonly isAdmin?: true;
-  /** Enough to pass the cap if the master kept what they send. */
+  /** This many connections would exceed the cap if the master retained what they send. */
   readonly connections: number;
   readonly sends: () => readonly Uint8Array[];
-  /** `refused`: the limit closes connections. `released`: nothing stays, so all is taken. */
+  /** With `refused`, the master closes connections at its limit. With `released`, it retains nothing and so accepts them all. */
   readonly outcome: "refused" | "released";
   readonly readsNothing?: true;
 }
@@ -130,7 +130,7 @@ const FLOODS: readonly Flood[] = [
 
 describe.skipIf(lacks(process.platform === "linux" ? undefined : "needs Linux"))("a master under a memory cap", () => {
   let api: TestApi;
-  // The allocator keeps what an earlier flood took.
+  // Each test needs a new master, because the allocator retains memory from an earlier flood.
   beforeEach(async () => {
     api = await TestApi.start(1);
   });

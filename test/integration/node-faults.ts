@@ -1,4 +1,4 @@
-// What a fault of a node does to pods, so that a simulated one can be compared with a real one.
+// These helpers record how a node failure affects pods, so that a simulated failure can be compared with a real one.
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";

@@ -1,4 +1,4 @@
-// No request ends a member, whatever its fields hold: an entry that did would end every member again at each start.
+// No field value in a request may crash a member. A log entry that did so would crash every member again at each start.
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type Bytes, leaseId, memberId, utf8 } from "../../src/lib/base/index.js";
 import * as election from "../../src/lib/wire/gen/etcd-election.js";

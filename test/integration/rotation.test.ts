@@ -1,4 +1,4 @@
-// Three masters with a directory each, as on three machines, change their keys under clients that never stop.
+// Three masters with separate directories, as on three machines, rotate their keys under continuous client traffic.
 import { type ChildProcess, spawn } from "node:child_process";
 import { X509Certificate } from "node:crypto";
 import { once } from "node:events";
@@ -39,7 +39,7 @@ async function kill(name: string): Promise<void> {
   processes.delete(name);
 }
 
-/** On a new connection. */
+/** Runs `work` on a new connection. */
 async function ask<T>(access: HttpsOptions, work: (client: RestClient) => Promise<T>): Promise<T> {
   const client = new RestClient({ transport: httpsTransport(access), clock: createNodeClock(), userAgent: "test" });
   return work(client).finally(() => client.close());
@@ -137,7 +137,7 @@ test("kubeconfig names the administrator's key if it cannot be read", async () =
 test("a CA that one master renews reaches the others and the namespaces, and join tokens stay good", async () => {
   const [, server = "", token = ""] =
     /--server (\S+) --token (\S+)/.exec(await at.done("node", "token", "--command", "--data-dir", "m1")) ?? [];
-  // As it is renewed in ten years: it begins with the old one, and ends later.
+  // Backdate the old CA by about ten years, as at a real renewal. The new one keeps that start date and expires later.
   const old = {
     validFrom: new Date(Date.now() - 3_600 * 86_400_000).toUTCString(),
     raw: new X509Certificate(at.read("m2/pki/ca.crt")).raw,
@@ -221,7 +221,7 @@ test("the CAs change, and whatever the old ones signed is locked out", { timeout
   await until("m2 serves", () => get({ ...adminOf("m2"), server: serverOf("m2") }, "/api/v1/nodes"));
   const open = [await openOld(portOf("m3", "api"), "admin"), await openOld(portOf("m3", "client"), "etcd")];
   const asking = keepAsking(async () => open.map((socket) => socket.write("GET /version HTTP/1.1\r\nhost: localhost\r\n\r\n")));
-  // Any master can go on.
+  // Any master can resume the rotation.
   expect(await at.done("rotate", "authority", "--data-dir", "m2")).toContain("Create new join tokens");
   await asking();
   await until("open connections are closed", () => open.every((socket) => socket.destroyed), 3_000);

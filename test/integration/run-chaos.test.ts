@@ -12,7 +12,7 @@ afterAll(() => at.close());
 
 const KUBECTL = clientProgram("kubectl", "1.35");
 const PRELUDE = `set -e; trimast() { "${process.execPath}" "${PROGRAM}" "$@"; }; kubectl() { command "${KUBECTL}" "$@"; }; cd "$TRIMAST_DATA_DIR"`;
-/** Its first fault kills the leader. */
+/** With this seed, the first fault kills the leader. */
 const SEED = "2";
 const SKIPPER = join(import.meta.dirname, "skipping-watcher.mjs");
 

@@ -70,7 +70,7 @@ describe.skipIf(process.platform === "win32")("a master that runs but cannot ser
     const client = clientAt(new ApiServers(serverOf(sick)));
     const events = await client.resource(RESOURCES.namespaces).watch({ resourceVersion: "0" });
     await api.trimast("partition", sick);
-    // It ends without an error.
+    // The watch must end without an error.
     for await (const _ of events);
     client.close();
     const refused = await get(serverOf(sick), NAMESPACE);

@@ -7,7 +7,7 @@ import { doneInProcess, runInProcess } from "../kit/in-process.js";
 import { until } from "../kit/until.js";
 import { violation } from "../kit/violation.js";
 
-/** Masters that run and are useless: the commands that make them so, what `status` says, and what our client does. */
+/** Tests masters that run but cannot serve: the commands that inject such faults, the output of `status`, and client failover. */
 
 const at = new Workshop();
 const D = ["--data-dir", "d"] as const;
@@ -174,7 +174,7 @@ describe("status", () => {
   });
 
   test("asks members that its data directory does not know", async () => {
-    // With its record of the directory, the file would count as a copy, whose processes are not its own.
+    // Drop the recorded directory. Otherwise the file would be treated as a copy, and its processes would be ignored.
     const { directory: _, ...file } = at.clusterFile("d");
     const first = <T extends { name: string }>(all: readonly T[]): T[] => all.filter((m) => m.name === "m1");
     at.write(

@@ -12,17 +12,17 @@ export type Outcome = "all serve" | "some need an operator" | "no writes" | "a w
 export interface Aftermath {
   /** These stay switched off while the others are judged. */
   readonly off?: readonly Machine[];
-  /** What a repair has cost, and the most that it may. */
+  /** The measured cost of a repair, and its limit. */
   readonly cost?: { readonly amount: number; readonly max: number; readonly unit: string };
 }
 
 export interface Accident {
   readonly says: string;
-  /** Of Trimast. After "no writes", all must serve once the machines that were off are back. */
+  /** The outcome that Trimast must have while the machines in `Aftermath.off` are still down. */
   readonly expected: Outcome;
-  /** With the machines that were off. Default: all serve. */
+  /** After "no writes", this outcome is expected once all machines are back. It defaults to "all serve". */
   readonly expectedWithAll?: Outcome;
-  /** The accident that looks the same to the members, and in which etcd's way loses a write. */
+  /** Names an accident that members cannot distinguish from this one, and in which etcd loses a write by staying available. */
   readonly excusedBy?: string;
   play(site: Site): Promise<Aftermath>;
 }
@@ -45,7 +45,7 @@ async function forceLeft(site: Site): Promise<Aftermath> {
   // etcd's force drops the entries that it does not know to be committed.
   await wait(A_WHILE_MS);
   await site.stop();
-  // Of machines that start together, one may be the first, and then too busy to answer.
+  // When machines start together, the forced one may come up first and then be too busy to respond.
   forced.start();
   await until("the first machine answers", () => forced.call("maintenance/status"));
   forced.signal("SIGSTOP");
@@ -99,7 +99,7 @@ async function zeroedLastWrite(site: Site): Promise<Aftermath> {
   const [leader, follower, late] = await site.leaderFirst();
   const value = randomBytes(16_384);
   await late.stop();
-  // A write that ends a pause is not yet in the state when the power fails.
+  // The first write after an idle period is only in the WAL, not yet in the backend, when the power fails.
   await wait(A_WHILE_MS);
   await site.write(leader, value);
   await site.stop();
@@ -130,7 +130,7 @@ async function logDisksLate(site: Site): Promise<Aftermath> {
   return {};
 }
 
-/** Resolves with a stopped follower whose state is damaged, and whose log does not go back to the cluster's birth. */
+/** Returns a stopped follower whose backend is damaged, and whose log no longer begins at the first entry. */
 async function damageState(site: Site): Promise<{ readonly leader: Machine; readonly victim: Machine }> {
   for (const machine of site.machines) machine.mountDisk();
   await site.start();
@@ -190,7 +190,7 @@ async function pauseAcrossAlarm(site: Site): Promise<Aftermath> {
   await site.write(leader);
   paused.signal("SIGCONT");
   await wait(A_WHILE_MS);
-  // etcd measures each member's own file, which only this shrinks.
+  // etcd checks the quota against each member's own database file, which only defragmentation shrinks.
   await paused.call("maintenance/defragment");
   return {};
 }

@@ -6,14 +6,14 @@ import { type Machine, Site } from "./site.js";
 
 export const TRIMAST = [process.execPath, resolve(process.env["TRIMAST_CLI"] ?? "dist/trimast.js"), "etcd"];
 const RETURN_MS_MAX = 60_000;
-/** If nothing is expected to return: several elections. */
+/** A cluster that is expected to stay unavailable is observed for this long, which covers several elections. */
 const WATCH_MS = 8_000;
-/** As a service manager does. */
+/** Like a service manager, the test gives up on a member after this many starts. */
 const STARTS_MAX = 4;
 
 export interface Result extends Pick<Aftermath, "cost"> {
   readonly outcome: Outcome;
-  /** After "no writes": the outcome with all machines on. */
+  /** If the outcome was "no writes", this is the outcome once all machines run again. */
   readonly withAll?: Outcome;
   readonly lastLines: string;
 }
@@ -39,7 +39,7 @@ async function judge(site: Site, machines: readonly Machine[], msMax: number): P
   return serving.length === machines.length ? "all serve" : "some need an operator";
 }
 
-/** `program` takes etcd's flags. After the accident nobody does anything but start processes. */
+/** `program` must take etcd's flags. After the accident, processes are restarted but nothing is repaired by hand. */
 export async function playAccident(program: readonly string[], accident: Accident): Promise<Result> {
   const site = await Site.create(program);
   const lastLines = (): string => site.machines.map(({ name, log }) => `${name}: ...${log.slice(-1_500)}`).join("\n");
@@ -54,7 +54,7 @@ export async function playAccident(program: readonly string[], accident: Acciden
   }
 }
 
-/** What is wrong with a result of Trimast's. */
+/** Lists how Trimast's result differs from the expected one. */
 export function faultsOf({ expected, expectedWithAll = "all serve" }: Accident, result: Result): readonly string[] {
   const { outcome, withAll = expectedWithAll, cost } = result;
   const describe = (what: Outcome): string => (what === "a write is lost" || what === "two clusters" ? violation(what) : what);

@@ -8,7 +8,7 @@ import { until } from "../../kit/until.js";
 import { filesIn } from "../disks/files.js";
 
 export const MEGABYTE = 1024 * 1024;
-/** Long enough for a leader to step down, and for members to greet each other. */
+/** This is long enough for a leader to step down, and for members to connect to their peers. */
 export const A_WHILE_MS = 3_000;
 const CALL_MS_MAX = 3_000;
 const DISK_MEGABYTES = 600;
@@ -20,7 +20,7 @@ export class Machine {
   readonly dataDir: string;
   readonly clientUrl: string;
   readonly peerUrl: string;
-  /** What its unit has besides the addresses. Later flags win. */
+  /** These flags follow the name, directory and URLs on the command line. Later flags win. */
   flags: readonly string[] = [];
   readonly #program: readonly string[];
   #child: ChildProcess | undefined;
@@ -72,7 +72,7 @@ export class Machine {
     execFileSync("mount", ["-t", "tmpfs", "-o", `size=${DISK_MEGABYTES}m`, "tmpfs", this.disk]);
     this.#isMounted = true;
   }
-  /** Without a number, all that the member does not use. */
+  /** Resizes the disk so that `megabytes` are free. Without an argument, it restores the full size. */
   leaveRoom(megabytes?: number): void {
     const { blocks, bavail, bsize } = statfsSync(this.disk);
     const size = megabytes === undefined ? DISK_MEGABYTES * MEGABYTE : (blocks - bavail) * bsize + megabytes * MEGABYTE;
@@ -135,7 +135,7 @@ export class Site {
     await Promise.all(machines.map((machine) => machine.stop()));
   }
 
-  /** Of a new key. Resolves with true if it is acknowledged. */
+  /** Writes a new key, and returns whether the write was acknowledged. */
   async tryWrite(machine: Machine, value: Buffer = Buffer.from("v")): Promise<boolean> {
     const key = btoa(`k${++this.#writes}`);
     const answer = await machine.call("kv/put", { key, value: value.toString("base64") }).catch(() => undefined);

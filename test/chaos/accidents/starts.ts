@@ -4,13 +4,13 @@ import { wait } from "../clients.js";
 import type { Aftermath } from "./cases.js";
 import { A_WHILE_MS, clusterFlag, type Machine, type Site } from "./site.js";
 
-/* Accidents of starts and of changes of members. */
+/* These accidents happen during start-up or a membership change. */
 
 const EXISTING = ["--initial-cluster-state", "existing"];
-/** The log's header and the beginning of its first batch. */
+/** A log of this size keeps only its header and the beginning of its first batch. */
 const SHORTENED_LOG_BYTES = 6_144;
 
-/** Resolves with the new member's id. etcd refuses an addition in the first seconds of a link. */
+/** Returns the new member's ID. It retries, because etcd refuses to add a member in the first seconds after peers connect. */
 async function add(at: Machine, joiner: Machine, isLearner = false): Promise<string> {
   const request = { peerURLs: [joiner.peerUrl], isLearner };
   return (await until(`${joiner.name} is added`, () => at.call("cluster/member/add", request))).member.ID;
@@ -33,7 +33,7 @@ async function foundAloneAndGrow(site: Site): Promise<void> {
   await growFromFirst(site);
 }
 
-/** Resolves when it has ended, or has answered for long enough to be greeted by its peers. */
+/** Starts the member without its data, and waits until it has exited or has run long enough for its peers to connect. */
 async function startEmpty(machine: Machine): Promise<void> {
   rmSync(machine.dataDir, { recursive: true });
   machine.start();
@@ -64,7 +64,7 @@ export async function founderLosesWrite(site: Site): Promise<Aftermath> {
   return { off: [holder] };
 }
 
-/** They found an empty cluster, to which nobody writes. Then one after the other is restarted with its disk. */
+/** The members bootstrap an empty cluster, which gets no writes. Then each is restarted in turn with its real disk. */
 export async function dataDisksLate(site: Site): Promise<Aftermath> {
   await site.start();
   await site.stop();
@@ -115,7 +115,7 @@ export async function damageInPromotion(site: Site): Promise<Aftermath> {
   const { header, leader: leaderId } = await first.call("maintenance/status");
   const [leader, follower] = header.member_id === leaderId ? [first, second] : [second, first];
   await follower.stop();
-  // Without a quorum it gets no answer.
+  // The call times out, because there is no quorum.
   await leader.call("cluster/member/promote", { ID: id }).catch(() => {});
   await leader.stop();
   truncateSync(

@@ -1,4 +1,4 @@
-// `operator` or `loops`: programs of this project that reach their cluster as any other does, and must survive every plan.
+// Runs the test operator (`operator`) or the scheduler and controllers (`loops`) as an ordinary API client, for `trimast try` to test.
 
 import { startControllers } from "../../../src/control-plane/controllers/index.js";
 import { startScheduler } from "../../../src/control-plane/scheduler/index.js";

@@ -30,7 +30,7 @@ export const PROGRAMS = {
   },
 } as const;
 
-/** `trimast try` over the project's own programs: any alarm is a bug, of theirs or of `try`. Returns whether there was none. */
+/** Runs `trimast try` on the project's own programs, and returns whether all passed. A finding is a bug in the program or in `try`. */
 export function tryOwnPrograms(names: readonly string[], flags: readonly string[]): boolean {
   const directory = mkdtempSync(join(tmpdir(), "trimast-own-"));
   const program = join(directory, "program.mjs");

@@ -50,7 +50,7 @@ export class Cluster {
     return new Cluster(campaign, members, peerUrls);
   }
 
-  /** Always with the same flags: no repair may need another command. */
+  /** Every start uses the same flags, because a repair must not need a different command. */
   start(member: Subject): void {
     const peerUrl = this.#peerUrls[this.members.indexOf(member)] as string;
     member.spawn([
@@ -68,7 +68,7 @@ export class Cluster {
     return kill !== undefined;
   }
 
-  /** Waits until the member is whole or has ended. */
+  /** Waits until the member has exited, or serves and has no `*.damaged-N` files left. */
   async settle(member: Subject): Promise<void> {
     const isWhole = async (): Promise<boolean> =>
       (await member.serves()) && !filesIn(member.directory).some((name) => /\.damaged-\d+/.test(name));
@@ -77,7 +77,7 @@ export class Cluster {
     });
   }
 
-  /** Restarts the member until it is whole. The first `kills` starts are each aimed at a step of the situation. */
+  /** Restarts the member until it is healthy. For each of the first `kills` starts, a kill is planned at a step of the situation. */
   async revive(member: Subject, situation: Situation | undefined, kills = 0): Promise<void> {
     let exitsLeft = situation === "repair" ? EXITS_AFTER_DAMAGE_MAX : 0;
     for (let start = 0; ; start++) {
@@ -88,7 +88,7 @@ export class Cluster {
         this.start(member);
       }
       await this.settle(member);
-      // A kill may be under way: the plan ends first, and the member is asked once more.
+      // A kill may be in progress, so cancel the plan and check the member again.
       member.plan(undefined);
       await this.settle(member);
       if (member.isRunning) return;
@@ -107,7 +107,7 @@ export class Cluster {
     return leader as Subject;
   }
 
-  /** After each scenario: all members run, only harmed ones have found damage, and the data is right. */
+  /** Checks after a scenario that all members run, that only corrupted ones reported damage, and that the data is correct. */
   async check(witness: Subject): Promise<void> {
     for (const member of this.members) {
       if (!member.isRunning) await this.revive(member, undefined);

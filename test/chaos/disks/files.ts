@@ -54,13 +54,13 @@ function usedBytes(path: string, bytes: Buffer): number {
   return Math.min(bytes.length, last.at + BATCH.sectorBytes);
 }
 
-/** Headers and tails have the most rules, so half of all harm goes there. */
+/** Half of all corruption hits the header or the tail, where file formats have the most rules. */
 function chooseOffset(size: number, random: Random): number {
   const near = random.below(Math.min(size, 1 + random.below(PAGE_BYTES)));
   return pick(random, [near, size - 1 - near, random.below(size), random.below(size)]);
 }
 
-/** Harms a file in place. Returns where, or undefined if nothing changed: the file is gone or empty, or the page was zeroes. */
+/** Corrupts a file in place and describes where. Returns undefined if the file is gone or empty, or the page was already zeroed. */
 export function harmFile(path: string, harm: Harm, random: Random): string | undefined {
   try {
     if (harm === "missing file") {
@@ -91,7 +91,7 @@ export function overwrite(path: string, at: number, bytes: Buffer): void {
   closeSync(file);
 }
 
-/** Returns what restores the mode, also after the member has renamed the file; undefined if the file is gone. */
+/** Returns a function that restores the mode even if the member has renamed the file, or undefined if the file is gone. */
 export function makeUnreadable(path: string): (() => void) | undefined {
   try {
     const file = openSync(path, "r");

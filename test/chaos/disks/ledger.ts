@@ -8,7 +8,7 @@ import { BrokenPromise, type Subject, waitFor } from "./subject.js";
 const WRITERS = 2;
 const WRITER_PAUSE_MS = 60;
 const CALL_MS_MAX = 2_000;
-/** A burst is more than a member lets wait for a checkpoint, and more than a leader keeps for a follower that is away. */
+/** A burst is large enough to force a checkpoint, and has more entries than a leader retains for an absent follower. */
 const BALLAST = { keys: 24, bytes: 128 * 1024, putsPerBurst: 36, putsAtOnce: 6 };
 
 export const soon = (): CallContext => ({ deadlineMonotonicMs: performance.now() + CALL_MS_MAX });
@@ -25,7 +25,7 @@ export async function ask<T>(endpoint: string, call: (api: RemoteEtcd) => Promis
   }
 }
 
-/** Writers, and what was acknowledged to them. Unlike the history of the other campaigns it survives compaction, which bounds the store. */
+/** Runs writers and records their acknowledged writes. Unlike the other campaigns' history, it allows compaction to bound the store. */
 export class Ledger {
   acknowledged = 0;
   readonly #members: readonly Subject[];
@@ -76,7 +76,7 @@ export class Ledger {
     });
   }
 
-  /** `witness` has every write that was acknowledged so far, and all members have the same hash. */
+  /** Checks that `witness` has every acknowledged write, and that all members have the same hash. */
   async check(witness: Subject): Promise<void> {
     await waitFor("all members report their keys and hashes", async () => {
       const expected = new Map(this.#revisions);

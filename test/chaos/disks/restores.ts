@@ -51,7 +51,7 @@ export class Restores {
   /** An import needs a directory that a real etcd wrote. */
   static readonly commands = (): readonly Command[] => (has("etcd") ? ["restore", "import"] : ["restore"]);
 
-  /** After each kill a start refuses or serves everything, and the same command then completes the work. */
+  /** After each kill, a master must refuse to start or serve all the data, and repeating the command must finish the work. */
   async interrupt(command: Command): Promise<void> {
     const { steps, random } = this.#campaign;
     const target = this.#target;

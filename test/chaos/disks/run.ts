@@ -24,7 +24,7 @@ const DECK = {
 export type ScenarioName = keyof typeof DECK;
 export const SCENARIOS = Object.keys(DECK) as readonly ScenarioName[];
 
-/** A new cluster brings first starts, and logs that still begin at the first entry. */
+/** Clusters are replaced regularly, to cover first starts and logs that still begin at the first entry. */
 const FAULTS_PER_CLUSTER = 60;
 const FIVE_MEMBERS_EVERY = 5;
 const FINDINGS_MAX = 12;
@@ -34,11 +34,11 @@ export interface DisksOptions {
   /** The run ends at whichever of these two comes first. */
   readonly faults: number;
   readonly durationMs: number;
-  /** Without it most clusters have three members, and some five. */
+  /** By default, most clusters have three members and some have five. */
   readonly masters?: number;
-  /** Exactly these, in order, instead of shuffled decks. */
+  /** Runs exactly these scenarios in order, instead of shuffled decks. */
   readonly script?: readonly ScenarioName[];
-  /** Decks of these alone. */
+  /** Limits the shuffled decks to these scenarios. */
   readonly only?: readonly ScenarioName[];
   readonly progress: (line: string) => void;
 }
@@ -49,7 +49,7 @@ export interface DisksReport {
   readonly clusters: number;
   readonly acknowledged: number;
   readonly faults: ReadonlyMap<string, number>;
-  /** Every step that was seen, and the kills there. */
+  /** The number of kills at each step that was seen. */
   readonly steps: ReadonlyMap<string, number>;
   readonly findings: readonly string[];
   readonly skipped: readonly string[];
@@ -65,7 +65,7 @@ function* decks(names: readonly ScenarioName[], random: Random): Generator<Scena
   }
 }
 
-/** One cluster after the other. A finding ends its cluster, whose files are kept, and the run goes on with the next. */
+/** Tests one cluster after another. A finding stops the current cluster and keeps its files, and the run continues with a new one. */
 class Run {
   readonly #options: DisksOptions;
   readonly #campaign: Campaign;
@@ -157,7 +157,7 @@ class Run {
   }
 }
 
-/** Kills members at the steps of their work on the disk, and harms their files. The seed fixes the choices, but not the timing. */
+/** Kills members at individual disk operations, and corrupts their files. The seed fixes the choices, but not the timing. */
 export const runDisksChaos = (options: DisksOptions): Promise<DisksReport> => new Run(options).toEnd();
 
 export const isGoodDisks = (report: DisksReport): boolean => report.findings.length === 0;

@@ -6,25 +6,25 @@ import { ask, soon } from "./ledger.js";
 import { pick } from "./steps.js";
 import { type Subject, waitFor } from "./subject.js";
 
-/** Does something to `victim` while all others are whole, and returns when it is whole again. */
+/** Injects a fault into `victim` while all other members are healthy, and returns when it has recovered. */
 export type Scenario = (cluster: Cluster, victim: Subject) => Promise<void>;
 
-/** More than the three unfinished starts at which earlier releases discarded the database. */
+/** This exceeds the three unfinished starts after which earlier releases discarded the database. */
 const KILLED_STARTS_MAX = 6;
 const KILLED_SNAPSHOTS_MAX = 4;
 const KILLED_REPAIRS_MAX = 3;
-/** Bursts that fill a log segment, so that its successor is prepared and an old one is retired. */
+/** This many bursts fill a log segment, so that the next one is prepared and an old one is retired. */
 const BURSTS_MAX = 4;
 
 const EXPOSED_WRITES = 5;
-/** A start and a few election timeouts. */
+/** This covers a start and a few election timeouts. */
 const ELECTION_CHANCE_MS = 2_500;
 
 const STOPS = { "stopped cleanly": "SIGTERM", killed: "SIGKILL" } as const;
 const CONDITIONS = ["stopped cleanly", "killed", "running"] as const;
 const stopSomehow = (cluster: Cluster, member: Subject): Promise<void> => member.stop(pick(cluster.campaign.random, Object.values(STOPS)));
 
-/** The victim's first start is interrupted; the others found the cluster meanwhile. */
+/** The victim's first start is interrupted while the others bootstrap the cluster. */
 export const founding: Scenario = async (cluster, victim) => {
   const others = cluster.members.filter((member) => member !== victim);
   for (const member of others) cluster.start(member);
@@ -72,7 +72,7 @@ const killedSending: Scenario = async (cluster, victim) => {
   await cluster.revive(leader, undefined);
 };
 
-/** Harms one file on each member of a minority. */
+/** Corrupts one file on each member of a minority. */
 const damaged: Scenario = async (cluster, victim) => {
   const { members, campaign } = cluster;
   const others = members.filter((member) => member !== victim);
@@ -120,14 +120,14 @@ async function damage(cluster: Cluster, member: Subject, condition: (typeof COND
   if (condition === "running") await useAndStop(cluster, member);
 }
 
-/** Gives a running member the chance to meet the harm. Only a start reads every file: without one, the harm would outlast its turn. */
+/** Lets a running member hit the fault, then stops it. Only a start reads every file, so without one the fault could stay undetected. */
 async function useAndStop(cluster: Cluster, member: Subject): Promise<void> {
   await ask(member.endpoint, (api) => api.hashKv(soon(), 0));
   if (cluster.campaign.random.chance(1, 2)) await cluster.ledger.burst();
   await stopSomehow(cluster, member);
 }
 
-/** A start with an unreadable file either does without it, or ends and changes no data. Then the file is put right. */
+/** With an unreadable file, a member must either start without it or exit without changing data. The file's mode is then restored. */
 const unreadable: Scenario = async (cluster, victim) => {
   const { random, fault } = cluster.campaign;
   const condition = pick(random, CONDITIONS);

@@ -26,7 +26,7 @@ const PHASES: Readonly<Record<Situation, readonly string[]>> = {
 const MOMENTS = ["before", "after", "during"] as const;
 /** A merge of tables lasts this long; most other calls end within the first milliseconds. */
 const DELAY_MS_MAX = 32;
-/** One that was missed counts as this part of a hit: steps that depend on the state of the files are tried again, but not for ever. */
+/** A miss counts as this fraction of a hit, so steps that depend on the state of the files are retried, but not forever. */
 const MISS_WEIGHT = 0.1;
 /** Several steps in one plan make it likely that one is reached. */
 const STEPS_PER_PLAN = 3;
@@ -68,7 +68,7 @@ export class Steps {
     if (scored.length === 0) return undefined;
     const occurrences: Record<string, number> = {};
     const rarest = scored.sort((a, b) => a.score - b.score || a.lot - b.lot);
-    // Never all of a few: the earliest would always win.
+    // If there are few steps, plan only some of them. Otherwise the earliest would always be hit.
     for (const { step, candidate } of rarest.slice(0, Math.min(STEPS_PER_PLAN, Math.ceil(rarest.length / STEPS_PER_PLAN)))) {
       candidate.tries++;
       occurrences[step] = candidate.hits === 0 ? 1 : 1 + random.below(candidate.occurrences);

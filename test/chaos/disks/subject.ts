@@ -18,7 +18,7 @@ const POLL_MS = 25;
 const LAST_LINES = 8;
 const LINE_CHARS_MAX = 400;
 
-/** A broken promise of the product, as opposed to an error of the harness: a missed time limit, or a violation of safety. */
+/** The product missed a time limit or violated safety. Any other error is a failure of the harness. */
 export class BrokenPromise extends Error {
   override readonly name = "BrokenPromise";
 }
@@ -30,7 +30,7 @@ export async function waitFor(what: string, probe: () => Promise<boolean> | bool
   }
 }
 
-/** `killed`: at a planned step. `stopped`: by the harness. `exited`: by itself. */
+/** A process is `killed` at a planned step, is `stopped` by the harness, or has `exited` by itself. */
 export type State =
   | { readonly kind: "running"; readonly child: ChildProcess }
   | { readonly kind: "killed" | "stopped" }
@@ -86,7 +86,7 @@ export class Subject {
     renameSync(`${this.directory}.plan.tmp`, `${this.directory}.plan`);
   }
 
-  /** `command` is the phase of all its steps. */
+  /** If `command` is given, all steps of the process are reported under that phase. */
   spawn(args: readonly string[], command?: "restore" | "import"): void {
     const settings = { root: this.directory, planFile: `${this.directory}.plan`, clientPort: this.#options.clientPort, command };
     const inherited = Object.entries(process.env).filter(([name]) => !/^(ETCD|TRIMAST)_/.test(name));

@@ -22,25 +22,25 @@ export interface NodeVerbs {
   pause(): void;
   resume(): void;
 }
-/** Three masters with all loops, and hollow nodes: real processes, or the simulator's. */
+/** Three masters with controllers and scheduler, and hollow nodes. They are either real processes or simulated. */
 export interface LoopsCluster {
   readonly masters: MasterVerbs;
   readonly nodes: NodeVerbs;
   readonly log: Log;
   /** A new client. Its clock is the campaign's. */
   client(): RestClient;
-  /** More to play once the cluster has settled. Returns what must never have happened. */
+  /** Runs further steps once the cluster has settled, and returns the violated invariants. */
   encore?(client: RestClient): Promise<readonly string[]>;
 }
 export interface LoopsOptions extends AttackOptions, Load {
   readonly seed: number;
-  /** So many objects are created on the slowest machine, however long it takes. */
+  /** The workload continues after the faults until it has created this many objects, so that slow machines cover as much. */
   readonly createdMin?: number;
-  /** Longest until everything is as it was asked for, once all masters are up. */
+  /** The time limit for reaching the desired state once all masters are up. */
   readonly settleMs: number;
 }
 
-/** Things are asked for while masters and nodes die; then everything must be as asked. */
+/** Runs a workload while masters and nodes fail, and then checks that the cluster reaches the desired state. */
 export async function playLoops(cluster: LoopsCluster, options: LoopsOptions): Promise<LoopsReport> {
   const { seed } = options;
   const random = seededRandom(seed);
@@ -57,7 +57,7 @@ export async function playLoops(cluster: LoopsCluster, options: LoopsOptions): P
       attackWith(cluster.masters, options, random.fork("attack"), faults),
       attackNodes(cluster, options, random.fork("nodes"), faults),
     ]).then(() => waitFor("enough was made", () => counts.created >= (options.createdMin ?? 0), clock, options));
-    // A failure of the one must not leave the other without anybody who hears of it.
+    // Await both together, so that a failure of one does not leave the other's rejection unhandled.
     await Promise.all([attacked.finally(() => workload.stop()), working]);
     const settled = await settle(client, wanted, options);
     const later = settled.unsettled.length === 0 ? await cluster.encore?.(client) : undefined;
@@ -87,7 +87,7 @@ async function waitFor(what: string, holds: () => boolean | Promise<boolean>, cl
   }
 }
 
-/** The machines go out, or stand still, beside whatever is done to the masters; each time they come back. */
+/** Alternately kills and pauses the nodes, independently of the masters' faults, and brings them back each time. */
 async function attackNodes(
   { nodes, masters: { clock } }: LoopsCluster,
   options: AttackOptions,
@@ -111,7 +111,7 @@ async function attackNodes(
 
 type Settled = Pick<LoopsReport, "settledMs" | "unsettled" | "stuck" | "idleMs">;
 
-/** Waits until everything is as it was asked for, the cluster has become idle without that, or the time is over. */
+/** Waits until the cluster reaches the desired state, goes idle without reaching it, or runs out of time. */
 export async function settle(
   client: RestClient,
   wanted: readonly Wanted[],

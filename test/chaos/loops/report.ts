@@ -2,7 +2,7 @@ import type { ApiObject } from "../../../src/kube/client/index.js";
 import type { Pod } from "./witness.js";
 import type { Workload } from "./workload.js";
 
-/** Twice the longest pause of a controller or an informer before it tries again. */
+/** This is twice the longest retry backoff of a controller or an informer. */
 export const IDLE_MS = 60_000;
 
 export interface LoopsReport {
@@ -11,13 +11,13 @@ export interface LoopsReport {
   readonly counts: Workload["counts"];
   readonly podsSeen: number;
   readonly settledMs: number;
-  /** Still not as it was asked for. */
+  /** The remaining differences from the desired state. */
   readonly unsettled: readonly string[];
   /** The objects that `unsettled` is about, and their dependents. */
   readonly stuck: readonly ApiObject[];
   /** For at least so long before the end, the API answered and none of the workload's objects changed. */
   readonly idleMs: number;
-  /** Must never have happened. */
+  /** The invariants that were violated. */
   readonly broken: readonly string[];
   readonly warnings: ReadonlyMap<string, number>;
   /** The directory in which a failed run of real processes has kept the stuck objects and the logs. */
@@ -25,7 +25,7 @@ export interface LoopsReport {
 }
 export const isGoodLoops = (r: LoopsReport): boolean => r.unsettled.length === 0 && r.broken.length === 0;
 
-/** What no slow machine explains: a broken rule, or a cluster that has stopped working before it settled. */
+/** Returns the failures that a slow machine cannot explain: violated invariants, and a cluster that went idle before it settled. */
 export const violationsOf = (r: Pick<LoopsReport, "broken" | "unsettled" | "idleMs">): readonly string[] => [
   ...r.broken,
   ...(r.idleMs >= IDLE_MS ? r.unsettled.map((why) => `stuck: ${why}`) : []),
@@ -46,7 +46,7 @@ export function loopsReportText(r: LoopsReport): string {
   ].join("\n");
 }
 
-/** What decides whether an object goes. It is printed too, because a runner of CI keeps no directory. */
+/** Formats the fields that decide whether an object is deleted. The report includes them because CI runners keep no files. */
 function lineOf(object: ApiObject): string {
   const { name, resourceVersion, creationTimestamp, deletionTimestamp, finalizers, ownerReferences } = object.metadata;
   const { spec, status } = object as Partial<Pod>;

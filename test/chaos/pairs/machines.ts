@@ -14,7 +14,7 @@ async function grow(fleet: Fleet, names: readonly string[]): Promise<void> {
   await fleet.expectMembers("a", NAMES.length);
 }
 
-/** Three masters of `init` and `join`, whose settings.yaml got the protections after a first backup. */
+/** Creates three masters with `init` and `join`, takes a backup, and then enables the protections in settings.yaml. */
 async function found(fleet: Fleet): Promise<void> {
   writeFileSync(join(fleet.directory, "c.yaml"), clusterFileText(WEAK));
   await fleet.init("a", "--config", "c.yaml");

@@ -9,7 +9,7 @@ import { clusterFileText, strongKeys, WEAK } from "./protections.js";
 import type { Subject } from "./run.js";
 
 const MASTERS = ["m1", "m2", "m3"];
-/** The usual addresses: without a file, `trimast master` tells such a cluster from the shipped one only by its directory. */
+/** With these default addresses and no file, only the data directory tells `trimast master` that this is not the built-in cluster. */
 const ADDRESSES = ["", "2", "3"].map((prefix, i) => ({
   name: MASTERS[i],
   client: `127.0.0.1:${prefix}2379`,
@@ -65,7 +65,7 @@ class UpCluster {
     await this.up();
   }
 
-  /** The manual's steps after a lost majority. */
+  /** Follows the manual's steps for recovering from a lost quorum. */
   async force(probe: () => Promise<void>): Promise<void> {
     await this.trimast("down");
     const args = [resolve("dist/trimast.js"), "master", "--name", "m1", "--force-new-cluster", "--data-dir", this.dataDir];

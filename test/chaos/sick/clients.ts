@@ -18,7 +18,7 @@ export const BEAT_MS = 100;
 export const BEAT = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "beat" } };
 export const CONFIG_MAPS = "/api/v1/namespaces/default/configmaps";
 const DEPLOYMENTS = "/apis/apps/v1/namespaces/default/deployments";
-/** Of the writer that watchers listen to: it must not wait for a lost request longer than they would. */
+/** The writer that feeds the watchers times out quickly, so that its own lost request is not measured as their gap. */
 const BEAT_MS_MAX = 1_000;
 
 export interface Session {
@@ -27,14 +27,14 @@ export interface Session {
   readonly signal: AbortSignal;
   /** Aborted once the sick master is paused. */
   readonly paused: AbortSignal;
-  /** The client was served. */
+  /** Records a successful request or a received event. */
   served(): void;
 }
 
 export interface Client {
-  /** The promise of 3 s holds for it. */
+  /** Whether this client is guaranteed to wait at most 3 s. */
   readonly isPromised: boolean;
-  /** Which master takes a connection to the shared address is chance: so many run, and the longest gap counts. */
+  /** Any master may accept a connection to the shared address, so several copies run and the longest gap counts. */
   readonly copies: number;
   readonly canRun?: (subject: Subject) => boolean;
   run(session: Session): Promise<void>;
@@ -42,7 +42,7 @@ export interface Client {
 
 const accessOf = ({ kubeconfig }: Subject) => fromKubeconfig(readFileSync(kubeconfig, "utf8"), { directory: dirname(kubeconfig) });
 
-/** What is read of a Deployment. */
+/** The fields of a Deployment that the rollout client reads. */
 interface Answer {
   readonly metadata: { readonly generation: number };
   readonly status: Readonly<Record<"observedGeneration" | "replicas" | "updatedReplicas" | "readyReplicas", number>>;
@@ -56,7 +56,7 @@ interface Call {
   readonly signal?: AbortSignal;
 }
 
-/** On a connection of its own. Rejects unless the answer is a success. */
+/** Sends a request on a new connection, and rejects unless it succeeds. */
 export function call(subject: Subject, { server, method, path, body, signal }: Call): Promise<Answer> {
   const { server: shared, ca, cert, key, token } = accessOf(subject);
   const type = method === "PATCH" ? "application/merge-patch+json" : "application/json";
@@ -72,7 +72,7 @@ export function call(subject: Subject, { server, method, path, body, signal }: C
   });
 }
 
-/** One attempt after the other, without a deadline: a call that hangs is a gap. */
+/** Repeats the attempt without a deadline, so that a hanging call is measured as a gap. */
 async function repeat({ signal, served }: Session, attempt: () => Promise<unknown>): Promise<void> {
   const aborted = new Promise((resolve) => signal.addEventListener("abort", resolve));
   while (!signal.aborted) {
@@ -81,7 +81,7 @@ async function repeat({ signal, served }: Session, attempt: () => Promise<unknow
   }
 }
 
-/** Writes what the watchers wait for, at a healthy master. */
+/** Keeps updating the watched ConfigMap through a healthy master. */
 export function beat(session: Session): Promise<void> {
   const { subject, patient } = session;
   const change = { server: subject.apiAt(patient.healthy), method: "PATCH", path: `${CONFIG_MAPS}/beat` };
@@ -128,7 +128,7 @@ const findKubectl = (): string | undefined => {
   return kubectl;
 };
 
-/** As a shell's loop would: kubectl ends with its watch. */
+/** kubectl exits when its watch ends, so it is restarted as a shell loop would do. */
 async function kubectlWatch({ subject, signal, served }: Session): Promise<void> {
   const args = ["--kubeconfig", subject.kubeconfig, "--cache-dir", `${subject.kubeconfig}.cache`, "get", "--raw", `${CONFIG_MAPS}?watch=1`];
   while (!signal.aborted) {
@@ -185,7 +185,7 @@ function rollouts(session: Session): Promise<void> {
   });
 }
 
-/** A connection that a master accepted before its pause is an open one, not a new one: it is given up, and the gap goes on counting. */
+/** A request that is in flight when a master pauses is aborted, since its connection is no longer new. The gap keeps counting. */
 function newConnections(session: Session): Promise<void> {
   const { subject, signal, paused } = session;
   return repeat(session, () =>

@@ -15,7 +15,7 @@ const DISK_MEGABYTES = 256;
 const CONTROLLERS_LEASE = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-controller-manager";
 
 /**
- * Three masters and two nodes, made sick by the commands that a user has. As root each master has a small disk of its own.
+ * Starts three masters and two nodes, and injects faults through the CLI. When run as root, each master gets its own small disk.
  * Nodes with containers change the network of their process, so they need a namespace: see `isolated.ts`.
  */
 export async function startOurs(nodes: "hollow" | "containers" = "hollow"): Promise<Subject> {

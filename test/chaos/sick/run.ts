@@ -8,7 +8,7 @@ import { type Patient, PLACES, type Place, SICKNESSES, type Sickness, type Subje
 export const PROMISED_MS = 3_000;
 
 export interface SickOptions {
-  /** A sickness lasts until every client was served again, but at least and at most so long. */
+  /** A fault lasts until every client has been served again, within these bounds. */
   readonly sickMs: { readonly min: number; readonly max: number };
   readonly sicknesses?: readonly Sickness[] | undefined;
   readonly places?: readonly Place[];
@@ -26,7 +26,7 @@ export interface SickRow {
   readonly gaps: ReadonlyMap<string, Gap>;
 }
 
-/** Each sickness at each place, one after the other, with clients that were connected before. */
+/** Injects each fault into a member of each role in turn, and measures clients that are already connected. */
 export async function runSickChaos(subject: Subject, options: SickOptions): Promise<readonly SickRow[]> {
   const rows: SickRow[] = [];
   // The first stack trace makes Node.js parse this program's source map. That stalls all clients, and must not count as a gap.
@@ -47,7 +47,7 @@ export async function runSickChaos(subject: Subject, options: SickOptions): Prom
   }
 }
 
-/** undefined until all members agree on the leader and have nothing to complain of. */
+/** Returns undefined until all members agree on the leader and report no errors. */
 async function patientAt(subject: Subject, place: Place): Promise<Patient | undefined> {
   const statuses = await Promise.all(
     subject.stores.map((endpoint) => {
@@ -65,7 +65,7 @@ async function patientAt(subject: Subject, place: Place): Promise<Patient | unde
   return { sick, partner, healthy: 3 - sick - partner };
 }
 
-/** One copy of a client. */
+/** Measures the longest gap in service for one copy of a client. */
 class Meter {
   lastMs: number | undefined;
   longestMs = 0;
@@ -116,7 +116,7 @@ async function measure(subject: Subject, sickness: Sickness, patient: Patient, {
   }
 }
 
-/** Gaps of the clients that the promise is for, which are longer than it says. */
+/** Lists the cases in which a client with the guarantee waited longer than `msMax`, or was still waiting at the end. */
 export const brokenPromises = (rows: readonly SickRow[], msMax = PROMISED_MS): readonly string[] =>
   rows.flatMap(({ sickness, place, gaps }) =>
     [...gaps].flatMap(([name, gap]) =>
@@ -124,7 +124,7 @@ export const brokenPromises = (rows: readonly SickRow[], msMax = PROMISED_MS): r
     ),
   );
 
-/** Markdown; the longest gap in seconds. */
+/** Formats a Markdown table of each client's longest gap, in seconds. */
 export function sickTableText(rows: readonly SickRow[]): string {
   const names = [...(rows[0]?.gaps.keys() ?? [])];
   const line = (cells: readonly string[]): string => `| ${cells.join(" | ")} |`;

@@ -3,7 +3,7 @@ export type Sickness = (typeof SICKNESSES)[number];
 export const PLACES = ["follower", "leader", "loops"] as const;
 export type Place = (typeof PLACES)[number];
 
-/** Each way. */
+/** This delay applies in each direction. */
 export const SLOW_LINK_MS = 300;
 
 /** Positions in `Subject.stores`. */
@@ -15,14 +15,14 @@ export interface Patient {
   readonly healthy: number;
 }
 
-/** Three members with an API: ours, or etcd and kube-apiserver. */
+/** The cluster under test has three members and an API. It is either Trimast, or etcd with kube-apiserver. */
 export interface Subject {
   readonly name: string;
   readonly kubeconfig: string;
   readonly stores: readonly string[];
   /** It has a scheduler, controllers and nodes. */
   readonly hasLoops: boolean;
-  /** Where the API answers whatever is wrong with the other members. */
+  /** Returns the URL of an API server that stays reachable if another member is faulty. */
   apiAt(member: number): string;
   can(sickness: Sickness, place: Place): boolean;
   /** The member that runs the controllers. */

@@ -16,7 +16,7 @@ const POSSIBLE: readonly Sickness[] = ["cut off", "one link", "one way", "paused
 /** Relays between etcd's members. A member names itself in the head of its first request. */
 class Links {
   readonly ids = new Map<string, number>();
-  /** By "from>to". Infinity holds the bytes back until the heal, as TCP does. */
+  /** Delays in ms, keyed by "from>to". Infinity holds the bytes back until the link is healed, as TCP does. */
   readonly delays = new Map<string, number>();
   readonly #sockets = new Set<Socket>();
   readonly #servers: { close(): void }[] = [];
@@ -72,7 +72,7 @@ export async function startTheirs(programs: { readonly etcd: string; readonly ap
     const flags = {
       name: `e${i}`,
       "data-dir": join(directory, `e${i}`),
-      // The default since etcd 3.5. Without it a member that returns deposes the leader that is to be sick next.
+      // This is the default since etcd 3.5. Without it, a returning member deposes the leader that the next fault targets.
       "pre-vote": "true",
       "listen-client-urls": url(i),
       "advertise-client-urls": url(i),

@@ -9,7 +9,7 @@ const bodyOf = ({ body }: Sent): string | undefined => (body === undefined ? und
 
 interface Session {
   readonly http2: ClientHttp2Session;
-  /** From the server's GOAWAY: later streams are unprocessed. */
+  /** The server's GOAWAY sets this. Streams with higher IDs were not processed. */
   lastStreamId: number;
 }
 
@@ -89,7 +89,7 @@ export class Connections {
     exchange.onDisconnect(() => {
       const { socket } = outgoing;
       if (socket === null || sent.onEnded === undefined) return void outgoing.destroy();
-      // The server sees the same FIN as after a close, and this side still sees the server's.
+      // A half-close sends the same FIN as a close, but lets the client observe the server's FIN.
       socket.once("end", () => this.#confirmEnd(sent));
       socket.end();
     });
@@ -101,7 +101,7 @@ export class Connections {
     const session = this.#openSession();
     const stream = session.http2.request({ ":method": sent.method, ":path": sent.path, ...headersOf(sent) }, { endStream: false });
     stream.setEncoding("utf8");
-    // Node announces the head a tick late: a listener that was there before could get the first data ahead of it.
+    // Node.js emits the headers a tick late, so a data listener that was added earlier could fire before them.
     stream.on("response", (headers) => {
       exchange.begin(headers[":status"] ?? 0, headers["retry-after"]);
       stream.on("data", (text: string) => exchange.add(text));

@@ -24,7 +24,7 @@ import { Connections } from "./connections.js";
 export interface WritesChaosOptions {
   readonly seed: number;
   readonly durationMs: number;
-  /** The run goes on until each of these is counted, or each fault has struck. */
+  /** The run continues past `durationMs` until each of these events has been counted, or every fault has been injected. */
   readonly wanted: readonly string[];
   readonly progress: (line: string) => void;
 }
@@ -37,10 +37,10 @@ const CALL_PAUSE_MS = 20;
 /** A review and the response of its request reach this process on different sockets. The time counts only while this process runs. */
 const REVIEW_LAG_MS = 1_000;
 const ASK_MS_MAX = 5_000;
-/** Added at each reading of the clock, so that the order of any two events shows. */
+/** Each reading advances the clock by this much, so that no two events have the same time. */
 const CLOCK_STEP_MS = 1e-6;
 
-/** The simulator's workload and judge of the API's writes, on three real masters and over HTTP/1.1 and HTTP/2. */
+/** Runs the simulator's API write workload and history checker against three real masters, over HTTP/1.1 and HTTP/2. */
 export async function runWritesChaos(options: WritesChaosOptions): Promise<WritesChaosReport> {
   const api = await TestApi.start(3);
   const abandon = (): void => void execFileSync(process.execPath, [PROGRAM, "down", "--data-dir", api.directory], { stdio: "ignore" });
@@ -49,7 +49,7 @@ export async function runWritesChaos(options: WritesChaosOptions): Promise<Write
   const clients = new Clients(api, random.fork("protocols"));
   const workload = new Workload(clients);
   const webhook = await serveWebhook(({ path, body }) => workload.review(path, body));
-  // The store compacts its history during a long run, so it is read as it is made.
+  // The store compacts its history during a long run, so a watch records it from the start.
   const truth = new Watcher({ id: 0, endpoints: api.stores, prefix: "/registry/", from: 1 });
   try {
     await setUp(clients, { webhook: { url: webhook.url, caBundle: webhook.caBundle }, crowded: KIND_NAMES });
@@ -74,7 +74,7 @@ export const writesReportText = ({ counts, wrong }: WritesChaosReport): string =
     ...(wrong.length === 0 ? ["the history is clean"] : wrong.map(violation)),
   ].join("\n");
 
-/** Each fault once in its order, then any of them. */
+/** Injects each fault once in order, and then random ones. */
 async function attack(clients: Clients, api: TestApi, options: WritesChaosOptions, random: Random): Promise<void> {
   const endMs = performance.now() + options.durationMs;
   const harms = harmsOf(api);
@@ -99,7 +99,7 @@ async function catchUp(api: TestApi, truth: Watcher): Promise<void> {
 
 const nameOf = (master: number): string => `m${master + 1}`;
 
-/** By the commands that a user has. */
+/** Injects and heals faults through the CLI. */
 function harmsOf(api: TestApi): Harms {
   const commands: Readonly<Record<Harm, (name: string) => { readonly begin: readonly string[]; readonly end: readonly string[] }>> = {
     kill: (name) => ({ begin: ["kill", name], end: ["start", "--all"] }),

@@ -1,5 +1,5 @@
-// `client.ts KIND POINTER`: a client that never stops. POINTER is a file with the data directory of a living master, whose credentials it uses,
-// as an administrator hands out new ones. Prints `TIME NUMBER REVISION` for each request that was served.
+// `client.ts KIND POINTER` sends requests forever, and prints `TIME NUMBER REVISION` for each success. POINTER is a file that names a
+// running master's data directory. Credentials are reloaded from there, as if an administrator handed out new ones.
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { readClusterFile } from "../../../src/cluster/directory/index.js";
@@ -13,12 +13,12 @@ import { RemoteEtcd } from "../../../src/store/etcd/rpc/client/index.js";
 import { type ClientKind, CONFIG_MAPS, STORE_PREFIX } from "./clients.js";
 
 const BEAT_MS = 100;
-/** After a served request over a new connection: each handshake costs both ends CPU. A longer pause only lengthens the measured waits. */
+/** Clients that connect for each request pause longer, since handshakes cost CPU. This can only lengthen the measured waits. */
 const CONNECTION_BEAT_MS = 300;
-/** Requests that take longer are in the log. */
+/** Requests that take longer than this are logged. */
 const SLOW_MS = 300;
 const LOOK_MS = 500;
-/** Our clients leave a silent master by themselves, well before this. */
+/** Trimast's clients fail over from an unresponsive master well before this timeout. */
 const REQUEST_MS_MAX = 15_000;
 /** A program that opens a connection for each request has a limit of its own. */
 const CONNECTION_MS_MAX = 1_000;
@@ -53,7 +53,7 @@ setInterval(() => {
   }
 }, LOOK_MS);
 
-/** The same client for as long as its credentials are the same. */
+/** Caches a client, and replaces it when its credentials change. */
 function renewed<T extends { close(): void }>(credentials: () => unknown, make: () => T): () => T {
   let current: { readonly key: string; readonly client: T } | undefined;
   return () => {
@@ -100,7 +100,7 @@ const REQUESTS: Readonly<Record<ClientKind, (number: number) => Promise<number>>
     const context = { deadlineMonotonicMs: performance.now() + REQUEST_MS_MAX };
     return (await store().put(context, putRequest({ key: utf8(`${STORE_PREFIX}w-${number}`), value: utf8("1") }))).header.revision;
   },
-  // The Service `kubernetes`, in the worker's own namespace: its node takes that to the master that it uses itself.
+  // This is the `kubernetes` Service in the worker's network namespace. The node routes it to the master that it uses itself.
   "a node": () => readAt("https://10.96.0.1:443"),
   "the front": () => readAt(known.access.server),
 };

@@ -13,7 +13,7 @@ export type ClientKind = keyof typeof CLIENTS;
 export interface Served {
   readonly atMs: number;
   readonly number: number;
-  /** 0: it wrote nothing, or the revision is unknown. */
+  /** This is 0 if the request wrote nothing, or its revision is unknown. */
   readonly revision: number;
 }
 
@@ -23,19 +23,19 @@ export interface Gap {
 }
 export const lengthOf = ({ fromMs, toMs }: Gap): number => toMs - fromMs;
 
-/** The times in a span without a served request. */
+/** Returns the intervals between successful requests in a time span. */
 export function gapsIn(served: readonly Served[], fromMs: number, toMs: number): readonly Gap[] {
   const times = [fromMs, ...served.map(({ atMs }) => atMs).filter((atMs) => atMs > fromMs && atMs < toMs), toMs];
   return times.slice(1).map((atMs, before) => ({ fromMs: times[before] ?? atMs, toMs: atMs }));
 }
 
-/** A recovery keeps the revisions up to the one that it names, and goes on far beyond them. */
+/** A recovery keeps the writes up to `revision`, and continues at the much higher `nextRevision`. */
 export interface Recovery {
   readonly revision: number;
   readonly nextRevision: number;
 }
 
-/** Acknowledged writes that are missing: those that a recovery has named, and the others. */
+/** Splits the missing acknowledged writes into those whose loss `recover` announced, and the rest. */
 export function missingWrites(served: readonly Served[], stored: ReadonlySet<string>, recovery: Recovery | undefined) {
   const missing = served.filter(({ number, revision }) => revision > 0 && !stored.has(`w-${number}`));
   const isNamed = ({ revision }: Served): boolean =>

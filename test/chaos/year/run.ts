@@ -25,7 +25,7 @@ export interface YearRow {
 export interface YearReport {
   readonly rows: readonly YearRow[];
   readonly acknowledged: number;
-  /** Lost, and named by `recover`. */
+  /** The number of writes whose loss `recover` announced. */
   readonly named: number;
   readonly wrong: readonly string[];
 }
@@ -33,7 +33,7 @@ export interface YearReport {
 const kubectl = ({ fleet, home }: Year, ...args: readonly string[]): Promise<string> =>
   fleet.run(home, ["kubectl", "--request-timeout=20s", ...args]);
 
-/** A pod on each machine behind a load balancer, and one on the worker that must outlive everything. */
+/** Deploys a pod on each machine behind a load balancer, and one on the worker that must survive every step. */
 async function deploy(year: Year): Promise<void> {
   const labels = { app: "web" };
   const { spec } = pod("web", WEB) as { readonly spec: object };
@@ -57,7 +57,7 @@ async function deploy(year: Year): Promise<void> {
   await until("the workload is applied", () => kubectl(year, "apply", "-f", "objects.json"));
 }
 
-/** Every machine runs its pod, which the worker's pod reaches, and the API accepts that pod's token. Resolves with its container. */
+/** Waits until the pod `steady` reaches a ready pod on every machine and the API accepts its token. Returns its container ID. */
 async function expectWhole(year: Year): Promise<string> {
   const inSteady = (...command: readonly string[]) => kubectl(year, "exec", "steady", "--", ...command);
   const check = async (): Promise<string> => {
@@ -137,7 +137,7 @@ async function found(fleet: Fleet): Promise<Year> {
   return year;
 }
 
-/** What can happen to a cluster of `init` in a year, one thing after the other, under clients that never stop. `only`: names of steps. */
+/** Runs a year's worth of operations and failures on a `trimast init` cluster under constant load. `only` selects steps by name. */
 export async function runYear({
   progress,
   only,

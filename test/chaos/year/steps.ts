@@ -9,14 +9,14 @@ export interface Year {
   readonly fleet: Fleet;
   /** The masters that are members. */
   masters: readonly string[];
-  /** A living master, on which commands are typed. */
+  /** The running master on which commands are executed. */
   home: string;
   recovery?: Recovery;
 }
 
 export interface Step {
   readonly name: string;
-  /** A majority lives throughout. */
+  /** Whether the cluster keeps its quorum throughout the step. */
   readonly hasMajority: boolean;
   run(year: Year): Promise<unknown>;
 }
@@ -27,7 +27,7 @@ export function moveHome(year: Year, name: string): void {
   writeFileSync(pointerOf(year.fleet), year.fleet.dataDir(name));
 }
 
-/** For the others to notice, and for the clients to be measured without it. */
+/** A machine stays off long enough for its peers to notice, and for the clients to be measured without it. */
 const OFF_MS = 10_000;
 const wait = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
 
@@ -36,7 +36,7 @@ const NICE = ["nice", "-n", "19"];
 const POLL_MS = 2_000;
 const pollStatus = (fleet: Fleet, on: string) => wait(POLL_MS).then(() => fleet.status(on, NICE));
 
-/** Containers, links and rules end with the power too. */
+/** A real power cut also removes containers, network links and rules, which `uninstall --keep-data` imitates. */
 async function losePower({ fleet }: Year, names: readonly string[]): Promise<void> {
   await Promise.all(names.map((name) => fleet.powerOff(name)));
   await wait(OFF_MS);
@@ -44,12 +44,12 @@ async function losePower({ fleet }: Year, names: readonly string[]): Promise<voi
 }
 
 /**
- * With another master's credentials the clients are made again, and begin at their first endpoint. If that happened during the accident, one
- * wait would hold the failovers of two clients.
+ * Clients are recreated when they get another master's credentials, and start at their first endpoint. This must finish before the
+ * fault, or one measured wait would include two failovers.
  */
 const NEW_CREDENTIALS_MS = 3_000;
 
-/** The leader, after the commands have moved to another master. */
+/** Moves `year.home` to a master that is not the leader, and returns the leader's name. */
 async function takeLeader(year: Year): Promise<string> {
   const leader = (await year.fleet.status(year.home)).quorum.leader ?? "";
   moveHome(year, year.masters.find((name) => name !== leader) ?? "");

@@ -17,7 +17,7 @@ const sample = () => ({
   stalledMs: existsSync(PRESSURE) ? Number(/total=(\d+)/.exec(readFileSync(PRESSURE, "utf8"))?.[1]) / 1_000 : Number.NaN,
 });
 
-/** Explains long waits. In one that timeouts caused the cores are partly idle; in one of starved processes they are not. */
+/** Explains long waits with logs and CPU load. Partly idle cores point to timeouts, and busy cores to CPU starvation. */
 export class Tracer {
   readonly #fleet: Fleet;
   readonly #samples = [sample()];

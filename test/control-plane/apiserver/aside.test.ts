@@ -22,7 +22,7 @@ const clock = createNodeClock();
 const access = fromKubeconfig(keys.kubeconfig("https://127.0.0.1"), { directory: "." });
 const tls = { ca: keys.ca, cert: access.cert, key: access.key };
 const undo: (() => unknown)[] = [];
-/** Of the first server's store. */
+/** Tests set these flags to inject faults into the first server's store. */
 const state = { isSick: false, hangs: false };
 const hanging: (() => void)[] = [];
 let store: MemoryMember;
@@ -84,7 +84,7 @@ const getByHttp1 = (path: string, agent: Agent | false = false) =>
       response.resume().on("end", () => resolve({ code, socket, connection: headers.connection }));
     }).on("error", reject);
   });
-/** Leads to `to.port`. `freeze`: connections that exist stay open and carry nothing, as those of a paused master. */
+/** Starts a TCP proxy to `to.port`. After `freeze`, existing connections stay open but carry no data, like those of a paused master. */
 async function wire(to: { port: number }) {
   const sockets: Socket[] = [];
   const server = createServer((from) => {
@@ -102,7 +102,7 @@ async function wire(to: { port: number }) {
   };
   return { port: (server.address() as AddressInfo).port, freeze, close: () => server.close() };
 }
-/** An informer sees what is made after `fault`, and does not read the state a second time. */
+/** Checks that an informer sees an object created after `fault`, without relisting. */
 async function expectResumed({ client, paths }: ReturnType<typeof clientOf>, name: string, fault: () => void): Promise<void> {
   const informers = new InformerFactory({ client, clock, random: seededRandom(1), log: SILENT });
   const { lister } = informers.of(RESOURCES.configMaps, { namespace: "default" });
@@ -172,7 +172,7 @@ test("the endpoints of kubernetes are the servers' own addresses, without one th
   await until("both are again", async () => (await listed()) === "192.0.2.1,192.0.2.2");
 });
 
-// A socket has no descriptor on Windows, so the test cannot see who holds it.
+// A socket has no descriptor on Windows, so the test cannot see which server holds it.
 test.skipIf(IS_WINDOWS)("a shared address that was not inherited goes to the other master, and can be taken again", async () => {
   const free = await wire({ port: 0 });
   free.close();

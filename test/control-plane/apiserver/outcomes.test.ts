@@ -1,4 +1,4 @@
-// One request has one outcome, and its end ends its work. The store and the webhooks fail here exactly where a test says.
+// A request takes effect at most once, and its work stops when it ends. The tests inject store and webhook failures at exact points.
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { StepAsideGate } from "../../../src/control-plane/apiserver/step-aside-gate.js";
 import { type LoopbackHandle, loopbackTransport, loopbackUser } from "../../../src/kube/client/index.js";
@@ -26,7 +26,7 @@ let store: MemoryMember;
 let at: SecureApi;
 type Txn = EtcdApi["txn"];
 type Step = (real: () => ReturnType<Txn>) => ReturnType<Txn>;
-/** For the next transactions on a key with this text: each is a function of the real call. */
+/** Each step intercepts one transaction on a key that contains `key`, and may run the real call. */
 let script: { readonly key: string; readonly steps: Step[] } = { key: "", steps: [] };
 /** Requests that the server has not finished, although their clients may have an answer. */
 let running = 0;

@@ -26,7 +26,7 @@ const CONFIG_MAPS = "/api/v1/namespaces/default/configmaps";
 const THING = "/apis/example.test/v1/things/a";
 const DISCOVERY = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
 
-/** Enters as the dashboard's port and the master's own clients do. */
+/** Calls the handler directly, as the dashboard and the master's in-process clients do. */
 async function send({ api }: SecureApi, line: string, { body = {}, identity = OWNER, accept = "application/json", more = {} } = {}) {
   const [method, url] = line.split(" ") as ["POST", string];
   const request = systemRequest({ method, url, type: "application/json", body });
@@ -117,7 +117,7 @@ describe("requests that reach a loading server", () => {
     loops = startLoops({ loops: [], api: at.api, addons: at.api, host, name: "m", links, caPem: "", signer: undefined });
     // Real servers send an access review to the API before they answer.
     beforeCheck = () => send(at, `GET ${CONFIG_MAPS}`);
-    // The routes that pass early read the caller's roles, which must not leave an empty index behind.
+    // Routes that bypass the start gate read the caller's roles before they are loaded. That must not cache an empty index.
     await at.api.server.urlsAllowing(ALICE, "GET", "/trimast/clients");
     const waiting = Object.entries(REQUESTS).map(async ([name, request]) => (answers[name] = await request(at)));
     await send(at, "GET /livez/ping");

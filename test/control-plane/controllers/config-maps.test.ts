@@ -10,7 +10,7 @@ beforeAll(async () => {
 });
 afterAll(() => world.stop());
 
-/** The garbage collector has one, of metadata alone. */
+/** Counts the watches of all ConfigMaps. The garbage collector always has one, for metadata only. */
 const watchesOfAll = (): number =>
   world.cluster
     .clients()

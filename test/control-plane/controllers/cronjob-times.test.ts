@@ -87,7 +87,7 @@ const calendars = fc.record({
   months: rarely(fc.constantFrom([1, 3, 5, 7, 9, 11], [2, 3, 4, 6, 8, 10, 12])),
   weekdays: rarely(some(0, 6)),
 });
-/** The absence is negative where the clock was put back. */
+/** These are downtimes of the controller. A negative one means that the clock was set back. */
 const absences = fc.oneof(
   between(-HOUR, 3 * HOUR),
   between(0, 3 * DAY),

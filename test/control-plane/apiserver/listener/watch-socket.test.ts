@@ -29,7 +29,7 @@ describe("cutting a stream into events", () => {
   });
 });
 
-/** What the chain sees of the latest watch. */
+/** The server side of the latest watch: its sink, and how often each callback was called. */
 let watch: { readonly sink: ByteSink; closed: number; drained: number };
 function answer(url: string): ApiResponse {
   if (url.includes("secrets")) return textResponse(403, "forbidden");

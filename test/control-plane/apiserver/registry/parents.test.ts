@@ -1,4 +1,4 @@
-// No object outlives its namespace or its definition, also if the master that takes the write has not heard of the deletion.
+// No object outlives its namespace or CRD, even if the master that handles the write has not seen the deletion yet.
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 import type { RestClient } from "../../../../src/kube/client/index.js";
 import { type EtcdApi, prefixEnd, rangeRequest, type WatchStream } from "../../../../src/store/etcd/api/index.js";

@@ -17,7 +17,7 @@ test("many patches of one object at once all count, and cost a few attempts each
   const txn = vi.spyOn(at.etcd, "txn");
   await Promise.all(keys.map((key) => maps.patch("busy", "merge", { data: { [key]: "1" } })));
   expect(Object.keys((await maps.get("busy")).data ?? {}).sort()).toEqual(keys.toSorted());
-  // Without turns there are 1,830.
+  // Without the per-object write queue, conflicts would lead to 1,830 transactions.
   expect(txn.mock.calls.length).toBeLessThan(keys.length * 5);
 });
 

@@ -14,7 +14,7 @@ const [SMALL, LARGE, LARGE_BYTES] = [200, 40, 200_000];
 const SECRETS = "/registry/secrets/";
 const deadline = (): Error => new RemoteError(GRPC.deadlineExceeded, "Deadline exceeded");
 
-/** The store behind a link on which an answer fails that would take longer than its call may. No time passes. */
+/** Simulates a slow link to the store without waiting: a range fails if its transfer would exceed the call's deadline. */
 function behindLink({ api }: MemoryMember, bytesPerMs: number) {
   const link = { bytesPerMs, timeouts: 0, bytesMax: 0, failures: [] as Error[] };
   const range: EtcdApi["range"] = async (context, request) => {
@@ -38,7 +38,7 @@ beforeAll(async () => {
   await Promise.all(Array.from({ length: SMALL }, (_, i) => put(`/registry/leases/a/${i}`, 100)));
   await put("/registry/of-no-resource", 1);
   for (let i = 0; i < LARGE; i++) await put(`${SECRETS}a/${i}`, LARGE_BYTES);
-  // A cache begins in the past if it can, and then gets these from its watch.
+  // Without a compaction, the cache would start at an earlier revision and get these objects from its watch instead of in pages.
   const { header } = await member.api.range({}, rangeRequest({ key: utf8(SECRETS) }));
   await member.api.compact({}, { kind: "compact", revision: revision(header.revision), physical: false });
 });
@@ -76,7 +76,7 @@ test("a single object may take longer than a call", async () => {
 test("an API outlasts a deadline and a compaction at its start, and lists from the store over a slow link", async () => {
   const own = await openInMemory();
   const { link, etcd } = behindLink(own, Number.POSITIVE_INFINITY);
-  // A page, and its single key; then each of the revisions at which a cache tries to begin.
+  // A page times out, and so does its retry with a single key. Then every revision at which the cache tries to start is compacted.
   link.failures.push(deadline(), deadline(), ...Array.from({ length: 8 }, () => new EtcdError("compacted")));
   const at = await openSecureApi({ etcd });
   try {
@@ -84,7 +84,7 @@ test("an API outlasts a deadline and a compaction at its start, and lists from t
     const maps = client.resource(RESOURCES.configMaps, "default");
     for (const name of "abcdef") await maps.create({ metadata: { name }, data: { text: "x".repeat(LARGE_BYTES) } } as never);
     link.bytesPerMs = 60;
-    // The token of an expired list: the rest comes from the store, as it is now.
+    // The continue token of an expired list makes the server read the rest from the store, at the current revision.
     const token = Buffer.from(JSON.stringify({ v: "meta.k8s.io/v1", rv: -1, start: "a" })).toString("base64url");
     const path = "/api/v1/namespaces/default/configmaps";
     const list = await client.json({ method: "GET", path, query: { limit: 5, continue: token } });

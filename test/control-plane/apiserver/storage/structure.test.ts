@@ -13,7 +13,7 @@ const PREFIX = "/registry/things/";
 const REVISION = 7;
 const clock = createNodeClock();
 
-/** Fields and texts that look like what is sought. JavaScript writes a numeric key before all others. */
+/** These keys and strings are decoys for the indexed fields. JavaScript serializes a numeric key before all others. */
 const name = fc.constantFrom("8080", "labels", "metadata", "uid", "nodeName", "app", 'a"labels', "kind");
 const value = fc.constantFrom("a", "b", "");
 const text = fc.oneof(value, fc.constantFrom('"labels":{"app":"a"}', "}", "\\", "ü", "x".repeat(3_000)));

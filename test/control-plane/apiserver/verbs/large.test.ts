@@ -40,7 +40,7 @@ function clientOf(protocol: Protocol) {
   onTestFinished(() => made.close());
   return made;
 }
-/** Clients in the process get every list whole. */
+/** Returns the reference bytes: lists for in-process clients are never streamed. */
 async function whole(path: string, accept: string): Promise<Buffer> {
   const headers: Readonly<Record<string, string>> = { accept };
   const response = await at.api.server.handle({

@@ -26,7 +26,7 @@ afterAll(() => at.stop());
 const definitions = () => client.resource(RESOURCES.customResourceDefinitions);
 const isGone = (name: string) => async () => !(await definitions().listAll()).items.some(({ metadata }) => metadata.name === name);
 
-/** A kind in a group of its own, with the object "a". */
+/** Creates a CRD in the given group, and a custom resource named "a". */
 async function define(group: string) {
   const name = `saws.${group}`;
   const spec = { group, scope: "Cluster", names: { plural: "saws", kind: "Saw" }, versions: [V1, V2] };

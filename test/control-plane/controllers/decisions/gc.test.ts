@@ -33,7 +33,7 @@ interface Reference extends Partial<OwnerReference> {
   readonly from?: string;
   /** A watch has reported the deletion of the owner, which was of this resource. */
   readonly deleted?: Discovered;
-  /** The custom resources of a second discovery. The first has found trees. */
+  /** The custom resources that the second discovery finds. The first always finds `TREES`. */
   readonly later?: readonly Discovered[];
 }
 function lookUp({ from = "ns", deleted, later = [TREES], ...reference }: Reference): string {
@@ -69,7 +69,7 @@ decisions("garbage collector: an owner reference", lookUp, [
   ],
 ]);
 
-/** The objects arrive in this order. The result is what follows from the last. */
+/** Adds the objects to the graph in order, and describes the actions that the last one triggers. */
 function observe(nodes: readonly Node[]): string {
   const graph = new OwnerGraph();
   const { look = [], elsewhere = [] } = nodes.map((one) => graph.set(one)).at(-1) ?? {};
