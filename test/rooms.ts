@@ -800,6 +800,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   // What the masters of a cluster do now, and starting and ending them.
   "cluster/members": {
     may: [
+      "lib/base",
       "lib/host/folders",
       "faults/conduct",
       "faults/injector",

@@ -7,12 +7,11 @@ import {
   isUnreachableRemote,
   listClientFaults,
   type MemberView,
-  majority,
   replicationLag,
   verdictOf,
 } from "../cluster/members/index.js";
 import { advise } from "../cluster/settings/index.js";
-import { omitUndefined } from "../lib/base/index.js";
+import { majority, omitUndefined } from "../lib/base/index.js";
 import type { NodeVersions } from "../operations/observe/api/index.js";
 import { addDataDirToHint } from "./hints.js";
 import { kubeconfigExportCommand } from "./platform.js";

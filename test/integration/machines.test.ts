@@ -227,13 +227,24 @@ describe.skipIf(lacks(missingForMachines() ?? missingUnless(has("perl", ["-v"]),
     await fleet.stop("d");
     expect(await fleet.refusal("d", "recover", "--bump-revision", "0")).toContain("TE0002");
     const recover = ["recover", "--from", "last.db", "--yes", "--bump-revision", "5000"];
-    // The command is killed as it begins to back up the master's own data, so its repeat must make that backup.
     writeFileSync(join(fleet.directory, "killer.mjs"), KILLER);
-    const killer = ["env", "NODE_OPTIONS=--import=./killer.mjs", "KILL_AT=rmSync .*/recovering/LOCK"];
-    expect((await fleet.exec("d", [...killer, ...fleet.command(...recover)])).code).not.toBe(0);
-    expect(readMachineFile(fleet.dataDir("d"))?.phase.kind).toBe("recovering");
+    const recoverUntilKilled = async (call: string) => {
+      const { text } = await fleet.exec("d", [
+        "env",
+        "NODE_OPTIONS=--import=./killer.mjs",
+        `KILL_AT=${call}`,
+        ...fleet.command(...recover),
+      ]);
+      expect(readMachineFile(fleet.dataDir("d"))?.phase.kind).toBe("recovering");
+      return text;
+    };
+    // The first run dies before it has backed up the master's own data, so the second must do that. The second dies while it moves that
+    // data aside, so the third must not read it.
+    const backsUpOwnData = /saved a snapshot of d's data|data of d cannot be saved/;
+    expect(await recoverUntilKilled("rmSync .*/recovering/LOCK")).not.toMatch(backsUpOwnData);
+    expect(await recoverUntilKilled("renameSync .*/before-rejoin-.*/wal")).toContain("saved a snapshot of d's data");
     const text = await fleet.trimast("d", ...recover);
-    expect(text).toContain("saved a snapshot of d's data");
+    expect(text).not.toMatch(backsUpOwnData);
     expect(text).toMatch(/may have seen higher revisions elsewhere[\s\S]*cannot be stopped/);
     fleet.powerOn("d");
     expect(await until("d takes a write", revision), violation("a revision is used twice")).toBeGreaterThan(before + 5000);

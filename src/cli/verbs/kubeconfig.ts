@@ -100,7 +100,7 @@ function readAdminAccess(dataDir: string): NonNullable<ReturnType<typeof adminAc
   const access = adminAccess(dataDir, spec);
   if (access === undefined)
     throw new CliError("TE0001", `cannot read ca.crt, admin.crt or admin.key in ${pkiDirectory(dataDir)}`, {
-      fix: "run this command as the owner of these files; if one is missing, restart a master on this machine",
+      fix: "run this command as the owner of these files; if one is missing, copy it from another master or a backup",
     });
   return access;
 }

@@ -1,8 +1,8 @@
+import { majority } from "../../lib/base/index.js";
 import type { ClusterMember } from "../control/index.js";
 import { diagnoseLink } from "./link-problems.js";
 import type { MemberView, Quorum } from "./view.js";
 
-export const majority = (members: number): number => Math.floor(members / 2) + 1;
 export const hasQuorum = (q: Quorum): boolean => q.up >= majority(q.members);
 
 /** The member is on another machine, and neither it nor a member that is connected to it has responded. It may still be running. */

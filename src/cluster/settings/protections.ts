@@ -139,8 +139,8 @@ const ALLOW_LISTS = ["allowedUsers", "allowedHosts", "allowedOrigins"] as const;
 type AllowListKey = (typeof ALLOW_LISTS)[number];
 
 /**
- * A master may be started with flags (`running`) that are stricter than the cluster's `stored` settings. This adds those protections to
- * the stored settings, so that a later startup without the flags is detected as a weakening. All else, such as ports, stays as stored.
+ * A master may be started with a file (`running`) that is stricter than the cluster's `stored` settings. This adds those protections to
+ * the stored settings, so that a later startup without that file is detected as a weakening. All else, such as ports, stays as stored.
  */
 export function mergeSecuritySettings(running: ClusterSpec, stored: ClusterSpec): ClusterSpec {
   const isStoredListWider = (key: AllowListKey): boolean => weakenedIfAllowListGrows(key)(running, stored);

@@ -25,6 +25,7 @@ export { type JsonEntry, JsonFaultError, JsonReader, type JsonShapes } from "./j
 export { keptBytes, keptRoom } from "./kept.js";
 export { listKey } from "./list-key.js";
 export { lookupTable } from "./lookup-table.js";
+export { majority } from "./majority.js";
 export { CounterVec, DURATION_SECONDS, doubling, exponential, Histogram, HistogramVec, histograms } from "./measures.js";
 export { nearest } from "./nearest.js";
 export { NumberMap } from "./number-map.js";

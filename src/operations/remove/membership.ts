@@ -1,6 +1,6 @@
 import { isHealthy } from "../../cluster/control/index.js";
-import { type ClusterView, type MemberView, majority } from "../../cluster/members/index.js";
-import { omitUndefined } from "../../lib/base/index.js";
+import type { ClusterView, MemberView } from "../../cluster/members/index.js";
+import { majority, omitUndefined } from "../../lib/base/index.js";
 import { retryStoreRequest } from "../../master/machine/index.js";
 import type { CallContext, Member } from "../../store/etcd/api/index.js";
 import { RemoteEtcd } from "../../store/etcd/rpc/client/index.js";

@@ -109,15 +109,15 @@ function lacksCaToCompare(dataDir: string, backup: ClusterBackup | undefined): b
 }
 
 /**
- * Checks the files that the settings refer to, such as an encryption configuration. Throws if a file that the user has newly configured
- * for this restore is unusable. Returns a warning if a file from the backup's settings is, because the user can copy it here later.
+ * Checks the files that the settings refer to, such as an encryption configuration. Throws if the restore adds an unusable file to the
+ * previous settings. In a new directory, the backup's own files cause only a warning, because the user can copy them here later.
  */
 async function checkReferencedFiles(dataDir: string, { spec, existingCluster, keysSource }: PreparedRestore): Promise<readonly string[]> {
   const localSpec = { ...spec, masters: spec.masters.filter((m) => !isRemoteMaster(dataDir, m)) };
 
   // The validation runs only if the first spec refers to a file that the second does not.
-  const specBeforeUserChanges = (existingCluster ?? keysSource?.backup)?.spec;
-  await validateNewlyReferencedFiles(localSpec, specBeforeUserChanges);
+  const previousSpec = (existingCluster ?? keysSource?.backup)?.spec;
+  await validateNewlyReferencedFiles(localSpec, previousSpec);
 
   const specAlreadyOnThisMachine = existingCluster?.spec;
   const fix =

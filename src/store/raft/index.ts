@@ -3,7 +3,7 @@ import type { Raft, RaftConfig, RaftStart } from "./types.js";
 
 export { raiseFloor, reaches, UNKNOWN_INDEX } from "./floor.js";
 export { DEFAULT_RAFT_LIMITS } from "./limits.js";
-export { type Ballot, decideElection, majority } from "./quorum.js";
+export { type Ballot, decideElection } from "./quorum.js";
 export type {
   Effects,
   Electorate,

@@ -84,7 +84,10 @@ export const STALL_ELAPSED_MS_MAX = 50;
 export const BUSY_TIME_FACTOR = 0.2;
 /** Checking whether the controller needs the CPU reads two files for each thread, so it is done only once in this many polls. */
 export const POLLS_PER_BUSY_CHECK = 3;
-/** If this process, which runs the test cluster, was idle for less than this during a poll, the cluster counts as needing the CPU. */
+/**
+ * If this process was idle for less than this during a poll, the child processes are not checked, because the result only decides how
+ * that idle time is counted.
+ */
 export const IDLE_MS_MIN = 2;
 
 // ---- Restarts and faults

@@ -1,4 +1,4 @@
-import { majority } from "../../../cluster/members/index.js";
+import { majority } from "../../../lib/base/index.js";
 import type { CallContext, Member } from "../../../store/etcd/api/index.js";
 import { RemoteEtcd, type RemoteOptions } from "../../../store/etcd/rpc/client/index.js";
 

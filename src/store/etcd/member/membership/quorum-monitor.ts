@@ -1,6 +1,5 @@
-import { hexId, type MemberId, NO_MEMBER } from "../../../../lib/base/index.js";
+import { hexId, type MemberId, majority, NO_MEMBER } from "../../../../lib/base/index.js";
 import { type Answer, CallKind } from "../../../../lib/wire/gen/trimast-peer.js";
-import { majority } from "../../../raft/index.js";
 import type { Peers } from "../../peer/index.js";
 import type { MemberDeps } from "../options.js";
 import type { ClockPort, LeadershipPort, StatePort } from "../ports.js";

@@ -1,6 +1,5 @@
-import { type MemberId, NO_MEMBER } from "../../../../lib/base/index.js";
+import { type MemberId, majority, NO_MEMBER } from "../../../../lib/base/index.js";
 import type { Log } from "../../../../lib/host/index.js";
-import { majority } from "../../../raft/index.js";
 import type { Raft } from "../../../raft/types.js";
 import type { EtcdCode } from "../../api/index.js";
 import { SWEEP_MS } from "../limits.js";

@@ -1,6 +1,6 @@
 import type { MemberId } from "../../../../lib/base/index.js";
+import { majority } from "../../../../lib/base/index.js";
 import { CallKind } from "../../../../lib/wire/gen/trimast-peer.js";
-import { majority } from "../../../raft/index.js";
 import type { Raft } from "../../../raft/types.js";
 import type { Peers } from "../../peer/index.js";
 import { ROUND_TRIPS_KEPT, TICK_MS } from "../limits.js";

@@ -1,6 +1,5 @@
-import { crc32c, hexId, type MemberId, utf8 } from "../../../../lib/base/index.js";
+import { crc32c, hexId, type MemberId, majority, utf8 } from "../../../../lib/base/index.js";
 import { type AnswerInit, type Call, CallKind } from "../../../../lib/wire/gen/trimast-peer.js";
-import { majority } from "../../../raft/index.js";
 import { EtcdError } from "../../api/index.js";
 import type { State } from "../applier.js";
 import { SPOT_CHECK_BYTES, SPOT_CHECK_REVISIONS, SPOT_CHECK_UNDECIDED_MAX } from "../limits.js";
