@@ -7,14 +7,13 @@ import type { ClusterProcess, DirectoryRef } from "./process-state.js";
 // directory it belongs to, in two places:
 //
 // - The top-level `directory` reveals that the file was copied. In a copy, it keeps naming the original until a master (control-plane
-//   process) is started there.
-// - Each process entry names the directory in which that process was started. This is needed because an older Trimast version may start
-//   m1 in the copy and leave the top-level field unchanged. The entry of m1 then does not name the original, so m1 counts as the copy's.
+//   process) is started there. Until then, the copy is called unused.
+// - Each process entry has a `directory` too, and belongs to the original only if that names the original. This matters if an older
+//   Trimast version starts a master in the copy: it leaves the top-level field unchanged, but writes an entry without a directory.
+//
+// The field `copiedFrom` exists only in memory. It is set when the file of an unused copy is read.
 
-/**
- * Prepares the content of cluster.json for writing, by recording the path and inode of `dataDir` in it. `copiedFrom`, the original's path
- * if this is a copy, is not stored: `withoutOriginalProcesses` computes it whenever the file is read.
- */
+/** Prepares the content of cluster.json for writing, by recording the path and inode of `dataDir` in it. */
 export function withDirectory({ copiedFrom, ...file }: ClusterFile, dataDir: string): ClusterFile {
   const directory = { path: realpathSync(dataDir), inode: readInode(dataDir) };
   const addDirectory = <P extends ClusterProcess>(entry: P): P => ({ ...entry, directory });
@@ -22,6 +21,7 @@ export function withDirectory({ copiedFrom, ...file }: ClusterFile, dataDir: str
   const isUnusedCopy = copiedFrom !== undefined && masters.length === 0;
   return {
     ...file,
+    // An unused copy keeps the original's directory, which `file` already has.
     ...(!isUnusedCopy && { directory }),
     masters: masters.map(addDirectory),
     ...(nodes && { nodes: nodes.map(addDirectory) }),

@@ -9,10 +9,11 @@ import { deriveRoles } from "./spec.js";
 // settings that were stored when the cluster last started, and the defaults. The settings from one source form a layer. This
 // module converts between layers and the merged `ClusterSpec`, and tracks which source set each value.
 //
-// The two forms describe differently which components the masters (control-plane processes) run:
-// - A layer has `roles`, as in --roles. An example is ["store", "apiserver", "scheduler"].
-// - A merged spec has an `apiUrl` for each master that runs an API server, and lists the remaining roles, such as "scheduler" and
-//   "controllers", in `loops` (short for control loops).
+// The type `ClusterSpec` has two uses: for a parsed configuration file, and for the merged result. They describe differently which
+// components the masters (control-plane processes) run:
+// - A parsed file, like a layer, has `roles`. An example is ["store", "apiserver", "scheduler"].
+// - The merged result has an `apiUrl` for each master that runs an API server, and lists the control loops, such as "scheduler" and
+//   "controllers", in `loops`.
 
 /**
  * The settings from one source. A layer is flat, so that one source can override another key by key. It omits the fields of a
@@ -96,8 +97,8 @@ export interface Provenance {
 }
 
 /**
- * Builds the record that is stored together with `spec`. From the next start's point of view, this command's flags and defaults are an
- * earlier command's choices, so they are recorded as "chosen". So is a setting without an entry in `origins`.
+ * Builds the record that is stored together with `spec`. For example, `--nodes 5` has the origin "flag" now, and is recorded as "chosen"
+ * so that the next start keeps the five nodes without the flag. Defaults and settings without an origin are recorded in the same way.
  */
 export function buildProvenance(
   spec: ClusterSpec,

@@ -10,8 +10,10 @@ import type { SpecSources } from "./sources.js";
 import type { ClusterSpec } from "./spec.js";
 
 // When a cluster starts, its flags, configuration file and stored settings are merged into a spec. These functions return warnings
-// for the cases in which that spec may surprise the user. In `SpecSources`, `requested` is the spec as the file gives it, and `stored`
-// holds the spec of the last start.
+// for the cases in which that spec may surprise the user.
+//
+// The configuration file is either the user's own, or the built-in one that the package ships as a default. `requested` holds its
+// content. A start can also have no file at all, in which case `requested` only lists the masters. `stored` is from the last start.
 
 /**
  * Warns about settings that the file resets to their defaults or makes less secure than at the last start. Throws if such a weakening
@@ -25,8 +27,10 @@ export function checkChangesSinceLastStart(sources: SpecSources, spec: ClusterSp
   const weakened = checkWeakenedSettings({ previous: stored.spec, next: spec, file: userFile });
   if (!isFromFile) return [];
 
+  // Some settings have another name in the file than in the code, and warnings use the name in the file.
+  const removedNames = removedKeys.map(nameInFile);
   const reset = changedKeys(stored.spec, spec)
-    .filter(({ key, isDefault }) => isDefault || removedKeys.map(nameInFile).includes(key))
+    .filter(({ key, isDefault }) => isDefault || removedNames.includes(key))
     .map(({ key }) => key);
   return [
     ...(reset.length === 0 ? [] : [`reset to the default, because the file no longer sets it: ${reset.join(", ")}`]),
@@ -59,12 +63,13 @@ const noEffectWarning = (keys: readonly LayerKey[], why: string): readonly strin
 const hostOf = (url: string | undefined): string => (url === undefined ? "localhost" : parseHostAndPort(url).host);
 
 /**
- * Warns about addresses and TLS settings in the file that do not take effect. `portMode` says whether the cluster was created with
- * free ports that Trimast picked ("auto"), or with the configured ones ("fixed").
+ * Warns about addresses and TLS settings in the file that do not take effect. `portMode` says where the cluster's ports came from:
+ * - "auto": Trimast picked free ports.
+ * - "fixed": they are the configured ones.
+ * - undefined: they differ from the file's, and the older version that created the cluster did not record why.
  */
 export function ignoredAddressWarnings({ requested }: SpecSources, spec: ClusterSpec, portMode: PortMode | undefined): readonly string[] {
   const warnings: string[] = [];
-  // The port mode is unknown only if the stored addresses differ from the file's, and nothing records how they were chosen.
   if (portMode === undefined)
     warnings.push(
       "the masters keep their stored addresses, which differ from those in the file   fix: add --ports auto, if that is intended",

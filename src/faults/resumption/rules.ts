@@ -9,6 +9,9 @@ import type { EndedWatch } from "./watch.js";
 // terminated them. Whenever the evidence is ambiguous, the verdict is "not judged", so that a correct client is never reported.
 //
 // The evidence is a `WatchGroup`, which holds all watches and recent reads (gets and lists) of one user on the same keys.
+//
+// A watch's end has two times. `atMs` is when the master noticed it. `earliestReopenMs` is when the client may first have reacted, which
+// is earlier if the master was paused.
 
 /**
  * The result of checking one watch. Only "skipped" and "deaf" are violations.
@@ -45,9 +48,11 @@ export const AMBIGUOUS_CLIENT = notJudged("it cannot be distinguished from anoth
  */
 export function evaluateResumption(group: WatchGroup, pair: ResumptionPair): PendingVerdict {
   const { ended, successor } = pair;
+  // The client may have requested no revision. `startRevision` is where the new watch really began, which is then the store's current one.
   const { requestedRevision, startRevision, opening } = successor;
   // On the old watch, the client had missed nothing up to `caughtUpRevision`. A bookmark can raise that above `lastEventRevision`.
   const { lastEventRevision, caughtUpRevision } = ended.progressAt(opening.atMs);
+  // The events in the gap are counted even if the verdict does not depend on them.
   const fixedVerdict = (verdict: Verdict): PendingVerdict => ({
     afterRevision: caughtUpRevision,
     throughRevision: startRevision,
@@ -55,7 +60,7 @@ export function evaluateResumption(group: WatchGroup, pair: ResumptionPair): Pen
   });
 
   if (pair.isAmbiguous) return fixedVerdict(AMBIGUOUS_CLIENT);
-  // With sendInitialEvents, the client gets all existing objects and a bookmark that marks their end, so it cannot miss anything.
+  // A watch can begin with all existing objects. With sendInitialEvents, a bookmark marks their end, so the client cannot miss anything.
   const usesSendInitialEvents = opening.initial === "marked";
   if (usesSendInitialEvents) return fixedVerdict(FINE);
 
@@ -69,10 +74,10 @@ export function evaluateResumption(group: WatchGroup, pair: ResumptionPair): Pen
     return { afterRevision: requestedRevision, throughRevision: lastEventRevision, decide: reportIfAny("all", "repeated", FINE) };
   }
 
-  const excuse = findExcuseForGap(group, pair, reads);
-  if (excuse !== undefined) return fixedVerdict(excuse);
+  const verdictFromReads = judgeGapByReads(group, pair, reads);
+  if (verdictFromReads !== undefined) return fixedVerdict(verdictFromReads);
 
-  // The client has missed the events in the gap. If the new watch first sends all existing objects, it can only miss deletions.
+  // The client has missed the events in the gap. If the new watch begins with all objects but no bookmark, it can only miss deletions.
   const missable = opening.initial === undefined ? "all" : "deletions";
   // A client that requests no revision starts wherever the store happens to be, so an empty gap is mere luck.
   const verdictIfNone: Verdict = requestedRevision === undefined ? { kind: "would skip" } : FINE;
@@ -84,7 +89,7 @@ export function evaluateResumption(group: WatchGroup, pair: ResumptionPair): Pen
 }
 
 /** A client must cover a gap between two watches with a read. Returns a verdict if it did, or if that cannot be determined. */
-function findExcuseForGap(group: WatchGroup, { ended, successor }: ResumptionPair, reads: readonly Read[]): Verdict | undefined {
+function judgeGapByReads(group: WatchGroup, { ended, successor }: ResumptionPair, reads: readonly Read[]): Verdict | undefined {
   // The list of recent reads has a size limit, so the read that covered the gap may have been dropped from it.
   const mayHaveLostReads = group.reads.droppedUntilMs >= ended.end.earliestReopenMs;
   // If the user also polls these keys, a read may be unrelated to the watch.
@@ -127,6 +132,7 @@ interface RunEnd {
 export function evaluateUnresumed(group: WatchGroup, ended: EndedWatch, runEnd: RunEnd): PendingVerdict {
   const { atMs, earliestReopenMs } = ended.end;
   const { caughtUpRevision } = ended.progressAt(atMs);
+  // Without a second watch there is no gap to count, so the range is empty.
   const fixedVerdict = (verdict: Verdict): PendingVerdict => ({
     afterRevision: caughtUpRevision,
     throughRevision: caughtUpRevision,

@@ -4,6 +4,9 @@ import { injectBeforeStep, type Plan, type PlannedFault, STARTUP_STEP, type Step
 
 // Generates the fault plans with which `trimast try` breaks, silences or delays the watches of the controller under test. The watches
 // are taken from the baseline, which records several runs of the user's test steps without faults.
+//
+// A plan has a text for the report, in which "its" refers to the controller, and actions that are carried out before or after a step.
+// A watch belongs to one of two sides: the Kubernetes API ("api") or etcd ("store").
 
 /** This delay gives the controller time to act on events of other resources first. */
 const WATCH_DELAY_MS = 1_500;
@@ -14,9 +17,9 @@ const ENDING_DESCRIPTIONS = {
   "watch-end": "ends",
   // The stream is aborted with an error, and the client can resume the watch.
   "watch-reset": "is reset",
-  // The watch, and any attempt to resume it, gets a 410 error event, or a compaction error from etcd.
+  // The client must list again. It learns that inside the stream, from a 410 error event or from etcd's compaction error.
   "watch-expire": "expires",
-  // The server closes the stream, and answers an attempt to resume the watch with the HTTP status 410.
+  // The client must list again too. It learns that only when it tries to resume, from a response with the HTTP status 410.
   "watch-gone": "ends, and cannot be resumed",
 } as const satisfies Partial<Record<FaultKind, string>>;
 type Ending = keyof typeof ENDING_DESCRIPTIONS;
@@ -43,14 +46,16 @@ function createPlansForWatch(watch: WatchTarget, baseline: Baseline): readonly P
     ...createDisconnectPlans(watch, STARTUP_STEP),
     ...stepsWithOtherWatches.map((step) => createDelayPlan(watch, step)),
   ];
+  // The plans above ignore that some faults exist on only one side, so those that do not apply are dropped here.
   return plans.filter((plan) => faultsOf(plan).every(({ kind }) => isSupportedOn(kind, watch.side)));
 }
 
 const faultsOf = ({ actions }: Plan): readonly PlannedFault[] => actions.flatMap((action) => ("fault" in action ? [action.fault] : []));
 
 function createPlansForStep(watch: WatchTarget, step: number): readonly Plan[] {
-  // Only a watch of the Kubernetes API (the side "api") can be reset, so an etcd watch is closed instead.
-  const endings: readonly Ending[] = ["watch-expire", "watch-gone", watch.side === "api" ? "watch-reset" : "watch-end"];
+  // One resumable ending is enough after a silence. It is a reset if the side supports that.
+  const resumableEnding = watch.side === "api" ? "watch-reset" : "watch-end";
+  const endings: readonly Ending[] = ["watch-expire", "watch-gone", resumableEnding];
   return [...createDisconnectPlans(watch, step), ...endings.map((ending) => createSilencePlan(watch, [step, step], ending))];
 }
 
@@ -89,6 +94,7 @@ function createSilencePlan(watch: WatchTarget, [from, to]: readonly [number, num
     text: `its watch of ${watch.resource} is silent during ${steps}, then ${ENDING_DESCRIPTIONS[ending]}`,
     actions: [
       { before: from, do: "hold", watch },
+      // This ends the silence with the fault, and discards the events that were held back.
       { after: to, do: "release", fault: createWatchFault(ending, watch) },
     ],
   };
@@ -116,7 +122,7 @@ export function findCreateDeletePairs(run: readonly StepRecord[], watch: WatchTa
   return [...pairs.values()];
 }
 
-/** Returns the steps during which this watch was open from the start and delivered events. */
+/** Returns the steps that began with this watch already open, and in which it delivered events. */
 export function findStepsWithEvents(watch: WatchTarget, baseline: Baseline): readonly number[] {
   return firstRunOf(baseline).flatMap((record, step) => {
     const wasOpen = watchesOpenBefore(step, baseline).some((open) => isSameWatch(open, watch));
@@ -124,6 +130,7 @@ export function findStepsWithEvents(watch: WatchTarget, baseline: Baseline): rea
   });
 }
 
+/** Returns the watches that every baseline run had open at the end of the previous step. */
 const watchesOpenBefore = (step: number, baseline: Baseline): readonly WatchTarget[] => baseline.expectedAfterStep[step - 1]?.watches ?? [];
 
 const findDeliveredObjects = ({ events }: StepRecord, watch: WatchTarget): readonly ObjectVersion[] =>

@@ -50,7 +50,7 @@ function describeProblem({ cannotConnect, isSilent, isSlow }: LinkState): string
  */
 export function estimateClockDrift({ roundTripMs, wallMs }: Ping, ownWallMs: number, previousMs: number | undefined): number | undefined {
   if (wallMs === undefined) return undefined;
-  // The peer read its clock at some point during the round trip. Assuming the midpoint is wrong by at most half of the trip.
+  // The peer read its clock at some point during the round trip. The midpoint is assumed, so the error is at most half of the trip.
   const halfTripMs = roundTripMs / 2;
   const aheadMs = Math.round(wallMs + halfTripMs - ownWallMs);
   const excessMs = Math.abs(aheadMs) - CLUSTER_LIMITS.CLOCK_DRIFT_MS_MAX;
@@ -84,6 +84,7 @@ export class PeerProber {
 
     const hasEnoughPings = link.roundTripsMs.length === SLOW_PING_COUNT;
     const fastestTripMs = Math.round(Math.min(...link.roundTripsMs));
+    // `trimast status` also calls this between rounds, and should see a link's recovery without waiting for the next round.
     const hasNewFrames = heardFrames !== link.previousHeardFrames;
     return {
       isSilent: link.silentRounds >= BROKEN_ROUNDS && !hasNewFrames,

@@ -25,6 +25,11 @@ import { deleteToken } from "../tokens/index.js";
 import { enrollWorker, type JoinContext, type JoinStepEvent, joinAsMaster, joinAsWorker } from "./enter.js";
 import { connectToJoinEndpoint, type JoinEndpoint } from "./inviter.js";
 
+// machine.json records how far a join has come. The command can find a machine in these states:
+// - New: it has no machine.json.
+// - Interrupted: its phase is "joining". It counts as new, unless it is a master that has already received the cluster's settings.
+// - Joined: its phase is "ready". It joins again only if it is given another token, or was removed from the cluster.
+
 export interface JoinOptions extends MachineSetupOptions {
   /** The URL of a master's API. */
   readonly server: string;
@@ -47,11 +52,13 @@ export async function joinMachine(options: JoinOptions, report: Report<JoinEvent
   const { dataDir, systemdUnit } = options;
   const machine = await ensureJoined(options, report);
   if (machine.role === "worker") {
+    // So far a worker has only its token, which it now exchanges for the node's client certificate.
     const credentials = await enrollWorker(dataDir, machine);
     await launchService({ dataDir, machine, systemdUnit, credentials }, report);
     return;
   }
 
+  // A master's token gives access to the cluster's keys, so it is deleted after its use.
   await deleteUsedToken(options, report);
   const isServiceUp = await launchService({ dataDir, machine, systemdUnit }, report);
   if (isServiceUp) report({ kind: "votersSettled", view: await waitForVoters(dataDir) });
@@ -82,7 +89,7 @@ const isRemoved = async (dataDir: string, { role, name }: MachineFile): Promise<
 function readJoinedMachineFile(options: JoinOptions): MachineFile | undefined {
   const machine = readMachineFile(options.dataDir);
   if (machine === undefined) return undefined;
-  // A master receives the cluster's settings when it is admitted, and keeps them if it later joins again.
+  // Only masters store `settings`. They receive them when they are admitted, and keep them if they later join again.
   const isAwaitingAdmission = machine.phase.kind === "joining" && machine.settings === undefined;
   if (isAwaitingAdmission) return undefined;
 
@@ -99,12 +106,14 @@ async function prepareJoin(options: JoinOptions, existing: MachineFile | undefin
   const endpoint = await connectToJoinEndpoint(server, token);
   if (existing !== undefined) throwIfOtherCluster(dataDir, existing, endpoint);
 
+  // A machine that joins again keeps its name, and whether it runs a Kubernetes node.
   const existingSetup = existing && { name: existing.name, hasNode: existing.node !== undefined };
   const stillHasPreviousAddress = listLocalAddresses().some(({ address }) => address === existing?.address);
   const defaultAddress = stillHasPreviousAddress ? existing?.address : endpoint.localAddress;
   const setup = chooseMachineSetup({ ...options, ...existingSetup }, defaultAddress);
   await runPreflightChecks(dataDir, setup, options.systemdUnit);
 
+  // The file is read again, because `existing` is undefined after an interrupted first join, whose secret must be reused.
   const previousToken = readMachineFile(dataDir)?.token;
   const machine = {
     formatVersion: MACHINE_FORMAT,

@@ -30,7 +30,7 @@ export interface RestartOptions {
 
 interface ClusterRestart extends Omit<RestartOptions, "names"> {
   readonly hasExplicitNames: boolean;
-  /** The cluster's state before the first restart. */
+  /** The cluster's state before the first restart. Its `file` is cluster.json, with the settings and this machine's processes. */
   readonly view: ClusterView;
   /** The processes that this command starts. It fails if one of them exits. */
   readonly started: StartedProcesses;

@@ -5,11 +5,10 @@ import { retryUntilReachable } from "../api-wait.js";
 import type { NodeNetworkingOptions } from "./options.js";
 
 // Trimast's node has a built-in Ingress controller and serves Services of type LoadBalancer. This module starts both,
-// if they are enabled as add-ons.
+// if they are enabled as add-ons. `addons` tells which ones are enabled, and publishes what they report on the Node object.
 
-/** `ownServices` are the built-in Services whose requests every node answers itself, instead of forwarding them to pods. */
 export interface IngressAndBalancerContext extends Pick<IngressOptions, "ownServices" | "nodeTopology"> {
-  /** The machine's address as pods can reach it. */
+  /** The address at which pods reach the machine. It is the machine's own address, or `podGatewayIp` if that is a loopback address. */
   readonly address: string;
   /** Returns the machine's IPv6 address, or undefined if it has none or the packet filter does not handle it. */
   ipv6Address(): string | undefined;
@@ -26,9 +25,9 @@ const ACCESS_REVIEW_TIMEOUT_MS = 5 * 60_000;
 
 /** Opens the machine's ports for Ingresses and load balancers, and reports them on the Node object. */
 export async function openIngressAndBalancers(options: NodeNetworkingOptions, context: IngressAndBalancerContext): Promise<void> {
-  const { addons, nodeName, runtime } = options;
-  const { address, ipv6Address, hasFilter, closeWithNode } = context;
-  const addresses = (): readonly string[] => [options.address, ipv6Address()].filter((ip) => ip !== undefined);
+  const { addons, nodeName, runtime, address: machineAddress } = options;
+  const { address: addressForPods, ipv6Address, hasFilter, closeWithNode } = context;
+  const addresses = (): readonly string[] => [machineAddress, ipv6Address()].filter((ip) => ip !== undefined);
   addons.report({ addresses: addresses(), hasFilter });
   // Start the Ingress controller first. Otherwise new load balancers could take the ports that it had before a restart.
   if (addons.has("ingress")) await openIngress(options, context);
@@ -39,7 +38,7 @@ export async function openIngressAndBalancers(options: NodeNetworkingOptions, co
       ...options,
       events,
       network: runtime.network,
-      address,
+      address: addressForPods,
       report: (balancers) => addons.report({ balancers, addresses: addresses() }),
     });
     await closeWithNode(loadBalancers).start();

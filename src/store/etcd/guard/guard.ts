@@ -22,9 +22,13 @@ interface OpenedMember {
 /**
  * Prevents a store member from accidentally bootstrapping a second cluster or splitting an existing one. It checks the
  * data directory and the peers before the member opens its data. Two checks continue while the member runs:
- * - `PeerMonitor` finds out whether disconnected voting members have removed this member or belong to another cluster.
- * - `ReplacementDetector` finds out whether --force-new-cluster or `trimast recover` has created a new cluster (a
- *   successor) that replaces this one.
+ * - `PeerMonitor` queries the voters with which this member has no Raft connection. They may be refusing that connection because they
+ *   have removed this member, or belong to another cluster.
+ * - `ReplacementDetector` finds out whether --force-new-cluster or `trimast recover` has created a successor: a new cluster that
+ *   replaces this one.
+ *
+ * Marker files in the data directory remember each successor. `replaced-<id>` keeps the member from starting, and `overruled-<id>`
+ * lets it run in spite of that successor.
  *
  * The methods appear in the order in which they are called at startup.
  */
@@ -69,7 +73,6 @@ export class StartGuard {
     if (this.#startKind === "force") await this.#recordForceNewCluster();
 
     const { peerClient } = this;
-    // A marker file named `overruled-<id>` tells this member to ignore the successor with that ID and keep running.
     const replacementDetector = new ReplacementDetector(deps, {
       member,
       peerClient,
@@ -105,7 +108,7 @@ export class StartGuard {
     // Avoid an unhandled rejection if this method throws before the promise is awaited.
     startCheck.catch(() => {});
     await waitForWorkOrLeader(member, startCheck);
-    // If a successor has been detected, wait until it is decided whether this member may keep running. This throws if not.
+    // If the detector has heard of a successor, it is now deciding which of the two clusters stops. This throws if it is this one.
     await replacementDetector.waitForDecisions();
 
     // Either promise rejects if a later check finds that the member must stop.
@@ -125,13 +128,14 @@ export class StartGuard {
 
     const { host, hostRecords, onRemoved, onRule } = this.#deps;
     const recordRemoval = async (isProven: boolean): Promise<void> => {
+      // The simulator counts how often each rule is used.
       onRule?.("removedByPeers");
       if (!isProven) return;
       await host.disk.replaceFile(REMOVED_FILE, utf8("removed from its cluster\n"));
       hostRecords.recordRemoval();
     };
-    opened.peerMonitor
-      .awaitRemoval()
+    const whetherProven = opened.peerMonitor.awaitRemoval();
+    whetherProven
       .then(recordRemoval)
       .catch((error: unknown) => host.log.error("cannot record the member's removal", { why: String(error) }))
       .finally(() => (opened.member.stopped ? undefined : onRemoved?.()));
@@ -145,7 +149,6 @@ export class StartGuard {
   async #recordForceNewCluster(): Promise<void> {
     const { host, hostRecords } = this.#deps;
     await removeDisposableFile(host.disk, REMOVED_FILE);
-    // A marker file named `replaced-<id>` prevents the member from starting, unless `overruled-<id>` exists too.
     for (const id of findMarkedIds(await host.disk.list("."), "replaced"))
       await writeMarker(host, `overruled-${id}`, [`${FORCE_FLAG} was used here`]);
     // Mark the other members on this machine as removed, so that they cannot restart as the old cluster.

@@ -13,8 +13,9 @@ import {
 // rejecting the peer, or ACCEPTED. Besides comparing IDs and versions, they guard against two dangers:
 //
 // - A member whose data directory was wiped or replaced by an old copy, and which may have forgotten its Raft votes. To detect this,
-//   each boot (process start) of a member has a counter and a random nonce, which it sends in `Hello.start` and its peers record.
+//   each boot (process start) of a member has a counter and a nonce, which it sends in `Hello.start` and its peers record.
 //   For example, if m2 has recorded boot 7 of m1, and m1 later announces boot 5, then m1 runs on an old copy and m2 rejects it.
+//   Half of the nonce is random for each boot. The other half, the tag, stays the same and identifies the data directory.
 // - A member that was left behind by --force-new-cluster. Each use of that flag begins a new incarnation of the cluster, which keeps
 //   the cluster ID. `Hello.lineage` lists the incarnations that the sender's cluster has gone through.
 
@@ -42,10 +43,7 @@ export interface BootRecords {
   /** False if the boot conflicts with the one that is recorded for that member. */
   isConsistent(id: MemberId, boot: Boot): boolean;
   record(id: MemberId, boot: Boot): void;
-  /**
-   * Returns the directory tag of that member's recorded boot. The tag is the part of the nonce that stays the same across boots, and so
-   * identifies the data directory.
-   */
+  /** Returns the tag of that member's recorded boot. */
   recordedDirectoryTag(id: MemberId): number | undefined;
 }
 
@@ -155,7 +153,7 @@ export const readRejectionReport = ({ start, seenTag }: Hello): RejectionReport 
 export interface HelloResponseCheck {
   /** The reason why either side rejects the connection, or an empty string if both accept it. */
   readonly why: string;
-  /** The peer's boot, if it conflicts with the recorded one. The peer is then running on a different data directory than before. */
+  /** The peer's boot, if it conflicts with the recorded one. The peer's data directory was then wiped, or is an old copy. */
   readonly rejectedBoot?: Boot | undefined;
 }
 

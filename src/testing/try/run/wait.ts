@@ -8,6 +8,10 @@ import type { RunState } from "./state.js";
 
 // The polling loop of a run of `trimast try`. That command tests a controller by running the user's test steps, first without faults
 // (the baseline) and then once for each plan of faults.
+//
+// A run has a `replica`, which is the controller's process, an `executor`, which injects the plan's faults, and a `testbed`, which holds
+// the cluster. A run that records the baseline has neither a `plan` nor a `baseline`. A finding is a failure of the controller, which
+// its text calls "it".
 
 /** Polls until `isDone`. Meanwhile it advances the faults and supervises the controller, and throws `RunEnded` on a failure. */
 export async function waitUntil(run: RunState, isDone: () => boolean | Promise<boolean>): Promise<void> {
@@ -29,6 +33,7 @@ export async function waitUntil(run: RunState, isDone: () => boolean | Promise<b
   }
 }
 
+/** A finding that the cluster's state differs from the baseline does not count if all the differing fields are ignored ones. */
 function isIgnored({ baseline }: RunState, { kind, differences }: Finding): boolean {
   return kind === "state" && differences.length > 0 && differences.every((difference) => baseline?.isIgnored(difference));
 }
@@ -99,5 +104,6 @@ function isRestartAllowed(run: RunState): boolean {
   const asPod = scenario.asPod === true;
   // Even without faults, a container may exit on purpose to be restarted, for example with a certificate that it has just made.
   if (run.baseline === undefined) return asPod && run.replica.hasEverStarted;
-  return asPod || scenario.restarts || runsToCompletion(run) || run.executor.allowsControllerExit;
+  const hasUserAllowedRestarts = scenario.restarts;
+  return asPod || hasUserAllowedRestarts || runsToCompletion(run) || run.executor.allowsControllerExit;
 }

@@ -24,12 +24,15 @@ import { BOOTSTRAP_SNAPSHOT, type DiskContents, EMPTY_LOG_POSITION, planStartup,
 
 // Opens a member's storage, repairs it if necessary, and creates its Raft instance. The storage has three parts:
 // - The WAL, which holds the Raft log.
-// - The state, which results from applying the log. It is saved to disk in checkpoints.
+// - The state machine's data, called the state, which results from applying the log. It is saved to disk in checkpoints.
 // - The hard state record, a small file outside the WAL. It holds the term, the vote and the WAL's last known end, so that a
 //   truncated WAL can be detected.
 //
+// The startup plan chooses how to get the state: "load" the checkpoint, "replay" the whole log, or wait for the leader's "snapshot".
+//
 // A member that may have lost acknowledged entries has a `floor`: the log position that its log must reach again. Until then,
-// its vote is restricted, so that it does not help to elect a leader that lacks those entries.
+// its vote is restricted, so that it does not help to elect a leader that lacks those entries. The loss is proven unless the missing
+// bytes may be a torn write, which was never acknowledged.
 //
 // `onRule` is a test hook, which is told the name of each rare code path that is taken.
 
@@ -43,7 +46,7 @@ interface StartedStorage {
   readonly hardState: HardState;
   /** Callbacks from the state to the member. They are placeholders until the member exists and assigns them. */
   readonly hooks: StateHooks;
-  /** The history of the uses of --force-new-cluster on this cluster. */
+  /** The uses of --force-new-cluster on this cluster. Members compare this history to detect a peer that such a use has left behind. */
   readonly lineage: Lineage;
 }
 
@@ -217,8 +220,9 @@ class Startup {
       // A repair moves the damaged state aside (quarantines it), so each repair that failed has left another copy on disk. The extra
       // copies can be deleted if the log goes back to the bootstrap and has lost nothing, because it then contains all of their writes.
       const isLogComplete = plan.floor === undefined;
-      if (isStateDamaged && isLogComplete)
-        await removeFailedRepairs(host.disk, ".", { readableUpTo: BOOTSTRAP_SNAPSHOT.index, logStartsAfter: plan.base.index });
+      // `removeFailedRepairs` asserts that there is no gap between the bootstrap and the log's first entry.
+      const proof = { readableUpTo: BOOTSTRAP_SNAPSHOT.index, logStartsAfter: plan.base.index };
+      if (isStateDamaged && isLogComplete) await removeFailedRepairs(host.disk, ".", proof);
       await store.quarantineIfDamaged();
       // The empty state is usable, because Raft will apply the whole log to it.
       store.setCondition("sound");
@@ -248,13 +252,16 @@ class Startup {
     return state;
   }
 
-  /** Counts this boot and gives it a random nonce. Peers remember both, so that they can detect an outdated copy of the data directory. */
+  /**
+   * Counts this boot and gives it a nonce, whose lower half is random and whose upper half (the tag) identifies the data directory. Each
+   * peer remembers the last count and nonce that it saw. If the member's recent nonces have another one for that count, the member runs
+   * on an outdated copy of its directory, and the peer rejects it.
+   */
   #recordBoot(wal: Wal, { term, vote }: HardState, extraFields: Partial<HardStateRecord>): Promise<void> {
     const { record } = this.#hardStateFile;
     const nonces = [nextNonce(record.nonces[0], this.#deps.host.random.uint32()), ...record.nonces].slice(0, NONCES_MAX);
-    // A peer rejects a boot if the member's recent nonces conflict with the one that the peer has recorded. After such a rejection, the
-    // count and nonce are reused. Otherwise each restart would add a nonce, the conflicting one would drop out of the list after
-    // NONCES_MAX restarts, and the peer would accept the outdated directory.
+    // After a rejection, the count and nonce are reused. Otherwise NONCES_MAX restarts would push the telltale nonce out of the list,
+    // and the peer would accept the outdated directory.
     const bootFields: Partial<HardStateRecord> = record.wasBootRejected
       ? { wasBootRejected: false }
       : { bootCount: record.bootCount + 1, nonces };
@@ -315,7 +322,7 @@ function createFirstRecord({ config }: MemberDeps, { onDisk: { log } }: MemberSc
     vote: NO_MEMBER,
     bootCount: 0,
     nonces: [],
-    // This tells peers that all boot nonces of this directory have the same upper 16 bits (a tag), by which they can recognize it.
+    // All nonces of a new record share one tag. Those that older versions wrote do not.
     hasOneTag: true,
     walPosition: log.kind === "absent" ? { segment: 0, batch: 0 } : log.position,
     logEndAtShutdown: undefined,
