@@ -59,7 +59,8 @@ export class LeaderElectionCheck {
   #hadLostLease(name: string, write: EventOf<"write">): boolean {
     const lease = this.#leases.get(name);
     if (lease === undefined || lease.holder === NO_HOLDER) return false;
-    if (lease.holder === this.#ownIdentityByLease.get(name) || lease.user === write.user) return false;
+    const isHeldByThisClient = lease.holder === this.#ownIdentityByLease.get(name) || lease.user === write.user;
+    if (isHeldByThisClient) return false;
     if (write.outcome === "stored") return true;
 
     // A write that stored nothing counts only if it was sent after the takeover, however late its response is.

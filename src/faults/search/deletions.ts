@@ -13,7 +13,8 @@ const SAFE_TO_RECREATE_RESOURCES = ["configmaps", "secrets"];
 function countDeletions(events: readonly ClientEvent[], bookkeepingIds: ReadonlySet<string>): ReadonlyMap<string, number> {
   const counts = new Map<string, number>();
   for (const write of selectReconcileWrites(events, bookkeepingIds)) {
-    const isDeletion = write.side === "api" ? write.verb.startsWith("delete") : write.changed.some(({ isGone }) => isGone);
+    const isKubernetesWrite = write.side === "api";
+    const isDeletion = isKubernetesWrite ? write.verb.startsWith("delete") : write.changed.some(({ isGone }) => isGone);
     if (!isDeletion) continue;
     const ids = new Set(write.changed.map(({ name }) => toSnapshotId(write, name)));
     for (const id of ids) counts.set(id, (counts.get(id) ?? 0) + 1);

@@ -25,7 +25,7 @@ export function getClientCertificate(socket: Socket): ClientCertificateInfo | un
   return CERTIFICATES.get(socket);
 }
 
-/** Holds a listener's client CAs. A certificate is verified once per connection, so removing a CA closes the connections that relied on it. */
+/** Holds a listener's client CAs. Certificates are not verified per request, so removing a CA closes the connections that relied on it. */
 export class ClientCaVerifier {
   readonly #sockets = new Set<TLSSocket>();
   readonly #verified = new Map<string, ClientCertificateInfo>();

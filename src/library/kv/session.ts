@@ -60,7 +60,7 @@ export class Session {
     return this.#retryLoop(call, (signal) => this.#attempt(send, signal, call.attemptTimeoutMs ?? ATTEMPT_MS_MAX));
   }
 
-  /** Retries an idempotent write. It fails with `StoreUnavailable` only if no attempt can have been applied. */
+  /** Retries an idempotent write. On timeout it throws `OutcomeUnknown` if an attempt may have been applied, or else `StoreUnavailable`. */
   async retryIdempotentWrite<T>(call: Call, send: Send<T>): Promise<T> {
     let mayBeApplied = false;
     try {

@@ -43,7 +43,7 @@ export async function stopAll(dataDir: string): Promise<number> {
   if (!file) return 0;
   const masters = listLiveMasters(file);
   const supervisor = findLiveSupervisor(file);
-  const processesStopped = stopProcesses(dataDir);
+  const nonMastersStopped = stopProcesses(dataDir);
   if (supervisor) {
     const accepted = await controlPost(supervisor.socket, "/stop", {}).catch(() => undefined);
     const hasExited = accepted && (await pollUntil(EXIT_TIMEOUT_MS, () => (processState(supervisor) === "gone" ? true : undefined)));
@@ -52,7 +52,7 @@ export async function stopAll(dataDir: string): Promise<number> {
   const remaining = masters.filter((m) => processState(m) !== "gone");
   // All masters stop, so the leader does not transfer its leadership first.
   await wrapMasterError(dataDir, stopMasterProcesses(dataDir, remaining, { transfer: false }));
-  await processesStopped;
+  await nonMastersStopped;
   // Clear the process list in cluster.json. This is skipped if the disk is full.
   updateClusterFileUnlessDiskFull(dataDir, (f) => f && { ...withoutSupervisor(f), masters: [] });
   return masters.length;

@@ -48,7 +48,10 @@ export function createApiProxy(masters: Masters): (request: ApiRequest) => Promi
 
 type SelectApi<T> = (instance: MasterInstance) => T;
 
-/** Gives the store a single address. A call whose master dies fails as if its connection were lost. */
+/**
+ * Gives the store a single address. A call whose master dies fails as if its connection were lost. `world` provides the cluster's
+ * clock, which is real or simulated.
+ */
 export function createStoreProxy(masters: Masters, world: World): EtcdApi {
   const serving = (): MasterInstance => {
     if (masters.serving === undefined) throw new EtcdError("stopped");

@@ -40,7 +40,7 @@ export class FaultTimers {
   register(activeFault: ActiveFault): void {
     const { testbed, causesBackoff } = this.#options;
     this.#faults.push(activeFault);
-    // The controller cannot recover while the fault lasts, so its time to recover counts from the end.
+    // The controller cannot recover while the fault lasts. Recording the fault's end as a disruption restarts the recovery timeout.
     if (causesBackoff) activeFault.whenEnded(() => testbed.recordDisruption(`${activeFault.fault.kind} is over`));
   }
 

@@ -27,6 +27,7 @@ export function remoteVolumeFolder(client: RestClient, nodeName: string): Volume
   return {
     create: async (name, { claim, bytes, isBlockDevice }) => {
       const responseText = await call(name, "make", { claim, bytes: String(bytes), disk: String(isBlockDevice) });
+      // The node returns either the new volume's path, or the reason why it is impossible to provide the volume there.
       const { path, impossible } = JSON.parse(responseText) as { readonly path?: unknown; readonly impossible?: unknown };
       if (typeof impossible === "string") return { impossible };
       if (typeof path !== "string" || !isVolumePath(path, name)) throw new Error(`node ${nodeName} returned an invalid volume path`);

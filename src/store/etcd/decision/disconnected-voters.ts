@@ -5,13 +5,16 @@ import type { QueryPeers } from "./outcome.js";
 import { collectMemberLists, followUpQueries, hasMajorityWithout, type PeerMemberList, requestMissingReplies } from "./peers.js";
 
 // Decides whether a running store member must stop because its cluster has moved on without it. The member finds that out by querying
-// the voters to which it has no Raft connection. There are two reasons to stop:
-// - The other voters were restored from a backup, which gave them a new cluster ID, but this member was not.
-// - The other voters have removed this member, for example through --force-new-cluster.
+// the voters to which it has no Raft connection. There are two independent reasons to stop. In the examples, the voters are m1, m2 and
+// m3, and this member is m3.
 //
-// A removal is proven if so many voters report it that the rest are no majority. `PeerMonitor.awaitRemoval` handles that case. This file
-// handles an unproven removal: m1 was forced into a cluster of its own, and is the only one of three voters to tell m3 that it is removed.
-// If m3 is still starting and m1 has a leader, m3 stops, so that it cannot form a second cluster with m2.
+// 1. A missed restore. m1 and m2 were restored from a backup, which gave them a new cluster ID, but m3 was not.
+//
+// 2. An unproven removal. m1 reports that m3 has been removed, but m2 does not. That is no proof, because m1 may have been started with
+//    --force-new-cluster, which removes all others from m1's own member list. m2 and m3 could then still form a quorum, and two clusters
+//    would run. To prevent that, m3 stops if it is still starting and m1 has a leader.
+//
+// If m2 reports the removal too, the removal is proven. `PeerMonitor.awaitRemoval` then stops the member.
 
 /** The information that a running member has about the voters that are not connected to it. */
 export interface DisconnectedVotersInput {
@@ -23,15 +26,15 @@ export interface DisconnectedVotersInput {
   /** True if this member has no data beyond what it got at bootstrap or from a backup. */
   readonly hasNoUniqueData: boolean;
   /**
-   * Whether an unproven removal may stop this member. It may only during startup, and only if no peer has announced a
-   * --force-new-cluster in its handshake. After such an announcement, `ReplacementDetector` decides instead.
+   * Enables the check for an unproven removal. It is true while this member is starting, unless a peer has announced its use of
+   * --force-new-cluster in a handshake. The check exists for peers before version 0.5.0, which do not announce that.
    */
   readonly checksUnprovenRemoval: boolean;
   /** The replies so far. The caller has already requested the local member lists of the disconnected voters. */
   readonly replies: RepliesByTopic;
 }
 
-/** A voter is represented by the member list that it returned, which includes its name and URL. */
+/** A `PeerMemberList` is one voter's reply to a member list query. It includes that voter's name and URL, and so stands for the voter. */
 export type DisconnectedVotersDecision =
   /** The caller must send these queries, and call again with the replies. */
   | QueryPeers
@@ -55,11 +58,12 @@ export function decideOnDisconnectedVoters(input: DisconnectedVotersInput): Disc
   const { identity, voters, replies } = input;
   const reachableVoters = collectMemberLists(replies, "localMembers", voters);
   const otherClusterVoters = reachableVoters.filter(({ clusterId }) => clusterId !== identity.clusterId);
-  // Voters that have moved to another cluster matter only if this cluster has no majority without them.
+  // A missed restore is suspected only if so many voters have another cluster ID that this cluster has no majority without them.
   const votersBlockingQuorum = hasMajorityWithout(voters.length, otherClusterVoters.length) ? [] : otherClusterVoters;
+  // These voters report an unproven removal.
   const possiblyForcedVoters = findPossiblyForcedVoters(input, reachableVoters);
 
-  // Find out whether these voters have a leader, and whether the other cluster was restored from a backup.
+  // Both reasons to stop require that the other side has a leader. The status tells whether the other cluster comes from a backup.
   const pendingQueries = requestMissingReplies(
     replies,
     followUpQueries([...votersBlockingQuorum, ...possiblyForcedVoters], "linearizableMembers"),
@@ -90,18 +94,12 @@ function shouldYieldToOtherCluster({ replies, hasNoUniqueData }: DisconnectedVot
   return mayBeRestored || hasNoUniqueData;
 }
 
-/**
- * Finds the voters that may have been started with --force-new-cluster. Versions before 0.5.0 do not announce that, so the only sign is
- * that they report an unproven removal of this member.
- */
+/** Returns the voters that report an unproven removal of this member, which suggests that they were started with --force-new-cluster. */
 function findPossiblyForcedVoters(input: DisconnectedVotersInput, reachableVoters: readonly PeerMemberList[]): readonly PeerMemberList[] {
   if (!input.checksUnprovenRemoval || isRemovalProven(input)) return [];
   return reachableVoters.filter(({ memberId }) => input.removedBy.includes(memberId));
 }
 
-/**
- * With three voters, m1's report that m3 is removed is no proof: m1 may have used --force-new-cluster while m2 and m3 kept their quorum.
- * If m2 reports it too, the removal is proven, because m3 alone is no majority.
- */
+/** A removal is proven if the voters that have not reported it, including this member, are too few to form a quorum. */
 export const isRemovalProven = ({ voters, removedBy }: Pick<DisconnectedVotersInput, "voters" | "removedBy">): boolean =>
   removedBy.length > 0 && !hasMajorityWithout(voters.length, removedBy.length);

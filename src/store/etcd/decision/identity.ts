@@ -8,8 +8,12 @@ import { collectMemberLists, followUpQueries, hasStarted, knownPeers, type PeerM
 // that the caller has gathered so far: the flags, the contents of the data directory and the replies of peers. If they need more, they
 // return an `EvidenceRequest`, and the caller calls them again once it has fulfilled that request.
 //
-// The IDs can come from four sources: the flags, the Raft data (the WAL and the file with the term and vote), the identity file
-// (identity.json in the data directory), or the member lists of peers.
+// Where the IDs come from depends on how the member entered its cluster:
+// - An initial member, one that the cluster was bootstrapped with, derives them from its flags, as in etcd.
+// - A member that was added later asks its peers once, and stores the IDs in the identity file (identity.json in the data directory).
+// - A member that was restored from a backup finds them in the identity file, which the restore has written.
+//
+// Once a member has run, its IDs are also in its Raft data: the WAL, and the file with the term and vote.
 
 interface ResolvedIdentity {
   readonly kind: "identified";
@@ -20,11 +24,7 @@ interface ResolvedIdentity {
 
 type IdentityResult = ResolvedIdentity | EvidenceRequest | RejectDecision;
 
-/**
- * Returns the IDs with which the member starts. An initial member is one that the cluster was bootstrapped with. Its IDs are derived
- * from the flags, as in etcd. A member that was added later requests its IDs from the cluster once, and stores them in the identity
- * file.
- */
+/** Returns the IDs with which the member starts, a request for more evidence, or the reason why the member must not start. */
 export function resolveIdentity(evidence: Evidence): IdentityResult {
   const { flags, directory } = evidence;
   const { idsInRaftData, identityFile } = directory;
@@ -32,6 +32,7 @@ export function resolveIdentity(evidence: Evidence): IdentityResult {
   // The IDs in the Raft data override the flags for a member of an existing cluster, or if the caller asks for that (`identityFromData`).
   const prefersStoredIds = flags.initialState === "existing" || flags.identityFromData;
   if (prefersStoredIds && idsInRaftData !== undefined) {
+    // If the flags yield exactly the stored IDs, the member counts as an initial member.
     const matchesFlags = idsInRaftData.id === flags.id && idsInRaftData.clusterId === flags.clusterId;
     return resolved(matchesFlags ? asInitialMember(flags) : fromStoredIds(idsInRaftData, evidence));
   }
@@ -45,8 +46,8 @@ export function resolveIdentity(evidence: Evidence): IdentityResult {
   // Without an identity file, the member either joins an existing cluster for the first time, or is an initial member.
   if (identityFile === "absent") return flags.initialState === "existing" ? resolveFromPeers(evidence) : resolved(asInitialMember(flags));
 
-  // A restore from a backup stores the member ID and the cluster ID that it has derived from --initial-cluster. If the flags yield other
-  // IDs now, the member is being started with a different member list than it was restored with.
+  // The identity file is intact. If a restore wrote it, `restoreFlagsClusterId` is the cluster ID that --initial-cluster yielded at that
+  // time. If the flags yield other IDs now, the member is being started with a different member list than it was restored with.
   const mustMatchFlags = !prefersStoredIds && identityFile.restoreFlagsClusterId !== undefined;
   if (mustMatchFlags && (identityFile.restoreFlagsClusterId !== flags.clusterId || identityFile.id !== flags.id))
     return rejectStart({ rule: "flagsChangedSinceRestore", storedIds: identityFile });
@@ -66,6 +67,7 @@ function fromStoredIds({ id, clusterId }: MemberAndClusterId, { flags, directory
     // In the member list from the flags, replace this member's derived ID with the stored one.
     members: flags.members.map((m) => (m.id === flags.id ? { ...m, id } : m)),
     isInitialMember: false,
+    // Only a restore writes `restoreFlagsClusterId`.
     isRestored: typeof identityFile === "object" && identityFile.restoreFlagsClusterId !== undefined,
   };
 }
@@ -77,16 +79,17 @@ function fromStoredIds({ id, clusterId }: MemberAndClusterId, { flags, directory
 function resolveFromPeers(evidence: Evidence): IdentityResult {
   const { flags, replies, mayWaitForPeers } = evidence;
   const peers = knownPeers(evidence);
-  // If the flags list no peers, the member starts with the IDs derived from its flags, and waits until the others dial it.
+  // With no peers to ask, the member takes its IDs from the flags, as an initial member does. But it must not bootstrap a cluster, so it
+  // is not marked as initial. It waits until the others dial it.
   if (peers.length === 0) return resolved({ ...asInitialMember(flags), isInitialMember: false });
 
-  // Reject peers that run upstream etcd, whose peer protocol differs. The check first requests each peer's local member list, which may
-  // be stale but needs no quorum. Those lists are used below.
+  // The first round of queries asks each peer whether it runs upstream etcd, whose peer protocol is incompatible. To save a round trip,
+  // the same round fetches each peer's local member list, which may be stale but needs no quorum.
   const rejectionOrRequest = checkNoEtcdPeers(evidence);
   if (rejectionOrRequest !== undefined) return rejectionOrRequest;
 
-  // A linearizable read may be impossible: after m2 is added to a cluster of only m1, there is no quorum until m2 runs. So it is tried
-  // only if the local lists do not agree on an unstarted entry.
+  // If the local lists do not agree on an unstarted entry, a second round reads the lists linearizably. That is only a fallback, because
+  // it needs a quorum: a single-member cluster that has added this member has none until this member runs.
   const localLists = collectMemberLists(replies, "localMembers", peers);
   if (!haveSameUnstartedEntry(localLists, flags)) {
     const pendingQueries = requestMissingReplies(replies, followUpQueries(localLists, "linearizableMembers"));

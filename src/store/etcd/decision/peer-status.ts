@@ -1,12 +1,10 @@
 import { hexId, type MemberId, memberId, utf8, utf8Text } from "../../../lib/base/index.js";
 import { type Ballot, decideElection, type Electorate } from "../../raft/index.js";
 
-// Defines the JSON status report that store members request from each other when they decide whether to start or to keep running.
-//
-// For example, a member must stop if its cluster has been replaced by a successor, which is a new cluster that
-// --force-new-cluster or `trimast recover` created from the old cluster's data.
-//
-// The reports also say whether members have lost data. From that, `canElect` predicts whether they could still elect a leader.
+// Defines the JSON status report that store members request from each other. A member uses the reports to answer two questions:
+// - Has its cluster been replaced? `trimast recover` and --force-new-cluster create a successor: a new cluster with the old cluster's
+//   data. The old cluster's members then normally stop.
+// - Could the members still elect a leader, although some of them have lost data?
 
 export const PEER_STATUS_BYTES_MAX = 64 * 1024;
 
@@ -25,8 +23,11 @@ export interface PeerStatus {
   readonly quorumAgeMs: number;
   readonly loss: DataLoss;
   /**
-   * The IDs of the successor clusters that the member knows of but ignores, so that it keeps running. A member ignores a successor
-   * if an operator has told it to, or if its own cluster has had a quorum since before the successor was created.
+   * The IDs of the successors that the member has overruled, which means that it keeps running in spite of them. A member does so if
+   * an operator has told it to, or if its own cluster has had a quorum since before the successor was created.
+   *
+   * A successor from `trimast recover` is listed by its new cluster ID. --force-new-cluster keeps the cluster ID, so each use of that
+   * flag has a separate ID, which is listed instead.
    */
   readonly overruled: readonly string[];
   /**
@@ -75,17 +76,16 @@ export const encodeNextVoters = ({ next }: Electorate): PeerStatus["nextVoters"]
 export const decodeNextVoters = (next: PeerStatus["nextVoters"]): Electorate["next"] =>
   next === "unknown" ? next : next?.map((id) => memberId(BigInt(`0x${id}`)));
 
-/**
- * Trimast extends Raft's election for members that have lost data. Only a member with a complete log casts an ordinary vote (`true`).
- * A member votes "doubt" if it may have lost entries, and "loss" if it certainly has. The candidate with the most up-to-date log wins in
- * either of two cases:
- * - A majority has cast ordinary votes.
- * - Every voter has voted, and fewer than a majority have voted "loss". For example, a committed entry was stored on two of m1, m2 and
- *   m3. If only m1 has lost data, m2 or m3 still has the entry, and would not vote for a candidate that lacks it.
- */
+/** Trimast extends Raft so that a vote also states the voter's data loss. `true` is an ordinary Raft vote. */
 const VOTE_BY_DATA_LOSS = { none: true, possible: "doubt", proven: "loss" } as const satisfies Record<DataLoss, Ballot>;
 
-/** Whether the member with the most up-to-date log would win an election in which only the members in `losses` vote. */
+/**
+ * Predicts whether the member with the most up-to-date log would win an election in which only the members in `losses` vote.
+ * It wins in either of two cases:
+ * - The members that vote and have lost nothing are a majority.
+ * - Every voter votes, and fewer than a majority have a proven loss. For example, a committed entry is stored on at least two of
+ *   three members. If only one member has lost data, another still has the entry, and rejects any candidate that lacks it.
+ */
 export function canElect(electorate: Electorate, losses: ReadonlyMap<MemberId, DataLoss>): boolean {
   return decideElection(electorate, new Map([...losses].map(([id, loss]) => [id, VOTE_BY_DATA_LOSS[loss]]))) === "won";
 }

@@ -29,7 +29,7 @@ export function maskVarying(line: string): string {
 function summarizeStably({ kind, text }: Finding): string {
   const [line = ""] = text.split("\n");
   if (kind === "invariant") return text.split(" at revision ")[0] ?? "";
-  // Keep the number of a failed test step, because many steps have the same first line.
+  // The line starts with "step N". The caller adds the word "step" again. N is not masked, because it tells similar steps apart.
   if (kind === "step") return line.replace(/^step /, "");
   // The messages for a failed `--check` command and for a controller exit contain nothing that varies.
   return kind === "check" || kind === "died" ? line : maskVarying(line);

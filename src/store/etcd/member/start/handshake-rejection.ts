@@ -9,11 +9,26 @@ import type { MemberTimeouts } from "../timeouts.js";
 import type { HardStateFile, HardStateRecord } from "./hard-state-file.js";
 import { CannotRecover, createWipedDirectoryError } from "./refusals.js";
 
+// Decides whether a store member must stop after a peer has rejected its handshake.
+//
+// Each boot (process start) of a member has a counter and a random nonce. The member sends both in its handshakes, and its peers record
+// them. A peer rejects a boot that conflicts with its record. There are two possible causes:
+// - This member's data directory was wiped or replaced by an old copy. The member may have forgotten its Raft votes, and must stop.
+// - The peer belongs to a second cluster, which members without their disks have bootstrapped. IDs are derived from flags, so that
+//   cluster has the same cluster ID and member IDs. This member has the real data, and keeps running.
+//
+// A restart must not undo a rejection, so one of two flags is stored in the hard state file, next to the Raft term and vote:
+// - `isRetired` is set if this member's directory is clearly the wrong one. The member never starts from that directory again.
+// - `wasBootRejected` is set in all other cases, even if the member keeps running. The next boot then reuses this boot's counter and
+//   nonce. Otherwise each restart would raise the counter, until the peer no longer recognized an outdated directory.
+
 /** The parts of the local store member that the handler uses. */
 export interface RejectedMember extends ClockPort, Pick<StatePort, "state"> {
+  /** `onRule` tells tests which rule has decided. `fatal` reports the error with which the member stops. */
   readonly parts: Pick<MemberDeps, "config" | "onRule" | "fatal">;
   /** `floor()` returns a value only while the log may be missing entries that this member has acknowledged, for example after damage. */
   readonly raft: Pick<Raft, "status" | "floor">;
+  /** `views()` returns the state of the connection to each peer. */
   readonly peers: Pick<Peers, "views">;
   readonly times: MemberTimeouts;
   /** False while the member has no key-value state, because the state was lost or is being replaced by a snapshot. */
@@ -33,21 +48,10 @@ export interface RejectionHandlerDeps {
 const FIRST_REVISION = 1;
 const TRACKED_PEERS_MAX = 16;
 
-/**
- * Decides whether this member must stop after a peer has rejected its handshake.
- *
- * Every boot (process start) of a member has a counter and a random nonce, which peers record. A peer rejects a boot that conflicts
- * with its record. There are two possible causes:
- * - This member's data directory was wiped or replaced by an old copy. The member may have forgotten its Raft votes, and must stop.
- * - The peer comes from another bootstrap: members that had lost their disks have formed a second cluster with the same cluster and
- *   member IDs. This member then keeps running.
- *
- * The outcome is persisted in the hard state file, next to the Raft term and vote, so that a restart cannot get the member past it.
- */
 export class HandshakeRejectionHandler {
   readonly #member: RejectedMember;
   readonly #deps: RejectionHandlerDeps;
-  /** When each peer from another bootstrap last rejected this member. */
+  /** When each peer from a second cluster last rejected this member. */
   readonly #rejectedAtMs = new Map<MemberId, number>();
 
   constructor(member: RejectedMember, deps: RejectionHandlerDeps) {
@@ -55,7 +59,7 @@ export class HandshakeRejectionHandler {
     this.#deps = deps;
   }
 
-  /** The peers that currently reject this member and come from another bootstrap with the same cluster ID. */
+  /** The peers that currently reject this member because they belong to a second cluster with the same IDs. */
   get peersFromOtherBootstrap(): readonly MemberId[] {
     const handshakeTimeoutMs = this.#member.times.answerMs;
     const sinceMs = this.#member.nowMs() - handshakeTimeoutMs;
@@ -100,15 +104,13 @@ export class HandshakeRejectionHandler {
       hasNoClientWrites: this.hasNoClientWrites,
     });
     parts.onRule?.(decision.rule);
-    if (decision.kind === "keepRunning") return this.#recordOtherBootstrap(from);
+    if (decision.kind === "keepRunning") return this.#recordPeerOfSecondCluster(from);
 
     const wasWiped = decision.rule === "directoryWiped";
     const why = `member ${hexId(from)} has seen this member run with newer data`;
     const error = wasWiped ? createWipedDirectoryError(parts.config) : new CannotRecover("oldCopy", why, parts.config);
     halt();
 
-    // `isRetired` prevents any further boot from this directory. `wasBootRejected` allows another attempt, but with this boot's counter
-    // and nonce. Otherwise each restart would raise the counter, until the peer no longer recognized the directory as out of date.
     const persistedOutcome: Partial<HardStateRecord> = decision.isPermanent ? { isRetired: true, wasWiped } : { wasBootRejected: true };
     hardStateFile.update(persistedOutcome).then(() => parts.fatal(error), parts.fatal);
   }
@@ -122,7 +124,7 @@ export class HandshakeRejectionHandler {
       this.#persistWasBootRejected(false);
   }
 
-  #recordOtherBootstrap(from: MemberId): void {
+  #recordPeerOfSecondCluster(from: MemberId): void {
     if (this.#rejectedAtMs.has(from) || this.#rejectedAtMs.size < TRACKED_PEERS_MAX) this.#rejectedAtMs.set(from, this.#member.nowMs());
     if (!this.#deps.hardStateFile.record.wasBootRejected) this.#persistWasBootRejected(true);
   }
