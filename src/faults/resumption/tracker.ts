@@ -13,11 +13,14 @@ import { type EndedWatch, type FaultSpan, isEndedByFault, Watch, type WatchOpeni
 // it kills, pauses and partitions masters (control-plane processes). Each such disruption is a fault, and is identified
 // by its index in the run's list of faults.
 //
-// Every master logs the requests that it serves in a journal. This file processes the journals' entries, pairs each watch
-// that a fault ended with the watch that resumes it (its successor), and reports whether the client skipped or repeated
-// events. For the pairing, watches are grouped by their user and their scope (the watched keys).
+// Every master logs the requests that it serves in a journal. The tracker processes the journals' entries in three stages:
+// 1. It groups the watches by their user and their scope (the watched keys).
+// 2. Each group pairs an ended watch with the new watch that resumes it, its successor. No protocol links the two, so the pairing is
+//    inferred. A pair is ambiguous if the new watch may belong to another client of the same user.
+// 3. Each watch that a fault ended gets a verdict on whether the client skipped or repeated events. Suppose that the client was caught up
+//    to revision 10, and resumed after 15. The verdict is then pending until the caller has counted the events at revisions 11 to 15.
 //
-// It also measures each fault's delivery delay: the longest time from an event's commit until a watch sent it to the client.
+// The tracker also measures each fault's delivery delay: the longest time from an event's commit until a watch sent it to the client.
 
 /** The outcome for one watch that a fault ended. */
 export interface Resumption {
@@ -112,16 +115,16 @@ export class WatchResumptionTracker {
     }
   }
 
-  endWatchesOfDeadMaster({ source, atMs, noticedMs }: MasterDeath): readonly WatchOpening[] {
-    const openWatches = [...(this.#openByJournal.get(source)?.values() ?? [])];
-    this.#openByJournal.delete(source);
+  endWatchesOfDeadMaster({ source: journal, atMs, noticedMs }: MasterDeath): readonly WatchOpening[] {
+    const openWatches = [...(this.#openByJournal.get(journal)?.values() ?? [])];
+    this.#openByJournal.delete(journal);
     for (const open of openWatches) this.#close(open, { how: "killed", atMs, noticedMs });
     return openWatches.map(({ watch }) => watch.opening);
   }
 
   /**
-   * Removes and returns the resumptions that later journal entries cannot change. Call it only while no fault is active, and
-   * call `conclude` on the results in order.
+   * Removes and returns the resumptions that later journal entries cannot change. Call it only while no fault is active, because during
+   * a fault a master may report late that a watch has ended. Call `conclude` on the results in order.
    */
   takeFinalResumptions(nowMs: number): readonly PendingResumption[] {
     const resumptions = this.#groups.flatMap((group) => group.matchPending(nowMs).flatMap((pair) => this.#evaluatePair(group, pair) ?? []));
@@ -129,6 +132,7 @@ export class WatchResumptionTracker {
 
     for (const watch of this.#recentlyEnded.splice(0)) this.#delays.addToTotals(watch);
     for (const groups of this.#groupsByUser.values()) {
+      // A client may have replaced an ended watch with one of an overlapping scope. That must not count as a failure to resume.
       groups.markPossiblyReplaced();
       groups.dropIdle();
     }
@@ -180,21 +184,25 @@ export class WatchResumptionTracker {
     else if (isEndedByFault(ended)) this.#endedWithoutGroup.push(ended);
   }
 
-  /** Returns undefined if no fault was involved. */
+  /** Evaluates a pair, and carries the client's progress over to the successor. Returns undefined if no fault was involved. */
   #evaluatePair(group: WatchGroup, pair: ResumptionPair): PendingResumption | undefined {
     const { ended, successor } = pair;
     const { caughtUpRevision } = ended.progressAt(successor.opening.atMs);
     const verdict = evaluateResumption(group, pair);
 
-    // The successor may end too, and its own evaluation then needs to know what the client had already received.
+    // The successor may end too, and its evaluation then needs the revision up to which the client was already caught up. The client got
+    // there through the ended watch, or by reading all watched keys again around the time of the reconnection.
     const completeReads = findRelatedReads(group, pair).filter(({ isPartial }) => !isPartial);
     if (!pair.isAmbiguous) successor.priorCaughtUpRevision = Math.max(caughtUpRevision, ...completeReads.map(({ revision }) => revision));
 
     const mayBeCausedByFault = ended.end.faultIndex !== undefined || ended.end.how === "killed";
     if (!mayBeCausedByFault) return undefined;
-    return createPendingResumption(ended, verdict, (events) => {
+
+    // The time that the client took to reconnect counts as the delivery delay of the first event that it missed.
+    const recordReconnectionDelay = (events: MatchingEvents): void => {
       if (!pair.isAmbiguous) this.#delays.recordReconnection(successor, caughtUpRevision, events.all.first?.revision);
-    });
+    };
+    return createPendingResumption(ended, verdict, recordReconnectionDelay);
   }
 }
 

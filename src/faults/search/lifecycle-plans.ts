@@ -7,8 +7,8 @@ import { findCreateDeletePairs, findStepsWithEvents, listWatches } from "./watch
 import { findWriteTargets, type WriteTarget } from "./write-plans.js";
 
 // Generates the fault plans with which `trimast try` stops, restarts or pauses the controller under test. They are derived from the
-// baseline, a recording of the user's test steps without faults. A plan lists timed actions for the test runner: for example,
-// `{ before: 2, do: "stop" }` stops the controller before step 2.
+// baseline, which records runs of the user's test steps without faults. Each run is an array with one record per step. A plan lists timed
+// actions for the test runner: for example, `{ before: 2, do: "stop" }` stops the controller before step 2.
 
 export function lifecyclePlans(baseline: Baseline): readonly Plan[] {
   // These plans are for long-running controllers, not for a program that exits like a Job.

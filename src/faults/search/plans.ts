@@ -63,6 +63,7 @@ function staleListPlans(baseline: Baseline): readonly Plan[] {
   if (!events.some((event) => event.kind === "read" && event.acceptsStale)) return [];
 
   const endOfRun = run.length;
+  // Writes to bookkeeping objects, such as Events and leader election Leases, are not part of the controller's reconciliation.
   const deletions = selectReconcileWrites(events, baseline.bookkeepingIds).filter(({ side, verb }) => side === "api" && verb === "delete");
   return deletions.map(({ resource, name }, i) => {
     const indexWithinResource = deletions.slice(0, i).filter((earlier) => earlier.resource === resource).length;

@@ -1,12 +1,13 @@
 import type { ClientFault, RequestAttributes } from "./fault.js";
 import type { Side } from "./kinds.js";
 
-// Defines the events and reports in which the fault injector records client activity. An event consists of a request's
-// attributes (user, verb and resource) and the details of what occurred. Each master (control-plane process) keeps the events in a log
-// (its journal). Tests and the fault-testing command `trimast try` read the journal to check the client's behavior.
+// The fault injector runs in each master (control-plane process), where it intercepts clients' requests to the Kubernetes API and to the
+// etcd store. The `side` of a request, "api" or "store", says to which of the two it went. This file defines what the injector records:
 //
-// A fault "hits" a request when it affects that request. The `side` of a request or watch says which server it went to: the
-// Kubernetes API ("api") or the etcd store ("store").
+// - A `ClientEvent` is one thing that happened to a client, such as a read, a write, or an injected fault that hit its request. The events
+//   are kept in a log, the journal. Tests and the command `trimast try` read the journal to compare what a client was shown with what it
+//   did next.
+// - A `ClientsReport` holds the journal's events, together with the current faults and open watches.
 
 /** Keys are truncated to this length, because an etcd key can be a megabyte long, and a journal holds many of them. */
 export const KEY_BYTES_MAX = 256;
@@ -19,11 +20,15 @@ export interface ObjectVersion {
   readonly isGone?: true;
 }
 
-/**
- * The result of a write. "stored" and "unchanged" are successes, with and without a change to the data. "refused" is an error in
- * the request itself. "failed" is a 429 or 5xx, which may be transient.
- */
-export type Outcome = "stored" | "unchanged" | "refused" | "failed";
+/** The result of a write. */
+export type Outcome =
+  | "stored"
+  /** The write succeeded without changing any data. */
+  | "unchanged"
+  /** The server refused the write because of an error in the request itself. */
+  | "refused"
+  /** The server failed with a 429 or 5xx, which may be transient. */
+  | "failed";
 export const isWriteError = ({ outcome }: { readonly outcome: Outcome }): boolean => outcome === "refused" || outcome === "failed";
 
 /** How a watch ended. The server closed it "cleanly", "reset" it, or reported its revision as "expired"; or the client closed it. */
@@ -55,12 +60,9 @@ export interface WatchStart {
   readonly scope?: Scope;
   /** Identifies the client software by the request's headers. Different values mean different clients, even for the same user. */
   readonly client?: string;
-  /** The store's current (present) revision at the time when the watch was opened. */
+  /** The store's revision when the watch was opened. */
   readonly present?: number;
-  /**
-   * If set, the watch first sends the existing objects. The value is "marked" if a bookmark event marks the end of those objects,
-   * and "unmarked" if there is no such bookmark.
-   */
+  /** Set if the watch begins with initial events for the existing objects. The value says whether a bookmark marks their end. */
   readonly initial?: "marked" | "unmarked";
   /** The client allows a large watch response to be split into several messages (etcd's `fragment` option). */
   readonly acceptsFragments?: true;
@@ -112,8 +114,8 @@ type ReadDetails = {
   /** The read is part of a paginated list. On the store side, this is set only from the second page on. */
   readonly isPaged?: true;
   /**
-   * The injector lowered the limit of this page, so that the client has to request another page, which a fault will then make
-   * fail. The shortened page itself does not count as a hit.
+   * The injector shortened this page to make the client request another one, which a fault will then hit. The shortening itself does not
+   * count as a hit.
    */
   readonly isShortened?: true;
   /** The range of keys that was read, and the revision at which it was read. */
@@ -135,9 +137,8 @@ type WriteDetails = {
   /** The write is an etcd transaction that compares a key's version or mod revision, so a concurrent write would make it fail. */
   readonly comparesVersion?: true;
   /**
-   * The `write-rival` fault simulates another client (the rival) that modifies the same object. This field is true if the
-   * client knew of the rival's change when it sent its update, which is the case if the managedFields in the request body
-   * include that change. It is absent if the body has no managedFields.
+   * To test for lost updates, the `write-rival` fault modifies an object as a rival client would. This field says whether the client had
+   * seen that change, judging by the managedFields in its update. It is absent if the update has no managedFields.
    */
   readonly knowsRival?: boolean;
   /** For a successful write of a Kubernetes Lease, this is the Lease's holder after the write. */

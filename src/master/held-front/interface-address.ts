@@ -106,7 +106,7 @@ export class InterfaceAddress {
     this.#ip = ip;
   }
 
-  /** Adds the address, or renews its lifetime if it is already present. */
+  /** Adds the address, or renews its lifetime. Its preferred lifetime is 0, so that the kernel does not choose it as a source address. */
   assign(link: NetworkInterface, lifetimeSeconds: number): Promise<void> {
     return this.#sendCommand("assign", link, lifetimeSeconds);
   }

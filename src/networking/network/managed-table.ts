@@ -65,7 +65,7 @@ export class ManagedNftTable {
     const isRulesetUntouched = externalCount !== undefined && externalCount === this.#verifiedExternalCount;
     if (isRulesetUntouched && !this.#isOutOfSync) return false;
 
-    // Both are read in one task of the queue, so that no write can come between them.
+    // The desired table and the kernel's table are read in one task of the queue, so that no write can come between them.
     const snapshot = await this.#serial.run(async () => this.#desired && { desired: this.#desired, listing: await this.#list() });
     if (snapshot === undefined) return false;
     const { desired, listing } = snapshot;

@@ -149,7 +149,7 @@ const addedNodeGroups = ({ existingCluster, keysSource }: PreparedRestore): read
 
 const hasKeys = (dataDir: string): boolean => ["ca.crt", "ca.key", "sa.key"].every((name) => existsSync(join(pkiDirectory(dataDir), name)));
 
-/** Writes the settings to cluster.json in the data directory. */
+/** Writes the settings to cluster.json, with the file that they were read from (`origin`) and how each was given (`provenance`). */
 function saveSettings(dataDir: string, prepared: PreparedRestore): void {
   const { origin, provenance, existingCluster } = prepared;
   const spec = withSchedulerConfig(dataDir, prepared);

@@ -14,7 +14,7 @@ interface FieldSubscribers {
   readonly byValue: Map<string, Set<Subscriber>>;
 }
 
-/** Subscribers that want every change filter on this dummy field, which has the same value in all objects. */
+/** A subscriber without a filter is registered under this dummy field, which has the same value in all objects. */
 const MATCH_ALL: FieldMatch = { field: { id: "any", read: () => "" }, value: "" };
 
 /**

@@ -21,15 +21,17 @@ import { type RecoveryRecord, readRecovery } from "../../machine/index.js";
 import { isDerivedByRecovery } from "./ids.js";
 import { enclosingClusterDir, type MasterStartContext } from "./start-context.js";
 
-// Before a master (a control-plane process with a store member) may serve, the start guard checks that its data is safe
-// to start from. This module gives the guard the information that it needs from this host:
+// Before a master (a control-plane process with a store member) may serve, the store's start guard checks that the master's data is safe
+// to start from. This module implements `HostRecords`, through which the guard reads and writes what this machine knows.
 //
-// - The start record, a file outside the master's data directory that is written once the master has a WAL. It lets the
-//   guard tell a wiped data directory from a new member.
-// - The siblings, which are the other masters in the same cluster directory. That is the directory with cluster.json, in which each
-//   master of this host has its data directory.
-// - The recovery record. When `trimast recover` replaces a lost cluster with a new one, it writes this record into the new
-//   cluster's store. Masters of the old cluster stop when they learn of the recovery.
+// Normally, a cluster directory encloses the data directories of all masters on this machine, which are each other's siblings. But a data
+// directory may also be elsewhere, and a store that runs alone (`trimast etcd`) has no cluster directory at all.
+//
+// This lets the guard detect three dangers:
+// - The data directory was wiped. To detect that, the machine keeps a start record outside that directory once the master has a WAL.
+// - A sibling belongs to a different cluster. The sibling's WAL shows its cluster ID.
+// - `trimast recover` has replaced this cluster with a new one. The new cluster has a recovery record in its store, and its masters report
+//   the recovery to the old masters, which then stop.
 
 /**
  * The start record is kept under the data directory's parent. Trimast owns that parent only if it is a cluster directory. With
@@ -50,7 +52,7 @@ export function createHostRecords(context: MasterStartContext): HostRecords {
       const mayWriteRecord = ownsParentDirectory(context) || startRecord !== undefined;
       if (mayWriteRecord) writeStartRecord(dataDir, { id: hexId(id), clusterId: hexId(clusterId) });
     },
-    recordForce: () => markSiblingsAsRemoved(context),
+    recordForce: () => markSiblingsAsRemovedByForceNewCluster(context),
     recordRemoval: () => recordRemoval(dataDir),
     readRecovery: (member) => readOwnRecovery(context, member),
     trustsRecoveryReports: () => trustsRecoveryReports(context),
@@ -60,7 +62,7 @@ export function createHostRecords(context: MasterStartContext): HostRecords {
 }
 
 /** --force-new-cluster removes the other members. Unless they are marked, `trimast up` would start them again as the old cluster. */
-function markSiblingsAsRemoved(context: MasterStartContext): void {
+function markSiblingsAsRemovedByForceNewCluster(context: MasterStartContext): void {
   for (const directory of siblingDirectories(context)) {
     if (existsSync(directory)) replaceFile(join(directory, REMOVED_FILE), "removed from its cluster\n");
     recordRemoval(directory);
@@ -71,7 +73,8 @@ function markSiblingsAsRemoved(context: MasterStartContext): void {
 function trustsRecoveryReports(context: MasterStartContext): boolean {
   if (!peersUseClusterCa(context)) return false;
   if (context.clusterDir === undefined) return true;
-  // A cluster that is still being created has not stored its own recovery record yet, so it cannot tell which cluster is the newer one.
+  // An even later recovery may be creating this cluster right now. Until that recovery has stored its record, this master cannot tell which
+  // cluster is newer. machine.json has the phase "founding" while `trimast init` or `trimast recover` creates a cluster.
   const isBeingCreated = readMachineFile(context.clusterDir)?.phase.kind === "founding";
   return !isBeingCreated;
 }

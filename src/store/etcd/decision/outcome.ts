@@ -40,7 +40,7 @@ type RejectionDetails =
   | { readonly rule: "flagsChangedSinceRestore"; readonly storedIds: MemberAndClusterId }
   /** A peer is an upstream etcd server, whose peer protocol is incompatible with Trimast's. */
   | { readonly rule: "etcdAmongMembers"; readonly foundAt: ReportingPeer; readonly version: string }
-  /** The member has run before, according to `evidenceSource`, but its data is gone. */
+  /** The member's data is gone, although a record on this machine, a restore, or a peer's report (new or stored) shows it had some. */
   | {
       readonly rule: "directoryWiped";
       readonly id: MemberAndClusterId["id"];

@@ -22,16 +22,17 @@ export interface MemberTimeouts {
    */
   readonly memberHealthyMs: number;
 
+  // Lease renewals bypass the Raft log, so a leader that has been deposed without knowing it could go on renewing leases. A leader
+  // therefore confirms its leadership first, with a heartbeat that a majority acknowledges. The next two values limit that heartbeat's age.
+
   /**
-   * The leader confirms a lease renewal only if a majority has acknowledged a heartbeat that was sent at most this long ago. If this is
-   * 1 s, a deposed leader may confirm renewals for up to 1 s, and the new leader never learns of them. The new leader therefore adds 1 s
-   * to every lease, so that none expires earlier than its client was told.
+   * How long the leader may take the majority's word that it still leads. It never renews a lease based on an older heartbeat. A new
+   * leader extends every lease by this time, to cover the renewals that the deposed leader may still grant.
    */
   readonly leaseWordMs: number;
   /**
-   * To meet the condition above, a renewal normally waits for a new round of heartbeats. It skips the wait if the last round is no older
-   * than this shorter time. During this time, a deposed leader may thus renew a lease that the new leader has already revoked. In etcd,
-   * that window is three heartbeat intervals.
+   * If the last acknowledged heartbeat is this fresh, the leader renews a lease at once instead of waiting for another heartbeat. For this
+   * long, a deposed leader may thus renew a lease that the new leader has revoked. In etcd, that window is three heartbeat intervals.
    */
   readonly leaseFreshMs: number;
 
