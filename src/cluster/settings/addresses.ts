@@ -56,6 +56,7 @@ export function resolveRestartAddresses(request: RestartRequest): ResolvedAddres
     return { masters: requested.masters, portMode };
   }
 
+  // The ports are automatic, or the port mode is unknown. Keep the stored addresses, and require only the names to match.
   const masters = stored.masters.map((storedMaster, i) => {
     const requestedMaster = requested.masters[i];
     if (requestedMaster?.name !== storedMaster.name) throw mastersMismatchError(request);

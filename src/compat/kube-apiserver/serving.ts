@@ -13,6 +13,12 @@ import { type KeyPair, readChoice, readKeyPairFiles, readKeyPairFlags, readNumbe
 
 // Reads the flags of `trimast kube-apiserver` that concern serving: addresses, Service ranges and TLS. They are kube-apiserver's own
 // flags. Each function throws FlagError for an invalid value.
+//
+// The server has three addresses:
+// - It listens on --bind-address.
+// - It advertises an IP address to pods, in the endpoints of the `kubernetes` Service. The `scope` of that address is "own" if the
+//   address really reaches this server. It is "none" if the address is only a placeholder, as for a server on loopback.
+// - It publishes an external URL to clients, in its discovery documents.
 
 const PORT_MAX = 65_535;
 /** Kubernetes requires a Service range of at least eight addresses. */
@@ -23,7 +29,6 @@ const WILDCARD_ADDRESSES = ["0.0.0.0", "::"];
 export function readAddresses(flags: Flags) {
   const listenAddress = { host: flags.text("bind-address") || "0.0.0.0", port: readNumberInRange(flags, "secure-port", 1, PORT_MAX) };
   const advertise = readAdvertisedAddress(flags, listenAddress.host, listenAddress.port);
-  // A server on loopback has no address that pods can reach, so it advertises a placeholder.
   const advertisesPlaceholder = advertise.scope === "none";
   const externalHost = flags.text("external-hostname") || (advertisesPlaceholder ? listenAddress.host : advertise.ip);
   const externalUrl = `https://${hostPort({ host: externalHost, port: listenAddress.port })}`;
@@ -35,6 +40,7 @@ export function readAddresses(flags: Flags) {
   const addressOptions = {
     listen: [listenAddress],
     advertise,
+    // The name of the API server's identity Lease is derived from this.
     identity: apiServerIdentity(advertise, `https://${hostPort(listenAddress)}`),
     published: { address: externalUrl, jwksUri },
   } satisfies Partial<ApiServerOptions>;
@@ -47,8 +53,8 @@ function readAdvertisedAddress(flags: Flags, listenHost: string, port: number): 
   const advertised = chooseAdvertisedAddress(ownAddress, /* sharedUrl */ undefined);
   if (isIP(advertised.ip) === 6)
     throw new FlagError(`${advertised.ip} cannot be advertised, because the primary Service IP family is IPv4: set --advertise-address`);
-  // For a wildcard address, `advertised.ip` is the machine's address. The scope "own" says that it reaches this server, and is not a
-  // placeholder.
+  // `chooseAdvertisedAddress` replaces a wildcard with the machine's address, but marks the result as a placeholder. A server that
+  // listens on all interfaces is reachable at that address, so the scope is corrected.
   const usesMachineAddress = WILDCARD_ADDRESSES.includes(listenHost) && flags.text("advertise-address") === "";
   return usesMachineAddress ? { ...advertised, scope: "own" } : advertised;
 }

@@ -156,6 +156,7 @@ export class FaultInjectingCalls {
     });
     if (changed.length === 0) return result;
 
+    // This is the injection point "stored write".
     const activeFault = injector.takeStored(attributes);
     if (activeFault?.fault.kind === "write-timeout") throw new EtcdError("timeout");
     // The other faults at this point kill the client or the leader, so the response is withheld until the fault ends.

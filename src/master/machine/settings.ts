@@ -37,10 +37,11 @@ interface MachineSources {
 
 /** Computes the `ClusterSpec` for the master on this machine, by applying a settings file on top of the cluster's initial settings. */
 export async function resolveMachineSpec(initialSettings: MasterSettings, file: string, sources: MachineSources = {}): Promise<Resolution> {
-  // By default, use a placeholder master, so that the settings can be validated without a member list.
+  // The initial settings name no master, but a spec needs one. The placeholder also serves callers that have no member list.
   const placeholderMaster = buildMasterSpec(initialSettings, /* name */ "", "127.0.0.1");
   const { masters = [placeholderMaster], previousSpec } = sources;
 
+  // Express the file and the initial settings as specs. Every spec needs a cluster name and store settings, even if there is no file.
   const fileSettings = existsSync(file) ? await readSettingsFile(file) : undefined;
   const { name, store } = initialSettings.cluster;
   // The file has the serving options, such as the allowed hosts, only once, whereas a spec has them for each master.
@@ -48,7 +49,9 @@ export async function resolveMachineSpec(initialSettings: MasterSettings, file: 
   const specFromFile = { name, store, ...fileSettings?.cluster, masters: masters.map((master) => ({ ...master, serving })) };
   const initialSpec = { ...initialSettings.cluster, masters: [placeholderMaster] };
 
+  // Merge the two specs as layers: each requested setting overrides the inherited one.
   return resolveSpec({
+    // As in `trimast master`, the masters' addresses are taken as requested, even if they differ from those of the last startup.
     command: "master",
     isFromFile: true,
     requested: specFromFile,

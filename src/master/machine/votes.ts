@@ -58,6 +58,6 @@ function planDemotion(voters: readonly ObservedMember[], learners: readonly Obse
 
   const toDemote = voters.findLast((member) => member.canPromoteOrDemoteItself && !member.isLeader);
   if (toDemote === undefined) return undefined;
-  // A learner that is not ready yet may still make the demotion unnecessary, so the delay is longer if there is one.
+  // Even an unreachable learner may come back and make the demotion unnecessary, so the delay is longer if there is any learner.
   return { kind: "demote", id: toDemote.id, delayMs: learners.length > 0 ? DEMOTION_DELAY_WITH_LEARNER_MS : DEMOTION_DELAY_MS };
 }

@@ -33,6 +33,7 @@ export interface IssuedCertificates {
 export function issueCertificates({ spec, folder, dataDir }: IssueOptions): IssuedCertificates {
   mkdirSync(folder, { recursive: true, mode: CLUSTER_LIMITS.DIRECTORY_MODE });
   const existingNames = readdirSync(folder);
+  // Write the masters' subfolders. The CAs come from the first directory in `from` that has them all, and that directory is returned.
   const caSourceDir = makeMachineFolders(spec, { out: folder, from: [...existingNames.map((name) => join(folder, name)), dataDir] });
   const names = spec.masters.map(({ name }) => name);
   const firstMasterDir = join(folder, names[0] ?? "");

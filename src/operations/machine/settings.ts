@@ -25,7 +25,8 @@ import { readSchedulerWarnings, readStoredCluster, validateNewlyReferencedFiles,
 
 /** Throws if this machine cannot assign the cluster's virtual IP, or if a file that the settings refer to is missing. */
 export function throwIfSettingsUnusable(spec: ClusterSpec): void {
-  if (spec.holdFront) checkVip(spec);
+  const usesVirtualIp = spec.holdFront;
+  if (usesVirtualIp) checkVip(spec);
   const missing = listReferencedFiles(spec).find((file) => !existsSync(file));
   if (missing !== undefined)
     throw new OperationError("wrongSettings", `the cluster's settings refer to ${missing}, which is missing on this machine`, {

@@ -47,7 +47,7 @@ export interface RestoreDestination {
   readonly command: string;
 }
 
-/** The file or directory with the cluster's keys and settings, which a snapshot does not contain. */
+/** The file or directory with the cluster's CAs, private keys and settings, which a snapshot does not contain. */
 export interface KeysSource {
   readonly path: string;
   readonly backup: ClusterBackup;
@@ -92,6 +92,7 @@ export async function prepareRestore(snapshotPath: string, destination: RestoreD
   });
   const spec = wantsAutoPorts && !isOneMember ? await withFreePorts(plan.spec) : plan.spec;
   const memberNames = isOneMember ? [requireMasterName(spec, member)] : spec.masters.map(({ name }) => name);
+  // The plan knows the origin of each setting, and the port mode. `--ports auto` overrides that mode.
   const provenance = buildProvenance(spec, { ...plan, ...(wantsAutoPorts && { ports: "auto" }) });
   const prepared = { spec, origin: plan.origin, provenance, warnings: plan.warnings, memberNames, keysSource, existingCluster };
 
@@ -108,17 +109,16 @@ function lacksCaToCompare(dataDir: string, backup: ClusterBackup | undefined): b
   return caFile !== undefined && !existsSync(join(dataDir, "pki", caFile));
 }
 
-/**
- * Checks the files that the settings refer to, such as an encryption configuration. Throws if the restore adds an unusable file to the
- * previous settings. In a new directory, the backup's own files cause only a warning, because the user can copy them here later.
- */
+/** Checks the files that the restored settings refer to, such as an encryption configuration. Returns warnings. */
 async function checkReferencedFiles(dataDir: string, { spec, existingCluster, keysSource }: PreparedRestore): Promise<readonly string[]> {
   const localSpec = { ...spec, masters: spec.masters.filter((m) => !isRemoteMaster(dataDir, m)) };
 
-  // The validation runs only if the first spec refers to a file that the second does not.
+  // If this restore adds a file to the cluster's previous settings, this call throws unless all files are usable.
   const previousSpec = (existingCluster ?? keysSource?.backup)?.spec;
   await validateNewlyReferencedFiles(localSpec, previousSpec);
 
+  // In a restore into a new directory, the files that the backup's settings refer to may not be on this machine yet.
+  // That is only a warning, because the user can copy them here before starting the cluster.
   const specAlreadyOnThisMachine = existingCluster?.spec;
   const fix =
     "copy the file to this machine before starting the cluster, or start it with a --config file that lists the setting in spec.unset";

@@ -75,6 +75,7 @@ async function serveWorker(dataDir: string, machine: MachineFile, log: Log): Pro
 }
 
 async function serveMaster(dataDir: string, storedMachine: MachineFile, log: Log): Promise<void> {
+  // The settings are read twice: the virtual IP is needed to find the machine's address, and the final spec contains that address.
   const virtualIpUrl = (await readLocalMaster(dataDir, storedMachine)).spec.front;
   const machine = watchMachineAddress(dataDir, storedMachine, log, virtualIpUrl);
   const localMaster = await readLocalMaster(dataDir, machine);

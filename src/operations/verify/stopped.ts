@@ -177,6 +177,7 @@ function readMemberDirectory(
       walDirectory: WAL_DIRECTORY,
       openWal,
       openBackend: () => copies.open(join(memberDir.directory, "backend")),
+      // The read-only disk rejects this removal.
       discardBackend: () => disk.remove("backend"),
       beginLoad,
       mvccRange: { from: MVCC_FROM, to: MVCC_TO },

@@ -9,15 +9,16 @@ export const BASELINE_RUNS = 3;
 export const CONFIRMATIONS_MAX = 2;
 
 // ---- Idleness
-// The controller counts as idle once it has changed nothing for the quiet period (`--quiet`). These constants adjust that period.
+// A controller does not announce that it has finished its work. It counts as idle once it has changed nothing for a time, the idle
+// threshold. The threshold is derived from the user's quiet period (`--quiet`), and from the controller's pauses between changes.
 
-/** In the first baseline run, the controller counts as idle only after this multiple of the quiet period, which reveals its pauses. */
+/** In the first baseline run the pauses are still unknown, so the threshold is generous: up to this multiple of the quiet period. */
 export const FIRST_RUN_IDLE_FACTOR = 6;
-/** In later baseline runs, the quiet period is extended to this multiple of the longest pause seen so far, if that is longer. */
+/** In later baseline runs, the threshold is this multiple of the longest pause seen so far, but at least the quiet period. */
 export const PAUSE_FACTOR = 1.5;
 /**
- * If the baseline runs have shown how long the controller pauses between changes, a run need not wait for the whole quiet period.
- * It waits for this time plus twice the longest pause, if that is shorter.
+ * Once the baseline is recorded, runs can save time with a shorter threshold:
+ * min(quiet period, IDLE_THRESHOLD_MS_MIN + 2 * the step's longest pause in the baseline).
  */
 export const IDLE_THRESHOLD_MS_MIN = 100;
 /** After a fault or a failed write, the quiet period grows by this factor, because many clients retry after exactly one second. */
@@ -69,24 +70,26 @@ export const DEADLINE_FACTOR = 3;
 /** At the end of a run, the shell gets this long to run any EXIT traps that the steps have set. */
 export const SHELL_EXIT_TIMEOUT_MS = 2_000;
 
-// ---- The run's clock
-// Timeouts are measured on a clock that each poll advances. It slows down under load, so that a slow machine does not fail a test.
+// ---- Clocks
+// Two clocks slow down under load, so that a slow machine does not fail a test:
+// - The run's clock measures idleness and timeouts. A polling loop advances it.
+// - The cluster's clock drives the timers of the test cluster, whose control plane runs inside this process.
 
 export const POLL_MS = 20;
-/** One poll advances the run's timeouts by at most this much, so that a stall of this process is not mistaken for idleness. */
+/** One poll advances the run's clock by at most this much, so that a stall of this process is not mistaken for an idle controller. */
 export const POLL_ELAPSED_MS_MAX = 30;
-/** A stall of this process advances the test cluster's clock by at most this much, which is far below the Raft election timeout. */
+/** A stall of this process advances the cluster's clock by at most this much, so that the stall causes no Raft election. */
 export const STALL_ELAPSED_MS_MAX = 50;
 /**
- * Timeouts advance at this rate while the controller or the cluster needs the CPU. It is not 0, so that a controller in
- * a busy loop still times out.
+ * The run's clock advances at this rate while the controller or the cluster needs the CPU. The rate is not 0, so that a controller
+ * in a busy loop still times out.
  */
 export const BUSY_TIME_FACTOR = 0.2;
 /** Checking whether the controller needs the CPU reads two files for each thread, so it is done only once in this many polls. */
 export const POLLS_PER_BUSY_CHECK = 3;
 /**
- * If this process was idle for less than this during a poll, the child processes are not checked, because the result only decides how
- * that idle time is counted.
+ * That check is skipped if this process had less spare time than this between two polls. The interval then counts as busy,
+ * whatever the controller did.
  */
 export const IDLE_MS_MIN = 2;
 

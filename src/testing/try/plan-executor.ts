@@ -26,10 +26,19 @@ import { FIRST_REPLICA_USER, SECOND_REPLICA_USER } from "./users.js";
 // After a disruption, such as a kill, the controller has a limited time to recover. `testbed.recordDisruption` restarts that time.
 // The testbed holds what belongs to the run: the cluster, the injector, the child processes and the recorded requests.
 //
-// A timed fault ends after its duration. An open-ended fault is ended by a later action: "hold" (silence a watch) by "release", "stop"
-// by "start", and "cordon" by "uncordon".
+// A timed fault ends after its duration, which counts from one of three moments:
+// - The injection, if the fault has `forMs`. The injector counts that time down.
+// - The start of the next step, for those faults with `forMs` that must overlap the step.
+// - The first request that the fault hits, if the action has `lastsMs`.
+//
+// An open-ended fault lasts from one action to another:
+// - "hold" silences a watch, which stays open without events. "release" breaks that watch, so that the controller must reopen it.
+// - "stop" kills the controller, and "start" starts it again.
+// - "cordon" makes all nodes unschedulable, and "uncordon" undoes that.
 
 type SetFaultAction = ActionTiming & Extract<Action, { readonly do: "set" }>;
+/** Names the objects that own the pods which stay pending while the nodes are cordoned. */
+type PendingPodOwners = Parameters<typeof checkEarlyReadiness>[0];
 
 /** Returns whether the action injects a fault that applies to whole connections, rather than to single requests. */
 const isConnectionFault = (action: Action): boolean =>
@@ -84,6 +93,7 @@ export class PlanExecutor {
     this.#timers = new FaultTimers({ testbed, causesBackoff, trackTask: (work) => this.#trackTask(work) });
     this.#silencedWatch = new SilencedWatch(testbed, (fault) => this.#injectFault(fault));
     this.allowsControllerExit = plan?.excusesExit === true;
+    // Connection faults need TCP relays between the controller and the cluster. They must be requested before the controller starts.
     testbed.processes.hasConnectionFaults = plan?.actions.some(isConnectionFault) === true;
   }
 
@@ -107,7 +117,10 @@ export class PlanExecutor {
     return this.#lostUpdateCheck !== undefined;
   }
 
-  /** Returns whether a fault is in progress that will end without a further action of the plan. */
+  /**
+   * Returns whether the plan has work in progress that will end without a further action: a background task such as a restart, the
+   * check for a lost update, a takeover by the second replica, a second break of a reopened watch, or a fault's countdown.
+   */
   get hasFaultInProgress(): boolean {
     return (
       this.#pendingTasks.size > 0 ||
@@ -118,7 +131,7 @@ export class PlanExecutor {
     );
   }
 
-  /** Returns whether a fault with a duration is active, even if its timer has not started yet. */
+  /** Returns whether the injector is counting down a fault's duration, or a fault's timer is waiting for the next step. */
   get hasTimedFault(): boolean {
     return this.#timers.isWaitingForStep || this.#timers.isInjectorCountingDown;
   }
@@ -235,16 +248,15 @@ export class PlanExecutor {
     }
   }
 
-  /**
-   * Starts the stopped controller, or uncordons the nodes. Before it uncordons them, it checks that the objects in
-   * `readiness.owners` do not report that they are ready while their pods are still pending.
-   */
-  async #restoreAvailability(readiness: Parameters<typeof checkEarlyReadiness>[0] = { owners: [] }): Promise<void> {
+  /** Undoes an earlier "stop" or "cordon" action. `podOwners` is used only after "cordon". */
+  async #restoreAvailability(podOwners: PendingPodOwners = { owners: [] }): Promise<void> {
     const wasUnavailable = this.#keptUnavailable;
     this.#keptUnavailable = undefined;
     if (wasUnavailable === "controller") await this.#replica.restart(WAS_DOWN_LOG_TEXT);
     if (wasUnavailable !== "nodes") return;
-    this.finding = checkEarlyReadiness(readiness, this.#testbed.events, this.#testbed.history.currentState);
+
+    // The pods are still pending, so their owners must not report that they are ready.
+    this.finding = checkEarlyReadiness(podOwners, this.#testbed.events, this.#testbed.history.currentState);
     await this.#trackTask(cordonNodes(this.#testbed, false));
   }
 

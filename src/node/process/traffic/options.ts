@@ -38,7 +38,7 @@ export interface NodeNetworkingOptions {
   readonly cloud: LocalCloudSettings | undefined;
 }
 
-/** `isFormer(nodeName)` returns whether this machine had that node name before it was renamed. */
+/** The local cloud provider's settings. The inherited `isFormer(nodeName)` tells whether this machine had that name before a rename. */
 interface LocalCloudSettings extends Pick<LocalCloudOptions, "isFormer"> {
   /** The parent of the nodes' state directories. Nodes with the same `nodesRoot` share one instance of the provider. */
   readonly nodesRoot: string;

@@ -237,6 +237,7 @@ export class LocalContainer {
       const existing = this.#files.get(path);
       if (existing !== undefined && Buffer.compare(existing, bytes) === 0) continue;
       mkdirSync(dirname(path), { recursive: true });
+      // Replace the file atomically, through a temporary file outside the volumes.
       writeFileSync(`${this.#options.root}.new`, bytes);
       renameSync(`${this.#options.root}.new`, path);
     }
