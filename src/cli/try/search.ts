@@ -14,6 +14,9 @@ import { TimeLimit } from "./time-limit.js";
 // 1. It runs the steps several times without faults, and records the program's behavior as the baseline.
 // 2. It derives plans from the baseline. A plan says which fault to inject, and when.
 // 3. It runs the steps again for each plan, and compares the outcome with the baseline.
+//
+// `--plan FILE` replays one saved plan instead of deriving plans. When `--time-limit` is reached, no further plan starts, and any work
+// that remains after a grace period is aborted.
 
 interface SearchContext {
   readonly command: readonly string[];
@@ -37,13 +40,14 @@ interface Progress extends Pick<TryReport, "command" | "jobs" | "hasDeadline"> {
 export async function search(context: SearchContext): Promise<TryReport> {
   const { command, settings, printer } = context;
   const { scenario, jobs, findingsFile, hasDeadline, planFile } = settings;
-  const limit = new TimeLimit(settings.timeLimitMs, `${settings.baselineBasePath}.log`);
+  const baselineLogPath = `${settings.baselineBasePath}.log`;
+  const limit = new TimeLimit(settings.timeLimitMs, baselineLogPath);
   const startMs = performance.now();
   const deniedRequests = new Set<string>();
   printer.progress("  setting up");
   const prepared = await setUpSearch(context, limit, deniedRequests);
 
-  // The counts start at 1, because `--plan` replays a single plan from a file. Otherwise they are set once the plans are known.
+  // The initial counts are right for `--plan`. Otherwise they are replaced once the plans are known.
   const progress: Progress = { command, jobs, hasDeadline, selectedPlanCount: 1, totalPlanCount: 1, results: [], stoppedPlans: [] };
   const options = createSearchOptions(context, limit, progress);
   const buildReport = (outcome: Pick<TryReport, "baseline" | "results" | "isBaselineCached">): TryReport => ({
@@ -71,6 +75,7 @@ export async function search(context: SearchContext): Promise<TryReport> {
   const { baseline } = prepared;
   printer.print(baselineLine(printer.style, baseline));
 
+  // Some faults are opt-in: their plans are dropped unless `--only` lists them.
   const all = planFile === undefined ? settings.dropOptInPlans(generatePlans(baseline, scenario.endpoints)) : [planFile.plan];
   const plans = choosePlans(all, context);
   progress.selectedPlanCount = plans.length;

@@ -38,19 +38,19 @@ function formatClients(style: Style, view: ClientsView): string {
   ].join("\n");
 }
 
-const formatFaultsAndMisuse = (style: Style, { user, faults, conduct }: ClientView): readonly string[] => [
+const formatFaultsAndMisuse = (style: Style, { user, faults, conduct: misuses }: ClientView): readonly string[] => [
   ...faults.map((fault) => warn(style, describeClientFault(fault))),
-  ...conduct.map(({ text, count }) => bad(style, `${user} ${text}${count > 1 ? ` (${count} times)` : ""}`)),
+  ...misuses.map(({ text, count }) => bad(style, `${user} ${text}${count > 1 ? ` (${count} times)` : ""}`)),
 ];
 
 function formatTable(clientViews: readonly ClientView[]): string {
   if (clientViews.length === 0) return "  no client has an open watch, or has made a request since counting began";
+  // The column "OF" says whether the user is a client of the Kubernetes API, of the store, or of both.
   return table([["USER", "OF", "WATCHES", "LAG", "READS", "WRITES", "FAILED"], ...clientViews.map(toTableRow)]);
 }
 
 function toTableRow({ user, sides, watches, reads, writes, failedWrites }: ClientView): readonly string[] {
   const lagMs = Math.max(0, ...watches.map((watch) => watch.lagMs));
-  // A user may be a client of the Kubernetes API, of the store, or of both.
   const servers = sides.map((side) => (side === "api" ? "API" : side)).join(", ");
   return [
     user,

@@ -84,8 +84,8 @@ export function throwIfRestoreUnfinished(directory: string): void {
   if (ownMarker !== "absent") throw unfinishedRestoreError(directory, ownMarker === "unreadable" ? EMPTY_MARKER : ownMarker);
   const parentMarker = readParentMarker(directory);
   if (parentMarker !== undefined) throw unfinishedRestoreError(dirname(resolve(directory)), parentMarker);
-  // If a member's directory is reached through a symlink or a mount, its parent is not the directory with the marker. The folder in
-  // which the restore prepares the member's files still reveals it.
+  // The parent's marker is not found if the member's directory is reached through a symlink or a mount. So also look for the staging
+  // folder, in which a restore prepares the member's files.
   if (existsSync(join(directory, STAGING_FOLDER))) throw unfinishedRestoreError(directory, EMPTY_MARKER);
 }
 

@@ -2,8 +2,14 @@ import { ROLES } from "./components.js";
 import { filterLayer, type SettingsLayer } from "./layers.js";
 import type { SpecSources } from "./sources.js";
 
-// A cluster's settings are merged from several layers, such as the configuration file and the flags. This module builds the bottom
-// layer: the defaults that depend on the command and on the other settings.
+// Each time a cluster starts, its settings are merged from several layers. From the highest precedence to the lowest, they are:
+// 1. The flags (`sources.flags`).
+// 2. The configuration file (`sources.requested`).
+// 3. The settings that are carried over from the last start (`sources.stored`).
+// 4. The settings with which the cluster was created, or those of the backup that it is restored from (`sources.inherited`).
+// 5. The defaults, which this module builds. A default takes effect only if no other layer sets its key.
+//
+// The setting `roles` lists the components that the masters (control-plane processes) run, such as "store" and "apiserver".
 
 const API_PORT = 6443;
 const DEFAULT_SIMULATED_NODES = 3;
@@ -13,12 +19,13 @@ export const newClusterDefaults = ({ requested }: SpecSources, { runtime }: Sett
   roles: ROLES,
   front: `https://127.0.0.1:${API_PORT}`,
   apiUrls: requested.masters.map((_, i) => `https://127.0.0.1:${(i + 1) * 10_000 + API_PORT}`),
+  // A `runtime` adds a node that runs real containers, so no simulated nodes are needed.
   nodes: runtime === undefined ? DEFAULT_SIMULATED_NODES : 0,
   seccompDefault: true,
 });
 
-/** `configured` is the merge of all other layers, and `previous` has the settings with which the cluster last started. */
-export function buildDefaultLayer(sources: SpecSources, configured: SettingsLayer, previous: SettingsLayer): SettingsLayer {
+/** `configured` is the merge of layers 1 to 4. `lastStart` has all settings of the cluster's last start, and is empty before the first. */
+export function buildDefaultLayer(sources: SpecSources, configured: SettingsLayer, lastStart: SettingsLayer): SettingsLayer {
   // `trimast master` starts a single master, and has no default addresses. Without API addresses, it runs only the store.
   if (sources.command === "master") {
     const allMastersHaveApiUrl = configured.apiUrls !== undefined && !configured.apiUrls.includes(null);
@@ -27,32 +34,34 @@ export function buildDefaultLayer(sources: SpecSources, configured: SettingsLaye
 
   // `trimast up` uses the defaults of a new cluster, of which three apply only under a condition.
   return filterLayer(newClusterDefaults(sources, configured), (key) => {
-    if (key === "front") return getsSharedAddress(previous);
-    if (key === "nodes") return getsSimulatedNodes(sources, configured, previous);
-    if (key === "seccompDefault") return getsSeccompDefault(sources, configured, previous);
+    if (key === "front") return getsSharedAddress(lastStart);
+    if (key === "nodes") return getsSimulatedNodes(sources, configured, lastStart);
+    if (key === "seccompDefault") return getsSeccompDefault(sources, configured, lastStart);
     return true;
   });
 }
 
 /** An existing cluster that has served its API without a shared address keeps doing so. */
-function getsSharedAddress(previous: SettingsLayer): boolean {
-  const hadApiServers = "apiUrls" in previous;
-  const hadSharedAddress = "front" in previous;
+function getsSharedAddress(lastStart: SettingsLayer): boolean {
+  const hadApiServers = "apiUrls" in lastStart;
+  const hadSharedAddress = "front" in lastStart;
   return hadSharedAddress || !hadApiServers;
 }
 
-/** A user who selects the masters' components with `roles` gets only those components, and no nodes by default. */
-function getsSimulatedNodes({ flags, requested }: SpecSources, configured: SettingsLayer, previous: SettingsLayer): boolean {
-  // `configured.roles` may merely be carried over from the last start. A cluster that had nodes then loses them only if the user
-  // selects roles again.
-  const areRolesSelectedNow = flags?.roles !== undefined || requested.roles !== undefined;
-  if ("nodes" in previous) return !areRolesSelectedNow;
+/** A user who selects `roles` gets only those components, and no nodes by default. */
+function getsSimulatedNodes({ flags, requested }: SpecSources, configured: SettingsLayer, lastStart: SettingsLayer): boolean {
+  const areRolesInFlagsOrFile = flags?.roles !== undefined || requested.roles !== undefined;
+  // Even default roles are carried over into `configured` at a restart. They must not take the nodes away from a cluster that had some.
+  if ("nodes" in lastStart) return !areRolesInFlagsOrFile;
   return configured.roles === undefined;
 }
 
-/** Seccomp is not introduced into an existing cluster, because its pods may need system calls that the profile forbids. */
-function getsSeccompDefault({ stored, inherited }: SpecSources, configured: SettingsLayer, previous: SettingsLayer): boolean {
-  if ("seccompDefault" in previous) return true;
+/**
+ * The seccomp default applies to new clusters, and to clusters that already have the setting. Any other cluster stays without seccomp,
+ * because its pods may need system calls that the profile forbids.
+ */
+function getsSeccompDefault({ stored, inherited }: SpecSources, configured: SettingsLayer, lastStart: SettingsLayer): boolean {
+  if ("seccompDefault" in lastStart) return true;
   const isNewCluster = stored === undefined && inherited === undefined;
   const hasApiServer = (configured.roles ?? ROLES).includes("apiserver");
   return isNewCluster && hasApiServer;

@@ -3,10 +3,15 @@ import { findBestPredecessor, isExactMatch } from "./ranking.js";
 import { type Read, ReadHistory } from "./read-history.js";
 import { type EndedWatch, isEndedByFault, type Watch, type WatchOpening } from "./watch.js";
 
-// Works out which new watch resumes which ended one, so that a chaos run (a test that injects faults into the servers) can
-// check that clients resume their watches correctly. Neither the etcd nor the Kubernetes protocol links the two watches,
-// so they are matched by user, watched keys (the scope), revision and time. The ended watch is called the predecessor,
-// and the new one its successor.
+// A chaos run injects faults into the servers, and checks in their logs that clients resume their watches correctly. A client resumes an
+// ended watch (the predecessor) by opening a new one (the successor). Neither the etcd nor the Kubernetes protocol links the two, so
+// this module infers the pairs:
+//
+// 1. Watches are grouped by their authenticated user and their watched keys. Several clients may share a user, and thus a group.
+// 2. Each new watch is paired with the ended watch of its group that fits best, by revision, time and client software.
+// 3. A pair that may be wrong is marked as ambiguous, so that no client is blamed for it. An exact match is never ambiguous: the same
+//    software has continued at exactly the revision that the predecessor had reached.
+// 4. A pair becomes final `SUCCESSOR_AMBIGUITY_MS` after its successor was opened, and is then returned to the caller for checking.
 
 /** A watch that has ended, and the one that continues it. */
 export interface ResumptionPair {
@@ -16,17 +21,17 @@ export interface ResumptionPair {
   isAmbiguous: boolean;
 }
 
-/** Holds the watches of one user with one scope, and pairs each new watch with the ended watch that it most likely resumes. */
+/** Holds the watches of one user on one set of keys. */
 export class WatchGroup {
-  /** Describes how the group's first watch was opened, which identifies the user and the scope. */
+  /** The log entry that opened the group's first watch. It identifies the user and the keys. */
   readonly firstOpening: WatchOpening;
   /** Ended watches that have no successor yet. */
   awaitingSuccessor: EndedWatch[] = [];
-  /** A client may catch up with a read of the group's keys instead of resuming at its last revision. */
+  /** The user's reads of the group's keys. A client may catch up with a read instead of resuming at its last revision. */
   readonly reads = new ReadHistory();
   /**
-   * The last time at which this group got a new watch whose predecessor is absent or uncertain. The predecessor may be in another
-   * group: a client that watched "/a/b" may come back with a watch of "/a/". Its old watch must then not be reported as never resumed.
+   * The last time at which a watch was opened that either had no predecessor in this group, or could not be paired with certainty.
+   * The caller uses it to recognize resumptions across groups, as when a client that watched "/a/b" comes back with a watch of "/a/".
    */
   lastUnpairedOpeningMs = Number.NEGATIVE_INFINITY;
   /**
@@ -34,9 +39,9 @@ export class WatchGroup {
    * fault is not necessarily the cause.
    */
   reopensWatchesRoutinely = false;
-  /** New watches for which no predecessor has been searched yet. */
-  #unmatched: Watch[] = [];
-  /** Recent pairs, which a later watch may still make ambiguous. */
+  /** The watches that were opened since the last call of `matchPending`. */
+  #newWatches: Watch[] = [];
+  /** The pairs that are not final yet, oldest first. */
   #pairs: ResumptionPair[] = [];
   #openCount = 0;
 
@@ -45,32 +50,33 @@ export class WatchGroup {
   }
 
   get isIdle(): boolean {
-    return this.#openCount + this.awaitingSuccessor.length + this.#pairs.length + this.#unmatched.length === 0;
+    return this.#openCount + this.awaitingSuccessor.length + this.#pairs.length + this.#newWatches.length === 0;
   }
 
   open(watch: Watch): void {
     this.reads.onWatchOpened(watch.opening.atMs);
     this.#openCount++;
-    this.#unmatched.push(watch);
+    this.#newWatches.push(watch);
   }
   close(watch: EndedWatch): void {
     this.#openCount--;
     this.awaitingSuccessor.push(watch);
   }
   recordRead(read: Read): void {
-    this.reads.add(read, this.#openCount > 0);
+    const hasOpenWatch = this.#openCount > 0;
+    this.reads.add(read, hasOpenWatch);
   }
 
   /**
-   * Finds the predecessors of the new watches, and returns the pairs that no later event can change. Call this only while
-   * no fault is active, because during a fault a server may report late that a watch has ended.
+   * Pairs the new watches with their predecessors, and then removes and returns the final pairs. Call this only while no fault is
+   * active, because during a fault a server may report late that a watch has ended.
    */
   matchPending(nowMs: number): readonly ResumptionPair[] {
-    for (const watch of this.#unmatched.splice(0)) this.#match(watch);
+    for (const watch of this.#newWatches.splice(0)) this.#pairWithPredecessor(watch);
     this.#dropAbandoned(nowMs);
-    const settled = this.#pairs.filter((pair) => !isRecent(pair, nowMs));
-    this.#pairs = this.#pairs.slice(settled.length);
-    return settled;
+    const finalPairs = this.#pairs.filter((pair) => !isRecent(pair, nowMs));
+    this.#pairs = this.#pairs.slice(finalPairs.length);
+    return finalPairs;
   }
 
   /** Stops waiting for the successors of watches that ended without a fault and were not reopened in time. */
@@ -80,38 +86,41 @@ export class WatchGroup {
     );
   }
 
-  #match(newWatch: Watch): void {
-    const { atMs } = newWatch.opening;
-    this.#dropAbandoned(atMs);
+  #pairWithPredecessor(newWatch: Watch): void {
+    const openedMs = newWatch.opening.atMs;
+    this.#dropAbandoned(openedMs);
+    // A candidate must have been opened and lost before the new watch was opened. Servers notice a disconnection late, so the loss is
+    // dated by its lower bound, `earliestReopenMs`. The new watch is itself in this list if it has ended in the meantime.
     const candidates = this.awaitingSuccessor.filter(
-      (watch) => watch !== newWatch && watch.end.earliestReopenMs <= atMs && watch.opening.atMs <= atMs,
+      (watch) => watch !== newWatch && watch.end.earliestReopenMs <= openedMs && watch.opening.atMs <= openedMs,
     );
     const ended = findBestPredecessor(candidates, newWatch);
-    if (ended === undefined) return this.#onUnpairedOpening(atMs);
+    if (ended === undefined) return this.#onUnpairedOpening(openedMs);
 
-    // Suppose that a fault ended watch A, and the client closed watch B on purpose. If the new watch follows A, the client has resumed.
-    // If it follows B, the client has failed to resume A. So the choice matters if a fault ended only some of the candidates.
-    const hasConflictingCandidate = candidates.some((other) => other.end.atMs < atMs && isEndedByFault(other) !== isEndedByFault(ended));
-    if (hasConflictingCandidate) this.lastUnpairedOpeningMs = atMs;
+    // A client has to resume only the watches that a fault ended. If a fault ended one candidate but not another, picking the wrong one
+    // would change the test's result, so the pairing does not count as certain.
+    const hasMixedCauses = candidates.some((other) => other.end.atMs < openedMs && isEndedByFault(other) !== isEndedByFault(ended));
+    if (hasMixedCauses) this.lastUnpairedOpeningMs = openedMs;
     this.#link(ended, newWatch);
 
-    const isReopenedLate = atMs - ended.end.atMs > ended.reopenTimeoutMs;
+    const isReopenedLate = openedMs - ended.end.atMs > ended.reopenTimeoutMs;
+    // `opening.client` identifies the client's software by its request headers.
     const isOtherSoftware = ended.opening.client !== newWatch.opening.client;
-    const isDoubtful = hasConflictingCandidate || isReopenedLate || isOtherSoftware;
-    // A watch that continues at exactly the old one's revision, from the same software, removes the doubt.
-    this.#pairs.push({ ended, successor: newWatch, isAmbiguous: isDoubtful && !isExactMatch(ended, newWatch) });
+    const mayBeWrongPair = hasMixedCauses || isReopenedLate || isOtherSoftware;
+    this.#pairs.push({ ended, successor: newWatch, isAmbiguous: mayBeWrongPair && !isExactMatch(ended, newWatch) });
   }
 
   #link(ended: EndedWatch, successor: Watch): void {
-    if (ended.end.how === "by the client" && ended.end.faultIndex === undefined) this.reopensWatchesRoutinely = true;
+    const wasClosedWithoutFault = ended.end.how === "by the client" && ended.end.faultIndex === undefined;
+    if (wasClosedWithoutFault) this.reopensWatchesRoutinely = true;
     ended.successor = successor;
     successor.isResumedAfterFault = isEndedByFault(ended);
     this.awaitingSuccessor.splice(this.awaitingSuccessor.indexOf(ended), 1);
   }
 
   /**
-   * If A ends and then B and C are opened, B is paired with A, and C is left over. Yet C may be A's real successor, so the recent pairs
-   * become ambiguous, except for exact matches.
+   * Handles a new watch that has no predecessor. Suppose that watch A ends, and then B and C are opened. B is paired with A, and C is
+   * left over. Yet C may be A's real successor, so the recent pairs become ambiguous.
    */
   #onUnpairedOpening(atMs: number): void {
     this.lastUnpairedOpeningMs = atMs;

@@ -2,12 +2,14 @@ import { CLOSE_DELAY_MS, FAULT_AFTERMATH_MS } from "./limits.js";
 import type { FaultSpan, Watch, WatchTermination } from "./watch.js";
 
 // A chaos run kills, pauses and partitions masters (control-plane processes), one fault at a time. This file decides which of these
-// faults, if any, ended a client's watch.
+// faults, if any, ended a client's watch. It also computes the earliest time at which the client may have reopened the watch, which is
+// needed to pair the ended watch with the one that resumes it.
 
+/** The end of a watch as seen on its master, before a cause is assigned. `how` is "killed" if the master died. */
 export interface ObservedEnd extends Pick<WatchTermination, "how" | "atMs"> {
   /** The watch reached the timeout that its client had requested. */
   readonly isTimeout?: true;
-  /** If the master died, the exact time is unknown. It is between `atMs` and this time. */
+  /** If the master died, this is when its death was noticed. The watch ended at an unknown time between `atMs` and this one. */
   readonly noticedMs?: number;
 }
 
@@ -19,7 +21,7 @@ export function describeTermination(watch: Watch, end: ObservedEnd, faults: read
   return { how: end.how, faultIndex, faultSpan, earliestReopenMs: findEarliestReopenMs(end.how, atMs, faultSpan), atMs };
 }
 
-/** Returns the index of the fault that may have ended the watch. */
+/** Returns the index of the latest fault that may have ended the watch, or undefined if the end is unrelated to any fault. */
 function findCause(
   watch: Watch,
   { how, atMs, noticedMs = atMs, isTimeout }: ObservedEnd,

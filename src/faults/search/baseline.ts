@@ -9,10 +9,16 @@ import { VaryingFields } from "./varying-fields.js";
 // Builds the baseline for `trimast try`, which tests a controller by injecting faults. The user's test steps first run several times
 // without faults, and a snapshot of all API objects and etcd keys is taken after each step. The state on which these runs agree is
 // expected after a fault too. Fields that vary between the runs are masked (excluded from comparisons).
+//
+// Each recorded request has a `side`. On the "api" side (Kubernetes), its `resource` is a name such as "deployments.apps". On the "store"
+// side (etcd), its `resource` is a key, or a prefix followed by "*".
 
 export type Write = Extract<ClientEvent, { readonly kind: "write" }>;
 
-/** The state that a run with a fault must reach at the end of one step. */
+/**
+ * The state that a run with a fault must reach at the end of one step. `longestPauseMs` is the longest time for which the controller was
+ * idle in that step before it became active again.
+ */
 export interface ExpectedState extends Pick<StepRecord, "snapshot" | "watches" | "longestPauseMs" | "hasExited"> {
   /** This is true if the controller wrote during this step in every run. */
   readonly hasWritten: boolean;
@@ -54,6 +60,7 @@ export function buildBaseline(runs: Baseline["runs"], isIgnored: Baseline["isIgn
     isMasked: (object, path, value) => varyingFields.isMasked(object, path, value),
   };
 
+  // Learn which fields vary, by comparing each later run with the first. `rules` masks a field as soon as it has been added.
   for (const [step, { snapshot }] of firstRun.entries()) {
     const differencesByRun = laterRuns.map((run) =>
       findDifferences(snapshot, run[step]?.snapshot ?? new Map(), rules).filter((difference) => !isIgnored(difference)),

@@ -24,7 +24,8 @@ export const hasOwner = (item: Item | undefined): boolean => item !== undefined 
 /** Returns the IDs of the API objects that the controller created, such as "deployments.apps/default/web". */
 export function idsCreatedBy(events: readonly ClientEvent[], snapshot: Snapshot): ReadonlySet<string> {
   const isCreation = ({ verb, resource }: Write, id: string): boolean => {
-    // Server-side apply creates objects with a patch request, so a patch of an owned object counts too, unless it is a pod.
+    // Server-side apply creates objects with a patch request. As a heuristic, a patched object counts as created by the controller if it
+    // has an owner. Pods count only if there was a create request.
     if (verb === "patch") return resource !== "pods" && hasOwner(snapshot.get(id));
     return verb === "create";
   };

@@ -7,9 +7,15 @@ import { type Difference, type Item, idOf, isPlainKey, type Snapshot, WHOLE_OBJE
 //
 // Items with random names cannot be matched one to one, so items are compared in groups. For example, the pods web-x7k2p and web-9qd4z
 // form the group "pods/default/web-*". An item that has the same name in every run is a group by itself.
+//
+// The comparison has three steps:
+// 1. Items that are identical in both snapshots are set aside, and the remaining items are grouped.
+// 2. If a group has more items in one snapshot than in the other, its total size in each snapshot is reported.
+// 3. Otherwise the group is compared field by field. Each field must have the same values in both snapshots, in any order.
 
 /** Holds the comparison rules that were learned from the runs without faults. */
 export interface ComparisonRules {
+  /** Returns whether every run had an item with this ID. If not, the item's name is taken to be random. */
   readonly occursInEveryRun: (id: string) => boolean;
   /**
    * Returns whether a field is excluded because it varies even without faults. A field that varies between a few enum
@@ -62,7 +68,7 @@ function compareFields(groupName: string, expectedFields: ValuesByPath, actualFi
     const expected = expectedFields.get(path);
     const actual = actualFields.get(path);
     if (expected === actual || rules.isMasked(groupName, path, actual ?? ABSENT)) return [];
-    // An observedGeneration that lags even without faults may have any value after a fault.
+    // If observedGeneration lags behind the object's generation even without faults, any value is accepted.
     if (isStaleObservedGeneration(path, expected)) return [];
     return [{ object: groupName, path, expected: expected ?? ABSENT, actual: actual ?? ABSENT }];
   });
@@ -157,6 +163,7 @@ class NormalizedSnapshot {
     if (owner !== undefined) groupName += ` of ${this.#groupNameOf(owner, depth + 1)}`;
     return groupName;
   }
+  /** UIDs differ between runs, so a UID in a field is replaced with the group name of the object that it refers to. */
   #describeUid(uid: string): string {
     const item = this.#itemByUid(uid);
     return item === undefined ? "<UID of no present object>" : `<UID of ${this.#groupNameOf(item)}>`;

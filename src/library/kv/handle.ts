@@ -47,6 +47,7 @@ function keyMethods(session: Session): Pick<Kv, "get" | "list" | "put" | "delete
       return result?.kind === "deleteRange" ? result.deleted : 0;
     },
     update: async (key, change, options) => {
+      // This throws unless `change` is a function.
       readers.callback(change, "update: change");
       const checkedChange = async (current: Entry | undefined) =>
         readers.requireBytes(await change(current), "update: the result of change");

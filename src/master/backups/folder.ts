@@ -88,7 +88,7 @@ async function listFiles(folder: string): Promise<readonly string[]> {
   return readdir(folder).catch((error: NodeJS.ErrnoException) => (error.code === "ENOENT" ? [] : Promise.reject(error)));
 }
 
-/** Lists one master's backups in a single folder, with their sizes, newest first. */
+/** Unlike `listBackups`, this covers only one master and one folder, and also reads each backup's size. The newest comes first. */
 export async function readBackups(folder: string, name: string): Promise<readonly SizedBackup[]> {
   const masterBackups = parseBackups(folder, await listFiles(folder)).filter((backup) => backup.name === name);
   return Promise.all(masterBackups.sort(newestFirst).map(async (backup) => ({ ...backup, bytes: (await stat(backup.path)).size })));

@@ -4,9 +4,11 @@ import { type MasterJoinResponse, readIntendedRemovals, resolveMachineSpec, sett
 import { OperationError } from "../base/index.js";
 import { inTemporaryDirectory } from "../machine/index.js";
 
-// A single master without a security setting (such as encryption at rest or the audit log) would weaken the whole
-// cluster, so `trimast join` checks the joining master's settings.
+// `trimast join` adds a master (control-plane process) to a cluster. A single master that lacks a security setting, such as encryption at
+// rest or the audit log, would weaken the whole cluster. This module therefore computes the spec (the effective settings) that the
+// joining master would run with. It compares that spec with the cluster's, and with the machine's current spec if there is one.
 
+/** An existing master sends the cluster's initial settings, the text of its own settings.yaml, and the spec that it is running with. */
 type ClusterSettingsResponse = Pick<MasterJoinResponse, "settings" | "settingsFile" | "specInForce">;
 
 const ABORT_HINT = "The cluster already lists this machine. To cancel the join, run trimast remove NAME on a master";
@@ -32,7 +34,8 @@ export function checkSecuritySettingsForJoin(
     const nextFile = hasOwnFile ? ownFile : receivedFile;
     const nextSpec = await resolveSpec(nextFile);
 
-    // The file may omit a setting just because it is outdated. To drop one on purpose, it must list it in `spec.unset`.
+    // A security setting may be dropped on purpose, by listing it in the file's `spec.unset`. Merely omitting the setting is not enough,
+    // because the file may just be outdated.
     const { unset = [] } = await readIntendedRemovals(nextFile);
     const findKeysWeakerThan = (previous: ClusterSpec): readonly string[] => findWeakened({ previous, next: nextSpec, file: { unset } });
 

@@ -46,7 +46,7 @@ export function prepareServiceRestart(dataDir: string, { name, status, clientUrl
     });
 
   return async () => {
-    const tls = tlsFor({}, [clientUrl], { dataDir, file: requireClusterFile(dataDir) });
+    const tls = tlsFor(/* flags */ {}, [clientUrl], { dataDir, file: requireClusterFile(dataDir) });
     const admin = new RemoteAdmin({ endpoints: [clientUrl], ignoreProxy: true, ...omitUndefined({ tls }) });
     await admin
       .restart({ deadlineMonotonicMs: performance.now() + RESTART_REQUEST_TIMEOUT_MS })

@@ -1,10 +1,17 @@
 import { buildAdvice, type DiskContents, type MemberScan, planStartup, type StartupPlan } from "../../store/etcd/member/index.js";
 import { type Finding, soundFinding, unknownFinding, unsoundFinding } from "./checks.js";
 
-// This is the part of `trimast verify` that turns the scan of a stopped member's directory into findings. There is one finding for each
-// stored component: the record of the Raft term and vote (the "promise record" in messages), the log, and the key-value state. A fourth
-// finding predicts the next startup. It comes from `planStartup`, with which a real startup decides whether to "bootstrap" a new member,
-// to "resume" from the data (after repairing it, if necessary), or to "refuse" to start.
+// This is the part of `trimast verify` that turns the scan of a stopped store member's directory into findings. A finding is one line of
+// the report, with the verdict "sound" (no problem), "unsound" or "unknown". A member gets four findings:
+//
+//   "record"  The promise record, which is Raft's hard state (term and vote). It is stored outside the log, in two copies.
+//   "log"     The Raft write-ahead log.
+//   "state"   The key-value data to which the log has been applied.
+//   "start"   A prediction of the member's next startup.
+//
+// The prediction comes from `planStartup`, which a real startup calls too. Its plan is to "bootstrap" a new member, to "resume" from the
+// data (after repairing it, if necessary), or to "refuse" to start. `planStartup` also compares the three stored components with each
+// other, so the plan can reveal damage that checksums miss, such as a truncated log.
 
 /** The member that a suggested fix refers to: its name, its ID and its peer URLs. */
 export type AdviceTarget = Parameters<typeof buildAdvice>[1];
@@ -18,13 +25,16 @@ export interface DescribeOptions {
   readonly hasSeparateWalDir?: boolean;
 }
 
+/**
+ * Returns the member's findings. Its startup may depend on whether --initial-cluster lists peers, from which lost data can be fetched.
+ * If the flags are unknown, the components are judged as if there were peers, and the startup is predicted both with and without peers.
+ */
 export function describeMemberScan(scan: MemberScan, options: DescribeOptions): readonly Finding[] {
   const { member, areFlagsKnown, hasSeparateWalDir } = options;
   const { onDisk } = scan;
-  // A member can repair more if it has peers to fetch data from. If its flags are unknown, assume at first that it has peers.
   const plan = planStartup(areFlagsKnown ? onDisk : withAssumedFlags(onDisk, { hasConfiguredPeers: true }));
   if (plan.kind === "bootstrap") return [noDataFinding(member)];
-  const componentFindings = [hardStateFinding(scan), logFinding(onDisk, plan), stateFinding(scan, plan)];
+  const componentFindings = [promiseRecordFinding(scan), logFinding(onDisk, plan), stateFinding(scan, plan)];
   const describeStartup = (startupPlan: StartupPlan): Finding => nextStartupFinding(startupPlan, member, componentFindings);
 
   // If the log is missing from a separate disk, that disk may simply not be mounted. The member then fails to start instead of
@@ -33,7 +43,6 @@ export function describeMemberScan(scan: MemberScan, options: DescribeOptions): 
     return [...componentFindings, describeStartup({ kind: "refuse", refusal: "logAbsent", why: "the log is missing" })];
   if (areFlagsKnown) return [...componentFindings, describeStartup(plan)];
 
-  // The plan above assumed that --initial-cluster lists other members, so also predict the opposite case.
   const planWithoutPeers = planStartup(withAssumedFlags(onDisk, { hasConfiguredPeers: false }));
   return [...componentFindings, combinePredictions(describeStartup(plan), describeStartup(planWithoutPeers))];
 }
@@ -47,8 +56,8 @@ function combinePredictions(withPeers: Finding, withoutPeers: Finding): Finding 
 }
 
 /**
- * Completes the input of `planStartup` when the member's flags are unknown. The caller chooses whether --initial-cluster lists other
- * members. If the cluster's initial members are not stored on disk, that flag is also assumed to list them correctly.
+ * Fills in the inputs of `planStartup` that depend on the unknown flags. One of them is the source of the cluster's initial member list,
+ * which is needed to replay the log from its beginning. If that list is not on disk, --initial-cluster is assumed to supply it.
  */
 const withAssumedFlags = (onDisk: DiskContents, flags: Pick<DiskContents, "hasConfiguredPeers">): DiskContents => ({
   ...onDisk,
@@ -63,7 +72,7 @@ const withAssumedFlags = (onDisk: DiskContents, flags: Pick<DiskContents, "hasCo
 export const noDataFinding = (member: AdviceTarget): Finding =>
   unsoundFinding("directory", "holds no data", `if ${member.name} has never run, start it. Otherwise: ${buildAdvice("oldCopy", member)}`);
 
-function hardStateFinding({ hardStateCopies }: MemberScan): Finding {
+function promiseRecordFinding({ hardStateCopies }: MemberScan): Finding {
   const { record, missingOrDamagedFiles: badFiles } = hardStateCopies;
   if (record === "absent") return soundFinding("record", "none yet, which is normal after a restore or with a version before 0.4.0");
   if (record === "damaged") return unsoundFinding("record", "no copy of the promise record (term and vote) is readable");
@@ -76,17 +85,20 @@ function logFinding({ log }: DiskContents, plan: StartupPlan): Finding {
   if (log.kind === "damaged") return unsoundFinding("log", log.why);
   if (plan.kind === "refuse" && isRefusedBecauseOfLog(plan)) return unsoundFinding("log", plan.why);
   if (plan.kind === "resume" && mayHaveLostEntries(plan)) return lostEntriesFinding(plan);
+  // A run is a sequence of entries without gaps.
   const lastReadableEntry = log.runs.at(-1)?.entries.at(-1) ?? log.start;
   return soundFinding("log", `all checksums match, up to index ${lastReadableEntry?.index ?? 0}`);
 }
 
 function isRefusedBecauseOfLog({ refusal, why }: Extract<StartupPlan, { kind: "refuse" }>): boolean {
-  // Either a damaged log or a damaged promise record can cause these refusals, and only the message tells which.
-  const isAboutLogOrRecord = refusal === "onlyLogLost" || refusal === "votesUnknown";
-  return isAboutLogOrRecord && !why.includes("promise record");
+  const hasLostEntriesWithoutPeers = refusal === "onlyLogLost";
+  const hasLostVotes = refusal === "votesUnknown";
+  // Votes are stored in both the log and the promise record, and only the message tells which of the two is to blame.
+  const blamesPromiseRecord = why.includes("promise record");
+  return (hasLostEntriesWithoutPeers || hasLostVotes) && !blamesPromiseRecord;
 }
 
-/** The plan has a `floor` if the end of the log may have been lost. It is the log position up to which the member must catch up. */
+/** `floor` is the highest log position that the member may have acknowledged but no longer has. */
 const mayHaveLostEntries = (plan: ResumePlan): boolean => plan.floor !== undefined;
 
 function lostEntriesFinding(plan: ResumePlan): Finding {
@@ -96,13 +108,16 @@ function lostEntriesFinding(plan: ResumePlan): Finding {
   return unknownFinding("log", `entries may be missing, as after a power cut: ${cause}`, "start the member, and verify again");
 }
 
-function stateFinding({ onDisk: { state: stateStatus }, state }: MemberScan, plan: StartupPlan): Finding {
-  if (stateStatus.kind === "damaged") return unsoundFinding("state", stateStatus.why);
-  if (stateStatus.kind === "empty" || state === undefined) return unsoundFinding("state", "the stored state is missing");
+function stateFinding({ onDisk, state: loadedState }: MemberScan, plan: StartupPlan): Finding {
+  if (onDisk.state.kind === "damaged") return unsoundFinding("state", onDisk.state.why);
+  if (onDisk.state.kind === "empty" || loadedState === undefined) return unsoundFinding("state", "the stored state is missing");
+
+  // A readable state is still unusable if it ends before the log begins. The plan then either replaces the state, or refuses to start
+  // because this was the cluster's only copy.
   if (plan.kind === "resume" && plan.stateDamage !== undefined) return unsoundFinding("state", plan.stateDamage);
-  // Startup is refused if neither the log nor another member can replace the state.
   if (plan.kind === "refuse" && plan.refusal === "onlyStateLost") return unsoundFinding("state", plan.why);
-  const { mvcc, appliedIndex } = state;
+
+  const { mvcc, appliedIndex } = loadedState;
   return soundFinding("state", `all checksums match: ${mvcc.keyCount()} keys, revision ${mvcc.revision()}, index ${appliedIndex}`);
 }
 
@@ -117,7 +132,8 @@ function nextStartupFinding(plan: StartupPlan, member: AdviceTarget, componentFi
   const detail = `the next startup ${repairs.join(", and ")}`;
   const isDamaged = componentFindings.some(({ verdict }) => verdict === "unsound");
   if (!isDamaged) return soundFinding("start", detail);
-  const needsPeers = plan.hasPeers && (plan.state === "snapshot" || mayHaveLostEntries(plan));
+  const needsSnapshot = plan.state === "snapshot";
+  const needsPeers = plan.hasPeers && (needsSnapshot || mayHaveLostEntries(plan));
   return unsoundFinding("start", detail, needsPeers ? `start ${member.name} while the other members run` : `start ${member.name}`);
 }
 

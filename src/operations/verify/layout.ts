@@ -6,7 +6,11 @@ import { type Check, CLUSTER_SUBJECT, checksFor, soundFinding, unreadableFinding
 import { inspectClusterFile, inspectKeys } from "./cluster-files.js";
 import { looksLikeMember, type MemberDirectory } from "./stopped.js";
 
-// `trimast verify` accepts the data directory of a whole cluster or of a single store member. This module finds the members in it.
+// `trimast verify` accepts two kinds of data directory. A cluster's directory has the configuration file cluster.json, the keys, and a
+// subdirectory for each local store member. A single member's directory has only that member's data. This module tells the two apart,
+// finds the members, and checks the cluster-wide files.
+//
+// Each line of the report is a `Check`. `checksFor` builds such lines from a subject (a member or the cluster) and the findings about it.
 
 /** The members found in a data directory, and the checks of its cluster-wide files. */
 export interface Layout {
@@ -27,9 +31,10 @@ export const EMPTY_LAYOUT: Layout = { checks: [], directories: [], remoteEndpoin
 
 export function discoverLayout(dataDir: string): Layout {
   try {
-    const { file, finding } = inspectClusterFile(dataDir);
+    // `finding` says whether cluster.json is intact. It is undefined if the file is missing and cannot be rebuilt.
+    const { file: clusterFile, finding } = inspectClusterFile(dataDir);
     const checks = finding === undefined ? [] : checksFor(CLUSTER_SUBJECT, finding, ...inspectKeys(dataDir));
-    if (file !== undefined) return clusterLayout(dataDir, file.spec, checks);
+    if (clusterFile !== undefined) return clusterLayout(dataDir, clusterFile.spec, checks);
     if (!existsSync(dataDir)) return { ...EMPTY_LAYOUT, checks };
 
     // Without a usable cluster.json, recognize the members by their files.
@@ -39,7 +44,6 @@ export function discoverLayout(dataDir: string): Layout {
     const isOneMember = looksLikeMember(dataDir) || (directories.length === 0 && readRestoreMarker(dataDir) !== "absent");
     if (isOneMember) return { ...EMPTY_LAYOUT, isOneMember, directories: [{ name: basename(resolve(dataDir)), directory: dataDir }] };
 
-    // A damaged cluster.json has produced a finding above, but a missing one has not.
     const isClusterFileMissing = finding === undefined && directories.length > 0;
     return { ...EMPTY_LAYOUT, checks: isClusterFileMissing ? missingClusterFileChecks(dataDir) : checks, directories };
   } catch (error) {

@@ -11,11 +11,22 @@ import { CACHE_BYTES } from "./limits.js";
 import { RunningMarker, type ShutdownKind } from "./marker.js";
 import { BackendDamaged, type BackendOptions } from "./types.js";
 
-// Opens the LevelDB backend, to which a member writes checkpoints of its applied state. The backend's directory contains:
+// Opens the LevelDB backend, to which a store member writes checkpoints of its applied state. The backend's directory contains:
 //
-//   gen-1, gen-2, ...   Generations of the LevelDB database. Installing a snapshot creates a new one.
-//   CURRENT             The number and format of the active generation, and whether it has ever been used for a checkpoint.
-//   RUNNING             A marker that tells the next startup how this process ended.
+//   gen-1, gen-2, ...   Generations of the LevelDB database, of which one is active. Installing a snapshot creates a new one.
+//   CURRENT             The active generation's number and format. Its flag `used` is set after a checkpoint has been written.
+//   RUNNING             A marker that tells the next startup how this process ended:
+//                       - "clean": the process closed the backend, and removed the marker.
+//                       - "killed": it exited without closing the backend, so its last write may be torn.
+//                       - "suspect": it found corruption, or exited before it had read the database successfully.
+//
+// There are three formats:
+//
+//   1                                 Each LevelDB value holds one record. Such a database is migrated when it is opened.
+//   2 (FORMAT.packs)                  Each LevelDB value holds a pack of several records. A new backend starts with this format.
+//   3 (FORMAT.locksOutOlderReleases)  The layout is that of 2. It is set before writing a checkpoint that older releases would misread.
+//
+// The options give two paths for the same directory: `directory` is relative to `disk`, and `nativeDirectory` is for LevelDB itself.
 
 /**
  * Opens the backend in `directory`, creating it when there is none. The files are inspected before anything is written.
@@ -33,11 +44,12 @@ export async function openLevelBackend(backendOptions: BackendOptions): Promise<
   const inspection = chooseInspection(current, lastShutdown);
   await inspectDatabase(location, inspection);
 
-  // If this process dies while it opens the database, the next startup must suspect corruption and verify every block.
-  // This write also syncs the directory, which makes CURRENT durable before the other generations are deleted.
+  // A corrupt block can abort the process inside LevelDB, so "suspect" is recorded in advance. The backend changes the marker to "killed"
+  // after its first successful scan or checkpoint.
+  // Writing the marker also syncs the directory, so CURRENT is durable before the inactive generations are deleted below.
   await marker.write("suspect");
 
-  // The oldest format does not yet pack several records into each LevelDB value. An unused backend has no records to migrate.
+  // A backend without a checkpoint has no records to migrate.
   const needsMigration = current.format < FORMAT.packs && current.used;
   let closeOnFailure: { close(): Promise<void> } | undefined;
   try {
@@ -58,7 +70,7 @@ export async function openLevelBackend(backendOptions: BackendOptions): Promise<
   } catch (error) {
     try {
       await closeOnFailure?.close();
-      // Only corruption calls for a full verification at the next startup. After any other error, restore the previous marker.
+      // An error other than corruption is no reason to suspect the database, so the previous marker is restored.
       await marker.write(error instanceof BackendDamaged ? "suspect" : lastShutdown);
     } catch (closeError) {
       log.warn("cannot close the backend after a failed open", { why: String(closeError) });
@@ -67,7 +79,7 @@ export async function openLevelBackend(backendOptions: BackendOptions): Promise<
   }
 }
 
-/** Decides how thoroughly the files are checked. */
+/** Decides how thoroughly LevelDB's files are checked before they are opened. */
 export function chooseInspection(current: Current, lastShutdown: ShutdownKind): InspectOptions {
   return {
     mustContain: requiredContents(current),
@@ -76,11 +88,12 @@ export function chooseInspection(current: Current, lastShutdown: ShutdownKind): 
   };
 }
 
+/** Returns what must exist according to CURRENT. If less is found, the backend is damaged. */
 function requiredContents(current: Current): InspectOptions["mustContain"] {
   if (current.used) return "checkpoint";
-  // A new backend starts with `FORMAT.packs`, and may have crashed before it created its database. The later format is recorded only while
-  // the database is open, so it proves that a database existed.
+  // Only an open backend switches to this format, so a database has existed.
   if (current.format >= FORMAT.locksOutOlderReleases) return "database";
+  // The backend is new, and may not have created its database yet.
   return "nothing";
 }
 

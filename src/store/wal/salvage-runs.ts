@@ -3,9 +3,11 @@ import { Replay } from "./replay.js";
 import type { ExpectedBatch, ReadBatch } from "./segment-reader.js";
 import type { SalvagedWal, WalRun, WalStart } from "./types.js";
 
-// Groups the intact batches of a corrupt write-ahead log into runs. Batches form a chain across the segment files: each has a sequence
-// number and the checksum of its predecessor. Damage breaks that chain, and each unbroken piece becomes one run of Raft entries.
-// For example, if batch 4 of the batches 1 to 9 is damaged, one run has the entries of the batches 1 to 3, and another those of 5 to 9.
+// Recovers the readable entries of a corrupt write-ahead log. The log consists of segment files, each with a header followed by batches
+// of Raft entries. The batches form a chain across the files: each has a sequence number and the checksum of its predecessor.
+//
+// Damage breaks that chain, and the entries of each unbroken piece are called a run. For example, if batch 4 of the batches 1 to 9 is
+// damaged, one run has the entries of the batches 1 to 3, and another those of 5 to 9.
 
 /** The index and term of a log entry. */
 type EntryId = WalStart;
@@ -13,13 +15,14 @@ type EntryId = WalStart;
 interface OpenRun {
   /** Decodes the run's batches into entries. */
   readonly replay: Replay;
-  /** The entry before the run. It is known only if the run begins at a segment header, which records the log's last entry. */
+  /** The entry before the run. It is known only if the run begins at a segment header, which records the last entry before the segment. */
   readonly precedingEntry: EntryId | undefined;
 }
 
-/** An idle writer may mark the end of the log with an empty batch, which the next batch overwrites. */
+/** An idle writer may mark the end of the log with an empty batch that has the `hint` flag. The next batch overwrites that marker. */
 export const isEndMarker = (batch: ReadBatch): boolean => batch.header.hint;
 
+/** Builds the runs. The caller reads the log in order, and calls `beginSegment` for each file and `add` for each intact batch. */
 export class RunCollector {
   readonly #finished: WalRun[] = [];
   #current: OpenRun | undefined;
@@ -30,16 +33,17 @@ export class RunCollector {
   /** The number that the writer would give to its next batch, judging by the batches and segment headers that were read. */
   nextBatchNumber = 0;
 
+  /** `header` is undefined if the segment's header is damaged. */
   beginSegment(header: SegmentHeader | undefined): void {
     // A damaged header may have begun a new chain, so nothing continues across it.
     if (header === undefined) return this.#finishRun();
-    const first = { sequence: header.firstBatch, previousCrc: header.previousCrc };
-    if (!this.#isExpected(first)) {
+    const firstBatch = { sequence: header.firstBatch, previousCrc: header.previousCrc };
+    if (!this.#isExpected(firstBatch)) {
       this.#finishRun();
       this.#current = { replay: new Replay(header), precedingEntry: header.last };
     }
     this.#logStart = header.start;
-    this.#expectNext(first);
+    this.#expectNext(firstBatch);
   }
 
   add(batch: ReadBatch): void {

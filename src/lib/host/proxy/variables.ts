@@ -81,6 +81,7 @@ function matchesNoProxy(host: string, port: number, list: string): boolean {
       if (range !== undefined) return ip !== undefined && contains(range, ip);
       const { name, entryPort } = splitHostPort(entry);
       if (entryPort !== undefined && Number(entryPort) !== port) return false;
+      // ".example.com" and "*.example.com" match only subdomains. "example.com" matches both that host and its subdomains.
       const pattern = name.startsWith("*") ? name.slice(1) : name;
       return pattern.startsWith(".") ? host.endsWith(pattern) : host === pattern || (ip === undefined && host.endsWith(`.${pattern}`));
     });

@@ -20,14 +20,14 @@ export type ApiHost = Pick<Host, "clock" | "log" | "random">;
 /** Reads the configuration files that the settings refer to, and throws if one is invalid. */
 export function readSettingFiles(settings: ApiSettings) {
   const { auditPolicy, auditWebhook, tracingConfig, tokenWebhook } = settings;
-  const files = readFiles({
+  const reloadableFiles = readFiles({
     authentication: settings.authenticationConfig,
     authorization: settings.authorizationConfig,
     encryption: settings.encryptionConfig,
   });
   const policy = auditPolicy === undefined ? undefined : parsePolicy(readText(auditPolicy), auditPolicy);
   return {
-    files,
+    files: reloadableFiles,
     tracing: tracingConfig === undefined ? undefined : parseTracing(readText(tracingConfig), tracingConfig),
     tokenReviewer: tokenWebhook === undefined ? undefined : readKubeconfig(tokenWebhook),
     admission: readAdmissionConfig(settings),

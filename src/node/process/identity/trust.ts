@@ -36,9 +36,13 @@ export interface NodeKeyRotatorOptions extends InformerFactoryOptions {
 }
 
 /**
- * Performs a node's part of `trimast rotate`, which replaces the cluster's CA or its token signing key in phases. It watches a
- * ConfigMap that has the CA bundle and, in an annotation, the requested phase. The node adopts the bundle, replaces its
- * certificates, and confirms the phase in an annotation on its Node.
+ * Performs a node's part of `trimast rotate`, which replaces the cluster's CA or its token signing key. A rotation has three phases:
+ * "trust" (accept the new keys too), "sign" (use them) and "drop" (reject the old ones).
+ *
+ * The rotator watches a ConfigMap that has the CA bundle and, in an annotation, a request for the current phase. On each change, it:
+ * 1. Adopts the CA bundle.
+ * 2. Replaces the node's certificates if the phase requires that, and renews the pods' tokens.
+ * 3. Confirms the phase by writing the request's ID into an annotation on the Node. `trimast rotate` waits for that confirmation.
  */
 export class NodeKeyRotator {
   readonly #options: NodeKeyRotatorOptions;
@@ -79,22 +83,22 @@ export class NodeKeyRotator {
   /** Applies the ConfigMap's CA bundle and rotation request. After a failure, it schedules a retry with exponential backoff. */
   async #reconcile(): Promise<boolean> {
     const { log, nodeNames } = this.#options;
-    const requested = this.#configMap?.metadata.annotations?.[ROTATION_ANNOTATION];
+    const requestJson = this.#configMap?.metadata.annotations?.[ROTATION_ANNOTATION];
     try {
       await this.#syncCaBundle();
-      if (requested !== undefined && requested !== this.#confirmedRequest)
-        await this.#applyAndConfirmPhase(JSON.parse(requested) as RotationRequest);
-      this.#confirmedRequest = requested;
+      if (requestJson !== undefined && requestJson !== this.#confirmedRequest)
+        await this.#applyAndConfirmPhase(JSON.parse(requestJson) as RotationRequest);
+      this.#confirmedRequest = requestJson;
     } catch (error) {
       const { message } = error as Error;
       this.#task.scheduleAfter(Math.min(RETRY_MS_MAX, RETRY_MS * 2 ** this.#failures));
       this.#failures++;
       if (this.#failures === QUIET_ATTEMPTS) log.warn("cannot apply the cluster's key changes", { why: message });
-      if (this.#failures >= QUIET_ATTEMPTS && requested !== undefined)
+      if (this.#failures >= QUIET_ATTEMPTS && requestJson !== undefined)
         // One Node is enough to report the problem, even if this process simulates many.
         await this.#annotate(nodeNames.slice(0, 1), { [ROTATION_PROBLEM_ANNOTATION]: message });
     }
-    // `DelayedTask` would retry at a fixed interval if this were false. The retry with backoff has already been scheduled above.
+    // Report success even after a failure, so that `DelayedTask` does not add its own retry to the one scheduled above.
     return true;
   }
 
@@ -102,8 +106,9 @@ export class NodeKeyRotator {
     const { access, kubeconfig, realNode, onCaChanged } = this.#options;
     const ca = this.#configMap?.data?.["ca.crt"];
     if (access.ca === undefined) return;
-    const isNewBundle = ca !== this.#lastSyncedBundle && ca !== access.ca;
-    if (ca && isNewBundle) {
+    // `access.ca` also changes when the kubeconfig is reloaded. An unchanged ConfigMap must not undo that.
+    const hasConfigMapChanged = ca !== this.#lastSyncedBundle;
+    if (ca && hasConfigMapChanged && ca !== access.ca) {
       await this.#testCaBundle(ca);
       if (realNode !== undefined) saveCaBundle({ kubeconfig, directory: realNode.directory }, ca);
       Object.assign(access, { ca });
@@ -124,10 +129,7 @@ export class NodeKeyRotator {
     await withClient({ ...access, ca, server }, "kubelet", (client) => client.json({ method: "GET", path: "/version" }));
   }
 
-  /**
-   * Applies one phase of a rotation, and confirms it by annotating the Nodes. The phases are "trust" (accept the new keys too), "sign"
-   * (use them) and "drop" (reject the old ones). The errors call the node "it", because `trimast rotate` prints them after its name.
-   */
+  /** Throws if the phase cannot be confirmed yet. `trimast rotate` prints the error after the node's name, so "it" means the node. */
   async #applyAndConfirmPhase({ phase, step: requestId, authority: newCaKeyHash }: RotationRequest): Promise<void> {
     const { access, nodeNames, realNode } = this.#options;
     // A rotation of the token signing key has no new CA, and only needs the pods' tokens renewed.
@@ -148,6 +150,7 @@ export class NodeKeyRotator {
     const isSignedByOldCa = (cert: string | undefined): boolean =>
       cert !== undefined && findIssuer(new X509Certificate(cert), newCas) === undefined;
     if (isSignedByOldCa(realNode?.serving.issued)) realNode?.serving.replace();
+    // The node can replace its client certificate only if it obtained that certificate through a CSR, and not from its kubeconfig.
     if (isSignedByOldCa(access.cert) && realNode !== undefined && usesBootstrappedCertificate(access, realNode))
       await replaceKey(access, realNode);
 

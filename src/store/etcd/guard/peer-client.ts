@@ -38,7 +38,7 @@ export class PeerQueryClient {
     this.#transport = transport;
   }
 
-  /** A linearizable read gets a response only from a peer that has a leader. */
+  /** The topic "localMembers" reads the peer's own copy of the list. "linearizableMembers" succeeds only if the peer has a leader. */
   async fetchMemberList(url: string, topic: MemberListTopic, timeoutMs = MEMBER_LIST_TIMEOUT_MS): Promise<MemberList | undefined> {
     const request = MemberListRequest.bytes({ linearizable: topic === "linearizableMembers" });
     const bytes = await this.#call(url, { path: MEMBER_LIST_PATH, request, timeoutMs, answerBytesMax: MEMBER_LIST_BYTES_MAX });
@@ -58,7 +58,7 @@ export class PeerQueryClient {
   }
 
   /** Sends all queries concurrently, and returns a copy of `earlierReplies` with the new replies added, by topic and peer URL. */
-  async queryAll(earlierReplies: RepliesByTopic, queries: readonly PeerQuery[], listTimeoutMs?: number): Promise<RepliesByTopic> {
+  async queryAll(earlierReplies: RepliesByTopic, queries: readonly PeerQuery[], localMembersTimeoutMs?: number): Promise<RepliesByTopic> {
     const queryTopic = async <T extends QueryTopic>(topic: T, fetchReply: (url: string) => Promise<PeerReplies[T] | undefined>) => {
       const urls = new Set(queries.filter((query) => query.topic === topic).map(({ url }) => url));
       const replies = await Promise.all([...urls].map(async (url) => [url, await fetchReply(url)] as const));
@@ -67,7 +67,7 @@ export class PeerQueryClient {
     };
 
     const [localMembers, linearizableMembers, status, etcdVersion] = await Promise.all([
-      queryTopic("localMembers", (url) => this.fetchMemberList(url, "localMembers", listTimeoutMs)),
+      queryTopic("localMembers", (url) => this.fetchMemberList(url, "localMembers", localMembersTimeoutMs)),
       queryTopic("linearizableMembers", (url) => this.fetchMemberList(url, "linearizableMembers")),
       queryTopic("status", (url) => this.fetchStatus(url)),
       queryTopic("etcdVersion", (url) => this.#transport.fetchEtcdVersion(url, ETCD_PROBE_TIMEOUT_MS)),

@@ -5,9 +5,14 @@ import type { State } from "../applier.js";
 import { SPOT_CHECK_BYTES, SPOT_CHECK_REVISIONS, SPOT_CHECK_UNDECIDED_MAX } from "../limits.js";
 import { ALL_MEMBERS, type ComparisonResult, type CorruptionPort, callUntilCaughtUp, compareAllData } from "./corruption.js";
 
-// Detects divergence between members. Every few seconds, each member compares two checksums with those of its peers: `hash` covers its
-// newest records, and `summary` covers counters such as the number of keys. That costs the same for a store of any size. A member that
-// differs from a majority raises the CORRUPT alarm and stops serving.
+// Detects store members whose data has diverged. Every few seconds, each member runs a round in which it compares two checksums with
+// those of each peer. `hash` covers the newest records, and `summary` covers counters such as the number of keys. A round therefore
+// costs the same for a store of any size.
+//
+// The result for each peer is "same", "different" or "unknown" (no usable response). Together, the results give the round's verdict:
+// - If this member agrees with a majority, it serves clients.
+// - If it differs from a majority, it raises etcd's CORRUPT alarm for itself and stops serving.
+// - Otherwise the round is undecided. If a difference stays undecided for several rounds, the alarm is raised for the whole cluster.
 
 /** These counters are equal on all members at the same index. Nearly any divergence in apply changes one of them permanently. */
 function summarizeCounters({ mvcc, auth, members }: State): number {
@@ -28,12 +33,14 @@ export function serveSpotCheck(state: State, { index, afterRevision, revision }:
 }
 
 export class SpotCheck {
+  /** The local member, narrowed to the interface that corruption checks need. */
   readonly #member: CorruptionPort;
   readonly #onDiverged: () => void;
   #hasDiverged: boolean;
   #isRunning = false;
-  /** The applied index of the last round in which all members responded and a majority was found. It need not be checked again. */
+  /** The applied index of the last decided round in which all peers responded. Rounds are skipped while the member stays at this index. */
   #fullyCheckedIndex: number | undefined;
+  /** The revision of the last round in which all peers agreed with this member. Later rounds hash only newer records. */
   #lastAgreedRevision = 0;
   /** The number of consecutive rounds that found a difference, but no majority on either side. */
   #undecidedRounds = 0;
@@ -56,10 +63,12 @@ export class SpotCheck {
     this.#fullyCheckedIndex = undefined;
   }
 
+  /** Runs one round. */
   async run(): Promise<void> {
     const member = this.#member;
     const { appliedIndex, mvcc } = member.state;
     if (this.#hasDiverged) this.#onDiverged();
+    // `hasState` is false while the member's data is lost or being replaced.
     if (this.#isRunning || !member.hasState || appliedIndex === this.#fullyCheckedIndex) return;
 
     this.#isRunning = true;
@@ -133,6 +142,7 @@ export class SpotCheck {
   async #raiseCorruptAlarm(memberId: MemberId, message: string): Promise<void> {
     const member = this.#member;
     const corruptAlarms = member.mvcc.alarms().filter(({ alarm }) => alarm === "corrupt");
+    // Any CORRUPT alarm makes one for the whole cluster redundant.
     const isAlreadyRaised = corruptAlarms.some((active) => memberId === ALL_MEMBERS || active.memberId === memberId);
     if (isAlreadyRaised) return;
 
