@@ -3,7 +3,7 @@ import type { Listener } from "./listener/index.js";
 import type { StepAsideGate } from "./step-aside-gate.js";
 
 /**
- * Makes an API server step aside, which means that it stops serving so that its clients move to another API server. The
+ * Drains an API server: the server steps aside, which means that it stops serving so that its clients move to another API server. The
  * process that hosts the server does this while its store member is unhealthy.
  */
 export interface StepAsideControl {

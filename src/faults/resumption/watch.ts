@@ -1,10 +1,18 @@
 import type { ClientEvent, WatchEnd } from "../table/index.js";
 import { IDLE_PERIOD_MS_MIN, IDLE_PERIODS_MAX, REOPEN_TIMEOUT_AFTER_BACKOFF_MS, REOPEN_TIMEOUT_MS } from "./limits.js";
 
-// A chaos run kills, pauses and partitions masters (control-plane processes) while the user's program runs, and checks that the program
-// resumes its watches at the right revision. Each master logs when a watch is opened, what it sends, and when it ends. This file holds
-// the state of one watch, as reconstructed from that log. The new watch with which a client resumes an ended one is called its
-// successor.
+// `trimast run --chaos` kills, pauses and partitions masters (control-plane processes) while the user's program runs. If such a fault
+// ends a watch, the program must resume it by opening a new watch, the successor. A checker verifies that the successor starts at the
+// right revision. For that, each master logs when a watch is opened, what it sends, and when it ends. This file holds the state of one
+// watch, as reconstructed from that log.
+//
+// The log can show more than the client has received. For example:
+// 1. A master sends revision 5, and is then paused.
+// 2. The client gives up, and opens the successor on another master. It correctly asks for the events after revision 5.
+// 3. The first master continues, and sends revision 9 on the old connection before it notices that the client is gone.
+//
+// The successor must be compared with revision 5, not 9. So a watch remembers its recent idle periods, in which it sent nothing, and
+// how far it had got before each of them.
 
 /** The log entry for a newly opened watch. */
 export type WatchOpening = Extract<ClientEvent, { readonly kind: "watch opened" }>;
@@ -46,6 +54,9 @@ interface Progress {
   readonly caughtUpRevision: number;
 }
 
+/** A period in which a watch sent nothing, with the progress that the watch had made before that period. */
+type IdlePeriod = Progress & { readonly untilMs: number; readonly fromMs: number };
+
 /** One watch at one master. */
 export class Watch {
   readonly opening: WatchOpening;
@@ -60,16 +71,15 @@ export class Watch {
   mayHaveBeenReplaced = false;
   firstEvent: { readonly revision: number; readonly atMs: number } | undefined;
   /**
-   * If this watch is a successor, the revision up to which the client had already received everything when it opened the watch. This
-   * can be higher than `startRevision` if the watch was opened on a master that lags.
+   * The revision up to which the client was already caught up when it opened this watch, through the previous watch or by reading the
+   * keys again. The checker sets this on a successor.
    */
   priorCaughtUpRevision = 0;
   /** Maps each fault's index to the longest time that an event took from its commit to its delivery during that fault. */
   readonly maxDelayMsByFault = new Map<number, number>();
   #progress: Progress;
   #lastDeliveryMs: number;
-  /** The recent periods in which the watch sent nothing, for example while its master was paused. `progressAt` looks them up. */
-  readonly #idlePeriods: (Progress & { readonly untilMs: number; readonly fromMs: number })[] = [];
+  readonly #idlePeriods: IdlePeriod[] = [];
 
   constructor(opening: WatchOpening) {
     this.opening = opening;
@@ -82,9 +92,10 @@ export class Watch {
     return this.opening.after;
   }
 
-  /** The watch's events come after this revision. By default, it is the master's revision when the watch was opened. */
+  /** The watch's events come after this revision. */
   get startRevision(): number {
-    return this.requestedRevision ?? this.opening.present ?? 0;
+    const storeRevisionAtOpening = this.opening.present;
+    return this.requestedRevision ?? storeRevisionAtOpening ?? 0;
   }
 
   /** Returns how long the client may take to reopen this watch after it ends. */
@@ -93,26 +104,25 @@ export class Watch {
   }
 
   recordEvent(revision: number, atMs: number): void {
-    this.#advance(revision, revision, atMs);
+    this.#recordDelivery(/* lastEventRevision */ revision, /* caughtUpRevision */ revision, atMs);
   }
 
   recordProgressNotification(revision: number, atMs: number): void {
-    this.#advance(this.#progress.lastEventRevision, revision, atMs);
+    this.#recordDelivery(this.#progress.lastEventRevision, /* caughtUpRevision */ revision, atMs);
   }
 
-  #advance(lastEventRevision: number, revision: number, atMs: number): void {
-    if (atMs - this.#lastDeliveryMs >= IDLE_PERIOD_MS_MIN)
-      this.#idlePeriods.push({ ...this.#progress, fromMs: this.#lastDeliveryMs, untilMs: atMs });
+  #recordDelivery(lastEventRevision: number, caughtUpRevision: number, atMs: number): void {
+    const wasIdle = atMs - this.#lastDeliveryMs >= IDLE_PERIOD_MS_MIN;
+    if (wasIdle) this.#idlePeriods.push({ ...this.#progress, fromMs: this.#lastDeliveryMs, untilMs: atMs });
     if (this.#idlePeriods.length > IDLE_PERIODS_MAX) this.#idlePeriods.shift();
 
-    this.#progress = { lastEventRevision, caughtUpRevision: Math.max(this.#progress.caughtUpRevision, revision) };
+    this.#progress = { lastEventRevision, caughtUpRevision: Math.max(this.#progress.caughtUpRevision, caughtUpRevision) };
     this.#lastDeliveryMs = atMs;
   }
 
   /**
-   * Returns how much a client that disconnected at `atMs` may have received. For example, a master sends revision 5 and is paused, and
-   * its client reconnects elsewhere. After the pause, the master sends revision 9 on the old connection. The client left during the idle
-   * period, so it has only revision 5. Outside the idle periods, the result is the latest progress.
+   * Returns how much a client that disconnected at `atMs` may have received. If the watch was idle at that time, later deliveries do
+   * not count. For any other time no history is kept, so the result is the latest progress.
    */
   progressAt(atMs: number): Progress {
     const idlePeriod = this.#idlePeriods.find(({ fromMs, untilMs }) => fromMs <= atMs && atMs < untilMs);

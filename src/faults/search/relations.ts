@@ -8,6 +8,9 @@ import { type Difference, type Item, idOf, isPlainKey, type Snapshot, STARTUP_ST
 //
 // - Some fields are equal to each other, such as a password in a Secret and its copy in a ConfigMap.
 // - Some fields never change after they are set.
+//
+// A run has one record for each test step, with the step's writes and a snapshot of all items at its end. An item is a Kubernetes
+// object or a plain etcd key.
 
 /** Identifies a field. `object` is the ID of an item, such as "secrets/shop/db", and `path` is for example "data.password". */
 type FieldRef = Pick<Difference, "object" | "path">;
@@ -18,7 +21,7 @@ type Run = readonly StepRecord[];
 
 /** Relations between random values that hold in every run without faults. */
 export interface Relations {
-  /** Lists, for each step, the groups of fields that have equal values. */
+  /** `equal[step]` lists groups of fields. At the end of that step, the fields within a group have the same value. */
   readonly equal: readonly (readonly FieldGroup[])[];
   /** These fields keep their value for as long as their object exists. */
   readonly constant: readonly FieldRef[];
@@ -72,11 +75,13 @@ function findRandomFields(snapshots: readonly Snapshot[]): readonly FieldWithVal
   // An item that is identical in the first two runs cannot contain a random value.
   const differingItems = [...first.values()].filter((item) => second.get(idOf(item))?.text !== item.text);
 
-  // UIDs are checked by the ordinary comparison of snapshots, and a Lease's holder changes with every process.
+  // Values that contain a UID or a Lease's holder look random too, but are left out. UIDs are checked when the snapshots are compared
+  // directly, and a holder changes whenever its process restarts.
   const uidsAndHolders = differingItems.flatMap((item) => [uidOf(item), leaseHolderOf(item)]).filter(Boolean);
   const isRandom = (value: string): boolean =>
     value.length >= RANDOM_CHARS_MIN && !mayBeCounterOrTime(value) && !uidsAndHolders.some((id) => value.includes(id));
 
+  // Bookkeeping objects, such as Events and leader election locks, are never compared.
   return differingItems
     .filter((item) => !isBookkeeping(item))
     .flatMap((item) => [...decodeFields(item).keys()].map((path) => ({ object: idOf(item), path })))
@@ -86,7 +91,11 @@ function findRandomFields(snapshots: readonly Snapshot[]): readonly FieldWithVal
 
 /** Returns whether the field keeps its first value throughout the run. A recreated object has a new UID, and may have a new value. */
 function neverChanges(run: Run, { object, path }: FieldRef): boolean {
-  const versions = run.flatMap(({ snapshot, changes }) => [...changes.map(({ item }) => item), snapshot.get(object) ?? []].flat());
+  const versions = run.flatMap(({ snapshot, changes }) => {
+    const writtenDuringStep = changes.map(({ item }) => item);
+    const atEndOfStep = snapshot.get(object) ?? [];
+    return [...writtenDuringStep, atEndOfStep].flat();
+  });
   const valueByUid = new Map<string, string>();
   for (const item of versions.filter((version) => idOf(version) === object)) {
     const value = decodeFields(item).get(path);
@@ -124,8 +133,8 @@ function groupEqualFields(fields: readonly FieldWithValues[]): readonly FieldGro
 }
 
 /**
- * Leaves out the values that the controller generates at startup, such as its webhook's certificate. They need not stay constant,
- * because a fault may restart the controller.
+ * Returns the random fields whose values first appear after the controller's startup. A value from the startup, such as a webhook's
+ * certificate, need not stay constant: a fault may restart the controller, which then generates a new value.
  */
 function findGeneratedAfterStartup(randomFieldsByStep: readonly (readonly FieldWithValues[])[]): readonly FieldRef[] {
   const startupValues = new Set(randomFieldsByStep[STARTUP_STEP]?.map(({ values }) => values.join()));

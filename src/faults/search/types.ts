@@ -1,9 +1,11 @@
 import type { ClientEvent, ClientFault, Side } from "../table/index.js";
 import type { PlanKind } from "./kinds.js";
 
-// Defines the data types of `trimast try`, which tests a controller by injecting faults. The user's test steps first run
-// without faults, to record a baseline. They then run once for each `Plan` of faults, and each deviation from the
-// baseline is a `Finding`. A test step is a shell command. The controller may use the Kubernetes API, the etcd API ("the store"), or both.
+// Defines the data types of `trimast try`, which tests a controller by injecting faults. The controller may use the Kubernetes API, the
+// etcd API ("the store"), or both. The user supplies test steps, which are shell commands. The test has three stages:
+// 1. The steps run without faults, and each yields a `StepRecord`. These records are the baseline.
+// 2. The steps run again for each `Plan`. A plan lists `Action`s, such as "stop the controller before step 2".
+// 3. Each such run is compared with the baseline, and each problem becomes a `Finding`.
 
 /** One object of the API, or one key of the store. */
 export interface Item {
@@ -55,7 +57,10 @@ export interface StepRecord {
   readonly hasExited: boolean;
 }
 
-/** A fault in a plan. When it is injected, the controller's user name is added, and the current revision if the fault needs one. */
+/**
+ * A fault in a plan. Two fields are left out, because they are filled in at injection: the user as which the controller connects, and
+ * the store's current revision, which faults such as a simulated compaction need.
+ */
 export type PlannedFault = Omit<ClientFault, "user" | "revision">;
 
 /**
@@ -67,13 +72,16 @@ export type Action = FaultAction | ProcessAction | SchedulingAction | ChildActio
 
 /** Interferes with the controller's requests, watches or etcd leases. */
 type FaultAction =
-  /** Injects the fault. With `lastsMs`, the fault ends that long after it first affects a request. */
+  /**
+   * Injects the fault. Its duration can be limited in two ways: `fault.forMs` counts from the injection, and `lastsMs` counts from the
+   * first request that the fault affects.
+   */
   | { readonly do: "set"; readonly fault: PlannedFault; readonly lastsMs?: number }
   /** Keeps the watch open, but holds back its events until a "release" action. */
   | { readonly do: "hold"; readonly watch: WatchTarget }
   /**
-   * Breaks the held watch with `fault`, and drops its held events. `again` is a second fault, which breaks the watch once more after
-   * the controller has reopened it, before it has received the missed events.
+   * Ends a "hold": drops the events that were held back, and breaks the watch with `fault`. If `again` is set, that fault breaks the
+   * reopened watch too, before the controller has received the missed events.
    */
   | { readonly do: "release"; readonly fault: PlannedFault; readonly again?: PlannedFault }
   /** Revokes the `nth` etcd lease (counted from 0) that the controller was granted. */

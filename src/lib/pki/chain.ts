@@ -28,30 +28,40 @@ const PURPOSES = { client: "1.3.6.1.5.5.7.3.2", server: "1.3.6.1.5.5.7.3.1" } as
 const ANY_PURPOSE = "2.5.29.37.0";
 
 /**
- * Returns all chains from the first certificate in `presented` to one in `trusted`. The other presented certificates
- * may be in any order. Unlike in Go, a chain may continue past a trusted certificate, so that the result has every trusted CA above
- * the leaf. The caller needs them all, because `trusted` mixes the CAs of users with those of authenticating proxies
- * (--requestheader-client-ca-file), and one of these CAs may have signed another.
- * Name constraints, policies and key strength are checked by the TLS handshake.
+ * Returns all chains from a peer's leaf certificate to a certificate in `trusted`. `presented` is what the peer sent: the leaf, followed
+ * by intermediates in any order. Name constraints, policies and key strength are left to the TLS handshake.
+ *
+ * Unlike in Go, the search continues past a trusted certificate. If A signed the leaf, B signed A, and both are trusted, the result has
+ * [leaf, A] and [leaf, A, B]. The caller needs both chains, because CAs are trusted for different purposes: one may be for users, and
+ * the other for authenticating proxies (--requestheader-client-ca-file).
  */
 export function verifyChains(
   presented: readonly X509Certificate[],
   trusted: readonly X509Certificate[],
   requirements: ChainRequirements,
 ): readonly Chain[] {
-  const [leaf, ...others] = presented;
+  const [leaf, ...intermediates] = presented;
   if (leaf === undefined || !meetsRequirements(leaf, requirements)) return [];
-  const distinct = new Map([...others, ...trusted].map((cert) => [cert.fingerprint256, cert]));
-  const candidates = [...new Set([...trusted, ...distinct.values()])];
+
+  // The peer may have sent a copy of a trusted certificate. In this map, the instance from `trusted` replaces that copy.
+  const byFingerprint = new Map([...intermediates, ...trusted].map((cert) => [cert.fingerprint256, cert]));
+  // Move the trusted certificates to the front, so that they are tried first.
+  const candidateIssuers = [...new Set([...trusted, ...byFingerprint.values()])];
+
   const chains: Chain[] = [];
   let signatureChecks = 0;
+  // Searches depth first: appends `last` to the chain, and recurses for each issuer of `last`.
   const extend = (chainSoFar: Chain, last: X509Certificate): void => {
     const chain = [...chainSoFar, last];
     if (trusted.includes(last)) chains.push(chain);
-    // Only a certificate whose basic constraints mark it as a CA may be an intermediate. A legacy issuer without that extension, such as
-    // an X.509 v1 root, is accepted only at the end of a chain.
-    if (chain.length >= CHAIN_LENGTH_MAX || (chainSoFar.length > 0 && readConstraints(last).role !== "CA")) return;
-    for (const issuer of candidates) {
+
+    // An issuer's role is either "CA" or "old root". An old root, such as an X.509 v1 certificate, has no basic constraints extension.
+    // It may end a chain but must not be an intermediate, so the search stops there.
+    const isLastAnIssuer = chainSoFar.length > 0;
+    if (chain.length >= CHAIN_LENGTH_MAX || (isLastAnIssuer && readConstraints(last).role !== "CA")) return;
+
+    for (const issuer of candidateIssuers) {
+      // Node's `checkIssued` compares the names and checks the issuer's key usage, but does not verify the signature.
       if (!last.checkIssued(issuer)) continue;
       signatureChecks++;
       if (signatureChecks > SIGNATURE_CHECKS_MAX) return;
@@ -59,9 +69,13 @@ export function verifyChains(
         extend(chain, issuer);
     }
   };
-  extend([], trusted.find(({ raw }) => raw.equals(leaf.raw)) ?? leaf);
+
+  // The leaf may itself be trusted, and then forms a chain on its own.
+  const trustedLeaf = trusted.find(({ raw }) => raw.equals(leaf.raw));
+  extend([], trustedLeaf ?? leaf);
   return chains;
 }
+
 /** Returns the longest chain, checking only signatures and constraints. The result is empty if there is none. */
 export const verifyChain = (presented: readonly X509Certificate[], trusted: readonly X509Certificate[]): Chain =>
   verifyChains(presented, trusted, {}).toSorted((a, b) => b.length - a.length)[0] ?? [];
@@ -72,7 +86,7 @@ export const verifyChain = (presented: readonly X509Certificate[], trusted: read
  */
 function meetsRequirements(certificate: X509Certificate, { nowMs, usage, isRevoked }: ChainRequirements): boolean {
   if (isRevoked?.(certificate)) return false;
-  // Do not invert the condition: an invalid date is NaN, and must be refused.
+  // An invalid date parses as NaN, which fails these comparisons, so such a certificate is rejected.
   const isCurrent = nowMs === undefined || (Date.parse(certificate.validFrom) <= nowMs && nowMs <= Date.parse(certificate.validTo));
   // Despite its name, Node's `keyUsage` is the extended key usage.
   const purposes: readonly string[] = certificate.keyUsage ?? [];
@@ -80,14 +94,13 @@ function meetsRequirements(certificate: X509Certificate, { nowMs, usage, isRevok
   return isCurrent && hasPurpose && !readConstraints(certificate).hasUnknownCritical;
 }
 
-/**
- * Returns whether the issuer's basic constraints allow it to extend the chain. As in RFC 5280 and OpenSSL, but not in Go, a self-issued
- * certificate does not add to the path length. The caller has already checked the issuer's key usage, with Node's `checkIssued`.
- */
+/** Returns whether the issuer may sign certificates, and whether its path length constraint allows the intermediates below it. */
 function constraintsAllowSigning(issuer: X509Certificate, chainSoFar: Chain): boolean {
   const { role, pathLengthMax } = readConstraints(issuer);
+  const isCaOrOldRoot = role !== "leaf";
+  // As in RFC 5280 and OpenSSL, but not in Go, a self-issued certificate does not add to the path length.
   const intermediates = chainSoFar.slice(1).filter((cert) => cert.subject !== cert.issuer);
-  return role !== "leaf" && intermediates.length <= pathLengthMax;
+  return isCaOrOldRoot && intermediates.length <= pathLengthMax;
 }
 
 /** Returns whether `issuer` has signed `last` and is not in the chain yet. CAs that have signed each other would otherwise form a loop. */

@@ -10,7 +10,7 @@ export type PeersCheck =
   | { readonly kind: "match" }
   /** The store's only member has a new address. It can update the member list itself, because it needs no other member for a quorum. */
   | { readonly kind: "singleMemberMoved"; readonly peerUrls: readonly string[] }
-  /** `directoryOwner` completes the error message "DIRECTORY belongs to ...". */
+  /** `directoryOwner` completes the error message "DIRECTORY belongs to ...": it names the owner, and then says what to do. */
   | { readonly kind: "mismatch"; readonly directoryOwner: string };
 
 const mismatch = (directoryOwner: string): PeersCheck => ({ kind: "mismatch", directoryOwner });

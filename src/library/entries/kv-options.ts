@@ -49,9 +49,9 @@ const { requireObject, requireBoolean, requireString, optionsObject, withDefault
 /** Throws a TypeError if the options are invalid. */
 export function parseOpenOptions(input: unknown): ResolvedOpenOptions {
   const options = readOptions(input);
-  const { history, peers, name = SINGLE_MEMBER_NAME, signal } = options;
+  const { history: retentionMs, peers, name = SINGLE_MEMBER_NAME, signal } = options;
   const store =
-    history === undefined ? DEFAULT_STORE : { ...DEFAULT_STORE, autoCompaction: { kind: "periodic", retentionMs: history } as const };
+    retentionMs === undefined ? DEFAULT_STORE : { ...DEFAULT_STORE, autoCompaction: { kind: "periodic", retentionMs } as const };
   // Each member is configured as a master (a control-plane process) that runs only the store.
   const masters = peers === undefined ? [buildSingleMember(options)] : buildReplicatedMembers(options, peers);
   const cluster = { name: SINGLE_MEMBER_NAME, store, masters };

@@ -10,15 +10,27 @@ import { type NewKeys, type Report, type Rotation, type RotationState, RotationS
 import { hasRenewedCa, syncRenewedCas } from "./renewed-cas.js";
 import { Recipient } from "./sealed.js";
 
+// `trimast rotate` replaces the cluster's CAs (certificate authorities) or its token signing key, in three phases:
+// 1. "trust": the new key is accepted in addition to the old one.
+// 2. "sign": the new key is used for signing.
+// 3. "drop": the old key is removed.
+//
+// The command and the masters (control-plane processes) communicate through a few entries in the store, the rotation record. The command
+// writes the current phase there. Each master runs an agent, which polls the record, applies the phase and writes back a report:
+// - "confirmed": the master has updated its key files and reloaded them.
+// - "needsKeys": the master does not have the new private keys. The report includes a temporary public key, with which the command
+//   encrypts the new keys. It writes them to the record, where a later poll finds them.
+// - "failed": the report includes the error message.
+//
+// The record also distributes renewed CA certificates. When a master has renewed one that was about to expire, its agent publishes the
+// certificate, and the other agents install it.
+
 export interface KeyRotationAgentOptions {
   readonly dataDir: string;
   /** This master's member ID in hexadecimal. */
   readonly memberId: string;
   readonly etcd: EtcdApi;
-  /**
-   * Returns the version of the rotation record (the rotation's entries in the store) as the local member sees it. The value changes
-   * whenever an entry changes, and is "" if there are no entries.
-   */
+  /** Returns a value that changes whenever the rotation record changes in the local store member. It is "" if the record is empty. */
   readonly readRecordVersion: () => string;
   readonly clock: Clock;
   readonly log: Log;
@@ -32,28 +44,21 @@ export interface KeyRotationAgentOptions {
   readonly onFinished: () => void;
 }
 
-/** The files of one CA or signing key, and the ID of the key that they are rotated to. */
+/** One CA or signing key that is being replaced. */
 interface RotationTarget {
+  /** Manages the key's files, which hold both the old and the new key during a rotation. */
   readonly ring: KeyRing;
+  /** The hash of the new public key. */
   readonly newKeyId: string;
 }
 
-/**
- * Carries out a key rotation on one master (control-plane process). `trimast rotate` writes the current phase (trust the new key, sign
- * with it, drop the old one) to the store. Each master polls that record, updates its key files, reloads them, and reports back.
- *
- * A master that does not have the new private keys reports a temporary public key. `trimast rotate` encrypts the new keys with it and
- * writes them to the store, where a later poll finds them.
- *
- * The poll has a second job. When one master has renewed a CA certificate that was about to expire, its agent publishes the certificate
- * in the store, and the other masters' agents install it.
- */
+/** Carries out key rotations on one master. */
 export class KeyRotationAgent {
   readonly #options: KeyRotationAgentOptions;
   readonly #rotationStore: RotationStore;
   readonly #task: DelayedTask;
   /** The temporary key pair for receiving the new private keys. */
-  #recipient: Recipient | undefined;
+  #decryptionKeyPair: Recipient | undefined;
   /** The versions of the key files and of the rotation record at the last successful poll. */
   #lastVersions = { files: "", record: "" };
   #lastFailure = "";
@@ -84,8 +89,8 @@ export class KeyRotationAgent {
   async #poll(): Promise<void> {
     const { dataDir, reissueCertificates, reloadKeys } = this.#options;
     // Files are replaced by renaming, so the directory's mtime reveals any change.
-    const files = String(statSync(pkiDirectory(dataDir), { throwIfNoEntry: false })?.mtimeMs ?? "");
-    const versions = { files, record: this.#options.readRecordVersion() };
+    const directoryMtime = String(statSync(pkiDirectory(dataDir), { throwIfNoEntry: false })?.mtimeMs ?? "");
+    const versions = { files: directoryMtime, record: this.#options.readRecordVersion() };
     if (versions.files === this.#lastVersions.files && versions.record === this.#lastVersions.record) return;
 
     const hasRecord = versions.record !== "";
@@ -139,11 +144,12 @@ export class KeyRotationAgent {
     for (const target of targets) {
       const hasNewKey = target.ring.find(target.newKeyId) !== undefined;
       if (hasNewKey) continue;
-      this.#recipient ??= new Recipient();
+      this.#decryptionKeyPair ??= new Recipient();
       const encryptedKeys = state.encryptedKeys.get(memberId);
-      const decrypted = encryptedKeys && this.#recipient.open(encryptedKeys);
-      if (decrypted === undefined) return { phase, kind: "needsKeys", publicKey: this.#recipient.publicKey };
-      trustNewKey(target, JSON.parse(decrypted) as NewKeys);
+      // Decryption yields undefined if the keys were encrypted for another key pair, such as the one from before a restart.
+      const decryptedJson = encryptedKeys && this.#decryptionKeyPair.open(encryptedKeys);
+      if (decryptedJson === undefined) return { phase, kind: "needsKeys", publicKey: this.#decryptionKeyPair.publicKey };
+      trustNewKey(target, JSON.parse(decryptedJson) as NewKeys);
     }
     if (phase !== "trust") for (const { ring, newKeyId } of targets) ring.signWith(newKeyId);
     if (phase === "drop") for (const { ring, newKeyId } of targets) ring.dropOthers(newKeyId);

@@ -42,6 +42,7 @@ export class StatusServer {
     const logListenFailure = ({ message }: Error): undefined => {
       log.info("cannot listen on the service proxy's metrics port; the kubelet still serves its metrics", { port, why: message });
     };
+    // Listen in the host's network namespace, even if the node has its own.
     this.#listener = await listenOnMachine(network, { address: "127.0.0.1", port }, this.#sockets.accept).catch(logListenFailure);
     if (this.#isClosed) this.#listener?.close();
   }

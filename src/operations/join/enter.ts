@@ -31,15 +31,21 @@ import { checkSecuritySettingsForJoin } from "./protections.js";
 // These are the steps of `trimast join` that contact the cluster and change the data directory. A machine joins either as a worker, or
 // to run a master (a control-plane process with a store member).
 //
-// machine.json records a machine's setup. Its `phase` is "joining" during these steps and "ready" afterwards, and Trimast's systemd
-// service starts only in the phase "ready". A machine that has joined before may join again, for example after it was removed.
+// The file machine.json (`MachineFile`) records a machine's setup. Three of its fields make it safe to run the command again:
+// - `phase` is "joining" while files are being replaced, and "ready" afterwards. Trimast's systemd service starts only in "ready".
+// - `token.id` identifies the join token that was used. In the phase "ready", it shows that the join with this token has finished.
+// - `token.claim` is a retry secret, which this machine generates at random. A token for masters is valid for only one machine, so the
+//   cluster accepts a used token again only with the same retry secret.
+//
+// A machine that is or was a master may join again, for example after it was removed. It then already has a machine.json and data.
 
 export interface JoinContext {
   readonly dataDir: string;
   /** The new contents of machine.json, in the phase "joining" and without the settings that the cluster will send. */
   readonly machine: MachineFile & Required<Pick<MachineFile, "token">>;
-  /** The join token that the user passed to the command. */
+  /** The token that the user passed to the command. A token for masters includes `proof`, an HMAC that shows that a master issued it. */
   readonly token: JoinToken;
+  /** The connection to the existing master that handles the join request. */
   readonly endpoint: JoinEndpoint;
 }
 
@@ -79,57 +85,62 @@ export const enrollWorker = (dataDir: string, { name }: MachineFile): Promise<Ht
 
 /** Joins as a master. The writes are ordered so that the command can be rerun after a crash at any point. */
 export async function joinAsMaster(
-  { dataDir, machine, token, endpoint }: JoinContext,
+  { dataDir, machine: newMachineFile, token: joinToken, endpoint }: JoinContext,
   report: Report<JoinStepEvent>,
 ): Promise<MachineFile> {
-  const { name, address } = machine;
+  const { name, address } = newMachineFile;
   const { resetToNewMember } = await import("../member-data/index.js");
-  const directory = masterDirectory(dataDir, name);
-  const memberId = await findUsableMemberId(directory);
-  const existingMaster = readExistingMaster(dataDir);
-  const previousSettings = existingMaster && (await readPreviousSettings(dataDir, existingMaster));
+  const memberDirectory = masterDirectory(dataDir, name);
+  const memberId = await findUsableMemberId(memberDirectory);
+  const previousMachineFile = readMachineFileIfMaster(dataDir);
+  const previousSettings = previousMachineFile && (await readPreviousSettings(dataDir, previousMachineFile));
 
-  // 1. Send the join request. It includes `claim`, a random secret, and the cluster accepts a used token again only with the same claim.
-  // The claim is therefore saved before it is sent, so that this machine can retry after a crash.
-  const { claim } = machine.token;
-  writeMachineFile(dataDir, existingMaster === undefined ? machine : withClaim(existingMaster, claim));
-  const request = { role: "master", name, address, proof: token.proof ?? "", claim } as const;
+  // 1. Send the join request. The retry secret is saved first, so that this machine can use the token again after a crash.
+  const retrySecret = newMachineFile.token.claim;
+  writeMachineFile(dataDir, previousMachineFile === undefined ? newMachineFile : withRetrySecret(previousMachineFile, retrySecret));
+  const request = { role: "master", name, address, proof: joinToken.proof ?? "", claim: retrySecret } as const;
   const response = await sendJoinRequest<MasterJoinResponse>(endpoint, { ...request, ...omitUndefined({ memberId }) });
   const securityWarnings = await checkSecuritySettingsForJoin(dataDir, response, previousSettings?.spec);
   for (const text of [...(previousSettings?.warnings ?? []), ...securityWarnings]) report({ kind: "warning", text });
 
   // 2. Enter the phase "joining". The service then cannot start, so settings, keys and data can be replaced safely.
-  const joining = writeMachineFile(dataDir, { ...machine, settings: response.settings });
+  const joiningFile = writeMachineFile(dataDir, { ...newMachineFile, settings: response.settings });
   await stopService(dataDir);
-  await writeSettingsAndKeys(dataDir, joining, response);
-  const oldDataDir = response.isMember ? undefined : await resetToNewMember(directory, response);
+  await writeSettingsAndKeys(dataDir, joiningFile, response);
+  // If the cluster still lists `memberId`, the member keeps its data. Otherwise it was added with a new ID, and old data is moved aside.
+  const oldDataDir = response.isMember ? undefined : await resetToNewMember(memberDirectory, response);
 
   // 3. Enter the phase "ready", which allows the service to start.
-  const ready = writeMachineFile(dataDir, { ...joining, phase: { kind: "ready" } });
+  const readyFile = writeMachineFile(dataDir, { ...joiningFile, phase: { kind: "ready" } });
   const newMemberRole = response.hasReplaced ? "replacement" : "learner";
-  report({ kind: "masterJoined", machine: ready, joinedAs: response.isMember ? "existingMember" : newMemberRole, oldDataDir });
-  return ready;
+  report({ kind: "masterJoined", machine: readyFile, joinedAs: response.isMember ? "existingMember" : newMemberRole, oldDataDir });
+  return readyFile;
 }
 
 /** Returns machine.json if this machine has been a master before. Only then does the file contain a cluster's settings. */
-function readExistingMaster(dataDir: string): MachineFile | undefined {
+function readMachineFileIfMaster(dataDir: string): MachineFile | undefined {
   const machine = readMachineFile(dataDir);
   return machine?.settings === undefined ? undefined : machine;
 }
 
-/** Reads the settings that a master has used so far. Joining must not make them less secure. */
+/**
+ * Reads the configuration (`spec`) that this master has used so far, because joining must not make it less secure. If the machine has no
+ * settings.yaml, the result is the configuration that was saved at the last startup.
+ */
 async function readPreviousSettings(
   dataDir: string,
-  master: MachineFile,
+  machine: MachineFile,
 ): Promise<{ readonly spec: ClusterSpec | undefined; readonly warnings: readonly string[] }> {
-  if (existsSync(settingsPath(dataDir))) return resolveCheckedSettings(dataDir, master);
+  if (existsSync(settingsPath(dataDir))) return resolveCheckedSettings(dataDir, machine);
   return { spec: readLastSpec(dataDir), warnings: [] };
 }
 
-/** Changes only the claim. The phase stays as it is, so that the master can keep running until the cluster has responded. */
-function withClaim(master: MachineFile, claim: string): MachineFile {
-  // Keep the old token ID. If a rerun found the new ID in the phase "ready", it would conclude that the join had finished.
-  return { ...master, token: { id: master.token?.id ?? "", claim } };
+/**
+ * Changes only the retry secret in an existing master's machine.json. The phase may stay "ready", so that the master keeps running until
+ * the cluster has responded. The old token ID must then stay too, because "ready" with the new ID would mark this join as finished.
+ */
+function withRetrySecret(machine: MachineFile, retrySecret: string): MachineFile {
+  return { ...machine, token: { id: machine.token?.id ?? "", claim: retrySecret } };
 }
 
 /**
@@ -151,7 +162,7 @@ async function writeSettingsAndKeys(
   machine: MachineFile,
   { settingsFile, keys, masters }: MasterJoinResponse,
 ): Promise<void> {
-  // Never overwrite an existing file, which may have machine-specific settings.
+  // Never overwrite an existing settings.yaml, which may have machine-specific settings.
   if (settingsFile !== undefined && !existsSync(settingsPath(dataDir))) replaceFile(settingsPath(dataDir), settingsFile);
   const { spec, master } = await readLocalMaster(dataDir, machine, masters);
   throwIfSettingsUnusable(spec);

@@ -169,8 +169,8 @@ export async function startStoppedComponents(dataDir: string, started: StartedPr
 }
 
 /**
- * Returns the cluster file and the spec to start masters with, after copying the scheduler's configuration file into
- * the data directory.
+ * Returns the settings with which masters are started. As a side effect, it saves a copy of the scheduler's configuration file in the
+ * data directory. The returned spec uses that copy if the original file is missing.
  */
 export const readStartSettings = async (dataDir: string, file: ClusterFile) => ({
   file,

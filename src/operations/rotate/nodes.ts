@@ -35,7 +35,7 @@ export async function requestNodeRotation(
   { rotation, nodeScope, skipped, ca }: NodeRotationOptions,
 ): Promise<NodeRotationStatus> {
   const { id, phase, next: newKeyHashes } = rotation;
-  // There is no new CA if only the token signing key is rotated.
+  // `authority` identifies the new CA by the hash of its key. There is no new CA if only the token signing key is rotated.
   const request: RotationRequest = {
     step: `${id}/${phase}`,
     phase,

@@ -55,7 +55,7 @@ async function runNodeWithRestarts(dataDir: string, getArgs: () => readonly stri
   // Wait for the node process of the previous service instance to exit.
   while (readServiceProcesses(dataDir).node !== undefined) await sleep(NODE_RESTART_MS_MIN / 10);
   // `trimast restart` writes a request into the Node object. The node passes it on to this process, which restarts the whole service.
-  // A node does so only if WORKER_VARIABLE is set. Otherwise anyone who may patch Nodes could restart the masters and break the quorum.
+  // WORKER_VARIABLE enables that, and is set only on workers. On masters, it would let anyone who may patch Nodes break the quorum.
   const env = { ...process.env, [WORKER_VARIABLE]: readMachineFile(dataDir)?.role === "worker" ? "1" : undefined };
   for (let backoffMs = NODE_RESTART_MS_MIN; ; ) {
     const startedAtMs = performance.now();

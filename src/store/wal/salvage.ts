@@ -20,7 +20,11 @@ import type { SalvagedWal, WalIdentity, WalOptions } from "./types.js";
 
 // Recovers the readable entries of a corrupt write-ahead log (see FORMAT.md). The log consists of numbered segment files, which hold
 // numbered, checksummed batches of Raft entries. Each batch starts at a sector boundary, so trying every sector finds the intact batches
-// after a damaged one. They are returned as runs of consecutive batches.
+// after a damaged one. They are returned as runs, which are sequences of batches without a gap.
+//
+// The result also says whether entries may be missing at the end of the log. `isEndKnown` is true only if nothing was written after the
+// last intact batch. The file's length cannot show that, because a segment has its full size from the start. Its unused part holds
+// zeros if the file was newly created, or old data if the file was recycled from an obsolete segment.
 
 interface Segment {
   /** The number in the file's name. */
@@ -31,9 +35,8 @@ interface Segment {
 }
 
 /**
- * Reads whatever is still intact in a log that `openWal` has rejected as corrupt. It writes nothing. In the result, `isEndKnown` is true
- * if it is certain that nothing was written after the last intact batch, so that no entries are missing at the end of the log.
- * `position` tells how far the files reach: it has the numbers of the newest segment and of the next batch.
+ * Reads whatever is still intact in a log that `openWal` has rejected as corrupt. It writes nothing. The result's `position` has the
+ * number of the newest segment, and the number that the next batch would get.
  */
 export async function salvageWal(options: Pick<WalOptions, "disk" | "directory">, identity: WalIdentity): Promise<SalvagedWal> {
   const { disk, directory } = options;
@@ -64,7 +67,8 @@ function readValidHeader(bytes: Bytes, segmentNumber: number, identity: WalIdent
 
 /** Adds the segment's intact batches to `runs`, and determines whether the last of them is the last one that was written. */
 function scanSegment({ segmentNumber, bytes, header }: Segment, identity: WalIdentity, runs: RunCollector): { isEndKnown: boolean } {
-  // The checksums are salted. If the header with the salt is damaged, the salt can be derived again.
+  // Each segment seeds its checksums with its own salt, so that old batches in a recycled file fail them. The salt is in the header, but
+  // can be computed again if the header is damaged.
   const seed = saltSeed(header?.salt ?? saltOf(identity, segmentNumber));
   runs.beginSegment(header);
 
@@ -78,15 +82,16 @@ function scanSegment({ segmentNumber, bytes, header }: Segment, identity: WalIde
     }
     runs.add(batch);
     hasEndMarker = isEndMarker(batch);
-    offset += batch.bytes;
+    const sizeOnDisk = batch.bytes;
+    offset += sizeOnDisk;
     lastBatchEnd = offset;
   }
 
   const trailingBytes = bytes.subarray(lastBatchEnd);
   const hasWrongSize = header !== undefined && bytes.length !== header.sizeBytes;
-  // A truncated file may have lost later batches, and a batch header in the trailing bytes proves that there was one.
+  // A truncated file may have lost later batches. A valid batch header in the trailing bytes proves that a later batch was written.
   if (hasWrongSize || hasBatchHeader(trailingBytes, seed, runs.nextBatchNumber)) return { isEndKnown: false };
-  // An end marker is an empty batch that an idle writer appends and its next batch overwrites. It is intact, so there was no next batch.
+  // An idle writer appends an empty batch as an end marker, and overwrites it with the next batch. So an intact marker proves the end.
   if (hasEndMarker) return { isEndKnown: true };
   return { isEndKnown: header !== undefined && isUnwritten(trailingBytes, header, runs.expectedBatch) };
 }
@@ -110,11 +115,8 @@ function hasBatchHeader(bytes: Bytes, seed: number, minBatchNumber: number): boo
   return false;
 }
 
-/**
- * Whether the rest of a segment holds no further batch. A newly created (`fresh`) file must be all zeros there. A file that was recycled
- * from an obsolete segment still contains old data, which must not look like a damaged copy of the batch that would come next.
- */
-function isUnwritten(trailingBytes: Bytes, { fresh }: SegmentHeader, expected: ExpectedBatch | undefined): boolean {
-  if (expected === undefined || trailingBytes.length < SECTOR_BYTES) return false;
-  return fresh ? isZero(trailingBytes) : !resemblesBatch(trailingBytes, expected);
+/** Returns whether the rest of a segment is unused. In a recycled file, the old data must not look like a damaged `nextBatch`. */
+function isUnwritten(trailingBytes: Bytes, { fresh: isNewFile }: SegmentHeader, nextBatch: ExpectedBatch | undefined): boolean {
+  if (nextBatch === undefined || trailingBytes.length < SECTOR_BYTES) return false;
+  return isNewFile ? isZero(trailingBytes) : !resemblesBatch(trailingBytes, nextBatch);
 }

@@ -14,12 +14,20 @@ import { hasEndpointsFlag, StepShell } from "./shell.js";
 import { shellFor } from "./steps.js";
 import { FIRST_REPLICA_USER, SECOND_REPLICA_USER } from "./users.js";
 
+// `trimast try` tests a controller by running the user's test steps many times with different faults, each time on a new cluster. The
+// user's options are in `config.scenario`. A run has two kinds of child process:
+// - Replicas of the controller. Each connects as a separate user, so that faults can target it. With `--for DEPLOYMENT`, a replica runs
+//   locally in place of that Deployment's pod, and a `PodEmulator` gives it the pod's variables and volumes.
+// - Shell commands, such as the test steps, which connect as the administrator. The steps may share one shell (`StepShell`).
+//
+// Each child has its own process group (`GroupProcess`), so that its descendants are killed with it.
+
 /** Passed instead of a user name to select the cluster's administrator. */
 const ADMINISTRATOR = undefined;
 
 /**
- * Owns the child processes of one run of `trimast try`: the replicas of the controller under test, and the user's shell commands.
- * It gives them credentials for the run's cluster, a temporary directory and, with `--isolate`, network namespaces.
+ * Owns the child processes of one run. It gives them credentials for the run's cluster, a temporary directory and, with `--isolate`,
+ * network namespaces.
  */
 export class RunProcesses {
   /**
@@ -29,7 +37,7 @@ export class RunProcesses {
   readonly closedWebhookPorts = new Set<number>();
   /** The variables that the controller received from the Deployment that `--for` names. */
   containerEnv: NodeJS.ProcessEnv = {};
-  /** If true, each replica connects through its own TCP relays, which can simulate outages. Set it before the controller starts. */
+  /** If true, each replica connects through its own TCP proxies, which can simulate outages. Set it before the controller starts. */
   hasConnectionFaults = false;
 
   readonly #config: SearchConfig;
@@ -57,13 +65,13 @@ export class RunProcesses {
 
   /** Opens the ports through which the controller reaches the cluster. They must exist before a connection fault is injected. */
   async openPorts(): Promise<void> {
-    await this.#buildEnv(FIRST_REPLICA_USER);
+    await this.#openPortsAndBuildEnv(FIRST_REPLICA_USER);
   }
 
   /** Starts a replica of the controller, with its own credentials and its own etcd client port. */
   async startReplica(user: string): Promise<GroupProcess> {
     const { command, scenario, keys, hasMounts } = this.#config;
-    const env = await this.#buildEnv(user);
+    const env = await this.#openPortsAndBuildEnv(user);
     // If the pod's volumes can be mounted at their real paths, the controller can also use an in-cluster configuration, as in a pod.
     const inClusterConfig = hasMounts ? { ca: keys.ca, server: readServerUrl(env) } : undefined;
     const container = await this.#podEmulator?.ensureContainer(user, this.#ensureRunDirectory(), inClusterConfig);
@@ -82,7 +90,7 @@ export class RunProcesses {
     // If the scenario names no shell for the steps to share, each step runs in a separate shell.
     if (shell === undefined) return this.startCommand(step, name);
 
-    const options = { env: await this.#buildEnv(ADMINISTRATOR), log: this.#log, registerForCleanup };
+    const options = { env: await this.#openPortsAndBuildEnv(ADMINISTRATOR), log: this.#log, registerForCleanup };
     if (this.#shell === undefined) {
       const prefix = await this.#namespacePrefix(shell, options.env);
       const file = this.#isSetup ? scenario.setupFile : scenario.stepsFile;
@@ -99,7 +107,8 @@ export class RunProcesses {
 
   /** Runs a command as the administrator, in a separate shell. */
   async startCommand(text: string, name: string): Promise<Command> {
-    const env = await this.#buildEnv(ADMINISTRATOR);
+    const env = await this.#openPortsAndBuildEnv(ADMINISTRATOR);
+    // etcdctl fails if it gets both --endpoints and this variable.
     const etcdctlEnv = hasEndpointsFlag(text) ? {} : { ETCDCTL_ENDPOINTS: env["ETCD_ENDPOINTS"] };
     this.#log.add(name, `$ ${text}`);
     const shell = shellFor(text);
@@ -140,12 +149,13 @@ export class RunProcesses {
     if (this.#directory !== undefined) await rm(this.#directory, { recursive: true, force: true }).catch(() => {});
   }
 
-  /** The user's setup commands run once, before all other runs, and produce the snapshot from which those start. */
+  /** The user's setup commands have a run of their own. It comes first, and produces the snapshot from which all other runs start. */
   get #isSetup(): boolean {
     return this.#config.setupSnapshot === undefined;
   }
 
-  async #buildEnv(user: string | typeof ADMINISTRATOR): Promise<NodeJS.ProcessEnv> {
+  /** Returns the environment with which a process connects as `user`. The first call for a user opens that user's ports. */
+  async #openPortsAndBuildEnv(user: string | typeof ADMINISTRATOR): Promise<NodeJS.ProcessEnv> {
     const clientOptions =
       user === ADMINISTRATOR ? {} : omitUndefined({ user, outages: this.hasConnectionFaults, endpoints: this.#config.scenario.endpoints });
     const env = this.#envByUser.get(user) ?? this.#cluster.env(clientOptions);

@@ -50,7 +50,8 @@ export class SilencedWatch {
       return;
     }
     // If the controller does not reopen the watch in time, the second fault is injected anyway.
-    const reopenDeadlineMs = nowMs + config.scenario.patienceMs;
+    const recoveryTimeoutMs = config.scenario.patienceMs;
+    const reopenDeadlineMs = nowMs + recoveryTimeoutMs;
     this.#secondFault = { fault: secondFault, silencingFault, injectAtMs: reopenDeadlineMs, hasWatchReopened: false };
   }
 

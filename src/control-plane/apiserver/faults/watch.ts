@@ -11,9 +11,13 @@ export const tooOldMessage = ({ after: requestedVersion = 0 }: WatchSubject, rev
   `too old resource version: ${requestedVersion} (${revision})`;
 
 /**
- * Sits between a watch and its client, so that injected faults can delay its events or end it. The watch announces each
- * event before it writes the bytes, and the injector's `WatchGate` decides when they are sent. While the injector is
- * inactive, everything passes straight through.
+ * Wraps the response stream (the sink) of a watch, so that injected faults can delay the watch's events or end the watch. An event
+ * reaches the client in three steps:
+ * 1. The watch calls `announce` with the event's key and revision, because this class does not decode the bytes that it forwards.
+ * 2. The watch calls `write` with the encoded event.
+ * 3. The write is passed to a `WatchGate`, the injector's queue for this watch, which sends it immediately or after a fault's delay.
+ *
+ * The injector holds the faults, and can record what each client was sent. While it has nothing to do, writes bypass the gate.
  */
 export class FaultInjectingSink implements InterceptedWatchSink {
   /**
@@ -39,19 +43,19 @@ export class FaultInjectingSink implements InterceptedWatchSink {
     this.#injector = injector;
     this.#exchange = exchange;
     this.#sink = sink;
-    const subject = toWatchSubject(exchange);
+    const watchParameters = toWatchSubject(exchange);
     const endWith = (finish: () => void): void => {
       stop();
       finish();
     };
     // The gate calls `end`, `reset` or `expire` when a fault ends the watch: normally, with a connection reset, or with 410 Gone.
-    this.#gate = injector.openWatch(subject, {
+    this.#gate = injector.openWatch(watchParameters, {
       end: () => endWith(() => sink.end()),
       // Defer the reset, so that the response headers are sent first.
       reset: () => endWith(() => exchange.api.clock.soon(() => (exchange.request.reset ? exchange.request.reset() : sink.end()))),
       expire: (revision) =>
         endWith(() => {
-          sink.write(errorFrame(expired(tooOldMessage(subject, revision))));
+          sink.write(errorFrame(expired(tooOldMessage(watchParameters, revision))));
           sink.end();
         }),
       unreadBytes: () => sink.queuedBytes,
@@ -87,7 +91,7 @@ export class FaultInjectingSink implements InterceptedWatchSink {
       this.#gate.close("cleanly", { isTimeout: this.#hasTimedOut });
       this.#sink.end();
     };
-    // Send the end through the gate as a write that shows the client no events, so that it does not overtake delayed events.
+    // Queue the end as an empty batch, in which no objects are shown to the client, so that it does not overtake delayed events.
     this.#gate.pass({ shown: [], isInitial: false, bytes: 0, send });
   }
   /** Called when the client has disconnected, or when the server has closed the watch to make the client reconnect to another server. */
@@ -104,9 +108,10 @@ export class FaultInjectingSink implements InterceptedWatchSink {
     const send = (): void => {
       isAccepted = write();
     };
-    const delivery = { shown: this.#pendingEvents, isInitial: this.#hasInitialEvents, progress: this.#bookmarkRevision, bytes, send };
+    // The gate also serves etcd watches, so a bookmark is passed as a progress notification.
+    const batch = { shown: this.#pendingEvents, isInitial: this.#hasInitialEvents, progress: this.#bookmarkRevision, bytes, send };
     [this.#pendingEvents, this.#hasInitialEvents, this.#bookmarkRevision] = [[], false, undefined];
-    this.#gate.pass(delivery);
+    this.#gate.pass(batch);
     return isAccepted;
   }
 }

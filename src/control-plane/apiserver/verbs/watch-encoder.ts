@@ -9,6 +9,12 @@ import type { Output } from "./negotiation.js";
 import { findKindSchema, table, toPartialObjectMetadata } from "./respond.js";
 
 // Encodes watch events in the form that a client requested: in JSON or protobuf, and as whole objects, Tables or only metadata.
+// `Output` describes that form. `Exchange` is the context of the watch request, and includes the resource and API version that were
+// found for its URL.
+//
+// Two shortcuts save work:
+// - Watches that request the same form share each encoded event, which is memoized on the object in the watch cache.
+// - If a client wants the object as JSON in its storage version, the stored JSON is sent without being parsed.
 
 type EventType = "ADDED" | "MODIFIED" | "DELETED" | "BOOKMARK" | "ERROR";
 
@@ -96,10 +102,12 @@ export class WatchEncoder {
     return this.encodeFrame("BOOKMARK", this.#output.as === "Table" ? this.#toTable(object, hasColumns) : this.#inRequestedForm(object));
   }
 
+  /** Returns the event's object in the requested API version, reduced to its metadata if the client asked for that. */
   toClientObject(event: OutgoingEvent): KubeObject {
     return this.#inRequestedForm(this.#decodeForClient(event));
   }
 
+  /** Encodes one message of the response stream: a line of JSON, or a length-prefixed protobuf message. */
   encodeFrame(type: EventType, object: KubeObject | Json): Bytes {
     if (this.#output.format !== "protobuf") return utf8(eventText(type, encodeJson(object)));
     return lengthPrefixed(encodeWatchEvent(type, encodeProtobuf(object as KubeObject, findKindSchema(object as KubeObject))));

@@ -38,9 +38,9 @@ export function checkPublishLimits({ name, advertiseClientUrls }: MasterSpec, { 
  * that limit, but settings stored by older versions, or passed through the library API, may exceed it.
  */
 export function capRequestSize(cluster: ClusterSpec, log: Log): ClusterSpec {
-  const why = requestLimitWarning(cluster.store);
-  if (why === undefined) return cluster;
-  log.warn("maxRequest is lowered", { why });
+  const tooLargeWarning = requestLimitWarning(cluster.store);
+  if (tooLargeWarning === undefined) return cluster;
+  log.warn("maxRequest is lowered", { why: tooLargeWarning });
   return { ...cluster, store: { ...cluster.store, requestBytesMax: CLUSTER_LIMITS.REQUEST_BYTES_SETTING_MAX } };
 }
 

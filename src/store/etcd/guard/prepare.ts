@@ -17,24 +17,27 @@ import { writeMarker } from "./markers.js";
 import { PeerQueryClient } from "./peer-client.js";
 import { createStartupError, FORCE_FLAG } from "./startup-errors.js";
 
+// Checks whether a store member may start from its data directory, before the member opens its storage. For example, a member that has
+// lost its data must not start, because it could vote twice in one Raft term.
+//
+// The rules are in `decideStart`, which is a pure function. This module does the I/O for it, in a loop:
+// 1. `decideStart` gets the facts that are known so far (`Evidence`).
+// 2. If it requests more facts, such as the peers' member lists, they are added to the evidence, and step 1 is repeated.
+// 3. Otherwise it returns its decision, together with the files to write and the warnings to log (`Effect`).
+
 const RETRY_DELAY_MS = 200;
 const WAIT_MESSAGES = {
   logAbsent: "the log is missing: waiting for the other members",
   notAdded: "waiting for a peer that has this member in its member list",
 } as const;
 
-/**
- * Decides whether a store member may start from its data directory, before its storage is opened. Rejects if it must not, for
- * example because it has lost its data and could vote twice in one term.
- *
- * The decision is made by `decideStart`, which does no I/O. This function therefore calls it in a loop, and fetches the evidence
- * that it requests until it has decided. It then applies the decision's side effects.
- */
+/** Returns how the member must start, for example by bootstrapping a cluster or by joining one. Throws if the member must not start. */
 export async function prepareStart(deps: GuardDeps): Promise<StartDecision> {
   const { host, flags, hostRecords, decide = decideStart } = deps;
   const peerClient = new PeerQueryClient(deps.peerRequests);
   let evidence: Evidence = {
     flags,
+    // This reads only a few small files, such as the one with Raft's term and vote.
     directory: await readDirectory(deps),
     // The host's own record of this member's last start. It is kept outside the data directory, so it survives a wipe.
     machineRecord: hostRecords.machineRecord,
@@ -48,11 +51,13 @@ export async function prepareStart(deps: GuardDeps): Promise<StartDecision> {
       case "queryPeers":
         return { replies: await peerClient.queryAll(evidence.replies, request.queries) };
       case "scanDirectory":
+        // This loads the whole WAL and database, so it is done only on request.
         return { scan: await scanDirectory(deps, request.identity) };
       case "readSiblings":
         // Siblings are the other members on this machine.
         return { siblings: await hostRecords.readSiblings() };
       case "wait":
+        // The peers' replies do not allow a start yet, but may change. Once the deadline has passed, `decideStart` stops asking to wait.
         if (waitDeadlineMs === undefined) {
           host.log.warn(WAIT_MESSAGES[request.rule], {});
           waitDeadlineMs = host.clock.monotonicMs() + deps.timeouts.requestMs;
@@ -72,6 +77,7 @@ export async function prepareStart(deps: GuardDeps): Promise<StartDecision> {
 
     for (const effect of decision.effects) await applyEffect(effect, deps);
     if (decision.kind !== "reject") return decision;
+    // Tests use this hook to learn which rule rejected the startup.
     deps.onRule?.(decision.rejection.rule);
     throw createStartupError(decision.rejection, deps, peerClient.lastFailure);
   }
@@ -80,13 +86,16 @@ export async function prepareStart(deps: GuardDeps): Promise<StartDecision> {
 async function applyEffect(effect: Effect, { host, messageContext }: GuardDeps): Promise<void> {
   switch (effect.kind) {
     case "storeIdentity":
+      // Save the member ID and cluster ID for later startups.
       return writeIdentity(host.disk, effect.ids);
     case "markForceUsed":
-      // --force-new-cluster may stay in the member's systemd unit. The marker file makes later startups ignore it.
+      // --force-new-cluster may stay in the member's systemd unit. A marker file makes later startups ignore the flag. The arguments
+      // describe the current state, in which the marker is missing, so the call creates it.
       return updateForcedMarker(host.disk, { isFlagSet: true, markerExists: false });
     case "overruleSuccessor":
-      // A successor is a cluster that was created to replace this one, as by `trimast recover`, and normally prevents the startup. A peer
-      // has decided to ignore it and keeps running, so the marker file records that this member ignores it too.
+      // A new cluster (the successor) was created to replace this member's cluster, for example by `trimast recover`. That normally
+      // keeps the old members from starting. But the old cluster can be kept in service, as when the operator creates the file
+      // `overruled-ID` on one of its members. A peer has reported that it has this file, so create it here too.
       return writeMarker(host, `overruled-${effect.successorId}`, [`${effect.peerName} keeps running`]);
     case "warnForceHasNoEffect":
       return host.log.warn(`${FORCE_FLAG} has no effect: there is no data yet`, {});
@@ -96,6 +105,7 @@ async function applyEffect(effect: Effect, { host, messageContext }: GuardDeps):
       const removedNames = formatMemberNames(effect.removed);
       const fix = `if ${unreachableNames} can still be started, keep their data: it may have the only copy of those writes`;
       const message = `${FORCE_FLAG}: writes that reached ${removedNames} and are missing on ${messageContext.name} are lost`;
+      // The log field `silent` lists the members that did not respond.
       return host.log.warn(message, unreachableNames === "" ? {} : { silent: unreachableNames, fix });
     }
     default:

@@ -3,8 +3,11 @@ import { IDENTITY_FILE, StartRefused, type StartRejection } from "../decision/in
 import { type AdviceContext, CannotRecover, createWipedDirectoryError, FORCED_FILE, WrongDirectory } from "../member/index.js";
 import type { GuardDeps, MessageContext } from "./dependencies.js";
 
-// Builds the errors that an operator sees when a store member cannot start safely. Each describes the problem and how to fix it.
-// The messages call the control-plane process that contains the member a "master".
+// Before a store member starts, safety checks make sure that it will neither lose data nor split its cluster. A failed check yields a
+// `StartRejection`, which this module converts into an error for the operator. Each error states the problem and how to fix it.
+//
+// The usual fix is to add the member to its cluster again. The commands for that depend on how the cluster was set up, so the caller
+// supplies that advice as the string `rejoinFix`. The messages say "master" for the control-plane process that contains the member.
 
 /** Thrown if the data directory belongs to a member that was removed from its cluster. */
 export class MemberRemoved extends Error {
@@ -26,6 +29,7 @@ export const FORCE_FLAG = "--force-new-cluster";
 type RejectionByRule<R extends StartRejection["rule"]> = Extract<StartRejection, { readonly rule: R }>;
 interface ErrorContext {
   readonly flags: GuardDeps["flags"];
+  /** Has the member's name, its data directory, `rejoinFix`, and `pathOf`, which returns the path of a file in the member's directory. */
   readonly messageContext: MessageContext;
 }
 
@@ -38,6 +42,7 @@ export function createStartupError(rejection: StartRejection, context: ErrorCont
   switch (rejection.rule) {
     case "removed":
       return new MemberRemoved(`${name} has been permanently removed from the cluster. To bring it back: ${rejoinFix}`);
+    // The identity file holds the member ID and cluster ID of a member that has joined a running cluster or was restored from a backup.
     case "identityUnknown":
       return new Error(
         `${IDENTITY_FILE} is damaged, and there is no log with this member's ID: move its data directory away, then remove the member and add it again`,
@@ -67,6 +72,7 @@ export function createStartupError(rejection: StartRejection, context: ErrorCont
       const what = `${dataDir} holds data of cluster ${hexId(ownIds.clusterId)}, from before a restore or from elsewhere; ${sibling.directory} belongs to cluster ${hexId(sibling.clusterId)}`;
       return new StartRefused({ reason: "otherCluster", what, fix: rejoinFix });
     }
+    // --force-new-cluster takes effect only once. The marker file FORCED_FILE records that the flag has been used.
     case "forceAlreadyUsed": {
       const fix = `start without ${FORCE_FLAG}; to force a second time, delete ${pathOf(FORCED_FILE)}`;
       return new StartRefused({
@@ -79,8 +85,8 @@ export function createStartupError(rejection: StartRejection, context: ErrorCont
       return quorumNotLostError(rejection, context.messageContext);
     // A new cluster, created by --force-new-cluster or `trimast recover`, has replaced this member's cluster.
     case "replaced": {
-      const { id, reason } = rejection.marker;
-      return replacedError(context.messageContext, id, reason || `the cluster was replaced by a new cluster without ${name}`);
+      const { id: newClusterId, reason } = rejection.marker;
+      return replacedError(context.messageContext, newClusterId, reason || `the cluster was replaced by a new cluster without ${name}`);
     }
     default:
       return unreachable(rejection);
@@ -93,40 +99,53 @@ const adviceContext = (id: MemberId, { flags, messageContext }: ErrorContext): A
   advertisePeerUrls: flags.peerUrls,
 });
 
-/**
- * The member's data is gone. The advice depends on what shows that the member had data before: a record elsewhere on this machine, a
- * peer's report that an earlier startup has stored, a peer's reply just now, or the record of a restore from a backup.
- */
+/** Builds the error for a member whose data is gone. `evidenceSource` says how it is known that the member once had data. */
 function lostDataError({ id, evidenceSource }: RejectionByRule<"directoryWiped">, context: ErrorContext): Error {
   const { name, dataDir, rejoinFix } = context.messageContext;
+  // A file outside the member's directory shows that the member has run on this machine.
   if (evidenceSource === "machineRecord") return context.messageContext.createMissingDataError();
+
+  // A peer detected the loss during an earlier run, and this member saved the peer's report.
   if (evidenceSource === "storedPeerReport") return createWipedDirectoryError(adviceContext(id, context));
+
+  // A peer's member list shows that this member has started before. The message begins like etcd's for the same case.
   if (evidenceSource === "peer") {
-    // The message starts like etcd's.
     const what = `member ${hexId(id)} has already been bootstrapped, but ${dataDir} holds no data`;
     return new StartRefused({ reason: "lostData", what, fix: `mount its disk or put its directory back, or: ${rejoinFix}` });
   }
+
+  // In the remaining case, the identity file shows that a backup was restored into this directory.
   const fix = context.flags.members.length > 1 ? rejoinFix : `move ${dataDir} away and restore the backup again`;
   return new StartRefused({ reason: "lostData", what: `${name} was restored into ${dataDir}, but its log is gone`, fix });
 }
 
-/** The member would bootstrap a cluster, but a peer or another data directory on this host (`other`) belongs to a different one. */
+/**
+ * Builds the error for a member that would bootstrap a cluster although one already exists. `other` is where the existing cluster was
+ * found: at a running peer, or in the data directory of another member on this host.
+ */
 function otherClusterError(
   { foundAt: other, clusterId }: RejectionByRule<"otherClusterExists">,
   { flags, messageContext: { name, rejoinFix } }: ErrorContext,
 ): Error {
-  if ("url" in other) {
+  const isRunningPeer = "url" in other;
+  if (isRunningPeer) {
     const what = `${other.name} at ${other.url} is a member of cluster ${hexId(clusterId)} already: ${name} would bootstrap a second one`;
     return new StartRefused({ reason: "otherCluster", what, fix: rejoinFix });
   }
+
   const what = `${other.directory} belongs to cluster ${hexId(clusterId)}, not ${hexId(flags.clusterId)}, which ${name} would bootstrap`;
-  // Without an identity file, the other member's IDs were derived from its configuration, so this member must be using a different one.
+  // A member that has no identity file derives the cluster ID from its configuration, as in etcd. The two cluster IDs differ, so the two
+  // members must have been given different configurations.
   if (!other.hasIdentityFile)
     return new WrongDirectory(`${what}: use the configuration with which that directory was created; to add a master: ${rejoinFix}`);
   const fix = `restore the same backup with --name ${name} too; or, while the other masters are running: ${rejoinFix}`;
   return new StartRefused({ reason: "otherCluster", what, fix });
 }
 
+/**
+ * Builds the error for a joining member that is not in its peers' member lists. A list is "current" if it came from a linearizable read,
+ * and "stale" if the peers could return only their local copies.
+ */
 function cannotJoinError(
   { listFreshness }: RejectionByRule<"notAdded">,
   { flags, messageContext: { name } }: ErrorContext,
@@ -144,7 +163,7 @@ function cannotJoinError(
   );
 }
 
-/** --force-new-cluster is only for a cluster that has lost its quorum. */
+/** Builds the error for --force-new-cluster on a member whose cluster still has a leader, or could elect one. */
 function quorumNotLostError({ finding, peerNames }: RejectionByRule<"quorumNotLost">, { name, rejoinFix, pathOf }: MessageContext): Error {
   if (finding === "runsWithoutThisMember")
     return new StartRefused({
@@ -159,8 +178,8 @@ function quorumNotLostError({ finding, peerNames }: RejectionByRule<"quorumNotLo
 }
 
 /**
- * A new cluster was created to replace this member's cluster. The operator can let the member start anyway by creating the
- * file `overruled-<newClusterId>`.
+ * Builds the error for a member whose cluster has been replaced by a new one. The operator can choose to keep the old cluster instead,
+ * by creating the file `overruled-<newClusterId>` in the member's directory.
  */
 export function replacedError({ rejoinFix, pathOf }: MessageContext, newClusterId: string, what: string): StartRefused {
   return new StartRefused({

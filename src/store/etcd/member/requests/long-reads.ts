@@ -16,6 +16,7 @@ const LIMITS = { runningMax: 4, waitingMax: 10_000 } as const;
 const ATTEMPTS_MAX = 3;
 
 export interface LongReadsDeps extends ClockPort, HeaderPort, Pick<StatePort, "mvcc"> {
+  /** The member's own dependencies, of which only the host's clock is used here. */
   readonly parts: Pick<MemberDeps, "host">;
   /** False while the member has no applied state, and waits for a snapshot. */
   readonly hasState: boolean;

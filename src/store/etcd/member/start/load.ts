@@ -24,6 +24,7 @@ export interface LoadDeps extends Pick<MemberDeps, "beginLoad" | "mvccRange"> {
 }
 
 export interface LoadSource {
+  /** The member's backend, which is the database with its applied state. */
   readonly store: StateStore;
   readonly hooks: StateHooks;
   readonly members: ClusterMembers;
