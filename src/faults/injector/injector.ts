@@ -22,15 +22,22 @@ import { type GateHost, type WatchControls, WatchGate } from "./gate.js";
 import { Journal } from "./journal.js";
 import { FAULTS_MAX, REPORTED_WATCHES_MAX, SHARED_COUNTERS_POLL_MS } from "./limits.js";
 
-// Injects faults into the requests of chosen clients, to test how controllers cope with them. In each master (control-plane process),
-// the API server and the etcd-compatible store each have one injector.
+// Injects faults into the requests of chosen clients, to test how controllers cope with them. Each master (control-plane process) has
+// two servers: the Kubernetes API and the etcd-compatible store. Each server has one injector.
 //
-// For example, a test calls `set` with the fault "fail three writes of user X". Before each write, the server calls `take`, which
-// returns that fault if the request matches, and counts a hit. The server then fails the write. After the third hit, the fault ends.
+// A fault "hits" a request when it affects that request. For example:
+// 1. A test calls `set` with the fault "fail three writes of user X".
+// 2. At each stage of a request (an injection point), the server calls `take` to ask for a fault.
+// 3. For a write of user X, `take` counts a hit and returns the fault. The server then fails the write.
+// 4. After the third hit, the fault ends.
 //
-// The events of each open watch pass through a `WatchGate`, so that a fault can delay them or end the watch.
+// A watch can also be hit long after its request. The server therefore passes each watch's events through a `WatchGate`, in which a
+// fault can delay the events or end the watch.
+//
+// The servers also report what each client reads and writes. The injector passes these reports (`ClientEvent`) to its listeners, and
+// keeps them in an in-memory journal while recording is on.
 
-/** An injection point is the stage of a request at which a fault applies. A watch passes two, because it is also a call to the store. */
+/** A watch can be hit by the faults that are specific to watches, and by those that affect any call to the store, such as "no-leader". */
 const WATCH_INJECTION_POINTS: readonly InjectionPoint[] = ["watch", "call"];
 
 interface ApiUser {
@@ -77,7 +84,10 @@ export class Injector {
 
   // ---------------------------------------------------------------- for tests and commands
 
-  /** Sets a fault, which hits open watches immediately. It replaces any fault with the same ID. */
+  /**
+   * Sets a fault, and replaces any fault with the same ID. Matching watches that are already open are hit immediately. Several masters
+   * can share the `counters`, so that the fault's limit on hits applies to all of them together.
+   */
   set(fault: ClientFault, id = `fault-${++this.#lastFaultId}`, counters: FaultCounters = new LocalFaultCounters()): ActiveFault {
     const isFull = this.#activeFaults.size >= FAULTS_MAX && !this.#activeFaults.has(id);
     const problem = this.#isStopped ? "the cluster is stopped" : validateFault(fault);
@@ -88,7 +98,6 @@ export class Injector {
 
     this.end(id);
     const activeFault = new ActiveFault(id, fault, this.#clock.monotonicMs(), counters);
-    // If several masters share the hit counters, poll them to notice hits on the other masters.
     if (counters.isShared) this.#pollSharedCounter(activeFault);
     this.#activeFaults.set(id, activeFault);
     // Start recording, so that a report can show how the client reacts to the fault.
@@ -117,7 +126,7 @@ export class Injector {
     this.heal();
     this.#journal.stop();
   }
-  /** Makes the journal record the activity of clients. The journal stops recording ten minutes after the last call. */
+  /** Turns on the journal's recording, which stops ten minutes after the last call. */
   observe(): void {
     if (!this.#isStopped) this.#journal.observe();
   }
@@ -151,15 +160,15 @@ export class Injector {
   // ---------------------------------------------------------------- for the servers
 
   /**
-   * Returns whether this user's requests are of interest to a listener, the journal or a fault. If not, a server can serve them without
-   * consulting the injector again.
+   * Returns whether a listener, the journal or a fault needs to see this user's requests. If none does, the server can bypass the
+   * injector for this user.
    */
   observes(user: string): boolean {
     return (
       this.#listeners.size > 0 || this.#journal.observes(user) || [...this.#activeFaults.values()].some(({ fault }) => fault.user === user)
     );
   }
-  /** Adds an event to the journal and passes it to the listeners. */
+  /** Reports a client's activity to the journal and the listeners. `side` names the server, and `isOwn` marks cluster-internal requests. */
   record({ side, user, verb, resource, subresource, name, isOwn }: RequestAttributes, details: EventDetails): void {
     if (!this.isActive) return;
     const event = { side, user, verb, resource, subresource, name, ...(isOwn && { isOwn }), ...details, atMs: this.#clock.wallMs() };
@@ -178,8 +187,8 @@ export class Injector {
     return this.#dueFaults(at, subject).length > 0;
   }
   /**
-   * Like `take`, for the point after a write has been stored. A fault can be configured to skip a number of matching writes before its
-   * first hit, so this method also counts the write for each fault that is still skipping.
+   * Calls `take` for a write that has just been stored. It also counts the write for faults such as "skip two writes, then hit the
+   * third", while they are still skipping.
    */
   takeStored(subject: RequestAttributes): ActiveFault | undefined {
     const hitFault = this.take("stored write", subject);
@@ -194,16 +203,20 @@ export class Injector {
     return true;
   }
   /**
-   * Returns the fault that makes this watch fail because its start revision has expired, if there is one. Such a fault simulates a
-   * compaction at `fault.revision`, or at `currentRevision` if that is lower.
+   * Returns the fault, if any, that makes this watch fail because its start revision has expired.
+   *
+   * Such a fault pretends that the history was compacted at `fault.revision`. If `currentRevision` is given, the simulated compaction
+   * goes no further than that revision.
    */
   expiredFor(subject: WatchSubject, currentRevision = Number.POSITIVE_INFINITY): ActiveFault | undefined {
     const { after: startAfterRevision } = subject;
     if (!this.isActive || startAfterRevision === undefined) return undefined;
-    // After a compaction at revision 10, an etcd watch may start with event 10, that is, after revision 9. An API watch needs a
-    // resourceVersion of at least 10, so it may only start after revision 10.
-    const neededRevision = subject.side === "store" ? startAfterRevision + 1 : startAfterRevision;
-    return this.#dueFaults("watch", subject).find(({ fault }) => neededRevision < Math.min(fault.revision ?? 0, currentRevision));
+    // To get the events after revision 9, an etcd client requests start_revision 10, and a Kubernetes client requests resourceVersion 9.
+    const requestedRevision = subject.side === "store" ? startAfterRevision + 1 : startAfterRevision;
+    return this.#dueFaults("watch", subject).find(({ fault }) => {
+      const compactRevision = Math.min(fault.revision ?? 0, currentRevision);
+      return requestedRevision < compactRevision;
+    });
   }
   /** Calls the listener for each fault as it is set, before open watches are hit. */
   onSet(listener: (activeFault: ActiveFault) => void): () => void {
@@ -212,15 +225,15 @@ export class Injector {
   }
 
   /**
-   * Creates the gate for a new watch. Every watch needs a gate, because a fault may be set while it is open. `controls` has the
-   * callbacks with which a fault ends the watch. As soon as they are ready to be called, the server must call `begin`.
+   * The first of two calls for a new watch: creates its gate. Every watch needs one, because a fault may be set later. `controls` has the
+   * callbacks with which a fault ends the watch.
    */
   openWatch(subject: WatchSubject, controls: WatchControls): WatchGate {
     const gate = new WatchGate(++this.#lastWatchId, subject, controls, this.#gateHost);
     this.#gates.add(gate);
     return gate;
   }
-  /** Completes `openWatch`: records that the watch has started, and applies the existing faults to it. */
+  /** The second call, made once the watch's `controls` can be used: records the watch's start, and applies the existing faults to it. */
   begin(
     gate: WatchGate,
     { acceptsFragments, ...start }: Omit<WatchStart, "acceptsFragments"> & { readonly acceptsFragments?: boolean },
@@ -235,19 +248,22 @@ export class Injector {
       ...start,
       ...omitUndefined({ after, acceptsFragments: acceptsFragments || undefined }),
     });
-    this.#hitNewWatch(gate, start.present);
+    const currentRevision = start.present;
+    this.#hitNewWatch(gate, currentRevision);
   }
 
   #hitNewWatch(gate: WatchGate, currentRevision: number | undefined): void {
     const { subject } = gate;
-    // The Kubernetes API never treats its current revision as expired. An etcd watch may start at a future revision, so it has no cap.
-    const compactionRevisionMax = subject.side === "api" ? currentRevision : undefined;
-    const compactionFault = this.expiredFor(subject, compactionRevisionMax);
+    // In the Kubernetes API, a watch from the current revision never expires. The store has no such limit on a simulated compaction,
+    // because an etcd watch may start at a future revision.
+    const compactRevisionMax = subject.side === "api" ? currentRevision : undefined;
+    const faultThatExpiresWatch = this.expiredFor(subject, compactRevisionMax);
 
     for (const activeFault of WATCH_INJECTION_POINTS.flatMap((point) => this.#dueFaults(point, subject))) {
-      // A fault with a `revision` simulates a compaction, and applies only if it is the one that expires this watch.
-      const isUnrelatedCompaction = activeFault.fault.revision !== undefined && activeFault !== compactionFault;
-      if (gate.isOver || isUnrelatedCompaction) continue;
+      const simulatesCompaction = activeFault.fault.revision !== undefined;
+      const isIrrelevantCompaction = simulatesCompaction && activeFault !== faultThatExpiresWatch;
+      // An earlier fault in this loop may have ended the watch.
+      if (gate.isOver || isIrrelevantCompaction) continue;
       if (!activeFault.claimHit()) continue;
       gate.apply(activeFault);
       this.#reportHit(activeFault, subject);
@@ -267,15 +283,16 @@ export class Injector {
   }
   #reportHit(activeFault: ActiveFault, subject: RequestAttributes): void {
     this.record(subject, { kind: "fault", fault: activeFault.id });
-    // This may have been the fault's last hit.
-    if (activeFault.isUseless) this.end(activeFault.id);
+    const hasNoFurtherEffect = activeFault.isUseless;
+    if (hasNoFurtherEffect) this.end(activeFault.id);
     this.#onChange();
   }
+  /** Notices the fault's hits on other masters, and ends the fault here if they have used up its hits. */
   #pollSharedCounter(activeFault: ActiveFault): void {
     let reportedHits = 0;
     const poll = (): void => {
-      // Other masters may have used up the fault's hits, so that it has no further effect here either.
-      if (activeFault.isUseless) return this.end(activeFault.id);
+      const hasNoFurtherEffect = activeFault.isUseless;
+      if (hasNoFurtherEffect) return this.end(activeFault.id);
       const { hits } = activeFault;
       if (hits !== reportedHits) this.#onChange();
       reportedHits = hits;

@@ -56,8 +56,8 @@ export function startAddons({ api, client, nodesClient, ...options }: AddonsOpti
     if (nodes.lister.list().length > 0) await syncAddons().catch(logFailure);
   });
 
-  // `nudge` makes standby controllers retry their leader election immediately.
   return {
+    // This makes standby controllers retry their leader election immediately.
     nudge: () => controllers?.nudge(),
     stop: async () => {
       isStopped = true;

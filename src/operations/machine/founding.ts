@@ -18,9 +18,10 @@ const INITIAL_TOKEN_COUNT = 2;
 /**
  * Bootstraps a new cluster for `trimast init` and `trimast recover`, and then marks the machine as ready in machine.json.
  *
- * The cluster's first master (control-plane process) runs inside this process, just long enough to create join tokens for the next
- * machines. Afterwards the systemd service runs it. Only this function may create a new Raft log. The service must not, or it would
- * start an empty cluster if the data were lost.
+ * The cluster's first master (control plane) runs inside the command's process, just long enough to create the Raft log and
+ * the join tokens for the next machines. From then on, the systemd service runs the master.
+ *
+ * The service itself never bootstraps a cluster. If it did, it would start an empty cluster after the data was lost.
  */
 export async function bootstrapCluster(dataDir: string, { recovery, ...machine }: MachineFile): Promise<readonly JoinCommand[]> {
   // The member list is empty, because the cluster has no other masters yet.
@@ -37,7 +38,7 @@ export async function bootstrapCluster(dataDir: string, { recovery, ...machine }
     dataDir: masterDirectory(dataDir, name),
     clusterDir: dataDir,
     initialState: "new",
-    // Let existing data decide the member ID and the cluster ID. The directory may already hold a member, from an interrupted run.
+    // An interrupted run may have left a member in the directory. If so, take the member ID and the cluster ID from that data.
     dataDecides: true,
     log: SILENT,
     fatal: (error) => onFatalError(error),
@@ -68,7 +69,10 @@ export async function bootstrapCluster(dataDir: string, { recovery, ...machine }
   return joinTokens;
 }
 
-/** Turns off what the short bootstrap run does not need: the shared API address, backups, controllers, scheduler and dashboard. */
+/**
+ * Turns off what the short bootstrap run does not need: the API address that all masters share (`front`), the controllers and scheduler
+ * (`loops`), backups and the dashboard.
+ */
 function toBootstrapSpec({ front: _front, holdFront: _holdFront, backups: _backups, ...spec }: ClusterSpec): ClusterSpec {
   return { ...spec, loops: [], dashboard: "off" };
 }

@@ -10,7 +10,11 @@ import { readMemberIdentity } from "../../store/etcd/member/index.js";
 import { whileLocked } from "./new-member.js";
 import { moveDataAside } from "./replacement.js";
 
-// A master is a control-plane process. Each master runs one member of the etcd-compatible store.
+// The core of `trimast rejoin`, which repairs a master (a control-plane process) whose store member has lost its data. That member must
+// not return under its old ID: it has forgotten its Raft votes, and could vote twice in one term. So, while the master is stopped:
+// 1. The other members remove the old member, and add a new one with the same peer URLs.
+// 2. The old data is moved aside.
+// 3. The new member ID is written to the data directory. At its next start, the master gets the data from the leader.
 
 export interface RejoinOptions {
   /** A client of another member of the cluster. */
@@ -33,9 +37,8 @@ export interface Rejoined {
 }
 
 /**
- * The core of `trimast rejoin`: it replaces a stopped master's Raft membership with a new member ID, so that a master
- * that lost data cannot vote twice. The old data is moved aside only after the other members have committed the change,
- * which proves that they have a quorum and thus every acknowledged write. An interrupted call can be retried.
+ * Gives a stopped master a new member ID. The old data is moved aside only after the other members have committed the membership change.
+ * That commit proves that they have a quorum, and thus every acknowledged write. An interrupted call can be retried.
  */
 export async function rejoinMember(options: RejoinOptions): Promise<Rejoined> {
   const { dataDir } = options;
@@ -53,8 +56,8 @@ type MemberEntry = MemberAndClusterId & { readonly replacedMember?: Member | und
 
 /** Finds a member that an interrupted call added but that never started. Its ID is safe to use, because it has never voted. */
 async function findUnstartedMember({ api, master, dataDir, timeoutMs }: RejoinOptions): Promise<MemberEntry | undefined> {
-  // This read must work without a quorum. A member is normally added as a learner, but as a voter if the cluster allows no more learners.
-  // If the interrupted call has thus added m2 as a voter beside a lone m1, there is no quorum until m2 starts.
+  // This read is not linearizable, because the interrupted call may have cost the cluster its quorum. If no more learners are allowed,
+  // the new member is added as a voter. A cluster that had one voter then has two, and no quorum until the new member starts.
   const { header, members } = await api.memberList({ deadlineMonotonicMs: performance.now() + timeoutMs }, { linearizable: false });
   const entry = members.find((m) => hasPeerUrl(m, master.advertisePeerUrls));
   if (entry === undefined || (await mayHaveStarted(dataDir, entry))) return undefined;

@@ -10,6 +10,14 @@ import { checkRecoveryIsNeeded } from "./survivors.js";
 
 // `trimast recover` replaces a cluster that has permanently lost its quorum with a new cluster. The only master (control-plane process)
 // of the new cluster runs on this machine, and starts from its own data or from a backup.
+//
+// A recovery has four steps:
+// 1. Check that the old cluster cannot continue, and ask the user to confirm.
+// 2. Replace the store's data with that of a new cluster with one member.
+// 3. Bootstrap the new cluster, which creates join tokens for further masters.
+// 4. Start the machine's service.
+//
+// The machine's state file, machine.json (`MachineFile`), records the progress, so that an interrupted recovery can be resumed.
 
 /** The summary that the user must confirm before anything is changed. */
 export interface RecoveryPlan {
@@ -53,11 +61,11 @@ export async function recoverMachine(
   const recovery = await prepareRecovery(options, report);
   const { dataDir, machine, systemdUnit } = recovery;
 
-  // The machine's state file has the phase "founding" from the replacement of the store's data until the new cluster is bootstrapped.
-  // Finding that phase here means that an earlier run was interrupted in between.
+  // The phase is "founding" if an earlier run has replaced the data, but was interrupted before it had bootstrapped the cluster.
   const isDataReplaced = machine.phase.kind === "founding";
   const requestsOtherData = options.from !== undefined || options.revisionBump !== undefined;
   const canResume = isDataReplaced && !requestsOtherData;
+  // A resumed run still saves machine.json, because this run's flags may have changed the settings in it.
   const recoveredMachine = canResume ? writeMachineFile(dataDir, machine) : await confirmAndReplace(recovery, confirm, report);
   if (recoveredMachine === undefined) return undefined;
 

@@ -10,14 +10,20 @@ import { hasRevisionFilters, isDefaultOrder, isSorted, keySpan } from "./validat
 // Reads a key range in steps, so that a large read does not block the member's event loop. Each loop charges its work to a meter, and
 // yields when the budget of one step is spent.
 //
-// Every write of a key creates a record in the backend. The in-memory index has three parts:
-// - `tree` has the keys in order, and gives each key's "slot", which is its row number in `table`.
-// - `table` has, for each slot, the key and the "position" of its newest record in `log`.
-// - `log` has, for each position, the record's revision and the position of the same key's previous record.
+// Every write of a key creates a record, which is stored in the backend on disk. An in-memory index finds a key's records:
+//
+//   key --tree--> slot --table--> position of the newest record --log--> position of the previous record --log--> ...
+//
+// - `tree` has the keys in order. A key's slot is its row number in `table`.
+// - `table` has one row for each key. A position (`pos`) identifies an entry in `log`.
+// - `log` has one entry for each record, which includes the record's revision.
 //
 // A read collects the slots in the range, filters and sorts them, and only then loads the records that it returns.
 
-/** As in etcd, the writes of one transaction share a main revision, and are numbered by sub revisions. */
+/**
+ * As in etcd, the writes of one transaction share a main revision, and are numbered by sub revisions. A read inside a transaction sees
+ * only the writes that precede it. With this value, a read sees them all.
+ */
 const ALL_SUB_REVISIONS = Number.POSITIVE_INFINITY;
 
 /** The cost of reading a key's data from the index alone, in the units of the WorkMeter. */
@@ -87,8 +93,8 @@ class RangeReader {
     if (request.countOnly) return { kind: "range", kvs: NO_KVS, more: false, count: yield* this.#count(from, to) };
 
     const limit = request.limit > 0 ? request.limit : Number.POSITIVE_INFINITY;
-    // Without a sort order or filters, the scan stops one key beyond the limit, which shows whether there are more.
-    // If such a request still has a sort target, only the scanned keys are sorted, as in etcd.
+    // Without a sort order or filters, the scan stops one key beyond the limit, which shows whether there are more. As in etcd, that
+    // includes a request with sortOrder "none" and a sortTarget such as "value": only the keys that were scanned are then sorted.
     const canStopEarly = isDefaultOrder(request) && !hasRevisionFilters(request);
     const slotsMax = canStopEarly ? limit + 1 : Number.POSITIVE_INFINITY;
     let slots: number[] = [];
@@ -216,9 +222,10 @@ class RangeReader {
   }
 
   /**
-   * Calls `read` for each slot, and returns the results in the order of `slots`. `readsRecords` says whether `read` loads records from
-   * the backend, rather than using only the index. Records are loaded in write order, because the backend stores them in checksummed
-   * groups in that order. In key order, each record could cost a read of its whole group.
+   * Calls `read` with the position of each slot's visible record, and returns the results in the order of `slots`.
+   *
+   * `readsRecords` is true if `read` loads records from the backend, and false if it uses only the index. The backend stores records
+   * in checksummed groups, in the order of their writes. Loading them in that order avoids reading a whole group for each record.
    */
   *#readEach<T>(slots: readonly number[], readsRecords: boolean, read: (pos: number) => T): Steps<T[]> {
     const store = this.#store;

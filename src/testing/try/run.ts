@@ -15,7 +15,13 @@ import type { Outcome } from "./types.js";
  * A baseline run has no faults, and records the cluster's state after each step. Every other run follows a plan, which is a list of
  * actions that start or end faults before or after given steps. Such a run must reach the same states as the baseline runs.
  *
- * If the controller does not recover in time, the wait for it ends the run by throwing `RunEnded`.
+ * The run's state has three collaborators:
+ * - `testbed` has the test cluster, and records what happens in it.
+ * - `replica` is the instance of the controller under test.
+ * - `executor` performs the plan's actions.
+ *
+ * A problem that a run detects is a finding. If one outlasts its timeout, `endRunOrKeepWaiting` either grants the controller extra time,
+ * or ends the run by throwing `RunEnded`. If the controller recovers from a fault in that time, `recordRecovery` marks the run as late.
  */
 export class Run {
   /** A baseline run adds one record for the controller's startup, and one for each step. */
@@ -30,6 +36,7 @@ export class Run {
     return this.#state.replica.hasEverStarted;
   }
 
+  /** True if the controller has turned out to write at regular intervals, for example a heartbeat. */
   get writesPeriodically(): boolean {
     return this.#state.writesPeriodically;
   }
@@ -74,13 +81,14 @@ export class Run {
       await this.#injectBeforeStep(step);
       state.beginStep(step);
       await runStep(state, script);
-      // An open-ended fault, such as a silenced watch, lasts until an action of the plan ends it. Until then, the controller cannot be
-      // expected to reach the right state.
+      // An open-ended fault, such as a watch that delivers no events, lasts until an action of the plan ends it. The controller cannot
+      // reach the right state before then, so the step's result is checked only if no such fault remains after the step's actions.
       if (executor.hasOpenEndedFault) await this.#waitUntilQuietDuringFault();
       await executor.runActionsAt({ after: step });
       if (!executor.hasOpenEndedFault) await this.#finishStep();
     }
 
+    // The plan's final actions are scheduled before an imaginary step that follows the last one.
     const hadFinalActions = await executor.runActionsAt({ before: steps.length + 1 });
     if (hadFinalActions) await waitUntilIdle(state);
     await this.#waitForReopenedWatches();
@@ -90,6 +98,7 @@ export class Run {
   async #injectBeforeStep(step: number): Promise<void> {
     const { executor } = this.#state;
     const hadActions = await executor.runActionsAt({ before: step });
+    // A fault overlaps the step if it is still active, or if it has cut the controller's connections, which may take a while to notice.
     const overlapsStep = executor.hasOpenEndedFault || executor.hasTimedFault || executor.isDisconnectedAt(step);
     if (hadActions && !overlapsStep) await waitUntilIdle(this.#state);
   }
@@ -111,8 +120,8 @@ export class Run {
   }
 
   /**
-   * Fails the run if the controller does not reopen a watch that a fault has ended. Normally the next step reveals that, because the
-   * controller does not react to it, but the last step has no next one.
+   * Fails the run if the controller is deaf, which means that it has not reopened a watch that a fault ended. Normally the next step
+   * reveals that, because the controller does not react. After the last step, the watches have to be checked directly.
    */
   async #waitForReopenedWatches(): Promise<void> {
     const state = this.#state;
@@ -143,8 +152,10 @@ function createStepRecord({ testbed, replica, stepStart, stepElapsedMs }: RunSta
   };
 }
 
+/** Returns a watch that the controller should have according to the baseline, but that is not open. */
 function findMissingWatch({ testbed, baseline, executor, replica }: RunState): WatchTarget | undefined {
   if (baseline === undefined) return undefined;
+  // Some plans start a second replica of the controller.
   const activeReplica = executor.secondReplica ?? replica;
   const required = requiredWatches(baseline, activeReplica.currentProcessEvents);
   return required.find((watch) => !testbed.watches.some((open) => isSameWatch(watch, open)));

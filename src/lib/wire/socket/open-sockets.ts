@@ -23,7 +23,9 @@ export class OpenSockets implements Iterable<Socket> {
    */
   admit(socket: Socket, descriptor: number | undefined): boolean {
     const isReserved = descriptor !== undefined && descriptor >= firstReservedDescriptor();
-    const hasRoom = (!isReserved && this.#all.size < this.#max) || this.#closeOldestIdle();
+    const isWithinLimits = !isReserved && this.#all.size < this.#max;
+    // At a limit, try to make room.
+    const hasRoom = isWithinLimits || this.#closeOldestIdle();
     // A socket with a reserved descriptor is always closed. The client's next attempt gets the descriptor of the idle
     // socket that was just closed.
     if (isReserved || !hasRoom) {

@@ -87,7 +87,8 @@ export class ResponseQueue {
     const previous = this.#progress;
     this.#progress = new Map();
     for (const account of this.#memory.accounts) {
-      // The state of open requests, such as their headers, does not count, because it is not freed when the client reads.
+      // Each account is one connection, and `lastReportedBytes` is its `heldBytes` as the budget last counted them. The state of open
+      // requests, such as their headers, is subtracted, because it is not freed when the client reads.
       const bufferedBytes = account.lastReportedBytes - (account.requestStateBytes ?? 0);
       if (bufferedBytes < STALLED_BYTES_MIN) continue;
       const { heldBytes, sentBytes } = account;

@@ -17,8 +17,8 @@ export interface MasterJoinRequest extends JoiningMachine {
   /** The last part of a master's join token: an HMAC that proves that the token was created on a master. */
   readonly proof: string;
   /**
-   * A random secret of the joining machine. A used token stays valid for requests with the same value, so that a join
-   * can be retried.
+   * A random secret with which the joining machine claims the single-use token. The token then stays valid only for requests with the
+   * same secret, so that this machine can retry its join.
    */
   readonly claim: string;
   /** The member's ID in hexadecimal, if the machine has a member's data. */

@@ -22,9 +22,10 @@ import {
 } from "./protocol.js";
 import type { TokenSecret } from "./token.js";
 
-// This is the server side of `trimast join`. For a worker, it checks the name and returns the node settings. A new
-// master (control-plane member) must present a single-use master token. It is added to the store as a learner, and
-// receives the cluster's settings and keys.
+// This is the server side of `trimast join`, which runs on an existing master (control-plane process). The joining machine authenticates
+// with a Kubernetes bootstrap token, and asks for one of two roles:
+// - A worker only needs a name that is not in use. It receives the node settings.
+// - A master also needs a single-use master token. It is added to the store as a learner, and receives the cluster's settings and keys.
 
 export interface JoinDependencies {
   readonly dataDir: string;
@@ -36,6 +37,7 @@ export interface JoinDependencies {
   readonly log: Log;
 }
 
+/** The user name of a bootstrap token is this prefix, followed by the token's ID. */
 const BOOTSTRAP_USER = "system:bootstrap:";
 
 /** Handles a request to JOIN_PATH that the API has authenticated and authorized. Throws StatusError. */
@@ -50,7 +52,10 @@ export async function handleJoin(deps: JoinDependencies, user: string, body: Uin
   const settings = readMachineFile(deps.dataDir)?.settings ?? settingsFromClusterFile(deps.dataDir);
   const membership = await admitMaster(deps, { request, secret, peerUrl: httpsUrl(request.address, settings.ports.peer) });
 
-  // The operator may have edited settings.yaml since this master started, so the spec that it is running with is sent too.
+  // The new master receives the configuration in three forms:
+  // - `settings` are those with which the cluster was created.
+  // - `settingsFile` is the text of settings.yaml, in which the operator can override them.
+  // - `specInForce` is what this master is running with. It lacks any edits to settings.yaml since the master started.
   const settingsFile = readSettingsText(deps.dataDir);
   const specInForce = readClusterFile(deps.dataDir)?.spec;
   return { ...membership, settings, ...omitUndefined({ settingsFile, specInForce }), keys: sharedKeys(deps.dataDir) };
@@ -95,8 +100,8 @@ async function throwIfNodeIsRunning(deps: JoinDependencies, { name, address }: J
 }
 
 /**
- * Returns true if the Node's Ready condition is merely restored state from `trimast recover`. A recovery raises the revision
- * by RESTORE_REVISION_BUMP, so a node Lease that is at least that far behind has not been renewed since.
+ * Returns true if the Node is Ready only because `trimast recover` has restored its old status. A recovery raises the store's revision
+ * by RESTORE_REVISION_BUMP. If the node's Lease is at least that many revisions old, the node has sent no heartbeat since the recovery.
  */
 async function isStaleAfterRecovery({ client, etcd }: JoinDependencies, node: Node): Promise<boolean> {
   const lease = await client.resource(RESOURCES.leases, "kube-node-lease").get(node.metadata.name).catch(ignoreNotFound);
@@ -123,7 +128,7 @@ type AdmissionResult = Pick<MasterJoinResponse, "isMember" | "hasReplaced" | "me
 async function admitMaster(deps: JoinDependencies, { request, secret, peerUrl }: MasterAdmission): Promise<AdmissionResult> {
   const { etcd, links, log } = deps;
   let isTokenConsumed = false;
-  // This runs before each attempt to change the membership.
+  // `addJoiningMember` calls this before each attempt to change the membership. A name is new if no existing member is kept or replaced.
   const approve = async (isNewName: boolean): Promise<void> => {
     if (isNewName) await throwIfNameIsWorker(deps, request);
     if (!isTokenConsumed) await consumeToken(deps.client, secret, request);

@@ -16,8 +16,9 @@ import { observeWholeCluster, requireClusterFile, throwIfCopyOfRunningCluster } 
  */
 export function getApiUrl({ masters }: ClusterSpec, { name, clientUrl }: MemberView): string | undefined {
   const configuredMaster = masters.find((m) => m.name === name && m.advertiseClientUrls.includes(clientUrl));
-  // The empty argument leaves out the address that all masters share, so that the result is this master's own URL.
-  if (configuredMaster !== undefined) return apiAddress({}, configuredMaster);
+  // `apiAddress` prefers the address that all masters share, but this master's own URL is needed here.
+  const specWithoutSharedAddress = {};
+  if (configuredMaster !== undefined) return apiAddress(specWithoutSharedAddress, configuredMaster);
   const firstApiUrl = masters[0]?.apiUrl;
   return firstApiUrl === undefined || clientUrl === ""
     ? undefined

@@ -15,9 +15,16 @@ import {
   requestMissingReplies,
 } from "./peers.js";
 
-// This module decides whether a store member can start without losing data or splitting its cluster. It does no I/O. Its input
-// (`Evidence`) holds the member's flags, facts about its data directory, and the replies of peers so far. If a decision needs
-// more, the result is a request for it, and the caller gathers that evidence and calls `decideStart` again.
+// Decides whether a store member can start without losing data or splitting its cluster.
+//
+// This module does no I/O. Its input (`Evidence`) begins with the member's flags and with facts that are cheap to read from disk. If
+// those are not enough, `decideStart` returns a request for more evidence, such as a full scan of the data directory or the replies of
+// peers. The caller gathers that evidence and calls `decideStart` again.
+//
+// A data directory holds the WAL, the database, and a small file with Raft's term and vote. There are three main cases:
+// - The directory is empty. The member bootstraps or joins a cluster, unless it has run before and so must have lost its data.
+// - The directory has a WAL. The member restarts, unless it was removed, or its cluster has since been restored or replaced.
+// - The directory was in use, but its WAL is missing. To restart, the member also needs a way to get the lost entries back.
 //
 // Each `check` function returns a rejection, a request for evidence, or undefined if the check has passed.
 
@@ -30,6 +37,7 @@ export function decideStart(evidence: Evidence): Decision {
   const mayForce = flags.forceNewCluster && !directory.wasForceNewClusterApplied;
   if (directory.isRemoved && !mayForce) return rejectStart({ rule: "removed" });
 
+  // The identity consists of the member ID, the cluster ID and the initial member list.
   const identityResult = resolveIdentity(evidence);
   if (identityResult.kind !== "identified") return identityResult;
 
@@ -40,20 +48,22 @@ export function decideStart(evidence: Evidence): Decision {
 
 function decideWithIdentity(identity: Identity, evidence: Evidence, mayForce: boolean): Decision {
   const { directory, scan } = evidence;
+  // `hasData` is true if any part of the WAL or the database exists.
   const lostDataCheck = directory.hasData ? undefined : checkNotStartedBefore(identity, evidence);
   if (lostDataCheck !== undefined) return lostDataCheck;
 
-  // `hasData` covers only the WAL and the database. The file with Raft's term and vote, which also holds the IDs, may exist without them.
+  // Even without those two, the term-and-vote file may exist. It then supplies `idsInRaftData`.
   const isEmpty = !directory.hasData && directory.idsInRaftData === undefined;
   if (isEmpty) return decideFirstStart(identity, evidence);
 
-  // Files without a WAL may be mere leftovers of an interrupted first startup. Only a full scan can tell.
+  // Without a WAL, only a scan can tell whether the directory was "used", or is "blank" except for leftovers of an interrupted first start.
   if (!directory.hasWal && scan === undefined) return { kind: "scanDirectory", identity };
   if (scan?.kind === "blank") return decideFirstStart(identity, evidence);
 
   const restoreCheck = checkNotFromBeforeRestore(identity, evidence);
   if (restoreCheck !== undefined) return restoreCheck;
   if (mayForce) return decideForceNewCluster(identity, evidence);
+  // In an earlier run, a peer reported that this member once had another data directory. The present one lacks that older data.
   if (directory.wasWiped) return rejectStart({ rule: "directoryWiped", id: identity.id, evidenceSource: "storedPeerReport" });
   return checkForceNotRepeated(identity, evidence) ?? checkMissingLog(identity, evidence) ?? restartUnlessReplaced(identity, evidence);
 }
@@ -64,15 +74,17 @@ function decideFirstStart(identity: Identity, evidence: Evidence): Decision {
 }
 
 /**
- * Rejects a data directory from before a snapshot restore. Suppose that m1, m2 and m3 on this host were restored, which gave them a new
- * cluster ID, and the operator then puts back m1's old directory. m1 is rejected, because the other directories (its siblings) belong to
- * the restored cluster. If all three old directories are put back, the restore has been undone, and the check passes.
+ * Rejects a data directory from before a snapshot restore. It consults the directories of the other members on this host (the siblings).
+ *
+ * Suppose that m1, m2 and m3 share a host, and a restore has given them a new cluster ID.
+ * - If the operator puts back only m1's old directory, m1 is rejected, because its siblings belong to the restored cluster.
+ * - If the operator puts back all three old directories, the restore has been undone, and the check passes.
  */
 function checkNotFromBeforeRestore(identity: Identity, { directory, machineRecord, siblings }: Evidence): CheckResult {
-  // The machine records, outside the data directory, which cluster this member last ran in or was restored into.
+  // `machineRecord` is a file outside the data directory. It names the cluster that this member last ran in or was restored into.
   const recordedClusterId = machineRecord?.clusterId;
   if (recordedClusterId === undefined || recordedClusterId === hexId(identity.clusterId)) return undefined;
-  // Raft data of another cluster causes a more specific error when the member opens it.
+  // Raft data that does not match the identity is a different problem. It gets a more specific error when the member opens the data.
   if (directory.idsInRaftData?.clusterId !== identity.clusterId) return undefined;
 
   if (siblings === undefined) return { kind: "readSiblings" };
@@ -88,7 +100,8 @@ function checkNotFromBeforeRestore(identity: Identity, { directory, machineRecor
 function checkMissingLog(identity: Identity, evidence: Evidence): CheckResult {
   const { directory, scan } = evidence;
   if (directory.hasWal || scan?.kind !== "used") return undefined;
-  // An unusable directory causes a more specific error when the member opens it.
+  // The scan rates the data loss as "none", "possible" or "proven". It gives no rating if the directory cannot be opened at all. The
+  // check then passes, because the attempt to open the directory reports a more specific error.
   const isTooDamagedToOpen = scan.loss === undefined;
   if (isTooDamagedToOpen) return undefined;
 
@@ -98,7 +111,7 @@ function checkMissingLog(identity: Identity, evidence: Evidence): CheckResult {
   if (directory.hasSeparateWalDisk) return rejection;
 
   const others = (scan.members ?? identity.members).filter(({ id }) => id !== identity.id);
-  // The only voter has no leader to recover from, so it may start only if it is known to have lost no entries.
+  // If this member is the only voter, it has no leader to recover from. It may then start only if it has certainly lost no entries.
   if (others.every(({ isLearner }) => isLearner)) return scan.mayHaveLostEntries ? rejection : undefined;
 
   const leaderCheck = checkLeaderAvailable(identity, evidence, scan);
@@ -109,13 +122,18 @@ function checkMissingLog(identity: Identity, evidence: Evidence): CheckResult {
 /**
  * Passes if the cluster has a leader or could elect one with this member's help. Returns "noLeader" otherwise.
  *
- * Trimast extends Raft: a member that may have lost entries does not count toward a majority. It does count in a unanimous vote, provided
- * that only a minority has certainly lost entries. So if m1 is intact and m2 may have lost entries, they need the vote of this member,
- * m3. Peers whose own WAL is missing do not reply to queries, and so are not counted.
+ * Trimast extends Raft's elections to members with damaged logs. A candidate wins in either of two ways:
+ * - It gets a majority from voters whose logs are intact.
+ * - It gets the votes of all voters, and fewer than a majority of them have a proven loss of entries.
+ *
+ * The second way can depend on this member. If m1 is intact and m2 has a possible loss, they can elect a leader only after m3 has started,
+ * even though m3 has no WAL.
  */
 function checkLeaderAvailable(identity: Identity, evidence: Evidence, scan: UsedDirectoryScan): CheckResult | "noLeader" {
   const { replies } = evidence;
   const peers = knownPeers(evidence, scan.members);
+  // Ask each peer for its local member list. Then ask the peers of this cluster for their status, which includes their data loss.
+  // A peer whose own WAL is missing does not reply, and so is not counted.
   const memberLists = collectMemberLists(replies, "localMembers", peers).filter(({ clusterId }) => clusterId === identity.clusterId);
   const pendingQueries = requestMissingReplies(
     replies,
@@ -136,11 +154,11 @@ function checkLeaderAvailable(identity: Identity, evidence: Evidence, scan: Used
 }
 
 /**
- * Restarts the member, unless its cluster was replaced by a new one through --force-new-cluster or `trimast recover`. The data
- * directory has a marker file for each such replacement, with the new cluster's ID and the URLs of the member's old peers.
+ * Restarts the member, unless --force-new-cluster or `trimast recover` has replaced its cluster with a new one, the successor. The data
+ * directory has a marker file for each successor, with the successor's cluster ID and the URLs of this member's old peers.
  *
- * An operator may decide to keep the old cluster running anyway, which overrules the new cluster (its successor). It is enough to do
- * that on one member: if a peer reports that choice, this member records it and starts too.
+ * An operator can overrule a replacement, to keep the old cluster running. That has to be done on only one member, whose status then
+ * lists the successor's ID under `overruled`. If an old peer has such a status, this member records the same choice and starts too.
  */
 function restartUnlessReplaced(identity: Identity, { directory, replies }: Evidence): Decision {
   const effects: Effect[] = [];

@@ -1,10 +1,14 @@
-// When `trimast try` finds a controller bug, it saves the faults that caused it in a plan file that users can commit and
-// replay. This file packs the baseline (the recorded runs without faults) into that plan file, so that a replay need not
-// repeat those runs. It is only a cache: an outdated baseline is recorded again.
+// `trimast try` finds controller bugs by comparing runs with faults against a baseline: recordings of the same test steps without faults.
+// It saves the faults that exposed a bug in a plan file, which users can commit and replay. This module packs the baseline into that
+// file, so that a replay need not record it again. The packed baseline is only a cache, and is ignored if it is outdated.
 //
-// Because the plan file is committed, the values of Secrets are replaced with digests. Values that change whenever the test is set up
-// (UIDs and the CA certificate) are replaced with placeholders. The result is stored as "CHECKSUM:DATA", where DATA is
-// Brotli-compressed JSON in base64.
+// For each step of each run, a baseline has a snapshot of all items, which are Kubernetes objects and plain etcd keys. To pack it:
+// 1. Keep only the items that differ from the state after the user's setup commands.
+// 2. Redact Secrets, by replacing their values with digests. Give up if a credential is still visible elsewhere.
+// 3. Replace the values that differ in every setup (UIDs and the CA certificate) with placeholders.
+// 4. Encode the result as "CHECKSUM:DATA", where DATA is Brotli-compressed JSON in base64.
+//
+// Unpacking reverses steps 4, 3 and 1. Redaction cannot be reversed, so a replay compares the values of Secrets by their digests.
 import { createHash } from "node:crypto";
 import { brotliCompressSync, brotliDecompressSync, constants } from "node:zlib";
 import { VERSION } from "../../../cluster/settings/index.js";
@@ -24,10 +28,7 @@ import type { Scenario } from "../types.js";
 import { isIgnoredBy } from "./ignore.js";
 import { listSymptoms } from "./symptoms.js";
 
-/**
- * The cluster's state after the user's setup commands. Every invocation repeats the setup, with new UIDs and a new CA,
- * so only the differences from this state are stored.
- */
+/** The cluster's state after the user's setup commands. A replay repeats the setup, and gets new UIDs and a new CA. */
 export interface SetupState {
   /** The test's steps and settings. */
   readonly scenario: Scenario;
@@ -51,6 +52,7 @@ type PackedStep = Omit<StepRecord, "snapshot"> & { readonly items: readonly Item
 /** The stored JSON. */
 interface PackedBaseline {
   readonly resources: CachedBaseline["resources"];
+  /** The fingerprint of the plan's failure, under the name that it has in existing plan files. */
   readonly alarm: CachedBaseline["findingFingerprint"];
   /**
    * Records which generated values must be equal, such as a password in a Secret and its copy in another object. This cannot be
@@ -68,13 +70,7 @@ interface ObjectBody {
 /** A digest can stand in for a value of a Secret, so it must be valid base64. That is why it has 32 alphanumeric characters. */
 const computeDigest = (text: string): string => `sha256${createHash("sha256").update(text).digest("hex").slice(0, 26)}`;
 
-/**
- * Returns whether a difference is only due to redaction: the cached baseline expects a digest, and the replay has the Secret value with
- * that digest. Objects with random names are compared as a group, so both sides may be sorted, comma-separated lists of values.
- */
-const matchesDigest = ({ expected, actual }: Difference): boolean =>
-  expected === computeDigest(actual) || expected === actual.split(", ").map(computeDigest).sort().join(", ");
-
+/** Hashes a failure (a finding) together with the test step in which it occurred. */
 export const fingerprintFinding = (finding: Finding, step: number): string =>
   computeDigest(JSON.stringify([step, listSymptoms(finding), finding.differences.map(({ actual }) => actual)]));
 
@@ -99,6 +95,15 @@ function redactItem(item: Item): Item {
   }
   return { ...item, text: JSON.stringify(body) };
 }
+
+/**
+ * Returns whether a field differs only because the baseline has the digest of the value that the replay found.
+ *
+ * Objects with random names cannot be paired between runs, so their values are compared as one sorted list. In that case, `actual` is
+ * "a, b", and `expected` lists the digests of "a" and "b".
+ */
+const isCausedByRedaction = ({ expected, actual }: Difference): boolean =>
+  expected === computeDigest(actual) || expected === actual.split(", ").map(computeDigest).sort().join(", ");
 
 const escapeJson = (text: string): string => JSON.stringify(text).slice(1, -1);
 
@@ -138,6 +143,7 @@ function listSecretEntries({ runs }: Baseline): readonly (readonly [string, stri
     .map(([key, value]) => [key, Buffer.from(value, "base64").toString()] as const);
 }
 
+/** Reduces a step's snapshot to its differences from `initialState`. It also drops Kubernetes Events and redacts Secrets. */
 function packStep({ snapshot, changes, ...rest }: StepRecord, initialState: Snapshot): PackedStep {
   const isEvent = (item: Item): boolean => item.resource === "events";
   const hasChanged = (item: Item): boolean => initialState.get(idOf(item))?.text !== item.text;
@@ -184,12 +190,13 @@ export function unpackBaseline(encoded: string, setup: SetupState): CachedBaseli
   const [checksum, data = ""] = encoded.split(":");
   if (checksum !== computeChecksum(scenario, data)) return undefined;
 
+  // The size limit was checked before the placeholders were inserted, so the text may be longer than that limit.
   const text = brotliDecompressSync(Buffer.from(data, "base64"), { maxOutputLength: 2 * BASELINE_JSON_BYTES_MAX }).toString();
   const json = listPlaceholders(setup).reduce((result, [value, placeholder]) => result.replaceAll(placeholder, value), text);
   const packed = JSON.parse(json) as PackedBaseline;
 
   const runs = packed.runs.map((run) => run.map((step) => unpackStep(step, initialState)));
-  const isIgnored = (difference: Difference): boolean => matchesDigest(difference) || isIgnoredBy(scenario.ignore ?? [], difference);
+  const isIgnored = (difference: Difference): boolean => isCausedByRedaction(difference) || isIgnoredBy(scenario.ignore ?? [], difference);
   const rebuilt = buildBaseline(runs, isIgnored);
   // Runs that differ from each other cannot serve as a baseline.
   if (rebuilt.kind === "differ") return undefined;

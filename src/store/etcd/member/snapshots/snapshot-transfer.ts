@@ -26,10 +26,12 @@ interface SentChunk {
 /**
  * Sends one snapshot to one member, as a stream of chunks that the receiver acknowledges.
  *
- * A missing acknowledgement may only mean a slow link, so a timeout does not trigger a resend. Two checks are sent instead:
- * - An echo detects lost chunks. It is an empty chunk, which queues behind the real ones. Any chunk that is still unacknowledged when
- *   the echo returns was lost, and is resent.
- * - A ping detects a dead receiver. Unlike an echo, it gets a response even while the receiver is busy installing the snapshot.
+ * A missing acknowledgement may only mean a slow link, so a timeout does not trigger a resend. The sender first finds out the cause:
+ * - Were chunks lost? It sends an echo: an empty chunk, which queues behind the real ones. When the receiver responds to the echo, any
+ *   chunk that is still unacknowledged must have been lost, and is resent.
+ * - Is the receiver dead? It sends a ping. Unlike an echo, a ping gets a response even while the receiver is installing the snapshot.
+ *
+ * The transfer fails if the receiver refuses the snapshot, stays silent for too long, or accepts none of the resent chunks.
  */
 export class SnapshotTransfer {
   readonly #options: TransferOptions;
@@ -45,11 +47,13 @@ export class SnapshotTransfer {
   /** The stream IDs of the echoes that were sent since the last acknowledgement or resend. */
   readonly #pendingEchoes = new Set<number>();
   #resends = 0;
+  /** When a chunk was last acknowledged. */
   #lastProgressMs: number;
   #lastPingResponseMs: number;
 
   #failure: string | undefined;
   #isDone = false;
+  /** Ends the current `#waitForResponse`. */
   #wake = (): void => {};
   /** True if the receiver has rejected the snapshot, for example because its disk is too full. */
   isRefused = false;
@@ -83,6 +87,7 @@ export class SnapshotTransfer {
     while (!this.#isDone) await this.#waitForResponse();
   }
 
+  /** Handles the receiver's response to a chunk or an echo. Responses for other streams are ignored. */
   onAnswer(response: SnapshotAnswer): void {
     const isEcho = this.#pendingEchoes.has(response.stream);
     if (!isEcho && response.stream !== this.#streamId) return;
@@ -144,16 +149,18 @@ export class SnapshotTransfer {
 
     // If the link stays down for long, the receiver has probably exited and lost the chunks that it had.
     const isLinkUp = this.#sendEcho();
-    if (!isLinkUp && this.#silenceMs(now) > deriveTimeouts(this.#options.config).answerMs) this.#failure ??= "the link is down";
+    const peerTimeoutMs = deriveTimeouts(this.#options.config).answerMs;
+    if (!isLinkUp && this.#silenceMs(now) > peerTimeoutMs) this.#failure ??= "the link is down";
 
     this.#sendPing();
   }
 
   #isStalled(now: number): boolean {
+    // Allow for the time that the unacknowledged bytes need on the slowest supported link.
     const transmissionMs = this.#bytesInFlight / SNAPSHOT_BYTES_PER_MS_MIN;
     const timeoutMs = deriveTimeouts(this.#options.config).snapshotStallMs + transmissionMs;
     if (this.#silenceMs(now) > timeoutMs) return true;
-    // A receiver that still responds to pings gets extra time to acknowledge a chunk.
+    // A receiver that still responds to pings gets extra time, because it acknowledges the last chunk only after installing the snapshot.
     return now - this.#lastProgressMs > timeoutMs + SNAPSHOT_CHUNK_MS_MAX;
   }
 

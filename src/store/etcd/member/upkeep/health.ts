@@ -8,12 +8,17 @@ import type { ClockPort, LeadershipPort, ReadPort, StatePort } from "../ports.js
 import type { MemberTimeouts } from "../timeouts.js";
 import { SlownessDetector } from "./slowness.js";
 
-// Decides whether a running member of the store is healthy or sick, so that clients can avoid a sick one. It watches three things:
-// - Contact: the leader must not be silent for `sickMs`.
-// - Reads: the member probes itself with linearizable reads, which must complete within `sickMs`.
-// - Disk: a write to the Raft log must complete within `diskStallMs`.
-// A member that fails the first or second test is out of sync, and stays sick until a probe completes in time. A member is also sick
-// while its data is being repaired, or differs from that of its peers.
+// Decides whether a running member of the store is healthy or sick (unable to serve), so that clients can avoid a sick member.
+//
+// A timer calls `Health.check`, which looks for three symptoms:
+// - Lost contact: the leader has been silent for `sickMs` (two election timeouts). The leader itself must hear from a majority.
+// - An overdue probe: the member tests itself with linearizable reads, called probes, and one has been pending for `sickMs`.
+// - A stalled disk: a write to the Raft log has been pending for `diskStallMs` (one election timeout).
+//
+// The first two symptoms mark the member as out of sync, because its data may be stale. So does a stalled disk while committed entries
+// wait to be applied. The member then stays sick, even after the symptom is gone, until a probe completes within `sickMs`.
+//
+// A member is also sick while its data is being repaired, or differs from that of its peers.
 
 /** The reason why a member is sick. */
 export type Sickness =
@@ -32,7 +37,7 @@ export type Sickness =
 export interface MemberHealth {
   /** This is undefined while the member is healthy. */
   readonly sickness: Sickness | undefined;
-  /** True if a recent log write exceeded half of `diskStallMs`, or a recent probe or process pause exceeded half of `sickMs`. */
+  /** An early warning of sickness. It is true if a recent log write, probe or process pause took more than half of its time limit. */
   readonly isSlow?: boolean;
   /** Calls `run` after each change of `sickness`, until `stop` is called. */
   onChange(run: () => void): { stop(): void };
@@ -50,7 +55,7 @@ export interface HealthPort extends ClockPort, LeadershipPort, ReadPort, Pick<St
 
 /** An internal linearizable read. It completes only if the leader is reachable and has a majority, and this member keeps up. */
 interface Probe {
-  /** The time from which the probe's duration is measured. An election can move it forward. */
+  /** The time from which the probe's age is measured. It is moved forward during an election, which is not this member's fault. */
   startMs: number;
 }
 
@@ -73,11 +78,11 @@ export class Health implements MemberHealth {
   /** When this member last heard from the leader or, if it is the leader, from a majority. */
   #lastContactMs: number;
 
-  /** The oldest probe comes first. The request timeout bounds their number. */
+  /** The oldest probe comes first. The set stays small, because a probe fails after the request timeout. */
   readonly #pendingProbes = new Set<Probe>();
   #lastProbeDurationMs = 0;
   #hasEverCaughtUp = false;
-  /** Set when the member loses contact with the leader or lags behind it, and cleared when a probe completes in time. */
+  /** True from the first sign that the member's data may be stale until a probe completes in time. */
   #isOutOfSync = false;
 
   constructor(member: HealthPort, writer: Pick<LogWriter, "writingMs">, log: Log) {
@@ -99,8 +104,8 @@ export class Health implements MemberHealth {
     return this.#slowness.hasSlowDisk;
   }
   /**
-   * True if the member has caught up since its start and is not known to lag again. It can be wrong after the process was
-   * paused, and is kept only for programs that were written for Trimast 0.5.0.
+   * True if a probe has completed since startup, and the member is not out of sync. This can be wrong after a process pause, and is kept
+   * only for programs that were written for Trimast 0.5.0.
    */
   get isCurrent(): boolean {
     return this.#hasEverCaughtUp && !this.#isOutOfSync;
@@ -108,7 +113,7 @@ export class Health implements MemberHealth {
   get isDiskStalled(): boolean {
     return this.#writer.writingMs() > this.#member.times.diskStallMs;
   }
-  /** The current read latency: the duration of the last probe, or the age of the oldest pending probe if that is longer. */
+  /** The current latency of probes, including a pending one. The leader uses it to notice that its links are slow. */
   get slowProbeMs(): number {
     return Math.max(this.#lastProbeDurationMs, this.#oldestProbeAgeMs);
   }
@@ -116,7 +121,7 @@ export class Health implements MemberHealth {
     const [oldest] = this.#pendingProbes;
     return oldest === undefined ? 0 : this.#nowMs() - oldest.startMs;
   }
-  /** True if clients may be served better by another member. */
+  /** True if clients should switch to another member. Requests with etcd's require-leader option then fail here. */
   get isLeftBehind(): boolean {
     // A stalled disk alone is not enough, because all members' disks may be equally slow.
     if (this.#sickness === "diskStalled") return this.#isOutOfSync;
@@ -146,7 +151,7 @@ export class Health implements MemberHealth {
     if (wasPaused) this.#totalPauseMs += pauseMs;
 
     this.#updateLastContact();
-    this.#detectElection();
+    this.#excuseElectionDelay();
     const isProbeDue = this.#isProbeDue();
     this.#appliedIndexAtLastCheck = this.#member.state.appliedIndex;
     if (isProbeDue) this.#startProbe();
@@ -176,14 +181,15 @@ export class Health implements MemberHealth {
     return newestFirst[majority(voters.length) - 1] ?? 0;
   }
 
-  #detectElection(): void {
+  /** Probes cannot complete during an election. This keeps that delay from making the member sick or slow. */
+  #excuseElectionDelay(): void {
     const { status, times } = this.#member;
     const isElection = status.leader !== this.#leaderAtLastCheck || status.leader === NO_MEMBER;
     this.#leaderAtLastCheck = status.leader;
     if (!isElection) return;
 
-    // A delay caused by an election must not make this member sick, so leave each pending probe enough time for one retry. For example,
-    // if a probe is overdue after 2 s and a retry takes 0.5 s, no probe counts as older than 1.5 s during the election.
+    // Cap the age of each pending probe, so that it has time for one retry under the new leader. For example, if a probe is overdue
+    // after 2 s and is retried every 0.5 s, its age is capped at 1.5 s.
     const now = this.#nowMs();
     const probeAgeMsMax = times.sickMs - times.readRetryMs;
     const earliestStartMs = now - probeAgeMsMax;
@@ -196,13 +202,14 @@ export class Health implements MemberHealth {
     const isApplying = this.#member.state.appliedIndex !== this.#appliedIndexAtLastCheck || this.#hasUnappliedEntries();
     if (isApplying) return true;
 
-    // Otherwise probe only for a reason, so that an idle, healthy cluster does no extra work.
+    // An idle member that is in sync does not probe, so that an idle cluster does no extra work.
     if (this.#pendingProbes.size === 0) return this.#isOutOfSync || this.#member.isBusy;
 
-    // A probe is pending. If the leader falls silent, the network may just have become slow. The pending probe may have been sent before
-    // that and still complete in time, so only a new one is sure to measure the delay.
+    // One pending probe is normally enough. But a silent leader may mean that the network has just become slow, and a probe from before
+    // the slowdown could still complete in time. A healthy member therefore starts another probe.
     const isLeaderSilent = this.#leaderAtLastCheck !== NO_MEMBER && this.#nowMs() - this.#lastContactMs > SWEEP_MS;
-    return this.#sickness === undefined && isLeaderSilent;
+    const isHealthy = this.#sickness === undefined;
+    return isHealthy && isLeaderSilent;
   }
 
   #hasUnappliedEntries(): boolean {
@@ -212,8 +219,9 @@ export class Health implements MemberHealth {
   #startProbe(): void {
     const probe = { startMs: this.#nowMs() };
     this.#pendingProbes.add(probe);
-    const linearizableRead = this.#member.readable({});
-    linearizableRead.tell({ done: () => this.#onProbeCompleted(probe), failed: () => void this.#pendingProbes.delete(probe) });
+    // A probe reads no key. It only waits until a read would be linearizable (Raft's ReadIndex). `tell` is like a promise's `then`.
+    const readIndexWait = this.#member.readable({});
+    readIndexWait.tell({ done: () => this.#onProbeCompleted(probe), failed: () => void this.#pendingProbes.delete(probe) });
   }
 
   #onProbeCompleted(probe: Probe): void {
@@ -234,13 +242,13 @@ export class Health implements MemberHealth {
     const hasLostContact = this.#nowMs() - this.#lastContactMs >= times.sickMs;
     const isProbeOverdue = this.#oldestProbeAgeMs >= times.sickMs;
     const { isDiskStalled } = this;
-    const isStuckBehindDisk = isDiskStalled && this.#hasUnappliedEntries();
-    this.#isOutOfSync ||= hasLostContact || isProbeOverdue || isStuckBehindDisk;
+    const isApplyBlockedByDisk = isDiskStalled && this.#hasUnappliedEntries();
+    this.#isOutOfSync ||= hasLostContact || isProbeOverdue || isApplyBlockedByDisk;
 
     if (outOfService === "corrupt") return "dataDiffers";
     if (outOfService !== undefined) return "repairing";
-    // Raft has a floor, a log position that it must reach again, while this member may lack entries that it once acknowledged. Only a
-    // proven loss counts. An unproven one may be just a torn final write, which was never acknowledged.
+    // After damage to the log, Raft records the position up to which the log must be refilled (its floor). The damage may be only a torn
+    // final write, which is harmless. It counts here only if acknowledged entries are proven to be lost.
     const hasLostLogEntries = raft.floor()?.isProven === true;
     if (hasLostLogEntries) return "repairing";
     if (isDiskStalled) return "diskStalled";
