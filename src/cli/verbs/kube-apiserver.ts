@@ -39,6 +39,7 @@ async function serve(flags: Flags): Promise<void> {
   await running.stop();
 }
 
+/** Converts the known startup failures to CLI errors with advice. Their codes, such as TE0001, are defined in ../error-table.ts. */
 function toStartError(error: unknown): unknown {
   if (error instanceof FlagError)
     return new CliError(error.kind === "usage" ? "TE0001" : "TE0002", error.message, {

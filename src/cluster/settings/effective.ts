@@ -9,8 +9,10 @@ import { duration } from "./values.js";
 // This module lists a cluster's effective configuration, including defaults, under the key names of the configuration
 // file. Commands use it to print the settings, and to report which of them a restart changes.
 //
-// The file and the parsed `ClusterSpec` differ in some names and formats. For example, the file has a duration as "5m", and
-// the `ClusterSpec` has it in milliseconds. The functions here convert such values back to the form that the file uses.
+// The input is the parsed configuration, a `ClusterSpec`. It differs from the file in some names and formats. For example, the file has a
+// duration as "5m", and the `ClusterSpec` has it in milliseconds. `effectiveKeys` therefore works in two steps:
+// 1. It rearranges the spec's values into the sections of the file.
+// 2. It walks the file's schema (the key definitions), which gives each key's name, type and default, and emits an entry for each key.
 
 /** A key under `spec` in the cluster's configuration file, with its effective value. */
 export interface EffectiveKey {
@@ -43,23 +45,24 @@ function listKeys(definitions: KeyDefinitions, values: Values, prefix: string): 
     const key = `${prefix}${nameInFile}`;
     const value = values[property];
 
-    // The list of masters gets its entries from `listMasterKeys`.
+    // The masters are a list of sections. They are skipped here, because `listMasterKeys` lists them.
     const isSectionList = "items" in type;
     if (isSectionList) return [];
     if (value === undefined) return [describeUnsetKey(key, definition)];
     const isSection = "keys" in type;
     if (isSection) return listKeys(type.keys, value as Values, `${key}.`);
 
-    // A default is written in the file's syntax, so it is parsed for the comparison.
-    const isDefault = definition.default !== undefined && type.read(definition.default, /* file */ "") === value;
+    // A default is written in the file's syntax, so `type.read` parses it for the comparison.
+    const noConfigFilePath = "";
+    const isDefault = definition.default !== undefined && type.read(definition.default, noConfigFilePath) === value;
     if (isDefault) return [{ key, value: definition.default, isDefault }];
     const isDuration = type.schema === duration.schema;
     return [{ key, value: isDuration ? formatDuration(value as number) : value, isDefault }];
   });
 }
 
-/** An unset key has either a default that the parser fills in, or a value that the component that uses it assumes, or neither. */
 function describeUnsetKey(key: string, definition: KeyDefinitions[string]): EffectiveKey {
+  // Both fields are defaults. The parser applies `default`, whereas `assumed` is applied later by the component that uses the setting.
   const defaultValue = definition.default ?? definition.assumed;
   return { key, value: defaultValue ?? null, isDefault: true, note: definition.defaultNote };
 }
@@ -94,6 +97,7 @@ function listMasterKeys(master: MasterSpec): readonly EffectiveKey[] {
     advertiseClient: master.advertiseClientUrls,
     advertisePeer: master.advertisePeerUrls,
   };
+  // The file has HOST:PORT addresses where the spec has URLs.
   const addresses = Object.entries(urls).map(([key, list]) => [key, list.map((url) => url.replace(/^https?:\/\//, "")).join()]);
   return listKeys(definitions, { ...Object.fromEntries(addresses), apiUrl: master.apiUrl }, `masters.${master.name}.`);
 }
@@ -124,8 +128,9 @@ export function changedKeys(before: ClusterSpec, after: ClusterSpec): readonly E
   const oldValues = new Map(oldKeys.map(({ key, value }) => [key, value]));
   return effectiveKeys(after).filter(({ key, value, isDefault }) => {
     if (oldValues.has(key)) return !isDeepStrictEqual(oldValues.get(key), value);
-    // The key was not listed before. A section that is set is listed by its keys ("tls.minVersion"), and one that is unset by its name
-    // ("tls"). So a new entry "tls" that takes the place of "tls.minVersion" means that the section was removed.
+    // The key is listed only in `after`, which happens when a section is added or removed:
+    // - An added section is listed by its keys, such as "tls.minVersion". Only those with a non-default value count as changed.
+    // - A removed section is listed as the single entry "tls", where `before` had "tls.minVersion" and others.
     const isRemovedSection = oldKeys.some((oldKey) => oldKey.key.startsWith(`${key}.`));
     return isRemovedSection || !isDefault;
   });

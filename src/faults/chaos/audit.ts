@@ -2,8 +2,10 @@ import type { ChangesPage, RevisionRange } from "./changes.js";
 import { CommittedLog } from "./checker.js";
 import type { AcknowledgedChange } from "./history.js";
 
-// Detects lost writes during a chaos run. Masters (control-plane processes) record each write that they acknowledge to a
-// client, and the audit looks these writes up in the watch history of every master.
+// Detects lost writes during a chaos test, which kills, pauses and partitions masters (control-plane processes). The masters record each
+// write that they acknowledge to a client, with its revision. The audit counts such a write as lost in two cases:
+// - The write is missing from a master's history, which is the sequence of changes that a watch on that master returns.
+// - A later write to the same key was acknowledged with the same revision.
 
 const PAGE_REVISIONS_MAX = 10_000;
 /** At most this many writes can wait for their first check. */
@@ -50,9 +52,11 @@ function* findWritesWithReusedRevision(writes: readonly AuditedWrite[]): Generat
 type ReadHistory = (master: string, range: RevisionRange) => Promise<ChangesPage>;
 
 /**
- * Verifies that acknowledged writes are in each master's history. It works in rounds, because a compaction removes the
- * evidence. Each round checks the new writes, and also rechecks those that the previous round verified. Older ones need no recheck,
- * because data loss truncates a log from the end: if the previous round's writes are still present, so are all earlier ones.
+ * Verifies that acknowledged writes are in each master's history. Compaction removes old history, so the audit cannot wait until the
+ * test ends. It works in rounds instead, one for each call of `check`.
+ *
+ * A verified write can still be lost later, so each round checks both the new writes and those of the previous round. Older writes need
+ * no recheck, because data loss truncates a log from the end: if the previous round's writes are still present, so are all earlier ones.
  */
 export class WriteAudit {
   readonly #masters: readonly string[];
@@ -72,8 +76,8 @@ export class WriteAudit {
     return { lost: this.#lostCount, examples: this.#examples, uncheckedReasons: [...this.#uncheckedReasons] };
   }
   /**
-   * Adds the writes of one request. Long keys are recorded truncated, so different keys in one transaction may have the same name and
-   * revision. Only one write of each such group is kept, because the group would otherwise be mistaken for a reused revision.
+   * Queues the writes of one request for the next round, without duplicates. Duplicates arise because the masters record only the start of
+   * a long key, so that two keys in one transaction can look the same. They would be mistaken for a reused revision.
    */
   add(changes: readonly AuditedWrite[]): void {
     if (this.#pending.length < PENDING_MAX) this.#pending.push(...new Map(changes.map((write) => [toWriteKey(write), write])).values());
@@ -106,6 +110,7 @@ export class WriteAudit {
     this.#lastVerified = new Set(writesToRecheck.filter((write) => !masterByLostWrite.has(write)));
   }
 
+  /** Reads the master's history page by page, and yields the writes that it lacks. `writes` must be sorted by revision. */
   async *#findMissing(master: string, writes: readonly AuditedWrite[]): AsyncGenerator<AuditedWrite> {
     for (let remaining = writes; remaining[0] !== undefined; ) {
       const from = remaining[0].revision;

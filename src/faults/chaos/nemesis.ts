@@ -24,7 +24,7 @@ export interface NemesisOptions {
   readonly random: Random;
   /** The base duration of a fault. A fault lasts between 50% and 100% of this value multiplied by the attack's `durationFactor`. */
   readonly baseFaultMs: number;
-  /** The mean interval between two faults. Each one lasts between 50% and 150% of this value. */
+  /** The mean interval between two faults. Each interval lasts between 50% and 150% of this value. */
   readonly meanIntervalMs: number;
   readonly nowMs: () => number;
   readonly wait: (ms: number) => Promise<void>;

@@ -4,44 +4,54 @@ import { SCOPES_PER_USER_MAX } from "./limits.js";
 import { covers, isSingleKey, overlaps } from "./scope.js";
 import type { EndedWatch, WatchOpening } from "./watch.js";
 
-// Part of the check that clients resume their watches correctly after a fault. The check pairs each ended watch with its successor, the
-// new watch that resumes it. It tracks reads too, because a client may catch up by reading the watched keys again.
+// A chaos test checks in the servers' request logs that clients resume their watches correctly after a fault. A client resumes an ended
+// watch by opening a new one, the successor. The protocols do not link the two watches, so the check has to infer the pairs.
+//
+// A successor has the same authenticated user and the same scope (key range and selectors) as the ended watch. This file therefore sorts
+// one user's watches into a `WatchGroup` for each scope, and each group pairs its own watches. The groups also get the user's reads,
+// because a client may catch up by reading the watched keys again.
+//
+// A `WatchOpening` is the logged request that opened a watch. A group's scope is that of its first such request, `firstOpening`.
 
-/** Groups one user's watches by their scope (key range and selectors), because a watch is resumed by one with the same scope. */
+/** Holds the watch groups of one user. */
 export class UserGroups {
   readonly #byScope = new Map<string, WatchGroup>();
-  /** With this index, a read of a single key need not be compared with every group. */
+  /** The groups that watch exactly one key, by that key. A read of a single key is passed only to these groups. */
   readonly #bySingleKey = new Map<string, WatchGroup[]>();
 
   get all(): readonly WatchGroup[] {
     return [...this.#byScope.values()];
   }
 
-  /** Returns undefined if the watch needs a new group, and the user has too many already. */
+  /** Returns the group for a new watch, or undefined if the watch needs a new group and the user has too many already. */
   getOrCreate(opening: WatchOpening): WatchGroup | undefined {
-    // The scope is absent if its keys were too long to be recorded.
+    // The log omits a scope whose keys are too long. Such watches are grouped by resource and `selection` (namespace and filters).
     const key = JSON.stringify(opening.scope ?? [opening.resource, opening.selection]);
     if (!this.#byScope.has(key) && this.#byScope.size < SCOPES_PER_USER_MAX) this.#add(key, new WatchGroup(opening));
     return this.#byScope.get(key);
   }
 
-  /** Adds a read to each group whose keys it overlaps. */
-  recordRead(event: ClientEvent, { scope, revision, isPartial }: ReadCoverage): void {
+  /**
+   * Passes a read to the groups whose keys it overlaps, and tells each whether the read covered all of the group's keys. `isPartial` is
+   * true if a limit or a filter may have omitted keys from the response.
+   */
+  recordRead(event: ClientEvent, { scope: readScope, revision, isPartial }: ReadCoverage): void {
+    // For a read from the etcd store, as opposed to the Kubernetes API, `isPaged` is set only from the second page of a list on.
     const isLaterEtcdPage = event.kind === "read" && event.isPaged === true && event.side === "store";
-    for (const group of this.#candidatesForRead(scope)) {
-      const watched = group.firstOpening.scope;
-      if (watched === undefined || !overlaps(scope, watched)) continue;
+    for (const group of this.#candidatesForRead(readScope)) {
+      const watchedScope = group.firstOpening.scope;
+      if (watchedScope === undefined || !overlaps(readScope, watchedScope)) continue;
 
-      // Each page of an etcd list starts at a later key. Assume that the earlier pages covered the keys before it.
-      const readSoFar = isLaterEtcdPage ? { ...scope, start: watched.start } : scope;
-      const isComplete = !isPartial && covers(readSoFar, watched);
+      // A later page starts in the middle of the listed range. Assume that the earlier pages covered the watched keys before that point.
+      const scopeReadSoFar = isLaterEtcdPage ? { ...readScope, start: watchedScope.start } : readScope;
+      const isComplete = !isPartial && covers(scopeReadSoFar, watchedScope);
       group.recordRead({ atMs: event.atMs, revision, ...(!isComplete && { isPartial: true }) });
     }
   }
 
   /**
-   * A client may replace an ended watch with a different one, for example with other selectors. The ended watch is then never resumed,
-   * but must not be reported as abandoned.
+   * Marks the ended watches that the client may have replaced with a watch of another scope. For example, a client that watched "/a/b"
+   * may come back with a watch of "/a/". The first watch then never gets a successor, but the client must not be blamed for that.
    */
   markPossiblyReplaced(): void {
     const groups = this.all;
@@ -49,6 +59,7 @@ export class UserGroups {
       if (groups.some((group) => mayHoldReplacement(group, watch))) watch.mayHaveBeenReplaced = true;
   }
 
+  /** Removes the groups that have no open watch and nothing left to pair. */
   dropIdle(): void {
     const active = [...this.#byScope].filter(([, group]) => !group.isIdle);
     this.#byScope.clear();
@@ -69,10 +80,14 @@ export class UserGroups {
 }
 
 /**
- * Returns whether the group has a watch that may have replaced the ended one. Such a watch has overlapping keys, was opened after the
- * end, and is unpaired: it is not known to be the successor of any watch.
+ * Returns whether the group has a watch that may have replaced the ended one. Such a watch has overlapping keys, and is unpaired: it is
+ * not known to be the successor of any watch. It must also have been opened after the client lost the ended watch.
  */
-function mayHoldReplacement({ firstOpening, lastUnpairedOpeningMs }: WatchGroup, { opening, end }: EndedWatch): boolean {
-  if (firstOpening.scope === undefined || opening.scope === undefined) return false;
-  return lastUnpairedOpeningMs >= end.earliestReopenMs && overlaps(firstOpening.scope, opening.scope);
+function mayHoldReplacement(group: WatchGroup, endedWatch: EndedWatch): boolean {
+  const groupScope = group.firstOpening.scope;
+  const endedScope = endedWatch.opening.scope;
+  if (groupScope === undefined || endedScope === undefined) return false;
+  // A server may notice a disconnection late, so this uses the earliest time at which the client may have reopened the watch.
+  const hasLaterUnpairedWatch = group.lastUnpairedOpeningMs >= endedWatch.end.earliestReopenMs;
+  return hasLaterUnpairedWatch && overlaps(groupScope, endedScope);
 }

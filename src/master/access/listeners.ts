@@ -18,7 +18,7 @@ interface Listener {
  * still has the cluster's keys.
  */
 export const LISTENERS: Readonly<Record<string, Listener>> = {
-  // If several masters run on one machine, they use the higher port numbers that are listed for the API and the store.
+  // Ports such as 16443 and 22379 are used when several masters run on one machine, where each needs its own.
   "API: health and version": { address: "6443, 16443, ...", accessControl: "None", allowedCallers: ALL_CALLERS },
   "API: objects, such as the pods of a namespace": {
     address: "6443, 16443, ...",

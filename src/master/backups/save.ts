@@ -17,7 +17,10 @@ export interface SaveBackupOptions {
   readonly chunks: SnapshotChunks;
   /** The parts of cluster.json that are saved next to the snapshot. */
   readonly clusterFile: Pick<ClusterFile, "spec" | "addedNodes">;
-  /** The last revision that is known to be committed, if the snapshot may include uncommitted entries. */
+  /**
+   * The last revision that is known to be committed. `trimast recover` sets it, because its snapshot of a stopped member also includes
+   * the uncommitted entries of that member's log.
+   */
   readonly committedRevision?: number;
   /** Default: now. */
   readonly time?: Date;

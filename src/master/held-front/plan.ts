@@ -2,8 +2,13 @@
 // one master at a time may have this address on its network interface. These pure functions decide what a master does next, and
 // `VipManager` carries it out. Each master contains one member of the etcd-compatible store, and is identified by that member's ID.
 //
-// Normally the VIP belongs to the holder of a lease, which is a key in the store that the holder keeps rewriting. While the NOSPACE
-// alarm prevents those writes, the VIP belongs to the Raft leader.
+// There are two modes:
+// - Normally, the VIP belongs to the holder of a lease. As in Kubernetes' leader election, the lease is an ordinary key that the holder
+//   keeps rewriting. Another master takes over when it has seen no change to the key for the lease duration.
+// - While the store's NOSPACE alarm prevents those writes, the VIP belongs to the Raft leader, which keeps confirming its leadership.
+//
+// In both modes, the master adds the VIP to its interface with a short lifetime, and extends it after each successful request to the
+// store. If the master hangs or dies, the lifetime expires and the kernel removes the VIP.
 
 /** The VIP's lease, as read from the store. */
 export interface Lease {
@@ -25,7 +30,7 @@ export interface LeaseTimings {
    */
   readonly leaseMs: number;
 }
-/** The kernel removes the VIP when its lifetime expires. The lifetime is in whole seconds, so this is the smallest unit for timings. */
+/** The kernel counts an address's lifetime in whole seconds, so this is the smallest unit for the timings. */
 export const SECOND_MS = 1_000;
 
 /**
@@ -54,10 +59,11 @@ export interface LeaseState {
   readonly modRevision: number;
   /** When this master last saw `modRevision` change. */
   readonly changedAtMs: number;
+  /** The view's `noSpaceTerm` at the last reading. It changes when the alarm is raised or cleared, and with each election during it. */
   readonly noSpaceTerm: number | undefined;
   /**
-   * This master must not hold the VIP before this time. When the NOSPACE alarm is raised or cleared, or a new leader is elected during
-   * it, the VIP changes hands without the lease. The previous holder then gets one lease duration to remove it.
+   * This master must not hold the VIP before this time. When `noSpaceTerm` changes, the VIP may change hands without any lease having
+   * expired. Every master therefore waits one lease duration, in which the previous holder removes the VIP.
    */
   readonly blockedUntilMs: number;
   /** When this master last began a request to the store. */

@@ -16,9 +16,13 @@ import {
 } from "../../cluster/settings/index.js";
 import { omitUndefined } from "../../lib/base/index.js";
 
-// `trimast snapshot restore` has up to three sources of settings: the backup, an existing cluster in the target
-// directory, and the user's options. This module merges them, and rejects a result that would accidentally drop a
-// security setting such as encryption or TLS.
+// Determines the settings (the spec) of the cluster that `trimast snapshot restore` creates. There are up to three sources: the `backup`,
+// an `existing` cluster in the target directory, and what the user has `requested`. They are combined in three steps:
+//
+// 1. Choose the `previous` settings, from which the restored cluster continues. These are the existing cluster's settings, plus any that
+//    the backup's data requires. Without an existing cluster, they are the backup's settings.
+// 2. Merge them with the user's request, which gives the `next` settings.
+// 3. Compare `next` with `previous`, so that no security setting, such as encryption or TLS, is dropped by accident.
 
 /** The settings stored in a data directory or a backup. */
 export interface RecordedSettings {
@@ -65,8 +69,8 @@ export interface RestorePlan extends Resolution {
 }
 
 const DEFAULT_MASTER_COUNT = 3;
-/** The `reason` code of a SettingsRefused error for conflicting settings, which the user can resolve with a configuration file. */
-const CONFLICTING_SETTINGS = "file";
+/** The `reason` of a SettingsRefused error that the user can resolve with a configuration file. */
+const NEEDS_CONFIG_FILE = "file";
 
 /** Returns the spec in the user's own configuration file, or undefined if the user gave no file. */
 const specFromUserFile = (requested: RequestedCluster | undefined): ClusterSpec | undefined =>
@@ -78,7 +82,6 @@ const specFromUserFile = (requested: RequestedCluster | undefined): ClusterSpec 
  */
 export function planRestore(input: PlanInput): RestorePlan {
   const { existing, backup, requested } = input;
-  // The restored cluster continues from the settings of the existing cluster, or else from those of the backup.
   const previous = existing === undefined ? backup : withSettingsRequiredByData(existing, input);
   const plan = input.isOneMember ? resolveMemberSettings(input) : resolveClusterSettings(input, previous);
   if (previous === undefined) return { ...plan, warnings: [] };
@@ -89,6 +92,7 @@ export function planRestore(input: PlanInput): RestorePlan {
   return { ...plan, warnings };
 }
 
+/** Returns warnings about the settings that the restore drops, weakens or adds. */
 function describeChanges(
   { existing }: PlanInput,
   previous: ClusterSpec,
@@ -105,13 +109,17 @@ function describeChanges(
   for (const key of weakenedKeys)
     if (!droppedKeys.includes(key)) warnings.push(`the file changes ${key}: the cluster is less restricted than before`);
 
+  // `previous` has a different encryptionConfig than the existing cluster only if `withSettingsRequiredByData` added the backup's.
   const takesEncryptionFromBackup = existing !== undefined && existing.spec.encryptionConfig !== previous.encryptionConfig;
   if (takesEncryptionFromBackup && next.encryptionConfig !== undefined)
     warnings.push(`the backup's data is encrypted, so the cluster gets an encryptionConfig: ${next.encryptionConfig}`);
   return warnings;
 }
 
-/** An in-place restore keeps the existing cluster's settings, so this checks whether they are weaker than the backup's. */
+/**
+ * An in-place restore keeps the existing cluster's settings, which may protect the backup's data less than the backup's own settings did.
+ * In that case, this returns a warning or throws SettingsRefused.
+ */
 function compareWithBackup({ existing, backup, requested, mayBeOtherCluster }: PlanInput, next: ClusterSpec): readonly string[] {
   if (existing === undefined || backup === undefined) return [];
   const userSpec = specFromUserFile(requested);
@@ -126,10 +134,11 @@ function compareWithBackup({ existing, backup, requested, mayBeOtherCluster }: P
   // Otherwise the user must choose the weaker settings in a configuration file.
   if (userSpec === undefined)
     throw new SettingsRefused(
-      CONFLICTING_SETTINGS,
+      NEEDS_CONFIG_FILE,
       `the directory's cluster may be unrelated to the backup's, and its settings would weaken the backup's ${weakenedKeys}`,
       "restore into a new --data-dir, which gets the backup's settings; or choose the settings with --config FILE",
     );
+  // Even with a file, this throws if encryption or TLS is dropped, unless the file confirms the removal by listing it in `spec.unset`.
   checkWeakenedSettings(change);
   return [warning];
 }
@@ -145,7 +154,7 @@ function withSettingsRequiredByData(existing: RecordedSettings, { backup, reques
   const isChosenByUser = requested?.spec.encryptionConfig !== undefined || requested?.spec.unset?.includes("encryptionConfig");
   if (isConflict && !isChosenByUser)
     throw new SettingsRefused(
-      CONFLICTING_SETTINGS,
+      NEEDS_CONFIG_FILE,
       `the backup was encrypted with ${backupEncryption}, and the directory's cluster uses ${existingEncryption}, which may lack its keys`,
       "add --config FILE, with an encryptionConfig that has the backup's keys",
     );
@@ -162,14 +171,19 @@ const defaultRequest = (): RequestedCluster => ({
   origin: defaultConfigPath(DEFAULT_MASTER_COUNT),
 });
 
+// The next two functions call `resolveSpec`, which also merges the settings whenever a cluster starts. Its inputs are:
+// - `requested`: the spec to start. All of it applies if `isFromFile` is true, and otherwise only its list of masters.
+// - `stored`: the settings of the cluster's last start, which a restart keeps.
+// - `inherited`: settings that override only the defaults.
+
 /** Resolves the settings of a single member as `trimast master` will when it starts that member. The backup's settings play no part. */
 function resolveMemberSettings({ existing, requested }: PlanInput): RestorePlan {
+  // Without a request, the member keeps the settings in its directory.
   if (requested === undefined && existing !== undefined) {
     const resolution = resolveSpec({ command: "master", requested: existing.spec, isFromFile: false, stored: existing });
     return { ...resolution, origin: existing.origin };
   }
-  // `resolveSpec` takes only the list of masters from a spec that is not from a file. `trimast master` uses the whole spec, so
-  // `isFromFile` is true here even for the built-in default.
+  // `trimast master` applies the whole spec, so the built-in default is treated like a user's file here.
   const { spec, origin } = requested ?? defaultRequest();
   return { ...resolveSpec({ command: "master", requested: spec, isFromFile: true }), origin };
 }
@@ -178,7 +192,9 @@ function resolveMemberSettings({ existing, requested }: PlanInput): RestorePlan 
 function resolveClusterSettings({ requested, wantsAutoPorts = false }: PlanInput, previous: RecordedSettings | undefined): RestorePlan {
   const upOptions = { command: "up", wantsAutoPorts } as const;
   const { spec, isFromFile, origin } = requested ?? defaultRequest();
-  // There are no settings to inherit. The empty `inherited` still marks the cluster as not new, so seccomp is not turned on for its pods.
+
+  // Without previous settings, there is nothing to inherit. But if `inherited` were omitted, the cluster would count as new and get
+  // the default seccomp profile, which may forbid system calls that the restored pods need.
   if (previous === undefined) return { ...resolveSpec({ ...upOptions, requested: spec, isFromFile, inherited: {} }), origin };
 
   // Without a request, the restore is like a restart of the previous cluster, which keeps its masters, addresses and TLS settings.
@@ -194,7 +210,7 @@ function resolveClusterSettings({ requested, wantsAutoPorts = false }: PlanInput
 const inheritedSettings = (spec: ClusterSpec): SettingsLayer => ({
   // The roles select the components that the masters run.
   roles: deriveRoles(spec),
-  // The number of simulated nodes defaults to 0. `componentSettings` overrides it if `spec` has a number.
+  // A restore adds no simulated nodes. If the previous cluster had some, `componentSettings` supplies their number.
   nodes: 0,
   ...componentSettings(spec),
   ...pickSecuritySettings(spec),

@@ -10,8 +10,11 @@ import {
   unsoundFinding,
 } from "./checks.js";
 
-// This is the part of `trimast verify` that compares the members' data by their MVCC hashes, like etcd's corruption
-// check. If members differ, the majority is taken to be right.
+// This is the part of `trimast verify` that compares the store members' data by their MVCC hashes, like etcd's corruption check.
+// `comparePairs` compares every two members, and `evaluateComparisons` decides which members are wrong: those that differ from a majority.
+//
+// The result is a list of `Check`s, the lines of the report. Each has a subject (a member or the cluster) and a `Finding`, whose verdict
+// is sound (passed), unsound (failed) or unknown.
 
 /** One member's data: a running member's, or the checkpoint of a stopped one. */
 export interface Replica {
@@ -21,7 +24,10 @@ export interface Replica {
   readonly appliedIndex: number;
   /** The member's revision at `appliedIndex`. */
   readonly revision: number;
-  /** The highest revision at which to compare. It is the same for all running members that have caught up. */
+  /**
+   * The highest revision at which to hash this member. For a stopped member, it equals `revision`. Running members keep applying writes,
+   * so theirs is capped at a revision that is chosen once for all of them.
+   */
   readonly compareRevision: number;
   hashAt(revision: number): Promise<HashKvResult>;
 }
@@ -57,8 +63,8 @@ const hashError = ({ name }: Replica, revision: number, cause: unknown): Error =
   new Error(`${name} returned no hash for revision ${revision}: ${errorMessage(cause)}`, { cause });
 
 /**
- * Returns true if `a` has applied as many entries as `b` but has a lower revision. Hashes would not show that, because
- * they match at every revision that `a` has.
+ * Returns true if `a` has applied at least as many Raft entries as `b`, but has a lower revision. `a` has then lost its latest writes.
+ * Hashes would not show that, because they match at every revision that `a` has.
  */
 const isMissingWrites = (a: Replica, b: Replica): boolean => a.appliedIndex >= b.appliedIndex && a.revision < b.revision;
 
@@ -71,7 +77,7 @@ async function comparePair(a: Replica, b: Replica): Promise<Outcome> {
   const revision = Math.min(a.compareRevision, b.compareRevision);
   try {
     const [hashA, hashB] = await Promise.all([a.hashAt(revision), b.hashAt(revision)]);
-    // A hash covers the history since the last compaction.
+    // A hash covers the history since the last compaction, so hashes with different compaction revisions are not comparable.
     if (hashA.compactRevision !== hashB.compactRevision)
       return { kind: "unknown", why: `${a.name} is compacted at revision ${hashA.compactRevision}, ${b.name} at ${hashB.compactRevision}` };
     if (hashA.hash === hashB.hash) return { kind: "same", revision };

@@ -6,6 +6,12 @@ import { Relay } from "./relay.js";
 
 // Injects connection faults for one client of an in-process test cluster. The client reaches the API server or the etcd
 // store through TCP proxies (`Relay`) that no other client uses. To the client, each relay is one endpoint of the server.
+//
+// A test activates a fault in the `Injector`, which notifies this module. There are four kinds of connection fault:
+// - "goaway": the server sends an HTTP/2 GOAWAY on the open connections.
+// - "connection-dead": the open connections stop carrying data, but new connections work.
+// - "server-away": the open connections are reset, and all endpoints refuse new ones.
+// - "endpoint-down": the open connections are reset, and only the endpoint that the client used last refuses new ones.
 
 /** The API server or the store, listening on a loopback port. */
 export interface LoopbackServer {
@@ -35,6 +41,7 @@ interface EndpointOptions extends Pick<RequestAttributes, "side" | "user"> {
 export const openRelayEndpoints = (server: LoopbackServer, options: EndpointOptions): Promise<Endpoints> =>
   startOrUnwind((disposers) => openRelays(server, options, disposers));
 
+/** Registers its clean-up in `disposers`, which `startOrUnwind` runs if this function throws. */
 async function openRelays(server: LoopbackServer, options: EndpointOptions, disposers: Disposers): Promise<Endpoints> {
   const { injector, side, endpointCount } = options;
   disposers.defer(() => server.close());
@@ -60,7 +67,7 @@ class ConnectionFaults {
   readonly relays: Relay[] = [];
   readonly #server: LoopbackServer;
   readonly #injector: Injector;
-  /** The injector matches faults against requests, so this placeholder represents the client's connections. */
+  /** A fault selects its targets by request attributes. A connection is not a request, so it is matched as this made-up request. */
   readonly #connectRequest: RequestAttributes;
   readonly #faultsAwaitingClient = new Set<ActiveFault>();
   #lastUsedRelay: Relay | undefined;
@@ -83,12 +90,14 @@ class ConnectionFaults {
       // GOAWAY applies only to connections that are open now. There are none, so the fault ends without any effect.
       this.#injector.end(activeFault.id);
     } else {
-      // Wait until the client connects. A relay that stopped listening now could not tell whether the fault ever affected the client.
+      // Delay the fault until the client connects. A closed port sees no connection attempts, so injecting the fault now would leave
+      // it unknown whether the client was ever affected.
       this.#faultsAwaitingClient.add(activeFault);
       activeFault.whenEnded(() => this.#faultsAwaitingClient.delete(activeFault));
     }
   }
 
+  /** Called when the client connects to a relay or sends data through it. */
   onClientActivity(relay: Relay): void {
     this.#lastUsedRelay = relay;
     for (const activeFault of this.#faultsAwaitingClient) this.#inject(activeFault);
@@ -100,7 +109,6 @@ class ConnectionFaults {
     if (kind === "goaway") {
       this.#server.sendAway();
     } else if (kind === "connection-dead") {
-      // The open connections stop carrying data, but new connections work.
       for (const relay of this.relays) {
         const resetSilencedConnections = relay.silenceConnections();
         activeFault.whenEnded(resetSilencedConnections);

@@ -2,32 +2,37 @@ import { tryProgram } from "../../lib/host/programs/index.js";
 import { STEP_LIMIT_MS } from "./limits.js";
 import type { Scenario, ShellName } from "./types.js";
 
-// Splits the user's shell script for `trimast try` into steps. After each step, the test waits until the controller
-// under test is idle. A command such as `cd`, a function definition or a background job needs no such wait. It is therefore not a
-// step of its own, but joins the preamble of the next step's main command.
+// `trimast try` tests a controller by running the user's shell script one step at a time. After each step, it waits until the controller
+// is idle. This file splits the script into those steps.
+//
+// A step is a string with one main command, such as `kubectl apply`, and an optional preamble. The preamble holds the preceding commands
+// that need no wait of their own, such as `cd`, function definitions and background jobs.
+//
+// Normally, one shell runs all steps, so its state carries over between them. On Windows, each step runs in its own `cmd` process, and
+// the `shell` parameter of the functions below is undefined.
 
 /**
  * Returns how long a step may run without a change in the cluster. A step may be waiting for the controller, so the default is at
- * least the controller's own timeout (`--patience`).
+ * least the time that the controller is given to reach the expected state (`patienceMs`).
  */
 export const resolveStepLimitMs = ({ stepLimitMs, patienceMs }: Scenario): number => stepLimitMs ?? Math.max(STEP_LIMIT_MS, patienceMs);
 
-/** Matches a line that only changes the shell's state. */
+/** Matches a single `set`, `cd`, `export`, `source` or `.` command, or a variable assignment. */
 const onlyChangesShellState = (line: string): boolean =>
   /^(?:(?:set|cd|export|source|\.) |[A-Za-z_]\w*=(?:"[^"]*"|'[^']*'|[^\s"']*)$)/.test(line) && !/[;&|]/.test(line);
 const isBackgroundJob = (command: string): boolean => command.endsWith("&");
 const HERE_DOCUMENT = /(?<!<)<<-? ?["']?([A-Za-z_]\w*)/;
-/** This marker separates a step's preamble from its main command. */
+/** This shell comment separates a step's preamble from its main command. */
 const MAIN_COMMAND_MARK = "\n#:step\n";
 
-/** This is a guess. A wrong one changes only how the steps are numbered, not what the shell does. */
+/** Guesses whether a command belongs in a preamble. A wrong guess changes only where the steps are split, not what the shell does. */
 function isPreambleCommand(command: string): boolean {
   const isFunction = /^[\w-]+ ?\(\)/.test(command) && command.endsWith("}");
   const hasCommandSubstitution = command.includes("$(") || command.includes("`");
   return isFunction || isBackgroundJob(command) || (onlyChangesShellState(command) && !hasCommandSubstitution);
 }
 
-/** Chooses the shell that runs all steps of a script. Returns undefined on Windows, where each step runs in its own `cmd` process. */
+/** Chooses the shell that runs all steps of a script. Returns undefined on Windows. */
 export function shellFor(text: string): ShellName | undefined {
   if (process.platform === "win32") return undefined;
   return text.includes("pipefail") || /^#!.*bash/.test(text) ? "bash" : "sh";
@@ -126,7 +131,10 @@ export async function parseSteps(text: string, shell: ShellName | undefined): Pr
 /** Returns the step's preamble, or "" if it has none. */
 export const extractPreamble = (step: string): string => step.slice(0, Math.max(0, step.indexOf(MAIN_COMMAND_MARK)));
 
-/** Returns the part of a step's preamble that can run again without starting a background job twice. */
+/**
+ * Returns the preamble commands that restore the shell's state, such as its working directory, if the step exits the shell.
+ * Background jobs are left out, so that they do not start twice.
+ */
 export function extractShellStateCommands(step: string): string {
   const lines = extractPreamble(step).split("\n");
   return (lines.some(isBackgroundJob) ? lines.filter(onlyChangesShellState) : lines).join("\n");
@@ -136,6 +144,7 @@ const TITLE_CHARS_MAX = 80;
 /** Returns the first line of the step's main command. */
 export function formatStepTitle(step: string): string {
   const lines = (step.split(MAIN_COMMAND_MARK).at(-1) ?? "").split("\n");
+  // A step on Windows has no marker, so `lines` may still begin with its preamble.
   const line = lines.find((one) => !onlyChangesShellState(one)) ?? lines[0] ?? "";
   return line.length > TITLE_CHARS_MAX ? `${line.slice(0, TITLE_CHARS_MAX - 3)}...` : line;
 }

@@ -32,7 +32,7 @@ export function computeShortages(pod: PodInfo, node: NodeInfo, reasons: readonly
       return [describeShortage(reason, "pods", { requested: 1, used: node.pods.size, capacity: node.maxPods })];
     if (!reason.startsWith(INSUFFICIENT)) return [];
     const resource = reason.slice(INSUFFICIENT.length);
-    // The defaults that scoring substitutes for missing requests do not count here.
+    // `actual` is what the pod really requests, without the defaults that node scoring substitutes for missing requests.
     const requested = getResourceAmount(pod.requests.actual, resource);
     const used = getResourceAmount(node.requested, resource);
     const capacity = getResourceAmount(node.allocatable, resource);

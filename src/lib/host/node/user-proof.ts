@@ -6,10 +6,13 @@ import { type AdmitSocket, isLoopback } from "./socket-owner.js";
 import { readOrCreateUserKey } from "./user-key.js";
 
 /*
- * Lets a store member that connects over loopback prove that it runs as the same OS user as the listener, which is faster than looking up
- * the socket's owner. The proof is an HMAC, with that user's secret key, of the connection's two addresses and the time of the dial. The
- * addresses make it useless on a relayed connection. The time must be after the listener bound its port, so an earlier owner of the port
- * cannot replay a proof that it has seen.
+ * A store port without TLS admits local clients by their OS user. Looking up the owner of a client's socket is slow, so a store member
+ * that connects over loopback sends a proof that it runs as the same user as the listener.
+ *
+ * The proof is an HMAC with a secret key, which is in a file that only this user can read. The HMAC covers:
+ * - The connection's two addresses, so that the proof is useless on any other connection, such as a relayed one.
+ * - The monotonic time at which the client dialled. The listener accepts only times after it bound its port. A process that listened on
+ *   the port earlier therefore cannot replay a proof that it received.
  */
 
 const TIME_BYTES = 8;
@@ -22,7 +25,10 @@ const formatEndpoint = (address = "", port = 0): string => `${address.replace(":
 const localEnd = (socket: Socket): string => formatEndpoint(socket.localAddress, socket.localPort);
 const remoteEnd = (socket: Socket): string => formatEndpoint(socket.remoteAddress, socket.remotePort);
 
-/** Addresses and monotonic times are comparable only within the same namespaces. Older kernels have no time namespaces. */
+/**
+ * Returns the IDs of this process's Linux namespaces. The HMAC covers them too, because addresses and monotonic times are comparable only
+ * within the same namespaces. Older kernels have no time namespaces.
+ */
 const namespaces = (): readonly string[] =>
   ["/proc/self/ns/net", "/proc/self/ns/time"].map((path) => (existsSync(path) ? readlinkSync(path) : ""));
 
@@ -39,6 +45,7 @@ function buildProofFrame(from: string, to: string, dialledNs: bigint): Buffer | 
 export function connectWithProof(options: NetConnectOpts): Socket {
   const dialledNs = process.hrtime.bigint();
   const socket = connect(options);
+  // The proof needs the local port, which is known only once connected. Hold back the caller's data until then, to send both together.
   socket.cork();
   return socket.once("connect", () => {
     const frame = isLoopback(socket.remoteAddress ?? "") ? buildProofFrame(localEnd(socket), remoteEnd(socket), dialledNs) : undefined;
@@ -58,9 +65,9 @@ function hasProof(socket: Socket, firstChunk: Buffer, boundNs: bigint): boolean 
 }
 
 /**
- * Returns a check that accepts a connection with a valid proof, and otherwise falls back to `admit`, which looks up the
- * socket's owner. Both checks resolve to undefined to accept the connection, or to the reason for rejecting it. The check
- * consumes no data from the socket. This function must be called after the port is bound.
+ * Returns a check that accepts a connection with a valid proof, and otherwise falls back to `admitBySocketOwner`. Both checks resolve
+ * to undefined to accept the connection, or to the reason for rejecting it. No data is consumed from the socket.
+ * Call this function after the port is bound, because it takes the current time as the time of the bind.
  */
 export function admitByProof(admitBySocketOwner: AdmitSocket): AdmitSocket {
   const boundNs = process.hrtime.bigint();

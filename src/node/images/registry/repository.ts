@@ -34,9 +34,9 @@ export interface Repository {
 
 export const originRegistry = ({ registry }: Reference): RegistryEndpoint => ({ url: registryUrl(registry), isRegistry: true });
 
-export function mirrorCredentials({ token }: RegistryEndpoint): RegistryCredentials | undefined {
-  const registryToken = token?.();
-  // `registryToken` is sent as the bearer token. `token` would be an OAuth refresh token, which mirrors do not use.
+export function mirrorCredentials({ token: getBearerToken }: RegistryEndpoint): RegistryCredentials | undefined {
+  const registryToken = getBearerToken?.();
+  // A mirror needs only the bearer token, so the user name, the password and the OAuth refresh token (`token`) stay empty.
   return registryToken === undefined ? undefined : { username: "", password: "", token: "", registryToken };
 }
 

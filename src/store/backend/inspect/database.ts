@@ -7,6 +7,14 @@ import { type LiveTable, type Manifest, replayManifest } from "./manifest.js";
 import { type RecordFile, readRecords } from "./records.js";
 import { verifyTable } from "./tables.js";
 
+// Checks the files of the store's LevelDB database for damage before LevelDB opens them. The check follows their references:
+// - CURRENT contains the name of the MANIFEST.
+// - The MANIFEST is a log of changes to the set of files. Replaying it gives the tables and the oldest log that are in use (live).
+// - The logs (*.log) hold the recent writes, and the tables (*.ldb) hold the older data.
+//
+// The MANIFEST and the logs consist of checksummed records. An interrupted write leaves a tail after the last complete record. The tail
+// is "truncated" after a kill or on a full disk. After a power failure, it may also be "zeroed" or "garbled".
+
 export interface InspectOptions {
   /**
    * The minimum that the directory must contain. With "nothing", it may be empty. With "database", it must contain a LevelDB
@@ -76,7 +84,7 @@ async function readManifestName(path: string): Promise<string> {
 
 async function readRecordFile(path: string, { wasClosedCleanly }: InspectOptions): Promise<RecordFile> {
   const file = readRecords(await readRequiredFile(path), path);
-  // A truncated record is allowed even after a clean close: older versions close normally after a write has failed on a full disk.
+  // A truncated tail is allowed even after a clean close: older Trimast versions close normally after a write has failed on a full disk.
   if (wasClosedCleanly && (file.tail === "zeroed" || file.tail === "garbled")) throw lastRecordError(path);
   return file;
 }
@@ -84,8 +92,8 @@ async function readRecordFile(path: string, { wasClosedCleanly }: InspectOptions
 const lastRecordError = (path: string): Error => new BackendDamaged(`${path}: checksum of the last record does not match`);
 
 /**
- * Reads the MANIFEST, which is LevelDB's log of changes to its set of files. If changes that took effect are missing from its
- * end, that is detected later, because the MANIFEST then refers to a file that LevelDB has deleted.
+ * Reads and replays the MANIFEST. A MANIFEST that has lost applied changes at its end looks valid here. It then refers to a file that
+ * LevelDB has since deleted, so the check of the logs or tables fails.
  */
 async function readManifest(path: string, options: InspectOptions): Promise<Manifest> {
   const { records, tail } = await readRecordFile(path, options);
@@ -105,6 +113,7 @@ function liveLogs(names: readonly string[], { logNumber }: Manifest): readonly s
   return numbers.filter((number) => number > 0).map((number) => fileName(number, "log"));
 }
 
+/** Verifies the logs and counts their records. Only the very last write can have been interrupted, so no record may follow a tail. */
 async function countLogRecords(location: string, logs: readonly string[], options: InspectOptions): Promise<number> {
   let count = 0;
   let tornLogPath: string | undefined;
@@ -120,7 +129,8 @@ async function countLogRecords(location: string, logs: readonly string[], option
 }
 
 /**
- * Spends the verification budget on the lowest levels first, because LevelDB may compact them as soon as it opens.
+ * Verifies every table's structure, and as many data blocks as the byte budget allows.
+ * The lowest levels come first, because LevelDB may compact them as soon as it opens.
  * Within a level, the newest tables come first, because they hold the checkpoint metadata.
  */
 async function verifyTables(location: string, tables: readonly LiveTable[], { verifyAllBlocks }: InspectOptions): Promise<void> {

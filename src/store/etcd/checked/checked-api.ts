@@ -6,7 +6,8 @@ import { requireInteger, requireLeaseId, requireMemberId, requireString, type Va
 import { checkedWatch } from "./watch.js";
 
 // Wraps the store's etcd API for programs that embed the store. Their calls bypass protobuf decoding, so the arguments
-// are validated ("checked") here. The `requests` module has the validators for request objects.
+// are validated ("checked") here. Each function of the `requests` module, such as `requests.put` or `requests.context`, validates one
+// type of argument, and returns the valid value or throws.
 
 const noArgument: Validator<undefined> = () => undefined;
 

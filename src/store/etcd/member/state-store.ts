@@ -6,6 +6,10 @@ import { StoreContradiction } from "../../mvcc/index.js";
 import { EtcdError } from "../api/index.js";
 import type { MemberDeps } from "./options.js";
 
+// A store member keeps its key-value state in a backend (LevelDB). The MVCC store sits on top: it has an index in memory, and reads its
+// records from the backend. If the backend's files are damaged, the member can get a new state as a Raft snapshot from a peer. This file
+// detects such damage, and swaps the backend while the member runs.
+
 /**
  * Returns whether an error shows that the stored state is damaged. The backend throws `BackendDamaged` if it cannot read its
  * files, for example because of a wrong checksum. The MVCC store throws `StoreContradiction` if its records are readable but
@@ -45,7 +49,10 @@ export class StateStore implements Backend {
   /** True if the damaged files were renamed, but opening an empty backend failed. The next attempt then skips the renaming. */
   #canSkipRenaming = false;
   #isClosed = false;
-  /** Incremented whenever the contents are replaced or lost, so that an MVCC index that was built earlier cannot read the new contents. */
+  /**
+   * Incremented whenever the state is replaced or lost. A reader remembers the generation at which it began, so that it can tell when the
+   * state has changed underneath it. For example, the MVCC index of the old state must not read records of the new one.
+   */
   #generation = 0;
   /** Called for damage and for disk errors, before the caller sees the error. */
   onFailure: (error: Error) => void = () => {};
@@ -78,7 +85,7 @@ export class StateStore implements Backend {
     this.#condition = condition;
   }
 
-  /** An empty in-memory backend stands in for the closed one. */
+  /** Closes a damaged backend. An empty in-memory backend stands in until `quarantineIfDamaged` opens a new one. */
   async closeIfDamaged(): Promise<void> {
     if (!this.#isDamaged) return;
     const damaged = this.#backend;
@@ -86,11 +93,11 @@ export class StateStore implements Backend {
     await damaged.close();
   }
 
+  /** Moves the damaged files aside by renaming them (`discardBackend`), and opens an empty backend. It can be retried after a failure. */
   async quarantineIfDamaged(): Promise<void> {
     if (!this.#isDamaged) return;
     await this.closeIfDamaged();
 
-    // In a running member, `discardBackend` renames the files, and deletes nothing.
     if (!this.#canSkipRenaming) await this.#deps.discardBackend();
     const empty = await this.#deps.openBackend().catch((error: unknown) => {
       // If the newly created files are damaged too, the next attempt must rename them as well.

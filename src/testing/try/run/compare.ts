@@ -14,10 +14,20 @@ import { withoutDamagedObject } from "../damage.js";
 import { endRun } from "./outcome.js";
 import type { RunState } from "./state.js";
 
-// `trimast try` tests a controller by injecting faults. After each test step, this file compares the run with the baseline, which was
-// recorded without faults.
+// `trimast try` tests a controller by running the user's test steps many times. The first runs have no faults, and record the expected
+// state of the cluster after each step (the baseline). In each later run, `run.executor` injects faults into the test cluster
+// (`run.testbed`). This file compares such a run with the baseline after each step:
+//
+// 1. `findStateDifferences` checks whether the cluster has reached the expected state. The controller has until the recovery timeout.
+// 2. If the state is right, `checkHistory` checks what the controller did on the way there.
+// 3. If the timeout expires, `describeNeverIdle` or `describeWrongState` describes the failure as a `Finding` for the report.
+//
+// While the baseline is still being recorded, `run.baseline` is undefined and there is nothing to compare.
 
-/** An expected omission is an object that the controller had no reason to create, because the fault hid a test step from it. */
+/**
+ * Returns false for an ignored difference, and for an object that is allowed to be missing. For example, if a fault keeps the controller
+ * from seeing a scale-up that a later step reverts, the controller has no reason to create the additional objects.
+ */
 const isRelevant = (run: RunState, difference: Difference): boolean =>
   !run.isExpectedOmission(difference) && !run.baseline?.isIgnored(difference);
 
@@ -34,11 +44,14 @@ export function findStateDifferences(run: RunState): readonly Difference[] {
 
   const { currentState } = run.testbed.history;
   const { childDamage } = executor;
-  // If the fault deleted or modified one of the controller's objects, check only that the controller has repaired it.
-  if (childDamage !== undefined)
-    return findDifferences(expected, withoutDamagedObject(currentState, childDamage), baseline.rules).filter(
+  // Another kind of fault deletes or modifies a child, which is an object that the controller manages. Only the repair is then checked.
+  if (childDamage !== undefined) {
+    // A failed or terminating child may linger, and must not be mistaken for its replacement.
+    const stateWithoutOldChild = withoutDamagedObject(currentState, childDamage);
+    return findDifferences(expected, stateWithoutOldChild, baseline.rules).filter(
       (difference) => isUnrepaired(childDamage.action, difference) && !baseline.isIgnored(difference),
     );
+  }
 
   return [
     ...findDifferences(expected, currentState, baseline.rules),
@@ -49,8 +62,9 @@ export function findStateDifferences(run: RunState): readonly Difference[] {
 }
 
 /**
- * Checks how the controller reached the right state. Harmful deletions fail the run, and harmless differences, such as rollout
- * counters, are only reported.
+ * Checks how the controller reached the right state. The run fails if the controller deleted an object more often than in the baseline,
+ * unless the object is temporary or is the controller's own lock. Those harmless deletions are only reported, as is a different
+ * rollout history.
  */
 export function checkHistory(run: RunState): void {
   const { baseline, step } = run;
@@ -59,18 +73,20 @@ export function checkHistory(run: RunState): void {
   const extraDeletions = findExtraDeletions(baseline, events, history.changes);
   if (extraDeletions.harmful !== undefined) endRun(run, extraDeletions.harmful);
 
+  // If the baseline has no state for this step, the fallback yields no differences.
   const expected = run.expectedAfterStep?.snapshot ?? history.currentState;
-  const differences = [
-    ...extraDeletions.harmless,
-    ...findAllDifferences(expected, history.currentState, baseline.rules).filter((difference) => isRelevant(run, difference)),
-  ];
+  // Unlike `findDifferences`, this also compares the rollout history, such as old ReplicaSets and revision annotations.
+  const rolloutDifferences = findAllDifferences(expected, history.currentState, baseline.rules);
+  const differences = [...extraDeletions.harmless, ...rolloutDifferences.filter((difference) => isRelevant(run, difference))];
+
   // Harmless differences are of interest only if a fault may have caused them.
   if (differences.length === 0 || run.isBeforeFirstFault) return;
   const text = `${formatAfterStep(step)}, the state is right, and only its history differs`;
-  // "another trace" is the outcome of a run that has reached the right state by a different sequence of changes.
+  // The run continues. If it passes, its outcome names the first step whose history differed.
   run.differentHistoryOutcome ??= { kind: "another trace", finding: { kind: "state", text, differences }, step };
 }
 
+/** Formats the recovery timeout plus any extra time that the controller was given after it. */
 const formatTimeWaited = (run: RunState): string => formatShortDuration(run.recoveryTimeoutMs + run.extendedWait.currentExtensionMs);
 
 /** Describes a controller that was still making changes when the recovery timeout expired. */
@@ -82,7 +98,10 @@ export function describeNeverIdle(run: RunState): Finding {
   return { kind: "restless", text, differences: findStateDifferences(run) };
 }
 
-/** Describes a controller that became idle, but had left the cluster in a wrong state when the recovery timeout expired. */
+/**
+ * Describes a controller that became idle, but had left the cluster in a wrong state when the recovery timeout expired. The report
+ * distinguishes a controller that did not react to the step at all ("deaf") from one that reacted wrongly.
+ */
 export function describeWrongState(run: RunState): Finding {
   const differences = findStateDifferences(run);
   const waited = formatTimeWaited(run);
@@ -93,8 +112,10 @@ export function describeWrongState(run: RunState): Finding {
 /** Returns whether the controller wrote during this step in every baseline run, but has not even tried to in this run. */
 function hasIgnoredStep(run: RunState): boolean {
   if (run.step === STARTUP_STEP || !run.expectedAfterStep?.hasWritten) return false;
-  const events = run.testbed.events.slice(run.stepStart.eventCount);
-  const hasReconciled = selectReconcileWrites(events, run.baseline?.bookkeepingIds ?? new Set()).length > 0;
-  const hasAttemptedChange = events.some((event) => event.kind === "write" && event.outcome !== "unchanged");
+  const stepEvents = run.testbed.events.slice(run.stepStart.eventCount);
+  // A reconcile write is a successful change to anything but bookkeeping objects, such as Events and leader election Leases.
+  const hasReconciled = selectReconcileWrites(stepEvents, run.baseline?.bookkeepingIds ?? new Set()).length > 0;
+  // A write that failed is a reaction too. Only no-op writes do not count.
+  const hasAttemptedChange = stepEvents.some((event) => event.kind === "write" && event.outcome !== "unchanged");
   return !hasReconciled && !hasAttemptedChange;
 }

@@ -5,14 +5,17 @@ import type { Floor, LogPosition } from "../../../raft/types.js";
 import type { WalIdentity, WalPosition } from "../../../wal/types.js";
 import type { RecordedBoot } from "../../decision/index.js";
 
-// Persists a member's hard state record: its Raft term and vote, and the facts that are needed to detect lost data. The record is kept
-// in two identical files outside the write-ahead log (WAL). In the file names and the protobuf schema it is called "promise".
+// Persists a store member's hard state record: its Raft term and vote, and the facts that are needed to detect lost data. The record is
+// kept in two identical files outside the write-ahead log (WAL). It reveals two kinds of loss:
 //
-// The record helps to detect two kinds of loss:
-// - A truncated WAL, because the record says how far the WAL had been written.
-// - A data directory that was wiped or replaced by an old copy. Each boot (process start) of a member has a counter and a random
-//   nonce, which it sends in its handshakes and its peers record. For example, if m2 has recorded boot 7 of m1, and m1 later announces
-//   boot 5, then m1 runs on an old copy and m2 rejects the handshake.
+// 1. The WAL was truncated. The record says how far the WAL had been written, so the member notices at startup if the WAL ends earlier.
+//
+// 2. The whole data directory was wiped or replaced by an old copy. Only the member's peers can notice that. At each boot (process
+//    start), the member increments a counter and picks a nonce. It sends both in its handshakes, and each peer records them. A peer
+//    rejects a handshake that contradicts what it has recorded:
+//    - An old copy has an old counter. For example, m2 has recorded boot 7 of m1, and m1 now announces boot 5.
+//    - A wiped directory has a new tag. The tag is a random ID that a directory gets at its first boot. It forms the upper 16 bits of
+//      every nonce.
 
 /** The facts that a member must not forget, even if its WAL is damaged. */
 export interface HardStateRecord {
@@ -24,8 +27,8 @@ export interface HardStateRecord {
   /** The nonces of the most recent boots, newest first. */
   readonly nonces: readonly number[];
   /**
-   * True if all boots of this directory have had the same upper 16 bits in their nonces. These bits are then a tag by which peers
-   * recognize the directory. It is false if an older version of Trimast created the directory, because those randomized the whole nonce.
+   * True if all of this directory's nonces contain the same tag, so that peers can check the tag. It is false for a directory that an
+   * older Trimast version created, because those versions randomized the whole nonce.
    */
   readonly hasOneTag?: boolean;
   /** The WAL had been written at least up to this segment file and batch of entries. If it ends earlier, it was truncated. */
@@ -33,27 +36,28 @@ export interface HardStateRecord {
   /** The term and index of the last log entry at a clean shutdown. The next boot clears it. */
   readonly logEndAtShutdown: LogPosition | undefined;
   /**
-   * Set if the member may have lost log entries: the highest term and index that it may have acknowledged. Until its log reaches this
-   * floor again, Raft restricts its vote, so that it does not help to elect a leader that lacks committed entries.
+   * Set if the member may have lost the end of its log. The floor is the highest term and index that the member may have acknowledged.
+   * Until the log reaches the floor again, the member's vote is restricted, so that it does not help to elect a leader that lacks
+   * committed entries. `floor.isProven` is false if the missing end may be just a torn write, which was never acknowledged.
    */
   readonly floor: Floor | undefined;
   /**
-   * The term and index of the last snapshot that the member began to install. A crash during the installation can leave the key-value
-   * state ahead of the log, which normally means that the log was truncated. A state at exactly this position is recognized as harmless.
+   * The term and index of the last snapshot that the member began to install. A key-value state that is ahead of the log normally means
+   * that the log was truncated. If the state is at exactly this position, a crash has merely interrupted the installation.
    */
   readonly installingSnapshot: LogPosition | undefined;
   /** True if the cluster has other voting members, so that this member can fetch a snapshot if it loses its key-value state. */
   readonly hasPeers: boolean;
   /**
-   * True if this directory must not be used again, because a peer's record of this member's boots proves that the directory was
-   * wiped or is an old copy. The directory may then be missing votes that the member has cast.
+   * True if the member must never start from this directory again. It is set when a rejected handshake proves that the directory was
+   * wiped or is an old copy. Such a directory may lack votes that the member has cast.
    */
   readonly isRetired: boolean;
   /** Gives the reason for `isRetired`: true if the directory was wiped, and false if it is an old copy. */
   readonly wasWiped?: boolean;
   /**
-   * True if a peer has rejected the handshake of the last boot, but the evidence was not enough to set `isRetired`. The next boot then
-   * reuses the counter and the nonce. Otherwise each restart would raise the counter, until the peer no longer saw it as out of date.
+   * True if a peer has rejected the last boot's handshake, but the evidence was not enough to set `isRetired`. The next boot then reuses
+   * the counter and the nonce. Otherwise an old copy could raise its counter, and eventually be accepted, just by restarting many times.
    */
   readonly wasBootRejected?: boolean;
   /** True if this member raised the NOSPACE alarm for its own disk, and is therefore responsible for clearing it. */
@@ -62,6 +66,7 @@ export interface HardStateRecord {
   readonly peerBoots: ReadonlyMap<MemberId, RecordedBoot>;
 }
 
+/** The files and their protobuf message (`StoredPromise`) are named after what the member has promised its peers, such as its vote. */
 export const HARD_STATE_FILES = ["promise.1", "promise.2"] as const;
 /** The file is one sector, which a disk writes atomically. Layout: u32 CRC-32C of the rest, u16 length, the message, zeroes. */
 const FILE_BYTES = 512;
@@ -71,6 +76,7 @@ const HEADER_BYTES = 6;
 export const PEER_BOOTS_MAX = 10;
 export const NONCES_MAX = 16;
 
+/** Returns the contents of a file. Some fields have different names in the protobuf schema, and `decode` maps them back. */
 function encode(record: HardStateRecord, writeCount: number): Bytes {
   const message = StoredPromise.bytes({
     writeCount,
@@ -177,6 +183,7 @@ export class HardStateFile {
   readonly #missingOrDamagedFiles: readonly string[];
   #record: HardStateRecord;
   #writeCount: number;
+  /** The two open files. The first write opens them. */
   #files: readonly DiskFile[] | undefined;
   #lastWrite: Promise<void> = Promise.resolve();
   /** True if a write is scheduled but has not begun. It will include all updates that are made until then. */
@@ -220,16 +227,17 @@ export class HardStateFile {
       return;
     }
     this.#files = await Promise.all(HARD_STATE_FILES.map((path) => this.#openAndWrite(path, bytes)));
-    // The process that created the files may have been killed before it synced the directory, so sync it now. That is unnecessary if a
-    // file has just been replaced, because `replaceFile` syncs the directory.
-    if (this.#missingOrDamagedFiles.length === 0) await this.#disk.syncDirectory(".");
+    // An earlier process may have created the files and been killed before it synced the directory, so the first write must sync it.
+    const hasReplacedFile = this.#missingOrDamagedFiles.length > 0;
+    // Replacing a file has synced the directory already.
+    if (!hasReplacedFile) await this.#disk.syncDirectory(".");
   }
 
   async #openAndWrite(path: string, bytes: Bytes): Promise<DiskFile> {
-    const isReplaced = this.#missingOrDamagedFiles.includes(path);
-    if (isReplaced) await this.#disk.replaceFile(path, bytes);
+    const needsReplacing = this.#missingOrDamagedFiles.includes(path);
+    if (needsReplacing) await this.#disk.replaceFile(path, bytes);
     const file = await this.#disk.open(path, "write");
-    if (!isReplaced) await file.writeDurably(0, bytes);
+    if (!needsReplacing) await file.writeDurably(0, bytes);
     return file;
   }
 }
