@@ -16,22 +16,24 @@ import {
 import { DirectoryNotEmpty, fingerprintWal, moveBackToStaging, moveOutOfStaging, throwIfHoldsData } from "./restored-files.js";
 
 /**
- * Makes it crash-safe to fill a data directory, for example from a backup, with a marker file that stays until all data is in
- * place. Each step is durable before the next begins:
+ * Makes it crash-safe to fill a data directory, for example from a backup. A marker file exists until all data is in place, and
+ * prevents the store's members from starting with incomplete data. Each step is durable before the next begins:
  *
  *   begin     write the marker; discard what an interrupted attempt left
- *   (caller)  write the data of each store member, and of the persistent volumes, into staging folders
- *   publish   record a fingerprint of each staged WAL in the marker, then move the staged files into place
+ *   (caller)  write the data of each member, and of the persistent volumes, into staging folders
+ *   publish   record a fingerprint of each member's write-ahead log in `marker.logs`, then move the members' files into place
  *   (caller)  put the persistent volumes, the PKI and the settings (cluster.json) into place
  *   finish    remove the marker
  *
- * No member starts while the marker exists, except with versions before 0.4.0, which ignore it. Such a member may have accepted new
- * writes, so a retry or a rollback deletes a member's data only if its WAL still matches the fingerprint in the marker's `logs`.
+ * After an error, the caller calls `rollBack`. After a crash, the marker stays and the user retries the restore.
+ *
+ * Both a rollback and a retry delete the members' restored files. The fingerprints make that safe: versions before 0.4.0 ignore the
+ * marker, so a member may have started and accepted writes in the meantime. Its log then no longer matches, and its files are kept.
  */
 export class RestoreTransaction {
   readonly #root: string;
   #marker: RestoreMarker;
-  /** True if an earlier attempt was interrupted. In that case the marker must stay even if this attempt fails. */
+  /** True if `begin` found the marker of an interrupted attempt. */
   readonly #isRetry: boolean;
   /** Directories that this attempt created, outermost first. */
   readonly #createdDirectories: string[] = [];
@@ -50,6 +52,7 @@ export class RestoreTransaction {
     const previousMarker = readInterruptedMarker(root);
     const affectedMembers = new Set([...members, ...(previousMarker?.members ?? [])]);
     for (const member of affectedMembers) {
+      // Files that the interrupted attempt has published do not count as data, as long as they match their fingerprint.
       const walFingerprint = previousMarker?.logs[member];
       throwIfHoldsData(join(root, member), walFingerprint);
     }
@@ -114,6 +117,7 @@ export class RestoreTransaction {
   rollBack(): void {
     try {
       this.#discardMembers();
+      // The marker must stay if other restored files may remain: those of the interrupted attempt, or persistent volumes.
       const isStillIncomplete = this.#isRetry || !isEmpty(this.#marker.volumes);
       if (isStillIncomplete) {
         // Without an owner, the marker still prevents startup, but the restore no longer appears to be running.
@@ -136,6 +140,7 @@ export class RestoreTransaction {
       const staging = join(directory, STAGING_FOLDER);
       const walFingerprint = this.#marker.logs[member];
       const mayBePublished = walFingerprint !== undefined;
+      // A crash while deleting the files in place could leave a partial log. It would not match its fingerprint, and would block a retry.
       if (mayBePublished) moveBackToStaging(directory, walFingerprint);
       rmSync(staging, { recursive: true, force: true });
       syncDirectory(directory);

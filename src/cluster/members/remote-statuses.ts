@@ -2,8 +2,13 @@ import type { ClusterMember, MasterStatus } from "../control/index.js";
 import { clusterMembers, computeQuorum, isSameMember, isUnreachableRemote } from "./quorum.js";
 import type { ClusterView, MemberView } from "./view.js";
 
-// A `ClusterView` is first built from cluster.json and the local processes. This module adds the status of members on
-// other machines, like `etcdctl endpoint status --cluster`.
+// Adds the status of store members on other machines to a `ClusterView`, like `etcdctl endpoint status --cluster`.
+//
+// Two lists of members are involved:
+// - The views (`MemberView`) hold what this machine knows about each member. At first there is one for each member in cluster.json,
+//   and only the local members have a status, which was read from their control sockets.
+// - The member list is the cluster's actual Raft membership, which may be newer than cluster.json. Each status includes a copy of it,
+//   and `clusterMembers` picks the most recent copy.
 
 /** Requests a member's status at its client port. It resolves with undefined if there is no response, and never rejects. */
 export type FetchMemberStatus = (clientUrl: string) => Promise<MasterStatus | undefined>;
@@ -11,65 +16,60 @@ export type FetchMemberStatus = (clientUrl: string) => Promise<MasterStatus | un
 /** Each round may discover further members in the member lists of those that responded. */
 const ROUNDS_MAX = 3;
 
-/**
- * True if the member is on another machine. Only such a member can have the state "connected", which means that it has responded or that
- * a peer has a connection to it. The state "unreachable" also applies to local processes, which `isUnreachableRemote` excludes.
- */
-const isRemote = (m: MemberView): boolean => m.state === "connected" || isUnreachableRemote(m);
+/** A member on another machine is either connected or unreachable. A local member that responds has the state "running" instead. */
+const isRemote = (view: MemberView): boolean => view.state === "connected" || isUnreachableRemote(view);
 
-/** Completes this machine's view by querying every other member in the cluster's member list. */
-export async function addRemoteStatuses(view: ClusterView, fetchStatus: FetchMemberStatus): Promise<ClusterView> {
+/** Queries each remote member once, and returns the cluster view with their statuses and the resulting quorum. */
+export async function addRemoteStatuses(cluster: ClusterView, fetchStatus: FetchMemberStatus): Promise<ClusterView> {
   const queriedUrls = new Set<string>();
-  const withStatus = async (m: MemberView): Promise<MemberView> => {
-    if (!isRemote(m) || m.clientUrl === "" || queriedUrls.has(m.clientUrl)) return m;
-    queriedUrls.add(m.clientUrl);
-    const status = await fetchStatus(m.clientUrl);
+  const withStatus = async (view: MemberView): Promise<MemberView> => {
+    if (!isRemote(view) || view.clientUrl === "" || queriedUrls.has(view.clientUrl)) return view;
+    queriedUrls.add(view.clientUrl);
+    const status = await fetchStatus(view.clientUrl);
     // Check the name, because a URL such as localhost may reach a different member from this machine.
-    return status?.name === m.name ? { ...m, state: "connected", status, rssBytes: status.rssBytes } : m;
+    return status?.name === view.name ? { ...view, state: "connected", status, rssBytes: status.rssBytes } : view;
   };
 
-  let members = alignWithMemberList(await withClientUrls(view.members, fetchStatus));
+  let views = alignWithMemberList(await completeLegacyMemberLists(cluster.members, fetchStatus));
   for (let round = 0; round < ROUNDS_MAX; round++) {
-    const queriedMembers = await Promise.all(members.map(withStatus));
-    members = alignWithMemberList(queriedMembers);
+    const viewsWithStatus = await Promise.all(views.map(withStatus));
+    views = alignWithMemberList(viewsWithStatus);
   }
-  return { ...view, members, quorum: computeQuorum(members) };
+  return { ...cluster, members: views, quorum: computeQuorum(views) };
 }
 
-/** Returns the entries of the cluster's member list that the view does not have yet. */
-const findNewEntries = (memberList: readonly ClusterMember[], members: readonly MemberView[]): readonly ClusterMember[] =>
-  memberList.filter((entry) => !members.some((m) => isSameMember(m, entry)));
+const findEntriesWithoutView = (memberList: readonly ClusterMember[], views: readonly MemberView[]): readonly ClusterMember[] =>
+  memberList.filter((entry) => !views.some((view) => isSameMember(view, entry)));
+
+/** Adds a view for each new member in the member list, and marks the views of members that have left the list as removed. */
+function alignWithMemberList(views: readonly MemberView[]): readonly MemberView[] {
+  const memberList = clusterMembers(views);
+  if (memberList === undefined) return views;
+  const newViews = findEntriesWithoutView(memberList, views).map(toMemberView);
+  return [...views, ...newViews].map((view): MemberView => {
+    const listEntry = memberList.find((entry) => isSameMember(view, entry));
+    if (listEntry === undefined) return { ...view, state: "removed" };
+    if (!isRemote(view) || view.status !== undefined) return view;
+
+    // This remote member has not responded so far. It still counts as connected if another member reports a connection to it.
+    const state = views.some((other) => hasLiveConnection(other, view.name)) ? "connected" : "unreachable";
+    return { ...view, clientUrl: listEntry.clientUrls?.[0] ?? view.clientUrl, state };
+  });
+}
 
 /**
- * Each local member's status includes the member list, but versions before 0.4.0 leave out the client URLs, without which a new member
- * cannot be queried. This replaces such lists with the complete one from a local member's client port.
+ * Before version 0.4.0, the member list from a control socket has no client URLs, so members that are not in cluster.json could not be
+ * queried. The list from a client port does have them. If necessary, this fetches that list, and puts it into every status.
  */
-async function withClientUrls(members: readonly MemberView[], fetchStatus: FetchMemberStatus): Promise<readonly MemberView[]> {
-  const newEntries = findNewEntries(clusterMembers(members) ?? [], members);
-  if (newEntries.every((entry) => entry.clientUrls !== undefined)) return members;
+async function completeLegacyMemberLists(views: readonly MemberView[], fetchStatus: FetchMemberStatus): Promise<readonly MemberView[]> {
+  const newEntries = findEntriesWithoutView(clusterMembers(views) ?? [], views);
+  if (newEntries.every((entry) => entry.clientUrls !== undefined)) return views;
 
-  const localMember = members.find((m) => m.state === "running");
-  if (localMember === undefined) return members;
+  const localMember = views.find((view) => view.state === "running");
+  if (localMember === undefined) return views;
   const completeList = (await fetchStatus(localMember.clientUrl))?.members;
-  if (completeList === undefined) return members;
-  return members.map((m) => (m.status === undefined ? m : { ...m, status: { ...m.status, members: completeList } }));
-}
-
-/** Matches the view to the cluster's member list, which may be newer than cluster.json: adds new members, and marks removed ones. */
-function alignWithMemberList(members: readonly MemberView[]): readonly MemberView[] {
-  // This is the member list as reported by the member that has applied the most entries.
-  const memberList = clusterMembers(members);
-  if (memberList === undefined) return members;
-  const added = findNewEntries(memberList, members).map(toMemberView);
-  return [...members, ...added].map((m): MemberView => {
-    const listEntry = memberList.find((entry) => isSameMember(m, entry));
-    if (listEntry === undefined) return { ...m, state: "removed" };
-    if (!isRemote(m) || m.status !== undefined) return m;
-
-    // This remote member has not responded, so its state is inferred from what its peers report.
-    const state = members.some((other) => hasLiveConnection(other, m.name)) ? "connected" : "unreachable";
-    return { ...m, clientUrl: listEntry.clientUrls?.[0] ?? m.clientUrl, state };
-  });
+  if (completeList === undefined) return views;
+  return views.map((view) => (view.status === undefined ? view : { ...view, status: { ...view.status, members: completeList } }));
 }
 
 const hasLiveConnection = ({ status }: MemberView, peerName: string): boolean =>

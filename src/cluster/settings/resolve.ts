@@ -20,22 +20,18 @@ import type { SpecSources } from "./sources.js";
 import type { ClusterSpec, MasterSpec } from "./spec.js";
 import { checkChangesSinceLastStart, ignoredAddressWarnings, masterCountWarnings, unusedSettingWarnings } from "./warnings.js";
 
-// Computes the settings with which a cluster starts (its spec). Each source of settings is flattened into a layer, and a later layer
-// overrides an earlier one key by key:
+// Computes the settings with which a cluster starts (its spec). `trimast up` uses this to start a whole cluster, and `trimast master`
+// to start one master (control-plane process).
 //
-//   1. the defaults
-//   2. the settings inherited from the cluster's creation or from a backup
-//   3. the settings retained from the last start
-//   4. the configuration file
-//   5. the flags
+// Each source of settings is flattened into a layer. A later layer overrides an earlier one key by key:
 //
-// To discard an inherited or retained value, the user lists its key under `spec.unset` in the configuration file.
+//   1. defaults
+//   2. inherited  Base settings that only some callers have: those of a backup that is being restored, or those of `trimast init`.
+//   3. retained   The settings of the last start that still apply. After `trimast up --nodes 5`, a plain `trimast up` keeps five nodes.
+//   4. file       The configuration file. Its list `spec.unset` names the inherited and retained settings to discard.
+//   5. flags
 //
-// Two commands use this. `trimast up` starts a whole cluster, and keeps its name, addresses and flags across restarts. `trimast master`
-// starts one master (control-plane process), and treats its configuration file as complete.
-//
-// In `SpecSources`, `stored` is what the last start saved, and `requested` is the spec that the command asks for. If `isFromFile` is true,
-// `requested` is the content of the configuration file. Otherwise there is no such file.
+// The cluster's name and its list of masters are not part of any layer, and are resolved separately.
 
 export interface Resolution {
   /** The merged settings. With `--ports auto`, a new cluster's free ports are chosen later and are not in this spec yet. */
@@ -46,8 +42,9 @@ export interface Resolution {
 }
 
 interface MergeContext extends SpecSources {
-  /** All settings of the last start. It is empty for a new cluster. */
+  /** All settings of the last start, as a layer. It is empty for a new cluster. */
   readonly previous: SettingsLayer;
+  /** True if the ports are known to come from the configuration, and not from `--ports auto`. */
   readonly hasFixedPorts: boolean;
 }
 
@@ -55,7 +52,11 @@ type Layers = Readonly<Record<"inherited" | "retained" | "file" | "flags", Setti
 
 const DUAL_STACK_WARNING = "dualStack stays true, because Services may have IPv6 addresses   fix: set it to true in the file";
 
-/** Has no side effects. Throws SettingsRefused if the sources conflict. */
+/**
+ * Merges the sources, without side effects. Throws SettingsRefused if they conflict. The input has up to two specs:
+ * - `stored` is the spec that the last start saved, with a record of where each value came from (`provenance`).
+ * - `requested` is the content of the configuration file if `isFromFile` is true. Otherwise it supplies only the name and the masters.
+ */
 export function resolveSpec(input: SpecSources): Resolution {
   const sources: SpecSources = { ...input, requested: preserveLegacyToken(input) };
   const { masters, portMode } = resolveAddresses(sources);
@@ -67,18 +68,18 @@ export function resolveSpec(input: SpecSources): Resolution {
   const triesToDisableDualStack = previous.dualStack === true && configured.dualStack === false;
   if (triesToDisableDualStack) configured.dualStack = true;
 
-  const merged = applyDefaults(context, configured, masters);
-  const spec = layerToSpec({ name: resolveClusterName(sources), masters }, merged);
+  const withDefaults = applyDefaults(context, configured, masters);
+  const spec = layerToSpec({ name: resolveClusterName(sources), masters }, withDefaults);
 
   const removedKeys = layerKeys(previous).filter((key) => !(key in configured));
   const warnings = [
     ...(sources.isFromFile ? retainedValueWarnings(context, layers) : []),
     ...checkChangesSinceLastStart(sources, spec, removedKeys),
     ...(triesToDisableDualStack ? [DUAL_STACK_WARNING] : []),
-    ...unusedSettingWarnings(sources, merged),
+    ...unusedSettingWarnings(sources, withDefaults),
     ...(sources.isFromFile ? [...ignoredAddressWarnings(sources, spec, portMode), ...masterCountWarnings(sources)] : []),
   ];
-  const origins = Object.fromEntries(layerKeys(merged).map((key) => [key, findOrigin(key, context, layers)]));
+  const origins = Object.fromEntries(layerKeys(withDefaults).map((key) => [key, findOrigin(key, context, layers)]));
   return { spec, ports: portMode, warnings, origins };
 }
 
@@ -93,6 +94,7 @@ function preserveLegacyToken({ requested, stored }: SpecSources): ClusterSpec {
   return isSameNumber ? { ...requested, store: { ...requested.store, token: storedToken } } : requested;
 }
 
+/** Only a restart with `trimast up` takes the stored addresses into account. Any other start uses the requested ones. */
 function resolveAddresses({ command, requested, isFromFile, wantsAutoPorts = false, stored }: SpecSources): ResolvedAddresses {
   if (command === "master" || stored === undefined) return { masters: requested.masters, portMode: wantsAutoPorts ? "auto" : "fixed" };
   return resolveRestartAddresses({ stored: stored.spec, requested, isFromFile, wantsAutoPorts, storedPortMode: stored.provenance?.ports });
@@ -105,9 +107,10 @@ function resolveClusterName({ command, requested, stored }: SpecSources): string
 
 const isListedAsUnset = (key: LayerKey, { requested }: MergeContext): boolean => requested.unset?.includes(nameInFile(key)) === true;
 
-/** The API URL that all masters share, and the URLs of the individual masters. */
+/** `front` is the API URL that all masters share, and `apiUrls` lists the API URLs of the individual masters. */
 const API_ADDRESS_KEYS: readonly LayerKey[] = ["front", "apiUrls"];
 
+/** An address whose port Trimast has picked stays the same across restarts, whatever the file says. */
 const isAutoAssignedAddress = (key: LayerKey, { hasFixedPorts }: MergeContext): boolean => !hasFixedPorts && API_ADDRESS_KEYS.includes(key);
 
 /** The cluster's addresses depend on these settings, so their stored values cannot be discarded. */
@@ -126,11 +129,14 @@ function buildLayers(context: MergeContext): Layers {
 /** Returns true if a setting's value is carried over from the last start. */
 function isRetained(key: LayerKey, context: MergeContext): boolean {
   const { isFromFile, command, previous, stored } = context;
+  // Without a file, the cluster restarts with the settings that it had.
   if (!isFromFile) return true;
+  // `trimast master` treats its file as the complete configuration.
   if (command === "master") return false;
+
   if (isPermanent(key, context)) return true;
   if (isListedAsUnset(key, context)) return false;
-  // Only values from other sources are retained, so that a setting that is deleted from the file returns to its default.
+  // A value that came from the file is not retained, so that deleting it from the file restores the default.
   return findStoredOrigin(key, previous, stored?.provenance) !== "file";
 }
 
@@ -138,23 +144,24 @@ function isRetained(key: LayerKey, context: MergeContext): boolean {
 function applyDefaults(context: MergeContext, configured: SettingsLayer, masters: readonly MasterSpec[]): SettingsLayer {
   const defaults = buildDefaultLayer(context, configured, context.previous);
   const apiUrls = masters.map((_, i) => configured.apiUrls?.[i] ?? defaults.apiUrls?.[i] ?? null);
-  const merged = { ...defaults, ...configured, apiUrls };
+  const withDefaults = { ...defaults, ...configured, apiUrls };
 
   const masterWithoutUrl = masters.find((_, i) => apiUrls[i] === null);
-  if (merged.roles?.includes("apiserver") && masterWithoutUrl !== undefined)
+  if (withDefaults.roles?.includes("apiserver") && masterWithoutUrl !== undefined)
     throw new SettingsRefused(
       "file",
-      `${masterWithoutUrl.name} has no \`apiserver\` address, but its roles (${merged.roles.join(", ")}) require one`,
+      `${masterWithoutUrl.name} has no \`apiserver\` address, but its roles (${withDefaults.roles.join(", ")}) require one`,
       "add `apiserver: HOST:6443` to each master, or run only the store with --roles store",
     );
-  return merged;
+  return withDefaults;
 }
 
+/** Returns where a setting's final value came from. The origins are saved with the spec, for `isRetained` to use at the next start. */
 function findOrigin(key: LayerKey, { previous, stored }: MergeContext, layers: Layers): Origin {
   if (key in layers.flags) return "flag";
   if (key in layers.file) return "file";
   if (key in layers.retained) return findStoredOrigin(key, previous, stored?.provenance);
-  // An inherited value was chosen by an earlier command.
+  // The origin "chosen" stands for any value that an earlier command has set.
   if (key in layers.inherited) return "chosen";
   return "default";
 }
@@ -163,7 +170,8 @@ function findOrigin(key: LayerKey, { previous, stored }: MergeContext, layers: L
 function retainedValueWarnings(context: MergeContext, layers: Layers): readonly string[] {
   const { retained } = layers;
   const defaults = newClusterDefaults(context, /* configured settings */ {});
-  // A value of unknown origin may have come from the file, and the user may have deleted it there to get the default back.
+  // A stored value has an unknown origin if, for example, an older Trimast version saved it. The value may have come from the file,
+  // and the user may have deleted it there to get the default back.
   const possiblyDeleted = layerKeys(retained)
     .filter((key) => findOrigin(key, context, layers) === "unknown" && !isPermanent(key, context))
     .filter((key) => !isDeepStrictEqual(retained[key], defaults[key]));

@@ -3,10 +3,11 @@ import { type Bytes, isRecord, latin1, utf8Text } from "../../lib/base/index.js"
 import { KEY_BYTES_MAX, type Scope } from "../table/index.js";
 import { hasKey, isSingleKey } from "./scope.js";
 
-// Counts the events in the store's history that match a watch's scope (its key range and selectors). After a fault in a
-// chaos run, these counts show how many events a client skipped or received twice when it resumed its watch.
+// Counts the events that a client skipped or received twice when it resumed a watch after an injected fault. For example, if a watch
+// ended at revision 10 and was resumed after revision 15, the client skipped those events of revisions 11 to 15 that match the watch's
+// scope (its key range and selectors). The caller reads the store's history, and passes each event to the counters in this file.
 
-/** The events of a scope after one revision, up to and including another. */
+/** Selects the events of a scope with `after` < revision <= `through`. */
 export interface EventsQuery {
   readonly scope: Scope;
   readonly after: number;
@@ -32,7 +33,7 @@ interface StoredEvent {
 
 /**
  * Event keys are truncated to this length before they are compared with a scope's key range. The start and end of a range are always
- * shorter than this, so the truncation does not change the result.
+ * shorter than this, so the truncation does not change the result. Keys are compared as Latin-1 strings, with one character per byte.
  */
 const COMPARED_BYTES_MAX = KEY_BYTES_MAX * 4;
 /**
@@ -57,7 +58,7 @@ export class EventCounter {
     this.#fields = parseFieldSelector(scope.fields ?? "");
   }
 
-  /** Returns whether the scope has selectors, which can only be applied to an event's current and previous values. */
+  /** True if the scope has selectors. The events must then include their current and previous values, and not only their keys. */
   get needsValues(): boolean {
     return this.#labels.length + this.#fields.length > 0;
   }
@@ -71,17 +72,18 @@ export class EventCounter {
     const matchesNow = type === "put" ? this.#matchesSelectors(kv.value) : "no";
     const matchedBefore = existedBefore ? this.#matchesSelectors(prevKv?.value) : "no";
 
-    // An object that does not match now still yields an event, a deletion, if it matched before.
+    // A watch delivers a put if the object matches now. Otherwise it delivers a deletion, provided that the object matched before.
     const isDeletion = matchesNow === "no";
-    const isDelivered = isDeletion ? matchedBefore : matchesNow;
-    if (isDelivered === "no") return;
-    if (isDelivered === "unknown") {
+    const decidingMatch = isDeletion ? matchedBefore : matchesNow;
+    if (decidingMatch === "no") return;
+    if (decidingMatch === "unknown") {
       this.result = { ...this.result, unknown: "the watch's selector cannot be applied to the stored objects" };
       return;
     }
 
-    const first = { key: utf8Text(kv.key.subarray(0, COMPARED_BYTES_MAX)), revision: kv.modRevision };
-    const increment = (previous: EventCount): EventCount => ({ first, ...previous, count: previous.count + 1 });
+    const thisEvent = { key: utf8Text(kv.key.subarray(0, COMPARED_BYTES_MAX)), revision: kv.modRevision };
+    // If `previous` already has a first event, the spread keeps that one.
+    const increment = (previous: EventCount): EventCount => ({ first: thisEvent, ...previous, count: previous.count + 1 });
     const { all, deletions } = this.result;
     this.result = { ...this.result, all: increment(all), deletions: isDeletion ? increment(deletions) : deletions };
   }

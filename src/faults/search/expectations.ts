@@ -2,31 +2,38 @@ import type { ClientEvent } from "../table/index.js";
 import { type Baseline, firstRunOf, isSameWatch, keyPrefixOf } from "./baseline.js";
 import { type Difference, isPlainKey, type Plan, type WatchTarget } from "./types.js";
 
-// `trimast try` compares a controller's run with faults against a baseline of runs without faults. After a fault, even a correct
-// controller may lack some of the baseline's objects and watches. This file decides which.
+// `trimast try` tests a controller by running the user's test steps, first without faults (the baseline), and then with a plan of faults.
+// After each step it takes a snapshot of all API objects and etcd keys, and notes the controller's open watches.
+//
+// A run with faults should match the baseline. But after a fault, even a correct controller may lack some of the baseline's objects and
+// watches. This file decides which of them may be missing.
 
 /**
  * Returns a function that checks whether a difference is a missing object that the controller had no reason to create.
  *
- * A fault plan can hide test steps from the controller. For example, if the controller is down while one step scales a workload
- * up and the next scales it down, it never creates the extra replica's PVC, although it did so in the baseline.
+ * A step is hidden from the controller if the plan stops the controller, or withholds its watch events, during that step. For example,
+ * suppose that one hidden step scales a workload up, and the next scales it down. The controller never creates the extra replica's PVC,
+ * although it did so in the baseline.
  */
 export function createOmissionCheck(baseline: Baseline, plan: Plan): (difference: Difference) => boolean {
-  const run = firstRunOf(baseline);
+  const baselineSteps = firstRunOf(baseline);
   const hiddenSteps = findHiddenSteps(plan);
-  const snapshotBefore = run[hiddenSteps.first - 1]?.snapshot;
+  const snapshotBefore = baselineSteps[hiddenSteps.first - 1]?.snapshot;
 
-  // The last hidden step is excluded, because the controller does see the state after that step.
-  const createdWhileHidden = run
+  // Find what the baseline created in those steps. The last one is excluded, because the controller does see the state after it.
+  const createdWhileHidden = baselineSteps
     .slice(hiddenSteps.first, hiddenSteps.last)
     .flatMap(({ snapshot }) => [...snapshot].filter(([id]) => !snapshotBefore?.has(id)));
 
-  // Names may be generated, so tolerate any missing object of the same resource, or any missing etcd key with the same prefix.
+  // Names may be generated, so only the start of an ID is compared: the prefix of a plain etcd key, or the resource of an API object.
   const idPrefixes = [...new Set(createdWhileHidden.map(([, item]) => (isPlainKey(item) ? keyPrefixOf(item.name) : `${item.resource}/`)))];
-  return ({ object, isMissing }) => isMissing === true && idPrefixes.some((prefix) => object.startsWith(prefix));
+  return ({ object: id, isMissing }) => isMissing === true && idPrefixes.some((prefix) => id.startsWith(prefix));
 }
 
-/** Returns the steps during which the plan holds back watch events or stops the controller. Both bounds are 0 if there are none. */
+/**
+ * Returns the numbers of the first and last hidden step, or 0 for both if there is none. Each action of a plan runs `before` or `after`
+ * a numbered step. "hold" withholds watch events until "release", and "stop" keeps the controller down until "start".
+ */
 function findHiddenSteps({ actions }: Plan): { readonly first: number; readonly last: number } {
   const [first = 0] = actions.flatMap((action) =>
     (action.do === "hold" || action.do === "stop") && "before" in action ? [action.before] : [],
@@ -42,7 +49,8 @@ export function requiredWatches({ expectedAfterStep }: Baseline, eventsSinceProc
   const finalState = expectedAfterStep.at(-1);
   if (finalState === undefined) return [];
 
-  // A controller must open its startup watches, and reopen those that the server ended. It may open the others only on demand.
+  // A controller must open the watches that it had right after startup (step 0), and reopen those that the server ended.
+  // Other watches are optional, because the controller may open them only on demand.
   const startupWatches = expectedAfterStep[0]?.watches ?? [];
   const endedByServer = eventsSinceProcessStart.filter((event) => event.kind === "watch ended" && event.how !== "by the client");
   const mustBeOpened = (watch: WatchTarget): boolean => [...startupWatches, ...endedByServer].some((other) => isSameWatch(watch, other));

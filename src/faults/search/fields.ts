@@ -65,7 +65,7 @@ function withSortedKeys(text: string): string {
   return isRecord(value) ? JSON.stringify(value, sorted) : text;
 }
 
-/** This is the common end of `conditions` and of names such as `nodeConditions`. */
+/** The first letter is left out, so that this matches both `conditions` and names such as `nodeConditions`. */
 const CONDITIONS_SUFFIX = "onditions";
 
 /** An observedGeneration refers to the object itself only in these places. Elsewhere it may describe another object. */
@@ -109,7 +109,8 @@ export function flattenFields(item: Item, replaceUid = (uid: string): string => 
   visit(body, "");
 
   // The name and UID of an API object may be random.
-  if (!isPlainKey(item)) for (const identityField of ["metadata.name", "metadata.uid"]) fields.delete(identityField);
+  const isApiObject = !isPlainKey(item);
+  if (isApiObject) for (const identityField of ["metadata.name", "metadata.uid"]) fields.delete(identityField);
   return fields;
 }
 

@@ -20,7 +20,7 @@ export type { RunningMaster, ServeRemote } from "../../master/process/index.js";
 export {
   /** Computes the ID of a new cluster, as etcd does. */
   clusterIdOf,
-  /** Like `startFailureOf`, but reports the codes that were added after the first releases as "other". */
+  /** Converts a startup error to a code and a message. Codes added since the first releases become "other", unlike in `startFailureOf`. */
   failureOf,
   /** Computes the ID of a member of a new cluster, as etcd does. */
   memberIdOf,

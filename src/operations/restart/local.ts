@@ -26,6 +26,7 @@ export async function checkSettingsBeforeRestart(
   for (const text of await storedSettingsWarnings({ ...file, spec })) report({ kind: "warning", text });
 }
 
+/** Restarts the named masters, and adds them to `started`, with which the command later checks that none of them has exited early. */
 export async function restartLocalMasters(dataDir: string, names: readonly string[], started: StartedProcesses): Promise<void> {
   throwIfCopyOfRunningCluster(dataDir);
   await wrapMasterError(dataDir, restartMasters(dataDir, await readStartSettings(dataDir, requireClusterFile(dataDir)), names));

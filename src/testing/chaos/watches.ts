@@ -12,9 +12,11 @@ import {
 // `trimast run --chaos` runs the user's command while it injects faults into the masters (control-plane processes). This file
 // summarizes how the command resumed the watches that those faults terminated.
 //
-// `WatchResumptionTracker` produces one `Resumption` for each terminated watch, with a verdict on how the client handled it. Some
-// verdicts depend on the store's history. For example, if a watch ended at revision 10 and was reopened at 15, the client skipped events
-// only if a watched key changed in between. The tracker returns a query for such a case, and this file runs it on a master.
+// A `Resumption` describes one terminated watch, with a verdict on how the client handled it. It is produced in three steps:
+// 1. `WatchResumptionTracker` follows the client's watches, and returns a `PendingResumption` for each terminated one.
+// 2. If the verdict depends on the store's history, the pending resumption has a query, which `WatchStats` sends to a master. For example,
+//    if a watch ended at revision 10 and was reopened at 15, the client skipped events only if a watched key changed in between.
+// 3. `WatchStats` passes the query's result to the pending resumption's `conclude`, and adds the verdict to the summary.
 
 /** Asks a master how many events in the store's history match each query. The results are in the order of the queries. */
 export type CountEvents = (queries: readonly EventsQuery[]) => Promise<readonly MatchingEvents[]>;
@@ -63,6 +65,7 @@ function toFindingKey({ watch, verdict }: Resumption): string {
   return JSON.stringify([watch.user, watch.side, watch.resource, watch.selection, verdict.kind, notJudgedReason]);
 }
 
+/** Converts a fault to the time span that the tracker needs in order to attribute terminated watches to it. */
 const toFaultSpan = (fault: FaultRecord): FaultSpan => ({
   startMs: fault.startMs,
   // A pause fault stops a master's process with SIGSTOP.
@@ -111,8 +114,8 @@ export class WatchStats {
   }
 
   /**
-   * Evaluates the resumptions that nothing after `nowMs` can change any more. Call it repeatedly during the run, because a compaction
-   * may remove the history that the queries need.
+   * Evaluates the resumptions that are final at `nowMs`, which means that later requests of the client cannot change their verdicts.
+   * Call it repeatedly during the run, because a compaction may remove the history that the queries need.
    */
   async evaluateUntil(nowMs: number): Promise<void> {
     await this.#evaluate(this.tracker.takeFinalResumptions(nowMs));
@@ -157,15 +160,15 @@ export class WatchStats {
     return (query) => results.get(toQueryKey(query)) ?? unknownResult;
   }
 
-  #addToFaultStats({ fault, endedMs, resumedMs }: Resumption): void {
-    if (fault === undefined) return;
-    const stats = { terminated: 0, resumed: 0, maxResumeDelayMs: 0, ...this.#byFault.get(fault) };
+  #addToFaultStats({ fault: faultIndex, endedMs, resumedMs }: Resumption): void {
+    if (faultIndex === undefined) return;
+    const stats = { terminated: 0, resumed: 0, maxResumeDelayMs: 0, ...this.#byFault.get(faultIndex) };
     stats.terminated++;
     if (resumedMs !== undefined) {
       stats.resumed++;
       stats.maxResumeDelayMs = Math.max(stats.maxResumeDelayMs, resumedMs - endedMs);
     }
-    this.#byFault.set(fault, stats);
+    this.#byFault.set(faultIndex, stats);
   }
 
   #addToFindings(resumption: Resumption): void {

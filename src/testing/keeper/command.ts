@@ -41,7 +41,7 @@ export async function startCommand({ command, env, cleanup, signals, hasTerminal
   const [program = "", ...args] = command;
   let wasInterrupted = false;
   // The handlers must exist before the command does. Otherwise an early signal would terminate this process, and the
-  // cleanup process would kill the command.
+  // cleanup process would kill the command. No handler can run before `starting` is assigned below.
   for (const name of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
     signals.on(name, () => {
       wasInterrupted = true;

@@ -6,10 +6,13 @@ import { prefixOf } from "../registry/index.js";
 import type { ResourceRow, ResourceTable } from "../resources/index.js";
 import type { Exchange } from "../verbs/index.js";
 
-// Converts API requests into the descriptions that the fault injector needs. The injector uses them to decide which faults
-// apply to a request, and to record which keys a client has read or is watching.
+// Describes API requests for the fault injector, which tests a client by failing or delaying its requests. The injector also handles
+// etcd requests, so it has its own types for both: `RequestAttributes` decide which faults apply to a request, and a `Scope` records
+// which storage keys a client has read or is watching.
+//
+// The input is an `Exchange`: an authorized request with its user, its parsed URL (`info`), and the resource type that was found for it.
 
-/** Runs the normal handler for an `Exchange`, which is an authorized request together with its context. */
+/** Runs the API server's normal handler, without faults. */
 export type Serve = (exchange: Exchange) => Promise<ApiResponse>;
 
 /** Returns the requested resource's row in the API server's table of resource types. */
@@ -35,12 +38,14 @@ export function toRequestAttributes({ api, info, found: { row }, user, request }
   const qualifiedName = namespace === "" ? name : `${namespace}/${name}`;
   const objectName = isCollection ? "" : qualifiedName;
   return {
-    side: "api",
+    side: "api", // An etcd request has the side "store".
+    // A test may assign different names to clients that share a user.
     user: api.interceptor?.clientNameOf(user) ?? user.name,
     verb,
     resource: groupResourceText(row),
     subresource,
     name: objectName,
+    // This distinguishes the cluster's own requests from those of outside clients.
     ...(isFromCluster(request) && { isOwn: true }),
   };
 }
@@ -69,6 +74,7 @@ export function toScope({ found: { row }, info: { namespace, name, query } }: Ex
   const keys = isSingleObject ? singleKeyScope(toByteString(`${prefix}${name}`)) : toPrefixScope(prefix);
 
   const [labels, fields] = [query.get("labelSelector"), query.get("fieldSelector")];
+  // A watch of a single object names it in a field selector, which adds nothing to a range of one key.
   const isSelectorRedundant = isSingleObject && fields === `metadata.name=${name}`;
   return { ...keys, ...(labels && { labels }), ...(fields && !isSelectorRedundant && { fields }) };
 }
@@ -95,7 +101,7 @@ export function describeWatchStart(exchange: Exchange): WatchStart {
   };
 }
 
-/** Returns whether a bookmark marks the end of the watch's initial events, or undefined if the watch sends none. */
+/** Returns "marked" if a bookmark ends the watch's initial events, "unmarked" if none does, and undefined if there are no such events. */
 function describeInitialEvents({ query }: Exchange["info"]): WatchStart["initial"] {
   if (query.has("sendInitialEvents")) return query.get("sendInitialEvents") === "true" ? "marked" : undefined;
   // Without that parameter, a watch with no resourceVersion (or 0) sends the existing objects too, but no bookmark.

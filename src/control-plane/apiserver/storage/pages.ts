@@ -4,8 +4,11 @@ import { PAGE_BYTES_MAX, PAGE_BYTES_MIN, PAGE_GROWTH, PAGE_KEYS_FIRST, PAGE_KEYS
 import type { ObjectStore } from "./store.js";
 import type { Page, Stored } from "./types.js";
 
-// Reads a large key range from the store in pages, for example to fill the watch cache, and adapts the page size so
-// that no call times out.
+// Reads a large key range from the store in pages, for example to fill the watch cache.
+//
+// A page with too many bytes would time out, but a Range request can limit only the number of keys. So the first page is small, and
+// each further page is sized by the objects that were just read. Sizes differ widely between resources: a number of keys that suits
+// Leases would be too large for Secrets. A size that was learned from one resource is therefore used only for that resource.
 
 export interface PagingOptions {
   /** The common prefix of all keys, such as "/registry/pods/". It is used only to label metrics. */
@@ -18,7 +21,7 @@ export interface PagingOptions {
   readonly isBackground?: boolean;
 }
 
-/** A Range request limits keys but not bytes, so the number of keys adapts to the observed object sizes and to timeouts. */
+/** Chooses how many keys to request, so that a page has about `#targetBytes`. */
 class PageSize {
   readonly #keysMax: number;
   #targetBytes = PAGE_BYTES_MAX;
@@ -62,9 +65,8 @@ class PageSize {
  * Reads the keys in `span`, the range [from, to), at one revision (0 for the newest), and yields each page with the range that it
  * covers.
  *
- * `span` may include several resources, and a page size that suits small Leases would be too large for Secrets. So if a page ends
- * among the Leases, the next requests cover only the remaining Leases, and the request after those starts with a small page again.
- * A page's `more` and `count` therefore refer to the range of its own request, which may be only a part of `span`.
+ * `span` may include several resources. If a page ends in the middle of one, the following requests cover only the rest of that resource.
+ * A page's `more` and `count` refer to the range of its own request, and not to the whole `span`.
  */
 export async function* readPages(
   store: ObjectStore,
@@ -79,6 +81,7 @@ export async function* readPages(
     const page = await readPage(store, { from, to, revision }, size, paging);
     const lastItem = page.items.at(-1);
     const isTruncated = page.more && lastItem !== undefined;
+    // Appending a zero byte gives the first possible key after the last item.
     const pageEnd = isTruncated ? `${lastItem.key}\0` : to;
     yield { ...page, span: { from, to: pageEnd } };
     if (pageEnd === span.to) return;

@@ -19,6 +19,7 @@ export const findBalancerNodes = (nodes: readonly Node[]): readonly BalancerNode
     const report = readPortReport(node, "load-balancer");
     return report === undefined ? [] : [{ addresses: report.addresses.map((ip) => addressForPods(ip, node)), report }];
   });
+
 /**
  * A node without a network connection has only its loopback address, which inside a pod would mean the pod itself. In that case, this
  * returns the node's own address in its pod CIDR, which is the first one (10.244.1.1 in 10.244.1.0/24).
@@ -56,6 +57,7 @@ export function balancerAddresses(
 }
 
 function addressesWithOpenPorts(service: Service, balancerNodes: readonly BalancerNode[]) {
+  // Nodes relay a Service's TCP and UDP ports, but not its SCTP ports.
   const servicePorts = relayedPorts(service);
   const hasIpv6 = service.spec.clusterIPs?.some(isIpv6) === true;
   return balancerNodes.flatMap(({ addresses, report }) => {
@@ -102,7 +104,10 @@ function reportedIngressAddresses(node: Node): readonly IngressAddress[] {
   return [usesStandardPort ? { ip } : { ip, ports: openPorts.map((port) => ({ port, protocol: "TCP" })) }];
 }
 
-/** Nodes before version 0.4.0 report nothing, and write their addresses to the status themselves. Those stay while the node is ready. */
+/**
+ * Nodes before version 0.4.0 report neither their ports nor their add-ons (such as the Ingress controller). They write their addresses
+ * to the Ingress's status themselves. This returns those addresses, so that they stay in the status while their node is ready.
+ */
 function legacyIngressAddresses(ingress: Ingress, nodes: readonly Node[]): readonly IngressAddress[] {
   const readyLegacyNodes = nodes.filter((node) => !reportsAddons(node) && isNodeReady(node));
   const addresses = new Set(readyLegacyNodes.flatMap(nodeAddresses));

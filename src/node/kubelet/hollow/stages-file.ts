@@ -62,6 +62,7 @@ function readSelector(file: YamlFile, selector: YAMLMap): Stage["selector"] {
     Object.fromEntries(
       readSection(file, selector, name).items.map(({ key, value }) => [
         scalarToString(file, key, name),
+        // A missing value has no node. Passing the selector instead makes the error point to the selector's position.
         scalarToString(file, value ?? selector, name),
       ]),
     );

@@ -1,11 +1,13 @@
-// Detects a data directory that was wiped or replaced by an old copy, which would break Raft's guarantees. Each time a member boots,
-// it increments a counter and picks a random nonce. It sends both in the peer handshake, and peers record them. A peer rejects
-// the handshake if they contradict its record.
+// Detects a member whose data directory was wiped or replaced by an old copy. Such a member has forgotten votes and log entries, which
+// would break Raft's guarantees. The member cannot see that in its own directory, so its peers check it:
 //
-// The upper 16 bits of a nonce are the directory tag. The tag is chosen at the first boot and then stays the same, so it identifies a
-// data directory and its copies. A wiped directory gets a new tag.
+// 1. At each boot, a member increments a boot count and picks a random nonce. It stores both in its data directory.
+// 2. The member announces this boot in the handshake with each peer, and the peer records it.
+// 3. At a later handshake, the peer rejects the member if the announced boot contradicts that record (`compareWithRecordedBoot`).
+// 4. The rejected member decides whether it must stop (`decideAfterRejection`).
 //
-// `compareWithRecordedBoot` is the check of a handshake. `decideAfterRejection` decides what the rejected member does next.
+// Only the lower 16 bits of the nonce change at each boot. The upper 16 bits, the directory tag, are chosen at the first boot.
+// So a copy of a directory has the same tag as the original, whereas a wiped directory gets a new tag.
 
 /** Identifies one boot of a member. The nonce distinguishes two boots with the same count, such as those of a directory and its copy. */
 export interface RecordedBoot {
@@ -16,10 +18,7 @@ export interface RecordedBoot {
 /** A boot as it is sent in the handshake, with the nonces of the preceding boots, newest first. */
 export interface AnnouncedBoot extends RecordedBoot {
   readonly earlierNonces: readonly number[];
-  /**
-   * True if this directory has had one and the same tag in all its boots, so that the tag can be compared. Older Trimast releases
-   * randomized the whole nonce at every boot, so the tag of a directory that they created has no meaning.
-   */
+  /** True if the directory has kept its tag through all boots. It is not true of one from an older release, whose nonces had no tag. */
   readonly hasOneTag?: boolean;
 }
 
@@ -33,9 +32,10 @@ export const nextNonce = (last: number | undefined, random: number): number =>
   last === undefined ? random : directoryTag(last) * 2 ** TAG_BITS + (random % 2 ** TAG_BITS);
 
 /**
- * How a peer's boot relates to the last one that was recorded for it. "continues": it has the same data directory.
- * "contradicts": one of the two sides was wiped or replaced by a copy. "unknown": there is no record, or the recorded
- * boot is older than the nonces that were sent.
+ * How the boot that a member announces relates to the last boot that was recorded for that member:
+ * - "continues": the member's directory has been through the recorded boot.
+ * - "contradicts": the directory has not been through that boot, so it is a different directory or an old copy.
+ * - "unknown": there is no record, or the announced nonces do not reach back to the recorded boot.
  */
 export type BootContinuity = "continues" | "contradicts" | "unknown";
 
@@ -53,30 +53,32 @@ export function compareWithRecordedBoot(
   return announcedNonce === recorded.nonce ? "continues" : "contradicts";
 }
 
-/** What this member knows after a peer has rejected its handshake. */
+/** What the local member knows after a peer has rejected its handshake. */
 export interface HandshakeRejection {
-  /** The result of the reverse check, in which this member compares the peer's boot with its own record of that peer. */
+  /** The result of the same check in the other direction: the peer's boot, compared with the local record of that peer. */
   readonly peerContinuity: BootContinuity;
-  /** True if the peer's record of this member has this member's current directory tag. */
+  /** True if the peer has seen the local data directory before, which means that it has recorded the same directory tag. */
   readonly hasSeenThisDirectory: boolean;
-  /** True if the peer is in this member's member list. */
+  /** True if the peer is in the local member list. */
   readonly isPeerAMember: boolean;
-  /** True if this member has never acknowledged a client's write. */
+  /** True if the local member has never acknowledged a client's write. */
   readonly hasNoClientWrites: boolean;
 }
 
+/** `rule` is the diagnosis. A permanent stop is stored on disk, so that the member never starts from this directory again. */
 export type RejectionDecision =
-  /** A permanent stop is stored on disk, so that the member does not start from this directory again. */
   | { readonly kind: "stop"; readonly rule: "directoryWiped" | "oldCopy"; readonly isPermanent: boolean }
   | { readonly kind: "keepRunning"; readonly rule: "secondBootstrap" };
 
 /**
- * Decides whether a member must stop after a peer has rejected its handshake. Usually it must, but the peer may be the one with the wrong
- * data. For example:
- * 1. m1, m2 and m3 start while their disks are not mounted, and bootstrap a second, empty cluster. It has the same IDs as the first,
- *    because IDs are derived from flags.
- * 2. m1 restarts with its original disk. m2 and m3 reject it, because they have recorded the boot of its empty directory.
- * 3. m1 finds that their boots contradict its own records too. It has the real data, so it keeps running ("secondBootstrap").
+ * Decides whether the local member must stop after a peer has rejected its handshake. There are three possible diagnoses:
+ * - "directoryWiped": the member has started from an empty directory. It stops.
+ * - "oldCopy": the member has started from an old copy of its directory. It stops.
+ * - "secondBootstrap": the member's directory is fine, and the peer belongs to an accidental second cluster. The member keeps running.
+ *
+ * For an example of the last case, suppose that m1, m2 and m3 start while their disks are not mounted. They bootstrap a second, empty
+ * cluster with the same IDs, because IDs are derived from flags. Then m1 restarts with its original disk. m2 and m3 reject m1, because
+ * they have recorded the boot of its empty directory. But m1 has the real data.
  */
 export function decideAfterRejection({
   peerContinuity,
@@ -84,22 +86,23 @@ export function decideAfterRejection({
   isPeerAMember,
   hasNoClientWrites,
 }: HandshakeRejection): RejectionDecision {
-  // A member without client writes loses nothing by stopping, so its directory is treated as wiped.
+  // A directory without client writes looks wiped. Even if that diagnosis is wrong, stopping the member loses no data.
   if (hasNoClientWrites) {
-    // Each side contradicts the other's record, so this member may be the one with its original directory, and may try again.
+    // The peer's directory has changed too, so it is uncertain which side has the wrong one. The member may try to start again.
     if (peerContinuity === "contradicts") return { kind: "stop", rule: "directoryWiped", isPermanent: false };
-    // The stop is permanent, because the peers may be down at the next startup and unable to reject the member.
+    // Otherwise the stop is permanent, because at the next boot the peers may be down and unable to reject the member.
     return { kind: "stop", rule: "directoryWiped", isPermanent: true };
   }
 
-  // The member has client writes, so it was not just wiped. Either its directory is an old copy, or the peer is in a second cluster.
-  // If either side recognizes the other's directory, they are in the same cluster, which leaves only the old copy.
+  // The directory has client writes, so either it is an old copy, or the peer is in a second cluster.
+  // A second cluster is ruled out if either side recognizes the other's directory.
   const isCertainlySameCluster = peerContinuity === "continues" || hasSeenThisDirectory;
   if (isCertainlySameCluster) return { kind: "stop", rule: "oldCopy", isPermanent: true };
 
-  // Without a usable record of the peer there is no proof, so the member stops but may try again.
+  // The peer is on the member list, but its boot cannot be checked. An old copy is likely but not proven, so the stop is not permanent.
   const isProbablySameCluster = peerContinuity === "unknown" && isPeerAMember;
   if (isProbablySameCluster) return { kind: "stop", rule: "oldCopy", isPermanent: false };
 
+  // The peer has a different directory than the recorded one, or is not on the member list. Both point to a second cluster.
   return { kind: "keepRunning", rule: "secondBootstrap" };
 }

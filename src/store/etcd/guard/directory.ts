@@ -15,8 +15,14 @@ import type { GuardDeps } from "./dependencies.js";
 import { readIdentityFile } from "./identity-file.js";
 import { readReplacedMarkers } from "./markers.js";
 
-// Reads a member's data directory for `decideStart`, which determines whether the member may start. `readDirectory` is
-// cheap and always runs. `scanDirectory` loads the WAL and the applied state, and runs only if the decision needs it.
+// Collects the facts about a store member's data directory from which `decideStart` determines whether the member may start.
+// The directory contains:
+// - The WAL, and a file with Raft's term and vote. Each of the two also records the member ID and the cluster ID.
+// - The applied state, which is the database with the keys and the member list.
+// - An identity file with both IDs, if the member joined later or was restored. An initial member computes its IDs from its flags.
+// - Marker files, which record events such as the member's removal, or the replacement of its cluster by `trimast recover`.
+//
+// `readDirectory` is cheap and always runs. `scanDirectory` loads the WAL and the applied state, and runs only if the decision needs it.
 
 /** Reads a few small files, and changes nothing. */
 export async function readDirectory(deps: GuardDeps): Promise<DirectoryFacts> {
@@ -27,33 +33,34 @@ export async function readDirectory(deps: GuardDeps): Promise<DirectoryFacts> {
     readIdentityFile(disk),
     hasSegments(disk, WAL_DIRECTORY),
   ]);
-  // The file with the Raft term and vote also records which member owns the directory. If that file is unusable, the WAL
-  // has to identify the member.
   const hasTermAndVote = termAndVote !== "absent" && termAndVote !== "damaged";
-  const owner = hasTermAndVote ? termAndVote.identity : await readWalOwner(deps, identityFile === "damaged");
+  const ids = hasTermAndVote ? termAndVote.identity : await readIdsFromWal(deps, identityFile === "damaged");
+  // The process that hosts the member has already determined these two facts.
   const { hasData, hasSeparateWalDisk } = deps.hostRecords;
   return {
-    idsInRaftData: owner && { id: memberId(owner.memberId), clusterId: clusterId(owner.clusterId) },
+    idsInRaftData: ids && { id: memberId(ids.memberId), clusterId: clusterId(ids.clusterId) },
     identityFile,
     hasData,
     hasWal,
     hasSeparateWalDisk,
     isRemoved: fileNames.includes(REMOVED_FILE),
+    // This was stored if a peer reported at an earlier start that the member used to have a different directory.
     wasWiped: hasTermAndVote && termAndVote.wasWiped === true,
     wasForceNewClusterApplied: fileNames.includes(FORCED_FILE),
     replacedBy: await readReplacedMarkers(disk, fileNames),
   };
 }
 
-/** Reads the member and cluster IDs from the WAL. Returns undefined if there is no WAL, or if it is corrupt and the IDs are not needed. */
-async function readWalOwner({ host, flags }: GuardDeps, isIdentityFileDamaged: boolean): Promise<WalIdentity | undefined> {
+/** Returns undefined if there is no WAL, or if the WAL is corrupt and the member can get its IDs elsewhere. */
+async function readIdsFromWal({ host, flags }: GuardDeps, isIdentityFileDamaged: boolean): Promise<WalIdentity | undefined> {
   try {
     return await readIdentity(host.disk, WAL_DIRECTORY);
   } catch (error) {
-    // The IDs of a cluster's initial members can be computed from the flags, unless the member is configured to take them
-    // from its data. A corrupt WAL is then not fatal here, because startup recovers its readable part.
-    const canUseFlags = flags.initialState === "new" && !flags.identityFromData;
-    if (error instanceof WalCorrupt && canUseFlags && !isIdentityFileDamaged) return undefined;
+    // Startup can recover the readable part of a corrupt WAL, so the corruption is fatal here only if the WAL's IDs are needed.
+    // They are needed if the flags tell the member to use its stored IDs, or if a damaged identity file must be rewritten from them.
+    const mustUseStoredIds = flags.initialState !== "new" || flags.identityFromData;
+    const needsIdsFromWal = mustUseStoredIds || isIdentityFileDamaged;
+    if (error instanceof WalCorrupt && !needsIdsFromWal) return undefined;
     throw error;
   }
 }
@@ -65,27 +72,30 @@ export async function scanDirectory(deps: GuardDeps, identity: Identity): Promis
   const { onDisk, state: appliedState } = storage;
   await Promise.all([storage.wal?.close(), storage.store.close()]);
 
+  // The plan says what a startup would do with this data: bootstrap a new member, refuse to start, or resume. It is not executed here.
   const plan = planStartup(onDisk);
   if (plan.kind === "bootstrap") return { kind: "blank" };
 
   const members = appliedState?.members.list();
   const usedDirectory = { kind: "used", members, unappliedMembers: listUnappliedMembers(storage) } as const;
-  // If the member cannot start from this data, the extent of the data loss is unknown.
+  // The data is too damaged to start from, so the loss cannot be classified.
   if (plan.kind === "refuse") return { ...usedDirectory, loss: undefined, hasUncommittedConfChange: false, mayHaveLostEntries: true };
 
   const { commit } = plan.hardState;
-  // A member whose applied state is lost plans to fetch it as a snapshot.
-  const hasState = plan.state !== "snapshot";
+  // `plan.state` says how the member would get its applied state. It waits for a snapshot only if it can neither load nor rebuild it.
+  const hasLocalState = plan.state !== "snapshot";
+  // This is set only if the end of the WAL may be lost. It is the highest log position that the member may have acknowledged.
+  const lostLogEnd = plan.floor;
   return {
     ...usedDirectory,
     removedMemberIds: listRemovedMemberIds(plan.entries.filter(({ index }) => index <= commit)),
     hasUncommittedConfChange: plan.entries.some(({ kind, index }) => kind === "membership" && index > commit),
-    // A log that may have lost acknowledged entries gets a floor: the position that it must reach again.
-    mayHaveLostEntries: plan.floor !== undefined,
-    loss: classifyLoss(hasState, plan.floor),
+    mayHaveLostEntries: lostLogEnd !== undefined,
+    loss: classifyLoss(hasLocalState, lostLogEnd),
   };
 }
 
+/** Lists the members that are named by membership changes in the WAL that have not been applied yet. */
 function listUnappliedMembers({ onDisk, state: appliedState, initialMembers }: MemberScan): readonly Member[] {
   // A damaged WAL can have gaps, so its entries come in contiguous runs.
   const entries = "runs" in onDisk.log ? onDisk.log.runs.flatMap((run) => run.entries) : [];

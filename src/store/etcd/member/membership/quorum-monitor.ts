@@ -5,7 +5,7 @@ import type { MemberDeps } from "../options.js";
 import type { ClockPort, LeadershipPort, StatePort } from "../ports.js";
 import type { MemberTimeouts } from "../timeouts.js";
 
-/** Explains why no leader is elected. Both lists hold names of voters, and at least one is not empty. */
+/** Explains why the cluster cannot elect a leader. Both lists hold names of voters, and at least one is not empty. */
 export interface Deadlock {
   /** The voters that do not respond. Starting them ends the deadlock. */
   readonly silent: readonly string[];
@@ -22,8 +22,9 @@ export function describeDeadlock({ silent, incomplete }: Deadlock): string {
   return `waiting for ${silent.join(", ")}${incomplete.length === 0 ? "" : `, because ${dataLossNote}`}`;
 }
 
-/** The parts of the local store member that the monitor uses. */
+/** The local store member, as far as the monitor uses it. The base types supply its clock, its Raft status and its applied state. */
 export interface QuorumMonitorDeps extends ClockPort, LeadershipPort, Pick<StatePort, "state"> {
+  /** The member's own dependencies, of which the monitor needs the logger and the configuration. */
   readonly parts: Pick<MemberDeps, "host" | "config">;
   readonly peers: Pick<Peers, "call" | "views">;
   readonly times: MemberTimeouts;
@@ -33,13 +34,14 @@ export interface QuorumMonitorDeps extends ClockPort, LeadershipPort, Pick<State
 }
 
 /**
- * Monitors the cluster's quorum from one member's point of view, for two purposes. Nothing is persisted.
+ * Monitors the cluster's quorum from one member's point of view. A known leader counts as proof of a quorum. Nothing is persisted.
  *
- * First, it measures the quorum's age, which is how long the cluster has had a quorum without interruption. The age matters after a
- * disaster recovery. Suppose that an operator believes m1 and m2 to be dead, and forces a new cluster on m3. When m1 and m2 learn of that
- * cluster, they normally shut down. But if their quorum is older than the new cluster, they were serving all along, and keep running.
+ * While there is no leader, the monitor queries the other voters, and logs why none can be elected (a `Deadlock`).
  *
- * Second, while there is no leader, it queries the other voters and logs why none can be elected.
+ * While there is a leader, the monitor measures the quorum's age: how long the cluster has had a quorum without interruption.
+ * The age matters after a disaster recovery. Suppose that an operator believes m1 and m2 to be dead, and forces a new cluster on m3.
+ * When m1 and m2 learn of that cluster, they normally shut down. But if their quorum is older than the new cluster, they were serving
+ * all along, so they keep running.
  */
 export class QuorumMonitor {
   readonly #member: QuorumMonitorDeps;
@@ -95,13 +97,14 @@ export class QuorumMonitor {
     if (isNewQuorumOrTerm) for (const id of this.#otherVoters()) void this.#adoptPeerQuorumAge(id);
   }
 
-  /** Adopts a peer's quorum age, so that the age survives a rolling restart. */
+  /** Adopts a peer's quorum age if it is greater. A restarted member counts from 0, so a rolling restart would otherwise reset the age. */
   async #adoptPeerQuorumAge(from: MemberId): Promise<void> {
     const ageMs = (await this.#queryPeer(from))?.quorumAgeMs ?? 0;
     if (this.#quorumSinceMs !== undefined) this.#quorumSinceMs = Math.min(this.#quorumSinceMs, this.#member.nowMs() - ageMs);
   }
 
   #isDiagnosisDue(nowMs: number): boolean {
+    // After a leader fails, the other members normally elect a new one within `sickMs`.
     const isElectionOverdue = nowMs - this.#leaderSeenAtMs >= this.#member.times.sickMs;
     return isElectionOverdue && nowMs >= this.#nextDiagnosisMs;
   }
@@ -127,6 +130,7 @@ export class QuorumMonitor {
 
     const voterCount = others.length + 1;
     const hasIntactMajority = voterCount - incomplete.length >= majority(voterCount);
+    // There is no deadlock if all voters respond and a majority has all its data. A sole voter has no other voter to wait for.
     const isElectionMerelySlow = silent.length === 0 && (voterCount === 1 || hasIntactMajority);
     this.#report(isElectionMerelySlow ? undefined : { silent: silent.sort(), incomplete: incomplete.sort() });
   }
@@ -161,7 +165,7 @@ export class QuorumMonitor {
 
   #memberName(id: MemberId): string {
     const { state, parts } = this.#member;
-    // The applied member list may not have the member yet, so fall back to the configuration.
+    // The applied member list may not have the member yet, so fall back to the peers in the configuration (`seeds`).
     const member = state.members.get(id) ?? parts.config.seeds.find((seed) => seed.id === id);
     return member?.name || hexId(id);
   }

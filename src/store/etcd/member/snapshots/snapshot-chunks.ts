@@ -51,7 +51,10 @@ export async function* splitIntoChunks(
   yield finishChunk(true);
 }
 
-/** Returns the CRC-32C of each key followed by its value. If a malformed chunk has no value for a key, the key is used again. */
+/**
+ * Returns the CRC-32C of each key followed by its value. The follower also calls this on chunks that it has not validated yet, so a value
+ * may be missing. The key then stands in for the value, so that the function does not throw.
+ */
 export function computeChunkChecksum(keys: readonly Bytes[], values: readonly Bytes[]): number {
   let crc = 0;
   for (let i = 0; i < keys.length; i++) crc = crc32c(values[i] ?? (keys[i] as Bytes), crc32c(keys[i] as Bytes, crc));

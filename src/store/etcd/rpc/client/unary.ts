@@ -10,7 +10,7 @@ export interface UnaryOptions<Channel extends { close(): void }, Response> {
   readonly clock: Pick<Clock, "after">;
   /** True for reads. A write is retried only if it was certainly never sent. */
   readonly isIdempotent: boolean;
-  /** Checked for cancellation before each attempt. A cancellation during an attempt is reported through `cancel`. */
+  /** Tells whether the caller has cancelled or disconnected. It is checked before each attempt. To abort a running one, call `cancel`. */
   readonly context: Pick<CallContext, "signal" | "caller">;
   /** The time left until the call's deadline. */
   readonly remainingMs: number | undefined;
@@ -23,18 +23,24 @@ export const wasNeverSent = (error: unknown): boolean =>
   error instanceof RemoteError && /No connection established|ECONNREFUSED/.test(error.message);
 
 /**
- * One unary call of the etcd client, including its retries. `Endpoints` probes the health of the servers, and fails over to another
- * endpoint if the current one stops responding. After a failover, a read is retried on the new endpoint but also stays open on the
- * previous one, and the first response wins.
+ * One unary call of the etcd client. The call consists of one or more attempts, each of which sends the request to the current endpoint.
+ * `Endpoints` chooses that endpoint. It probes the servers' health, and fails over if the current one stops responding.
+ *
+ * A read is retried after an Unavailable error or a failover. After a failover, the earlier attempt keeps running too, and the first
+ * response wins.
+ *
+ * A write must not be applied twice, so it is retried only if it never reached a server. To avoid sending it to a dead server, it is
+ * held back while the endpoint's health is in doubt, for up to WRITE_DELAY_MS_MAX.
  */
 export class UnaryCall<Channel extends { close(): void }, Response> {
   readonly #options: UnaryOptions<Channel, Response>;
   readonly #settle: (outcome: Outcome<Response>) => void;
   /** One cancel function for each running attempt. */
   readonly #runningAttempts = new Set<() => void>();
-  #deadline: Timer | undefined;
+  /** Enforces the call's deadline while a write is held back. gRPC does so only once the request is sent. */
+  #heldWriteTimer: Timer | undefined;
   #attempts = 0;
-  /** The number of attempts that were never sent. */
+  /** The number of attempts that failed to connect. */
   #unsentAttempts = 0;
   #isSettled = false;
 
@@ -58,22 +64,23 @@ export class UnaryCall<Channel extends { close(): void }, Response> {
     if (isCancelled) return this.cancel();
     if (isIdempotent) return this.#send();
 
-    // A write cannot be retried once it is sent, so it is held back while the endpoint may be unresponsive, for up to WRITE_DELAY_MS_MAX.
     endpoints.whenSafeToWrite(() => this.#send());
 
-    // `whenSafeToWrite` calls back synchronously if it can, so the write is being held if no attempt is running now. gRPC enforces the
-    // deadline only for a request that was sent, so a held write needs its own timer.
+    // If the endpoint is healthy, the callback has already run and started an attempt.
     const isHeld = this.#runningAttempts.size === 0 && !this.#isSettled;
     const mayExpireWhileHeld = isHeld && remainingMs !== undefined && remainingMs <= WRITE_DELAY_MS_MAX;
     if (!mayExpireWhileHeld) return;
-    this.#deadline ??= clock.after(remainingMs, () => this.#finish({ error: new RemoteError(GRPC.deadlineExceeded, "Deadline exceeded") }));
+    this.#heldWriteTimer ??= clock.after(remainingMs, () =>
+      this.#finish({ error: new RemoteError(GRPC.deadlineExceeded, "Deadline exceeded") }),
+    );
   }
 
   #send(): void {
     if (this.#isSettled) return;
-    if (hasEnded(this.#options.context)) return this.cancel();
-    this.#deadline?.cancel();
-    this.#deadline = undefined;
+    const isCancelled = hasEnded(this.#options.context);
+    if (isCancelled) return this.cancel();
+    this.#heldWriteTimer?.cancel();
+    this.#heldWriteTimer = undefined;
     try {
       this.#startAttempt();
     } catch (error) {
@@ -87,6 +94,7 @@ export class UnaryCall<Channel extends { close(): void }, Response> {
     const attemptNumber = ++this.#attempts;
     let giveUpTimer: Timer | undefined;
 
+    // The callback runs asynchronously, so `cleanUp` below is defined by then.
     const call = send(endpoint.channel, (outcome) => {
       cleanUp();
       if ("response" in outcome) this.#finish(outcome);
@@ -96,7 +104,7 @@ export class UnaryCall<Channel extends { close(): void }, Response> {
     const onFailover = (): void => {
       if (this.#isSuperseded(attemptNumber)) return;
       if (isIdempotent && this.#hasAttemptsLeft) return this.#scheduleAttempt();
-      // The call cannot be retried, so wait a little longer for the previous endpoint, and give up unless it has recovered by then.
+      // The call cannot be retried, so wait a little longer for this attempt. Then give up if its endpoint still appears unhealthy.
       giveUpTimer ??= clock.after(this.#waitAfterFailoverMs(endpoint), () => {
         giveUpTimer = undefined;
         if (endpoints.isSuspect(endpoint)) this.#finish({ error: new EtcdError("timeoutConnectionLost") });
@@ -142,7 +150,7 @@ export class UnaryCall<Channel extends { close(): void }, Response> {
   #finish(outcome: Outcome<Response>): void {
     if (this.#isSettled) return;
     this.#isSettled = true;
-    this.#deadline?.cancel();
+    this.#heldWriteTimer?.cancel();
     for (const stop of [...this.#runningAttempts]) stop();
     // Mark a write that never reached a server, so that the caller knows that it is safe to retry.
     const isUnsent = "error" in outcome && !this.#options.isIdempotent && this.#unsentAttempts === this.#attempts;
