@@ -2,21 +2,21 @@ import { isSecure, type TlsSide } from "../../lib/host/index.js";
 import { SettingsRefused } from "./error.js";
 import type { ClusterSpec, MasterSpec, ServingSettings } from "./spec.js";
 
-// A protection is a security setting, such as TLS, encryption at rest or the audit log. A restart or restore with other
-// settings could drop one by accident, so this module compares the previous settings with the next ones, and refuses or
-// reports each weakening. A `ClusterSpec` holds all settings of a cluster, and its `masters` are the control-plane processes.
+// A protection is a security setting, such as TLS, encryption at rest or the audit log. A restart or restore with other settings could
+// weaken one by accident. This module therefore compares the cluster's previous settings with the next ones. What happens to a weakening
+// depends on where the next settings come from:
+// - From a backup, another machine or the defaults: the weakening is rejected.
+// - From the user's configuration file: it is allowed, with a warning. The user can confirm it by listing the setting in `spec.unset`.
+//   That confirmation is mandatory if the weakening would expose data.
 //
-// The end of the file merges the protections of one spec into another.
+// A `ClusterSpec` holds all settings of a cluster. Its `masters` hold those of each control-plane process.
 
 interface Protection {
   /** Returns true if `next` is less secure than `previous`. */
   readonly isWeakened: (previous: ClusterSpec, next: ClusterSpec) => boolean;
   /** The consequence of losing the protection. It completes the sentence "The cluster ...". */
   readonly consequence: string;
-  /**
-   * True if losing the protection would expose data, which cannot be undone. It is then not enough to delete the setting from the
-   * user's configuration file. The user must confirm the removal by listing the setting in that file's `spec.unset`.
-   */
+  /** True if a weakening would expose data, which cannot be undone, and so must be confirmed in `spec.unset`. */
   readonly needsUnset?: true;
 }
 type WeakeningTest = Protection["isWeakened"];
@@ -30,11 +30,13 @@ const weakenedIfRemoved =
 /** Returns true if `list` has an item that is not in `baseline`. A "*" in `baseline` matches every item. */
 const hasExtraItems = (list: List, baseline: List): boolean =>
   !baseline?.includes("*") && (list ?? []).some((item) => !baseline?.includes(item));
+const gainsItems = (previous: List, next: List): boolean => hasExtraItems(next, previous);
+const losesItems = (previous: List, next: List): boolean => hasExtraItems(previous, next);
 
 const weakenedIfAllowListGrows =
   (key: keyof Pick<ServingSettings, "allowedUsers" | "allowedHosts" | "allowedOrigins">): WeakeningTest =>
   (previous, next) =>
-    hasExtraItems(next.masters[0]?.serving?.[key], previous.masters[0]?.serving?.[key]);
+    gainsItems(previous.masters[0]?.serving?.[key], next.masters[0]?.serving?.[key]);
 
 const isClientTlsRemoved = weakenedIfRemoved(({ masters }) => masters.some((m) => m.clientUrls.some(isSecure)));
 const isPeerTlsRemoved = weakenedIfRemoved(({ masters }) => masters.some((m) => m.peerUrls.some(isSecure)));
@@ -64,11 +66,11 @@ export const PROTECTIONS: Readonly<Record<string, Protection>> = {
     consequence: "would admit objects that it currently rejects",
   },
   enableAdmissionPlugins: {
-    isWeakened: (previous, next) => hasExtraItems(previous.enableAdmissionPlugins, next.enableAdmissionPlugins),
+    isWeakened: (previous, next) => losesItems(previous.enableAdmissionPlugins, next.enableAdmissionPlugins),
     consequence: "would run fewer admission plugins",
   },
   disableAdmissionPlugins: {
-    isWeakened: (previous, next) => hasExtraItems(next.disableAdmissionPlugins, previous.disableAdmissionPlugins),
+    isWeakened: (previous, next) => gainsItems(previous.disableAdmissionPlugins, next.disableAdmissionPlugins),
     consequence: "would run fewer admission plugins",
   },
   auditPolicy: { isWeakened: weakenedIfRemoved((s) => s.auditPolicy), consequence: "would stop writing its audit log" },
@@ -88,10 +90,7 @@ export interface SettingsChange {
   /** The settings with which the cluster last started. */
   readonly previous: ClusterSpec;
   readonly next: ClusterSpec;
-  /**
-   * The user's configuration file, if `next` was read from it. This is absent if `next` comes from a backup, from another machine or
-   * from the defaults.
-   */
+  /** The user's configuration file. It is present only if `next` was read from that file. */
   readonly file?: Pick<ClusterSpec, "unset"> | undefined;
 }
 
@@ -110,8 +109,9 @@ export const findWeakened = (change: SettingsChange): readonly string[] => findU
  */
 export function checkWeakenedSettings(change: SettingsChange): readonly string[] {
   const weakenings = findUnconfirmedWeakenings(change);
+  const isFromUserFile = change.file !== undefined;
   for (const [key, protection] of weakenings) {
-    if (change.file === undefined) throw userFileRequiredError(key, protection);
+    if (!isFromUserFile) throw userFileRequiredError(key, protection);
     if (protection.needsUnset) throw confirmationRequiredError(key, protection);
   }
   return weakenings.map(([key]) => key);
@@ -139,12 +139,15 @@ const ALLOW_LISTS = ["allowedUsers", "allowedHosts", "allowedOrigins"] as const;
 type AllowListKey = (typeof ALLOW_LISTS)[number];
 
 /**
- * A master may be started with a file (`running`) that is stricter than the cluster's `stored` settings. This adds those protections to
- * the stored settings, so that a later startup without that file is detected as a weakening. All else, such as ports, stays as stored.
+ * Returns the `stored` settings (those in cluster.json), tightened by the protections with which a master is now `running`. All other
+ * settings, such as ports, stay as stored.
+ *
+ * For example, a cluster has no audit log, and one master is then started with an audit policy. The policy must be stored, because the
+ * check above could otherwise not notice that a later startup drops it.
  */
 export function mergeSecuritySettings(running: ClusterSpec, stored: ClusterSpec): ClusterSpec {
-  const isStoredListWider = (key: AllowListKey): boolean => weakenedIfAllowListGrows(key)(running, stored);
-  const listsToNarrow = ALLOW_LISTS.filter(isStoredListWider);
+  // Allow lists and TLS are set per master. Find those that would be weakened by going from the running settings back to the stored ones.
+  const listsToNarrow = ALLOW_LISTS.filter((key) => weakenedIfAllowListGrows(key)(running, stored));
   const needsClientTls = isClientTlsRemoved(running, stored);
   const masters = stored.masters.map((master) => {
     const runningMaster = running.masters.find(({ name }) => name === master.name);

@@ -58,24 +58,26 @@ export interface ConditionalChange<T> {
 }
 
 /**
- * Reads an object and changes it, and starts over after an ordinary conflict. Resolves with false if there was nothing to change.
+ * Reads an object and changes it at most once. Resolves with false if there was nothing to change. A failed write is handled as follows:
+ * - After an ordinary conflict, the function starts over with a new read.
+ * - After an unknown outcome, it repeats the same conditional write. If that retry conflicts, it checks whether the object has the
+ *   change. If so, the call succeeds. If not, the caller gets the error of the attempt whose outcome is unknown.
  *
- * It never starts over after an unknown outcome. Suppose that a write cordons a node, its response is lost, and another client uncordons
- * the node. Starting over would cordon it a second time. Instead, the same conditional write is repeated, and fails. The caller then
- * gets the error of the lost response.
+ * Starting over would be wrong in the second case. Suppose that a write cordons a node, its response is lost, and another client uncordons
+ * the node. Starting over would cordon the node a second time.
  */
 export async function changeOnce<T>({ read, isDone, write }: ConditionalChange<T>): Promise<boolean> {
   const isOutdated = (error: unknown): boolean => isConflict(error) || isAlreadyExists(error);
   for (let conflicts = 0; ; conflicts++) {
     const current = await read();
     if (isDone(current)) return false;
+    const attemptWrite = (mayBeStored: boolean): Promise<unknown> =>
+      write(current).catch(async (error: unknown) => {
+        const wasStoredEarlier = mayBeStored && isOutdated(error) && isDone(await read());
+        if (!wasStoredEarlier) throw error;
+      });
     try {
-      await retryOnUnknownOutcome((mayBeStored) =>
-        write(current).catch(async (error: unknown) => {
-          const wasStoredEarlier = mayBeStored && isOutdated(error) && isDone(await read());
-          if (!wasStoredEarlier) throw error;
-        }),
-      );
+      await retryOnUnknownOutcome(attemptWrite);
       return true;
     } catch (error) {
       if (!isOutdated(error) || conflicts >= CHANGE_CONFLICTS_MAX) throw error;

@@ -101,7 +101,10 @@ function parseFields(spec: string): CronSchedule {
   };
 }
 
-/** Whether a day field restricts the schedule. `*` and `?` do not, unless they have a step greater than one. */
+/**
+ * Whether a day field restricts the schedule. `*` and `?` do not, unless they have a step greater than one. Like `parseRange`, the
+ * pattern ignores an upper bound after the star ("*-5"), and accepts a step of one that is written as "+1" or "01".
+ */
 const isRestricted = (field: string): boolean => !field.split(",").some((range) => /^[*?](?:-[^/]*)?(?:\/\+?0*1)?$/.test(range));
 
 function parseField(field: string, bounds: Bounds): ReadonlySet<number> {

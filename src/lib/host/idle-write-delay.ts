@@ -4,12 +4,13 @@ import type { Clock } from "./clock.js";
 // client has disconnected. For example, a client sends a create to the suspended server, gives up, and then creates and deletes the
 // object through another server. Executing the old request would bring the object back.
 //
-// The first writes after an idle period therefore wait for a few turns of the event loop, so that those of disconnected clients can be
-// dropped.
+// Any idle period may have been such a suspension. So the first write after an idle period starts a backlog period, in which requests
+// may be old. Each write in that period waits for a few turns of the event loop. That gives the server time to notice a disconnect, and
+// to drop the write.
 
 /** After this long without a write, the process may have been suspended. Clients take longer than this to give up on a server. */
 const IDLE_MS = 250;
-/** Node.js accepts one connection per turn of the event loop, so requests sent during a pause keep arriving for a while after it. */
+/** The length of the backlog period. Node.js accepts one connection per turn, so old requests keep arriving for a while. */
 const BACKLOG_MS = 250;
 /** Node.js needs three turns of the event loop to read the EOF that follows a request and close the socket. This allows twice as many. */
 const DISCONNECT_TURNS = 6;
@@ -19,6 +20,7 @@ export class IdleWriteDelay {
   readonly #clock: Pick<Clock, "monotonicMs" | "soon">;
   #lastWriteMs = Number.NEGATIVE_INFINITY;
   #backlogEndMs = Number.NEGATIVE_INFINITY;
+  /** Counts the turns of the event loop while writes are waiting. */
   #turn = 0;
   /** No write waits longer than DISCONNECT_TURNS, which bounds this list. */
   readonly #waiting: { readonly untilTurn: number; readonly write: () => void }[] = [];
@@ -43,8 +45,9 @@ export class IdleWriteDelay {
 
   #chooseTurn(): number {
     const previous = this.#waiting.at(-1);
+    // `mustWait` has just recorded this write's arrival in `#lastWriteMs`.
     const isBacklogOver = this.#lastWriteMs >= this.#backlogEndMs;
-    // A write that arrives after the backlog is fresh. It waits only so that it does not overtake the previous one.
+    // A write that arrives after the backlog period is not old. It waits only so that it does not overtake the previous write.
     if (previous !== undefined && isBacklogOver) return previous.untilTurn;
     return this.#turn + DISCONNECT_TURNS;
   }

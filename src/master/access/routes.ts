@@ -34,9 +34,8 @@ export interface Route {
   /** Members of this group do not need `requiredPermissions`. */
   readonly exemptGroup?: string;
   /**
-   * The typical kinds of caller, such as "node", that are expected to have access to these paths. The list has no effect on
-   * authorization: it is printed in docs/security.md, and tests compare it with the real behavior. Cluster admins are not listed,
-   * because they have access to everything.
+   * For documentation and tests only: the typical kinds of caller, such as "node", that the rules above let in. The list is printed in
+   * docs/security.md, and tests compare it with the real behavior. Cluster admins are not listed, because they have access to everything.
    */
   readonly allowedCallers: readonly Caller[];
 }

@@ -25,7 +25,9 @@ export interface BackupSchedulerOptions {
   readonly dataDir: string;
   /** The name of the master (control-plane process) whose data is backed up. */
   readonly name: string;
+  /** The cluster's configuration when this master started. */
   readonly specAtStartup: ClusterSpec;
+  /** The backup settings in effect: `specAtStartup.backups`, or the defaults. */
   readonly settings: BackupSettings;
   readonly source: BackupSource;
   readonly host: Pick<Host, "clock" | "log">;
@@ -33,7 +35,10 @@ export interface BackupSchedulerOptions {
 
 /**
  * Saves periodic snapshots of the store for one running master (control-plane process), and further ones on request,
- * such as before an upgrade. Failures are logged, retried, and shown by `trimast status`.
+ * such as before an upgrade.
+ *
+ * The schedule is derived from the files in the backup folder. A periodic task scans that folder, computes when the next backup is due,
+ * and saves one if that time has come. Failures are logged, retried, and shown by `trimast status`.
  */
 export class BackupScheduler {
   readonly #options: BackupSchedulerOptions;
@@ -43,6 +48,7 @@ export class BackupScheduler {
   #backups: readonly SizedBackup[] = [];
   /** The most recent failure to scan the folder or to save a backup, until it is resolved. */
   #failure: BackupFailed | undefined;
+  /** This is kept only to recognize whether `#failure` came from a scan. */
   #lastScanFailure: BackupFailed | undefined;
   #failureCount = 0;
   /** Serializes access to the folder. */
@@ -69,6 +75,7 @@ export class BackupScheduler {
     this.#task.scheduleAfter(0);
   }
 
+  /** Aborts the backup in progress, and waits up to STOP_TIMEOUT_MS for it to end. */
   async stop(): Promise<void> {
     this.#isStopped = true;
     this.#task.stop();
@@ -105,6 +112,7 @@ export class BackupScheduler {
           bytes: last.bytes,
         },
         failure: this.#failure && { why: this.#failure.message, fix: this.#failure.fix },
+        // This tells the user why backups are being skipped.
         doubt: this.#options.source.suspectDataReason(),
       }),
     };
@@ -174,9 +182,10 @@ export class BackupScheduler {
   #readClusterFileForBackup(): SaveBackupOptions["clusterFile"] {
     const { dataDir, specAtStartup, settings } = this.#options;
     const { spec, addedNodes = [] } = readClusterFile(dataDir) ?? { spec: specAtStartup };
-    const usesDefaultSettings = specAtStartup.backups === undefined && spec.backups === undefined;
-    if (usesDefaultSettings) return { spec, addedNodes };
-    // `saveBackup` reads its settings from `spec.backups`. Pass those from startup, because an edit must wait for the master's restart.
+    // `saveBackup` takes its settings from `spec.backups`, or uses the defaults if that is absent. The user may have edited that field,
+    // but an edit must wait for the master's restart. So the result has to yield the settings from startup.
+    const usesDefaultsThenAndNow = specAtStartup.backups === undefined && spec.backups === undefined;
+    if (usesDefaultsThenAndNow) return { spec, addedNodes };
     return { spec: { ...spec, backups: settings }, addedNodes };
   }
 

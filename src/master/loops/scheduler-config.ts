@@ -21,7 +21,10 @@ export function readSchedulerConfig(file: string): Profiles {
   }
 }
 
-/** Parses by the rules of version 0.2.0. Returns undefined if the file is invalid by those rules too. */
+/**
+ * Parses by the rules of version 0.2.0. The fields that 0.2.0 did not read are dropped first, because they may hold invalid values.
+ * Returns undefined if the file is still invalid.
+ */
 function parseLegacyConfig(text: string, file: string): Profiles | undefined {
   try {
     // `parseLegacyYaml` is as lenient as the YAML parser of earlier versions. For example, it allows duplicate keys.

@@ -87,10 +87,10 @@ export class NodeAddons {
     };
     const text = JSON.stringify(annotations);
     if (text === this.#lastWrittenJson) return true;
+    // The control plane selects the nodes that run add-ons by this label.
+    const labels = { [ADDONS_KEY]: "true" };
     // The updated Node is not needed, so use the `unread` variant of the client, which does not decode the response.
-    await client
-      .resource<Node>(RESOURCES.nodes)
-      .unread.patch(nodeName, "merge", { metadata: { labels: { [ADDONS_KEY]: "true" }, annotations } });
+    await client.resource<Node>(RESOURCES.nodes).unread.patch(nodeName, "merge", { metadata: { labels, annotations } });
     this.#lastWrittenJson = text;
     return true;
   }

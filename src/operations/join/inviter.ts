@@ -31,7 +31,9 @@ export function parseServer(address: string): string {
     throw new OperationError("wrongValue", "the first argument is a master's address, such as 10.0.0.1 or 10.0.0.1:6443", {
       fix: "trimast join ADDRESS TOKEN",
     });
-  return parsed.port === "" && !url.endsWith(":443") ? `https://${parsed.hostname}:${api}` : parsed.origin;
+  // `URL` also reports an empty port for an explicit 443, which is the default of HTTPS.
+  const isPortOmitted = parsed.port === "" && !url.endsWith(":443");
+  return isPortOmitted ? `https://${parsed.hostname}:${api}` : parsed.origin;
 }
 
 export async function connectToJoinEndpoint(server: string, token: JoinToken): Promise<JoinEndpoint> {

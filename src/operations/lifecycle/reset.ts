@@ -74,20 +74,20 @@ export async function deleteClusterFiles({
   removeContext,
 }: DeleteOptions): Promise<readonly string[]> {
   await removeLocalNodes(dataDir);
-  // Remove the volumes that an interrupted restore has left in its staging folder.
-  const volumesOutsideStaging = {};
-  await discardVolumes(dataDir, volumesOutsideStaging);
+  // An interrupted restore may have left volumes in its staging folder. All other volumes were removed with the nodes.
+  await discardVolumes(dataDir, /* volumes outside the staging folder */ {});
   await removeContext();
   // Free the name that `--name` registered for this cluster.
   unregisterClusterName(dataDir);
   // Remove the control sockets explicitly, because one with a very long path is created outside the directory.
   for (const name of [...masterNames, SUPERVISOR_SOCKET_NAME]) rmSync(controlSocketPath(dataDir, name), { force: true });
 
-  const expectedLayout = clusterFolder(masterNames);
-  const keptTopLevelEntries = removeTrimastFiles(dataDir, expectedLayout, fileToDeleteLast);
-  const keptFullPaths = listUnrelatedFiles(dataDir, expectedLayout);
+  const trimastFilePatterns = clusterFolder(masterNames);
+  const keptTopLevelEntries = removeTrimastFiles(dataDir, trimastFilePatterns, fileToDeleteLast);
+  const keptFullPaths = listUnrelatedFiles(dataDir, trimastFilePatterns);
   if (keptTopLevelEntries.length === 0) return [];
-  // Both lists describe what is left. A full path such as "m1/notes.txt" tells the user more than its top-level entry "m1".
+  // Prefer full paths, because "m1/notes.txt" tells the user more than "m1". That list can be empty although something is left, because
+  // `listUnrelatedFiles` skips files such as .gitignore.
   return keptFullPaths.length > 0 ? keptFullPaths : keptTopLevelEntries;
 }
 

@@ -7,9 +7,11 @@ import { checksumOf, volumesBackupPath } from "../../master/backups/index.js";
 import { throwVolumesError, volumePath } from "../backup/index.js";
 import { OperationError } from "../base/index.js";
 
-// A backup may include an archive of local PersistentVolumes. A restore unpacks it into a staging folder, and later "publishes" the
-// volumes by moving them into place. Before the move, it records each volume's fingerprint (inode and modification time) in the marker
-// file that marks the restore as unfinished. After a crash, the retry can thus remove exactly the volumes that the restore created.
+// A backup consists of a snapshot of the store and, optionally, an archive of local PersistentVolumes. This module restores the volumes:
+// 1. `stageVolumes` unpacks the archive into a staging folder.
+// 2. `publish` records each volume's fingerprint (inode and modification time), and then moves the volumes into place. The
+//    `RestoreTransaction` keeps the fingerprints in a marker file, which exists until the restore has finished.
+// 3. If the restore is interrupted, `discardVolumes` uses the fingerprints to remove exactly the volumes that the restore created.
 
 const importContainersModule = () => import("../../node/containers/index.js");
 
@@ -53,6 +55,7 @@ export async function stageVolumes(snapshotPath: string, dataDir: string, record
   const alreadyStagedPath = index.paths.find((path) => existsSync(join(staging, path)));
   if (alreadyStagedPath !== undefined) throw new OperationError("volumesFailed", `${join(staging, alreadyStagedPath)} already exists`);
   mkdirSync(staging, { recursive: true, mode: CLUSTER_LIMITS.DIRECTORY_MODE });
+  // `unpackVolumes` gets the unfiltered paths. It validates them itself, and rejects an index that lists anything but volumes.
   await unpackVolumes(archive, { base: staging, paths: index.paths }).catch(throwVolumesError);
   return { publish: (transaction) => publish(dataDir, paths, transaction) };
 }
@@ -81,7 +84,7 @@ function volumeFingerprint(path: string): string {
   return stats === undefined ? "" : `${stats.ino} ${stats.mtimeNs}`;
 }
 
-/** Removes the staging folder, and the volumes that an unfinished restore has moved out of it. */
+/** Removes the staging folder, and the volumes that an unfinished restore has published. `published` maps their paths to fingerprints. */
 export async function discardVolumes(dataDir: string, published: RestoreTransaction["volumes"]): Promise<void> {
   const staging = resolve(dataDir, STAGING_FOLDER);
   const wasPublishedByRestore = (path: string): boolean =>

@@ -3,19 +3,22 @@ import { FLOOR_CONTEXT_MIN } from "./limits.js";
 import type { State } from "./state.js";
 import type { Floor, LogPosition, Message, Objection } from "./types.js";
 
-/**
- * Keeps elections safe after a member has lost the tail of its log.
- *
- * Suppose that A and B have committed entry 10 while C is still at entry 8, and that B's disk then loses entries 9 and 10. In plain Raft,
- * B would vote for C, and the committed entries would be gone.
- *
- * B therefore records a floor: a log position at or beyond everything that it may have acknowledged. Until its own log reaches the floor
- * again, it attaches an objection to its vote for any candidate whose log ends below the floor. Such a vote does not count toward a
- * majority. It helps the candidate only if all voters grant their votes (see `tallyVotes`). That includes A, which still has entry 10
- * and would refuse C.
- *
- * `state.config.onRule` and `state.faults` are test hooks, which count branches and enable deliberate bugs.
- */
+// This extension of Raft keeps elections safe after a member has lost the tail of its log.
+//
+// Suppose that A and B have committed entry 10 while C is still at entry 8, and that B's disk then loses entries 9 and 10. In plain Raft,
+// B would vote for C, and the committed entries would be gone.
+//
+// B therefore records a floor: a log position at or beyond everything that B may have acknowledged. If a candidate's log ends below the
+// floor, B adds an objection to its vote. A vote with an objection counts only in a unanimous election (see `tallyVotes`). So C would
+// also need the vote of A, which still has entry 10 and refuses.
+//
+// A floor goes through these stages:
+// 1. The member detects a loss and sets the floor. `floor.isProven` is false if the missing bytes may be just a torn write, which the
+//    member never acknowledged.
+// 2. If the member knows only the floor's term, it asks the leader for the index.
+// 3. Replication refills the log up to the floor, and the member clears the floor.
+//
+// Two hooks exist only for tests: `state.config.onRule` counts the branches taken, and `state.faults` enables deliberate bugs.
 
 /** The index of a floor for which only the term is known. It is higher than any real index, so only a later term reaches such a floor. */
 export const UNKNOWN_INDEX = index(Number.MAX_SAFE_INTEGER);
@@ -31,16 +34,16 @@ export function raiseFloor(existing: Floor | undefined, loss: Floor): Floor {
 }
 
 /**
- * Returns this member's objection to a candidate whose log ends at `candidate`, if it has one. It is "loss" if this member is proven to
- * have lost entries, and "doubt" if the missing bytes may only be a torn write that it never acknowledged.
+ * Returns this member's objection to a candidate whose log ends at `candidate`, or undefined for an ordinary vote. The objection is
+ * "loss" if this member's data loss is proven, and "doubt" otherwise.
  */
 export function floorObjection(
   state: State,
   candidate: LogPosition & { readonly hasWholeTerm?: boolean | undefined },
 ): Objection | undefined {
   if (state.floor === undefined || reaches(candidate, state.floor)) return undefined;
-  // `hasWholeTerm` means that the candidate was the leader of its log's last term, and still has every entry that it created. If that is
-  // the floor's term, this member cannot have acknowledged any entry beyond the candidate's log.
+  // A candidate "has the whole term" if it was the leader of that term and still has every entry that it created. This member cannot
+  // have acknowledged more in that term than the term's leader created, so the candidate lacks nothing.
   if (candidate.hasWholeTerm === true && candidate.term === state.floor.term) {
     state.config.onRule?.("formerLeaderTrusted");
     return undefined;
@@ -50,8 +53,8 @@ export function floorObjection(
 }
 
 /**
- * Whether this member is certain to have every entry of its log's last term: it led that term, and its log still ends where it did when
- * it stepped down. A candidate sends the result with its vote requests.
+ * Computes the flag `hasWholeTerm` for this member's own vote requests. It is true if the member has no floor, and its log still ends
+ * where it did when the member stepped down as leader.
  */
 export function hasWholeTerm({ logEndAtStepDown: ledUpTo, log, floor, faults }: State): boolean {
   if (faults.anyCandidateHasWholeTerm === true) return true;
@@ -78,18 +81,21 @@ export function clearReachedFloor(state: State): void {
  */
 export function checkAcknowledged(state: State, acknowledged: Index): void {
   if (acknowledged <= state.log.last || state.installing !== null || state.faults.revealedLossIgnored === true) return;
-  // The floor may already cover this loss.
+  // There is nothing to add if a proven floor is already at or beyond the acknowledged entry.
   if (state.floor?.isProven === true && reaches(state.floor, { term: state.term, index: acknowledged })) return;
   state.config.onRule?.("lossRevealed");
-  // The floor cannot be `acknowledged` itself: the leader may know of index 10 while an acknowledgement of 12 is still on its way.
+  // The member may have acknowledged more than the leader knows, because an acknowledgement may still be in flight. So the floor's index
+  // is unknown until `requestFloorIndex` has obtained a safe one.
   state.floor = raiseFloor(state.floor, { term: state.term, index: UNKNOWN_INDEX, isProven: true });
   state.floorWriteDue = true;
 }
 
 /**
  * Asks the leader for its last index, to replace UNKNOWN_INDEX in the floor. Otherwise the floor would remain until the next term.
- * The leader's last index is a safe floor, because this member cannot have acknowledged anything beyond it. The request is a ReadIndex
- * with a random context (request ID), so that a response from before a restart is not mistaken for the answer.
+ * The leader's last index is a safe floor, because this member cannot have acknowledged anything beyond it.
+ *
+ * The request is a ReadIndex message, and is repeated at most once per heartbeat interval. Its context (request ID) is random, so that
+ * the response to a request from before a restart is ignored.
  */
 export function requestFloorIndex(state: State): void {
   if (state.floor?.index !== UNKNOWN_INDEX || state.floor.term !== state.term || state.now < state.floorRequest.notBefore) return;

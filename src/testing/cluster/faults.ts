@@ -58,6 +58,7 @@ export async function setFault(options: FaultOptions, injector: Injector, master
   if (runningMaster === undefined) throw new Error("no master is running");
 
   let { target } = fields;
+  // The target of an API fault is a resource, except for "discovery-error", which targets a URL path such as /apis.
   const targetsResource = side === "api" && !targetsPath(fields.kind);
   if (target !== undefined && targetsResource) {
     // Expand a name as kubectl accepts it, such as "deploy", to the full name, "deployments.apps".

@@ -12,8 +12,11 @@ import type { KillableClock } from "./killable-clock.js";
 import { toServerTls, type World } from "./world.js";
 
 // Runs one master (control-plane instance) of an in-process test cluster. A master consists of a member of the
-// etcd-compatible store, an API server, and the control loops, which are the controllers and the scheduler. Only one
-// master at a time serves clients, and `masters.ts` chooses it.
+// etcd-compatible store, an API server, and the control loops, which are the controllers and the scheduler.
+//
+// All store members run from the start, but only one master at a time serves clients. `masters.ts` chooses that master and calls `serve`.
+// The first such call creates the API server, which loads its state from the store, begins to answer requests, and finally becomes ready.
+// The control loops start after that. When another master takes over, `endServing` suspends them.
 
 /** The masters of one cluster share these dependencies. */
 export interface SharedDependencies {
@@ -25,6 +28,7 @@ export interface SharedDependencies {
   readonly injector: Injector;
   /** Opens the API server's outgoing connections, for example to webhooks. */
   readonly dial: Dial;
+  /** Returns the name of the master that currently serves clients. */
   readonly getServingName: () => string | undefined;
   /** Returns whether an API server that starts now takes over from another master. */
   readonly isFailover: () => boolean;
@@ -43,7 +47,7 @@ const READY_TIMEOUT_MS = REPAIR_MS_MAX + LOAD_TIMEOUT_MS;
  */
 const ADVERTISED_ADDRESS = { ip: "192.0.2.1", port: 6443, scope: "none" } as const;
 
-/** Represents a master from its start until it is killed or stopped. Its API server and control loops start when it first serves. */
+/** Represents a master from its start until it is killed or stopped. */
 export class MasterInstance {
   readonly name: string;
   readonly store: MemoryMember;
@@ -65,7 +69,8 @@ export class MasterInstance {
   }
 
   get isHealthy(): boolean {
-    return this.store.member.health.sickness === undefined;
+    const unhealthyReason = this.store.member.health.sickness;
+    return unhealthyReason === undefined;
   }
 
   /** Registers a callback that runs if this master is killed or another one takes over. Returns a function that unregisters it. */
@@ -81,7 +86,10 @@ export class MasterInstance {
     return this.#startPromise;
   }
 
-  /** Like `serve`, but with a timeout: an API server that starts without a quorum, or is killed meanwhile, never becomes ready. */
+  /**
+   * Resolves with the API server once it is ready, and calls `serve` if it is not ready yet. Rejects if the start times out, as it does
+   * without a quorum, or if this master stops serving first.
+   */
   ready(): Promise<RunningApiServer> {
     if (this.readyApi !== undefined) return Promise.resolve(this.readyApi);
     return new Promise((resolve, reject) => {
@@ -177,8 +185,8 @@ export class MasterInstance {
       ...(keys.frontProxy && { frontProxy: keys.frontProxy }),
       caPem: keys.ca,
       advertise: ADVERTISED_ADDRESS,
-      // An API server resets the built-in RBAC roles when it starts. A real failover starts no server, and so leaves the roles alone.
-      // Here the server starts only when it takes over, so it must skip the reset.
+      // An API server resets the built-in RBAC roles when it starts. In production all API servers are already running, so a failover
+      // leaves the roles alone. Here a failover starts a server, which must therefore skip the reset.
       keepsRoles: isFailover(),
       tls: toServerTls(keys),
       listen: [],

@@ -20,7 +20,7 @@ export class ReplicaLeases {
   readonly #baselineEvents: readonly ClientEvent[];
   /** The leases of killed processes that are still valid. */
   readonly #orphans: GrantedLease[] = [];
-  /** For each revoked lease, the groups of keys that were deleted with it. A group is a label for a prefix: "locks/* with a lease". */
+  /** For each revoked lease, the keys that were deleted with it, grouped by prefix. "locks/a" is in the group "locks/* with a lease". */
   readonly #keyGroupsByRevokedLease = new Map<string, readonly string[]>();
 
   constructor(testbed: Testbed, user: string, baselineEvents: readonly ClientEvent[]) {

@@ -6,34 +6,33 @@ import { type Command, type GroupProcess, OutputTail, type RunLog } from "./proc
 import { extractPreamble, extractShellStateCommands } from "./steps.js";
 import type { ShellName } from "./types.js";
 
-// Runs the user's test steps for `trimast try`. Each step is a shell command, and all steps of a test run share one shell, so
-// that variables, functions and the working directory carry over. The shell runs `DRIVER`, which receives the steps on
-// standard input and prints the status of each.
+// Runs the user's test steps for `trimast try`. The steps are the commands of a shell script. They run one at a time, and a failed step
+// may be retried. All steps of a test run share one shell, so that the shell state (variables, functions and the working directory)
+// carries over from step to step.
 //
-// A step's main command may have a preamble of commands such as `cd`, `export`, a function definition or a background job.
+// The shell runs the script `DRIVER`. For each step:
+// 1. `StepShell` writes the step to the shell's standard input, quoted so that it fits on one line.
+// 2. The driver runs the step in a subshell.
+// 3. The driver prints STATUS_MARK and a status: SUBSHELL_ALIVE or SUBSHELL_EXITED after a success, or the exit code after a failure.
 
-/**
- * The shell prints this marker and then the step's status, in the same stream as the step's output. So when the status arrives,
- * all of the output has arrived too.
- */
+/** The status is printed to the same stream as the step's output. So when this marker arrives, all of the output has arrived too. */
 const STATUS_MARK = "\u001etrimast-status ";
 const STATUS_LINE_CHARS_MAX = `${STATUS_MARK}255`.length;
-/** The status of a step that succeeded and whose subshell is still running, so that its variables and directory carry over. */
+/** The step succeeded and its subshell is still running, so the next step inherits its shell state. */
 const SUBSHELL_ALIVE = "ok";
-/**
- * The status of a step that succeeded, but terminated its subshell with `exit 0` or `exec`, so that its variables and directory
- * are lost. Any status other than these two is the exit code of a failed step.
- */
+/** The step succeeded but ended its subshell with `exit 0` or `exec`, so its changes to the shell state are lost. */
 const SUBSHELL_EXITED = "0";
 
 /**
- * This script reads one step from each input line and runs it in a new subshell. If the step succeeds, the subshell calls
- * `_try_serve` recursively to read the next step, which thus inherits everything that this step has defined. If the step fails,
- * including by `exit` or `set -e`, the subshell exits and its parent reads the next step. A failed step can therefore be retried
- * from the state in which it began.
+ * The driver nests one subshell per step, so that a failed step can be retried from the shell state in which it began:
+ * - If the step succeeds, its subshell reports SUBSHELL_ALIVE, and calls `_try_serve` recursively to read the next step.
+ * - If the step fails or calls `exit`, its subshell ends. The parent reports the exit code, and reads the next step.
  *
- * Steps arrive on file descriptor 8, and statuses are written to 9. `set -e` and `set -x` must not affect the script itself, so
- * it turns them off after each step, and restores them from `_try_options` for the next.
+ * The details, from top to bottom:
+ * - Steps arrive on file descriptor 8, and statuses are written to 9. Both are closed for the step itself.
+ * - The first `eval` only removes the quoting from the input line. The second `eval` runs the step.
+ * - A step's `set -e` or `set -x` must apply to later steps, but not to the driver. So after each step, the driver saves the shell's
+ *   options (`$-`) in `_try_options` and turns those two off. The `case` lines turn them on again for the next step.
  */
 const DRIVER = `exec 8<&0 9>&1 2>&1 </dev/null
 _try_newline='
@@ -76,13 +75,17 @@ function buildShellCommand({ name, file, directory }: ShellOptions): readonly st
   // If its stdin is a socket, bash reads ~/.bashrc, which may set another KUBECONFIG.
   const shell = name === "bash" ? [name, "--norc", "-c"] : [name, "-c"];
   if (file === undefined) return [...shell, `${DRIVER}\n_try_serve`];
-  const path = file.startsWith("../") ? file : `./${file}`;
-  if (name !== "bash" || directory === undefined) return [...shell, `${DRIVER}\n_try_serve`, path];
-  // Nest the folder one level deeper for each ".." in the path, so that the driver stays inside the run's directory.
-  const folder = join(directory, "shell", ...path.split("/").flatMap((part) => (part === ".." ? ["up"] : [])));
-  for (const needed of [folder, dirname(join(folder, path))]) mkdirSync(needed, { recursive: true });
-  writeFileSync(join(folder, path), DRIVER);
-  return [...shell, 'cd "$1" && . "$0" && cd "$OLDPWD" && shift && _try_serve', path, folder];
+  const scriptPath = file.startsWith("../") ? file : `./${file}`;
+  if (name !== "bash" || directory === undefined) return [...shell, `${DRIVER}\n_try_serve`, scriptPath];
+
+  // Add a dummy folder for each ".." in the path, so that the driver stays inside the run's directory: shell/up/../steps.sh.
+  const dummyFolders = scriptPath.split("/").flatMap((part) => (part === ".." ? ["up"] : []));
+  const temporaryFolder = join(directory, "shell", ...dummyFolders);
+  const driverPath = join(temporaryFolder, scriptPath);
+  for (const folder of [temporaryFolder, dirname(driverPath)]) mkdirSync(folder, { recursive: true });
+  writeFileSync(driverPath, DRIVER);
+  // $0 is `scriptPath`, and $1 is `temporaryFolder`. `shift` hides $1 from the steps.
+  return [...shell, 'cd "$1" && . "$0" && cd "$OLDPWD" && shift && _try_serve', scriptPath, temporaryFolder];
 }
 
 /** Quotes the text as a shell word that fits on one input line. Each newline is replaced with a variable that `DRIVER` defines. */
@@ -96,7 +99,10 @@ class Step implements Command {
   readonly name: string;
   /** Keeps the last lines of the step's output for the report. */
   readonly tail = new OutputTail();
-  /** The commands of the step's preamble that are safe to run again, such as `cd` and `export`. Background jobs are excluded. */
+  /**
+   * A step consists of a preamble, such as `cd`, `export` or a background job, and a main command. These are the preamble's commands
+   * that can run again to restore the shell state. Background jobs are excluded.
+   */
   readonly shellStateCommands: string;
   /** Undefined until the shell has printed the status. */
   status: string | undefined;
@@ -168,7 +174,7 @@ export class StepShell {
         ? "unset ETCDCTL_ENDPOINTS"
         : `export ETCDCTL_ENDPOINTS="\${ETCDCTL_ENDPOINTS-\${ETCD_ENDPOINTS-}}"`;
 
-    // After the step `cd app; exit 0`, the next step must repeat `cd app`. Once a subshell survives, it keeps the replayed state.
+    // If a step ran `cd app` and then `exit 0`, the next step must repeat `cd app`. That goes on until a step's subshell stays alive.
     const previous = this.#step;
     if (previous?.status === SUBSHELL_ALIVE) this.#commandsToReplay = "";
     if (previous?.status === SUBSHELL_EXITED) this.#commandsToReplay += `${previous.shellStateCommands}\n`;

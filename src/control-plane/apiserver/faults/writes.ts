@@ -11,24 +11,28 @@ import { isTransientError } from "./errors.js";
 import { findOverwrittenVersion } from "./overwritten-version.js";
 import { objectNameFromKey, resourceTypeOf, type Serve } from "./subjects.js";
 
-// Serves a write of a client under test: injects the faults that precede the write, runs the normal handler, records the result in the
-// injector's journal, and injects the faults that follow the write. An `Exchange` is the request with its context.
+// Serves a write request of a client under test, and injects faults into it. The `Injector` holds the faults that the test has set, and
+// a journal of the client's requests. An `Exchange` is the request with its context. The steps are:
+// 1. Inject a fault before the write. `injector.take` returns a fault that matches the request, and counts one use of that fault.
+// 2. Run the normal handler (`serve`), and observe what it stores.
+// 3. Record the result in the journal.
+// 4. If something was stored, inject a fault into the response.
 //
-// `injector.take(point, attributes)` returns a fault that is set for that point in the handling of this request, and counts one use of it.
-// To "touch" an object is to give it a new resourceVersion, which causes a watch event.
+// Three faults simulate a concurrent write by a rival client. To "touch" an object is to change only its resourceVersion.
+// - "write-conflict" touches the object first, so that the client's update fails with a conflict.
+// - "write-rival" annotates the object first, to reveal a client that overwrites the changes of others.
+// - "echo-late" makes a controller reconcile while its cache lacks its own write. It delays the watch event for that write (the echo),
+//   and triggers a reconcile in two ways: by touching the object before the write, and by touching the object's owner afterwards.
 
 const RETRY_AFTER_SECONDS = 1;
 
 /** The facts about a write that only become known while its handler runs. */
 interface Observations {
   readonly storedWrites: StoredWrite[];
-  /** A deletion, or an update without a resourceVersion, can overwrite a version that the client has never seen. */
+  /** True for a deletion, or an update without a resourceVersion. Those can overwrite a version that the client has never seen. */
   isUnconditional: boolean;
   isDryRun: boolean;
-  /**
-   * The fault "write-rival" changes an object as a competing client would. This is true if the client's update includes that change,
-   * and undefined if that is unknown.
-   */
+  /** Whether the client's update is based on a version that includes the concurrent write of "write-rival". Undefined if unknown. */
   knowsRival?: boolean | undefined;
 }
 
@@ -79,8 +83,7 @@ export async function serveWrite(
   const replaced = isUnconditional ? await findOverwrittenVersion(exchange, firstWrite) : undefined;
   injector.record(attributes, { kind: "write", outcome: "stored", changed, ...omitUndefined({ holder, knowsRival, replaced }) });
 
-  // The fault "echo-late" tests a controller whose cache lacks its own write, by delaying the watch event for that write. Touching the
-  // written object's owner makes the controller reconcile during the delay.
+  // Trigger a reconcile of the owner while the watch event for this write is still delayed.
   if (faultBeforeWrite?.fault.kind === "echo-late" && lastValue !== undefined) await touchOwner(exchange, lastValue);
   await injectAfterWrite(injector, exchange, attributes);
   return response;
@@ -88,7 +91,9 @@ export async function serveWrite(
 
 /** Returns a copy of the exchange whose hooks fill in `observed`. */
 function withObservingHooks(exchange: Exchange, { verb, subresource }: RequestAttributes, observed: Observations): Exchange {
+  // `prefixOf` returns the storage key prefix for a row of the API server's table of resource types.
   const resourcePrefix = prefixOf({ row: resourceTypeOf(exchange), namespace: "" });
+  // The handler calls this hook when it has decoded the request body.
   const noteObject = (requestBody: KubeObject): void => {
     if (verb === "update") observed.knowsRival = includesConcurrentWrite(requestBody);
     observed.isUnconditional = verb === "update" && subresource === "" && !requestBody.metadata?.resourceVersion;
@@ -119,7 +124,8 @@ async function injectBeforeWrite(injector: Injector, exchange: Exchange, attribu
   }
 
   const targetsExistingObject = name !== "" && verb !== "create";
-  const isApplicable = (kind: FaultKind): boolean => targetsExistingObject || (kind !== "write-conflict" && kind !== "write-rival");
+  const needsExistingObject = (kind: FaultKind): boolean => kind === "write-conflict" || kind === "write-rival";
+  const isApplicable = (kind: FaultKind): boolean => targetsExistingObject || !needsExistingObject(kind);
   const activeFault = injector.take("write", attributes, isApplicable);
   switch (activeFault?.fault.kind) {
     case "kill-before":
@@ -134,12 +140,11 @@ async function injectBeforeWrite(injector: Injector, exchange: Exchange, attribu
       await injectConcurrentWrite(exchange);
       return activeFault;
     case "write-conflict":
-      // The object gets a new resourceVersion, so that an update fails with a conflict.
       await touchObject(exchange);
       return activeFault;
     case "echo-late":
-      // Touch the object before the delay begins, so that the client gets an event and reconciles without having seen its own write.
-      // This is done only for a patch, because the new resourceVersion would make an update fail with a conflict.
+      // Touch the object before the delay begins, so that this event still arrives promptly. Only a patch allows that: an update would
+      // fail with a conflict.
       if (verb === "patch") await touchObject(exchange);
       delayWatchEvents(injector, activeFault, attributes);
       return activeFault;
@@ -148,7 +153,7 @@ async function injectBeforeWrite(injector: Injector, exchange: Exchange, attribu
   }
 }
 
-/** Adds a temporary fault that delays the client's watches of the written resource. */
+/** Delays the client's watches of the written resource, by temporarily setting the fault "watch-late". */
 function delayWatchEvents(injector: Injector, cause: ActiveFault, { user, resource }: RequestAttributes): void {
   const { delayMs } = cause.fault;
   if (delayMs === undefined) return;
@@ -157,7 +162,12 @@ function delayWatchEvents(injector: Injector, cause: ActiveFault, { user, resour
   injector.set({ kind: "watch-late", side: "api", user, target: resource, delayMs, forMs: delayMs }, id);
 }
 
-/** Although the write is stored, the client gets a timeout, a stream reset, or no response until the fault ends. */
+/**
+ * Injects a fault that applies to stored writes:
+ * - "write-timeout" responds with a timeout.
+ * - "write-cut" resets the request's stream.
+ * - "kill" and "kill-leader" hold the response until the test has killed the client or the Raft leader, and has ended the fault.
+ */
 async function injectAfterWrite(injector: Injector, { request }: Exchange, attributes: RequestAttributes): Promise<void> {
   const activeFault = injector.takeStored(attributes);
   if (activeFault?.fault.kind === "write-timeout") throw timeout("injected by the fault write-timeout");

@@ -1,11 +1,23 @@
 import { DelayedTask, type Host, type Timer } from "../../../lib/host/index.js";
 import type { MemberHealth, Sickness } from "../../../store/etcd/member/index.js";
 
-// A master (control-plane process) contains an API server and a member of the etcd-compatible store. While the member is sick (it has
-// no leader, lags behind, or its disk has stalled), the master probes /readyz of the other masters, and acts on the result:
-//
-// - If another master is ready, this API server steps aside: it stops serving, so that its clients reconnect to the other one.
-// - Otherwise it keeps serving, but ends its watches periodically, so that clients can look for a healthier server.
+// Moves API clients away from an unhealthy master (control-plane process). A master contains an API server and a member of the
+// etcd-compatible store. If the member is unhealthy, `health.sickness` gives the cause, such as "noLeader", "behind" or "diskStalled".
+// The master then repeatedly probes /readyz of the other masters, and acts on the result.
+
+/** The result of probing the other masters. */
+export type OtherMastersState =
+  /** Another master is ready. This API server steps aside: it stops serving, so that its clients reconnect to the other one. */
+  | "ready"
+  /** All others are unhealthy or down. This API server keeps serving, but ends its watches periodically. */
+  | "noneReady"
+  /**
+   * None is known to be ready, but some did not respond. Clients may still be able to reach those. So this API server keeps serving, but
+   * prompts its clients to reconnect, and ends its watches more often.
+   */
+  | "inconclusive"
+  /** Clients have nowhere else to go, so the probing stops. */
+  | "noOtherMasters";
 
 /** Interval between rounds of readiness probes of the other masters. Only an unhealthy master sends them. */
 export const PROBE_INTERVAL_MS = 250;
@@ -14,32 +26,27 @@ export const PROBE_INTERVAL_MS = 250;
  * it would move all clients to another master.
  */
 export const DISK_GRACE_MS = 1_000;
-/** If the probes are still inconclusive after this time, clients get GOAWAY, because they may reach masters that this one cannot. */
+/** If the probes are still inconclusive after this time, clients are prompted to reconnect with an HTTP/2 GOAWAY. */
 export const GOAWAY_DELAY_MS = 300;
-/** How often watches are ended while another master that may be healthy does not respond. */
+/** How often watches are ended while the result is "inconclusive". */
 export const OTHERS_UNKNOWN_WATCH_LIFETIME_MS = 5_000;
-/**
- * How often watches are ended while all others are known to be unhealthy or down. kube-apiserver ends them about this long after etcd
- * loses its leader.
- */
+/** How often watches are ended while the result is "noneReady". kube-apiserver ends them about this long after etcd loses its leader. */
 export const NO_QUORUM_WATCH_LIFETIME_MS = 30_000;
 
-/**
- * When all masters are overloaded, one of them often happens to be ready, but moving clients to it would only add work. So a master
- * whose sickness may be due to load at first steps aside only for a fast master. That is one that passes `/readyz?unlessSlow`, because
- * its latencies have recently been well within the health limits. After this time at the latest, any ready master will do.
- */
-export const FAST_MASTER_WAIT_MS_MAX = 30_000;
+// Overload needs a stricter probe. When all masters are overloaded, one of them often happens to be ready, but moving clients there would
+// only add work. So if load may be the cause, this master first waits for a fast master: one whose latencies have recently been well
+// within the health limits. When that wait is over, any ready master will do.
 
-/** How long to wait for a fast master, for each sickness that may be due to load. */
+/** Only a fast master passes this probe. */
+const READY_AND_FAST_PATH = "/readyz?unlessSlow";
+/** The upper limit of the wait for a fast master. */
+export const FAST_MASTER_WAIT_MS_MAX = 30_000;
+/** How long to wait for a fast master, by cause. Only the causes that may result from load are listed. */
 export const FAST_MASTER_WAIT_MS: Readonly<Partial<Record<Sickness, number>>> = {
   behind: FAST_MASTER_WAIT_MS_MAX,
   // A longer stall indicates a hanging write rather than load, and then even a slow master serves clients better.
   diskStalled: 4_000,
 };
-
-/** The result of probing the other masters. It is inconclusive if none reported that it is ready, but some did not respond. */
-export type OtherMastersState = "ready" | "noneReady" | "inconclusive" | "noOtherMasters";
 
 export interface StepAsideOptions {
   readonly health: MemberHealth;
@@ -48,13 +55,14 @@ export interface StepAsideOptions {
   readonly probeOtherMasters: (path: string) => Promise<OtherMastersState>;
   readonly stepAside: (why: Sickness) => void;
   readonly resumeServing: () => void;
-  /** Prompts clients to reconnect, but keeps serving. */
+  /** Sends GOAWAY to the clients and optionally ends their watches, but keeps serving. */
   readonly promptReconnect: (what: { readonly endsWatches: boolean }) => void;
 }
 
-/** An uninterrupted period in which the member is sick, possibly for changing reasons. */
+/** An uninterrupted period in which the member is unhealthy. The cause may change during it. */
 interface Outage {
   readonly beganMs: number;
+  /** When the watches were last ended. Initially this is the beginning of the outage. */
   watchesEndedMs: number;
   goawayTimer: Timer | undefined;
 }
@@ -65,7 +73,7 @@ export class StepAside {
   readonly #observer: { stop(): void };
   #outage: Outage | undefined;
   #healthChangedMs = 0;
-  #isAside = false;
+  #hasSteppedAside = false;
 
   constructor(options: StepAsideOptions) {
     this.#options = options;
@@ -103,9 +111,9 @@ export class StepAside {
     const outage = this.#outage;
     if (outage === undefined) return true;
 
-    // The timer is set before the probe, so that it also fires while a probe hangs. A conclusive result cancels it.
+    // The timer is set once per outage. That happens before the probe, so that the timer also fires while the probe hangs.
     outage.goawayTimer ??= host.clock.after(GOAWAY_DELAY_MS, () => promptReconnect({ endsWatches: false }));
-    const others = await probeOtherMasters(this.#needsFastMaster(outage) ? "/readyz?unlessSlow" : "/readyz");
+    const others = await probeOtherMasters(this.#needsFastMaster(outage) ? READY_AND_FAST_PATH : "/readyz");
     // The member may have recovered during the probe.
     if (outage !== this.#outage || health.sickness === undefined) return true;
     if (others !== "inconclusive") outage.goawayTimer.cancel();
@@ -132,22 +140,22 @@ export class StepAside {
 
   #needsFastMaster(outage: Outage): boolean {
     const { health, host } = this.#options;
-    if (this.#isAside || health.sickness === undefined) return false;
+    if (this.#hasSteppedAside || health.sickness === undefined) return false;
     const waitMs = FAST_MASTER_WAIT_MS[health.sickness] ?? 0;
     const nowMs = host.clock.monotonicMs();
-    // `waitMs` starts again whenever the sickness changes. The second limit keeps alternating sicknesses from extending it forever.
+    // The wait starts again whenever the cause changes. The second limit keeps alternating causes from extending the wait forever.
     return nowMs < this.#healthChangedMs + waitMs && nowMs < outage.beganMs + FAST_MASTER_WAIT_MS_MAX;
   }
 
   #stepAside(why: Sickness): void {
-    if (this.#isAside) return;
-    this.#isAside = true;
+    if (this.#hasSteppedAside) return;
+    this.#hasSteppedAside = true;
     this.#options.host.log.warn("the API steps aside: another master is ready", { why });
     this.#options.stepAside(why);
   }
   #resumeServing(why: string): void {
-    if (!this.#isAside) return;
-    this.#isAside = false;
+    if (!this.#hasSteppedAside) return;
+    this.#hasSteppedAside = false;
     this.#options.host.log.info("the API serves again", { why });
     this.#options.resumeServing();
   }

@@ -106,6 +106,8 @@ function buildMessageContext(context: MasterStartContext): MessageContext {
 function missingDataError({ dataDir, clusterDir, cluster, advice }: MasterStartContext): StartRefused {
   const parent = dirname(resolve(dataDir));
   const enclosingSpec = clusterDir === undefined ? readClusterFile(parent)?.spec : undefined;
+  const memberName = basename(resolve(dataDir));
+  // The error suggests a command, which repeats the user's --config flag.
   const configPath = advice?.config;
-  return lostDataError(parent, enclosingSpec ?? cluster, basename(resolve(dataDir)), configPath);
+  return lostDataError(parent, enclosingSpec ?? cluster, memberName, configPath);
 }

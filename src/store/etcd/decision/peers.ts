@@ -4,8 +4,14 @@ import type { Evidence, MemberList, MemberListTopic, PeerQuery, QueryTopic, Repl
 import type { QueryPeers } from "./outcome.js";
 import { canElect, type DataLoss, decodeNextVoters, type PeerStatus } from "./peer-status.js";
 
-// Helpers for the checks that decide whether a member may start. They build queries for peers and evaluate the replies, without
-// doing I/O. Replies are kept by the query's topic and the peer's URL. The entry of a peer that was queried in vain is undefined.
+// Before a store member starts, several checks compare its data with what its peers report. This module has their shared helpers.
+//
+// The checks do no I/O. A check that needs information returns a list of queries. Its caller sends them, adds the results to `replies`,
+// and runs the check again. A query consists of a peer's URL and a topic, such as "status" or "localMembers" (the peer's own copy of the
+// member list). The map `replies[topic]` has, for each URL:
+// - no entry, if the query has not been sent yet;
+// - the value undefined, if the peer did not respond;
+// - the peer's reply otherwise.
 
 export type Peer = Pick<Member, "name" | "peerUrls">;
 
@@ -88,8 +94,11 @@ export interface LocalVoter {
 }
 
 /**
- * Whether the responding peers and the local member could elect a leader. It uses the peers' member lists, which may be
- * newer than the local one. Peers that run older Trimast versions do not report data loss, and are assumed to vote normally.
+ * Predicts whether the responding peers and the local member could elect a leader. That depends on data loss, because the vote of a
+ * member that may have lost log entries counts only in a unanimous election. Peers that run older Trimast versions do not report data
+ * loss, and are assumed to have none.
+ *
+ * The voters are taken from the peers' member lists, which may be newer than the local one.
  */
 export function canElectWith(replies: RepliesByTopic, lists: readonly PeerMemberList[], localVoter: LocalVoter): boolean {
   const losses = new Map(lists.map(({ memberId, url }) => [memberId, replies.status.get(url)?.loss ?? "none"]));

@@ -16,14 +16,21 @@ import type { Testbed } from "../testbed.js";
 import type { Outcome } from "../types.js";
 import { FIRST_REPLICA_USER } from "../users.js";
 
-// `trimast try` tests a controller by running the user's test steps many times. This file holds the state of one such run. After each
-// step, the run waits until the controller is idle. After a fault, the controller has until the recovery timeout to correct the state.
+// `trimast try` tests a controller by running the user's test steps many times: first without faults (the baseline runs), and then once
+// for each plan of faults. This file holds the state of one run.
+//
+// After each step, the run waits until the controller is idle, and then looks at the cluster's state. Two durations govern that:
+// - The idle threshold is how long the controller must be quiet to count as idle. It is derived from `--quiet` (`quietMs`).
+// - The recovery timeout is how long the controller may take to correct a wrong state. It is derived from `--patience` (`patienceMs`).
+//
+// Both start again at each disruption. A disruption is any intervention by the test, such as a fault that hits a request, or pausing or
+// resuming the controller.
 
 export type RunMode = BaselineRun | PlanRun;
 
 /** A run without faults, which records the expected behavior. */
 interface BaselineRun {
-  /** The controller counts as idle after this long without activity. */
+  /** This may be longer than `--quiet`, because the baseline runs have yet to measure how long the controller pauses in its work. */
   readonly idleThresholdMs: number;
 }
 
@@ -31,7 +38,7 @@ interface BaselineRun {
 interface PlanRun {
   readonly plan: Plan;
   readonly baseline: Baseline;
-  /** Decides whether the controller gets extra time to correct a failure after the recovery timeout. By default it gets none. */
+  /** Decides whether a failure (`finding`) gets an extended wait beyond the recovery timeout. By default none does. */
   readonly isWorthWaiting?: ((finding: Finding) => boolean) | undefined;
 }
 
@@ -41,9 +48,11 @@ export class RunState {
   /** The plan and the baseline are both undefined in a baseline run. */
   readonly plan: Plan | undefined;
   readonly baseline: Baseline | undefined;
+  /** The first replica of the controller under test. Some plans start a second one. */
   readonly replica: ControllerReplica;
+  /** Injects the plan's faults. */
   readonly executor: PlanExecutor;
-  /** Tracks the extra time that the controller may get after the recovery timeout. */
+  /** Waits beyond the recovery timeout, to tell a controller that recovers late from one that never does. */
   readonly extendedWait: ExtendedWait;
   /**
    * Recognizes objects that are allowed to be missing. If the plan hides a step from the controller, such as a scale-up that a later
@@ -51,13 +60,15 @@ export class RunState {
    */
   readonly isExpectedOmission: (difference: Difference) => boolean;
 
+  /** The number of the current step. The controller's startup counts as step 0. */
   step = STARTUP_STEP;
+  /** The counters and clocks when this step began. On a busy machine, the testbed's clock runs slower than real time. */
   stepStart = { eventCount: 0, changeCount: 0, testbedMs: 0, realMs: 0 };
   /** The cluster's state when the controller was last idle. */
   lastIdleState: Snapshot | undefined;
   /** This is set the first time that the controller reaches the right state in a different way than in the baseline runs. */
   differentHistoryOutcome: Outcome | undefined;
-  /** The idle threshold that applies when no baseline says how long the controller pauses in its work. */
+  /** The idle threshold for a step whose pauses have not been measured, such as every step of a baseline run. */
   defaultIdleThresholdMs: number;
   /** True once the controller has turned out to write regularly, for example a heartbeat. */
   writesPeriodically = false;
@@ -105,26 +116,26 @@ export class RunState {
     return lastDisruptionMs === undefined ? Number.POSITIVE_INFINITY : nowMs - lastDisruptionMs;
   }
 
-  /** Returns the extra time that even a correct client needs after the plan's fault, for example to back off. */
+  /** Returns the time that even a correct client loses through the plan's fault, for example by backing off. */
   get graceMs(): number {
     return this.plan?.graceMs ?? 0;
   }
 
-  /** Returns how long the cluster's state may be wrong. */
   get recoveryTimeoutMs(): number {
     return this.testbed.config.scenario.patienceMs + this.graceMs;
   }
 
   /**
-   * Returns how long the controller must be quiet to count as idle. To save time, the user's `--quiet` period is shortened if the
-   * baseline shows that the controller makes only short pauses in its work.
+   * Returns the idle threshold for the current step. To save time, it is shorter than `--quiet` if the controller made only short
+   * pauses during this step in the baseline runs.
    */
   get idleThresholdMs(): number {
     const { quietMs } = this.testbed.config.scenario;
-    // The baseline's pauses were measured with one replica and schedulable nodes, and do not apply otherwise. With two replicas, for
-    // example, a short wait could end after the faster one has reached the expected state, but before the slower one has acted.
+    // The baseline runs had one replica and schedulable nodes, so their pauses say nothing about other setups. With two replicas, for
+    // example, a short wait could end before the slower replica has acted.
     const hasTwoReplicas = this.executor.secondReplica !== undefined && this.replica.process?.hasEnded === false;
-    if (hasTwoReplicas || this.executor.hasCordonedNodes) return quietMs;
+    const differsFromBaselineSetup = hasTwoReplicas || this.executor.hasCordonedNodes;
+    if (differsFromBaselineSetup) return quietMs;
 
     const longestPauseMs = this.expectedAfterStep?.longestPauseMs;
     if (longestPauseMs === undefined) return this.defaultIdleThresholdMs;

@@ -9,15 +9,18 @@ import { isCorruptionError, type StateStore } from "../state-store.js";
 import type { HardStateFile } from "./hard-state-file.js";
 import { CannotRecover } from "./refusals.js";
 
-// Repairs a store member whose state turns out to be corrupt while the member is running. The state is the database that
-// results from applying the Raft log. The member discards it and receives a snapshot from the leader. The damaged files
-// are quarantined (renamed), and are deleted only after the new state has been verified.
+// Repairs a running store member whose state turns out to be corrupt. The state is the database that results from applying the Raft log.
+// 1. `handleStateError` marks the state as damaged, and tells Raft that the state is lost.
+// 2. Outside this module, the member quarantines (renames) the damaged files, and installs a snapshot from the leader.
+// 3. `cleanUp` verifies the new state, and only then deletes the quarantined files. That includes any files that the member
+//    quarantined during its startup.
 
 export interface RepairDeps {
-  /** `onRule` lets tests observe which recovery actions the member takes. */
+  /** The member's environment and configuration. `onRule` is a hook through which tests observe the recovery actions. */
   readonly parts: Pick<MemberDeps, "host" | "config" | "walDirectory" | "onRule">;
   readonly store: StateStore;
   readonly raft: Pick<Raft, "floor" | "status">;
+  /** This file is separate from the state. It records, among other things, whether the member has peers. */
   readonly hardStateFile: Pick<HardStateFile, "record">;
   /** The loop that feeds events to Raft. */
   readonly loop: Pick<Loop, "enqueue" | "isStopped">;
@@ -41,6 +44,7 @@ export class Repair {
    * kept until the rebuilt state has been saved with all entries up to this index.
    */
   readonly #commitAtStart: number;
+  /** This is initially true, because files may have been quarantined before this object was created. */
   #mayHaveDamagedFiles = true;
   #isCleaning = false;
 
@@ -94,6 +98,7 @@ export class Repair {
       // Reading a record verifies its checksum, so there is nothing else to do.
     }
     for (const directory of directories) {
+      // The member may have stopped, or found new damage, in the meantime.
       if (!this.#isFullyRepaired()) throw new EtcdError("unhealthy");
       // As a safeguard, `removeQuarantined` asserts that both fields of `proof` are true before it deletes anything.
       const proof = { isStateVerified: this.#isStateUsable(), isLogComplete: this.#isLogComplete() };
@@ -107,12 +112,12 @@ export class Repair {
   /** True if the new state is on disk and the log has regained all acknowledged entries. */
   #isFullyRepaired(): boolean {
     const { store, loop } = this.#deps;
-    const { checkpointed } = store;
-    const isDurable = checkpointed !== undefined && checkpointed.appliedIndex >= this.#commitAtStart;
+    const lastCheckpoint = store.checkpointed;
+    const isDurable = lastCheckpoint !== undefined && lastCheckpoint.appliedIndex >= this.#commitAtStart;
     return !loop.isStopped && this.#isStateUsable() && isDurable && this.#isLogComplete();
   }
 
-  /** The state is unusable while it is lost, and while a snapshot is being installed. */
+  /** The state is usable ("sound") unless it is lost or a snapshot is being installed. */
   #isStateUsable(): boolean {
     return this.#deps.store.condition === "sound";
   }
