@@ -2,15 +2,19 @@ import type { CommitTimes } from "./commit-times.js";
 import { faultIndexesDuring } from "./termination.js";
 import type { FaultSpan, Watch } from "./watch.js";
 
-/**
- * Measures how long watch events took from their commit to their delivery during each fault of a chaos run, such as a paused master
- * (control-plane process).
- *
- * Delays are first collected per watch, because some turn out not to count: after a pause, a master may send events to a client that has
- * long since reconnected elsewhere. `addToTotals` later merges the others into `maxMsByFault`.
- */
+// `trimast run --chaos` kills, pauses and partitions masters (control-plane processes) while the user's program watches the cluster.
+// For each of these faults, this file finds the longest delay: the time that a client had to wait for an event after its commit.
+//
+// A client waits in two situations:
+// - An open watch delivers the event late (`recordDelivery`).
+// - The fault ends the watch, and the client needs time to open a new watch, called the successor (`recordReconnection`).
+//
+// Deliveries are taken from the masters' logs, which can show events that no client received. For example, a master that wakes from a
+// pause may send events to a client that has already moved to another master. So the delays of deliveries are first stored on each
+// watch, and `addToTotals` later decides which of them count.
+
 export class DeliveryDelays {
-  /** The key is the index of the fault. */
+  /** The totals: the longest delay of any watch during each fault. The key is the fault's index in the run's list of faults. */
   readonly maxMsByFault = new Map<number, number>();
   readonly #faults: () => readonly FaultSpan[];
   readonly #commits: CommitTimes;
@@ -20,42 +24,47 @@ export class DeliveryDelays {
     this.#commits = commits;
   }
 
-  recordDelivery(watch: Watch, revision: number, atMs: number): void {
-    // A new watch may request old events, so the time before it was opened does not count.
-    const dueMs = Math.max(this.#commits.estimateCommitMs(revision), watch.opening.atMs);
-    this.#recordDelay(watch.maxDelayMsByFault, dueMs, atMs);
+  /** Stores on `watch` the delay of an event that the master sent at `sentMs`. */
+  recordDelivery(watch: Watch, revision: number, sentMs: number): void {
+    // A watch may request old events. The client has been waiting for those only since it opened the watch.
+    const waitingSinceMs = Math.max(this.#commits.estimateCommitMs(revision), watch.opening.atMs);
+    this.#recordDelay(watch.maxDelayMsByFault, waitingSinceMs, sentMs);
   }
 
   /**
-   * Records the delay of the first event that a client missed while it reconnected. Suppose that its old watch had delivered everything
-   * up to revision 10 (`caughtUpRevision`):
-   * - If the new watch starts after 15, an event at 12 (`firstSkippedRevision`) is never delivered. Its delay counts until the new watch
-   *   was opened.
-   * - If the new watch starts after 10 or earlier, nothing is skipped. The delay counts until that watch delivers its first event.
+   * Adds a reconnection's delay directly to the totals. The old watch had delivered all events up to `caughtUpRevision`.
+   *
+   * The successor may leave a gap, for example if the client starts it at the store's current revision. `firstRevisionInGap` is then
+   * the revision of the first event that neither watch delivers, or undefined if there is no such event.
    */
-  recordReconnection(newWatch: Watch, caughtUpRevision: number, firstSkippedRevision: number | undefined): void {
-    const record = (revision: number, untilMs: number): void => {
-      // The new watch may repeat events that the client already has. The client was waiting only for later revisions.
+  recordReconnection(successor: Watch, caughtUpRevision: number, firstRevisionInGap: number | undefined): void {
+    const recordWait = (revision: number, untilMs: number): void => {
+      // The successor may repeat events that the client already has. The client was waiting only for later revisions.
       const commitMs = this.#commits.estimateCommitMs(Math.max(revision, caughtUpRevision + 1));
       this.#recordDelay(this.maxMsByFault, commitMs, untilMs);
     };
 
-    const { startRevision, firstEvent, opening } = newWatch;
-    if (startRevision > caughtUpRevision) {
-      if (firstSkippedRevision !== undefined) record(firstSkippedRevision, opening.atMs);
-    } else if (firstEvent !== undefined) record(firstEvent.revision, firstEvent.atMs);
+    const { startRevision, firstEvent, opening } = successor;
+    // The successor delivers only the events after `startRevision`.
+    const leavesGap = startRevision > caughtUpRevision;
+    if (leavesGap) {
+      // An event in the gap has no delivery time, so the wait is taken to end when the client has reconnected.
+      if (firstRevisionInGap !== undefined) recordWait(firstRevisionInGap, opening.atMs);
+    } else if (firstEvent !== undefined) recordWait(firstEvent.revision, firstEvent.atMs);
   }
 
+  /** Merges the delays that are stored on a watch into the totals. Call this after the watch has ended, or at the end of the run. */
   addToTotals({ maxDelayMsByFault, end, successor }: Watch): void {
-    // The successor is the watch with which the client resumed this one. If it was opened before the master saw this one end, the delays
-    // during the fault that ended this watch do not count.
+    // `end.atMs` is when the master saw the watch end. If the successor was opened earlier, the master was serving a client that had left.
     const hadClientLeft = end !== undefined && successor !== undefined && successor.opening.atMs < end.atMs;
     for (const [faultIndex, delayMs] of maxDelayMsByFault) {
-      if (hadClientLeft && faultIndex === end.faultIndex) continue;
+      const didFaultEndWatch = faultIndex === end?.faultIndex;
+      if (hadClientLeft && didFaultEndWatch) continue;
       keepMaximum(this.maxMsByFault, faultIndex, delayMs);
     }
   }
 
+  /** Attributes the whole wait to every fault that overlaps it. */
   #recordDelay(maxMsByFault: Map<number, number>, fromMs: number, toMs: number): void {
     if (fromMs > toMs) return;
     for (const faultIndex of faultIndexesDuring(this.#faults(), fromMs, toMs)) keepMaximum(maxMsByFault, faultIndex, toMs - fromMs);

@@ -3,8 +3,14 @@ import { type ClientEvent, concernsLeaseOrEvent, formatShortDuration } from "../
 import { type Baseline, firstRunOf, isRandomKey, keyPrefixOf } from "./baseline.js";
 import { idOf, injectBeforeStep, type Plan, type PlannedFault, STARTUP_STEP } from "./types.js";
 
-// Generates the fault plans with which `trimast try` fails the reads, list continuations and API discovery of the controller under
-// test. The requests are taken from the baseline, which records several runs of the user's test steps without faults.
+// `trimast try` tests a controller by running the user's test steps, first several times without faults (the baseline runs) and then
+// once for each plan. A plan says which fault to inject at which step. The controller's startup counts as a step too.
+//
+// This file takes the requests that the controller made in the baseline runs, and generates the plans that fail its reads, the later
+// pages of its lists, and its API discovery. A request's `side` is the server that it went to: the Kubernetes API ("api") or etcd
+// ("store"). For etcd, the request's `resource` is a key, or a key prefix followed by "*".
+//
+// A plan's `text` appears in the report, where "it" means the controller.
 
 /** The duration of a temporary fault. It is long enough to outlast a few quick retries. */
 const FAILING_MS = 2_000;
@@ -29,7 +35,7 @@ interface Read {
   readonly label: string;
 }
 
-/** Reads that returned objects come first, because they expose a controller that treats an error as "not found". */
+/** Returns the plans, the most promising first. The groups below overlap, and the caller removes the duplicates. */
 export function readPlans(baseline: Baseline): readonly Plan[] {
   const reads = findCommonReads(baseline);
   const readsWithResults = reads.filter(hasResults);
@@ -38,8 +44,10 @@ export function readPlans(baseline: Baseline): readonly Plan[] {
   const failReadOnce = ({ fault, step, label }: Read): Plan => failOnce(fault, step, `its ${label} fails`);
 
   return [
+    // Failing a read that normally returns objects exposes a controller that treats an error as "not found".
     ...readsWithResults.map(failReadOnce),
     ...startupReads.flatMap(({ fault, label }) => failAfterRestart(fault, `its ${label} fails`, baseline)),
+    // This group also covers the reads that returned nothing.
     ...firstPerVerbAndResource(reads).map(failReadOnce),
     ...firstPerVerbAndResource(laterReads).map(({ fault, step, label }) => failTemporarily(fault, step, `its ${label} fails`)),
     ...failAllStartupReads(startupReads, baseline),
@@ -48,12 +56,14 @@ export function readPlans(baseline: Baseline): readonly Plan[] {
   ];
 }
 
-/** Returns the reads that every baseline run made in the same step, except for etcd transactions, Events and leader election. */
+/** Returns the reads that every baseline run made in the same step, except for etcd transactions and bookkeeping. */
 function findCommonReads(baseline: Baseline): readonly Read[] {
+  // Bookkeeping means Kubernetes Events and the objects that are used for leader election.
+  const isBookkeeping = (event: ReadEvent): boolean => concernsLeaseOrEvent(event) || baseline.bookkeepingIds.has(idOf(event));
   const listReads = (events: readonly ClientEvent[], step: number): readonly Read[] =>
     events
       .filter((event) => event.kind === "read")
-      .filter((event) => event.verb !== "txn" && !concernsLeaseOrEvent(event) && !baseline.bookkeepingIds.has(idOf(event)))
+      .filter((event) => event.verb !== "txn" && !isBookkeeping(event))
       .map((event) => describeRead(event, step, baseline));
   const [firstRun = [], ...laterRuns] = baseline.runs.map((run) => run.map(({ events }, step) => listReads(events, step)));
   const isInEveryRun = (read: Read): boolean => laterRuns.every((run) => run[read.step]?.some(({ label }) => label === read.label));
@@ -64,18 +74,20 @@ function findCommonReads(baseline: Baseline): readonly Read[] {
   });
 }
 
-/** A random etcd key or object name will differ in the next run, so the fault then selects the key's prefix or the whole resource. */
+/** Builds the fault that makes this read fail in a later run. */
 function describeRead(event: ReadEvent, step: number, { rules }: Baseline): Read {
   const { side, verb, resource } = event;
+  // A random etcd key or object name will differ in that run. The fault then matches the key's prefix, or all objects of the resource.
   const target = isRandomKey(event, rules) ? keyPrefixOf(resource) : resource;
-  const name = side === "api" && rules.occursInEveryRun(idOf(event)) ? event.name : undefined;
+  const hasStableName = side === "api" && rules.occursInEveryRun(idOf(event));
+  const name = hasStableName ? event.name : undefined;
   const filter = omitUndefined({ target: target || undefined, verb: side === "api" ? verb : undefined, name });
 
   const path = [target, name].filter(Boolean).join("/");
   return { step, event, fault: { kind: "read-error", side, ...filter }, label: `"${verb} ${path}"` };
 }
 
-/** Returns whether the response contained at least one existing object. */
+/** Returns whether the response showed the controller at least one existing object. */
 const hasResults = ({ event }: Read): boolean => event.shown.some(({ isGone }) => !isGone);
 
 const withResultsFirst = (reads: readonly Read[]): readonly Read[] =>
@@ -100,7 +112,8 @@ const failTemporarily = (fault: PlannedFault, step: number, description: string)
 
 /**
  * Returns a plan that restarts the controller and then fails one of its startup reads. At the first startup there is little to
- * read, so the restart comes after the step that leaves the most matching objects.
+ * read, so the restart comes after the step that leaves the most objects for that read to return. There is no plan if those are fewer
+ * than `minObjects`, or if the controller exits when its work is done, like a Job.
  */
 function failAfterRestart(fault: PlannedFault, description: string, baseline: Baseline, minObjects = 1): readonly Plan[] {
   if (baseline.exitsWhenDone) return [];
@@ -145,12 +158,13 @@ function pagePlans(reads: readonly Read[], baseline: Baseline): readonly Plan[] 
   return [...plansByDescription.values()];
 }
 
+/** Returns undefined if the list is too short to have a second page. */
 function failLaterPage({ step, event }: Read, fault: PlannedFault, description: string, baseline: Baseline): Plan | undefined {
   if (step === STARTUP_STEP) {
     const [restartPlan] = failAfterRestart(fault, description, baseline, PAGED_OBJECTS_MIN);
     if (restartPlan !== undefined) return restartPlan;
   }
-  // etcd has no continue tokens, so a read is marked as paged only if it continues an earlier read. This list thus has a later page.
+  // An etcd read has `isPaged` set only from the second page on, so this list is known to have a later page.
   if (event.side === "store") return failOnce(fault, step, description);
   // An API list may fit on one page. The fault then shortens that page to force a second one, which needs enough objects.
   return event.shown.length >= PAGED_OBJECTS_MIN ? failOnce(fault, step, description) : undefined;

@@ -13,10 +13,15 @@ import type { ObjectVersion, WatchEnd, WatchStart, WatchSubject } from "../table
 import { identifyUser, type StoreFaultDependencies, takeNoLeaderFault } from "./calls.js";
 import { describeStoreCall, formatRange, toObjectVersion, toScope } from "./subjects.js";
 
-// Injects faults into the store's etcd watch streams, to test how clients cope with them. The fault injector holds the faults that
-// are currently set, and keeps a journal of what each client did and received. It creates a `WatchGate` for each watcher. All of the
-// watcher's events pass through that gate, which records them in the journal, and which a fault can use to delay them or to end
-// the watch. While the injector is inactive, no fault is set and nothing is recorded, so the gates are bypassed.
+// Injects faults into the store's etcd watch streams, to test how clients cope with them. As in etcd, one stream carries many watchers.
+//
+// The fault injector holds the faults that are currently set, and keeps a journal of what each client did and received. A "subject"
+// describes a call to the injector: the user, the method and the keys. The injector matches faults against that description.
+//
+// The injector creates a `WatchGate` for each watcher, and events flow from the store through that gate to the client. The gate records
+// in the journal which object versions the client was shown. A fault can make the gate delay the events or end the watch.
+//
+// While the injector is inactive, no fault is set and nothing is recorded, so the gates are bypassed.
 
 /** A create request to which the store has not responded yet. */
 interface PendingCreate {
@@ -37,12 +42,12 @@ const toEventVersion = (event: WatchEvent): ObjectVersion => ({
 });
 const estimateBytes = ({ kv, prevKv }: WatchEvent): number => EVENT_BYTES + kv.key.length + kv.value.length + (prevKv?.value.length ?? 0);
 
-/** Describes a new watch for the journal: the current revision, the watched keys, and the event types that the client filters out. */
-function describeWatchStart(request: WatchCreateRequest, currentRevision: number): WatchStart {
+/** Describes a new watch for the journal: the store's present revision, the watched keys, and the event types that the watch omits. */
+function describeWatchStart(request: WatchCreateRequest, presentRevision: number): WatchStart {
   const keyRange = toScope(request);
   const omits = request.filters.map((filter) => (filter === "noPut" ? "put" : "delete"));
   return {
-    present: currentRevision,
+    present: presentRevision,
     ...(keyRange && { scope: omits.length > 0 ? { ...keyRange, omits } : keyRange }),
     ...(request.fragment && { acceptsFragments: true }),
   };
@@ -70,7 +75,7 @@ export class FaultInjectingWatchStream implements WatchStream {
     this.#user = identifyUser(deps, context);
     this.#sink = sink;
 
-    // As in etcd, a member without a leader rejects streams that require one.
+    // The `no-leader` fault imitates an etcd member without a leader, which rejects streams that require one.
     if (context.requireLeader && takeNoLeaderFault(injector, describeStoreCall(this.#user, "watch"))) throw new EtcdError("noLeader");
 
     this.#source = api.watch(context, {
@@ -145,8 +150,10 @@ export class FaultInjectingWatchStream implements WatchStream {
     // A test may set this hook to count the responses that clients receive.
     injector.onResponse?.({ kind: "response", isWrite: false, isError: false });
     if (pending === undefined || response.canceled || this.#isClosed) return;
+
+    // The gate uses these callbacks when a fault ends the watch.
     const gate = injector.openWatch(pending.subject, {
-      // To the client, both look like a stopped server. They differ only in the reason that the journal records.
+      // To the client, `end` and `reset` both look like a stopped server. They differ only in the reason that the journal records.
       end: () => this.#closeWithError("stopped", "cleanly"),
       reset: () => this.#closeWithError("stopped", "reset"),
       expire: (revision) => this.#expire(response, revision),
@@ -214,7 +221,9 @@ export class FaultInjectingWatchStream implements WatchStream {
 export const onNoLeader = ({ injector }: StoreFaultDependencies, user: string, closeStream: () => void): (() => void) =>
   injector.onSet((activeFault) => {
     const subject = describeStoreCall(user, "stream");
-    if (activeFault.fault.kind !== "no-leader" || !activeFault.isDue(subject)) return;
+    const appliesToStream = activeFault.fault.kind === "no-leader" && activeFault.isDue(subject);
+    if (!appliesToStream) return;
+    // Count this use of the fault, and record it in the journal.
     injector.hit(activeFault, subject);
     closeStream();
   });

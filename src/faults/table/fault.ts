@@ -135,8 +135,10 @@ function validateValues(fault: ClientFault): string | undefined {
 
 const isAnySet = (...values: readonly unknown[]): boolean => values.some((value) => value !== undefined);
 
+/** Checks that the kind of fault supports the given filters. That depends on its injection point: the stage of a call at which it hits. */
 function validateFilters({ kind, side, target, verb, subresource, name, skip }: ClientFault): string | undefined {
   const { injectionPoint } = getFaultDefinition(kind);
+  // A fault can hit a write before it is executed ("write"), or after it has been committed ("stored write").
   const isWrite = injectionPoint === "write" || injectionPoint === "stored write";
   const isApiRead = injectionPoint === "read" && side === "api";
   if (isApiRead && skip !== undefined) return `${kind} does not affect writes, so it cannot skip any`;

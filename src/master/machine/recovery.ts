@@ -4,6 +4,12 @@ import type { MasterStatus } from "../../cluster/control/index.js";
 // may lose writes. This module queries the surviving masters first, and rejects a recovery that is unnecessary or would
 // use the wrong master. A master is a control-plane process, and each master runs one member of the store.
 
+/**
+ * The status of a master that still responds. Three fields are set only if its member has a problem:
+ * - `sickness` is the reason why the member is unhealthy, such as a stalled disk.
+ * - `repairing` is the lost data that the member must fetch from its peers: the end of its WAL ("log"), or its database ("state").
+ * - `outOfService` is the reason why the member has stopped serving, such as corruption.
+ */
 type SurvivorStatus = Pick<
   MasterStatus,
   "name" | "role" | "leader" | "raftIndex" | "lastTerm" | "members" | "sickness" | "repairing" | "outOfService"
@@ -44,7 +50,7 @@ export function checkRecoveryIsSafe(input: RecoveryCheckInput): RecoveryObjectio
     return { why: quorumEvidence, fix: usesOwnData ? "trimast status" : "to restore the backup, stop the service on all masters first" };
 
   if (!usesOwnData) return undefined;
-  return objectIfStartRestoresQuorum(input) ?? objectIfPeerHasNewerLog(input);
+  return rejectIfStartRestoresQuorum(input) ?? rejectIfPeerHasNewerLog(input);
 }
 
 function findEvidenceOfQuorum(statuses: readonly SurvivorStatus[]): string | undefined {
@@ -56,7 +62,7 @@ function findEvidenceOfQuorum(statuses: readonly SurvivorStatus[]): string | und
   return memberWithLeader && `${memberWithLeader.name} has a leader: ${memberWithLeader.leader}`;
 }
 
-/** A member that is repairing its data, or is out of service (for example after corruption), does not count toward a majority. */
+/** Returns the names of the members that count toward a majority. */
 const listIntactMembers = (statuses: readonly SurvivorStatus[]): readonly string[] =>
   statuses.filter(({ repairing, outOfService }) => repairing === undefined && outOfService === undefined).map(({ name }) => name);
 
@@ -69,7 +75,7 @@ function isMajority(names: readonly string[], statuses: readonly SurvivorStatus[
   });
 }
 
-function objectIfStartRestoresQuorum({ name, statuses }: RecoveryCheckInput): RecoveryObjection | undefined {
+function rejectIfStartRestoresQuorum({ name, statuses }: RecoveryCheckInput): RecoveryObjection | undefined {
   const isAlreadyRunning = statuses.some((survivor) => survivor.name === name);
   const intactNames = listIntactMembers(statuses);
   if (isAlreadyRunning || !isMajority([...intactNames, name], statuses)) return undefined;
@@ -79,7 +85,7 @@ function objectIfStartRestoresQuorum({ name, statuses }: RecoveryCheckInput): Re
   };
 }
 
-function objectIfPeerHasNewerLog({ name, statuses }: RecoveryCheckInput): RecoveryObjection | undefined {
+function rejectIfPeerHasNewerLog({ name, statuses }: RecoveryCheckInput): RecoveryObjection | undefined {
   const localStatus = statuses.find((survivor) => survivor.name === name);
   // This master is put first, so that it wins if the logs are equal.
   const candidates = localStatus === undefined ? statuses : [localStatus, ...statuses];

@@ -25,7 +25,10 @@ import { unitOwnership } from "../service/index.js";
 // machine's own data or a backup. This module is the read-only first step, which gathers and validates the inputs.
 //
 // A master's settings come from two files. machine.json (`MachineFile`) has the settings that the cluster was created with, and the
-// operator can override them in settings.yaml. One of them is `front`, the API address that all masters share.
+// operator can override them in settings.yaml. The merged result is the master's `ClusterSpec`.
+//
+// The command can change two of those settings. `front` is the API address that all masters share. If `holdFront` is set, the masters
+// hold that address themselves as a virtual IP, as with kube-vip.
 
 export interface RecoverOptions extends MachineSetupOptions {
   /** The absolute path of a backup. Without it, the cluster continues with this master's own data. */
@@ -166,7 +169,7 @@ function prepareNewMachine(options: RecoverOptions, source: SourceBackup | undef
 function applyFrontFlag(machine: MachineFile, { front }: RecoverOptions): MachineFile {
   const { settings } = machine;
   if (front === undefined || settings === undefined) return machine;
-  // Both flags discard the old shared API address, and whether the masters hold it as a virtual IP.
+  // Both flags discard the old values, and --front then sets new ones.
   const { front: _front, holdFront: _holdFront, ...others } = settings.cluster;
   const cluster = front === false ? others : { ...others, ...virtualIpSettings(front, settings.ports) };
   return { ...machine, settings: { ...settings, cluster } };

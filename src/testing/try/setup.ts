@@ -28,6 +28,7 @@ export async function setUpCluster(config: SearchConfig): Promise<SetupResult> {
     // With `--for DEPLOYMENT`, the controller runs locally in place of that workload's pod, under its service account.
     const { currentState } = testbed.history;
     const { account, workload } = findWorkloadAndAccount(config.scenario, currentState);
+    // cert-manager or a Job would normally create the pod's serving certificates, but the test cluster runs no containers.
     const certificateSecrets = workload === undefined ? [] : createMissingCertificates(workload, currentState, config.keys);
     for (const secret of certificateSecrets) {
       await testbed.cluster.client.apply(JSON.stringify(secret));
@@ -35,6 +36,7 @@ export async function setUpCluster(config: SearchConfig): Promise<SetupResult> {
     }
     await waitUntilClusterIdle(testbed);
 
+    // `keys` issues the controller's kubeconfig, which must identify it as the service account.
     const keys = account === undefined ? config.keys : withAccount(config.keys, account);
     if (workload !== undefined) warnAboutReplacedArguments(config, workload);
     const hasMounts = workload !== undefined && (await canMountVolumes(config));
@@ -65,6 +67,7 @@ async function runSetupStep(testbed: Testbed, step: string, number: number): Pro
   );
 }
 
+/** Waits until the cluster has had no activity for the `--quiet` period. Gives up without an error after the `--patience` timeout. */
 async function waitUntilClusterIdle(testbed: Testbed): Promise<void> {
   const { quietMs, patienceMs } = testbed.config.scenario;
   const deadlineMs = testbed.nowMs + patienceMs;

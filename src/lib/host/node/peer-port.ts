@@ -52,9 +52,9 @@ async function listen(endpoint: Endpoint, options: PeerPortOptions): Promise<Pee
       resolve();
     });
   });
-  // As a faster alternative to `admit`, a client may send a proof: a timestamp that is signed with a secret key of the OS user
-  // (see user-proof.ts). `admitByProof` rejects proofs that are older than the call below, so call it only now that this process owns
-  // the port. Otherwise, another process that listened on the port earlier could replay a proof that a client had sent to it.
+  // The `admit` check is slow, so a client may instead prove its OS user by sending the current time, signed with that user's secret key.
+  // `admitByProof` adds this shortcut, and accepts only proofs that are signed from now on. It must be called after the port is bound.
+  // Otherwise, a process that listened on the port earlier could replay a proof that it had received from a client.
   if (admit !== undefined) admit = admitByProof(admit);
   return {
     close: async () => {

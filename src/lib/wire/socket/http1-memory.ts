@@ -6,7 +6,14 @@ import { COUNTED_BYTES_MIN, ITEM_OVERHEAD_BYTES, PARSER_BYTES_MAX, REQUEST_OVERH
 import { type ConnectionMemoryBudget, type MemoryAccount, UNCOUNTED } from "./memory.js";
 
 // Charges the memory of each HTTP/1.1 connection to the budget that all connections share, so that slow or hostile clients cannot
-// exhaust the server's memory. As in Node, a request's "head" is its request line and headers.
+// exhaust the server's memory. Each connection has an account, and `budget.updateUsage(account)` makes the budget read the account's
+// `heldBytes` again. When the budget is exceeded, it disconnects the connection that holds the most.
+//
+// As in Node, a request's "head" is its request line and headers. A head is charged in two phases:
+// 1. While the head arrives, Node does not expose it, so the raw bytes from the socket are counted (`countChunk`).
+// 2. Once the head is parsed, an estimate of the request's memory replaces that count until the request ends (`beginRequest`).
+//
+// Bodies are charged separately, by the code that reads or sends them. A body below COUNTED_BYTES_MIN is too small to matter.
 //
 // Node's HTTP parser needs special care. It can keep a copy of a head after the request has ended, and even after the connection
 // has closed, because parsers are pooled. `ParserSlots` estimates the size of these copies, and `clearLastReleasedParser` frees
@@ -34,8 +41,9 @@ class Http1MemoryAccount implements MemoryAccount {
   #bodyBytes = 0;
   /** The received bytes that may belong to an incomplete head, or to the trailers of a chunked request. */
   #partialHeadBytes = 0;
+  /** The size of the last read from the socket. */
   #lastChunkBytes = 0;
-  /** The last request whose head was complete, until it has ended. */
+  /** The newest request whose head has been parsed. It is reset to undefined when that request ends. */
   #request: IncomingMessage | undefined;
 
   constructor(socket: Socket, budget: ConnectionMemoryBudget) {
@@ -54,6 +62,7 @@ class Http1MemoryAccount implements MemoryAccount {
     const buffered = Math.max(this.#bodyBytes, this.#socket.writableLength) + (this.upgraded?.heldBytes ?? 0);
     return this.requestStateBytes + buffered;
   }
+  /** If this number grows, the client is still reading its responses. */
   get sentBytes(): number {
     return this.#socket.bytesWritten;
   }
@@ -87,6 +96,7 @@ class Http1MemoryAccount implements MemoryAccount {
     const releaseRequest = (): void => {
       // The parser may retain trailers too, and `#parserMemory` does not track them. Close the connection to free them.
       if (request.rawTrailers.length > 0) return this.#socket.destroySoon();
+      // The client may already have sent its next request on this connection.
       const isLatestRequest = this.#request === request;
       if (isLatestRequest) {
         // The bytes that were counted as possible trailers were all part of the body.
@@ -104,12 +114,13 @@ class Http1MemoryAccount implements MemoryAccount {
   }
   /** Records that a head is complete, and returns the number of bytes to charge for its request. */
   #finishHead({ url = "", rawHeaders }: IncomingMessage): number {
-    let textBytes = url.length;
-    for (const text of rawHeaders) textBytes += text.length;
-    // The last chunk is left out, because it may contain a body.
-    const receivedBytes = this.#partialHeadBytes - this.#lastChunkBytes;
-    // The parser may have stored more than `rawHeaders` shows: Node drops excess header lines, and responds to some requests by itself.
-    const bytes = Math.max(textBytes, receivedBytes);
+    let parsedBytes = url.length;
+    for (const text of rawHeaders) parsedBytes += text.length;
+    // `parsedBytes` can understate what the parser retains. It omits header lines beyond Node's limit, and the heads of earlier requests
+    // that Node answered without emitting "request". The raw byte count includes both. The last chunk is subtracted from that count,
+    // because it may contain the start of the body.
+    const rawBytes = this.#partialHeadBytes - this.#lastChunkBytes;
+    const bytes = Math.max(parsedBytes, rawBytes);
     const lines = rawHeaders.length / 2;
     this.#parserMemory.recordHead(lines, bytes);
     this.#partialHeadBytes = 0;
@@ -148,15 +159,16 @@ export function trackHttp1Memory(socket: Socket, budget: ConnectionMemoryBudget)
 export function trackRequestMemory(server: Server): void {
   server.on("connection", (socket: Duplex) => {
     const account = ACCOUNTS.get(socket);
-    // Chunks are counted before Node parses them. Node's pooled parser retains request heads, so it is cleared after Node has released it.
+    // The order of listeners matters: `countChunk` must run before Node parses the data, and `clearParser` after Node releases the parser.
     if (account !== undefined) socket.prependListener("data", account.countChunk).on("close", account.clearParser);
   });
   server.prependListener("request", (request, response) => ACCOUNTS.get(request.socket)?.beginRequest(request, response));
-  // Without a listener, Node serves an upgrade as an ordinary request.
+  // A server without an "upgrade" listener serves upgrades as ordinary requests. Adding the first listener here would change that.
   if (server.listenerCount("upgrade") === 0) return;
   server.prependListener("upgrade", (request, socket) => {
     const account = ACCOUNTS.get(socket);
     if (account === undefined) return;
+    // Node has released the parser, because the rest of the connection is not HTTP/1.1.
     socket.off("data", account.countChunk).off("close", account.clearParser);
     account.clearParser();
     account.beginUpgrade(request);
@@ -196,7 +208,8 @@ export function whenMemoryForBody(response: ServerResponse, bytesMax: number, re
   const account = bytes < COUNTED_BYTES_MIN ? undefined : ACCOUNTS.get(request.socket);
   if (account === undefined) return read();
   account.budget.whenMemoryAvailable(bytes, () => {
-    // A chunked body is charged at the maximum size only while it arrives: most are small, and a watch's response lasts for hours.
+    // A body of unknown length is charged at `bytesMax`, although most are small. So that charge ends as soon as the body has been read,
+    // and not with the response, which for a watch can last for hours.
     if (!response.writableEnded) account.chargeBodyUntilClosed(isLengthUnknown ? request : response, bytes);
     read();
   });

@@ -14,7 +14,10 @@ export interface SharedAddressOptions {
   readonly address: { readonly host: string; readonly port: number } | undefined;
   /** The listening socket for the shared address, if it was inherited from the parent process. */
   readonly fd?: number | undefined;
-  /** True if the inherited socket must be added to the API's listeners once the API is ready. */
+  /**
+   * True if other masters already accept connections on the inherited socket, so that this master joins them only once its API server
+   * is ready. Otherwise the API server was started with that socket among its listeners.
+   */
   readonly listensWhenReady?: boolean;
   /** Called with the descriptor when this master binds the socket itself, and with undefined when it releases it. */
   readonly onSocketChanged?: (fd: number | undefined) => void;
@@ -23,8 +26,10 @@ export interface SharedAddressOptions {
 }
 
 /**
- * Manages this master's listener on the front address: the one API address that all masters share. An unhealthy master suspends its
- * listener, so that clients reach a healthy one. There are two modes:
+ * Manages this master's listener on the shared address: the one API address that leads to any master (control-plane process). Settings
+ * and logs call it the front address. An unhealthy master suspends its listener, so that clients reach a healthy master.
+ *
+ * There are two modes:
  * - Masters on one machine inherit the same listening socket, and all accept on it. A suspended master stops accepting.
  * - Otherwise each master keeps trying to bind the address, and only one succeeds at a time. A suspended master closes its socket.
  */
@@ -66,6 +71,7 @@ export class SharedAddressListener {
     if (this.#isStopped) return;
     try {
       this.#listener = await api.listen({ fd });
+      // Apply a suspension that was requested before the listener existed.
       if (this.#isSuspended) this.setSuspended(true);
     } catch (error) {
       host.log.error("cannot listen at the front address", { why: (error as Error).message });

@@ -15,15 +15,25 @@ import {
   requestMissingReplies,
 } from "./peers.js";
 
-// Decides whether a member may start with --force-new-cluster, which makes it the only member of its cluster.
+// Decides whether a member may start with --force-new-cluster, which makes it the only member of its cluster. That would cause a split
+// brain if the old cluster can still work. So the member first queries its peers, and the startup is rejected if any check applies:
+// - Check 1: the cluster has removed this member, and has a leader without it.
+// - Check 2: this member and the reachable peers could elect a leader, so a normal startup would restore the quorum.
+// - Check 3: a peer has a leader right now.
 //
-// The functions do no I/O. If they need a scan of the data directory or replies from peers, they return a request, and are called again
-// with the result in `evidence`.
+// A peer answers three queries:
+// - "localMembers" returns the peer's own copy of the member list. Any reply shows that the peer is reachable.
+// - "linearizableMembers" returns the list from a linearizable read. Any reply shows that the peer has a leader. Without a leader, this
+//   query can take seconds to fail, so it is sent as late as possible.
+// - "status" reports, among other things, whether the peer has lost log entries, which restricts its vote.
+//
+// The functions here do no I/O. If one needs a scan of the data directory or replies from peers, it returns a request. The caller adds
+// the results to `evidence`, and calls the function again, until it gets a final decision.
 
-/** Rejects --force-new-cluster if it would split a cluster that has a quorum or can regain one, and allows it otherwise. */
+/** Runs the three checks for the starting member, whose member ID and cluster ID are in `identity`. */
 export function decideForceNewCluster(identity: Identity, evidence: Evidence): Decision {
   const { scan, replies } = evidence;
-  // A blank directory never gets here, so this is true only if the directory has not been scanned yet.
+  // A scan finds the directory either "blank" or "used". The caller has handled a blank one, so this tests only for a missing scan.
   if (scan?.kind !== "used") return { kind: "scanDirectory", identity };
 
   // Members that appear only in unapplied WAL entries are queried too, because they may be part of a quorum.
@@ -31,13 +41,13 @@ export function decideForceNewCluster(identity: Identity, evidence: Evidence): D
   const peers = knownPeers(evidence, storedMembers);
   const isPeerInOwnCluster = ({ clusterId, memberId }: PeerMemberList) => clusterId === identity.clusterId && memberId !== identity.id;
   const omitsThisMember = (list: PeerMemberList) => !includesMember(list, identity.id);
-  // A peer can be asked for two member lists: its local one, which needs no quorum, and one from a linearizable read.
+
+  // These lists reflect the replies so far, and are empty until the queries below have been answered.
   const peersThatReplied = (topic: MemberListTopic) => collectMemberLists(replies, topic, peers).filter(isPeerInOwnCluster);
   const reachablePeers = peersThatReplied("localMembers");
-  // A linearizable read succeeds only with a leader. It can take seconds to fail, so it is requested only when a check needs it.
   const peersWithLeader = peersThatReplied("linearizableMembers");
 
-  // Check 1 needs a linearizable list from the peers that do not list this member, and check 2 needs the status of each peer.
+  // Request the replies that checks 1 and 2 need. A follow-up query goes to peers that have answered "localMembers".
   const pendingQueries = requestMissingReplies(
     replies,
     queriesForUrls(collectPeerUrls(peers), "localMembers"),
@@ -46,8 +56,9 @@ export function decideForceNewCluster(identity: Identity, evidence: Evidence): D
   );
   if (pendingQueries !== undefined) return pendingQueries;
 
-  // Check 1: the cluster has removed this member, and runs without it. The flag takes effect only once, and this attempt uses it up.
-  // Otherwise a flag that was left in a systemd unit would create a second cluster as soon as this member restarted with its peers down.
+  // Check 1: the cluster has removed this member, and has a leader without it.
+  // The rejection also writes a marker ("markForceUsed") that makes later startups ignore the flag. Without the marker, a flag that was
+  // left in a systemd unit would create a second cluster as soon as this member restarted while its peers were down.
   const peersWithoutThisMember = peersWithLeader.filter(omitsThisMember);
   if (peersWithoutThisMember.length > 0)
     return rejectStart(
@@ -65,16 +76,18 @@ export function decideForceNewCluster(identity: Identity, evidence: Evidence): D
   if (peersWithLeader.length > 0)
     return rejectStart({ rule: "quorumNotLost", finding: "hasLeader", peerNames: formatPeerNames(peersWithLeader) });
 
+  // No check applies, so the new cluster may be forced.
   const membersToRemove = uniqueById(storedMembers).filter(({ id }) => id !== identity.id && !scan.removedMemberIds?.includes(id));
   return { kind: "force", identity, effects: buildLossWarnings(membersToRemove, reachablePeers) };
 }
 
 /**
- * Describes this member's part in the election that check 2 predicts. `loss` says whether it has lost log entries, and is undefined if
- * it cannot vote at all.
+ * Describes this member for the election that check 2 predicts. For a member that can vote, `loss` says whether it has lost log entries:
+ * "none", "possible" or "proven". Leaving `loss` undefined excludes the member from the election.
  *
- * A member without a WAL counts as unable to vote. Counting it could make check 2 tell the operator to start it without the flag. If
- * its directory is a copy, the peers would record that startup, and from then on reject the original directory as outdated.
+ * A member without a WAL is excluded, because it might be unable to vote. The operator could find out only by starting it without the
+ * flag, and check 2 must not suggest that. The operator may be working on a copy of the data directory, and once the peers have seen
+ * a member start from a copy, they reject the original directory as outdated.
  */
 function describeLocalVoter({ id }: Identity, { directory }: Evidence, scan: UsedDirectoryScan): LocalVoter {
   return { id, loss: directory.hasWal ? scan.loss : undefined, hasUncommittedConfChange: scan.hasUncommittedConfChange };
@@ -88,8 +101,9 @@ function buildLossWarnings(removed: readonly Member[], reachablePeers: readonly 
 }
 
 /**
- * Rejects the startup if --force-new-cluster is still set after it has taken effect, and members have been added since. The
- * etcd-compatible command line turns this check off, and only warns. Returns undefined if the startup may continue.
+ * Handles a later startup at which --force-new-cluster is still set, although the flag has already taken effect. Rejects that startup
+ * if members have been added since, and otherwise returns undefined. The etcd-compatible command line turns `rejectsRepeatedForce`
+ * off, and only warns.
  */
 export function checkForceNotRepeated(identity: Identity, { flags, scan }: Evidence): CheckResult {
   if (!flags.forceNewCluster || !flags.rejectsRepeatedForce) return undefined;

@@ -6,11 +6,14 @@ import type { RunState } from "./state.js";
 import { waitUntil } from "./wait.js";
 
 // `trimast try` tests a controller by running the user's test steps, first without faults (the baseline runs) and then with faults.
-// After each step, the controller must become idle within the recovery timeout. In a run with faults, the cluster must then be in the
-// same state as in the baseline runs.
+// After each step, this file waits until the controller is idle. In a run with faults, the cluster must also reach the expected state,
+// which is the state that the baseline runs had after the same step.
 //
-// "Idle" means that the controller has been quiet for the run's idle threshold. That is the user's `--quiet` period, which baseline runs
-// lengthen to measure the pauses in the controller's work, and which later runs may shorten if those pauses were short.
+// The controller is idle once it has shown no activity for the idle threshold. That threshold is based on the user's `--quiet` period.
+// A baseline run may use a longer threshold, because it has yet to measure how long the controller pauses in the middle of its work.
+//
+// The wait is limited by the recovery timeout, which restarts at each disruption (a fault, or another intervention by the test).
+// When the timeout expires, the run may grant one extended wait, to tell a controller that recovers late from one that never does.
 
 /** Waits until the controller is idle and the cluster is in the expected state. Throws `RunEnded` if the run cannot continue. */
 export async function waitUntilIdle(run: RunState): Promise<void> {
@@ -22,15 +25,18 @@ export async function waitUntilIdle(run: RunState): Promise<void> {
   const hasFaultModifiedObjects = run.executor.childDamage !== undefined || run.executor.hasInjectedCompetingWrite;
   if (hasFaultModifiedObjects) throw new RunEnded(getPassingOutcome(run));
   run.lastIdleState = new Map(run.testbed.history.currentState);
+  // The state is right, but the controller may have done harm on the way, such as deleting and recreating an object.
   checkHistory(run);
 }
 
+/** The wait after one step. All times are on the clock of `run.testbed`, which holds the cluster and observes the controller. */
 class IdleWait {
   readonly #run: RunState;
   /** The user's `--quiet` period. */
   readonly #quietMs: number;
+  /** These writes fail even without faults, so their retries are not awaited. */
   readonly #writesFailingInBaseline: readonly string[];
-  /** The start of the wait moves forward for as long as the controller is starting or a fault is in progress. */
+  /** When the wait began. The wait restarts at every poll while the controller is starting or a fault is in progress. */
   #startMs: number;
   #lastIdleMs = 0;
   /** The time at which the controller was first idle with the expected state. */
@@ -64,10 +70,11 @@ class IdleWait {
 
   #isIdle(): boolean {
     const run = this.#run;
-    // `poll` keeps `#startMs` at the current time while the controller is starting or a fault is in progress.
-    const hasWaitBegun = run.testbed.nowMs !== this.#startMs;
-    const isJustAfterFault = run.msSinceDisruption < this.#quietMs * AFTER_FAULT_FACTOR;
-    return hasWaitBegun && !isJustAfterFault && run.isControllerQuietFor(run.idleThresholdMs);
+    const hasWaitJustStarted = run.testbed.nowMs === this.#startMs;
+    // Right after a disruption, a silent controller may just be waiting to retry a request.
+    const retryWindowMs = this.#quietMs * AFTER_FAULT_FACTOR;
+    const mayBeAboutToRetry = run.msSinceDisruption < retryWindowMs;
+    return !hasWaitJustStarted && !mayBeAboutToRetry && run.isControllerQuietFor(run.idleThresholdMs);
   }
 
   #isStateExpected(): boolean {
@@ -83,45 +90,57 @@ class IdleWait {
     return expectedAfterStep?.hasExited === true && !replica.process?.hasEnded;
   }
 
-  /** A missing watch is awaited only for a while, because the next step will reveal it if it is never reopened. */
+  /** True if a watch that the controller had in the baseline runs is missing, and is still worth waiting for. */
   #mayReopenWatch(): boolean {
     const { expectedAfterStep, testbed, msSinceDisruption, graceMs } = this.#run;
     const expectedWatches = expectedAfterStep?.watches ?? [];
     const openWatches = testbed.watches;
     if (expectedWatches.every((watch) => openWatches.some((open) => isSameWatch(watch, open)))) return false;
+
+    // `graceMs` is the time that even a correct client loses through this run's fault.
     const mayBeBackingOff = msSinceDisruption < graceMs;
-    return mayBeBackingOff || !testbed.isQuietFor(RECOVERY_WAIT_FACTOR * this.#quietMs);
+    // It is safe to give up after a long silence, because the next step will reveal a watch that is never reopened.
+    const longSilenceMs = RECOVERY_WAIT_FACTOR * this.#quietMs;
+    return mayBeBackingOff || !testbed.isQuietFor(longSilenceMs);
   }
 
-  /** Retries are awaited only for a while, because the controller may repeat a failing write forever. */
+  /** True if a write has failed so recently that the controller's retry may still come. */
   #mayRetryWrite(stateReachedMs: number): boolean {
     const { nowMs, failedWrites } = this.#run.testbed;
-    if (nowMs - stateReachedMs >= RECOVERY_WAIT_FACTOR * this.#quietMs) return false;
-    const recentlyFailed = failedWrites.since(nowMs - AFTER_FAULT_FACTOR * this.#quietMs);
+    // The controller may repeat a failing write forever, so the wait for retries is limited.
+    const giveUpAfterMs = RECOVERY_WAIT_FACTOR * this.#quietMs;
+    if (nowMs - stateReachedMs >= giveUpAfterMs) return false;
+
+    const retryWindowMs = AFTER_FAULT_FACTOR * this.#quietMs;
+    const recentlyFailed = failedWrites.since(nowMs - retryWindowMs);
     return recentlyFailed.some((write) => !this.#writesFailingInBaseline.includes(write));
   }
 
-  /** Returns true if the wait has succeeded after all, and false if the controller gets more time. Otherwise it ends the run. */
+  /**
+   * Runs at each poll after the recovery timeout has expired. Returns true if the wait has succeeded after all, and false if the
+   * controller gets more time. Otherwise it throws `RunEnded`.
+   */
   #handleTimeout(): boolean {
     const run = this.#run;
-    // A controller that writes a heartbeat may never be quiet for the lengthened threshold of a baseline run. Start the wait again with
-    // the plain `--quiet` period.
-    const isThresholdLengthened = run.defaultIdleThresholdMs > this.#quietMs;
-    if (isThresholdLengthened) {
+    // A baseline run takes its idle threshold from `defaultIdleThresholdMs`. If that is longer than `--quiet`, a controller that writes
+    // a heartbeat may never count as idle. Lower the threshold to `--quiet`, and restart the wait.
+    const usesLongerThreshold = run.defaultIdleThresholdMs > this.#quietMs;
+    if (usesLongerThreshold) {
       run.defaultIdleThresholdMs = this.#quietMs;
       run.writesPeriodically = true;
       this.#startMs = run.testbed.nowMs;
       return false;
     }
-    // An earlier call of `endRunOrKeepWaiting` may have granted extra time, to tell a slow recovery from none.
+
     if (run.extendedWait.isRunning) return false;
 
-    // A heartbeat may arrive just as the time runs out, so it is enough that the controller was idle towards the end of the wait.
-    // With a recovery timeout of 10 s, that means in the last 5 s, whether or not the wait was extended.
-    const finalPeriodStartMs = this.#startMs + run.recoveryTimeoutMs / 2 + run.extendedWait.currentExtensionMs;
-    const wasRecentlyIdle = this.#lastIdleMs > finalPeriodStartMs;
+    // A heartbeat may arrive just as the time runs out, so it is enough that the controller was idle recently.
+    const deadlineMs = this.#startMs + run.recoveryTimeoutMs + run.extendedWait.currentExtensionMs;
+    const recentPeriodMs = run.recoveryTimeoutMs / 2;
+    const wasRecentlyIdle = this.#lastIdleMs > deadlineMs - recentPeriodMs;
     if (wasRecentlyIdle && findStateDifferences(run).length === 0) return true;
 
+    // This call may start the extended wait.
     endRunOrKeepWaiting(run, wasRecentlyIdle ? describeWrongState(run) : describeNeverIdle(run));
     return false;
   }

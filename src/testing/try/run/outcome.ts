@@ -4,8 +4,13 @@ import type { Testbed } from "../testbed.js";
 import type { Outcome } from "../types.js";
 import type { RunState } from "./state.js";
 
-// Decides the outcome of one run of `trimast try`, which tests a controller by injecting faults. Not every finding (a detected problem)
-// fails the run: the controller may get more time, or the finding may be unrelated to the fault.
+// `trimast try` tests a controller by running the user's test steps, first without faults (the baseline runs) and then with faults.
+// This file decides the outcome of one run.
+//
+// A finding is a problem that the run has detected. For example, a "state" finding lists how the cluster's state differs from the
+// baseline, and a "step" finding reports a failed test step. A finding normally fails the run, with two exceptions:
+// - If the finding says nothing about how the controller handles the fault, the outcome is "inconclusive" or "race".
+// - If the controller has only missed the timeout for its recovery, it may get an extended wait. A recovery in that time is "late".
 
 /** This is thrown to end a run from inside any wait. */
 export class RunEnded extends Error {
@@ -27,16 +32,20 @@ export const createFinding = (kind: FindingKind, text: string, process?: Command
   differences: [],
 });
 
-/** Returns the outcome of a run that has reached all expected states, even if it did so late or in an unusual way. */
+/**
+ * Returns the outcome of a run that has reached all expected states. The outcome notes if the controller was late, or if it got there
+ * through other changes than in the baseline runs (a different history).
+ */
 export const getPassingOutcome = (run: RunState): Outcome =>
   run.extendedWait.lateOutcome ?? run.differentHistoryOutcome ?? { kind: "passed" };
 
+/** Ends the run because of `finding`, by throwing `RunEnded`. */
 export function endRun(run: RunState, finding: Finding): never {
   const text = [finding.text, ...listPossibleCauses(run.testbed, finding)].join("\n");
   if (run.isBeforeFirstFault) {
-    // No fault can have caused a different value yet, so it points to a race in the controller.
+    // If field values differ from the baseline before any fault was injected, the controller's result probably depends on timing.
     if (finding.kind === "state" && mayBeRace(finding)) throw new RunEnded({ kind: "race", finding, step: run.step });
-    // Misusing the API or violating an invariant is a bug, with or without a fault.
+    // Misusing the API ("conduct") or violating one of the user's invariants is a bug, with or without a fault.
     const isAlwaysBug = finding.kind === "conduct" || finding.kind === "invariant";
     if (!isAlwaysBug) throw new RunEnded({ kind: "inconclusive", why: `before the fault hit, ${text}` });
   }
@@ -51,17 +60,18 @@ function listPossibleCauses({ deniedRequests, processes }: Testbed, finding: Fin
   ];
 }
 
-/** Handles a finding that has outlasted its timeout. This returns only if the controller gets more time to recover. */
+/** Handles a finding that is still present after the recovery timeout. This returns only if the controller gets more time. */
 export function endRunOrKeepWaiting(run: RunState, timedOutFinding: Finding): void {
-  // After a kill, the restarted controller may be waiting for a lock that is still attached to an etcd lease of its previous process
-  // (an orphan). Expire those leases, which also restarts the recovery timeout.
-  if (run.replica.etcdLeases.hasOrphans) {
-    void run.replica.etcdLeases.expireOrphans();
+  // A controller that was killed leaves orphaned etcd leases behind. After its restart, it may be waiting for a lock that is still
+  // attached to one of them. Expire those leases, which also restarts the recovery timeout.
+  const controllerLeases = run.replica.etcdLeases;
+  if (controllerLeases.hasOrphans) {
+    void controllerLeases.expireOrphans();
     return;
   }
 
   const finding = excuseExpiredKeys(run, timedOutFinding);
-  // A leased key that the runs without faults did not have suggests that a lock has two holders. That fails the run at once.
+  // A leased key that the baseline runs did not have suggests that a lock has two holders. That ends the run without an extended wait.
   if (finding.differences.some(isExtraLeasedKey)) endRun(run, finding);
   const keepsWaiting = run.extendedWait.startOrContinue(finding);
   if (!keepsWaiting) endRun(run, finding);
@@ -84,6 +94,7 @@ function excuseExpiredKeys(run: RunState, finding: Finding): Finding {
 
 /** Call this when the controller has reached the expected state. If it needed extra time after a fault, the run is reported as late. */
 export function recordRecovery(run: RunState): void {
+  // The recovery is measured in real time, from the start of the step or from the test's last intervention, whichever is later.
   const sinceMs = Math.max(run.stepStart.realMs, run.testbed.lastDisruptionRealMs);
   run.extendedWait.recordRecovery({ step: run.step, sinceMs, isAfterFault: !run.isBeforeFirstFault });
 }

@@ -45,6 +45,7 @@ export async function finishUpgrade(member: VersionDeps & ComparePort & ProposeP
   // Check again, because a member may have disconnected or been downgraded during the comparison.
   assertNoBlockers(member);
 
+  // The same log entry sets the limits that all members must share: the storage quota and the minimum lease TTL.
   const limits = computeClusterLimits(member, listOtherMembers(member));
   const applied = await member.propose({ kind: "clusterVersion", version: SUPPORTED_CLUSTER_VERSION, limits }, contextWithoutDeadline);
   if (applied.kind === "refused") throw new EtcdError(applied.code);

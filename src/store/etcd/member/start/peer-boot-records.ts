@@ -7,9 +7,13 @@ import { type HardStateFile, PEER_BOOTS_MAX } from "./hard-state-file.js";
 import { hasOtherVoters } from "./scan.js";
 
 /**
- * Records the latest boot of each peer, to detect a peer whose data directory was wiped or replaced by an old copy. A
- * boot is identified by a counter and a random nonce, which the peer sends in its handshake. The upper bits of the nonce are a tag that
- * identifies the data directory. The records are persisted next to the Raft term and vote.
+ * Detects a peer whose data directory was wiped or replaced by an old copy. Such a peer has forgotten votes and log entries.
+ *
+ * At each boot, a member increments a counter and picks a nonce, and stores both in its data directory. In every handshake, it sends
+ * the counter and the nonces of its last few boots. This class records each peer's latest boot in the hard state file, next to the Raft
+ * term and vote. If a later handshake contradicts that record, the peer's directory has been replaced.
+ *
+ * The lower bits of a nonce are random. The upper bits are the directory tag, which is chosen once for each data directory.
  */
 export class PeerBootRecords implements BootRecords {
   readonly #hardStateFile: HardStateFile;
@@ -22,7 +26,8 @@ export class PeerBootRecords implements BootRecords {
 
   /** This member's current boot, as it is sent to peers. */
   get own(): Boot {
-    // `nonces` has the newest first. `hasOneTag` is false for a directory from an older release, whose nonces were entirely random.
+    // `nonces` has the newest first. `hasOneTag` tells peers that all of this directory's nonces carry the same directory tag. That is
+    // not so if the directory was created by an older release, whose nonces were entirely random.
     const { bootCount, nonces, hasOneTag = false } = this.#hardStateFile.record;
     return { count: bootCount, nonce: nonces[0] ?? 0, earlierNonces: nonces.slice(1), hasOneTag };
   }
@@ -33,8 +38,8 @@ export class PeerBootRecords implements BootRecords {
   }
 
   /**
-   * Returns false if `boot` contradicts the peer's recorded boot. A peer sends only its most recent nonces, so if the recorded
-   * boot is older than all of them, the nonces cannot be compared and the peer is trusted.
+   * Returns false if the `boot` from a peer's handshake contradicts the record of that peer. The recorded boot may be too old to be
+   * among the nonces in the handshake. That alone is no contradiction.
    */
   isConsistent(id: MemberId, boot: Boot): boolean {
     return compareWithRecordedBoot(this.#hardStateFile.record.peerBoots.get(id), boot) !== "contradicts";
@@ -48,7 +53,7 @@ export class PeerBootRecords implements BootRecords {
     this.#hardStateFile.update({ peerBoots: new Map(peerBoots).set(id, { count, nonce }) }).catch(this.#fatal);
   }
 
-  /** Forgets removed peers. It also records whether there are other voters, from which this member could fetch lost data. */
+  /** Forgets removed peers. Also stores in `hasPeers` whether there are other voters, from which this member could fetch lost data. */
   membersChanged(members: ClusterMembers, self: MemberId): void {
     const { record } = this.#hardStateFile;
     const hasPeers = hasOtherVoters(members, self);

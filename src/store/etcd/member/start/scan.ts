@@ -21,6 +21,9 @@ import type { DiskContents, StateOnDisk, WalOnDisk } from "./startup-plan.js";
 // - the hard state record, which has the term and the vote, in two copies;
 // - the members with which the cluster was bootstrapped;
 // - the lineage, which is the list of all uses of --force-new-cluster on this cluster, also in two copies.
+//
+// The log and the state are each reported as missing, "sound" (intact) or "damaged". Data that belongs to another member or cluster
+// causes a `WrongDirectory` error.
 
 export interface ScanDeps extends LoadDeps, Pick<MemberDeps, "walDirectory" | "openWal" | "openBackend" | "discardBackend"> {
   readonly host: Pick<MemberDeps["host"], "disk" | "log">;
@@ -125,7 +128,8 @@ async function readLog(deps: ScanDeps, { onSegment }: ScanOptions): Promise<{ re
     // The tail is in doubt if the last batch is incomplete. It may be a torn write, or may have been acknowledged and damaged later.
     const { start, entries, hardState, isTailInDoubt = false } = contents;
     checkIdentity(config, contents.identity);
-    // Entries are reported in contiguous runs, because a damaged WAL may have gaps. An intact WAL is a single run.
+    // The result has the same form as for a damaged WAL, which may have gaps and an unknown end. So the entries are reported as
+    // contiguous runs, each with the log position `before` its first entry. An intact WAL is a single run.
     const runs = [{ before: start, entries, hardState }];
     return { wal, log: { kind: "sound", start, runs, isEndKnown: true, isTailInDoubt, position: wal.position() } };
   } catch (error) {
@@ -157,11 +161,11 @@ async function readState(deps: ScanDeps, hooks: StateHooks): Promise<StateReadRe
   let store: StateStore | undefined;
   try {
     store = new StateStore(deps, await deps.openBackend());
-    const meta = store.checkpointed;
-    if (meta === undefined) return { stateOnDisk: { kind: "empty" }, store };
-    const members = ClusterMembers.decode(meta.state);
+    const checkpointMetadata = store.checkpointed;
+    if (checkpointMetadata === undefined) return { stateOnDisk: { kind: "empty" }, store };
+    const members = ClusterMembers.decode(checkpointMetadata.state);
     checkIdentity(deps.config, members);
-    const checkpoint = { index: meta.appliedIndex, term: meta.appliedTerm };
+    const checkpoint = { index: checkpointMetadata.appliedIndex, term: checkpointMetadata.appliedTerm };
     const state = await loadState(deps, { store, hooks, members, applied: checkpoint });
     return { stateOnDisk: { kind: "sound", checkpoint, hasPeers: hasOtherVoters(members, deps.config.id) }, store, state };
   } catch (error) {
