@@ -23,8 +23,13 @@ import { assertContainersSupported } from "./platform.js";
 import { userFileExists } from "./terminal/index.js";
 
 // Resolves the cluster settings for `trimast up`, which starts all masters (control-plane processes) of a cluster on this machine, and
-// for `trimast master`, which runs a single one. The result is the cluster's spec. It starts from the user's configuration file, the
-// spec stored in the data directory, or a built-in configuration file. Flags and TRIMAST_ environment variables override single settings.
+// for `trimast master`, which runs a single one. The complete settings are called the cluster's spec. They are resolved in three steps:
+//
+// 1. `readRequestedCluster` chooses the spec to start from. That is the user's configuration file (--config), a built-in file for 1, 3 or
+//    5 masters (--masters), or the spec that the previous start stored in the data directory.
+// 2. `readSettingFlags` parses the flags and TRIMAST_ environment variables that override single settings.
+// 3. `resolveSpec` merges both with the stored settings. With `isFromFile`, it applies all settings of the requested spec. Without, it
+//    takes only the cluster's name and masters from there, and keeps the stored settings.
 
 /** Lists the flags that override a key of the configuration file. Each has an example value, which error messages suggest. */
 const SETTING_FLAG_EXAMPLES = {
@@ -79,7 +84,7 @@ function readSettingFlag(key: FlagKey, flagValue: SettingFlags[FlagKey], env: No
 
   // `grpcServer` is set per master, so it is not in the table of cluster-wide settings.
   const schema = key === "grpcServer" ? oneOf(...GRPC_ADAPTERS) : CLUSTER_WIDE_SETTINGS[key].type;
-  // The table also has sections that group other settings. These cannot be parsed from a flag.
+  // This check only narrows the type: the table also has sections that group other settings, but no flag refers to one.
   const isNestedSection = !("read" in schema);
   if (isNestedSection) return {};
 
@@ -148,6 +153,7 @@ export async function resolveUpSettings(
   const resolution = resolveSpec({
     command: "up",
     requested: spec,
+    // A built-in file must not replace the stored settings, because `trimast up` remembers those of earlier runs.
     isFromFile: isFromUserFile,
     wantsAutoPorts: isAutoPorts(readFlagOrEnv(flags.ports, "ports", process.env)),
     flags: readSettingFlags(flags),
@@ -165,19 +171,19 @@ export const withStartedBy = (dataDir: string, stored: StoredSettings): StoredSe
 });
 
 /**
- * Resolves the settings of `trimast master`. Without --config or --masters, it starts from the built-in file for three masters. It starts
- * from the stored spec instead if the cluster has other peer addresses than that file, or was started by `trimast up`.
+ * Resolves the settings of `trimast master`. Unlike `trimast up`, this command treats a file as the complete configuration, even a
+ * built-in file. Without --config or --masters, it uses the built-in file for three masters. If that file does not describe the cluster
+ * in the data directory, it uses the stored spec instead.
  */
 export async function resolveMasterSettings(flags: SettingFlags, stored?: StoredSettings): Promise<ResolvedSettings> {
   const needsStoredSpec = stored !== undefined && !isDescribedByBuiltInFile(stored);
   const { origin, spec, isFromUserFile } = await readRequestedCluster(flags, needsStoredSpec ? stored : undefined);
-  const isStoredSpec = spec === stored?.spec;
+  const isFromUserOrBuiltInFile = spec !== stored?.spec;
   const resolution = resolveSpec({
     command: "master",
     requested: spec,
-    // `resolveSpec` applies all settings of a file, whether the user's or the built-in one. Of any other spec it uses only the masters.
-    isFromFile: !isStoredSpec,
-    // Only the user's own file may weaken a security setting.
+    isFromFile: isFromUserOrBuiltInFile,
+    // `resolveSpec` must tell the two kinds of file apart, because only the user's may weaken a stored security setting.
     isBuiltInFile: !isFromUserFile,
     flags: readSettingFlags(flags, MASTER_FLAGS),
     stored,
@@ -185,5 +191,6 @@ export async function resolveMasterSettings(flags: SettingFlags, stored?: Stored
   return { origin, ...resolution };
 }
 
+/** Returns true for a cluster that `trimast master` has started with the peer addresses of the built-in file for three masters. */
 const isDescribedByBuiltInFile = ({ startedBy, spec }: StoredSettings): boolean =>
   startedBy !== "up" && formatPeerAddresses(spec) === formatPeerAddresses(defaultClusterSpec(3));

@@ -47,6 +47,7 @@ function resultJson({ number, plan, verdict, outcome, tookMs, files, sameAs }: P
     tookMs,
     ...details,
     ...(files && { files }),
+    // The number of an earlier plan that had the same verdict and cause.
     ...(sameAs && { sameAs }),
   };
 }

@@ -21,6 +21,7 @@ const RETRY_SECONDS = 1;
 type Stream = Extract<ApiResponse, { readonly kind: "stream" }>;
 interface PendingRequest {
   readonly request: ApiRequest;
+  /** The context of the handler's work. It can cancel that work, and tracks whether a write may have reached the store. */
   readonly work: RequestWork;
   readonly respond: (response: ApiResponse) => void;
   /** True if the gate has already sent the client an error, so that the handler's response is not needed. */
@@ -129,7 +130,7 @@ export class StepAsideGate {
 /** Of the long-running requests, only watches depend on the store. Logs, exec and proxies wait for a node or a pod. */
 const dependsOnStore = (info: RequestInfo): boolean => info.isResource && (!isLongRunning(info) || info.verb === "watch");
 
-/** Cancels the handler's work, and sends the client an error. */
+/** Cancels the handler's work, and sends the client an error. If a write may have been stored, the error reports an unknown outcome. */
 function rejectPendingRequest(pending: PendingRequest, info: RequestInfo, reason: string): void {
   const { request, work, respond } = pending;
   const error = createRetryableError(info, reason);

@@ -6,14 +6,17 @@ import type { HttpServerSession } from "../wire/http/index.js";
 // existing connections gracefully, and `setAccepting` stops new connections from being accepted.
 
 /**
- * Drains the connections of one listener: it prompts their clients to reconnect, so that they may reach another server.
+ * Drains the connections of one listener: it closes them gracefully, so that their clients reconnect and may reach another server.
  * Requests in progress are completed.
+ *
+ * A call of `sendAway` sends away the clients that are connected at that moment. They may reconnect to this same server, so a server
+ * with a lasting problem also sets `isLasting`, which keeps them from staying.
  */
 export class ConnectionDrainer {
   readonly #http2 = new Set<HttpServerSession>();
   /** Maps each HTTP/1.1 connection to its response in progress, or to undefined while the connection is idle. */
   readonly #http1 = new Map<Socket, ServerResponse | undefined>();
-  /** While this is true, draining lasts: every connection, including a new one, is closed after its next request. */
+  /** While this is true, every connection, including a new one, is closed after its next request. */
   isLasting = false;
 
   /** Starts tracking the server's HTTP/1.1 connections, so that they can be drained later. Upgraded connections are not drained. */
@@ -42,7 +45,7 @@ export class ConnectionDrainer {
     this.#http2.delete(session);
   }
 
-  /** Drains the tracked connections once: HTTP/2 connections get a GOAWAY, and HTTP/1.1 connections close after their current response. */
+  /** Sends GOAWAY on the tracked HTTP/2 connections, and closes each HTTP/1.1 connection after its current response. */
   sendAway(): void {
     for (const session of this.#http2) session.connection.drain();
     for (const [socket, response] of this.#http1) {
@@ -57,11 +60,14 @@ export class ConnectionDrainer {
 
 /** Node's default listen backlog. */
 const BACKLOG = 511;
+
+/** The libuv handle of a listening socket. Each method returns 0 on success. */
 interface ListeningHandle {
   readStart(): number;
   readStop(): number;
   listen(backlog: number): number;
 }
+
 /**
  * Pauses or resumes accepting connections on a listening socket that is shared with other processes. While this process is paused,
  * the other processes accept all new connections. Returns false if the server is not listening or libuv reports an error.

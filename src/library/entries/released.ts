@@ -1,34 +1,33 @@
-// Freezes the types of the deprecated class `MasterFaults` as they were released in Trimast 0.4.0. That class exposes the whole fault
-// injector, which tests use to make clients' requests fail or stall. With these types, the injector can change without changing the
-// package's API. None of their members can be renamed, and nothing here exists at run time.
+// Freezes the public type of the deprecated class `MasterFaults` as it was released in Trimast 0.4.0, so that the implementation can
+// change without changing the package's API. Nothing here exists at run time.
+//
+// Tests use that class to inject faults into a master (a control-plane instance), for example to make a client's writes fail. A fault is
+// first set, then hits (affects) the requests that match it, and finally ends.
+//
+// The class exposes its internals, so each type that is reachable from it is frozen too:
+//
+//   ReleasedMasterFaults -> ClientFaults -> StoreInjector -> ReleasedActiveFault, Gate, Report
+//
+// Members whose types are the same as in 0.4.0 are picked from the current class, where they are documented. The others are declared here.
 import type { ActiveFault, Injector, WatchControls, WatchGate } from "../../faults/injector/index.js";
-import type * as table from "../../faults/table/index.js";
+import type * as current from "../../faults/table/index.js";
 import type { MasterFaults } from "../../master/faults/index.js";
 
-// `table.Released` narrows the `kind` property to the kinds of fault that existed in version 0.4.0.
-type Fault = table.Released<table.ClientFault>;
-type FaultView = table.Released<table.FaultView>;
+// `current.Released` narrows the `kind` property to the kinds of fault that existed in version 0.4.0.
+type Fault = current.Released<current.ClientFault>;
+type FaultView = current.Released<current.FaultView>;
 /** An entry in the log of client activity. The excluded kinds were added after version 0.4.0. */
-type Event = Exclude<table.ClientEvent, { readonly kind: "discovered" | "new token" | "progress" | "lease renewal" }>;
+type Event = Exclude<current.ClientEvent, { readonly kind: "discovered" | "new token" | "progress" | "lease renewal" }>;
 /** A point in the handling of a request at which a fault can be injected. */
-type ReleasedInjectionPoint = Extract<table.InjectionPoint, "write" | "stored write" | "watch" | "list" | "renewal" | "call">;
+type ReleasedInjectionPoint = Extract<current.InjectionPoint, "write" | "stored write" | "watch" | "list" | "renewal" | "call">;
 
 /** Describes the faults that are set, the open watches and the recorded client activity. */
-interface Report extends Omit<table.ClientsReport, "faults" | "events"> {
+interface Report extends Omit<current.ClientsReport, "faults" | "events"> {
   readonly faults: readonly FaultView[];
   readonly events: readonly Event[];
 }
 
-type UnchangedFaultMembers =
-  | "id"
-  | "hits" // The number of requests that the fault has affected.
-  | "skipped" // The number of writes that it let pass before its first hit.
-  | "isSpent" // It has reached its maximum number of hits.
-  | "isUseless" // It is spent and withholds no responses or events, so it can be removed.
-  | "isDue" // Returns whether it should hit a given request now.
-  | "whenEnded"
-  | "ended"
-  | "end";
+type UnchangedFaultMembers = "id" | "hits" | "skipped" | "isSpent" | "isUseless" | "isDue" | "whenEnded" | "ended" | "end";
 
 /** A fault that is currently set. */
 interface ReleasedActiveFault extends Pick<ActiveFault, UnchangedFaultMembers> {
@@ -43,15 +42,7 @@ interface Gate extends Omit<WatchGate, "apply" | "id" | "noteProgress"> {
   apply(activeFault: ReleasedActiveFault): void;
 }
 
-type UnchangedInjectorMembers =
-  | "isActive" // A fault is set, or client activity is being recorded.
-  | "end" // Ends one fault.
-  | "heal" // Ends all faults.
-  | "stop"
-  | "observe" // Records client activity for the next few minutes.
-  | "openWatches"
-  | "observes" // Returns whether a user's requests are recorded or targeted by a fault.
-  | "record";
+type UnchangedInjectorMembers = "isActive" | "end" | "heal" | "stop" | "observe" | "openWatches" | "observes" | "record";
 
 /** Injects faults into the requests of the store's clients. */
 interface StoreInjector extends Pick<Injector, UnchangedInjectorMembers> {
@@ -63,19 +54,19 @@ interface StoreInjector extends Pick<Injector, UnchangedInjectorMembers> {
   /** Returns the fault that hits this request, if any, and counts the hit. `isEligible` selects the kinds of fault to consider. */
   take(
     at: ReleasedInjectionPoint,
-    request: table.RequestAttributes,
+    request: current.RequestAttributes,
     isEligible?: (kind: Fault["kind"]) => boolean,
   ): ReleasedActiveFault | undefined;
   /** Returns the fault that hits a write which has just changed a key, if any, and counts the hit. */
-  takeStored(request: table.RequestAttributes): ReleasedActiveFault | undefined;
+  takeStored(request: current.RequestAttributes): ReleasedActiveFault | undefined;
   /** Counts a hit of the fault on this request. */
-  hit(activeFault: ReleasedActiveFault, request: table.RequestAttributes): void;
+  hit(activeFault: ReleasedActiveFault, request: current.RequestAttributes): void;
   /** Returns the fault that simulates a compaction of the watch's start revision, if any. */
-  expiredFor(subject: table.WatchSubject, currentRevision?: number): ReleasedActiveFault | undefined;
+  expiredFor(subject: current.WatchSubject, currentRevision?: number): ReleasedActiveFault | undefined;
   /** Calls the listener whenever a fault is set. Returns a function that removes the listener. */
   onSet(listener: (activeFault: ReleasedActiveFault) => void): () => void;
   /** Creates the gate for a new watch. `controls` lets a fault end the watch. */
-  openWatch(subject: table.WatchSubject, controls: WatchControls): Gate;
+  openWatch(subject: current.WatchSubject, controls: WatchControls): Gate;
   /** Records that the watch has started, and applies the existing faults to it. `present` is the current revision. */
   begin(gate: Gate, start: { readonly acceptsFragments?: boolean; readonly present?: number }): void;
 }
@@ -105,16 +96,9 @@ interface ClientFaults {
   answer(request: Request): Promise<InjectorResult>;
 }
 
-type UnchangedMasterMembers =
-  | "brake" // The wrapper that delays the disk's operations.
-  | "clockOffsetMs"
-  | "own" // The current disk and clock faults.
-  | "setDisk"
-  | "setClock"
-  | "setLink"
-  | "heal"; // Ends the disk, clock and link faults.
+type UnchangedMasterMembers = "brake" | "clockOffsetMs" | "own" | "setDisk" | "setClock" | "setLink" | "heal";
 
-/** The faults of one master (a control-plane instance): those of its disk, its clock, its links to other masters, and its clients. */
+/** The faults of one master: those of its disk, its clock, its links to other masters, and its clients. */
 export interface ReleasedMasterFaults extends Pick<MasterFaults, UnchangedMasterMembers> {
   readonly clients: ClientFaults;
 }

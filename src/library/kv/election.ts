@@ -69,6 +69,7 @@ export function createElection(session: Session, name: string): Election {
   return {
     lead: async (value, work, options) => {
       const lockRequest = readLockRequest("lead", value, options);
+      // This throws a TypeError unless `work` is a function.
       readers.callback(work, "lead: work");
       for (;;) {
         const holder = await acquire(session, lockRequest);

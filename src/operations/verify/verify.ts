@@ -18,6 +18,16 @@ import { type ConnectOptions, inspectRunning, type RunningCluster } from "./runn
 import { prepareReplicas } from "./running-replicas.js";
 import { inspectStopped, type MemberDirectory, type StoppedMember } from "./stopped.js";
 
+// Implements `trimast verify`, an integrity check of the store, in four steps:
+//
+// 1. Discover the layout: which member directories are on this machine, and which endpoints the remote members have.
+// 2. Check the files of the stopped members. A directory that is locked belongs to a running member, and is not read.
+// 3. Check the running members over the network.
+// 4. Compare the data of all members.
+//
+// A finding says that something is sound (intact), unsound, or unknown. The report lists each finding as a `Check`, together with the
+// member or the cluster that it concerns.
+
 export interface VerifyOptions extends ConnectOptions {
   /** A cluster's directory or one member's. */
   readonly dataDir: string | undefined;
@@ -36,10 +46,7 @@ export interface VerifyReport {
  */
 const COMPARISON_ATTEMPTS_MAX = 3;
 
-/**
- * Implements `trimast verify`, an integrity check of the store. It checks stopped members on disk and running ones over
- * the network, and compares their data. A report without checks means that no Trimast data was found.
- */
+/** A report without checks means that no Trimast data was found. */
 export async function verifyStore(options: VerifyOptions): Promise<VerifyReport> {
   const layout = options.dataDir === undefined ? EMPTY_LAYOUT : discoverLayout(options.dataDir);
   // The backends of stopped members are opened as temporary copies, because LevelDB writes to its files even when it is only read.

@@ -74,6 +74,7 @@ export async function runChaos({ dataDir, journalDir, seed, commandExited, inter
     readUntilMs = beforeMs;
     for (const entry of reader.read(beforeMs)) {
       clientStats.add(entry);
+      // The audit needs each change together with its resource and the API through which it was made (`side`): Kubernetes' or etcd's.
       if (entry.kind === "write") audit.add(entry.changed.map((change) => ({ ...change, side: entry.side, resource: entry.resource })));
     }
   };

@@ -124,6 +124,7 @@ export class Masters {
     this.#isStopped = true;
     this.#endPartitions();
     const stopGracefully = async (): Promise<void> => {
+      // The API servers, controllers and schedulers use the store, so they stop first.
       await Promise.all(this.#running.map((instance) => instance.shutDownApiAndLoops()));
       await Promise.all(this.#running.map(({ store }) => store.stop()));
     };

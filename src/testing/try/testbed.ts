@@ -41,12 +41,21 @@ import type { SearchConfig } from "./search-config.js";
 import { SteadyClock } from "./steady-clock.js";
 import { isControllerUser } from "./users.js";
 
-// `trimast try` tests a controller by running the user's test steps many times, with different injected faults. A `Testbed` is the
-// environment of one such run: a new in-process cluster, the child processes, and a record of what the controller did.
+// `trimast try` tests a controller by running the user's test steps (shell commands) many times, with different injected faults. A
+// `Testbed` is the environment of one such run. It has a new in-process cluster, and child processes for the controller and the steps.
+// The code that drives the run calls `tick` in a loop, and reads and sets the public fields in between.
 //
-// It also keeps the run's clock, and two timestamps on it:
+// The testbed observes the controller through two sources:
+// - The fault injector sits between the cluster and its clients, on two sides: the Kubernetes API and the etcd API. It reports each
+//   request, each delivery of watch events, and each fault that hits a request, as a `ClientEvent`.
+// - A watch on the store adds the changes to `history`.
+//
+// From these it detects failures of the controller (findings), and maintains two timestamps:
 // - The last activity, such as a write. The controller counts as idle some time after it.
-// - The last disruption, such as a fault that hits a request. The controller must recover from it within the recovery timeout.
+// - The last disruption, such as a fault that hits a request. The controller must recover from it within the recovery timeout. If it
+//   does not, it may be given extra time, to tell a slow recovery from none.
+//
+// Both timestamps are on the run's own clock, `nowMs`, which is slower than real time while the machine is busy.
 
 /**
  * Converts the real duration of one poll interval to time on the run's clock (`nowMs`). `busyMs` is the part in which the
@@ -69,24 +78,26 @@ export class Testbed {
   readonly log = new RunLog();
   readonly processes: RunProcesses;
   readonly #startedCluster: StartedCluster & { readonly clock: SteadyClock };
+  /** With `--for DEPLOYMENT`, this gives the local controller process the variables, volumes and tokens of that Deployment's pod. */
   readonly #podEmulator: PodEmulator | undefined;
   readonly #subscriptions: { stop(): void }[];
 
   // ---- Time
 
-  /** The run's clock, on which idleness and timeouts are measured. On a busy machine it is slower than real time. */
+  /** The run's clock, which `tick` advances. */
   nowMs = 0;
   /** Leader election and Events do not count as activity. */
   lastActivityMs = 0;
   /** The longest time between two activities since `resetIdleTracking` was last called. */
   longestPauseMs = 0;
   lastDisruptionMs: number | undefined;
+  /** The same moment as `lastDisruptionMs`, but in real time, for reporting how long a recovery took. */
   lastDisruptionRealMs = 0;
   /** The time of the current step's first read, write or watch. Until then the step is starting, or busy outside the cluster. */
   stepFirstRequestMs: number | undefined;
   /** This signal ends the run when the command's `--time-limit` is reached. */
   timeLimitSignal: AbortSignal | undefined;
-  /** This is cleared once the run has detected a failure, so that it can finish waiting for a recovery. */
+  /** This becomes false when the controller is given extra time, because a run that has found a failure is worth finishing. */
   obeysTimeLimit = true;
   #pollCount = 0;
   #childCpuState: "busy" | "idle" | "unknown" = "unknown";
@@ -103,7 +114,7 @@ export class Testbed {
   failedCall: string | undefined;
   /** Counts all requests on the API server's socket, from any user. */
   apiRequestCount = 0;
-  /** A watch is added each time that a fault fails it, except for the fault's first few hits. It is removed when it is reopened. */
+  /** The watches that a fault keeps failing, and that the controller has yet to retry. Those retries do not count as activity. */
   readonly #repeatedlyFailingWatches = new Set<string>();
   #shortenedPageCount = 0;
 
@@ -130,9 +141,11 @@ export class Testbed {
     this.injector = started.injector;
     this.history = history;
     this.initialState = new Map(history.currentState);
-    this.#podEmulator = config.workload && config.account && new PodEmulator(config.workload, config.account, history, started.cluster);
+    const { workload, account: serviceAccount } = config;
+    this.#podEmulator = workload && serviceAccount && new PodEmulator(workload, serviceAccount, history, started.cluster);
     this.processes = new RunProcesses(config, this.cluster, this.log, this.#podEmulator);
 
+    // Replicas that use a pod's tokens all have the same service account, so they are told apart by their tokens.
     this.injector.clientNameOf = (user) => this.#podEmulator?.tokens.findReplica(user) ?? clientNameOf(user);
     this.injector.onDenied = (user, request) => {
       if (isControllerUser(user)) this.#recordDenial(request);
@@ -148,8 +161,8 @@ export class Testbed {
   }
 
   /**
-   * Always starts three masters, because a cluster restored from a snapshot must have as many as the original, and some
-   * plans kill the leader.
+   * Starts the cluster, from the snapshot that was taken after the test's setup if there is one. The cluster always has three masters
+   * (control-plane instances): some runs kill the leader, and all runs must have as many masters as the snapshot's cluster had.
    */
   static async open(config: SearchConfig, invariants?: Invariants): Promise<Testbed> {
     const { scenario, keys, setupSnapshot, tempDir } = config;
@@ -167,9 +180,11 @@ export class Testbed {
       return port === undefined ? undefined : { port, caPem: keys.ca };
     };
 
+    // A `World` holds the cluster's external dependencies, such as its clock and its outgoing connections.
     const defaults = realWorld(keys);
     const world = {
       ...defaults,
+      // This clock omits stalls of this process, which would otherwise cause unplanned leader elections.
       clock: new SteadyClock(defaults.clock),
       tempDir,
       dial,
@@ -252,8 +267,8 @@ export class Testbed {
     const { changes } = this.history;
     this.#finding ??= this.#invariantChecker?.check(changes.slice(this.#checkedChangeCount));
     this.#checkedChangeCount = changes.length;
-    if (this.events.length + changes.length > EVENTS_MAX)
-      this.#finding ??= { kind: "restless", text: `it made more than ${EVENTS_MAX} requests`, differences: [] };
+    const neverComesToRest = this.events.length + changes.length > EVENTS_MAX;
+    if (neverComesToRest) this.#finding ??= { kind: "restless", text: `it made more than ${EVENTS_MAX} requests`, differences: [] };
     return this.#finding;
   }
 
@@ -315,13 +330,14 @@ export class Testbed {
     if (!isRetry && !concernsLeaseOrEvent(event)) this.recordActivity();
   }
 
+  /** A delivery counts as activity unless it contains only bookkeeping objects, such as Events and leader election locks. */
   #onWatchDelivery(event: Extract<ClientEvent, { readonly kind: "sent" }>): void {
-    // Older clients use a ConfigMap or an Endpoints object for leader election, instead of a Lease.
-    const isLeaderLock = ({ name }: ObjectVersion): boolean => {
+    // The resource type alone does not tell, because older clients use a ConfigMap or an Endpoints object as their lock.
+    const isBookkeepingObject = ({ name }: ObjectVersion): boolean => {
       const item = this.history.currentState.get(`${event.resource}/${name}`);
       return item !== undefined && isBookkeeping(item);
     };
-    if (!concernsLeaseOrEvent(event) && !event.shown.every(isLeaderLock)) this.recordActivity();
+    if (!concernsLeaseOrEvent(event) && !event.shown.every(isBookkeepingObject)) this.recordActivity();
   }
 
   /**

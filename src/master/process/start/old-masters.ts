@@ -8,28 +8,30 @@ import { excludeCurrentMembers, hostOf, type RecoveryRecord, toOldMasters, updat
 import { peersUseClusterCa, readOwnRecovery } from "./host-records.js";
 import type { MasterStartContext } from "./start-context.js";
 
+// `trimast recover` creates a new cluster to replace one that has lost its quorum. The masters (control-plane processes) of the replaced
+// cluster are the old masters. If they come back, both clusters could accept writes. So the recovery lists their addresses in a recovery
+// record in the new cluster's store, and every master of the new cluster keeps notifying those addresses of the recovery.
+//
+// A notified old master reacts in one of two ways:
+// - Normally, it stops.
+// - It overrules the recovery and keeps serving, for example if the recovery was a drill and the old cluster never lost its quorum.
+//
+// Both clusters are configured with the same virtual IP for the Kubernetes API. If both keep serving, the old cluster keeps that address.
+
 /** The interval is short because old masters that come back keep serving until they are notified. */
 const NOTIFY_INTERVAL_MS = 1_000;
 
-/**
- * Prevents a split brain after `trimast recover` has created this cluster to replace another cluster. The masters of the replaced
- * cluster (the old masters) may come back and keep serving. This class therefore polls their addresses and notifies them of the
- * recovery, which makes them stop. The addresses are listed in the recovery record, which is kept in this cluster's store.
- *
- * An operator can overrule the recovery on the old cluster, for example if it was only a test. The old masters then ignore it and keep
- * serving, also on the API's virtual IP, which both clusters are configured to use. So this class also decides whether this cluster may
- * take that address. It may not until each old master has been tried once, nor while one of them keeps serving.
- */
+/** Notifies the old masters of the recovery that created this cluster, and decides whether this cluster may take the virtual IP. */
 export class OldMasterNotifier {
   readonly #context: MasterStartContext;
   readonly #member: StoreMember;
-  /** Provides the member's identity, a client for peer requests, and the detector of other clusters that compete with this one. */
+  /** Its `replacementDetector` exchanges status reports with other clusters, to find out which cluster replaces which. */
   readonly #guard: StartGuard;
   /** Addresses with a request in flight. They are skipped, so that an unresponsive one does not delay the others. */
   readonly #inFlightUrls = new Set<string>();
   /**
-   * The old masters for which the first attempt at contact has not finished yet. The set is filled only once: adding an old master that
-   * is discovered later would make this cluster give up a virtual IP that it already holds.
+   * The addresses for which the first notification has neither succeeded nor failed yet. The set is created when the recovery record is
+   * first read. It never grows, because this cluster would then have to give up a virtual IP that it already holds.
    */
   #uncontactedUrls: Set<string> | undefined;
   /** The old masters, or undefined until the recovery record has been read. */
@@ -52,30 +54,32 @@ export class OldMasterNotifier {
     return [...this.#recordedRivals(), ...this.#recentlyDetectedRivals()];
   }
 
-  /** Once an old master has reported that it ignores the recovery, it counts as a rival even while it is unreachable. */
+  /**
+   * Returns the old masters that have overruled the recovery. They remain rivals even while they are unreachable. Otherwise a drill could
+   * take over production's virtual IP during an outage.
+   */
   #recordedRivals(): readonly RivalStatus[] {
     const stillServing = (this.#oldMasters ?? []).filter(ignoresRecovery);
     return stillServing.map(({ name, peerUrl }) => ({ kind: "predecessor", at: name, address: hostOf(peerUrl) }));
   }
 
   #recentlyDetectedRivals(): readonly RivalStatus[] {
-    return this.#guard.replacementDetector.rivalClusters.recent.map(({ kind, at }) => {
-      // Members that lost their data have bootstrapped a second cluster with the same ID. The status lists it as a special successor.
-      if (kind === "founding") return { kind: "successor", at, isSecondFounding: true };
-      return { kind, at };
+    return this.#guard.replacementDetector.rivalClusters.recent.map(({ kind, at: masterName }) => {
+      // Members that lost their data have founded the cluster a second time, with the same ID. `RivalStatus` has no kind for such a
+      // cluster, and represents it as a successor with a flag.
+      if (kind === "founding") return { kind: "successor", at: masterName, isSecondFounding: true };
+      return { kind, at: masterName };
     });
   }
 
-  /**
-   * True if this cluster must not take the virtual IP of the API, because another cluster may be using it. If both clusters keep
-   * serving, the older cluster keeps the address. Otherwise a recovery test could take over production's address during an
-   * outage.
-   */
+  /** True if this cluster must not take the virtual IP, because another cluster may be using it. */
   get mustYieldVirtualIp(): boolean {
-    const areAllContacted = this.#oldMasters?.length === 0 || this.#uncontactedUrls?.size === 0;
-    // While the detector is still deciding whether a newer cluster has replaced this one, that cluster may hold the address.
+    const isKnownToHaveNoOldMasters = this.#oldMasters?.length === 0;
+    const hasTriedEveryOldMaster = this.#uncontactedUrls?.size === 0;
+    const mayHaveUndetectedPredecessor = !isKnownToHaveNoOldMasters && !hasTriedEveryOldMaster;
+    // The detector has found an even newer cluster, and is still deciding whether this member must stop.
     const mayBeReplaced = this.#guard.replacementDetector.hasPendingDecision;
-    return mayBeReplaced || !areAllContacted || this.rivals.some(({ kind }) => kind === "predecessor");
+    return mayBeReplaced || mayHaveUndetectedPredecessor || this.rivals.some(({ kind }) => kind === "predecessor");
   }
 
   /** Notifies the old masters periodically, until this member stops or the list of old masters is empty. */
@@ -109,6 +113,7 @@ export class OldMasterNotifier {
     const hasRejoined = this.#memberUrls().includes(peerUrl);
     if (hasRejoined) return this.#pruneAndUpdateRecord(record);
 
+    // There is nothing to do if the address is unreachable, or if the peer there belongs to this cluster.
     const memberList = await peerClient.fetchMemberList(peerUrl, "localMembers");
     if (memberList === undefined || memberList.clusterId === identity.clusterId) return;
 
@@ -116,8 +121,8 @@ export class OldMasterNotifier {
     // which cluster is newer.
     const peerStatus = await replacementDetector.exchangeStatus({ ...memberList, name, url: peerUrl });
     if (peerStatus === undefined) {
-      // The peer runs an older version of Trimast, which does not support the notification. Report the split brain if the peer's
-      // cluster still has a quorum.
+      // A peer that runs an older version of Trimast sends no status, and does not stop. If its cluster still has a quorum, which a
+      // linearizable read proves, report the split brain.
       const hasQuorum = (await peerClient.fetchMemberList(peerUrl, "linearizableMembers")) !== undefined;
       if (hasQuorum) replacementDetector.rivalClusters.record({ kind: "predecessor", at: name });
       return;
@@ -130,9 +135,10 @@ export class OldMasterNotifier {
     }
 
     const ownStatus = await replacementDetector.buildStatus();
-    if (isSuccessorOf(ownStatus, peerStatus)) {
-      // The peer has accepted the recovery. Add the members of its cluster to the record, because some may have joined or moved
-      // after the backup from which this cluster was recovered.
+    const replacesPeersCluster = isSuccessorOf(ownStatus, peerStatus);
+    if (replacesPeersCluster) {
+      // All members of the peer's cluster are therefore old masters. The record may lack some, because they joined or moved after the
+      // backup from which this cluster was recovered.
       await this.#pruneAndUpdateRecord(record, (masters) => [...masters, ...toOldMasters(memberList.members)]);
     }
   }

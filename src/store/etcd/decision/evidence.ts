@@ -5,6 +5,9 @@ import type { DataLoss, PeerStatus } from "./peer-status.js";
 // This file defines the inputs from which `decideStart` determines whether a member can start without losing data or splitting its
 // cluster: the flags, the contents of the data directory and the replies of peers. As in etcd, a member's data consists of its Raft
 // log (the WAL) and its applied state, which is the database that results from applying the log.
+//
+// The member ID and the cluster ID can come from several sources, which may disagree: the flags, the Raft data, the file identity.json,
+// and a record that the machine keeps outside the data directory. Each source is therefore a separate field.
 
 /** Everything that is known so far. `decideStart` either decides, or requests more evidence and is then called again. */
 export interface Evidence {
@@ -25,10 +28,7 @@ export interface MemberAndClusterId {
   readonly clusterId: ClusterId;
 }
 
-/**
- * The contents of identity.json in the data directory. Every version of Trimast reads the IDs from this file, so older versions can
- * start from a restored directory too.
- */
+/** The contents of identity.json in the data directory. A restore writes the IDs there, where every version of Trimast can read them. */
 export interface StoredIds extends MemberAndClusterId {
   /**
    * Set only by a restore from a backup: the cluster ID that was derived from --initial-cluster at that time. If the flags yield
@@ -86,7 +86,10 @@ export interface DirectoryFacts {
   readonly wasWiped: boolean;
   /** True if --force-new-cluster has already taken effect in this directory. */
   readonly wasForceNewClusterApplied: boolean;
-  /** The clusters that have replaced this member's cluster, except for those that the member ignores, such as a recovery drill. */
+  /**
+   * The clusters that have replaced this member's cluster. A replacement is omitted if the directory also records a decision to ignore
+   * it, for example because it was only a disaster recovery drill.
+   */
   readonly replacedBy: readonly ReplacedMarker[];
 }
 

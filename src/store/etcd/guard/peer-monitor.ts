@@ -20,6 +20,18 @@ import type { PeerQueryClient } from "./peer-client.js";
 import type { ReplacementDetector } from "./replacement-detector.js";
 import type { StoppableTimers } from "./stoppable-timers.js";
 
+// A voter that is not connected to this member is usually just down. But the cluster may also have moved on without this member, which
+// must then stop to avoid a split brain. That can happen in three ways:
+//
+// 1. The cluster was replaced: an operator created a new one with --force-new-cluster or `trimast recover`. The monitor passes the signs
+//    of that to the `ReplacementDetector`, which decides whether this member must stop.
+// 2. This member missed a restore: the other voters were restored from a backup, and now have another cluster ID.
+// 3. This member was removed. One peer's report of that is not always proof, because a peer that was started with --force-new-cluster has
+//    removed all others from its own member list. The removal is proven once the voters that do not report it are too few for a quorum.
+//
+// The monitor has two sources of information. One is the handshake of each attempt to connect to a peer, whose outcome is available in
+// `member.peers.views()`. The other is `peerClient`, which queries a peer without a Raft connection.
+
 /** How long unresponsive peers may delay this member's startup. The periodic checks after startup use a longer timeout. */
 const START_CHECK_TIMEOUT_MS = 2_000;
 /** How often the startup check tests whether the first connection attempt to every peer has finished. */
@@ -34,10 +46,7 @@ const LEADERLESS_CHECKS_MAX = 5;
 
 export interface PeerMonitorDeps {
   readonly member: StoreMember;
-  /**
-   * Detects that this cluster has been replaced by another, through --force-new-cluster or a disaster recovery. It then decides in the
-   * background whether this member must stop. If so, its `waitForDecisions` rejects.
-   */
+  /** It makes its decisions in the background. Its `waitForDecisions` rejects if this member must stop. */
   readonly replacementDetector: ReplacementDetector;
   readonly peerClient: PeerQueryClient;
   readonly timers: StoppableTimers;
@@ -49,8 +58,7 @@ interface CheckOptions {
 }
 
 /**
- * Finds out why other voting members are not connected to this member, at startup and then periodically. They may belong to another
- * cluster now, or may have removed this member. In both cases this member may have to stop, which the checks signal by throwing
+ * Finds out why voters are not connected to this member, at startup and then periodically. If this member must stop, the check throws
  * `StartRefused`, even after startup.
  */
 export class PeerMonitor {
@@ -87,10 +95,9 @@ export class PeerMonitor {
   }
 
   /**
-   * Called after a peer has reported this member's removal. One report is no proof, because that peer may have split off with
-   * --force-new-cluster while the others kept their quorum. So this waits, and resolves only when the member should stop:
-   * - with true if the removal is certain, because this member has applied it or enough voters report it;
-   * - with false if it is uncertain, but the member has had no leader for a while, or has stopped anyway.
+   * Called after a peer has reported this member's removal. Resolves only when the member should stop:
+   * - with true if the removal is proven, or this member has applied it from its own log;
+   * - with false if the removal is unproven, but the member has had no leader for a while, or has stopped anyway.
    */
   async awaitRemoval(): Promise<boolean> {
     const { member, replacementDetector, timers } = this.#deps;
@@ -149,26 +156,28 @@ export class PeerMonitor {
     const disconnected = this.#disconnectedVoters();
     let replies = await peerClient.queryAll(NO_REPLIES, queriesForUrls(collectPeerUrls(disconnected), "localMembers"), memberListTimeoutMs);
 
-    // Let the detector examine the handshakes, and the voters that have left this cluster. For example, if m1 was recovered into a new
-    // cluster while m2 and m3 were down, those two must find that out, or they would form a majority of the old cluster beside it.
+    // First, look for a cluster that has replaced this one. One from --force-new-cluster shows in the handshakes. One from
+    // `trimast recover` shows in the status of a voter that has left this cluster. If the detector finds either, it starts to decide.
     replacementDetector.detectForceNewCluster();
     const lists = collectMemberLists(replies, "localMembers", disconnected);
-    const listsWithoutSelf = lists.filter((list) => list.clusterId !== identity.clusterId || !includesMember(list, identity.id));
-    await Promise.all(listsWithoutSelf.map((list) => replacementDetector.exchangeStatus(list)));
+    const departedVoters = lists.filter((list) => list.clusterId !== identity.clusterId || !includesMember(list, identity.id));
+    await Promise.all(departedVoters.map((voter) => replacementDetector.exchangeStatus(voter)));
 
-    // Each round either reaches a decision, or fetches the further replies that the decision needs.
+    // Second, look for a missed restore or a removal. Each round either reaches a decision, or fetches more replies for the next round.
     for (;;) {
-      // One handshake reports both a --force-new-cluster and this member's removal. If it arrived during an await between these two
-      // reads, the decision would see the removal without its cause, and could stop a member that the detector would keep running.
+      // More handshakes may have arrived by now. A single handshake can report both a --force-new-cluster and the removal that it caused.
+      // Read both without an await in between, so that the removal is never seen without its cause.
       const hasSeenForceNewCluster = replacementDetector.detectForceNewCluster();
       const removalReports = this.#collectRemovalReports();
       await replacementDetector.waitForDecisions();
 
+      // A member that may have the only copy of client writes does not stop for peers that have bootstrapped an empty cluster.
       const hasNoUniqueData = member.handshakeRejections.hasNoClientWrites || this.#isFreshlyRestored();
       const decision = decideOnDisconnectedVoters({
         ...removalReports,
         identity,
         hasNoUniqueData,
+        // Peers before version 0.5.0 do not announce a --force-new-cluster. At startup, an unproven removal is taken as a sign of one.
         checksUnprovenRemoval: isStarting && !hasSeenForceNewCluster,
         replies,
       });
@@ -219,10 +228,11 @@ export class PeerMonitor {
       if (this.#loggedPeers.has(key)) continue;
       this.#loggedPeers.add(key);
 
-      // If the other cluster is in use and this member has never run in it, this member probably has the wrong data. That does not apply
-      // to a member that was restored from a backup, whose peer has more likely missed the restore.
+      // The advice depends on which side probably has the wrong data. It is this member if the other cluster has been running without
+      // it. But if this member was restored from a backup, it is more likely that the peer has missed the restore.
       const hasRunInOtherCluster = members.some((m) => m.peerUrls.some((peerUrl) => flags.peerUrls.includes(peerUrl)) && hasStarted(m));
-      const isOwnDataSuspect = !identity.isRestored && !hasRunInOtherCluster && members.some(hasStarted);
+      const hasOtherClusterRunWithoutSelf = members.some(hasStarted) && !hasRunInOtherCluster;
+      const isOwnDataSuspect = hasOtherClusterRunWithoutSelf && !identity.isRestored;
       const fix = isOwnDataSuspect
         ? `if the peer's cluster is the correct one, ${messageContext.dataDir} contains a separately bootstrapped cluster, or data from before a restore. Stop this master, then: ${messageContext.rejoinFix}`
         : "if that peer has data from before a restore, or bootstrapped a cluster by mistake, stop it and add it to this cluster again";
@@ -232,9 +242,9 @@ export class PeerMonitor {
   }
 
   /**
-   * Reports peers that come from a second bootstrap: members with empty data directories have created another cluster with the same
-   * cluster ID. Handshakes with such a peer are rejected. That also happens to a peer with a wiped or stale directory, but that peer
-   * then stops immediately. So a peer is reported only if two consecutive checks find a rejection.
+   * Warns the operator if members with empty data directories have bootstrapped a second cluster with the same ID. The sign of that
+   * is a peer whose handshakes keep being rejected, by either side. A single rejection is not enough: a lone peer with a wiped or stale
+   * directory is rejected too, but then stops immediately. So two consecutive checks must find a rejection.
    */
   #reportSecondBootstrap(): void {
     const { member, replacementDetector } = this.#deps;

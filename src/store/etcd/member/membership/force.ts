@@ -44,8 +44,11 @@ export async function updateForcedMarker(
 /** The open storage of the surviving member. */
 export interface SurvivorStorage {
   readonly wal: Wal;
+  /** Persists `state`. */
   readonly store: StateStore;
+  /** Stores Raft's term and vote, and what the member has recorded about its peers and about lost data. */
   readonly hardStateFile: HardStateFile;
+  /** The applied state, which includes the key-value data and the member list. */
   readonly state: State;
   readonly lineage: Lineage;
 }
@@ -87,10 +90,10 @@ export async function forceNewCluster(
 
   // The survivor's data now defines the cluster, so clear everything that was recorded in relation to the former peers.
   await hardStateFile.update({
-    // The floor is the log position up to which lost entries had to be fetched from peers.
+    // If the member has lost log entries, it no longer has to regain them from peers before it votes normally.
     floor: undefined,
     hasPeers: false,
-    // Members record each other's startups to detect a wiped or outdated data directory, which is then retired from use.
+    // Members record each other's boots, and retire a data directory that turns out to be wiped or outdated. None of that applies now.
     isRetired: false,
     wasWiped: false,
     peerBoots: new Map(),

@@ -11,10 +11,15 @@ import { compareLineages, type Lineage, writeLineage } from "./lineage.js";
 //
 // Each use of the flag therefore begins a new generation of the cluster, called an incarnation, with a random ID. The lineage is the
 // list of a cluster's incarnations, oldest first, and is empty if the flag was never used. Members exchange their lineages in the peer
-// handshake.
+// handshake, and connect only if the lineages are equal.
+//
+// For example, the cluster has m1, m2 and m3, and m1 is restarted with the flag. The lineage of m1 is now [A].
+// - m2 still has the lineage [], and is no longer in m1's member list. It concludes that A has replaced its cluster.
+// - m4 is added to m1's cluster later. It also has the lineage [], but is in m1's member list. It therefore copies [A] from m1.
 
 /** The parts of the local member that the tracker uses. */
 export interface IncarnationDeps extends ClockPort, Pick<StatePort, "state">, Pick<LeadershipPort, "id"> {
+  /** `host` provides the clock, the disk and the log. `onRule` is a hook that tells tests which case has occurred. */
   readonly parts: Pick<MemberDeps, "host" | "onRule">;
   readonly times: MemberTimeouts;
 }
@@ -30,10 +35,7 @@ export interface Successor {
 
 const wasSurvivor = (incarnations: Lineage, id: MemberId): boolean => incarnations.some(({ survivor }) => survivor === id);
 
-/**
- * Rejects peers that belong to another incarnation, and detects when a later incarnation has replaced this member's cluster. A member
- * that joins after --force-new-cluster has no lineage yet, so it copies the lineage from its first handshake.
- */
+/** Rejects peers that belong to another incarnation, and detects when a later incarnation has replaced this member's cluster. */
 export class IncarnationTracker implements IncarnationChecker {
   readonly #member: IncarnationDeps;
   readonly #onFatalError: (error: unknown) => void;
@@ -107,8 +109,8 @@ export class IncarnationTracker implements IncarnationChecker {
       return;
     }
 
-    // Otherwise this member was left behind in the old cluster, unless it is still joining and the peer does not know about it yet.
-    // A joining member has no data, so it is not even in its own member list.
+    // A member that is still joining has no data, so it is not even in its own member list. The peer may just not know about it yet.
+    // Any other member was left behind in the old cluster.
     const isStillJoining = !this.#isListedMember(member.id);
     const [successor] = newerIncarnations;
     if (isStillJoining || successor === undefined) return;

@@ -17,8 +17,13 @@ export interface LeaderTransferDeps extends RoundTripDeps, LeadershipPort, Pick<
 }
 
 /**
- * Transfers leadership away from a leader with a stalled disk or slow links. Such a leader still sends heartbeats, so no follower would
- * replace it.
+ * Transfers leadership away from a leader that slows down the cluster. Such a leader still sends heartbeats, so no follower would
+ * replace it. There are two cases:
+ * - The leader's disk is stalled. The leader searches for a voter with a healthy disk.
+ * - The leader's network links are slow. The leader searches for a voter that reaches a majority much faster.
+ *
+ * Both searches send voters the peer call MAJORITY_ROUND_TRIP. A voter responds with its own round-trip time to a majority, or with the
+ * error "unhealthy" if its disk is slow.
  */
 export class LeaderTransferMonitor {
   readonly #member: LeaderTransferDeps;
@@ -29,6 +34,7 @@ export class LeaderTransferMonitor {
   #isSearchingHealthyDisk = false;
   /** The number of consecutive checks in which this leader's health probes (linearizable reads) were slow. */
   #slowChecks = 0;
+  /** The earliest time for the next search for a better connected voter. */
   #nextSearchMs = 0;
 
   constructor(member: LeaderTransferDeps, health: Pick<Health, "isDiskStalled" | "slowProbeMs">, loop: Pick<Loop, "enqueue">) {
@@ -95,8 +101,7 @@ export class LeaderTransferMonitor {
     this.#isSearchingHealthyDisk = true;
     let hasTransferred = false;
     const considerVoter = async (id: MemberId): Promise<void> => {
-      // Ask the voter for its round-trip time to a majority. The time is not needed here, but a voter with a slow disk rejects the call
-      // as "unhealthy". Other errors do not disqualify the voter, because early Trimast versions do not know the call.
+      // Only the "unhealthy" error matters here. Other errors do not disqualify the voter, as early Trimast versions do not know the call.
       const response = await member.peers.call(id, { kind: CallKind.MAJORITY_ROUND_TRIP });
       if (response === "unreachable" || response.error === ETCD_ERRORS.unhealthy.text) return;
 
