@@ -32,6 +32,7 @@ export function printSetupEvent(event: Warning | LaunchEvent, dataDir: string, o
       return out.print(warn(out.style, addNpxIfNeeded(hint)));
     }
     case "ready":
+      // For example, "master m1 is ready" or "node m1 is ready".
       return out.print(ok(out.style, `${event.part} ${event.name} is ready`));
   }
 }

@@ -57,8 +57,11 @@ function parseBump(flag: string | undefined): number | undefined {
 
 /** Returns the warnings that are shown before the confirmation prompt. */
 export function describeLosses({ name, droppedMasters, backup, revisionBump }: RecoveryPlan): readonly string[] {
-  const removedMastersNote = `, without ${droppedMasters.join(", ")}. If those masters can be started, start them instead of recovering. Otherwise, make sure that they are stopped and not just unreachable`;
-  const warnings = [`${name} becomes the only master of a new cluster${droppedMasters.length > 0 ? removedMastersNote : ""}`];
+  const summary = `${name} becomes the only master of a new cluster`;
+  const advice =
+    "If those masters can be started, start them instead of recovering. " +
+    "Otherwise, make sure that they are stopped and not just unreachable";
+  const warnings = [droppedMasters.length > 0 ? `${summary}, without ${droppedMasters.join(", ")}. ${advice}` : summary];
 
   if (backup === undefined) {
     warnings.push(
@@ -108,6 +111,7 @@ function printEvent(event: RecoverEvent, dataDir: string, out: Out): void {
   }
 }
 
+/** Describes the restored data. As in `describeLostWrites`, its revisions after `committedRevision` may never have been committed. */
 export function describeKeptWrites({ committedRevision, keptRevision }: Extract<RecoverEvent, { readonly kind: "dataReplaced" }>): string {
   if (committedRevision === keptRevision) return `with all writes up to revision ${keptRevision}; later ones are lost`;
   const caveat = "the old cluster may have given those revisions to other writes, which are lost like all later ones";

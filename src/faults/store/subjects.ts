@@ -9,8 +9,10 @@ import {
   singleKeyScope,
 } from "../table/index.js";
 
-// Converts etcd requests and results into the records that the fault injector keeps of each client's activity: the call
-// and its keys, the range that a read returned, and the key versions that a write changed.
+// The fault injector records the subject of each etcd call: the keys that the client has read or written. This file derives those
+// records from etcd's requests and results. Keys are recorded in two forms:
+// - As a readable name, such as "locks/a" or "locks/*". A long key is truncated.
+// - As a `Scope`, which has the exact bounds of a range. The bounds are Latin-1 strings, with one character for each byte.
 
 export const formatKey = (key: Bytes): string => utf8Text(key.subarray(0, KEY_BYTES_MAX));
 
@@ -34,15 +36,18 @@ export function toScope({ key, rangeEnd }: KeyRange): Scope | undefined {
   return rangeEnd.length === 1 && rangeEnd[0] === 0 ? { start: latin1(key) } : { start: latin1(key), end: latin1(rangeEnd) };
 }
 
-/** `currentRevision` is the revision in the response's header. A count-only read covers no keys. */
+/**
+ * Describes which keys a read has shown to the client, and at which revision. A count-only read shows no keys. A read is partial if a limit
+ * or a revision filter may have left keys out. `currentRevision` is the revision in the response's header.
+ */
 export function describeReadRange(
   request: RangeRequest,
   { more }: RangeResult,
   currentRevision: number,
 ): { readonly covers?: ReadCoverage } {
   const scope = request.countOnly ? undefined : toScope(request);
-  const bounds = [request.minModRevision, request.maxModRevision, request.minCreateRevision, request.maxCreateRevision];
-  const isPartial = more || bounds.some((revision) => revision > 0);
+  const revisionFilters = [request.minModRevision, request.maxModRevision, request.minCreateRevision, request.maxCreateRevision];
+  const isPartial = more || revisionFilters.some((revision) => revision > 0);
   const revision = request.revision > 0 ? request.revision : currentRevision;
   return scope === undefined ? {} : { covers: { scope, revision, ...(isPartial && { isPartial }) } };
 }

@@ -6,6 +6,12 @@ import { TransportError } from "./transport.js";
 
 // The client knows the addresses of several API servers, one on each control plane machine ("master"). If the current server seems
 // to be unavailable, the client searches for a ready server and fails over to it. This file detects when that search is needed.
+//
+// A timer checks each busy HTTP/2 connection to the server. If a connection stops receiving data:
+// 1. After `PING_AFTER_CHECKS` checks, the monitor sends a PING, because a healthy watch may also be quiet.
+// 2. After `SILENT_AFTER_CHECKS` checks, the connection counts as unresponsive, and the monitor starts a search.
+// 3. The connection stays open until the search has chosen a server. If that is the same server, only the connections that are still
+//    unresponsive are closed. If it is another server, all connections are closed.
 
 const PING_PAYLOAD = Buffer.from("trimast!");
 
@@ -20,6 +26,7 @@ export interface ConnectionMonitorOptions {
 interface ConnectionState {
   /** Undefined during the handshake. */
   session: HttpClientSession | undefined;
+  /** The socket's byte counters at the last check that found new incoming data. */
   bytesRead: number;
   bytesWrittenAtLastRead: number;
   /** Checks are counted instead of elapsed time, so that a pause of this process is not blamed on the server. */
@@ -37,11 +44,7 @@ function markResponsive(state: ConnectionState): void {
 const isStillUnresponsive = (socket: Socket, { isUnresponsive, bytesRead }: ConnectionState): boolean =>
   isUnresponsive && socket.bytesRead === bytesRead;
 
-/**
- * Detects an unresponsive API server, by checking that its busy HTTP/2 connections receive data and sending a PING if
- * they do not. Once a search has chosen a server, it closes the unresponsive connections, or all of them if the
- * client has switched servers.
- */
+/** Monitors the client's connections to one API server. */
 export class ConnectionMonitor {
   readonly #options: ConnectionMonitorOptions;
   readonly #connections = new Map<Socket, ConnectionState>();

@@ -3,17 +3,22 @@ import type { Json } from "../meta/index.js";
 import type { ObjectToSend } from "./objects.js";
 import type { ResourceClient, WriteOptions } from "./resource-client.js";
 
-// Compile-time types for the client's create and update calls. They use two looser forms of an API type `T`:
+// Compile-time types for the client's create and update calls. An API type `T`, such as `Pod`, describes an object as the server returns
+// it. Objects that a program sends may be looser, so there are two wider forms of `T`:
 // - `Input<T>` makes every field optional. Programs use it to declare the objects that they build.
 // - `Sendable<T>` is wider still. It is everything that the API accepts, such as `null` for any field, or a number for a quantity.
 //
-// The remaining types make a misspelled or mistyped field in an argument a compile error. For example, `CheckedAgainst` maps
-// `{ replicaz: number }` to `{ replicaz: never }`, and an argument must have both its own type and the mapped one.
+// The `Checked...` types make a misspelled or mistyped field a compile error. For the argument `{ replicaz: 3 }`, that works as follows:
+// 1. The compiler infers the argument's own type `O`, which is `{ replicaz: number }`.
+// 2. `CheckedAgainst` gives each field of `O` the type that the API expects. There is no such field, so it yields `{ replicaz: never }`.
+// 3. The parameter's type is the intersection of the two, which the argument does not satisfy. `NoInfer` keeps step 2 out of step 1.
 
 /**
  * An object as programs write it. Any field may be absent, because the server applies defaults. An enumeration may be
  * any string, because TypeScript widens the literals of an object that is stored in a variable. Keep it narrower than
  * `Sendable`: programs also read these values, and would otherwise have to handle `null` and numeric quantities.
+ *
+ * The first condition matches a field that may hold any JSON. Such a field accepts any value.
  */
 export type Input<T> = Json extends T
   ? unknown
@@ -35,8 +40,12 @@ type NewObject<T> = (Input<T> | Sendable<T>) & ObjectToSend;
 type NamedObject<T> = Input<T> & Named;
 
 /**
- * Checks `Actual` against `Expected`, recursively. Parts of type `unknown` are accepted and left for the server to
- * validate. A field that does not exist in `Expected` becomes `never`, which causes a compile error.
+ * Computes the type that a value of type `Actual` must also have in order to be valid as an `Expected`. The cases are, in order:
+ * - If either type is `unknown`, anything is accepted, and left for the server to validate.
+ * - An array is checked item by item.
+ * - A Date must be assignable to `Expected`.
+ * - Any other object is checked field by field, against the plain object types in the union `Expected`.
+ * - A primitive must be assignable to `Expected`.
  */
 type CheckedAgainst<Actual, Expected> = unknown extends Actual | Expected
   ? unknown
@@ -47,6 +56,7 @@ type CheckedAgainst<Actual, Expected> = unknown extends Actual | Expected
       : Actual extends object
         ? CheckedFields<Actual, Exclude<Extract<Expected, object>, readonly unknown[] | Date>>
         : Expected;
+
 /** Checks the items of an array. The result is `never` if `Expected` is not an array. */
 type CheckedItems<Item, Expected> = Expected extends readonly (infer ExpectedItem)[]
   ? readonly CheckedAgainst<Item, ExpectedItem>[]
@@ -61,31 +71,35 @@ type CheckedFields<Actual, Expected> = [Expected] extends [never]
         : CheckedUndeclaredField<Field, Actual[Field]>;
     };
 
-/** An undeclared field is an error. The exception is an index signature with `unknown` values, as in `Record<string, unknown>`. */
+/**
+ * Yields `never` for a field that the API does not declare. The exception is `Record<string, unknown>`, which is accepted: the condition
+ * detects its index signature, and `unknown` is the only type of value that passes a check against `never`.
+ */
 type CheckedUndeclaredField<Field, Value> = string extends Field ? CheckedAgainst<Value, never> : never;
 
 /** An object with parts that the program has not typed, such as a `spec` that it has read from a file. */
 type PartlyTyped<O, T> = O & NoInfer<CheckedAgainst<O, Sendable<T>>>;
 
+/** True if `O` has no fields besides `metadata.name`. */
+type IsOnlyNamed<O extends Named> = [keyof O, keyof O["metadata"]] extends ["metadata", "name"] ? true : false;
+
 /**
- * The parameter type of `update`, where `O` is the type of the argument.
- *
- * In a call such as `pods.update(pod)`, the compiler infers `O`, and the argument may be anything that the server accepts.
- *
- * In `Parameters<typeof pods.update>` or in a mock of the method, there is no argument, so `O` falls back to `Named`. The parameter is
- * then an `Input<T>`, so that such code need not handle `null` or numeric quantities.
+ * The parameter type of `update`. `IsOnlyNamed` distinguishes two uses of the method:
+ * - In `Parameters<typeof pods.update>` or in a mock, there is no argument to infer `O` from, so `O` is just `Named`. The parameter is
+ *   then an `Input<T>` with a name, so that such code need not handle `null` or numeric quantities.
+ * - In a call such as `pods.update(pod)`, `O` is the argument's type, and is checked against everything that the API accepts.
  *
  * `O extends unknown` is always true. It makes the compiler check each member of a union separately.
  */
 type UpdateArgument<O extends Named, T> = O &
   NoInfer<O extends unknown ? (IsOnlyNamed<O> extends true ? NamedObject<T> : CheckedAgainst<O, Sendable<T>>) : never>;
-/** True if `O` has no fields besides `metadata.name`, which is the case when it was not inferred from an argument. */
-type IsOnlyNamed<O extends Named> = [keyof O, keyof O["metadata"]] extends ["metadata", "name"] ? true : false;
 
 /** The verbs of a resource whose type is known. The compiler also checks the objects that are written. */
 export interface TypedResourceClient<T extends ApiObject> extends ResourceClient<T> {
   in(namespace: string): TypedResourceClient<T>;
+  /** Creates an object whose fields all have known types. */
   create(object: NewObject<T>, options?: WriteOptions): Promise<T>;
+  /** Creates an object that has parts of type `unknown`. Only its other parts are checked. */
   create<O extends ObjectToSend>(object: PartlyTyped<O, T>, options?: WriteOptions): Promise<T>;
   /** This overload has the same signature as `update`, so that a program can choose between the two methods at run time. */
   create<O extends Named>(object: T | NamedObject<T> | UpdateArgument<O, T>, options?: WriteOptions): Promise<T>;

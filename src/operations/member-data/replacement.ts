@@ -28,7 +28,11 @@ import { restoreBackup } from "./restore.js";
 // `trimast join` and `trimast recover` replace the data of a stopped master. A master is a control-plane process, which runs one member
 // of the etcd-compatible store. These functions replace that member's data on disk. Old data is moved into a subfolder, and never deleted.
 //
-// A recovery always restores a snapshot. If the master's own data is to be used, `snapshotStoppedMember` first turns it into one.
+// - A join calls `resetToNewMember`, which leaves a directory with new IDs and no data.
+// - A recovery calls `recoverMember`, which restores a snapshot. If the master's own data is to be used, `snapshotStoppedMember` first
+//   turns that data into a snapshot.
+//
+// All three hold the lock on the member's directory, so that the master cannot start meanwhile.
 
 /** A stopped master whose data is to be replaced. */
 export interface StoppedMaster {
@@ -66,8 +70,7 @@ export async function readStoredIds(memberDirectory: string): Promise<MemberAndC
   const walIdentity = await readMemberIdentity(disk, WAL_DIRECTORY).catch(() => undefined);
   if (walIdentity !== undefined) return { id: memberId(walIdentity.memberId), clusterId: clusterId(walIdentity.clusterId) };
   const file = await readIdentityFile(disk);
-  const isUnreadable = typeof file === "string";
-  return isUnreadable ? undefined : file;
+  return file === "absent" || file === "damaged" ? undefined : file;
 }
 
 /**
@@ -143,8 +146,11 @@ async function snapshotCopy<T>(
   const standaloneOptions = { cluster, forceNewCluster: true, start: { kind: "standalone", identityFromData: true } } as const;
   const config = memberConfig(standaloneOptions, master, { ...ids, members: [], isInitialMember: false, isRestored: false });
 
+  // The member reports a fatal error through a callback. Once the member is open, that callback rejects `saved` below.
   let onFatalError: (error: unknown) => void = () => {};
   const options = { cluster, dataDir: copyDir, faults: new MasterFaults(), fatal: (error: unknown) => onFatalError(error) };
+
+  // While it opens, the member reports the last revision that it knew to be committed.
   let committedRevision = 0;
   const onForceNewCluster = (state: { readonly committedRevision: number }): void => {
     committedRevision = state.committedRevision;
@@ -166,6 +172,7 @@ export interface RecoveredMember extends Restored {
 
 /**
  * Restores the backup, and makes this master the only member of a new cluster. An interrupted call can be retried.
+ * The backup is restored in a scratch folder first, so that the old data stays in place if the restore fails.
  * `oldClusterId` is "0" if it is unknown.
  */
 export function recoverMember(

@@ -21,12 +21,18 @@ import { findCommittedRevision } from "./committed-revision.js";
 import { collectRecoveryInfoFromBackups } from "./inheritance.js";
 import type { RecoveryContext } from "./prepare.js";
 
-// `trimast recover` is run on the machine of one master after the cluster has permanently lost its quorum. This file has the
-// step that replaces the data of that master's store member with the data of a new single-member cluster. The new data is restored from
-// a backup: either the one that the user passed with --from, or one that is first taken of the member's own data.
+// `trimast recover` is run on the machine of one master (control-plane node) after the cluster has permanently lost its quorum. This
+// step replaces the data of that master's store member with the data of a new single-member cluster.
 //
-// The new cluster starts `revisionBump` revisions above the highest known revision, as with etcdutl's --bump-revision, so that clients
-// never see the revision go backwards. The step records its progress as a phase in machine.json, the machine's state file.
+// The new data is always restored from a backup. That is `sourceBackup` if the user passed --from, or if an interrupted run has already
+// chosen a backup. Otherwise a backup is first taken of the member's own data.
+//
+// The new cluster must know two things about the old one:
+// - Its highest revision, so that clients never see the revision go backwards. Suppose that the backup ends at revision 100, another
+//   master reports 120, and `revisionBump` is 1000. The data up to revision 100 is then kept, and the new cluster starts at 1120.
+// - Its cluster ID and its masters (`RecoveryInfo`), so that an old master that comes back can be told that it was replaced.
+//
+// Both are saved in machine.json, the machine's state file, together with a phase that records the progress.
 
 /** The progress events that the CLI prints. `name` is the name of this master. */
 export type ReplaceEvent =
@@ -59,37 +65,38 @@ export async function replaceCluster(
 ): Promise<MachineFile> {
   const { dataDir, machine, localMaster, sourceBackup, revisionBump } = context;
   const oldClusterId = await findOldClusterId(context);
-  const knownInfo = collectRecoveryInfo(context, statuses, oldClusterId);
+  const oldClusterInfo = collectRecoveryInfo(context, statuses, oldClusterId);
+  // machine.json remembers the highest revision that an earlier `trimast recover` has seen or assigned.
   const knownRevision = Math.max(machine.knownRevision ?? 0, ...statuses.map(({ revision }) => revision));
 
   // 1. Enter the phase "recovering". The system service cannot start in this phase, so the data does not change while it is backed up.
   const isDataIntact = !mayBePartlyOverwritten(machine);
   const phase = { kind: "recovering", isDataIntact, ...omitUndefined({ backup: sourceBackup?.path, replaces: oldClusterId }) } as const;
-  writeMachineFile(dataDir, { ...machine, knownRevision, recovery: knownInfo, phase });
+  writeMachineFile(dataDir, { ...machine, knownRevision, recovery: oldClusterInfo, phase });
   await stopService(dataDir);
   if (sourceBackup?.settingsAndKeys !== undefined) installBackupKeys(dataDir, sourceBackup.settingsAndKeys);
 
-  // With --from (`sourceBackup`), the member's own data is saved only as a precaution. Without it, that data is what gets restored.
+  // With a `sourceBackup`, the member's own data is saved only as a precaution. Without one, that data is what gets restored.
   if (sourceBackup !== undefined && isDataIntact) await saveOwnDataIfPossible(context, report);
   const backupPath = sourceBackup?.path ?? (await saveOwnDataOrAbort(context, report));
-  const restoredBackup = await readBackupInfo(backupPath);
-  const keptRevision = restoredBackup.revision;
+  const backupToRestore = await readBackupInfo(backupPath);
+  const keptRevision = backupToRestore.revision;
   const committedRevision = findCommittedRevision({ path: backupPath, revision: keptRevision }, readClusterBackup(backupPath));
 
-  // The backups on this machine may contain a higher revision, and may list more masters of the old cluster.
-  const fromBackups = await collectRecoveryInfoFromBackups({ dataDir, localMaster, knownInfo, restoredBackup }, report);
-  const highestKnownRevision = Math.max(knownRevision, fromBackups.revision);
-  const targetRevision = highestKnownRevision + revisionBump;
-  const nextMachineFile = { ...machine, recovery: fromBackups.recoveryInfo, knownRevision: targetRevision };
+  // Scan all backups on this machine, which may contain a higher revision, and may list more masters of the old cluster.
+  const scanInput = { dataDir, localMaster, knownInfo: oldClusterInfo, restoredBackup: backupToRestore };
+  const scan = await collectRecoveryInfoFromBackups(scanInput, report);
+  const highestKnownRevision = Math.max(knownRevision, scan.revision);
+  const newRevision = highestKnownRevision + revisionBump;
+  const nextMachineFile = { ...machine, recovery: scan.recoveryInfo, knownRevision: newRevision };
 
   // 2. Record the backup's path. The member's directory is about to be overwritten, so a rerun must read the backup instead.
   writeMachineFile(dataDir, { ...nextMachineFile, phase: { ...phase, backup: backupPath, isDataIntact: false } });
-  const bumpFromBackup = targetRevision - keptRevision;
-  const member = await recoverMember(toStoppedMaster(context), backupPath, oldClusterId, bumpFromBackup);
+  const member = await recoverMember(toStoppedMaster(context), backupPath, oldClusterId, /* bumpRevision */ newRevision - keptRevision);
   // Save the settings with this master as the only one, because the next startup compares its settings with the saved ones.
   recordSpec(dataDir, { ...localMaster.spec, masters: [localMaster.master] });
 
-  // 3. Record that the data is complete, so that a rerun only bootstraps the new cluster.
+  // 3. Enter the phase "founding". The data is now complete, so a rerun only bootstraps the new cluster.
   const recoveredMachine = writeMachineFile(dataDir, { ...nextMachineFile, phase: { kind: "founding" } });
   const revisions = { committedRevision, keptRevision, highestKnownRevision, newRevision: member.revision };
   report({ kind: "dataReplaced", name: machine.name, clusterId: member.clusterId, oldDataDir: member.setAside, ...revisions });
@@ -117,10 +124,7 @@ async function findOldClusterId({ dataDir, machine: { name, phase } }: RecoveryC
   return readStartRecord(directory)?.clusterId;
 }
 
-/**
- * Lists the clusters that this and earlier recoveries replace, and all of their known masters. An old master that comes back can then be
- * told that its cluster was replaced.
- */
+/** Lists the IDs of the clusters that this and earlier recoveries replace (`ancestors`), and all of their known masters. */
 function collectRecoveryInfo(
   { machine, localMaster, sourceBackup }: RecoveryContext,
   statuses: readonly MasterStatus[],
@@ -150,6 +154,7 @@ async function saveOwnDataIfPossible(context: RecoveryContext, report: Report<Re
 function saveOwnDataOrAbort(context: RecoveryContext, report: Report<ReplaceEvent>): Promise<string> {
   const { dataDir, previousMachineFile, machine } = context;
   return saveOwnData(context, report).catch((error: Error) => {
+    // `machine` already has this command's changes, such as --front, so prefer the file as it was before the command.
     writeMachineFile(dataDir, previousMachineFile ?? machine);
     throw noDataError(context, `${describeSaveFailure(machine.name, error)}. Nothing was changed, but the service is stopped`);
   });

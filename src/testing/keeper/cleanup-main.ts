@@ -6,6 +6,12 @@ import { CLUSTER_FOLDER, type CleanupEvent, type CleanupRequest, type ProcessToK
 // The main code of the cleanup process, a child process of `trimast run` and `trimast try`. It owns their temporary
 // directory and cluster. When its parent exits, even by SIGKILL, it kills the processes that the parent registered and
 // removes the directory.
+//
+// The parent sends three kinds of IPC request:
+// - "up" starts the cluster.
+// - "guard" registers the processes to kill, and replaces the previous list.
+// - "done" announces that the parent is exiting normally.
+// The cleanup itself begins when the IPC channel disconnects.
 
 /** The process's entry point supplies these implementations of `trimast up` and `trimast reset`. */
 export interface ClusterCommands<Flags> {

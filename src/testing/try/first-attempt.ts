@@ -10,6 +10,7 @@ import type { PlanResult } from "./types.js";
 // first attempt saves files for the user. Each attempt has its own `Testbed`: a cluster, the controller's processes and a log.
 
 export type NumberedPlan = Pick<PlanResult, "number" | "plan">;
+/** What went wrong (`finding`), and in which of the user's test steps. */
 export type Failure = { readonly finding: Finding; readonly step: number };
 type FailureVerdict = Pick<PlanResult, "verdict" | "files">;
 
@@ -34,7 +35,8 @@ export async function runFirstAttempt(
   const handleFailure = async (testbed: Testbed, kind: "failed" | "late", failure: Failure): Promise<FailureVerdict> => {
     const { finding } = failure;
     if (!isReportable(testbed, failure)) return { verdict: "unconfirmed" };
-    if (acceptedFindings.accept(plan, finding)) return { verdict: "accepted" };
+    const isListedInAcceptFile = acceptedFindings.accept(plan, finding);
+    if (isListedInAcceptFile) return { verdict: "accepted" };
     await saveEvidence(testbed, basePath, kind === "late" ? `late: ${finding.text}` : finding.text);
     return { verdict: kind, files: evidenceFilePaths(basePath) };
   };

@@ -10,10 +10,16 @@ import { createUserAttributes, FIRST_REPLICA_USER } from "./users.js";
 /**
  * Starts, kills and restarts one replica of the controller that `trimast try` tests. A test run has one replica, or two if it tests
  * leader election. The `Testbed` holds the run's cluster, and logs the controller's requests as events.
+ *
+ * The test steps wait for the controller to start, so this class also infers from those events when a process has finished starting.
+ *
+ * A killed process leaves its locks behind: Kubernetes leader election locks, and etcd leases. They are normally released for it, so that
+ * the test need not wait for them to expire.
  */
 export class ControllerReplica {
   /** The user name with which this replica authenticates. It also identifies the replica in events and log lines. */
   readonly user: string;
+  /** Simulates the expiry of this replica's etcd leases, by revoking them. */
   readonly etcdLeases: ReplicaLeases;
   /** The current process. It has its own process group, so that its children are killed with it. */
   process: GroupProcess | undefined;
@@ -30,6 +36,7 @@ export class ControllerReplica {
   #firstEventIndex = 0;
   #startedMs = 0;
   #requestCountAtStart = 0;
+  /** When a poll first saw any API request, including one for discovery. */
   #firstContactMs: number | undefined;
   #hasFinishedStarting = false;
 
@@ -49,7 +56,8 @@ export class ControllerReplica {
     const { apiRequestCount, nowMs, config } = this.#testbed;
     if (apiRequestCount > this.#requestCountAtStart) this.#firstContactMs ??= nowMs;
 
-    // A controller that has used only discovery may be waiting for a CRD that a test step creates, so the steps must begin.
+    // A controller that has used only discovery may be waiting for a CRD that a test step creates, so the steps must begin eventually.
+    // The limit is a small multiple of `quietMs`, the time without changes after which a controller counts as idle.
     const discoveryOnlyMsMax = RECOVERY_WAIT_FACTOR * config.scenario.quietMs;
     const waitsForCrd = this.#firstContactMs !== undefined && nowMs - this.#firstContactMs > discoveryOnlyMsMax;
     this.#hasFinishedStarting = waitsForCrd || this.currentProcessEvents.some(isResourceRequest);
@@ -127,7 +135,7 @@ export class ControllerReplica {
     return this.#testbed.events.slice(this.#firstEventIndex).filter(({ user }) => user === this.user);
   }
 
-  /** Releases the killed process's locks, so that the next process does not have to wait for them to expire. */
+  /** Finds the killed process's locks in its recorded requests, and releases them. */
   async #releaseLocks(): Promise<void> {
     const events = this.#testbed.events.slice(this.#nextLockScanIndex).filter(({ user }) => user === this.user);
     this.#nextLockScanIndex = this.#testbed.events.length;

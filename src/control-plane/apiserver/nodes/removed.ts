@@ -5,9 +5,12 @@ import type { ObjectReader } from "../resources/index.js";
 import type { Cacher } from "../storage/index.js";
 import { nodeOf } from "./identity.js";
 
-// Revokes the client certificates of removed nodes. Each node name has a ConfigMap, called its binding, which lists the hashes of
-// the public keys that may use the name, and records whether a node of that name was removed. To keep cached lookups
-// synchronous, functions return `Soon<T>`, which is a value or a promise of one.
+// Revokes the client certificates of removed nodes. Each node name has a ConfigMap, called its binding. The binding lists the hashes of
+// the public keys that may use the name, and records whether a node of that name was removed. After such a removal, every certificate for
+// the name counts as revoked unless the hash of its public key (`keyHash`) is listed.
+//
+// Bindings are looked up in the API server's watch cache (`Cacher`). To keep those lookups synchronous, functions return `Soon<T>`, which
+// is a value or a promise of one. `whenAvailable` is the equivalent of `then` for that type.
 
 const CORE_GROUP = "";
 const CONFIG_MAPS = `/registry/configmaps/${NODE_BINDINGS.namespace}/`;
@@ -42,11 +45,11 @@ class NodeRevocations {
     const node = nodeOf(outcome.user);
     if (node === undefined) return outcome;
 
-    // A long-running request, such as a watch, is authenticated only once, so it must be closed if its key is revoked later.
+    // A long-running request, such as a watch, is authenticated only once, so it must be closed if its certificate is revoked later.
     const onRevoked: CloseTrigger = (closeStream) => this.#closeWhenRevoked(node, keyHash, closeStream);
     const accepted = { ...outcome, onRevoked };
 
-    // Another API server may have just bound this key, so let the cache catch up with the store before rejecting the key.
+    // Another API server may have just added this hash to the binding, so let the cache catch up with the store before rejecting.
     const checkAgain = async (): Promise<Authenticated> => {
       await this.#cacher.current();
       return (await this.#isRevoked(node, keyHash)) ? { kind: "refused", why: `the node ${node} was removed` } : accepted;
@@ -58,8 +61,8 @@ class NodeRevocations {
     // Check the cache first. Otherwise every request from a node without a binding would cause a read from the store.
     if (this.#cacher.get(bindingStorageKey(node)) === undefined) return false;
     return whenAvailable(this.#reader.get(CORE_GROUP, "configmaps", NODE_BINDINGS.namespace, bindingName(node)), (configMap) => {
-      const { wasRemoved, keys } = readBinding(configMap);
-      return wasRemoved && !keys.includes(keyHash);
+      const { wasRemoved, keys: allowedKeyHashes } = readBinding(configMap);
+      return wasRemoved && !allowedKeyHashes.includes(keyHash);
     });
   }
 

@@ -54,7 +54,7 @@ function adviseOnShortage({ resource, asked, free, missing, allocatable, share, 
   return `${lowerRequestAdvice}free ${missing} of ${resource} by deleting other pods there, or add a node`;
 }
 
-/** Lists everything that must change for one node, or for every node, to accept the pod. */
+/** Lists everything that must change for `node` to accept the pod. `node` is empty if the pod was refused for all nodes at once. */
 export const listRemedies = (refusals: readonly PluginRefusal[], node: string): readonly string[] =>
   refusals.flatMap(({ plugin, reasons, shortages = [] }) =>
     shortages.length > 0 ? shortages.map(adviseOnShortage) : [REMEDIES[plugin]?.(node) ?? `${plugin} says: ${reasons.join(", ")}`],

@@ -22,9 +22,23 @@ import { replacedError } from "./startup-errors.js";
 
 // After a loss of quorum, an operator can create a successor: a new cluster that replaces the old one. If members of the old cluster
 // then come back, both clusters could accept writes. This module runs in every member, and prevents or reports such a split brain.
+//
+// There are two kinds of successor:
+// - --force-new-cluster keeps the cluster ID, but begins a new incarnation (generation) of the cluster, with a random ID. An old member
+//   learns of that incarnation in the handshake of a peer connection.
+// - `trimast recover` assigns a new cluster ID. It stores a recovery record, which lists the IDs of the replaced clusters as `ancestors`.
+//   An old member finds that record in a peer's status report (`PeerStatus`), which members exchange outside of Raft.
+//
+// An old member that learns of a successor normally stops. But a disaster recovery drill must not stop production. So if the old cluster
+// has had a quorum since before the successor existed, the member overrules the successor: it keeps running in spite of it.
+//
+// For example, m1 was forced into a new cluster 5 minutes ago. If m2 and m3 have had a quorum for an hour, they overrule that cluster.
+// If they were down, and regained their quorum only a minute ago, they stop.
+//
+// Either decision is saved as a marker file in the member's directory, so that it survives a restart.
 
-/** A cluster that was created from this one by --force-new-cluster or by `trimast recover`. */
 interface SuccessorCluster {
+  /** The incarnation ID after --force-new-cluster, or the cluster ID after `trimast recover`. */
   readonly id: string;
   /** The name of one of that cluster's members. */
   readonly memberName: string;
@@ -36,24 +50,20 @@ interface SuccessorCluster {
 interface ReplacementDetectorDeps {
   readonly member: StoreMember;
   readonly peerClient: PeerQueryClient;
-  /** The successors that this member had already overruled (decided to ignore) before it restarted. */
+  /** The successors that this member had already overruled before it restarted. */
   readonly overruledSuccessorIds: readonly string[];
 }
 
-/**
- * Detects that --force-new-cluster or `trimast recover` has created a successor to this cluster, and then stops this member. The
- * exception is a cluster that has had a quorum since before the successor existed, because a disaster recovery drill must not stop
- * production. Such a cluster overrules the successor: it keeps running, and ignores that successor from then on.
- *
- * For example, m1 was forced into a new cluster 5 minutes ago. If m2 and m3 have had a quorum for an hour, they overrule it. If they were
- * down, and regained their quorum only a minute ago, they stop.
- *
- * A successor from --force-new-cluster is detected in the peer handshake, and one from `trimast recover` in a peer's status report.
- */
+/** Detects a successor to this member's cluster, and decides whether the member stops or overrules it. */
 export class ReplacementDetector {
   /** This promise rejects with a `StartRefused` error when this member must stop. It never resolves. */
   readonly replaced: Promise<never>;
+  /** The other clusters that are running alongside this one. They are logged, and shown by `trimast status`. */
   readonly rivalClusters: RivalClusters;
+  /**
+   * The dependencies that all split-brain checks share. `identity` has this member's IDs, `hostRecords` answers questions about
+   * recoveries, and `onRule` tells tests which decision was made.
+   */
   readonly #guardDeps: GuardDepsWithIdentity;
   readonly #member: StoreMember;
   readonly #peerClient: PeerQueryClient;
@@ -89,7 +99,6 @@ export class ReplacementDetector {
    * must stop. Returns true if this process has ever seen such a successor.
    */
   detectForceNewCluster(): boolean {
-    // Each use of the flag begins a new incarnation of the cluster, with an ID that members exchange in their handshakes.
     const { successor } = this.#member.incarnation;
     if (successor === undefined) return this.#hasSeenForcedSuccessor;
     const memberName = this.#member.state.members.get(successor.member)?.name || hexId(successor.member);
@@ -98,7 +107,7 @@ export class ReplacementDetector {
     return true;
   }
 
-  /** Serves a peer's request for this member's status report. */
+  /** Serves a peer's request for this member's status report. The request may contain the peer's own report. */
   async serveStatus(request: Uint8Array): Promise<Uint8Array> {
     const ownStatus = await this.buildStatus();
     const peerStatus = decodePeerStatus(request);
@@ -121,6 +130,7 @@ export class ReplacementDetector {
     return peerStatus;
   }
 
+  /** Builds this member's status report. Other checks use the report too, so not every field concerns successors. */
   async buildStatus(): Promise<PeerStatus> {
     const member = this.#member;
     const { hostRecords, identity, messageContext, host } = this.#guardDeps;
@@ -131,6 +141,7 @@ export class ReplacementDetector {
       clusterId: hexId(identity.clusterId),
       memberIds: member.state.members.list().map(({ id }) => hexId(id)),
       quorumAgeMs,
+      // Tells whether this member has lost its key-value data or the end of its Raft log.
       loss: classifyLoss(member.hasState, member.raft.floor()),
       overruled: [...this.#overruledSuccessorIds],
       // The recovered cluster is at least as old as its quorum, even if the wall clock was set back.
@@ -138,6 +149,7 @@ export class ReplacementDetector {
         ancestors: recoveryRecord.ancestors,
         ageMs: Math.max(quorumAgeMs, host.clock.wallMs() - recoveryRecord.beganWallMs),
       },
+      // During a membership change, these are the voters after the change.
       nextVoters: encodeNextVoters(member.raft.electorate()),
       isRestored: identity.isRestored,
     };
@@ -148,9 +160,11 @@ export class ReplacementDetector {
     if (this.#isFromRunningPredecessor(peerStatus, ownStatus)) this.rivalClusters.record({ kind: "predecessor", at: name });
 
     if (!isSuccessorOf(peerStatus, ownStatus)) return;
-    // This cluster may come from an even later recovery than the peer's. The record of that is a key in the store, so a member that has
-    // lost its key-value state cannot tell.
-    if (!this.#member.hasState) return;
+    // The peer only seems to be a successor if this cluster comes from an even later recovery, but `ownStatus` lacks the recovery record.
+    // That record is a key in the store, so a member without its key-value data must not decide.
+    const hasKeyValueData = this.#member.hasState;
+    if (!hasKeyValueData) return;
+    // Reports are not trusted if peers are not authenticated with the cluster's CA, or while this cluster is still being created.
     if (this.#guardDeps.hostRecords.trustsRecoveryReports())
       this.#decideOnSuccessor({ id: clusterId, memberName: name, createdBy: "recover", ageMs: recovery?.ageMs });
   }
@@ -160,26 +174,30 @@ export class ReplacementDetector {
    * overruled it. While the predecessor runs, this cluster does not claim the Kubernetes API's virtual IP.
    */
   #isFromRunningPredecessor(peerStatus: PeerStatus, ownStatus: PeerStatus): boolean {
-    // --force-new-cluster keeps the cluster ID, so such a successor is identified by its incarnation ID.
+    // If --force-new-cluster created this cluster, the predecessor has overruled one of the incarnation IDs in this member's handshake.
+    // Those IDs are the same for every receiver, so any member ID will do as the argument.
     const { incarnations: ownIncarnations = [] } = this.#member.incarnation.describeTo(this.#member.id);
     if (ownIncarnations.some(({ id = 0n }) => peerStatus.overruled.includes(hexId(id)))) return true;
 
-    // A successor from `trimast recover` is identified by its cluster ID. Suppose that two drills have recovered first B and then this
-    // cluster from backups of A. Both A and B may have overruled this cluster, but only its ancestor A counts as the predecessor.
-    const mayBeAncestor = peerStatus.recovery === undefined || ownStatus.recovery?.ancestors.includes(peerStatus.clusterId) === true;
-    return mayBeAncestor && peerStatus.overruled.includes(ownStatus.clusterId);
+    // If `trimast recover` created this cluster, the predecessor has overruled its cluster ID. A cluster from another drill may have done
+    // so too, but is no predecessor. So the peer must belong to the original cluster or to a listed ancestor.
+    const isOriginalCluster = peerStatus.recovery === undefined;
+    const isListedAncestor = ownStatus.recovery?.ancestors.includes(peerStatus.clusterId) === true;
+    return (isOriginalCluster || isListedAncestor) && peerStatus.overruled.includes(ownStatus.clusterId);
   }
 
   #decideOnSuccessor(successorCluster: SuccessorCluster): void {
     const { id, ageMs: successorAgeMs } = successorCluster;
     if (this.#decisions.has(id) || this.#member.stopped) return;
 
+    // This member can decide alone if its quorum is older than the successor, or if it has overruled the successor before.
     const ownEvidence = { quorumAgeMs: this.#member.quorum.ageMs, successorAgeMs, hasOverruled: this.#overruledSuccessorIds.has(id) };
     if (provesOldClusterAlive(ownEvidence)) {
       void this.#overruleSuccessor(successorCluster);
       return;
     }
 
+    // This member may merely have been restarted or disconnected, while the others kept their quorum.
     const decision = this.#consultOwnCluster(successorCluster).then(() => {
       this.#decisions.delete(id);
     });
@@ -188,8 +206,8 @@ export class ReplacementDetector {
   }
 
   /**
-   * Queries the other members of this cluster, and stops this member unless one of them proves that the cluster has
-   * kept its quorum. It uses one-off requests, because a member that has just started has no Raft connections yet.
+   * Queries the other members of this cluster. Overrules the successor if they give a reason to keep running, and otherwise throws the
+   * error that stops this member. It uses one-off requests, because a member that has just started has no Raft connections yet.
    */
   async #consultOwnCluster(successorCluster: SuccessorCluster): Promise<void> {
     const guardDeps = this.#guardDeps;
@@ -197,7 +215,7 @@ export class ReplacementDetector {
     const startedAtMs = member.nowMs();
     const { id, ageMs } = successorCluster;
     const urls = member.state.members.list().flatMap((m) => (m.id === member.id ? [] : m.peerUrls));
-    const confirmsOldCluster = async (url: string): Promise<boolean> => {
+    const provesQuorumWasKept = async (url: string): Promise<boolean> => {
       const peer = await this.#peerClient.fetchStatus(url);
       const successorAgeMs = ageMs === undefined ? undefined : ageMs + member.nowMs() - startedAtMs;
       return (
@@ -206,8 +224,11 @@ export class ReplacementDetector {
       );
     };
 
+    const quorumChecks = urls.map(provesQuorumWasKept);
+    // An unfinished rolling upgrade is another reason to keep running. It applies only to a successor that is new enough to report its age.
     const isAgeKnown = ageMs !== undefined;
-    const reasonsToKeepRunning = await Promise.all([...urls.map(confirmsOldCluster), isAgeKnown && this.#majorityRunsOlderVersion()]);
+    const upgradeCheck = isAgeKnown && this.#majorityRunsOlderVersion();
+    const reasonsToKeepRunning = await Promise.all([...quorumChecks, upgradeCheck]);
     if (member.stopped) return;
     if (reasonsToKeepRunning.includes(true)) return this.#overruleSuccessor(successorCluster);
 

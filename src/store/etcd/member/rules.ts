@@ -12,17 +12,28 @@ export const RULES = {
   // m1 and m2 have committed entry 10 while m3 is at entry 8, and that m2's disk then loses entries 9 and 10. In standard Raft, m2 could
   // elect m3, and both entries would be gone.
   //
-  // m2 therefore records a "floor": the term and index of the last entry that it may have acknowledged. Until its log reaches the floor
-  // again, it attaches an "objection" to its vote for a candidate whose log ends before the floor. Such a vote does not count towards a
-  // majority. It counts only if all voters vote for the candidate, so that a voter that still has the entries (m1) can refuse.
+  // m2 therefore records a floor: the position (term and index) of the last entry that it may have acknowledged, here entry 10. The floor
+  // remains until replication has refilled m2's log up to that position.
+  //
+  // Meanwhile, a candidate whose log ends before the floor gets only a conditional yes from m2, which is called an objection. Such a vote
+  // counts only if the election is unanimous. So m3 also needs the vote of m1, which still has the entries and votes no.
+
+  // When a voter objects, that is, gives a conditional yes.
   objectionInDoubt: "a voter whose last write may be torn objects to a candidate",
   objectionAfterLoss: "a voter that lost entries objects to a candidate",
+  // If this voter voted no, a cluster of two would never have a leader again.
   objectionWithoutState:
     "a voter that lost its database, and so cannot lead, objects to a candidate with an older log instead of voting no",
   objectionSpendsVote: "a vote with an objection uses up the voter's vote for the term",
+  // A voter cannot have acknowledged more entries in a term than that term's leader created.
   formerLeaderTrusted: "a voter does not object to a candidate that led the floor's term and still has all entries of that term",
+
+  // How a unanimous election ends. If a majority has lost entries, every copy of a committed entry may be gone.
   unanimousOverride: "a candidate with the votes of all voters wins in spite of objections",
   tooManyLosses: "a candidate with the votes of all voters does not win, because too many of them have lost entries",
+
+  // How a floor is set and cleared. A voter that cannot tell how many entries it has lost sets its floor to the highest possible index
+  // of the term, and then asks the leader for a lower one.
   lossRevealed: "a follower learns from the leader that the follower's log has lost entries",
   floorLowered: "a voter that knew only the term of its floor lowers the floor to the leader's last index",
   floorReached: "a voter clears its floor, because its log on disk has reached that position",

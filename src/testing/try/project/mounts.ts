@@ -1,5 +1,9 @@
 // `trimast try --for --isolate` runs a controller locally in place of its pod. This file gives that process a mount
 // namespace in which the pod's volumes appear at the same paths as in the pod.
+//
+// The host may have no mount points at those paths. So the process gets a new root directory, which mirrors the host's root:
+// 1. `prepareMounts` creates the mount points in DIRECTORY/root, and lists the bind mounts in DIRECTORY/fstab. It mounts nothing yet.
+// 2. Each start of the controller goes through `ENTER_SCRIPT`, which performs the mounts in a new namespace and enters the new root.
 import { type Dirent, existsSync, mkdirSync, readdirSync, readlinkSync, realpathSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { tryProgram } from "../../../lib/host/programs/index.js";
@@ -7,12 +11,13 @@ import { tryProgram } from "../../../lib/host/programs/index.js";
 export interface Mount {
   /** The local directory or file to bind-mount. */
   readonly source: string;
+  /** The path in the pod. */
   readonly target: string;
 }
 
 /**
- * Creates the mounts and runs the command in the new root. It uses one fstab file, because a `mount` process for each
- * entry would slow every start of the controller.
+ * The script's first argument is DIRECTORY, and the others are the controller's command. It uses one fstab file, because a `mount`
+ * process for each entry would slow every start of the controller.
  */
 const ENTER_SCRIPT =
   'mount --all --no-mtab --fstab "$1/fstab" && root="$1/root" && shift && exec unshare --root="$root" --wd="$PWD" -- "$@"';
@@ -38,13 +43,12 @@ function listEntries(folder: string): readonly Dirent[] {
 }
 
 /**
- * Builds a new root in `directory`, and returns the command prefix that runs a command in it. The root mirrors the host's, so that a
- * target needs no mount point on the host. For the target /etc/config, the folders / and /etc are recreated, and all their other
- * entries, such as /usr and /etc/hosts, are bind-mounted from the host.
+ * Builds a new root in `directory`, and returns the command prefix that runs a command in it. For the target /etc/config, the folders
+ * / and /etc are recreated. All their other entries, such as /usr and /etc/hosts, are bind-mounted from the host.
  */
 export function prepareMounts(directory: string, requested: readonly Mount[]): readonly string[] {
   const resolved = requested.map(({ source, target }) => ({ source, target: resolveLinks(target) }));
-  // Keep only the outermost mounts: a target that lies below another target gets no mount of its own.
+  // Keep only the outermost mounts. The sources are nested like their targets, so the source for /data already contains /data/cache.
   const mounts = resolved.filter(({ target }) => !resolved.some((other) => other.target !== target && isBelow(target, other.target)));
 
   const root = join(directory, "root");
@@ -84,9 +88,9 @@ export function prepareMounts(directory: string, requested: readonly Mount[]): r
 
 /** Returns the reason why this machine cannot create such mounts, or undefined if it can. */
 export async function findMountProblem(directory: string): Promise<string | undefined> {
-  const user = process.getuid?.() === 0 ? [] : ["--user", "--map-root-user"];
-  const [, ...args] = prepareMounts(directory, []);
-  const { exitCode, stderr } = await tryProgram("unshare", [...user, ...args, "true"]).catch((error: Error) => ({
+  const userNamespaceFlags = process.getuid?.() === 0 ? [] : ["--user", "--map-root-user"];
+  const [, ...unshareArgs] = prepareMounts(directory, []);
+  const { exitCode, stderr } = await tryProgram("unshare", [...userNamespaceFlags, ...unshareArgs, "true"]).catch((error: Error) => ({
     exitCode: 1,
     stderr: error.message,
   }));

@@ -29,7 +29,7 @@ export interface LineageCopies {
 
 export async function readLineage(disk: Disk): Promise<LineageCopies> {
   const copies = await Promise.all(LINEAGE_FILES.map((path) => readChecksummedFile(disk, path)));
-  const intactCopies = copies.filter((copy) => typeof copy !== "string");
+  const intactCopies = copies.filter((copy) => copy !== "absent" && copy !== "damaged");
   const [first, second] = intactCopies.map((bytes) => StoredLineage.from(bytes).incarnations);
   if (first === undefined) return { lineage: copies.includes("damaged") ? "damaged" : [], needsRewrite: false };
   return { lineage: first, needsRewrite: second === undefined || compareLineages(first, second).kind !== "same" };
