@@ -89,7 +89,7 @@ export class ClientCaVerifier {
       fromMs: Math.max(...chains.flat().map(({ validFrom }) => Date.parse(validFrom))),
       untilMs: earliestExpiryMs(chains.flat()),
     };
-    setWithLruEviction(this.#verified, [peer.fingerprint256, certificate], CERTIFICATE_CACHE_MAX);
+    setAndEvictOldest(this.#verified, [peer.fingerprint256, certificate], CERTIFICATE_CACHE_MAX);
     return certificate;
   }
 }
@@ -107,7 +107,7 @@ function longestLivedChains(chains: readonly Chain[]): ReadonlyMap<string, Chain
   return chainsByCa;
 }
 
-function setWithLruEviction<T>(map: Map<string, T>, [key, value]: readonly [string, T], sizeMax: number): void {
+function setAndEvictOldest<T>(map: Map<string, T>, [key, value]: readonly [string, T], sizeMax: number): void {
   map.delete(key);
   map.set(key, value);
   const [oldest] = map.keys();

@@ -109,7 +109,7 @@ async function createMachineFile(options: InitOptions): Promise<MachineFile> {
 }
 
 function throwIfConfigOverridesFlags(
-  { front, tlsSan, config }: InitOptions,
+  { dataDir, front, tlsSan, config = settingsPath(dataDir) }: InitOptions,
   fromFlags: MasterSettings["cluster"],
   effective: MasterSettings["cluster"],
 ): void {
