@@ -16,7 +16,7 @@ export type FetchMemberStatus = (clientUrl: string) => Promise<MasterStatus | un
 /** Each round may discover further members in the member lists of those that responded. */
 const ROUNDS_MAX = 3;
 
-/** A member on another machine is either connected or unreachable. A local member that responds has the state "running" instead. */
+/** A member on another machine has the state "connected" if it is up, whereas a local member has the state "running". */
 const isRemote = (view: MemberView): boolean => view.state === "connected" || isUnreachableRemote(view);
 
 /** Queries each remote member once, and returns the cluster view with their statuses and the resulting quorum. */

@@ -142,11 +142,11 @@ type AllowListKey = (typeof ALLOW_LISTS)[number];
  * Returns the `stored` settings (those in cluster.json), tightened by the protections with which a master is now `running`. All other
  * settings, such as ports, stay as stored.
  *
- * For example, a cluster has no audit log, and one master is then started with an audit policy. The policy must be stored, because the
- * check above could otherwise not notice that a later startup drops it.
+ * For example, a cluster has no audit log, and one master is then started with an audit policy. The policy must be stored, so that
+ * `checkWeakenedSettings` notices if a later startup drops it.
  */
 export function mergeSecuritySettings(running: ClusterSpec, stored: ClusterSpec): ClusterSpec {
-  // Allow lists and TLS are set per master. Find those that would be weakened by going from the running settings back to the stored ones.
+  // Allow lists and TLS are set per master. Find those for which the stored settings are weaker than the running ones.
   const listsToNarrow = ALLOW_LISTS.filter((key) => weakenedIfAllowListGrows(key)(running, stored));
   const needsClientTls = isClientTlsRemoved(running, stored);
   const masters = stored.masters.map((master) => {

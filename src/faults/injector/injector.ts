@@ -187,8 +187,8 @@ export class Injector {
     return this.#dueFaults(at, subject).length > 0;
   }
   /**
-   * Calls `take` for a write that has just been stored. It also counts the write for faults such as "skip two writes, then hit the
-   * third", while they are still skipping.
+   * Calls `take` for a write that has just been stored. A fault may skip some writes first, as in "skip two writes, then hit the third",
+   * so this also counts the write as skipped for such faults.
    */
   takeStored(subject: RequestAttributes): ActiveFault | undefined {
     const hitFault = this.take("stored write", subject);
@@ -254,8 +254,8 @@ export class Injector {
 
   #hitNewWatch(gate: WatchGate, currentRevision: number | undefined): void {
     const { subject } = gate;
-    // In the Kubernetes API, a watch from the current revision never expires. The store has no such limit on a simulated compaction,
-    // because an etcd watch may start at a future revision.
+    // A Kubernetes watch from the current revision must never expire, so a simulated compaction stops at that revision. An etcd watch
+    // may start at a future revision, so there the compaction may go further.
     const compactRevisionMax = subject.side === "api" ? currentRevision : undefined;
     const faultThatExpiresWatch = this.expiredFor(subject, compactRevisionMax);
 

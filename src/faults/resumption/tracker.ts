@@ -18,7 +18,7 @@ import { type EndedWatch, type FaultSpan, isEndedByFault, Watch, type WatchOpeni
 // 2. Each group pairs an ended watch with the new watch that resumes it, its successor. No protocol links the two, so the pairing is
 //    inferred. A pair is ambiguous if the new watch may belong to another client of the same user.
 // 3. Each watch that a fault ended gets a verdict on whether the client skipped or repeated events. Suppose that the client was caught up
-//    to revision 10, and resumed after 15. The verdict is then pending until the caller has counted the events at revisions 11 to 15.
+//    to revision 10, and resumed after 15. The verdict is pending until the store's history shows whether it missed events in between.
 //
 // The tracker also measures each fault's delivery delay: the longest time from an event's commit until a watch sent it to the client.
 
@@ -98,6 +98,7 @@ export class WatchResumptionTracker {
   }
   /** Adds one journal entry. `journal` is the name of the journal, which identifies the master process that wrote it. */
   add(event: ClientEvent, journal: string): void {
+    // A client may catch up by reading the watched keys again, so the groups need to know which keys each read covers.
     if (event.kind === "read" && event.covers !== undefined) this.#groupsByUser.get(toUserKey(event))?.recordRead(event, event.covers);
 
     const watchId = "watch" in event ? event.watch : undefined;
@@ -190,8 +191,8 @@ export class WatchResumptionTracker {
     const { caughtUpRevision } = ended.progressAt(successor.opening.atMs);
     const verdict = evaluateResumption(group, pair);
 
-    // The successor may end too, and its evaluation then needs the revision up to which the client was already caught up. The client got
-    // there through the ended watch, or by reading all watched keys again around the time of the reconnection.
+    // The successor inherits the client's progress, in case it ends too. That progress came from the ended watch, or from a read of all
+    // watched keys around the time of the reconnection.
     const completeReads = findRelatedReads(group, pair).filter(({ isPartial }) => !isPartial);
     if (!pair.isAmbiguous) successor.priorCaughtUpRevision = Math.max(caughtUpRevision, ...completeReads.map(({ revision }) => revision));
 

@@ -15,8 +15,8 @@ import { describeStoreCall, formatRange, toObjectVersion, toScope } from "./subj
 
 // Injects faults into the store's etcd watch streams, to test how clients cope with them. As in etcd, one stream carries many watchers.
 //
-// The fault injector holds the faults that are currently set, and keeps a journal of what each client did and received. A "subject"
-// describes a call to the injector: the user, the method and the keys. The injector matches faults against that description.
+// The fault injector holds the faults that are currently set, and keeps a journal of what each client did and received. It matches
+// faults against the "subject" of a client's call: the user, the method and the keys.
 //
 // The injector creates a `WatchGate` for each watcher, and events flow from the store through that gate to the client. The gate records
 // in the journal which object versions the client was shown. A fault can make the gate delay the events or end the watch.

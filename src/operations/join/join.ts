@@ -113,7 +113,8 @@ async function prepareJoin(options: JoinOptions, existing: MachineFile | undefin
   const setup = chooseMachineSetup({ ...options, ...existingSetup }, defaultAddress);
   await runPreflightChecks(dataDir, setup, options.systemdUnit);
 
-  // The file is read again, because `existing` is undefined after an interrupted first join, whose secret must be reused.
+  // A random secret, the `claim`, lets this machine and no other retry with the same token. A retry must therefore reuse the saved claim.
+  // It is read from the file, because `existing` is undefined after an interrupted first join.
   const previousToken = readMachineFile(dataDir)?.token;
   const machine = {
     formatVersion: MACHINE_FORMAT,
@@ -121,7 +122,6 @@ async function prepareJoin(options: JoinOptions, existing: MachineFile | undefin
     role,
     ...setup,
     ...omitUndefined({ settings: existing?.settings, node: existing?.node }),
-    // `claim` is a random secret that lets this machine, and no other, retry with the same token.
     token: { id: token.id, claim: previousToken?.claim ?? randomUUID() },
   } as const;
   return { dataDir, machine, token, endpoint };
@@ -139,7 +139,7 @@ function throwIfOtherCluster(dataDir: string, { role, name, phase }: MachineFile
   // The CA also differs if this machine was down during a CA rotation. If the server is one of its known peers, that is the likely cause.
   const isKnownPeer = readClusterFile(dataDir)?.spec.masters.some((m) => m.name !== name && m.apiUrl === server);
   if (role === "master" && isKnownPeer) return;
-  // A worker cannot tell the two cases apart, so the operator confirms the new CA by stopping Trimast's service before the join.
+  // A worker cannot tell a rotation from another cluster, so the operator confirms the new CA by stopping Trimast's service first.
   if (role === "worker" && readServiceProcesses(dataDir).service === undefined) return;
 
   throw new OperationError(

@@ -154,7 +154,7 @@ async function saveOwnDataIfPossible(context: RecoveryContext, report: Report<Re
 function saveOwnDataOrAbort(context: RecoveryContext, report: Report<ReplaceEvent>): Promise<string> {
   const { dataDir, previousMachineFile, machine } = context;
   return saveOwnData(context, report).catch((error: Error) => {
-    // `machine` already has this command's changes, such as --front, so prefer the file as it was before the command.
+    // `machine` includes the settings that this command's flags have changed, so prefer the file as it was before the command.
     writeMachineFile(dataDir, previousMachineFile ?? machine);
     throw noDataError(context, `${describeSaveFailure(machine.name, error)}. Nothing was changed, but the service is stopped`);
   });

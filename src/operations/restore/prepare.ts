@@ -92,7 +92,6 @@ export async function prepareRestore(snapshotPath: string, destination: RestoreD
   });
   const spec = wantsAutoPorts && !isOneMember ? await withFreePorts(plan.spec) : plan.spec;
   const memberNames = isOneMember ? [requireMasterName(spec, member)] : spec.masters.map(({ name }) => name);
-  // The plan knows the origin of each setting, and the port mode. `--ports auto` overrides that mode.
   const provenance = buildProvenance(spec, { ...plan, ...(wantsAutoPorts && { ports: "auto" }) });
   const prepared = { spec, origin: plan.origin, provenance, warnings: plan.warnings, memberNames, keysSource, existingCluster };
 
@@ -109,16 +108,19 @@ function lacksCaToCompare(dataDir: string, backup: ClusterBackup | undefined): b
   return caFile !== undefined && !existsSync(join(dataDir, "pki", caFile));
 }
 
-/** Checks the files that the restored settings refer to, such as an encryption configuration. Returns warnings. */
+/**
+ * Checks the files that the restored settings refer to, such as an encryption configuration, and returns warnings. It makes two checks,
+ * each of which runs only if the settings refer to a file that the earlier settings did not.
+ */
 async function checkReferencedFiles(dataDir: string, { spec, existingCluster, keysSource }: PreparedRestore): Promise<readonly string[]> {
   const localSpec = { ...spec, masters: spec.masters.filter((m) => !isRemoteMaster(dataDir, m)) };
 
-  // If this restore adds a file to the cluster's previous settings, this call throws unless all files are usable.
+  // 1. A file is new to the cluster. Unusable files are then an error, because saving the settings would block every later startup.
   const previousSpec = (existingCluster ?? keysSource?.backup)?.spec;
   await validateNewlyReferencedFiles(localSpec, previousSpec);
 
-  // In a restore into a new directory, the files that the backup's settings refer to may not be on this machine yet.
-  // That is only a warning, because the user can copy them here before starting the cluster.
+  // 2. A file is only new to this directory, as when a backup is restored on another machine. Unusable files are then a warning, because
+  //    the user can copy them here before starting the cluster.
   const specAlreadyOnThisMachine = existingCluster?.spec;
   const fix =
     "copy the file to this machine before starting the cluster, or start it with a --config file that lists the setting in spec.unset";

@@ -97,7 +97,7 @@ export class Testbed {
   stepFirstRequestMs: number | undefined;
   /** This signal ends the run when the command's `--time-limit` is reached. */
   timeLimitSignal: AbortSignal | undefined;
-  /** This becomes false when the controller is given extra time, because a run that has found a failure is worth finishing. */
+  /** This becomes false when the controller is given extra time to recover, so that the time limit does not cut that wait short. */
   obeysTimeLimit = true;
   #pollCount = 0;
   #childCpuState: "busy" | "idle" | "unknown" = "unknown";
@@ -267,8 +267,8 @@ export class Testbed {
     const { changes } = this.history;
     this.#finding ??= this.#invariantChecker?.check(changes.slice(this.#checkedChangeCount));
     this.#checkedChangeCount = changes.length;
-    const neverComesToRest = this.events.length + changes.length > EVENTS_MAX;
-    if (neverComesToRest) this.#finding ??= { kind: "restless", text: `it made more than ${EVENTS_MAX} requests`, differences: [] };
+    const hasTooManyEvents = this.events.length + changes.length > EVENTS_MAX;
+    if (hasTooManyEvents) this.#finding ??= { kind: "restless", text: `it made more than ${EVENTS_MAX} requests`, differences: [] };
     return this.#finding;
   }
 

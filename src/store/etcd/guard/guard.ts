@@ -80,8 +80,8 @@ export class StartGuard {
     });
     const peerMonitor = new PeerMonitor(deps, { member, replacementDetector, peerClient, timers: this.#timers });
 
-    // From here on, `handlePeerRequest` responds. It does so on a learner too: a peer that starts with a wiped directory asks the others
-    // whether it has run before, and a learner may be the only one that knows.
+    // Setting `#opened` enables `handlePeerRequest`. Even a learner must respond: a peer with a wiped directory asks the other members
+    // whether they have seen it run before, and a learner may be the only one that has.
     this.#opened = { member, api: new MemberApi(member, member.parts.config), replacementDetector, peerMonitor };
     if (this.#isRemovalPending) this.onMemberRemoved();
   }
@@ -107,8 +107,8 @@ export class StartGuard {
     const startCheck = hasJustQueriedPeers ? Promise.resolve() : peerMonitor.checkAtStart();
     // Avoid an unhandled rejection if this method throws before the promise is awaited.
     startCheck.catch(() => {});
-    await waitForWorkOrLeader(member, startCheck);
-    // If the detector has heard of a successor, it is now deciding which of the two clusters stops. This throws if it is this one.
+    await waitForCheckOrLeader(member, startCheck);
+    // If a successor was found, either that cluster or the local one must stop. This throws if the local one must.
     await replacementDetector.waitForDecisions();
 
     // Either promise rejects if a later check finds that the member must stop.
@@ -118,8 +118,8 @@ export class StartGuard {
   }
 
   /**
-   * Called when the member learns of its removal. The removal is proven if the member has applied it from its own log, or if
-   * enough voters confirm it. It is then recorded on disk, because those voters may be down at the next startup.
+   * Called when the member is told that it was removed from the cluster. The removal is proven once the member has applied it from its own
+   * log, or enough voters confirm it. A proven removal is recorded on disk, because those voters may be down at the next startup.
    */
   onMemberRemoved(): void {
     const opened = this.#opened;
@@ -128,14 +128,15 @@ export class StartGuard {
 
     const { host, hostRecords, onRemoved, onRule } = this.#deps;
     const recordRemoval = async (isProven: boolean): Promise<void> => {
-      // The simulator counts how often each rule is used.
+      // This hook tells tests which code path was taken.
       onRule?.("removedByPeers");
       if (!isProven) return;
       await host.disk.replaceFile(REMOVED_FILE, utf8("removed from its cluster\n"));
       hostRecords.recordRemoval();
     };
-    const whetherProven = opened.peerMonitor.awaitRemoval();
-    whetherProven
+    // `awaitRemoval` resolves with true once the removal is proven, or with false if the member stops or stays without a leader.
+    opened.peerMonitor
+      .awaitRemoval()
       .then(recordRemoval)
       .catch((error: unknown) => host.log.error("cannot record the member's removal", { why: String(error) }))
       .finally(() => (opened.member.stopped ? undefined : onRemoved?.()));
@@ -161,7 +162,7 @@ export async function listMembers(api: Pick<MemberApi, "memberList">, request: B
   return MemberListResponse.bytes(await api.memberList({ user: "root" }, MemberListRequest.from(request)));
 }
 
-async function waitForWorkOrLeader(member: StoreMember, work: Promise<void>): Promise<void> {
+async function waitForCheckOrLeader(member: StoreMember, check: Promise<void>): Promise<void> {
   if (member.status.leader !== NO_MEMBER) return;
   let observation: { stop(): void } | undefined;
   const leaderElected = new Promise<void>((resolve) => {
@@ -169,5 +170,5 @@ async function waitForWorkOrLeader(member: StoreMember, work: Promise<void>): Pr
       if (leader !== NO_MEMBER) resolve();
     });
   });
-  await Promise.race([work, leaderElected]).finally(() => observation?.stop());
+  await Promise.race([check, leaderElected]).finally(() => observation?.stop());
 }

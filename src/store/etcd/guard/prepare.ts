@@ -89,13 +89,11 @@ async function applyEffect(effect: Effect, { host, messageContext }: GuardDeps):
       // Save the member ID and cluster ID for later startups.
       return writeIdentity(host.disk, effect.ids);
     case "markForceUsed":
-      // --force-new-cluster may stay in the member's systemd unit. A marker file makes later startups ignore the flag. The arguments
-      // describe the current state, in which the marker is missing, so the call creates it.
+      // Create the marker file that makes later startups ignore --force-new-cluster, which may be left in the member's systemd unit.
       return updateForcedMarker(host.disk, { isFlagSet: true, markerExists: false });
     case "overruleSuccessor":
-      // A new cluster (the successor) was created to replace this member's cluster, for example by `trimast recover`. That normally
-      // keeps the old members from starting. But the old cluster can be kept in service, as when the operator creates the file
-      // `overruled-ID` on one of its members. A peer has reported that it has this file, so create it here too.
+      // A member normally must not start once a new cluster (the successor) has replaced its own, as after `trimast recover`. The file
+      // `overruled-ID` lifts that ban, and keeps the old cluster in service. A peer has this file, so create it here too.
       return writeMarker(host, `overruled-${effect.successorId}`, [`${effect.peerName} keeps running`]);
     case "warnForceHasNoEffect":
       return host.log.warn(`${FORCE_FLAG} has no effect: there is no data yet`, {});

@@ -26,21 +26,21 @@ export interface MemberTimeouts {
   // therefore confirms its leadership first, with a heartbeat that a majority acknowledges. The next two values limit that heartbeat's age.
 
   /**
-   * How long the leader may take the majority's word that it still leads. It never renews a lease based on an older heartbeat. A new
-   * leader extends every lease by this time, to cover the renewals that the deposed leader may still grant.
+   * The hard limit: the leader never renews a lease if its last acknowledged heartbeat is older than this. A new leader extends every
+   * lease by this time, to cover the renewals that the deposed leader may still grant.
    */
   readonly leaseWordMs: number;
   /**
-   * If the last acknowledged heartbeat is this fresh, the leader renews a lease at once instead of waiting for another heartbeat. For this
-   * long, a deposed leader may thus renew a lease that the new leader has revoked. In etcd, that window is three heartbeat intervals.
+   * The limit for the fast path: if the last acknowledged heartbeat is this fresh, the leader renews a lease without waiting for another.
+   * For this long, a deposed leader may thus renew a lease that the new leader has revoked. etcd's window is three heartbeat intervals.
    */
   readonly leaseFreshMs: number;
 
   /** The revocation of an expired lease is proposed again if it has not been applied after this long. etcd uses 3 s. */
   readonly leaseRetryMs: number;
   /**
-   * A member considers itself unhealthy if it has not heard from a leader, or has lagged behind the leader, for this long. If only the
-   * leader had failed, the other members would normally have elected a new one by then.
+   * A member counts as sick (running, but unable to serve) if it has not heard from a leader, or has lagged behind the leader, for this
+   * long. If only the leader had failed, the other members would normally have elected a new one by then.
    */
   readonly sickMs: number;
   /** The longest break in leadership that counts as an ordinary election. After a longer break, the quorum counts as lost. */

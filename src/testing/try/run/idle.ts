@@ -9,8 +9,7 @@ import { waitUntil } from "./wait.js";
 // After each step, this file waits until the controller is idle. In a run with faults, the cluster must also reach the expected state,
 // which is the state that the baseline runs had after the same step.
 //
-// The controller is idle once it has shown no activity for the idle threshold. That threshold is based on the user's `--quiet` period.
-// A baseline run may use a longer threshold, because it has yet to measure how long the controller pauses in the middle of its work.
+// The controller is idle once it has shown no activity for the idle threshold, which is derived from the user's `--quiet` period.
 //
 // The wait is limited by the recovery timeout, which restarts at each disruption (a fault, or another intervention by the test).
 // When the timeout expires, the run may grant one extended wait, to tell a controller that recovers late from one that never does.
@@ -21,7 +20,8 @@ export async function waitUntilIdle(run: RunState): Promise<void> {
   await waitUntil(run, () => wait.poll());
   recordRecovery(run);
 
-  // Some faults edit or delete the controller's objects. Later steps could not be compared with the baseline, so the run passes here.
+  // Some faults damage a child (an object that the controller created), or edit an object as a competing client. Later steps could not
+  // be compared with the baseline after that, so the run ends here as passed.
   const hasFaultModifiedObjects = run.executor.childDamage !== undefined || run.executor.hasInjectedCompetingWrite;
   if (hasFaultModifiedObjects) throw new RunEnded(getPassingOutcome(run));
   run.lastIdleState = new Map(run.testbed.history.currentState);
@@ -72,7 +72,7 @@ class IdleWait {
     const run = this.#run;
     const hasWaitJustStarted = run.testbed.nowMs === this.#startMs;
     // Right after a disruption, a silent controller may just be waiting to retry a request.
-    const retryWindowMs = this.#quietMs * AFTER_FAULT_FACTOR;
+    const retryWindowMs = AFTER_FAULT_FACTOR * this.#quietMs;
     const mayBeAboutToRetry = run.msSinceDisruption < retryWindowMs;
     return !hasWaitJustStarted && !mayBeAboutToRetry && run.isControllerQuietFor(run.idleThresholdMs);
   }
@@ -97,11 +97,11 @@ class IdleWait {
     const openWatches = testbed.watches;
     if (expectedWatches.every((watch) => openWatches.some((open) => isSameWatch(watch, open)))) return false;
 
-    // `graceMs` is the time that even a correct client loses through this run's fault.
+    // Some faults make even a correct client back off, so they come with a grace period.
     const mayBeBackingOff = msSinceDisruption < graceMs;
     // It is safe to give up after a long silence, because the next step will reveal a watch that is never reopened.
-    const longSilenceMs = RECOVERY_WAIT_FACTOR * this.#quietMs;
-    return mayBeBackingOff || !testbed.isQuietFor(longSilenceMs);
+    const giveUpAfterMs = RECOVERY_WAIT_FACTOR * this.#quietMs;
+    return mayBeBackingOff || !testbed.isQuietFor(giveUpAfterMs);
   }
 
   /** True if a write has failed so recently that the controller's retry may still come. */
@@ -122,26 +122,30 @@ class IdleWait {
    */
   #handleTimeout(): boolean {
     const run = this.#run;
-    // A baseline run takes its idle threshold from `defaultIdleThresholdMs`. If that is longer than `--quiet`, a controller that writes
-    // a heartbeat may never count as idle. Lower the threshold to `--quiet`, and restart the wait.
-    const usesLongerThreshold = run.defaultIdleThresholdMs > this.#quietMs;
-    if (usesLongerThreshold) {
+    // Only a baseline run can have an idle threshold above `--quiet`, which lets it measure long pauses in the controller's work.
+    const isBaselineWithLongThreshold = run.defaultIdleThresholdMs > this.#quietMs;
+    if (isBaselineWithLongThreshold) {
+      // A controller that writes a heartbeat may never be silent for that long. Lower the threshold, and restart the wait.
       run.defaultIdleThresholdMs = this.#quietMs;
       run.writesPeriodically = true;
       this.#startMs = run.testbed.nowMs;
       return false;
     }
 
+    // An earlier poll may have started the extended wait.
     if (run.extendedWait.isRunning) return false;
 
-    // A heartbeat may arrive just as the time runs out, so it is enough that the controller was idle recently.
-    const deadlineMs = this.#startMs + run.recoveryTimeoutMs + run.extendedWait.currentExtensionMs;
-    const recentPeriodMs = run.recoveryTimeoutMs / 2;
-    const wasRecentlyIdle = this.#lastIdleMs > deadlineMs - recentPeriodMs;
+    // The time is up, including any extension. A heartbeat may have arrived just now, so it is enough that the controller was idle shortly
+    // before the deadline.
+    const allowedMs = run.recoveryTimeoutMs + run.extendedWait.currentExtensionMs;
+    const deadlineMs = this.#startMs + allowedMs;
+    const toleranceMs = run.recoveryTimeoutMs / 2;
+    const wasRecentlyIdle = this.#lastIdleMs > deadlineMs - toleranceMs;
     if (wasRecentlyIdle && findStateDifferences(run).length === 0) return true;
 
-    // This call may start the extended wait.
-    endRunOrKeepWaiting(run, wasRecentlyIdle ? describeWrongState(run) : describeNeverIdle(run));
+    const failure = wasRecentlyIdle ? describeWrongState(run) : describeNeverIdle(run);
+    // This throws unless the controller gets more time, such as the extended wait.
+    endRunOrKeepWaiting(run, failure);
     return false;
   }
 }

@@ -28,11 +28,8 @@ import { BOOTSTRAP_SNAPSHOT, type DiskContents, EMPTY_LOG_POSITION, planStartup,
 // - The hard state record, a small file outside the WAL. It holds the term, the vote and the WAL's last known end, so that a
 //   truncated WAL can be detected.
 //
-// The startup plan chooses how to get the state: "load" the checkpoint, "replay" the whole log, or wait for the leader's "snapshot".
-//
 // A member that may have lost acknowledged entries has a `floor`: the log position that its log must reach again. Until then,
-// its vote is restricted, so that it does not help to elect a leader that lacks those entries. The loss is proven unless the missing
-// bytes may be a torn write, which was never acknowledged.
+// its vote is restricted, so that it does not help to elect a leader that lacks those entries.
 //
 // `onRule` is a test hook, which is told the name of each rare code path that is taken.
 
@@ -46,7 +43,7 @@ interface StartedStorage {
   readonly hardState: HardState;
   /** Callbacks from the state to the member. They are placeholders until the member exists and assigns them. */
   readonly hooks: StateHooks;
-  /** The uses of --force-new-cluster on this cluster. Members compare this history to detect a peer that such a use has left behind. */
+  /** The history of --force-new-cluster on this cluster. Members compare it to detect a peer that is still in the old cluster. */
   readonly lineage: Lineage;
 }
 
@@ -81,10 +78,10 @@ export async function openStorage(deps: MemberDeps): Promise<OpenedStorage> {
  * because the flag may have been copied into the systemd unit of a joining member.
  */
 async function recordForceFlag({ host, config, onRule }: MemberDeps, { wasForceNewClusterApplied }: MemberScan): Promise<void> {
-  // A marker file records that the flag has taken effect. It is created if the flag is set, and removed otherwise.
+  // The marker file is created if the flag is set, and removed otherwise.
   await updateForcedMarker(host.disk, { isFlagSet: config.forceNewCluster, markerExists: wasForceNewClusterApplied });
-  if (!config.forceNewCluster || !wasForceNewClusterApplied) return;
-  // The flag is still set although it took effect at an earlier startup, so this startup has ignored it.
+  const wasFlagIgnored = config.forceNewCluster && wasForceNewClusterApplied;
+  if (!wasFlagIgnored) return;
   onRule?.("forceAlreadyUsed");
   const fix = `start without --force-new-cluster; to force a second time, delete the file ${FORCED_FILE} in this member's directory`;
   host.log.warn("--force-new-cluster has already taken effect", { fix });
@@ -167,8 +164,10 @@ class Startup {
     const wal = await this.#repairLog(plan, scan);
     const state = await this.#prepareState(plan, scan);
     await this.#recordBoot(wal, hardState, { floor, hasPeers });
-    if (scan.onDisk.isForced) return this.#forceNewCluster(wal, state, plan);
+    const mustForceNewCluster = scan.onDisk.isForced;
+    if (mustForceNewCluster) return this.#forceNewCluster(wal, state, plan);
 
+    const needsLeaderSnapshot = plan.state === "snapshot";
     return this.#startRaft(wal, state, {
       hardState,
       base,
@@ -176,7 +175,7 @@ class Startup {
       applied: selectEntriesForLaggingFollowers(plan, scan.onDisk, config.keepEntries),
       floor,
       firstStart: false,
-      isStateLost: plan.state === "snapshot",
+      isStateLost: needsLeaderSnapshot,
     });
   }
 
@@ -190,11 +189,11 @@ class Startup {
       const recordedPosition = this.#hardStateFile.record.walPosition;
       const actualPosition = onDisk.log.kind === "absent" ? recordedPosition : onDisk.log.position;
       // The new WAL's segment and batch numbers must continue after any that the old one has used.
-      const after = {
+      const lastUsed = {
         segment: Math.max(recordedPosition.segment, actualPosition.segment),
         batch: Math.max(recordedPosition.batch, actualPosition.batch),
       };
-      await rewriteWal(this.#walOptions(), { identity: this.#hardStateFile.record.identity, start: base, entries, hardState }, after);
+      await rewriteWal(this.#walOptions(), { identity: this.#hardStateFile.record.identity, start: base, entries, hardState }, lastUsed);
       const opened = await this.#deps.openWal(this.#walOptions());
       this.#wal = opened === "absent" ? undefined : opened.wal;
     }
@@ -206,7 +205,10 @@ class Startup {
     return wal;
   }
 
-  /** Returns the state from the checkpoint, or an empty state that a replay of the log or a snapshot will fill. */
+  /**
+   * Returns the state to start with. The plan says whether to "load" the checkpoint, to "replay" the whole log into an empty state, or to
+   * keep an empty state until the leader sends a "snapshot".
+   */
   async #prepareState(plan: ResumePlan, scan: MemberScan): Promise<State> {
     const store = this.#store;
     const { config, host, onRule } = this.#deps;
@@ -217,12 +219,11 @@ class Startup {
 
     if (plan.state === "replay" && scan.initialMembers !== undefined) {
       if (isStateDamaged) onRule?.("stateReplayed");
-      // A repair moves the damaged state aside (quarantines it), so each repair that failed has left another copy on disk. The extra
-      // copies can be deleted if the log goes back to the bootstrap and has lost nothing, because it then contains all of their writes.
+      // A damaged state is moved aside (quarantined), so repeated failures to repair it pile up copies on disk. All but the oldest copy
+      // can be deleted if the log still has every write since the bootstrap.
       const isLogComplete = plan.floor === undefined;
-      // `removeFailedRepairs` asserts that there is no gap between the bootstrap and the log's first entry.
-      const proof = { readableUpTo: BOOTSTRAP_SNAPSHOT.index, logStartsAfter: plan.base.index };
-      if (isStateDamaged && isLogComplete) await removeFailedRepairs(host.disk, ".", proof);
+      const proofThatLogStartsAtBootstrap = { readableUpTo: BOOTSTRAP_SNAPSHOT.index, logStartsAfter: plan.base.index };
+      if (isStateDamaged && isLogComplete) await removeFailedRepairs(host.disk, ".", proofThatLogStartsAtBootstrap);
       await store.quarantineIfDamaged();
       // The empty state is usable, because Raft will apply the whole log to it.
       store.setCondition("sound");
@@ -253,15 +254,16 @@ class Startup {
   }
 
   /**
-   * Counts this boot and gives it a nonce, whose lower half is random and whose upper half (the tag) identifies the data directory. Each
-   * peer remembers the last count and nonce that it saw. If the member's recent nonces have another one for that count, the member runs
-   * on an outdated copy of its directory, and the peer rejects it.
+   * Records this boot, so that peers can detect a member that runs on an outdated copy of its data directory.
+   *
+   * Each boot gets a number and a random nonce, and the member sends its recent nonces to its peers. Suppose that a peer has seen boot 5,
+   * and the directory is then rolled back to boot 4. The member repeats boot 5 with a different nonce, so the peer rejects it.
    */
   #recordBoot(wal: Wal, { term, vote }: HardState, extraFields: Partial<HardStateRecord>): Promise<void> {
     const { record } = this.#hardStateFile;
     const nonces = [nextNonce(record.nonces[0], this.#deps.host.random.uint32()), ...record.nonces].slice(0, NONCES_MAX);
-    // After a rejection, the count and nonce are reused. Otherwise NONCES_MAX restarts would push the telltale nonce out of the list,
-    // and the peer would accept the outdated directory.
+    // After such a rejection, the number and nonce are reused. Otherwise enough restarts would push the mismatching nonce out of the
+    // list, and the peer would accept the outdated directory.
     const bootFields: Partial<HardStateRecord> = record.wasBootRejected
       ? { wasBootRejected: false }
       : { bootCount: record.bootCount + 1, nonces };
@@ -322,7 +324,7 @@ function createFirstRecord({ config }: MemberDeps, { onDisk: { log } }: MemberSc
     vote: NO_MEMBER,
     bootCount: 0,
     nonces: [],
-    // All nonces of a new record share one tag. Those that older versions wrote do not.
+    // Every nonce will begin with the same tag, which identifies this directory. Older versions wrote nonces without a tag.
     hasOneTag: true,
     walPosition: log.kind === "absent" ? { segment: 0, batch: 0 } : log.position,
     logEndAtShutdown: undefined,
@@ -345,6 +347,7 @@ function reportDamage({ host: { log }, onRule }: MemberDeps, plan: ResumePlan, {
 
   if (logDamage === undefined && floor === undefined) return;
   const fields = { why: logDamage ?? "an earlier start found entries missing" };
+  // A loss of entries is unproven if the missing bytes may be a torn write, which was never acknowledged.
   if (floor === undefined) log.warn("repairing the log; no entry is lost", fields);
   else if (isForced) log.error("continuing without entries that may have been acknowledged", fields);
   else if (floor.isProven)

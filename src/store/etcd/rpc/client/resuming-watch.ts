@@ -127,7 +127,7 @@ export class ResumingWatch implements WatchStream {
 
   /**
    * Creates the watcher on the current server, from the first revision that the caller has not seen. It always requests progress
-   * notifications, so that an idle watcher's `nextRevision` advances and has not been compacted when the watcher must resume.
+   * notifications, which advance an idle watcher's `nextRevision`. Otherwise that revision might be compacted before the watcher resumes.
    */
   #sendCreateRequest({ request, nextRevision }: Watcher): void {
     this.#stream?.create({ ...request, watchId: AUTO_WATCH_ID, startRevision: nextRevision, progressNotify: true });
