@@ -16,8 +16,8 @@ import { type KeyPair, readChoice, readKeyPairFiles, readKeyPairFlags, readNumbe
 //
 // The server has three addresses:
 // - It listens on --bind-address.
-// - It advertises an IP address to pods, in the endpoints of the `kubernetes` Service. The `scope` of that address is "own" if the
-//   address really reaches this server. It is "none" if the address is only a placeholder, as for a server on loopback.
+// - It advertises an IP address to pods, in the endpoints of the `kubernetes` Service. Endpoints cannot hold a loopback address, so a
+//   server on loopback advertises a placeholder (`scope: "none"`) instead of an address that reaches it (`scope: "own"`).
 // - It publishes an external URL to clients, in its discovery documents.
 
 const PORT_MAX = 65_535;
@@ -53,8 +53,8 @@ function readAdvertisedAddress(flags: Flags, listenHost: string, port: number): 
   const advertised = chooseAdvertisedAddress(ownAddress, /* sharedUrl */ undefined);
   if (isIP(advertised.ip) === 6)
     throw new FlagError(`${advertised.ip} cannot be advertised, because the primary Service IP family is IPv4: set --advertise-address`);
-  // `chooseAdvertisedAddress` replaces a wildcard with the machine's address, but marks the result as a placeholder. A server that
-  // listens on all interfaces is reachable at that address, so the scope is corrected.
+  // For a wildcard, `chooseAdvertisedAddress` picks one of the machine's addresses as a placeholder. A server that listens on all
+  // interfaces is really reachable there, so the address counts as its own.
   const usesMachineAddress = WILDCARD_ADDRESSES.includes(listenHost) && flags.text("advertise-address") === "";
   return usesMachineAddress ? { ...advertised, scope: "own" } : advertised;
 }

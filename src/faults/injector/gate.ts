@@ -21,7 +21,7 @@ export interface WatchControls {
 
 /** A batch of complete events on its way to a client. */
 export interface EventBatch {
-  /** The objects that these events show to the client, with their revisions. It is empty for bookmarks and progress notifications. */
+  /** The objects in these events, with their revisions. It is empty for bookmarks and progress notifications. */
   readonly shown: readonly ObjectVersion[];
   /** Initial events show the state at the start of the watch, and are not ordered by revision. */
   readonly isInitial: boolean;
@@ -143,15 +143,15 @@ export class WatchGate {
   view(): WatchView {
     const { side, user, resource, selection } = this.subject;
     const nowMs = this.#host.clock.monotonicMs();
-    const events = this.#buffered?.filter(({ batch }) => batch.shown.length > 0) ?? [];
+    const heldBatches = this.#buffered?.filter(({ batch }) => batch.shown.length > 0) ?? [];
     return {
       side,
       user,
       resource,
       selection,
       openMs: Math.round(nowMs - this.#openedMs),
-      lagMs: Math.round(nowMs - (events[0]?.atMs ?? nowMs)),
-      heldEvents: events.reduce((sum, { batch }) => sum + batch.shown.length, 0),
+      lagMs: Math.round(nowMs - (heldBatches[0]?.atMs ?? nowMs)),
+      heldEvents: heldBatches.reduce((sum, { batch }) => sum + batch.shown.length, 0),
       unreadBytes: this.#controls.unreadBytes(),
     };
   }
@@ -193,7 +193,7 @@ export class WatchGate {
 
   #send({ shown, isInitial, progress, send }: EventBatch): void {
     if (!isInitial) this.#lastSentRevision = shown.at(-1)?.revision ?? this.#lastSentRevision;
-    // One record holds a limited number of objects. Split large batches, because an omitted object would look as if it had never been sent.
+    // An entry in the injector's log holds a limited number of objects. A large batch gets several entries, so that no object looks unsent.
     for (let offset = 0; offset < shown.length; offset += OBJECTS_PER_EVENT_MAX)
       this.#host.record(this.subject, {
         kind: "sent",

@@ -16,8 +16,9 @@ export function lifecyclePlans(baseline: Baseline): readonly Plan[] {
 
   const run = firstRunOf(baseline);
   const watches = listWatches(baseline);
-  const stepsWithEvents = watches.flatMap((watch) => findStepsWithEvents(watch, baseline));
-  const activeSteps = [...run.keys()].filter((step) => baseline.expectedAfterStep[step]?.hasWritten || stepsWithEvents.includes(step));
+  const stepsWithWatchEvents = watches.flatMap((watch) => findStepsWithEvents(watch, baseline));
+  // A step is active if the controller wrote something or received a watch event in it.
+  const activeSteps = [...run.keys()].filter((step) => baseline.expectedAfterStep[step]?.hasWritten || stepsWithWatchEvents.includes(step));
   return [
     // Test the last steps first, because they tend to delete objects, and missed deletions are a common bug.
     ...activeSteps
@@ -27,7 +28,7 @@ export function lifecyclePlans(baseline: Baseline): readonly Plan[] {
     // The controller misses both the creation and the deletion of an object.
     ...watches.flatMap((watch) => findCreateDeletePairs(run, watch)).map(([from, to]) => downtimePlan(from, to)),
     ...activeSteps.map(idleRestartPlan),
-    ...quickRestartPlans(baseline),
+    ...restartWithOldLocksPlans(baseline),
     ...pausePlans(baseline),
   ];
 }
@@ -48,22 +49,28 @@ const idleRestartPlan = (afterStep: number): Plan => ({
   actions: [{ before: afterStep + 1, do: "restart" }],
 });
 
+/** The longest that a plan waits for old locks to expire. */
+const LOCK_WAIT_SECONDS_MAX = ASSUMED_DOWNTIME_SECONDS;
+
 /**
  * Returns a plan that restarts the controller while its old locks (Kubernetes Leases or leased etcd keys) still exist. Waiting for them
  * to expire is slow, so there is only one such plan. In the other plans, the test runner releases the locks.
  */
-function quickRestartPlans(baseline: Baseline): readonly Plan[] {
+function restartWithOldLocksPlans(baseline: Baseline): readonly Plan[] {
   const run = firstRunOf(baseline);
   const firstStepWithLock = run.findIndex((record) => holdsKubernetesLease(record) || holdsEtcdLock(record));
   if (firstStepWithLock < 0) return [];
-  const wouldWaitTooLong = listLockTtlsSeconds(run).some((seconds) => seconds > ASSUMED_DOWNTIME_SECONDS);
+  const wouldWaitTooLong = listLockTtlsSeconds(run).some((seconds) => seconds > LOCK_WAIT_SECONDS_MAX);
   if (wouldWaitTooLong) return [];
 
   const restartStep = findNextStepWithWrites(baseline, firstStepWithLock) ?? firstStepWithLock + 1;
   const actions = [{ before: restartStep, do: "restart", keepsLocks: true }] as const;
-  return [{ kind: "restart", text: "it is restarted while its old locks still exist", actions, graceMs: ASSUMED_DOWNTIME_SECONDS * 1_000 }];
+  // The controller gets extra time to recover, because it may have to wait for the locks.
+  const graceMs = LOCK_WAIT_SECONDS_MAX * 1_000;
+  return [{ kind: "restart", text: "it is restarted while its old locks still exist", actions, graceMs }];
 }
 
+/** Searches the controller's recorded requests (`events`) for a write that left a Lease with a holder. */
 const holdsKubernetesLease = ({ events }: StepRecord): boolean =>
   events.some((event) => event.kind === "write" && event.resource === LEASES && event.holder);
 
@@ -88,8 +95,11 @@ const findNextStepWithWrites = ({ expectedAfterStep }: Baseline, afterStep: numb
   [...expectedAfterStep.keys()].find((step) => step > afterStep && expectedAfterStep[step]?.hasWritten);
 
 /**
- * Pauses a controller that uses leader election in the middle of a step and resumes it after the next step. By then a second
- * replica has taken over, so the paused replica's remaining work is outdated.
+ * Returns plans that turn the controller into a stale leader, if it uses leader election:
+ * 1. The controller is paused with SIGSTOP at its first write of a step, while it still has more to write.
+ * 2. A second replica takes over the Lease, and handles this step and the next.
+ * 3. The first replica resumes, and its remaining writes are now outdated.
+ *
  * Each plan has to wait for the Lease to expire, so there is at most one plan per step.
  */
 function pausePlans(baseline: Baseline): readonly Plan[] {
@@ -102,13 +112,14 @@ function pausePlans(baseline: Baseline): readonly Plan[] {
     .map(({ step, filter, label }) => {
       const stepAfterNext = step + 2;
       const endOfRun = run.length;
-      // A "kill" fault intercepts the matching write. In a "pause" action, the test runner then sends SIGSTOP instead of SIGKILL.
-      const atFirstWrite = { kind: "kill", ...filter, times: 1 } as const;
+      // This fault only selects the write at which to pause. Despite its kind, it kills nothing in a "pause" action.
+      const trigger = { kind: "kill", ...filter, times: 1 } as const;
       return {
         kind: "pause",
         text: `it is paused at its ${label}, until a second copy has taken over and acted`,
         actions: [
-          { before: STARTUP_STEP, do: "pause", fault: atFirstWrite },
+          // The trigger is installed before startup, and fires when the controller makes that write.
+          { before: STARTUP_STEP, do: "pause", fault: trigger },
           { before: Math.min(stepAfterNext, endOfRun), do: "resume" },
         ],
       };
@@ -129,7 +140,10 @@ export function firstWritesPerStep(baseline: Baseline): readonly FirstWrite[] {
   });
 }
 
-/** Returns a plan that blocks the leader's Lease renewals while a second replica runs, if the controller uses leader election. */
+/**
+ * Returns a plan that forces a change of leader, if the controller uses leader election. Its one action, "second copy", both blocks the
+ * leader's Lease renewals and starts a second replica.
+ */
 export function secondReplicaPlans(baseline: Baseline): readonly Plan[] {
   const run = firstRunOf(baseline);
   const electedInStep = run.findIndex(holdsKubernetesLease);

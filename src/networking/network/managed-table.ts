@@ -78,7 +78,7 @@ export class ManagedNftTable {
       }
     }
 
-    // A write or a removal may have changed the desired table during the comparison, so it is read again.
+    // The table needs repair, unless `remove` was called during the comparison. A `write` may have happened too, so reread `#desired`.
     await this.#serial.run(async () => {
       this.#isOutOfSync = this.#desired !== undefined;
       if (this.#desired !== undefined) await this.#replace(this.#desired);

@@ -79,8 +79,8 @@ export const alreadySetUpError = ({ role, name, address }: MachineFile, flag: st
   });
 
 /**
- * Returns the machine with the new address of its network interface, if that address has changed. `sharedApiUrl` is the API URL
- * that all masters share. Its host may be a virtual IP on the same interface, which must not be taken for the machine's own address.
+ * Returns the machine with its address updated, if the address of its network interface has changed. The same interface may also hold the
+ * masters' virtual IP, which must not be mistaken for the new address. That IP is the host of `sharedApiUrl` (the `--front` setting).
  */
 export function withCurrentAddress(machine: MachineFile, sharedApiUrl = machine.settings?.cluster.front): MachineFile {
   const address = findReplacementAddress(machine, sharedApiUrl && hostOf(sharedApiUrl));

@@ -93,7 +93,8 @@ function hasNameOrAddress({ name, peerUrl }: MemberView, nameOrAddress: string):
  */
 async function runRemoval(removal: RemovalContext, report: Report<RemoveEvent>): Promise<void> {
   const { dataDir, name, view, master, admin, hasNode, hasKeyBinding } = removal;
-  const isRunning = master === undefined ? await isNodeReady(admin, name) : master.status !== undefined;
+  const hasMasterResponded = master?.status !== undefined;
+  const isRunning = master === undefined ? await isNodeReady(admin, name) : hasMasterResponded;
   if (isRunning && hasNode) await drain(removal, report);
 
   await withStoreClients(dataDir, view, async (connectTo) => {
@@ -108,7 +109,7 @@ async function runRemoval(removal: RemovalContext, report: Report<RemoveEvent>):
 
   // Release its leader election Leases, which a removed master can no longer do itself.
   if (master !== undefined) await withClient(admin, "trimast", (client) => releaseLeases(client, name));
-  // Revoke the certificate before deleting the Node, or a running kubelet would register it again.
+  // Releasing the name revokes the node's certificates. Do that before deleting the Node, or a running kubelet would register it again.
   await withClient(admin, "trimast", (client) => releaseNodeName(client, name));
   if (!hasNode && !hasKeyBinding) return;
   await withClient(admin, "trimast", (client) => deleteByName(client.resource<Node>(RESOURCES.nodes), name));

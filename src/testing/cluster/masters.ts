@@ -15,7 +15,7 @@ interface MasterSlot {
   startCount: number;
 }
 
-/** The dependencies that come from the caller. `Masters` supplies the others itself. */
+/** The dependencies that come from the caller, such as the `world` with the cluster's clock and randomness. */
 type MastersOptions = Omit<SharedDependencies, "getServingName" | "isFailover">;
 
 /** The timeout for a failover: an election and the start of an API server. */
@@ -191,6 +191,7 @@ export class Masters {
     slot.instance = new MasterInstance(slot.name, store, clock, this.#shared);
     if (this.#isStopped) return this.#kill(slot);
     store.member.health.onChange(() => {
+      // During startup no master serves yet, and `#waitUntilServing` makes the first choice.
       if (this.#serving !== undefined) this.#chooseServing();
     });
   }

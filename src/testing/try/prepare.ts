@@ -27,7 +27,7 @@ import { type RunEnvironment, type Scenario, SearchAbortedError } from "./types.
 // baseline, with which the runs with faults are compared.
 //
 // After each step, a run waits until the program is idle. A pause in its work must not be mistaken for that, so the first run uses a
-// long idle threshold, and later runs use one that is a little longer than the longest pause seen.
+// long idle threshold, and later runs derive theirs from the longest pause seen.
 
 /** Runs the setup commands in a cluster with newly generated certificates and private keys. Throws SearchAbortedError. */
 export async function prepareSearch(scenario: Scenario, environment: RunEnvironment): Promise<PreparedSearch> {
@@ -66,7 +66,7 @@ export class PreparedSearch {
   async recordBaseline(onRunFinished: (runs: number) => void = () => {}): Promise<void> {
     const { scenario, isParallel } = this.config;
     const addRun = (): Promise<void> => this.#addRun().then(() => onRunFinished(this.#stepsByRun.length));
-    // The first run is always alone. The others use the idle threshold that it has measured.
+    // The first run must finish before the others start, because their idle threshold depends on the pauses that it measures.
     await addRun();
     if (isParallel) await awaitParallelRuns(Array.from({ length: BASELINE_RUNS - 1 }, addRun));
     else for (let count = 1; count < BASELINE_RUNS; count++) await addRun();
@@ -178,14 +178,15 @@ async function runWithoutFaults(testbed: Testbed, idleThresholdMs: number): Prom
   const outcome = await run.execute();
   if (outcome.kind !== "failed") return run;
   const { kind, text } = outcome.finding;
-  const hint = "try it by itself: trimast run -- PROGRAM. It must read KUBECONFIG or ETCD_ENDPOINTS; CRDs that it needs belong in --setup";
+  const startupHint =
+    "try it by itself: trimast run -- PROGRAM. It must read KUBECONFIG or ETCD_ENDPOINTS; CRDs that it needs belong in --setup";
   if (kind === "died" && !run.hasControllerStarted)
-    throw new SearchAbortedError("start failed", `the program does not start: ${text}`, hint);
+    throw new SearchAbortedError("start failed", `the program does not start: ${text}`, startupHint);
 
   const webhookHint =
     "check the program's output to see why its webhook is not listening. With --for and --isolate, its certificate is at the same path as in its pod";
   if (testbed.processes.closedWebhookPorts.size > 0) return failWithoutFaults(testbed, text, webhookHint);
-  return failWithoutFaults(testbed, text, HINTS[kind] ?? hint);
+  return failWithoutFaults(testbed, text, HINTS[kind] ?? startupHint);
 }
 
 async function failWithoutFaults(testbed: Testbed, text: string, hint: string): Promise<never> {

@@ -113,6 +113,7 @@ function FaultButton({ fault }: { readonly fault: ClientFault }) {
   const [isOpen, setOpen] = useState(false);
   const inject = (): void =>
     void sendFaultCommand({ act: "set", fault }).then(
+      // A fault that was only just injected has a hit if it affected watches that were already open.
       ({ hits = 0 }) => showNotice(`${user}: ${formatFault(fault)} ${hits > 0 ? "was applied to the client's open watches" : "is set"}`),
       (error: Error) => showNotice(error.message, "bad"),
     );

@@ -90,9 +90,7 @@ function ActiveFault({ fault, mayHeal }: { readonly fault: FaultView; readonly m
   );
 }
 
-/**
- * Lists the client's incorrect uses of the API, such as overwriting a change that it never saw. docs/faults.md has these rules of conduct.
- */
+/** Lists the client's incorrect uses of the API, such as overwriting a change that it never saw. See "Conduct" in docs/faults.md. */
 function Violations({ client, frame }: Omit<ClientProps, "mayHealFaults">) {
   const violations = client.conduct;
   // If a master did not report, the list of violations may be incomplete.

@@ -9,7 +9,7 @@ import type { MemberHealth, Sickness } from "../../../store/etcd/member/index.js
 export type OtherMastersState =
   /** Another master is ready. This API server steps aside: it stops serving, so that its clients reconnect to the other one. */
   | "ready"
-  /** All others are unhealthy or down. This API server keeps serving, but ends its watches periodically. */
+  /** All others are unhealthy or down. This API server keeps serving, but periodically ends its watches, which may be stale. */
   | "noneReady"
   /**
    * None is known to be ready, but some did not respond. Clients may still be able to reach those. So this API server keeps serving, but
@@ -28,9 +28,9 @@ export const PROBE_INTERVAL_MS = 250;
 export const DISK_GRACE_MS = 1_000;
 /** If the probes are still inconclusive after this time, clients are prompted to reconnect with an HTTP/2 GOAWAY. */
 export const GOAWAY_DELAY_MS = 300;
-/** How often watches are ended while the result is "inconclusive". */
+/** How often watches are ended while the state of some other masters is unknown ("inconclusive"). */
 export const OTHERS_UNKNOWN_WATCH_LIFETIME_MS = 5_000;
-/** How often watches are ended while the result is "noneReady". kube-apiserver ends them about this long after etcd loses its leader. */
+/** How often watches are ended while no master is ready. kube-apiserver ends them about this long after etcd loses its leader. */
 export const NO_QUORUM_WATCH_LIFETIME_MS = 30_000;
 
 // Overload needs a stricter probe. When all masters are overloaded, one of them often happens to be ready, but moving clients there would

@@ -8,15 +8,15 @@ import { excludeCurrentMembers, hostOf, type RecoveryRecord, toOldMasters, updat
 import { peersUseClusterCa, readOwnRecovery } from "./host-records.js";
 import type { MasterStartContext } from "./start-context.js";
 
-// `trimast recover` creates a new cluster to replace one that has lost its quorum. The masters (control-plane processes) of the replaced
-// cluster are the old masters. If they come back, both clusters could accept writes. So the recovery lists their addresses in a recovery
-// record in the new cluster's store, and every master of the new cluster keeps notifying those addresses of the recovery.
+// `trimast recover` replaces a cluster that has lost its quorum (the predecessor) with a new cluster (the successor). If the predecessor's
+// control-plane processes, the old masters, come back, both clusters could accept writes. So the command lists their addresses in a
+// recovery record in the successor's store, and every master of the successor keeps notifying them of the recovery.
 //
-// A notified old master reacts in one of two ways:
-// - Normally, it stops.
-// - It overrules the recovery and keeps serving, for example if the recovery was a drill and the old cluster never lost its quorum.
+// A notified old master normally stops. But it may ignore the recovery and keep serving, for example if the recovery was a drill and the
+// predecessor never lost its quorum. Two clusters that serve at the same time are rivals.
 //
-// Both clusters are configured with the same virtual IP for the Kubernetes API. If both keep serving, the old cluster keeps that address.
+// Both clusters have the same virtual IP for the Kubernetes API, and the predecessor has priority. So a master of the successor takes
+// that IP only after it has tried to notify every old master, and has found none that keeps serving.
 
 /** The interval is short because old masters that come back keep serving until they are notified. */
 const NOTIFY_INTERVAL_MS = 1_000;
@@ -25,15 +25,15 @@ const NOTIFY_INTERVAL_MS = 1_000;
 export class OldMasterNotifier {
   readonly #context: MasterStartContext;
   readonly #member: StoreMember;
-  /** Its `replacementDetector` exchanges status reports with other clusters, to find out which cluster replaces which. */
+  /** Provides the client for querying peers, and the `replacementDetector`, which finds out which of two clusters replaces the other. */
   readonly #guard: StartGuard;
   /** Addresses with a request in flight. They are skipped, so that an unresponsive one does not delay the others. */
   readonly #inFlightUrls = new Set<string>();
   /**
-   * The addresses for which the first notification has neither succeeded nor failed yet. The set is created when the recovery record is
-   * first read. It never grows, because this cluster would then have to give up a virtual IP that it already holds.
+   * The addresses that must still be tried once before this master may take the virtual IP. The set is filled when the recovery record
+   * is first read. Old masters that are discovered later are not added, or this master would have to release the IP again.
    */
-  #uncontactedUrls: Set<string> | undefined;
+  #untriedUrls: Set<string> | undefined;
   /** The old masters, or undefined until the recovery record has been read. */
   #oldMasters: readonly OldMaster[] | undefined;
   #lastErrorMessage = "";
@@ -46,27 +46,23 @@ export class OldMasterNotifier {
     if (!peersUseClusterCa(context)) this.#oldMasters = [];
   }
 
-  /**
-   * Returns the masters of rival clusters, for `trimast status`. A rival serves at the same time as this cluster. It is either a
-   * predecessor, which this cluster was meant to replace, or a successor, which was meant to replace this cluster.
-   */
+  /** Returns the masters of rival clusters, for `trimast status`. A rival may be a successor, if this cluster was replaced in turn. */
   get rivals(): readonly RivalStatus[] {
     return [...this.#recordedRivals(), ...this.#recentlyDetectedRivals()];
   }
 
   /**
-   * Returns the old masters that have overruled the recovery. They remain rivals even while they are unreachable. Otherwise a drill could
-   * take over production's virtual IP during an outage.
+   * Returns the old masters that are known to ignore the recovery. They remain rivals even while they are unreachable. Otherwise a drill
+   * could take over production's virtual IP during an outage.
    */
   #recordedRivals(): readonly RivalStatus[] {
-    const stillServing = (this.#oldMasters ?? []).filter(ignoresRecovery);
-    return stillServing.map(({ name, peerUrl }) => ({ kind: "predecessor", at: name, address: hostOf(peerUrl) }));
+    const rivalMasters = (this.#oldMasters ?? []).filter(ignoresRecovery);
+    return rivalMasters.map(({ name, peerUrl }) => ({ kind: "predecessor", at: name, address: hostOf(peerUrl) }));
   }
 
   #recentlyDetectedRivals(): readonly RivalStatus[] {
     return this.#guard.replacementDetector.rivalClusters.recent.map(({ kind, at: masterName }) => {
-      // Members that lost their data have founded the cluster a second time, with the same ID. `RivalStatus` has no kind for such a
-      // cluster, and represents it as a successor with a flag.
+      // A rival also arises if members start on empty disks and bootstrap a second cluster with the same ID. It is listed as a successor.
       if (kind === "founding") return { kind: "successor", at: masterName, isSecondFounding: true };
       return { kind, at: masterName };
     });
@@ -75,11 +71,11 @@ export class OldMasterNotifier {
   /** True if this cluster must not take the virtual IP, because another cluster may be using it. */
   get mustYieldVirtualIp(): boolean {
     const isKnownToHaveNoOldMasters = this.#oldMasters?.length === 0;
-    const hasTriedEveryOldMaster = this.#uncontactedUrls?.size === 0;
-    const mayHaveUndetectedPredecessor = !isKnownToHaveNoOldMasters && !hasTriedEveryOldMaster;
-    // The detector has found an even newer cluster, and is still deciding whether this member must stop.
+    const hasTriedEveryOldMaster = this.#untriedUrls?.size === 0;
+    const isInitialCheckDone = isKnownToHaveNoOldMasters || hasTriedEveryOldMaster;
+    // A decision is pending if this cluster has a successor of its own, and it is not yet known whether this member must stop.
     const mayBeReplaced = this.#guard.replacementDetector.hasPendingDecision;
-    return mayBeReplaced || mayHaveUndetectedPredecessor || this.rivals.some(({ kind }) => kind === "predecessor");
+    return mayBeReplaced || !isInitialCheckDone || this.rivals.some(({ kind }) => kind === "predecessor");
   }
 
   /** Notifies the old masters periodically, until this member stops or the list of old masters is empty. */
@@ -95,14 +91,14 @@ export class OldMasterNotifier {
     const record = await readOwnRecovery(this.#context, this.#member);
     this.#oldMasters = record?.oldMasters ?? [];
     if (record === undefined) return;
-    this.#uncontactedUrls ??= new Set(record.oldMasters.map(({ peerUrl }) => peerUrl));
+    this.#untriedUrls ??= new Set(record.oldMasters.map(({ peerUrl }) => peerUrl));
     for (const master of record.oldMasters.filter(({ peerUrl }) => !this.#inFlightUrls.has(peerUrl))) {
       this.#inFlightUrls.add(master.peerUrl);
       void this.#notify(master, record)
         .catch((error: unknown) => this.#logFailure(error))
         .finally(() => {
           this.#inFlightUrls.delete(master.peerUrl);
-          this.#uncontactedUrls?.delete(master.peerUrl);
+          this.#untriedUrls?.delete(master.peerUrl);
         });
     }
   }
@@ -110,7 +106,7 @@ export class OldMasterNotifier {
   /** Tells one old master about the recovery, and records how it responded. */
   async #notify({ name, peerUrl }: OldMaster, record: RecoveryRecord): Promise<void> {
     const { peerClient, identity, replacementDetector } = this.#guard;
-    const hasRejoined = this.#memberUrls().includes(peerUrl);
+    const hasRejoined = this.#startedMemberUrls().includes(peerUrl);
     if (hasRejoined) return this.#pruneAndUpdateRecord(record);
 
     // There is nothing to do if the address is unreachable, or if the peer there belongs to this cluster.
@@ -128,16 +124,16 @@ export class OldMasterNotifier {
       return;
     }
 
-    const isRecoveryOverruled = peerStatus.overruled.includes(record.clusterId);
-    if (isRecoveryOverruled) {
+    const peerIgnoresRecovery = peerStatus.overruled.includes(record.clusterId);
+    if (peerIgnoresRecovery) {
       await this.#pruneAndUpdateRecord(record, (masters) => masters.map((m) => (m.peerUrl === peerUrl ? markAsIgnoringRecovery(m) : m)));
       return;
     }
 
     const ownStatus = await replacementDetector.buildStatus();
-    const replacesPeersCluster = isSuccessorOf(ownStatus, peerStatus);
-    if (replacesPeersCluster) {
-      // All members of the peer's cluster are therefore old masters. The record may lack some, because they joined or moved after the
+    const isPeerInPredecessor = isSuccessorOf(ownStatus, peerStatus);
+    if (isPeerInPredecessor) {
+      // Record all members of the predecessor as old masters. Some may be missing, because they joined or moved after the
       // backup from which this cluster was recovered.
       await this.#pruneAndUpdateRecord(record, (masters) => [...masters, ...toOldMasters(memberList.members)]);
     }
@@ -146,7 +142,7 @@ export class OldMasterNotifier {
   /** Applies `change`, if given, to the list of old masters, and prunes the addresses that have rejoined this cluster. */
   async #pruneAndUpdateRecord(cachedRecord: RecoveryRecord, change = (masters: readonly OldMaster[]) => masters): Promise<void> {
     const apply = (record: RecoveryRecord | undefined): RecoveryRecord | undefined =>
-      record && { ...record, oldMasters: excludeCurrentMembers(change(record.oldMasters), this.#memberUrls()) };
+      record && { ...record, oldMasters: excludeCurrentMembers(change(record.oldMasters), this.#startedMemberUrls()) };
     // A learner does not accept writes, so it leaves the update to the voters, which run this class too.
     if (this.#member.isLearner) return;
     const isUnchanged = JSON.stringify(apply(cachedRecord)) === JSON.stringify(cachedRecord);
@@ -158,7 +154,7 @@ export class OldMasterNotifier {
    * Returns the peer URLs of the members that have started. A member without a name has not started yet, so an old
    * master may still be at its address.
    */
-  #memberUrls(): readonly string[] {
+  #startedMemberUrls(): readonly string[] {
     return this.#member.state.members.list().flatMap(({ name, peerUrls }) => (name === "" ? [] : peerUrls));
   }
 

@@ -2,13 +2,16 @@ import { hexId, type MemberId, memberId, utf8, utf8Text } from "../../../lib/bas
 import { type Ballot, decideElection, type Electorate } from "../../raft/index.js";
 
 // Defines the JSON status report that store members request from each other. A member uses the reports to answer two questions:
-// - Has its cluster been replaced? `trimast recover` and --force-new-cluster create a successor: a new cluster with the old cluster's
-//   data. The old cluster's members then normally stop.
+// - Must it stop, because its cluster has a successor? A successor is a new cluster that `trimast recover` or --force-new-cluster has
+//   created from the old cluster's data.
 // - Could the members still elect a leader, although some of them have lost data?
 
 export const PEER_STATUS_BYTES_MAX = 64 * 1024;
 
-/** Whether a member has lost log entries that it had acknowledged. */
+/**
+ * Whether a member has lost data that it had acknowledged. The loss is only "possible" if the missing end of its log may be a torn write,
+ * which was never acknowledged.
+ */
 export type DataLoss = "none" | "possible" | "proven";
 
 /**
@@ -23,11 +26,10 @@ export interface PeerStatus {
   readonly quorumAgeMs: number;
   readonly loss: DataLoss;
   /**
-   * The IDs of the successors that the member has overruled, which means that it keeps running in spite of them. A member does so if
-   * an operator has told it to, or if its own cluster has had a quorum since before the successor was created.
+   * The successors that this member ignores instead of stopping. It ignores one on an operator's instruction, or if its own cluster
+   * never needed replacing because its quorum is older than the successor.
    *
-   * A successor from `trimast recover` is listed by its new cluster ID. --force-new-cluster keeps the cluster ID, so each use of that
-   * flag has a separate ID, which is listed instead.
+   * Each entry is the successor's cluster ID. For --force-new-cluster, which keeps that ID, the entry identifies the use of the flag.
    */
   readonly overruled: readonly string[];
   /**
@@ -76,13 +78,16 @@ export const encodeNextVoters = ({ next }: Electorate): PeerStatus["nextVoters"]
 export const decodeNextVoters = (next: PeerStatus["nextVoters"]): Electorate["next"] =>
   next === "unknown" ? next : next?.map((id) => memberId(BigInt(`0x${id}`)));
 
-/** Trimast extends Raft so that a vote also states the voter's data loss. `true` is an ordinary Raft vote. */
+/**
+ * Trimast extends Raft so that a granted vote also states the voter's data loss. An intact member casts an ordinary vote (`true`).
+ * The others cast a "doubt" or "loss" vote, which counts only if every voter takes part.
+ */
 const VOTE_BY_DATA_LOSS = { none: true, possible: "doubt", proven: "loss" } as const satisfies Record<DataLoss, Ballot>;
 
 /**
- * Predicts whether the member with the most up-to-date log would win an election in which only the members in `losses` vote.
- * It wins in either of two cases:
- * - The members that vote and have lost nothing are a majority.
+ * Predicts whether the member with the most up-to-date log would win an election. `losses` has an entry for each member that takes
+ * part, with "none" for an intact one. The candidate wins in either of two cases:
+ * - The intact members that vote are a majority.
  * - Every voter votes, and fewer than a majority have a proven loss. For example, a committed entry is stored on at least two of
  *   three members. If only one member has lost data, another still has the entry, and rejects any candidate that lacks it.
  */

@@ -120,9 +120,9 @@ export function checkIncomingHello(options: HelloOptions, hello: Hello, { isMemb
  * sends that boot back in `hello.denied`.
  */
 export function rejectsOwnBoot({ boots, clusterId, self, wasRemoved }: HelloOptions, hello: Hello): boolean {
-  const deniesCurrentBoot = hello.denied !== undefined && !areDifferentBoots(hello.denied, boots.own);
+  const rejectsCurrentBoot = hello.denied !== undefined && !areDifferentBoots(hello.denied, boots.own);
   const isForThisMember = hello.clusterId === clusterId && hello.toId === self;
-  return deniesCurrentBoot && isForThisMember && !wasRemoved(memberId(hello.memberId));
+  return rejectsCurrentBoot && isForThisMember && !wasRemoved(memberId(hello.memberId));
 }
 
 /**
@@ -159,10 +159,10 @@ export interface HelloResponseCheck {
 
 /** Checks the response to this member's own handshake. If both sides reject the connection, the peer's reason is reported. */
 export function checkHelloResponse(options: HelloOptions, hello: Hello, expected: MemberId): HelloResponseCheck {
-  // The checks run even if the peer has refused, because their call of `incarnation.admit` is how this member learns that the peer's
-  // cluster has been through --force-new-cluster.
+  const peerReason = hello.refused;
+  // Check even a peer that has rejected this member, because `incarnation.admit` is how this member learns of a newer incarnation.
   const ownCheck = checkResponder(options, hello, expected);
-  return { ...ownCheck, why: hello.refused || ownCheck.why };
+  return { ...ownCheck, why: peerReason || ownCheck.why };
 }
 
 function checkResponder(options: HelloOptions, hello: Hello, expected: MemberId): HelloResponseCheck {

@@ -99,8 +99,8 @@ function redactItem(item: Item): Item {
 /**
  * Returns whether a field differs only because the baseline has the digest of the value that the replay found.
  *
- * Objects with random names cannot be paired between runs, so their values are compared as one sorted list. In that case, `actual` is
- * "a, b", and `expected` lists the digests of "a" and "b".
+ * A difference may also cover several objects with random names, which cannot be paired between runs. `actual` is then a list of their
+ * values, such as "a, b", and `expected` is the sorted list of the digests.
  */
 const isCausedByRedaction = ({ expected, actual }: Difference): boolean =>
   expected === computeDigest(actual) || expected === actual.split(", ").map(computeDigest).sort().join(", ");

@@ -19,18 +19,17 @@ import { FIRST_REPLICA_USER } from "../users.js";
 // `trimast try` tests a controller by running the user's test steps many times: first without faults (the baseline runs), and then once
 // for each plan of faults. This file holds the state of one run.
 //
-// After each step, the run waits until the controller is idle, and then looks at the cluster's state. Two durations govern that:
-// - The idle threshold is how long the controller must be quiet to count as idle. It is derived from `--quiet` (`quietMs`).
-// - The recovery timeout is how long the controller may take to correct a wrong state. It is derived from `--patience` (`patienceMs`).
+// After each step, the run waits until the controller is idle, and then checks the cluster's state. Two durations govern that:
+// - The idle threshold is how long the controller must be quiet to count as idle. It must outlast the pauses in the controller's work.
+// - The recovery timeout is how long the controller may take to correct a wrong state.
 //
-// Both start again at each disruption. A disruption is any intervention by the test, such as a fault that hits a request, or pausing or
-// resuming the controller.
+// Both start again at each disruption, which is any intervention by the test, such as failing a request or killing the controller.
 
 export type RunMode = BaselineRun | PlanRun;
 
 /** A run without faults, which records the expected behavior. */
 interface BaselineRun {
-  /** This may be longer than `--quiet`, because the baseline runs have yet to measure how long the controller pauses in its work. */
+  /** The caller chooses a generous threshold, because the controller's pauses are still being measured. */
   readonly idleThresholdMs: number;
 }
 
@@ -38,7 +37,7 @@ interface BaselineRun {
 interface PlanRun {
   readonly plan: Plan;
   readonly baseline: Baseline;
-  /** Decides whether a failure (`finding`) gets an extended wait beyond the recovery timeout. By default none does. */
+  /** Decides whether to keep waiting if this failure is still present at the recovery timeout. By default the run does not wait. */
   readonly isWorthWaiting?: ((finding: Finding) => boolean) | undefined;
 }
 
@@ -55,20 +54,26 @@ export class RunState {
   /** Waits beyond the recovery timeout, to tell a controller that recovers late from one that never does. */
   readonly extendedWait: ExtendedWait;
   /**
-   * Recognizes objects that are allowed to be missing. If the plan hides a step from the controller, such as a scale-up that a later
-   * step reverts, the controller has no reason to create that step's objects.
+   * Returns true for a missing object that the controller had no reason to create. For example, if the controller is down while one step
+   * scales a workload up and the next scales it down, the extra pod's PVC is never created.
    */
   readonly isExpectedOmission: (difference: Difference) => boolean;
 
   /** The number of the current step. The controller's startup counts as step 0. */
   step = STARTUP_STEP;
-  /** The counters and clocks when this step began. On a busy machine, the testbed's clock runs slower than real time. */
+  /**
+   * Marks where this step begins in the log of the controller's traffic (`eventCount`), in the history of the cluster's objects
+   * (`changeCount`), and on two clocks. On a busy machine, the testbed's clock runs slower than real time.
+   */
   stepStart = { eventCount: 0, changeCount: 0, testbedMs: 0, realMs: 0 };
   /** The cluster's state when the controller was last idle. */
   lastIdleState: Snapshot | undefined;
-  /** This is set the first time that the controller reaches the right state in a different way than in the baseline runs. */
+  /**
+   * Describes the first step that reached the right state with harmless differences from the baseline, such as an extra old ReplicaSet.
+   * The run continues, and reports this instead of a plain pass.
+   */
   differentHistoryOutcome: Outcome | undefined;
-  /** The idle threshold for a step whose pauses have not been measured, such as every step of a baseline run. */
+  /** The idle threshold to use if no baseline has measured the current step, which is always the case in a baseline run. */
   defaultIdleThresholdMs: number;
   /** True once the controller has turned out to write regularly, for example a heartbeat. */
   writesPeriodically = false;
@@ -97,7 +102,7 @@ export class RunState {
     return this.testbed.nowMs - this.stepStart.testbedMs;
   }
 
-  /** Returns how long this step took in the last baseline run. The first baseline run is slower, because its idle threshold is longer. */
+  /** Returns how long this step took in the last baseline run. The first run is not typical, because it waits longer for idleness. */
   get typicalStepMs(): number {
     return this.baseline?.runs.at(-1)?.[this.step]?.tookMs ?? 0;
   }
@@ -116,18 +121,19 @@ export class RunState {
     return lastDisruptionMs === undefined ? Number.POSITIVE_INFINITY : nowMs - lastDisruptionMs;
   }
 
-  /** Returns the time that even a correct client loses through the plan's fault, for example by backing off. */
+  /** Returns the extra time that even a correct controller needs after the plan's fault, for example because it backs off. */
   get graceMs(): number {
     return this.plan?.graceMs ?? 0;
   }
 
+  /** Returns the user's timeout (`--patience`) plus the grace period. */
   get recoveryTimeoutMs(): number {
     return this.testbed.config.scenario.patienceMs + this.graceMs;
   }
 
   /**
-   * Returns the idle threshold for the current step. To save time, it is shorter than `--quiet` if the controller made only short
-   * pauses during this step in the baseline runs.
+   * Returns the idle threshold for the current step. A run with faults uses at most the user's setting (`--quiet`). To save time, it
+   * uses less if the baseline shows that the controller makes only short pauses in this step.
    */
   get idleThresholdMs(): number {
     const { quietMs } = this.testbed.config.scenario;

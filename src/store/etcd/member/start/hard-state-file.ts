@@ -56,7 +56,7 @@ export interface HardStateRecord {
   /** Gives the reason for `isRetired`: true if the directory was wiped, and false if it is an old copy. */
   readonly wasWiped?: boolean;
   /**
-   * True if a peer has rejected the last boot's handshake, but the evidence was not enough to set `isRetired`. The next boot then reuses
+   * True if a peer has rejected the last boot's handshake, but the peer's own directory may be the wrong one. The next boot then reuses
    * the counter and the nonce. Otherwise an old copy could raise its counter, and eventually be accepted, just by restarting many times.
    */
   readonly wasBootRejected?: boolean;
@@ -203,7 +203,10 @@ export class HardStateFile {
     return this.#record;
   }
 
-  /** Resolves when the changes are durable. If a write fails, this call and every later one reject, and the process must stop. */
+  /**
+   * Resolves when the changes are durable. If a write fails, this call and every later one reject, and the process must stop.
+   * A call after `close` schedules no write, so its changes may be lost.
+   */
   update(changes: Partial<HardStateRecord>): Promise<void> {
     this.#record = { ...this.#record, ...changes };
     if (this.#isQueued || this.#isClosed) return this.#lastWrite;
