@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { X509Certificate } from "node:crypto";
 import { once } from "node:events";
-import { readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { PROGRAM, TestApi } from "../../kit/api.js";
@@ -139,6 +139,11 @@ prove("a setting has its effect, or is refused", {
       const { fleet, reach } = machine();
       writeFileSync(join(fleet.directory, "c.yaml"), fileOf({ nodes: 3 }));
       expect(await fleet.refusal("a", "init", ...fleet.setupFlags("a"), "--config", "c.yaml")).toContain("nodes: leave it out");
+      const settings = join(fleet.dataDir("a"), "settings.yaml");
+      mkdirSync(fleet.dataDir("a"), { recursive: true });
+      writeFileSync(settings, fileOf({ tlsSan: "other.example.com" }));
+      expect(await fleet.refusal("a", "init", ...fleet.setupFlags("a"), "--tls-san", SECOND)).toContain(`--tls-san and ${settings} both`);
+      rmSync(fleet.dataDir("a"), { recursive: true });
       await fleet.init("a", "--tls-san", SECOND);
       expect([await reach("a"), await reach("127.0.0.1")]).toEqual(["ok", "ok"]);
       await fleet.run("a", ["ip", "address", "add", `${SECOND}/24`, "dev", "eth0"]);
