@@ -1,3 +1,4 @@
+// Checks that `trimast try` finds the bug planted in each sample program, and passes its twin: the same program run with --fixed.
 import { spawn } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -5,16 +6,16 @@ import { join, resolve } from "node:path";
 import { text } from "node:stream/consumers";
 import { isPlantedName, PLANTED, type PlantedName, plantedCommand } from "./table.js";
 
-/** A twin plays one of this many shards of the other families. */
+/** The plans of the other families are split into this many shards, and a twin runs one of them. */
 const SHARDS = 4;
 
 export interface PlantedOptions {
-  /** Empty: all programs. */
+  /** An empty list selects all programs. */
   readonly names: readonly string[];
   readonly isOwnFamilyOnly: boolean;
   /** Shortens the waits of `try`. */
   readonly isQuick: boolean;
-  /** How often the finding's plan is played again. */
+  /** How many times the failing plan is rerun to check that it reproduces. */
   readonly repeats: number;
   readonly jobs: string;
   /** Picks the shard. */
@@ -94,7 +95,7 @@ async function* prove(name: PlantedName, directory: string, options: PlantedOpti
   }
 }
 
-/** `trimast try` over programs and their twins. Returns a line for each program whose proof failed, and keeps its files. */
+/** Runs `trimast try` on the programs and their twins. Returns a line for each program that fails a check, and keeps its files. */
 export async function runPlanted(options: PlantedOptions): Promise<readonly string[]> {
   const names = options.names.length > 0 ? options.names : Object.keys(PLANTED);
   const unknown = names.find((name) => !isPlantedName(name));

@@ -1,3 +1,4 @@
+// Lists the sample programs that have a planted bug, each with the scenario in which `trimast try` must find it.
 import { resolve } from "node:path";
 import type { FAMILIES } from "../../src/faults/search/index.js";
 import { clientProgram } from "../kit/clients.js";
@@ -7,7 +8,7 @@ export interface Planted {
   readonly family: (typeof FAMILIES)[number];
   readonly setup: readonly string[];
   readonly steps: readonly string[];
-  /** For `trimast try`. None names a fault or sets a time. */
+  /** Extra flags for `trimast try`. They must not hint at the bug by naming a fault or setting a time. */
   readonly flags: readonly string[];
 }
 

@@ -150,7 +150,7 @@ describe.skipIf(lacks(OLD === "" ? "this clone lacks the history of release 0.3.
 
   test("of `up` is told by status when the upgrade can be finished", async () => {
     const D = ["--data-dir", "d"] as const;
-    // Makes the workshop end what runs there.
+    // Using the data directory once registers it with the workshop, which stops its processes after the test.
     await at.run(["status", ...D]);
     const up = [OLD, "up", "--detach", "--ports", "auto", "--roles", "store", ...D];
     expect(await once(spawn(process.execPath, up, { cwd: at.directory, stdio: "ignore" }), "exit")).toEqual([0, null]);

@@ -1,4 +1,4 @@
-// A cluster that release 0.3.0 made with `certs` and `master` is upgraded, and takes machines of `join`.
+// Upgrades a cluster that release 0.3.0 created with `certs` and `master`, and then adds machines with `join`.
 import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { cpSync, readFileSync, writeFileSync } from "node:fs";

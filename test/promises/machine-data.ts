@@ -1,4 +1,5 @@
-// A machine of `init` as a release writes it: machine.json, settings.yaml and its member. It needs root, and has a network of its own.
+// Records the data directory that a release's `init` creates: machine.json, settings.yaml and the member's data. This needs root, because
+// the machine runs in its own network namespace.
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -7,13 +8,13 @@ import { until } from "../kit/until.js";
 import { packDirectory } from "./archive.js";
 
 export const MACHINE = "kept";
-/** The address is in the recorded files. */
+/** The address must not change, because the recorded files contain it. */
 export const machineFleet = (): Fleet => new Fleet({ [MACHINE]: "10.79.3.1" });
 export const KEPT_ON_MACHINE = { name: "kept", text: "before", eventTtlMs: 7_200_000 };
 
 const SETTINGS = "apiVersion: trimast.dev/v1alpha1\nkind: Cluster\nspec:\n  eventTtl: 2h\n";
 
-/** The archive of a master that has served and was stopped. */
+/** Initializes a master, writes a ConfigMap, stops the master, and returns an archive of its data directory. */
 export async function recordMachine(root: string): Promise<Buffer> {
   const fleet = machineFleet();
   const trimast = [process.execPath, join(root, "dist/trimast.js")];

@@ -4,13 +4,13 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 
-/** Fault -> text of the plan's file. */
+/** Maps each fault to the contents of its plan file. */
 export type PlanFiles = Readonly<Record<string, string>>;
 
 const QUICK = ["--no-controllers", "--nodes", "0", "--quiet", "1s", "--patience", "3s", "--fail-fast", "-o", "json"];
 const MAKE = `kubectl create configmap db --from-literal=size=1 --dry-run=client -o json | kubectl label --local -f - app=x -o json | kubectl create -f -`;
 const resize = (size: number): string => `kubectl patch configmap db -p '{"data":{"size":"${size}"}}'`;
-/** It does not notice the end of its lease. */
+/** Returns the source of a program whose bug is that it ignores the expiry of its lease. */
 const leaseHolder = (root: string): string => `import { connect } from "${pathToFileURL(join(root, "dist/lib/kv.js"))}";
 const { kv } = connect({ endpoints: process.env.ETCD_ENDPOINTS.split(",") });
 await kv.put("worker", "ready", { lease: await kv.lease("2s") });

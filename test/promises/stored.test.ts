@@ -1,4 +1,5 @@
-// What an earlier release took and stored is read as it read it, although today's readers refuse it as new input. Each is written by that release.
+// Input that an earlier release accepted and stored must keep its meaning, even if today's parsers reject it as new input. The tests run
+// that release to write or parse the data.
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -37,7 +38,7 @@ beforeEach(() => {
 });
 afterEach(() => at.close());
 
-/** The flags that name a data directory. The workshop ends what runs there. */
+/** Returns the flags for a data directory, and registers it with the workshop, which stops its processes after the test. */
 async function directory(name: string): Promise<readonly string[]> {
   const flags = ["--data-dir", at.path(name)];
   await at.run(["status", ...flags]);

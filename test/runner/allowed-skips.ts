@@ -1,6 +1,6 @@
 import type { AllowedSkip } from "./skips.js";
 
-/** For a file whose skipped tests are the rows of a table that is itself missing, or grows. */
+/** Table-driven tests get no limit if their table is itself missing or may grow. */
 const ANY = Number.POSITIVE_INFINITY;
 
 /** All that a complete run of `.ci/run` may skip. Any other skip fails it. */

@@ -1,5 +1,5 @@
-// The end of `.ci/run`: `main.ts RECORDS [--complete]` judges the records of both tiers in that folder, with second tries. `--complete`
-// says that all programs were installed, so that only listed skips are allowed. `--rest-path` is the PATH of the second tier.
+// The last step of `.ci/run`: `main.ts RECORDS [--complete]` evaluates the results of both tiers in that folder, and retries failed files.
+// `--complete` means that all programs are installed, so only listed skips are allowed. `--rest-path` is the second tier's PATH.
 import { spawnSync } from "node:child_process";
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -13,7 +13,7 @@ import { parseShard } from "./shards.js";
 import { testFiles } from "./tiers.js";
 import { failuresOf, judge, type Run, verdictText } from "./verdict.js";
 
-/** Longer than any test's own time limit. */
+/** This exceeds every test's own timeout. */
 const SECOND_TRY_MS_MAX = 1_200_000;
 
 const { values, positionals } = parseArgs({

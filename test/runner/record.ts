@@ -9,7 +9,7 @@ export interface FileResult {
   readonly skipped: number;
   /** Empty if no reason was given. */
   readonly skipReasons: readonly string[];
-  /** Messages with their stacks: nothing else remains of a file that passes its second try. */
+  /** The messages include stack traces, because they are the only evidence left if the file passes on retry. */
   readonly errors: readonly string[];
   readonly seconds: number;
 }

@@ -4,7 +4,7 @@ import { RUN_SEED } from "../kit/seeds.js";
 import { appendToRecord, type FileResult, sumOf } from "./record.js";
 import { skipsText } from "./skips.js";
 
-/** Files that take longer are named at the end: the next to look at. */
+/** Files that take at least this long are listed after the run, as candidates for speeding up. */
 const LONG_SECONDS = 20;
 
 /** Errors arrive from the workers as plain objects. */

@@ -1,4 +1,4 @@
-// Real runs of Vitest over planted files: what the reporter records of each is what the verdict needs.
+// Runs Vitest on generated test files, to check that the reporter records each kind of outcome as the CI verdict expects.
 import { execFile } from "node:child_process";
 import { existsSync, symlinkSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";

@@ -2,7 +2,7 @@ import { relative } from "node:path";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
 import { RECORDED_SECONDS_MIN, SECONDS } from "./seconds.js";
 
-/** The longest files begin first: one that begins last would keep the whole run waiting. Short ones end the run, in Vitest's order. */
+/** Starts the slowest files first, so that none of them delays the end of the run. Short files follow in Vitest's order. */
 export class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const seconds = new Map(files.map((file) => [file, this.#secondsOf(file)]));

@@ -6,18 +6,18 @@ export interface Shard {
   readonly count: number;
 }
 
-/** With more, a shard might have no file of a tier. */
+/** With more shards, one of them might get no file of a tier. */
 const SHARDS_MAX = 64;
 const UNRECORDED_SECONDS = 1;
 
-/** Reads `I/N`. Without a text, the one shard that has all files. */
+/** Parses `I/N`. The default is a single shard with all files. */
 export function parseShard(text = "1/1"): Shard {
   const [number = 0, count = 0] = /^\d+\/\d+$/.test(text) ? text.split("/").map(Number) : [];
   if (number >= 1 && number <= count && count <= SHARDS_MAX) return { number, count };
   throw new Error(`"${text}" is no shard: write I/N, such as 2/4, with I from 1 to N and N at most ${SHARDS_MAX}`);
 }
 
-/** Deals files to shards of about equal time: the longest first, each to the shard that has the least. */
+/** Balances the shards by duration: files are assigned longest first, each to the least loaded shard. */
 export function filesOfShard(files: readonly string[], { number, count }: Shard): readonly string[] {
   const secondsOf = (file: string): number => SECONDS[file] ?? UNRECORDED_SECONDS;
   const shards = Array.from({ length: count }, () => ({ seconds: 0, files: [] as string[] }));

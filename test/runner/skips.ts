@@ -5,7 +5,7 @@ type Skips = Pick<FileResult, "file" | "skipped" | "skipReasons">;
 export interface AllowedSkip {
   /** The beginning of the reason that the test gives. */
   readonly reason: string;
-  /** The most tests that each file may skip for it. */
+  /** Maps each file to the maximum number of tests that it may skip for this reason. */
   readonly files: Readonly<Record<string, number>>;
   /** Why `.ci/run` cannot install or arrange what is missing. */
   readonly why: string;
@@ -14,19 +14,19 @@ export interface AllowedSkip {
 const NO_REASON = "no reason was given: see test/kit/needs.ts";
 const reasonsOf = ({ skipReasons }: Skips): readonly string[] => (skipReasons.length > 0 ? skipReasons : [NO_REASON]);
 
-/** Each reason, and below it the files with their number of skipped tests. */
+/** Lists each skip reason, followed by the affected files and their counts of skipped tests. */
 export function skipsText(results: readonly FileResult[]): string {
   const files = results.filter(({ skipped }) => skipped > 0);
   if (files.length === 0) return "skipped: nothing\n";
   const lines = [...new Set(files.flatMap(reasonsOf))].sort().flatMap((reason) => {
     const affected = files.filter((each) => reasonsOf(each).includes(reason));
-    // Reasons are known by file, so a count is exact only if the file has one.
+    // Reasons are recorded per file, so the count is exact only for a file with a single reason.
     return [`  ${reason}`, ...affected.map((each) => `    ${each.file}${each.skipReasons.length > 1 ? "" : ` (${each.skipped})`}`)];
   });
   return `skipped: ${sumOf(files, "skipped")} tests\n${lines.join("\n")}\n`;
 }
 
-/** What is wrong with a file's skips: a reason that is not listed for it, or more tests than its reasons cover. */
+/** Reports skip reasons that are not allowed for the file, or more skipped tests than its reasons allow. */
 export function unlistedSkips(result: Skips, allowed: readonly AllowedSkip[]): readonly string[] {
   const { file, skipped } = result;
   if (skipped === 0) return [];

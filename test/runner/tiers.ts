@@ -6,9 +6,9 @@ import { filesOfShard, type Shard } from "./shards.js";
 /** `quick` is `npm test`, `all` is `npm run test:all`, and `rest` is what `.ci/run` adds to `quick`. */
 export type Tier = "quick" | "rest" | "all";
 
-/** The quick tier, by the start of a path below test/. */
+/** Files with these path prefixes, relative to test/, belong to the quick tier. */
 const QUICK = [...GROUPS.map((group) => `${group}/`), "tidy/", "runner/", "oracle/player/", "sim/", "integration/leader-killed.test.ts"];
-/** Needs nothing but Node.js, but takes too long for the five minutes of the quick tier. */
+/** These files need only Node.js, but are too slow for the quick tier's five minutes. */
 const LONG = [
   "sim/sim.test.ts",
   "sim/canaries.test.ts",
@@ -20,7 +20,7 @@ const LONG = [
   "sim/loops/histories.test.ts",
   "runner/runs.test.ts",
 ];
-/** Changes to a process that other files would see: replaced modules, the environment, measured memory. Spies are restored. */
+/** A file needs its own process if it mocks modules or timers, changes the environment, or measures memory. Spies are restored. */
 const NEEDS_OWN_PROCESS =
   /\bvi\.(mock|doMock|stub|useFake)|\bfakeTime\(|liveMb|memoryUsage|heapUsed|process\.chdir|process\.env(\[[^\]]+\]|\.\w+) = |delete process\.env/;
 

@@ -17,7 +17,7 @@ const ALLOWED = [{ reason: "needs cgroup v1", why: "", files: { a: 1 } }];
 interface Case {
   readonly name: string;
   readonly runs: readonly Run[];
-  /** What a second try gives. Without it, there must be none. */
+  /** The result of the retry. If it is absent, the case expects no retry. */
   readonly again?: RunRecord;
   readonly isGreen: boolean;
   readonly prints?: string;

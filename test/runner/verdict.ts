@@ -1,14 +1,14 @@
-// Decides whether a run of CI is green. It starts nothing itself: second tries come through `tryAgain`.
+// Decides whether a CI run passes. It starts no processes itself: failed files are retried through `tryAgain`.
 import { isViolation } from "../kit/violation.js";
 import { type FileResult, type RunRecord, sumOf } from "./record.js";
 import { type AllowedSkip, skipsText, unlistedSkips } from "./skips.js";
 
-/** More failed files are no accident: the change is broken. */
+/** If more files than this fail, the cause is not flakiness, and none is retried. */
 export const SECOND_TRIES_MAX = 12;
 
 export interface Run extends RunRecord {
   readonly name: string;
-  /** The files that it had to play. */
+  /** The files that the run was expected to execute. */
   readonly files: readonly string[];
 }
 
@@ -42,7 +42,7 @@ export function judge(runs: readonly Run[], { allowedSkips, tryAgain }: Rules): 
   const failed = first.filter((result) => result.failed > 0);
   const violations = failed.flatMap((result) => violationsOf(result).map((error) => `${result.file} gets no second try: ${error}`));
   const problems = [...runs.flatMap(gapsOf), ...violations];
-  // A file can be in both tiers. Its second try plays all of it, once.
+  // A file can fail in both tiers. It is retried only once, with all of its tests.
   const files = [...new Set(failed.map(({ file }) => file))];
   const retried = problems.length === 0 && files.length <= SECOND_TRIES_MAX ? files : [];
   const again = retried.map((file): Run => ({ name: `the second try of ${file}`, files: [file], ...tryAgain(file) }));

@@ -5,16 +5,16 @@ import { pick } from "./weather.js";
 import { damagedStates, type Node } from "./world.js";
 
 /*
- * Faults of several steps, which single random faults hardly ever add up to. Each puts back what it took away. The scenario then demands a
- * leader and whole members, and nobody gives a command.
+ * Multi-step faults that independent random faults would hardly ever produce. Each removes its cause before it returns. The cluster must
+ * then elect a leader and repair all members without operator intervention.
  */
 
 const MEGABYTE = 1024 * 1024;
-/** More than a page, and less than the smallest quota. */
+/** The value spans more than one page, but fits in the smallest quota. */
 const LARGE_VALUE_BYTES = 4_500;
 const DISKS_SEEN_MS = 2 * MEMBER_LIMITS.FREE_DISK_CHECK_MS + 1_000;
 const FAILING_REPAIR_MS = 8_000;
-/** Within that time. Without a pause there are some forty. */
+/** The number of attempts allowed within FAILING_REPAIR_MS. Without backoff there would be about forty. */
 const REPAIR_TRIES_MAX = 8;
 
 /** Kills the nodes inside the write of one large entry. */
@@ -39,7 +39,7 @@ async function tornFollower(scene: Scene): Promise<void> {
   await bringUp(scene, minority);
 }
 
-/** Slow links make candidates collide. */
+/** Tears a write on every voter, and restarts them over slow links to provoke split votes. */
 async function tornEverywhere(scene: Scene): Promise<void> {
   const { world, random, majority, minority, follower } = scene;
   const voters = [...majority, ...minority];
@@ -74,7 +74,7 @@ async function logsNotMounted(scene: Scene): Promise<void> {
   await bringUp(scene, nodes);
 }
 
-/** On another machine, while the original runs or is stopped. Restarts make the members greet each other again. */
+/** Starts a copy of a member's data on another machine, while the original is up or down. Restarts force new peer handshakes. */
 async function copyRuns(scene: Scene): Promise<void> {
   const { stage, world, random } = scene;
   const [original, other] = shuffled(random, stage.nodes) as [Node, Node];
@@ -166,7 +166,7 @@ async function silentLoss(scene: Scene): Promise<void> {
   await bringUp(scene, holders);
 }
 
-/** The log that is cut may end with the demotion. */
+/** Truncates a voter's WAL during a demotion, so the lost batch may contain the demotion itself. */
 async function damageInDemotion(scene: Scene): Promise<void> {
   const { stage, operator, random, leader, majority, minority } = scene;
   if (leader.member?.versions.cluster !== 2) return;

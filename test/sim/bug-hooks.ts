@@ -8,14 +8,14 @@ import type { Wal, WalContents } from "../../src/store/wal/index.js";
 import type { Handle } from "./masters.js";
 import type { Node, World } from "./world.js";
 
-/** Ways to break a member from outside: each must be caught by a checker within so many seeds, or the checkers are worth nothing. */
+/** Hooks that inject a bug into a member. They test the checkers, which must catch each bug within a bounded number of seeds. */
 export interface BugHooks {
   readonly says: string;
-  /** What the checker reports; anything else would be a fault of the world. */
+  /** The violation must match this pattern. Any other violation points to a bug in the simulator. */
   readonly caughtAs?: RegExp;
-  /** A seed that catches it. Tests try it first, and then all from 1. */
+  /** A seed that is known to expose the bug. Tests try it first, and then search from seed 1. */
   readonly seed: number;
-  /** Whose seeds catch it. Default: safety. */
+  /** The scenario that exposes the bug. The default is "safety". */
   readonly scenario?: "starts" | "liveness" | "kubernetes" | "writes" | "loops";
   wal?(wal: Wal): Wal;
   contents?(contents: WalContents, node: Node): WalContents;
@@ -27,7 +27,7 @@ export interface BugHooks {
   config?(node: number): Partial<MemberConfig>;
   clockRate?(node: number): number;
   member?(member: StoreMember, random: Random): void;
-  /** Between an apiserver and its sockets. */
+  /** Wraps the apiserver's request handler. */
   readonly door?: (handle: Handle) => Handle;
 }
 

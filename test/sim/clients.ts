@@ -7,23 +7,23 @@ import type { Node } from "./world.js";
 
 const KEYS = 5;
 const LONG_TTL_SECONDS = 100;
-/** Several sectors, and larger than a segment of the log. */
+/** Such a value spans several sectors, and exceeds the smaller WAL segment sizes. */
 export const VALUE_BYTES_MAX = 20_000;
 const PADDINGS = [700, 700, 700, 3_000, VALUE_BYTES_MAX];
-/** At and beyond what the store can hold as a name. */
+/** These lengths are at and beyond the store's limit for a name. */
 const NAME_BYTES = [32_768, 65_534, 70_000];
 
 type Act = (node: Node | undefined, random: Random) => Promise<unknown>;
 
-/** Everything that clients do, and what they were told. */
+/** Generates the client workload, and records the responses for the checkers. */
 export class Clients {
   readonly operations: Operation[] = [];
   readonly watches: WatchLog[] = [];
   /** The watches that are still open. */
   readonly openWatches = new Set<WatchLog>();
-  /** World time until which each lease was promised. */
+  /** The simulated time before which each lease must not expire. */
   readonly leases = new Map<LeaseId, number>();
-  /** Granted early and never renewed during the faults, so that its remaining time is far from its full time. */
+  /** This lease is granted early and not renewed during the faults, so that its remaining TTL is far below its full TTL. */
   longLease: LeaseId | undefined;
   readonly #stage: Stage;
   #next = 0;
@@ -57,7 +57,7 @@ export class Clients {
     this.#stage.spawn(() => this.#leaseholder(random.fork("leases"), 3));
   }
 
-  /** For a write that others send. */
+  /** Records a write of unknown outcome, and returns its value for the caller to send. */
   unansweredValue(): string {
     return this.#newWrite(0).value;
   }
@@ -87,7 +87,7 @@ export class Clients {
     return true;
   }
 
-  /** A serializable read may be old: it is checked as if it had begun with the world. */
+  /** A serializable read may be stale, so it is checked as if it had started before all other operations. */
   async read(node: Node | undefined, key: string, serializable: boolean): Promise<boolean> {
     const { world } = this.#stage;
     const startMs = serializable ? Number.NEGATIVE_INFINITY : world.nowMs;
@@ -105,7 +105,7 @@ export class Clients {
     return true;
   }
 
-  /** Writes a key whichever way its comparison goes, and deletes others on one of them. */
+  /** Sends a transaction that puts a key in both branches, and also deletes keys in the success branch. */
   async #transact(node: Node | undefined, random: Random): Promise<void> {
     const op = this.#newWrite(0);
     const target = { kind: "version", number: random.below(6) } as const;
@@ -119,7 +119,7 @@ export class Clients {
 
   #administer(node: Node | undefined, random: Random): Promise<unknown> {
     const revision = Math.max(1, (node?.member?.mvcc.revision() ?? 0) - random.below(30));
-    // A name beyond the limit ends every member of release 0.3.0.
+    // An oversized name crashes every member that runs release 0.3.0.
     const mayBeLong = this.#stage.nodes.every((each) => each.member?.versions?.cluster === 2) && random.chance(1, 4);
     const role = mayBeLong ? "r".repeat(pick(random, NAME_BYTES)) : pick(random, ["root", "r1", "r2"]);
     return this.#stage.ask(node, async (api) => {
@@ -143,7 +143,7 @@ export class Clients {
     });
   }
 
-  /** What an operator does about NOSPACE. */
+  /** Clears NOSPACE as an operator would: deletes keys, compacts, and disarms the alarms. */
   async freeSpace(node: Node | undefined): Promise<void> {
     const mvcc = node?.member?.mvcc;
     const alarms = mvcc?.alarms().filter(({ alarm }) => alarm === "nospace") ?? [];
@@ -157,7 +157,7 @@ export class Clients {
 
   // ---------------------------------------------------------------- watches
 
-  /** Watches on from where it was, at whichever member it has to move to. After a compaction it begins a new log. */
+  /** Keeps a watch going by resuming it on any running member. After a compaction it starts a new WatchLog. */
   async #watcher(random: Random, prefix: string): Promise<void> {
     for (let from = 1; ; ) {
       const log: WatchLog = { prefix, from, heard: [], upTo: from - 1 };
@@ -170,7 +170,7 @@ export class Clients {
     }
   }
 
-  /** One stream. Resolves with the compact revision if that ended it, else with 0. */
+  /** Runs one watch stream. Resolves with the compact revision if a compaction canceled it, and otherwise with 0. */
   async #watchAt(node: Node | undefined, log: WatchLog, random: Random): Promise<number> {
     const { life, member } = node ?? {};
     const end = { isOver: false, compacted: 0 };
@@ -210,7 +210,7 @@ export class Clients {
 
   // ---------------------------------------------------------------- leases
 
-  /** Grants a lease, hangs a key on it, and renews it once or twice. */
+  /** Grants a lease, attaches a key to it, and renews it once or twice. */
   async #leaseholder(random: Random, ttl: number): Promise<void> {
     const stage = this.#stage;
     while (!stage.isQuiet) {
@@ -235,7 +235,7 @@ export class Clients {
     if (answer !== undefined && answer.ttl > 0) this.#promised(id, askedMs, answer.ttl);
   }
 
-  /** The time counts from some moment after the request, on a clock that may run fast. */
+  /** Records the earliest allowed expiry. The TTL starts no earlier than the request, but the server's clock may run fast. */
   #promised(id: LeaseId, askedMs: number, ttl: number): void {
     const { world } = this.#stage;
     this.leases.set(id, Math.max(this.leases.get(id) ?? 0, askedMs + (ttl * 1_000) / (1 + world.weather.clockDrift)));

@@ -3,21 +3,21 @@ import { decodeBatchHeader, decodeSegmentHeader, saltSeed } from "../../src/stor
 import { pick } from "./weather.js";
 import type { Node } from "./world.js";
 
-/* What happens to the files of a node whose process is down. Each function returns what it did, or undefined if it had nothing to harm. */
+/* Corrupts the files of a stopped node. Each function describes what it did, or returns undefined if it found nothing to damage. */
 
 const SECTOR = 512;
 const PAGE = 4096;
 
 export interface Circumstances {
   readonly random: Random;
-  /** The process stopped cleanly, so the record knows where the log ended. */
+  /** The process stopped cleanly, so the hard state file records where the WAL ended. */
   readonly isClean: boolean;
 }
 export type Harm = (node: Node, at: Circumstances) => string | undefined;
 
 const segmentsOf = (node: Node): readonly string[] => node.disk.paths().filter((path) => /^wal\/[0-9a-f]+\.wal$/.test(path));
 
-/** Where the batches of a segment lie, without the hint. */
+/** Returns the byte ranges of a segment's batches, excluding the hint. */
 function batchesOf(node: Node, path: string): readonly { readonly from: number; readonly to: number }[] {
   const bytes = node.disk.peek(path) ?? new Uint8Array(0);
   const outcome = decodeSegmentHeader(bytes.subarray(0, SECTOR));
@@ -30,7 +30,7 @@ function batchesOf(node: Node, path: string): readonly { readonly from: number; 
   return batches;
 }
 
-/** A synced write that vanishes without a trace from the end of a log that was not closed cannot be seen by anyone. */
+/** After a crash, no implementation could detect that the WAL's last batch vanished completely, so that fault is not injected. */
 function wouldBeSeen(node: Node, path: string, upTo: number, { isClean }: Circumstances): boolean {
   return isClean || path !== segmentsOf(node).at(-1) || upTo <= (batchesOf(node, path).at(-1)?.from ?? 0);
 }
@@ -51,7 +51,7 @@ export const flipLastBatch: Harm = (node, { random }) => {
   return `a bit flips in the last batch of ${path}`;
 };
 
-/** It then looks exactly like a write that a power cut tore. */
+/** The result is indistinguishable from a write torn by a power failure. */
 export const zeroEndOfLastBatch: Harm = (node) => {
   const path = segmentsOf(node).at(-1);
   const last = path === undefined ? undefined : batchesOf(node, path).at(-1);
@@ -75,7 +75,7 @@ const zeroPage = inSegment((node, path, at) => {
   return `the page at ${offset} of ${path} reads as zeroes`;
 });
 
-/** One batch's first sector holds another batch's, or what was there before. */
+/** Simulates a misdirected or lost write: a batch's first sector is replaced by another batch's, or by zeroes. */
 const misplaceWrite = inSegment((node, path, at) => {
   const batches = batchesOf(node, path);
   const [target, source] = [pick(at.random, batches), pick(at.random, batches)];
@@ -96,7 +96,7 @@ const cutSegment = inSegment((node, path, { random }) => {
   return `${path} is cut short`;
 });
 
-/** A file that is shorter than its header says is a proven loss. */
+/** The segment ends up shorter than its header says, so the member knows for certain that it lost entries. */
 export const cutLastBatch: Harm = (node) => {
   const path = segmentsOf(node).at(-1);
   const last = path === undefined ? undefined : batchesOf(node, path).at(-1);
@@ -113,14 +113,14 @@ const removeLog: Harm = (node) => {
 const harmSmallFile: Harm = (node, { random }) => {
   const path = pick(random, ["promise.1", "promise.2", "wal/founders"]);
   const [bytes, one, other] = [path, "promise.1", "promise.2"].map((each) => node.disk.peek(each));
-  // One copy of the record stays.
+  // At least one intact copy of the hard state file must remain.
   if (bytes === undefined || one === undefined || other === undefined || Buffer.compare(one, other) !== 0) return undefined;
   if (random.chance(1, 2)) node.disk.place(path, undefined);
   else node.disk.flip(path, random.below(bytes.length), 1 << random.below(8));
   return `${path} is damaged or missing`;
 };
 
-/** Also for a node that runs: the damage shows when the pair is read. */
+/** This also works on a running node, which detects the corruption when it reads the key. */
 export const damagePair: Harm = ({ store, faults }, { random }) => {
   if (store.pairs.size === 0) return undefined;
   faults.damagedKeys.add(pick(random, [...store.pairs.keys()]));

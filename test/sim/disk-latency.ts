@@ -1,4 +1,4 @@
-/** How long a node's disk takes beyond the usual. It outlives the node's processes. */
+/** Injects extra latency into a node's disk. The setting survives restarts of the node. */
 export class DiskLatency {
   /** Added to each sync. */
   extraMs = 0;

@@ -13,7 +13,7 @@ export const LAST_VERSION = readdirSync(RECORDED)
 /** The newest release whose clusters have version 1. Only a mix with it raises a cluster's version. */
 export const FIRST_FORMAT_VERSION = "0.3.0";
 
-/** Until 0.4.0 the rooms lay directly in src. */
+/** Returns the source of the bundle's entry point. Until 0.4.0, all modules were directly under src. */
 function entryOf(checkout: string): string {
   const [store, lib] = existsSync(join(checkout, "src/store")) ? ["./src/store", "./src/lib"] : ["./src", "./src"];
   return `
@@ -28,7 +28,7 @@ export { createWal, openWal } from "${store}/wal/index.js";
 
 const loaded = new Map<string, Release | undefined>();
 
-/** That release's member, bundled from the history; undefined in a clone without it. */
+/** Bundles that release's store from the git history. Returns undefined if the clone lacks its commit. */
 export function earlierRelease(version: string): Release | undefined {
   if (!loaded.has(version)) loaded.set(version, load(version));
   return loaded.get(version);
@@ -42,7 +42,8 @@ function load(version: string): Release | undefined {
     build(commit, bundle);
   }
   const release = createRequire(bundle)(bundle);
-  // The simulated disk and backend throw today's classes. A test and the simulator's bundle may both load the release.
+  // The simulated disk and backend throw today's error classes, so the old code's `instanceof` must match by name. The property is
+  // configurable because a test and the simulator's bundle may both load the release.
   for (const name of ["DiskError", "BackendDamaged"].filter((each) => each in release))
     Object.defineProperty(release[name], Symbol.hasInstance, {
       configurable: true,

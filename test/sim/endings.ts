@@ -2,18 +2,21 @@ import * as damage from "./damage.js";
 import { bringUp, demand, type Scene, takeDown } from "./scene.js";
 import type { Node } from "./world.js";
 
-/* Accidents after which the cluster is another one, or none. */
+/* These faults end a run, because they leave either a new cluster or one that cannot elect a leader. */
 
 const WAIT_MS_MAX = 10_000;
 
-/** Returns the file of a verdict that is in force. One that was overruled stays in the directory too. */
+/** Returns the marker file which says that the node's cluster was replaced. Overruled markers stay on disk, and are ignored. */
 export function replacedMarkOf({ disk }: Node): string | undefined {
   const paths = disk.paths();
   return paths.find((path) => path.startsWith("replaced-") && !paths.includes(path.replace("replaced", "overruled")));
 }
 export const isReplaced = (node: Node): boolean => node.member === undefined && replacedMarkOf(node) !== undefined;
 
-/** All holders of a write lose the end of their logs. Unless a state has it, nobody may be elected, and every member must say why. */
+/**
+ * Every member that holds a write loses its WAL tail. Unless a backend has the write, no leader may be elected, and every member must
+ * report why.
+ */
 async function damagedMajority(scene: Scene): Promise<void> {
   const { stage, clients, random, leader, majority, minority } = scene;
   const voters = [...majority, ...minority];
@@ -26,7 +29,7 @@ async function damagedMajority(scene: Scene): Promise<void> {
   demand(await stage.waitFor(WAIT_MS_MAX, () => stage.leader !== undefined || voters.every(isNamed)), "no leader, and no reason is named");
 }
 
-/** All others are lost for good right after a write. The last member goes on alone, and has that write. */
+/** Stops all members right after a write, and restarts one with --force-new-cluster. It must still have that write. */
 async function forceSurvivor(scene: Scene): Promise<Node | undefined> {
   const { stage, world, clients, operator, random, leader } = scene;
   if (!(await clients.write(leader, "last"))) return undefined;
@@ -51,7 +54,10 @@ async function forcedNewCluster(scene: Scene): Promise<void> {
   await scene.demandService(survivor, "alone");
 }
 
-/** The cluster grows again, and the flag stays. Then all start together, and an old member with them. The survivor may have lost its state. */
+/**
+ * Leaves --force-new-cluster in the survivor's service unit while the cluster grows again. Then all members restart, along with one of the
+ * old cluster. The survivor's backend may be corrupted as well.
+ */
 async function forceLeftInUnit(scene: Scene): Promise<void> {
   const { stage, world, operator, random, leader: old } = scene;
   const survivor = await forceSurvivor(scene);
@@ -69,7 +75,7 @@ async function forceLeftInUnit(scene: Scene): Promise<void> {
   await bringUp(scene, nodes);
   for (const node of nodes) await scene.demandService(node, "after a start with the flag");
   demand(survivor.member?.state.members.list().length === nodes.length, `${survivor.name} was forced a second time`);
-  // Without a state it may be a new member that its peer has not heard of yet: it serves nothing, waits, and passes no verdict.
+  // Without a state, the old member could be a new one that its peer does not know yet. It must wait without serving.
   if (old.member?.state.appliedIndex === 0)
     demand(!isLinked() && old.member.outOfService !== undefined, `${old.name} serves without a state`);
   else demand(await stage.waitFor(WAIT_MS_MAX, () => isReplaced(old)), `${old.name} does not know that it was replaced`);

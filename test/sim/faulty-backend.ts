@@ -2,19 +2,19 @@ import type { Bytes } from "../../src/lib/base/index.js";
 import { DiskError } from "../../src/lib/host/index.js";
 import { type Backend, BackendDamaged, type MemoryStore, type SpaceKey } from "../../src/store/backend/index.js";
 
-/** What is wrong with a node's stored state. It outlives the node's processes. */
+/** The faults injected into a node's backend. They survive restarts of the node. */
 export class StoreFaults {
   /** Pairs whose checksum fails. */
   readonly damagedKeys = new Set<SpaceKey>();
   /** A file that every open needs is damaged. */
   isUnopenable = false;
-  /** It fell back to an older checkpoint, or lost a pair, and reads well. */
+  /** The backend reads without errors, but has reverted to an older checkpoint or lost a key. */
   isIncomplete = false;
-  /** The disk spoils every state that is written to it. */
+  /** The disk corrupts every snapshot that is installed on it. */
   spoilsNewStates = false;
   /** The present process has read a damaged pair. */
   wasNoticed = false;
-  /** Reads, or writes, that will fail with an error of the machine. */
+  /** This many of the next reads fail with EIO, and of the next writes with ENOSPC. */
   failingReads = 0;
   failingWrites = 0;
 
@@ -22,7 +22,7 @@ export class StoreFaults {
     return this.isUnopenable || this.isIncomplete || this.damagedKeys.size > 0;
   }
 
-  /** The files were replaced. */
+  /** Call this after the backend's files have been replaced. */
   forgetDamage(): void {
     this.damagedKeys.clear();
     this.isUnopenable = false;
@@ -31,7 +31,7 @@ export class StoreFaults {
   }
 }
 
-/** Named steps at which a world may strike. */
+/** The points of a snapshot installation at which the simulator can inject a fault. */
 export type BackendStep = "beginReplace" | "replaced";
 
 type Pairs = readonly (readonly [SpaceKey, Bytes])[];

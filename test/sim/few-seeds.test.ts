@@ -1,4 +1,4 @@
-// The quick tier's share of the simulator: seeds that once found a bug, and new ones for each change of the sources.
+// Runs a few simulator seeds in the quick tier: those that once found a bug, and new ones whenever the sources change.
 import { test } from "vitest";
 import { RUN_SEED, seedsOf } from "../kit/seeds.js";
 import { expectClean } from "./clean.js";

@@ -6,9 +6,9 @@ import type { GuardDeps, PeerRequestSender } from "../../src/store/etcd/guard/in
 import { deriveTimeouts, type MemberDeps } from "../../src/store/etcd/member/index.js";
 import type { Node } from "./world.js";
 
-/* The guard's ports in the simulator. A simulated machine is one of `trimast etcd`: it keeps nothing outside the member's directory. */
+/* Simulates the startup guard's dependencies. As with `trimast etcd`, a machine stores nothing outside the data directory. */
 
-/** What a service's unit says about the cluster. It stays as it was written, however the cluster changes. */
+/** The cluster flags in a service unit. They are not updated when the membership changes. */
 export interface Unit {
   /** The names in --initial-cluster. */
   readonly members: readonly string[];
@@ -38,7 +38,7 @@ export function flagsOf({ name, url, isForced }: Node, unit: Unit, founders: rea
   };
 }
 
-/** `partsAs` gives the member's parts for an identity. */
+/** Builds the guard's dependencies. `partsAs` returns the member's dependencies for a given identity. */
 export function guardParts(
   node: Node,
   flags: StartupFlags,
@@ -82,7 +82,7 @@ export function guardParts(
 
 const callsAt = (url: string): string => `${url}/calls`;
 
-/** Each call is a connection of its own, so it meets the same holes, delays, pauses and deaths as the members' links. */
+/** Each call opens a simulated connection, so it is subject to the same partitions, delays, pauses and crashes as peer traffic. */
 function callsOver({ net, clock }: Host): PeerRequestSender {
   return {
     fetchEtcdVersion: async () => undefined,

@@ -4,7 +4,7 @@ import { Violation } from "./record.js";
 import type { Stage } from "./stage.js";
 import type { Node } from "./world.js";
 
-/* What must hold at every moment, beside Raft's own promises (record.ts). */
+/* These invariants must hold at all times. Raft's own safety properties are checked in record.ts. */
 
 export function checkStart({ name, member, store, faults }: Node): void {
   const isSound = store.meta !== undefined && !faults.isDamaged;

@@ -3,7 +3,7 @@ import type { Release } from "./release.js";
 import type { Stage } from "./stage.js";
 import type { Node } from "./world.js";
 
-/** Faults of earlier releases that the simulator meets. Each is excused only on members that run such a release. */
+/** Known bugs of earlier releases that the simulator triggers. Each is tolerated only on members that run such a release. */
 const KNOWN_FAULTS = {
   losesDamagedData: {
     in: ["0.3.0"],

@@ -14,15 +14,15 @@ import { CALM, pick } from "./weather.js";
 import { type Node, SILENT, World } from "./world.js";
 
 const PROMISED_MS = 3_000;
-/** A pod needs the scheduler and a node after the API. */
+/** Once the API is back, a pod gets this much extra time to be scheduled and started. */
 const POD_MS = 1_500;
-/** Loops that cannot give their Leases back are replaced when those have run out, and a standby has looked. */
+/** If the scheduler and controllers cannot release their Leases, failover waits until a standby sees them expire. */
 const LEASE_MS = 20_000;
 const START_MS_MAX = 30_000;
-/** A slow master serves, and each of the requests that make a pod run takes its time. */
+/** These faults get longer deadlines: the master keeps serving, but every request needed to run a pod is slow. */
 const SLOW: readonly SicknessName[] = ["slowLink", "slowDisk", "narrowLink"];
 
-/** One seed of the promise for Kubernetes: a client, its informer and a node all begin at the master that then falls sick. */
+/** Runs one seed of Kubernetes failover. A client, its informer and a node all start on the master that then becomes unhealthy. */
 export async function runKubernetesSeed(seed: number, options: SeedOptions = {}): Promise<ScenarioResult> {
   const world = new World({ ...options, seed, members: 3, weather: { ...CALM, settings: {}, segmentBytes: 1024 * 1024 } });
   const story = new Story(world, seededRandom(seed).fork("story"));
@@ -40,7 +40,7 @@ class Story {
   readonly #operator: Operator;
   readonly #random: Random;
   readonly #clock: SimClock;
-  /** What the informer was told last of each pod. */
+  /** The last phase that the informer saw for each pod. */
   readonly #phases = new Map<string, string | undefined>();
   #lists = 0;
 

@@ -6,7 +6,7 @@ const without = (raft: Raft, isIgnored: (event: RaftEvent) => boolean): Raft => 
   stepAll: (events) => raft.stepAll(events.filter((event) => !isIgnored(event))),
 });
 
-/** Mistakes about sick members and slow links that release 0.3.0 made, planted in today's member. */
+/** Reintroduces the bugs that release 0.3.0 had with unhealthy members and slow links. */
 export const LIVENESS_BUGS = {
   lateAnswerDropped: {
     says: "a read takes only the answer to its last round",

@@ -12,24 +12,25 @@ import { AS_ROOT, Stage } from "./stage.js";
 import { CALM, pick, type Weather } from "./weather.js";
 import { type Node, World } from "./world.js";
 
-/** The promise, in election timeouts: with the default, 3 s. Round trips between the healthy members come on top. */
+/** Service must resume within this many election timeouts (3 s by default), plus round trips between the healthy members. */
 const ELECTIONS_MAX = 3;
 const ROUND_TRIPS_MAX = 16;
 const SETTLE_ELECTIONS_MAX = 60;
-/** After the heal, so many times the bytes that are missing may be sent, and these for heartbeats and probes. */
+/** Catch-up traffic is limited to this multiple of the missing bytes, plus CHATTER_BYTES_PER_MS for heartbeats and probes. */
 const RESENT_FACTOR_MAX = 3;
 const CHATTER_BYTES_PER_MS = 8;
 const LEADER_REQUIRED: CallContext = { ...AS_ROOT, requireLeader: true };
 
 interface Plan {
   readonly electionMs: number;
-  /** Between any two members, at most. */
+  /** The longest round trip between any two members. */
   readonly roundTripMs: number;
 }
 
 /**
- * One seed of liveness, with clients that run throughout. (A) A minority falls sick and stays so: each healthy member has to serve in time,
- * and a sick one has to say so. (B) All heals: everybody catches up without waste. (C) Each member in turn is killed while another is behind.
+ * Runs one liveness seed under continuous client load. (A) A minority becomes unhealthy and must report it, while the other members must
+ * serve in time. (B) The faults are healed, and all members must catch up without excess traffic. (C) Each member in turn is killed while
+ * another one lags.
  */
 export async function runSickSeed(seed: number, options: SeedOptions = {}): Promise<ScenarioResult> {
   const random = seededRandom(seed).fork("plan");
@@ -132,11 +133,11 @@ class Liveness {
       SICKNESSES[name].begin({ stage, node, others, electionMs: this.#plan.electionMs, random: this.#random });
     }
     const healthy = all.filter((node) => !sick.has(node));
-    // The second of two sick members may be elected before it is found out.
+    // With two faulty members, the second may be elected before its fault is detected.
     const boundMs = this.#boundMs * sick.size;
     const noticed = [...sick].flatMap(([node, { isNoticed }]) => (isNoticed ? [this.#demandNotice(node, watches.get(node), boundMs)] : []));
     await Promise.all([...healthy.map((node) => this.#demandService(node, boundMs)), ...noticed]);
-    // It has to last, too.
+    // Check again later, because the recovery must be stable.
     await stage.sleep(this.#random.below(4 * this.#plan.electionMs));
     await Promise.all(healthy.map((node) => this.#demandService(node, boundMs)));
     for (const watch of watches.values()) watch?.close();
@@ -154,7 +155,7 @@ class Liveness {
     return watch;
   }
 
-  /** A put and its event, a linearizable read and a renewal, each from now on. */
+  /** Requires a put with its watch event, a linearizable read and a lease renewal to each complete within `boundMs`. */
   async #demandService(node: Node, boundMs: number): Promise<void> {
     const key = fromLatin1("live");
     const put = async (api: NonNullable<Node["api"]>): Promise<void> => {
@@ -173,7 +174,7 @@ class Liveness {
   }
 
   async #demandNotice(node: Node, watch: Watch | undefined, boundMs: number): Promise<void> {
-    // A client is there: an idle member that hears its leader has no reason to look.
+    // Send a write, because an idle member that still receives heartbeats would not detect its fault.
     node.api?.put(AS_ROOT, putRequest({ key: fromLatin1("live"), value: fromLatin1(this.clients.unansweredValue()) })).catch(() => {});
     const isNoticed = (): boolean => node.member?.health.sickness !== undefined && watch?.isEnded !== false;
     if (!(await this.stage.waitFor(boundMs, isNoticed))) throw new Violation(`${node.name} is sick and silent: ${this.#states()}`);
@@ -223,7 +224,7 @@ class Liveness {
     }
   }
 
-  /** Each member has applied what was committed when this began, is healthy, and is whole. */
+  /** Waits until every member is healthy, needs no repair, and has applied everything committed before this call. */
   async #settle(when: string): Promise<void> {
     const { highest } = this.#world.record;
     const isWhole = ({ member }: Node): boolean =>
@@ -243,7 +244,7 @@ class Liveness {
     const { leader } = stage;
     const others = stage.nodes.filter((other) => other !== node);
     const behind = others.find((other) => other !== leader);
-    // Damage that nobody has read yet would be a second fault.
+    // Skip this if a member has undetected corruption, which would be a second fault.
     if (leader === undefined || behind === undefined || stage.nodes.some(({ faults }) => faults.isDamaged)) return;
     this.#world.net.setHole(leader.name, behind.name, true);
     void this.clients.write(leader, "k0");

@@ -34,24 +34,24 @@ let keys: ReturnType<typeof temporaryPki> | undefined;
 interface Master {
   readonly life: number;
   readonly api: RunningApiServer;
-  /** As a socket gets there: through the gate that a sick master closes. */
+  /** The transport for external clients. It goes through the gate that an unhealthy master closes. */
   readonly door: Transport;
   loops?: RunningLoops | undefined;
 }
 
 export type Handle = (request: ApiRequest) => Promise<ApiResponse>;
 export interface MastersOptions {
-  /** Scheduler and controllers. */
+  /** Whether the masters run the scheduler and the controllers. */
   readonly hasLoops: boolean;
   readonly webhooksOf?: (node: Node) => Webhooks;
-  /** Stands between the sockets and the gate. */
+  /** Intercepts external requests before they reach the step-aside gate. */
   readonly door?: ((handle: Handle) => Handle) | undefined;
-  /** Stands between the loops of a master and its apiserver. */
+  /** Intercepts the requests of a master's scheduler and controllers to its apiserver. */
   readonly loopsDoor?: (handle: Handle, node: Node) => Handle;
   readonly steppedAside?: () => void;
 }
 
-/** An apiserver with its loops on each member, put together as a master does. Sockets, TLS and HTTP/2 are left to chaos. */
+/** Runs an apiserver, scheduler and controllers on each member, wired as in a master. Chaos tests cover sockets, TLS and HTTP/2. */
 export class Masters {
   readonly #stage: Stage;
   readonly #masters = new Map<string, Master>();
@@ -124,13 +124,13 @@ export class Masters {
     });
   }
 
-  /** Real sockets close the link to a paused process after five seconds without an answer to their pings. The simulated network has none. */
+  /** Treats paused peers as disconnected. Real links close after five seconds of unanswered pings, but simulated ones send no pings. */
   #linksOf(member: StoreMember): Links {
     const isPaused = (name: string): boolean => this.#stage.nodes.some((node) => node.name === name && node.clock.paused);
     return { ...linksOf(member), connectedMajority: () => connectedMajority(member).filter((name) => !isPaused(name)) };
   }
 
-  /** The loops end their work and give their Leases back, as before a restart. */
+  /** Stops the scheduler and controllers gracefully, so that they release their Leases. */
   async stopLoops(node: Node): Promise<void> {
     await this.#masters.get(node.name)?.loops?.stop();
   }
@@ -139,12 +139,12 @@ export class Masters {
     return this.#masters.get(node.name)?.life === node.life;
   }
 
-  /** undefined while the master does not serve. */
+  /** Returns undefined while the master is not serving. */
   doorOf(node: Node): Transport | undefined {
     return this.isServing(node) ? this.#masters.get(node.name)?.door : undefined;
   }
 
-  /** It chooses among the masters as a node does, and begins at the first. */
+  /** Returns a client that starts with the first of `names`, and fails over between masters as a node does. */
   client(clock: SimClock, names: readonly string[], onRequest = (_sent: TransportRequest): void => {}): RestClient {
     const servers = new ApiServers(assertDefined(names[0], "a master"), names.slice(1));
     const doubt = (name: string, why: "silent" | "unreachable" | "aside") => servers.doubt(name, why, (all) => this.#findReady(all));
@@ -168,7 +168,7 @@ export class Masters {
     return new RestClient({ transport: { request, close: () => {} }, clock, userAgent: "simulator" });
   }
 
-  /** One request's way. It breaks when the master dies, or when it is silent and another one was chosen. */
+  /** Opens a connection for one request. It breaks if the master dies, or is paused and the client has switched to another. */
   #connect(name: string, servers: ApiServers | undefined, onSilent: () => void): Pick<Transport, "request"> | undefined {
     const stage = this.#stage;
     const node = stage.world.nodes.find((each) => each.name === name) as Node;

@@ -12,12 +12,12 @@ import type { Death, Node } from "./world.js";
 
 type Fault = (node: Node) => void | Promise<void>;
 
-/** Disk operations that a start may take. */
+/** The number of disk operations that a member's startup may need. */
 const START_CALLS = 50;
 
 /**
- * Everything that goes wrong. Crashes, errors of the machine and lost messages have no budget. Damage has: only a minority of the voters is
- * harmed at a time, so each committed entry keeps a sound copy. accidents.ts goes beyond that.
+ * Injects random faults. Crashes, I/O errors and message loss are unlimited. Corruption affects only a minority of the voters at a time,
+ * so each committed entry keeps an intact copy. accidents.ts goes beyond that limit.
  */
 export class Nemesis {
   /** How often each fault struck. */
@@ -26,13 +26,13 @@ export class Nemesis {
   readonly #operator: Operator;
   readonly #clients: Clients;
   readonly #random: Random;
-  /** Damaged nodes, and the life in which the last damage was done. */
+  /** Maps each damaged node to its process generation (`life`) at the time of the last damage. */
   readonly #harmed = new Map<Node, number>();
   readonly #copies = new Map<Node, { readonly copy: damage.Copy; readonly starts: number }>();
   /** Leaders that went on appending while they were cut off. */
   readonly #isolated = new Set<Node>();
   readonly #faults: readonly (readonly [string, Fault])[];
-  /** Percent of the chances to strike at a named step that are taken. */
+  /** The probability, in percent, of injecting a fault at startup or at a step of a snapshot installation. */
   readonly #ambush: number;
 
   constructor(stage: Stage, operator: Operator, clients: Clients, random: Random) {
@@ -67,7 +67,7 @@ export class Nemesis {
       membership: () => this.#changeMembers(),
       release: (node) => operator.changeRelease(node, this.#mayGoBack(node)),
     };
-    // Each seed leaves some faults out and doubles others: a fault that always happens hides those that need quiet.
+    // Each seed omits some faults and doubles others, because a constant fault would hide the bugs that need its absence.
     const drawn = Object.entries(table).flatMap((row) => Array(pick(random, [0, 1, 1, 2]) * (row[0] === "damage" ? 3 : 1)).fill(row));
     const releases = Array(operator.oldRelease === undefined ? 0 : 4).fill(["release", table["release"]]);
     this.#faults = [["crash", table["crash"]], ...drawn, ...releases];
@@ -94,7 +94,7 @@ export class Nemesis {
 
   reached(node: Node, step: BackendStep): void {
     if (step === "replaced") this.#stage.later(0, () => this.#stage.spawn(async () => void (await this.#clients.read(node, "k0", true))));
-    // A long tail of another term is where a crash between the state and the log does harm.
+    // A crash between replacing the backend and resetting the WAL is dangerous if the WAL has a long tail from another term.
     const hasLongTail = step === "replaced" && this.#isolated.delete(node) && !this.#stage.isQuiet;
     if (hasLongTail) this.#doom(node, 3, "crashInInstallation");
     else if (step === "beginReplace" && this.#takesChance()) node.faults.failingWrites = 1;
@@ -120,7 +120,7 @@ export class Nemesis {
     if (name !== undefined) this.#count(name);
     node.doom = { calls: this.#random.below(callsMax), how: this.#death() };
   }
-  /** What was acknowledged must be on disks, not in memories. */
+  /** Cuts the power of all nodes, to check that acknowledged writes were synced to disk. */
   powerCut(): void {
     for (const node of this.#stage.nodes) this.#crash(node, "power");
   }
@@ -176,7 +176,7 @@ export class Nemesis {
     this.#stage.later(200 + this.#random.below(2_500), () => latency.heal());
   }
 
-  /** It goes on appending entries that will never be committed, more than the others write meanwhile. */
+  /** The isolated leader appends entries that will never commit, and more of them than the others write meanwhile. */
   async #isolateLeader(): Promise<void> {
     const { leader, nodes } = this.#stage;
     if (leader === undefined) return;
@@ -214,7 +214,7 @@ export class Nemesis {
     return this.#harmed.size > 0 || this.#operator.forgetful.size > 0;
   }
 
-  /** One harmed member is a minority before and after any change. */
+  /** Changes the membership only if at most one member is damaged, since one is a minority both before and after any change. */
   async #changeMembers(): Promise<void> {
     const isBesideDamage = this.#isAnyHarmed();
     if (this.#harmed.size > 1 || this.#operator.forgetful.size > 0) return;
@@ -227,7 +227,7 @@ export class Nemesis {
     return !hasFault(this.#operator.oldRelease, "losesDamagedData") || (!this.#isAnyHarmed() && member?.raft.floor?.() === undefined);
   }
 
-  /** Takes the node into the budget if there is room. */
+  /** Marks the node as damaged and returns true, if the damaged members would still be a minority. */
   #mayHarm(node: Node): boolean {
     const operator = this.#operator;
     this.#isAnyHarmed();
@@ -261,7 +261,7 @@ export class Nemesis {
       this.#stage.later(200, () => this.#stage.spawn(() => this.#damage(node, pick(this.#random, damage.HARMS))));
   }
 
-  /** Another member is away for long enough to need a snapshot, which reads every pair. */
+  /** Corrupts a key, and keeps another member down until it needs a snapshot. Sending a snapshot reads every key. */
   #damageRunning(node: Node): void {
     if (!this.#mayHarm(node)) return;
     this.#harm(node, damage.damagePair, false, "damageWhileRunning");
@@ -274,7 +274,7 @@ export class Nemesis {
     this.#crash(node);
   }
 
-  /** A bare majority acknowledges writes. Then one of it is damaged, the rest of it goes away, and those that missed the writes return. */
+  /** A bare majority commits a write. Then one of its members is corrupted, the others stop, and those that missed the write return. */
   async #damageOnlyCopy(): Promise<void> {
     const stage = this.#stage;
     const { leader } = stage;
@@ -308,7 +308,7 @@ export class Nemesis {
     const areStartsCompared = !hasFault(this.#operator.oldRelease, "losesDamagedData");
     if (earlier === undefined || this.#isAnyHarmed() || !areStartsCompared || !this.#mayHarm(node)) return;
     this.#crash(node);
-    // Only a member that remembers a later start can tell an old copy. A sync may be under way, so it must have known for a while.
+    // Peers detect a stale copy only if they have recorded a later boot of this member, and have synced that record.
     const isKnown = records.every((record) => typeof record === "object" && (record.peerBoots.get(node.id)?.count ?? 0) > earlier.starts);
     const isWhole = isKnown && stage.nodes.every((other) => other.disk.isSynced("promise.1")) && this.#random.chance(2, 3);
     const harm: damage.Harm = () => {

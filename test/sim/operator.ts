@@ -10,7 +10,7 @@ import type { Node } from "./world.js";
 const VOTERS_MIN = 3;
 const JOINERS_MAX = 2;
 
-/** What people and service managers do: restart processes, add and remove members, install releases. */
+/** Simulates administrators and service managers: it restarts processes, adds and removes members, and installs releases. */
 export class Operator {
   /** Directories that were emptied or put back from a copy: their members must be refused, and are then removed. */
   readonly forgetful = new Set<Node>();
@@ -45,7 +45,7 @@ export class Operator {
     this.#stage.later(20 + this.#random.below(this.#random.chance(1, 2) ? 100 : 1_500), () => this.start(node));
   }
 
-  /** As a master does after each start. */
+  /** Publishes the member's attributes, as a master does after each start. */
   async publish(node: Node): Promise<void> {
     const { member, name, life } = node;
     if (member === undefined) return;
@@ -75,7 +75,7 @@ export class Operator {
     return true;
   }
 
-  /** A service manager does not start a member again that has ended in order. */
+  /** A removed member exits cleanly, so the service manager does not restart it. */
   removed(node: Node): void {
     const { world, gone } = this.#stage;
     if (!this.#leaving.has(node) && !gone.has(node)) world.fail(new Violation(`${node.name} stops as removed, and was not`));
@@ -83,7 +83,7 @@ export class Operator {
     world.crash(node, "kill");
   }
 
-  /** A member that has forgotten its promises must not get a single entry. */
+  /** A member that has lost its votes and acknowledged entries must never connect to a peer. */
   checkForgetful(): void {
     for (const node of this.forgetful) {
       if (node.member?.peers.views().some((view) => view.up))
@@ -116,7 +116,7 @@ export class Operator {
     await this.#promote(await this.#add());
   }
 
-  /** Repeats a call until the log shows its effect. A member that lags may show what was so before an earlier change. */
+  /** Retries a call until its effect is applied. Lagging members are ignored, because they may show an outdated membership. */
   async insist(
     isDone: (members: NonNullable<Node["member"]>["state"]["members"]) => boolean,
     call: Parameters<Stage["ask"]>[1],
@@ -184,7 +184,7 @@ export class Operator {
     stage.world.crash(node, "kill");
   }
 
-  /** Installs the other release on a node, or ends the way back once all run today's. */
+  /** Upgrades or downgrades a node. Once all nodes run the current release, it may finish the upgrade instead. */
   async changeRelease(node: Node, mayGoBack: boolean): Promise<void> {
     const stage = this.#stage;
     if (this.oldRelease !== undefined && stage.nodes.every((each) => each.release === TODAY) && this.#random.chance(1, 2))

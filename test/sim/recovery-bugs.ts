@@ -14,7 +14,7 @@ const LOST_WRITES = /lacks committed entry|two different entries|is lost|has ano
 const NOT_WHOLE = /did not settle|does not serve|no service/;
 const DIVERGED = /states differ|CORRUPT|the log says|is lost|where the log has/;
 
-/** The member never sees these files. */
+/** Makes the matching files appear absent to the member. */
 function hiding(parts: MemberDeps, isHidden: (path: string) => boolean): MemberDeps {
   const { disk } = parts.host;
   return {
@@ -32,7 +32,7 @@ const hasLog = ({ disk }: Node): boolean => disk.paths().some((path) => path.end
 const unfinishedStarts = new WeakMap<Node, number>();
 const hadFloor = new WeakSet<Node>();
 
-/** Mistakes about damage, starts and settings that earlier releases made or could have made, planted in today's member. */
+/** Injects bugs in corruption recovery, startup and configuration that earlier releases had, or could have had. */
 export const RECOVERY_BUGS = {
   poisonEntry: {
     says: "an entry passes the checks and cannot be stored",

@@ -5,10 +5,10 @@ import { MemberApi } from "../../src/store/etcd/member/index.js";
 import { keepAliveMethod } from "../../src/store/etcd/rpc/keep-alive.js";
 import { cluster, type Running } from "./three-members.js";
 
-/* The decisions of etcd's server/etcdserver/api/v3rpc/interceptor.go, and the deliberate differences. Times are virtual. */
+/* Checks the behavior of etcd's server/etcdserver/api/v3rpc/interceptor.go, and Trimast's deliberate differences, in virtual time. */
 
 const REQUIRED: CallContext = { requireLeader: true };
-/** Two election timeouts and a little. etcd ends streams after three without a leader. */
+/** This is a little over two election timeouts. etcd ends streams after three without a leader. */
 const SICK_MS = 2_500;
 
 const key = utf8("k");
@@ -53,14 +53,14 @@ const DECISIONS: readonly (readonly [Situation, keyof typeof CALLS, "requires a 
   ["cut-off learner", "put", "requires a leader", "notForLearner"],
   ["cut-off learner", "watch stream", "requires a leader", "notForLearner"],
   ["cut-off learner", "status", "requires a leader", "noLeader"],
-  // New calls and streams are refused only if they ask for it, also those that need no leader.
+  // New calls and streams are rejected only if they set require-leader, even if they could be served without a leader.
   ["cut-off voter", "serializable range", "requires a leader", "noLeader"],
   ["cut-off voter", "keep-alive stream", "requires a leader", "noLeader"],
   ["cut-off voter", "serializable range", "plain", SERVED],
   ["cut-off voter", "member list", "plain", SERVED],
   ["cut-off voter", "watch stream", "plain", OPEN],
   ["cut-off voter", "keep-alive stream", "plain", OPEN],
-  // monitorLeader ends open streams that asked for it, idle or waiting.
+  // As etcd's monitorLeader does, the member ends open streams that set require-leader, whether idle or waiting.
   ["voter that is cut off meanwhile", "watch stream", "requires a leader", "noLeader"],
   ["voter that is cut off meanwhile", "keep-alive stream", "requires a leader", "noLeader"],
   ["voter that is cut off meanwhile", "renewal", "requires a leader", "noLeader"],
@@ -70,7 +70,7 @@ const DECISIONS: readonly (readonly [Situation, keyof typeof CALLS, "requires a 
   ["voter that is cut off meanwhile", "put", "plain", OPEN],
   // etcd lets a unary call wait for its deadline. Here it ends, with an error that does not claim that the write failed.
   ["voter that is cut off meanwhile", "put", "requires a leader", "timeoutConnectionLost"],
-  // An election ends nothing.
+  // An ordinary election interrupts no call or stream.
   ["voter whose leader is killed", "watch stream", "requires a leader", OPEN],
   ["voter whose leader is killed", "keep-alive stream", "requires a leader", OPEN],
   ["voter whose leader is killed", "range", "requires a leader", SERVED],

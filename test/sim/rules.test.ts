@@ -1,11 +1,11 @@
-// A rule that never decides in a simulation is untested, however many seeds run clean.
+// Checks that the simulator triggers every recovery rule. A rule that never fires is untested, however many seeds pass.
 import { expect, test } from "vitest";
 import { RULES, type Rule } from "../../src/store/etcd/member/index.js";
 import { seedsFrom } from "../kit/seeds.js";
 import { expectClean } from "./clean.js";
 
 const SEEDS_MAX = 300;
-/** A seed in which each rule decides. */
+/** Maps each rule to a seed that triggers it. */
 const PINNED: Readonly<Record<Rule, number>> = {
   failedRepairRemoved: 65,
   floorAtStart: 1,
@@ -36,7 +36,7 @@ const PINNED: Readonly<Record<Rule, number>> = {
 
 const played = new Map<number, ReadonlyMap<string, number>>();
 
-/** A change of the member can change what a seed does. */
+/** Tries the pinned seed and then searches, because a code change can alter what a seed does. */
 async function findSeed(rule: Rule): Promise<number | undefined> {
   for (const seed of [PINNED[rule], ...seedsFrom(1, SEEDS_MAX)]) {
     if (!played.has(seed)) played.set(seed, await expectClean("safety", [seed]));

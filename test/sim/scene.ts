@@ -5,7 +5,7 @@ import { Violation } from "./record.js";
 import type { Stage } from "./stage.js";
 import type { Death, Node, World } from "./world.js";
 
-/** A settled cluster of three voters or more, for an accident to strike. */
+/** A stable cluster of at least three voters, in which a multi-step fault is injected. */
 export interface Scene {
   readonly stage: Stage;
   readonly world: World;
@@ -14,7 +14,7 @@ export interface Scene {
   readonly random: Random;
   readonly leader: Node;
   readonly follower: Node;
-  /** Just a majority, with the leader and the follower in it; and the other voters. */
+  /** A bare majority that includes `leader` and `follower`. The other voters are in `minority`. */
   readonly majority: readonly Node[];
   readonly minority: readonly Node[];
   /** Rejects unless the node takes a write and serves a read soon. */
@@ -31,7 +31,7 @@ export const shuffled = <T>(random: Random, items: readonly T[]): T[] =>
     .sort((a, b) => a.rank - b.rank)
     .map(({ item }) => item);
 
-/** They stay down until `bringUp`. */
+/** Crashes the nodes, and keeps them down until `bringUp`. */
 export function takeDown({ stage, world }: Pick<Scene, "stage" | "world">, nodes: readonly Node[], how: Death = "kill"): void {
   for (const node of nodes) {
     stage.gone.add(node);
@@ -39,7 +39,7 @@ export function takeDown({ stage, world }: Pick<Scene, "stage" | "world">, nodes
   }
 }
 
-/** In a random order: together, or one by one. */
+/** Starts the nodes in a random order, either together or with pauses between them. */
 export async function bringUp(
   { stage, operator, random }: Pick<Scene, "stage" | "operator" | "random">,
   nodes: readonly Node[],

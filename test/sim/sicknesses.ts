@@ -12,7 +12,7 @@ export interface Patient {
 }
 
 export interface Sickness {
-  /** The member cannot serve, and has to know it. */
+  /** The member cannot serve, and must report itself as unhealthy. */
   readonly isNoticed: boolean;
   /** Frames vanish, so some are sent twice. */
   readonly isLossy?: boolean;
@@ -26,20 +26,20 @@ function cut({ stage: { world }, node }: Patient, from: readonly Node[], ways: {
   }
 }
 
-/** The delay that a member's sickness gave to its links. */
+/** Remembers the delay that was injected into each member's links. */
 const DELAYS = new WeakMap<Node, number>();
 
 function shape({ stage: { world }, node, others }: Patient, link: { readonly delayMs?: number; readonly bytesPerMs?: number }): void {
   const { delayMs = 0 } = link;
   DELAYS.set(node, delayMs);
-  // The link between two sick members keeps the longer delay: a second sickness must not cure the first.
+  // A link between two faulty members keeps the longer delay, so that the second fault does not undo the first.
   for (const other of others.filter((each) => (DELAYS.get(each) ?? 0) <= delayMs)) {
     world.net.shape(node.name, other.name, link);
     world.net.shape(other.name, node.name, link);
   }
 }
 
-/** What can be wrong with one member for good. */
+/** Faults that affect one member, and last until the scenario heals them. */
 export const SICKNESSES = {
   down: {
     isNoticed: false,
@@ -53,7 +53,9 @@ export const SICKNESSES = {
   cutOff: { isNoticed: true, isLossy: true, begin: (patient) => cut(patient, patient.others, { out: true, in: true }) },
   mute: { isNoticed: true, isLossy: true, begin: (patient) => cut(patient, patient.others, { out: true, in: false }) },
   deaf: { isNoticed: true, isLossy: true, begin: (patient) => cut(patient, patient.others, { out: false, in: true }) },
-  /** A leader that is cut off from one follower is not the sick one. */
+  /**
+   * Cuts a follower's link to the leader. A leader loses all its links, because losing one would make the follower the unhealthy member.
+   */
   oneLink: {
     isNoticed: false,
     isLossy: true,

@@ -35,7 +35,7 @@ test("two survivors 600 ms apart split their vote at most once", async () => {
 });
 
 describe("a follower whose link becomes slow under a steady load", () => {
-  /** The longest time for which one of its reads waited while it called itself healthy, and its health at the end. */
+  /** Returns the longest wait of a read while the follower reported itself healthy, and its final health. */
   async function underLoad(link: { readonly delayMs: number; readonly bytesPerMs: number }) {
     const { world, leader, follower, put, shape } = await cluster({ keepEntries: 5_000 });
     await put(leader, "first", 10);

@@ -5,18 +5,18 @@ import { pick } from "./weather.js";
 import type { Node, World } from "./world.js";
 
 const OPERATION_TIMEOUT_MS = 1_500;
-/** Authentication is switched on and off during a run. */
+/** Clients always act as root, because authentication is switched on and off during a run. */
 export const AS_ROOT: CallContext = { user: "root" };
 
-/** What the actors of a scenario share. */
+/** The state and helpers that a scenario's clients, operator and fault injector share. */
 export class Stage {
   readonly world: World;
   /** Nodes that are members no more, or that can never start again. */
   readonly gone = new Set<Node>();
-  /** No new faults and no new requests. */
+  /** Once this is set, actors inject no new faults and send no new requests. */
   isQuiet = false;
 
-  /** Clients are so many times slower and more patient than with the default election timeout. */
+  /** Scales the clients' pauses and timeouts. It is 1 for the default election timeout. */
   readonly timeScale: number;
 
   constructor(world: World, timeScale = 1) {
@@ -52,7 +52,7 @@ export class Stage {
     return true;
   }
 
-  /** The answer, or undefined after an error of the API or after a while: the client does not know. Any other error is a violation. */
+  /** Resolves with the response, or with undefined (outcome unknown) after an API error or a timeout. Other errors are violations. */
   ask<T>(node: Node | undefined, call: (api: NonNullable<Node["api"]>) => Promise<T>): Promise<T | undefined> {
     const api = node?.api;
     if (node === undefined || api === undefined) return this.sleep(20).then(() => undefined);

@@ -8,7 +8,7 @@ export const MEGABYTE = 1024 * 1024;
 
 export type Running = Node & { member: StoreMember; api: MemberApi };
 
-/** Three simulated members with a leader, for directed tests. */
+/** Starts three simulated members and waits for a leader. Scripted tests use this instead of a random scenario. */
 export async function cluster(settings = {}, seed = 7) {
   const weather = { ...CALM, settings: { ...CALM.settings, ...settings }, segmentBytes: MEGABYTE };
   const world = new World({ seed, members: 3, weather });

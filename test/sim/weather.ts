@@ -6,17 +6,17 @@ export interface Weather {
   readonly tuning: MEMBER_LIMITS.Tuning;
   readonly settings: Partial<MemberConfig>;
   readonly segmentBytes: number;
-  /** What a power cut keeps or loses as a whole. */
+  /** The disk's atomic write size: a power failure keeps or loses each unit as a whole. */
   readonly diskUnitBytes: number;
   /** A process's clock runs up to this share too fast or too slow. */
   readonly clockDrift: number;
   /** Each start gets a quota of its own, and flags that may no longer name the founders. */
   readonly settingsDiffer: boolean;
-  /** One way between any two members. Default: a local network's. */
+  /** The one-way latency between any two members. It defaults to that of a LAN. */
   readonly latencyMs?: { readonly min: number; readonly max: number };
 }
 
-/** For tests that plant one fault: the product's constants, but a log so short that members often need snapshots. */
+/** Tests that inject a single fault use the production constants, with a log so short that members often need snapshots. */
 export const CALM: Weather = {
   tuning: MEMBER_LIMITS.TUNING,
   settings: { keepEntries: 40 },
@@ -28,7 +28,7 @@ export const CALM: Weather = {
 
 export const pick = <T>(random: Random, items: readonly T[]): T => items[random.below(Math.max(1, items.length))] as T;
 
-/** Scaled so that checkpoints, snapshots of several chunks, sweeps of several steps and lease checkpoints all happen within a run. */
+/** Draws settings small enough that checkpoints, chunked snapshots, multi-step compactions and lease checkpoints occur within a run. */
 export function drawWeather(random: Random): Weather {
   return {
     tuning: {

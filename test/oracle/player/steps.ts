@@ -1,4 +1,4 @@
-// Executes the steps of one scenario, and writes each answer as a recording has it.
+// Executes the steps of one scenario, and formats each response as it appears in a recording.
 import { writeFileSync } from "node:fs";
 import type { IncomingHttpHeaders, IncomingMessage } from "node:http";
 import { join } from "node:path";
@@ -75,7 +75,7 @@ export class StepRunner {
     this.#etcdMasks = new EtcdMasks(revision);
   }
 
-  /** A failure is an answer too. */
+  /** Never rejects: an error becomes the step's output, and is compared like any other. */
   async run(step: Step): Promise<Answers> {
     try {
       return await this.#execute(step);

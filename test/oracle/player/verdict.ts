@@ -5,7 +5,7 @@ export interface Verdict {
   readonly same: number;
   readonly differ: number;
   readonly allowed: number;
-  /** One for each answer that differs and is not allowed to. */
+  /** Holds a diff for each step whose output differs and is not on the allowlist. */
   readonly reports: readonly string[];
 }
 
@@ -15,7 +15,7 @@ export function parseAllowed(text: string): ReadonlySet<string> {
   return new Set(names.filter((name) => name !== "" && !name.startsWith("#")));
 }
 
-/** `file`: its name without the folder. */
+/** Counts and reports the differences of one scenario. `file` is its base name, as used in the allowlist. */
 export function judge(file: string, comparisons: readonly Comparison[], allowed: ReadonlySet<string>): Verdict {
   const different = comparisons.filter(({ expected, actual }) => expected.join("\n") !== actual.join("\n"));
   const failed = different.filter(({ id }) => !allowed.has(`${file}#${id}`.trim()));

@@ -35,7 +35,7 @@ export class Workspace {
     const [bin, kubeconfig] = [join(this.directory, ".bin"), join(this.directory, ".kubeconfig")];
     mkdirSync(bin);
     symlinkSync(client, join(bin, target.kind === "etcd" ? "etcdctl" : "kubectl"));
-    // Scenarios change their kubeconfig.
+    // The kubeconfig is copied because scenarios modify it.
     if (target.kind === "kubernetes") copyFileSync(target.kubeconfig, kubeconfig);
     const access =
       target.kind === "etcd"
@@ -59,7 +59,7 @@ export class Workspace {
       child[stream].setEncoding("utf8").on("data", (chunk: string) => {
         output[stream] += chunk;
       });
-    // A command need not read its input.
+    // Ignore EPIPE: a command may exit without reading its input.
     child.stdin.on("error", () => {});
     child.stdin.end(stdin);
     return new Promise<ShellResult>((done, fail) => {

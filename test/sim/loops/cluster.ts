@@ -17,7 +17,7 @@ const LAUNCH_MS_MAX = 300;
 /** A master that is told to stop is killed after this time. */
 const STOP_MS_MAX = 5_000;
 
-/** The cluster of `chaos -- loops` in the simulator, with what its commands do. */
+/** Simulates the cluster and the CLI commands that `chaos -- loops` uses. */
 export class SimulatedCluster implements LoopsCluster {
   readonly log: Log = SILENT;
   readonly masters: MasterVerbs;
@@ -30,7 +30,7 @@ export class SimulatedCluster implements LoopsCluster {
   #nodesClock: SimClock | undefined;
   #nodesLife = 0;
 
-  /** `door` stands between the loops of each master and its apiserver. */
+  /** `door` intercepts the requests of each master's scheduler and controllers to its apiserver. */
   constructor(stage: Stage, random: Random, door: (handle: Handle, node: Node) => Handle) {
     const { world } = stage;
     this.#stage = stage;
@@ -85,7 +85,7 @@ export class SimulatedCluster implements LoopsCluster {
     await this.#startMasters();
     this.#startNodes();
   }
-  /** As `trimast restart --rolling`: the leader is the last master, and the nodes follow. */
+  /** Uses the order of `trimast restart --rolling`: the followers, then the leader, then the nodes. */
   async #restartRolling(): Promise<void> {
     const stage = this.#stage;
     const leader = await this.#master("leader");

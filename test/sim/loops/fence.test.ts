@@ -71,7 +71,7 @@ function interceptFencedWrites(node: Node, { ignoresFence }: Story, onRefused: (
   };
 }
 
-/** Replays the store's history, and finds the writes whose acquisition had ended. */
+/** Replays the store's history, and finds the writes that were stored after their author had lost the Lease. */
 async function readHistory(stage: Stage) {
   const history = { writes: 0, renewals: 0, acquisitions: new Set<string>(), stale: [] as string[] };
   let holder = "";

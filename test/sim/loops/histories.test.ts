@@ -1,4 +1,4 @@
-// States in which a loop once stayed stuck or acted twice. Each history arranges the timing that a seed would meet only by chance.
+// Regression tests for controllers that got stuck or acted twice. Each forces a timing that random seeds would hit only by chance.
 import { expect, test } from "vitest";
 import type { ApiRequest, ApiResponse } from "../../../src/control-plane/apiserver/index.js";
 import { RESOURCES } from "../../../src/kube/api/index.js";
@@ -10,15 +10,15 @@ import { SimulatedCluster } from "./cluster.js";
 import { inWorld } from "./run.js";
 import { type Gate, gated, holding, isOfCollector } from "./streams.js";
 
-/** Time in these worlds is virtual: how long they take is the machine's matter. */
+/** The simulation uses virtual time. Its wall-clock duration depends on the machine, so the timeout is generous. */
 const REAL = { timeout: 900_000 };
 
-/** A cluster whose loops get the events and the answers that a history chooses. */
+/** A cluster in which the test controls the watch events and responses that the controllers receive. */
 class History {
   readonly cluster: SimulatedCluster;
   readonly client: RestClient;
   readonly sleep: (ms: number) => Promise<void>;
-  /** Asked for each event, so it also applies to watches that are already open. */
+  /** This is called for each event, so it also applies to watches that are already open. */
   gateOf: (request: ApiRequest, master: string) => Gate | undefined = () => undefined;
   answerOf: (request: ApiRequest) => ApiResponse | undefined = () => undefined;
 
@@ -39,7 +39,7 @@ class History {
   async names(resource: Resource): Promise<readonly string[]> {
     return (await this.list(resource)).map(({ metadata }) => metadata.name);
   }
-  /** The Secret "owner", and the ConfigMap "dependent" that it owns. */
+  /** Creates the Secret "owner", and the ConfigMap "dependent" that it owns. */
   async createFamily(): Promise<void> {
     const { name, uid } = (await this.of(RESOURCES.secrets).create({ metadata: { name: "owner" } })).metadata;
     const ownerReferences = [{ apiVersion: "v1", kind: "Secret", name, uid }];
@@ -62,7 +62,7 @@ function history(name: string, members: number, play: (history: History) => Prom
 
 const isOfControllers = ({ identity, url }: ApiRequest, resource: string): boolean =>
   identity?.name === "system:kube-controller-manager" && url.includes(`/${resource}?`);
-/** What a watch misses while it is broken, and a new list does not show either. */
+/** Drops all object events, as when an object is created and deleted between a broken watch and the relist. */
 const dropping: Gate = (deliver, type) => type === undefined && deliver();
 const refusal = (code: number, text: string): ApiResponse => ({ kind: "bytes", code, headers: new Map(), body: [utf8(text)] });
 const containers = [{ name: "c", image: "app:1" }];

@@ -3,7 +3,7 @@ import { seedsOf } from "../../kit/seeds.js";
 import { expectClean } from "../clean.js";
 import { runLoopsSeed } from "./run.js";
 
-/** Time in these worlds is virtual: how long they take is the machine's matter. */
+/** The simulation uses virtual time. Its wall-clock duration depends on the machine, so the timeout is generous. */
 const REAL = { timeout: 900_000 };
 
 test("the same seed gives the same trace", REAL, async () => {

@@ -12,12 +12,12 @@ import { World, type WorldOptions } from "../world.js";
 import { SimulatedCluster } from "./cluster.js";
 import { lagging } from "./streams.js";
 
-/** How late a master's loops may hear and be heard. */
+/** Each seed picks one of these as the maximum delay between a master's controllers and its apiserver. */
 const LAGS_MS = [0, 10, 100, 400];
-/** Clients leave a master that is paused for the longer time, and its loops lose their Leases. */
+/** The longer fault duration makes clients leave a paused master, and its controllers lose their Leases. */
 const HARMS_MS = [300, 300, 3_000];
 
-/** Plays a story in a world of its own until it ends, or throws. */
+/** Runs `story` in a new simulated world until it returns or throws. */
 export async function inWorld(options: Omit<WorldOptions, "weather">, story: (stage: Stage) => Promise<void>): Promise<World> {
   const world = new World({ ...options, weather: { ...CALM, settings: {}, segmentBytes: 1024 * 1024 } });
   const stage = new Stage(world);
@@ -27,7 +27,7 @@ export async function inWorld(options: Omit<WorldOptions, "weather">, story: (st
   return world;
 }
 
-/** One seed of the campaign of `chaos -- loops`, in virtual time. */
+/** Runs one seed of `chaos -- loops` in virtual time. */
 export async function runLoopsSeed(seed: number, options: SeedOptions = {}): Promise<ScenarioResult> {
   const counts = new Map<string, number>();
   const { trace, violation } = await inWorld({ ...options, seed, members: 3 }, (stage) => play(stage, seed, options, counts));
@@ -46,12 +46,12 @@ async function play(stage: Stage, seed: number, { bug = "none" }: SeedOptions, c
   const report = await playLoops(cluster, { ...optionsOf(random), seed, progress: (line) => world.note(line) });
   for (const fault of report.faults) counts.set(`fault: ${fault}`, (counts.get(`fault: ${fault}`) ?? 0) + 1);
   for (const [what, count] of Object.entries({ ...report.counts, pods: report.podsSeen })) counts.set(what, count);
-  // Time is virtual, so a cluster that is late is as wrong as one that is idle.
+  // Virtual time rules out a slow machine, so converging late is as much a violation as being stuck.
   if (!isGoodLoops(report)) throw new Violation(loopsReportText(report));
   world.note(loopsReportText(report));
 }
 
-/** Many short seeds find more than few long ones: the next change of leader repairs what a lost wake-up has left. */
+/** Many short runs find more than a few long ones, because the next leader change hides the effects of a lost wake-up. */
 const optionsOf = (random: Random): Omit<LoopsOptions, "seed" | "progress"> => ({
   faults: shuffle(random, API_FAULTS),
   durationMs: 2_000,

@@ -44,8 +44,8 @@ export function holding(wait: () => Promise<unknown>): Gate {
 const LONG_EVERY = 8;
 
 /**
- * Work takes no virtual time, so a master's loops would see each change at once, and all collections in step. A busy master shows them neither.
- * This delays each request, each response and the events of each watch by up to `lagMs`.
+ * Delays each request, response and watch event by up to `lagMs`, as a busy master would. Work takes no virtual time, so controllers would
+ * otherwise see each change immediately, and their caches would never be out of step.
  */
 export function lagging(handle: Handle, clock: Clock, random: Random, lagMs: number): Handle {
   const draw = (): number => (random.below(1_000) / 1_000) * (random.chance(1, LONG_EVERY) ? lagMs : lagMs / LONG_EVERY);

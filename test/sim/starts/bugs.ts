@@ -11,7 +11,7 @@ import {
 import { createRaft } from "../../../src/store/raft/index.js";
 import { type BugHooks, delegate } from "../bug-hooks.js";
 
-/** Changes the hellos with which the member dials. */
+/** Modifies the Hello frames that the member sends on outgoing connections. */
 export function rewritingHellos(parts: MemberDeps, change: Partial<Hello>): MemberDeps {
   const { net } = parts.host;
   const rewriting = (link: Link): Link =>
@@ -24,7 +24,7 @@ export function rewritingHellos(parts: MemberDeps, change: Partial<Hello>): Memb
   return { ...parts, host: { ...parts.host, net: { ...net, dial: (url, handlers) => rewriting(net.dial(url, handlers)) } } };
 }
 
-/** Changes the promise record before each start. */
+/** Modifies the hard state file before each start. */
 const forgetting =
   (change: Partial<HardStateRecord>): NonNullable<BugHooks["guard"]> =>
   (parts) => {
@@ -52,7 +52,7 @@ const deciding =
 const withDirectory = (change: Partial<Evidence["directory"]>) =>
   deciding((evidence) => decideStart({ ...evidence, directory: { ...evidence.directory, ...change } }));
 
-/** The decision gets no answer to these questions. */
+/** Hides the member lists of the matching peers from the startup decision. */
 const deafTo = (isLost: (url: string, evidence: Evidence) => boolean) =>
   deciding((evidence) => {
     const members = new Map([...evidence.replies.localMembers].map(([url, list]) => [url, isLost(url, evidence) ? undefined : list]));
@@ -181,7 +181,7 @@ const TABLE = {
   },
 } as const satisfies Record<string, BugHooks>;
 
-/** Each leaves out one rule of starts, or puts back a fault that release 0.5.0 had. */
+/** Each bug disables one startup rule, or reintroduces a bug of release 0.5.0. */
 export const STARTS_BUGS = Object.fromEntries(Object.entries(TABLE).map(([name, bug]) => [name, { ...bug, scenario: "starts" }])) as {
   readonly [Name in keyof typeof TABLE]: BugHooks;
 };

@@ -7,7 +7,7 @@ import type { Node } from "../world.js";
 import { leaderFirst } from "./members.js";
 import { SERVICE_MS_MAX, type Site } from "./site.js";
 
-/** A flag that was in the unit all along is spent, so the operator takes that mark away too. */
+/** Restarts the node with --force-new-cluster. The flag acts only once, so the marker of an earlier use is deleted first. */
 export async function force(site: Site, node: Node): Promise<void> {
   takeDown(site, [node]);
   node.disk.place("forced", undefined);
@@ -15,7 +15,7 @@ export async function force(site: Site, node: Node): Promise<void> {
   await site.restart(node);
 }
 
-/** With this member the others are a majority, whether or not they have a leader now. */
+/** Force must be rejected if this member and the running peers form a majority, whether or not they have a leader. */
 export async function forceBesideQuorum(site: Site): Promise<void> {
   const { random } = site;
   const [forced, ...others] = shuffled(random, site.nodes) as [Node, ...Node[]];
@@ -49,7 +49,10 @@ export async function forceDuringChange(site: Site): Promise<"ended"> {
   return "ended";
 }
 
-/** The old majority returns and must stop, also for later starts. The operator then goes back to it, by overruling that on one member. */
+/**
+ * The old majority returns after a member was forced. It must stop, and refuse later starts too. The operator then reverts to the old
+ * cluster by overruling the replacement on one member.
+ */
 export async function forcedWhileAllAreDown(site: Site): Promise<void> {
   const { stage, random } = site;
   const [forced, ...old] = shuffled(random, site.nodes) as [Node, Node, ...Node[]];
@@ -74,7 +77,10 @@ export async function forcedWhileAllAreDown(site: Site): Promise<void> {
   await site.mount(forced);
 }
 
-/** A drill: a member is cut off and forced, while the others keep their quorum. When they meet, those must go on, also after a power cut. */
+/**
+ * In a recovery drill, an isolated member is forced while the others keep their quorum. They must keep serving after the partition heals,
+ * and after a power failure.
+ */
 export async function forcedCopyMeetsCluster(site: Site): Promise<void> {
   const { stage, random, world } = site;
   const [forced, ...others] = shuffled(random, site.nodes) as [Node, Node, ...Node[]];

@@ -3,7 +3,7 @@ import { copyInRestartLoop, copyMeetsNewMember, copyOutlivesWitness, disksNotMou
 import { damageInPromotion, faultInReplacement, newMemberLosesDisk, removedWhileAway } from "./members.js";
 import type { Site } from "./site.js";
 
-/** A history takes its cause away again. After "ended" the cluster is another one, and the history has checked it. */
+/** A history injects a fault and removes it again. It resolves with "ended" if it has replaced the cluster and checked that itself. */
 export type History = (site: Site) => Promise<unknown>;
 
 /** A seed's number picks its first history, so planted bugs need new seeds when one is added. */

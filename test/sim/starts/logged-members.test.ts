@@ -1,4 +1,4 @@
-// Force must ask every member that may still run, also one that only the log names.
+// --force-new-cluster must query every member that may still be running, including those that appear only in the WAL.
 import { expect, test } from "vitest";
 import { utf8 } from "../../../src/lib/base/index.js";
 import { putRequest } from "../../../src/store/etcd/api/index.js";
@@ -40,7 +40,7 @@ async function grow(site: Site): Promise<readonly [Node, Node]> {
   return site.nodes.slice(1) as [Node, Node];
 }
 
-/** A leader writes a checkpoint for each new member, so these histories put the earlier one back. */
+/** Forces the node with an earlier backend. A leader checkpoints for each new member, so its current backend lists them all. */
 async function forceWithState(site: Site, node: Node, copy: Copy): Promise<void> {
   takeDown(site, [node]);
   putStateBack(node, copy);

@@ -8,11 +8,11 @@ import { pick } from "../weather.js";
 import type { Node } from "../world.js";
 import { SERVICE_MS_MAX, type Site } from "./site.js";
 
-/* Members start with an empty directory or an old copy. The real one is put back in the end. */
+/* In these histories, members start with an empty or stale data directory. The real directory is restored at the end. */
 
-/** Living peers dial twice a second. */
+/** This is enough time for a handshake, since running peers dial twice a second. */
 const GREETED_MS = 1_200;
-/** More starts than a hello can list. */
+/** This many restarts exceed the boot history that a Hello frame can carry. */
 const RESTART_LOOP = NONCES_MAX + 4;
 
 const without = (site: Site, ...some: readonly Node[]): readonly Node[] => site.nodes.filter((node) => !some.includes(node));
@@ -24,7 +24,7 @@ export async function oneDiskLost(site: Site): Promise<void> {
   const others = without(site, victim);
   const { unit } = victim;
   if (random.chance(1, 3)) victim.unit = site.anyUnit(victim);
-  // Flags that give a lone founder another cluster ID make an unrelated cluster, which no peer has a claim on.
+  // Such flags would bootstrap an unrelated cluster with another ID, which the peers have no reason to stop.
   if (victim.unit.members.length === 1 && site.world.founders.length > 1) victim.unit = unit;
   site.unmount([victim]);
   await site.restart(victim);
@@ -42,7 +42,7 @@ export async function oneDiskLost(site: Site): Promise<void> {
   await site.mount(victim);
 }
 
-/** After a power cut any number of members start without their disks, with any flags. They may found a cluster, and take writes. */
+/** After a power failure, some members start without their disks, with arbitrary flags. They may bootstrap and accept writes. */
 export async function disksNotMounted(site: Site): Promise<void> {
   const { stage, random } = site;
   const units = new Map(site.nodes.map((node) => [node, node.unit]));
@@ -66,11 +66,11 @@ export async function disksNotMounted(site: Site): Promise<void> {
   for (const [node, unit] of units) node.unit = unit;
 }
 
-/** The second founding takes a write before it meets the first. Both must go on and say so, however often either restarts. */
+/** A second bootstrap accepts a write before it meets the first cluster. Both must report the split, and keep running across restarts. */
 export async function foundedTwice(site: Site): Promise<void> {
   const { stage, random, world } = site;
   const empty = site.nodes.slice(0, world.founders.length);
-  // A founder that was replaced has flags that join.
+  // A replaced founder has the initial state "existing", so it would not bootstrap.
   if (empty.some(({ unit }) => unit.initialState === "existing")) return;
   const [first] = empty as [Node];
   takeDown(site, site.nodes);
@@ -81,7 +81,7 @@ export async function foundedTwice(site: Site): Promise<void> {
   const witness = site.nodes.at(-1) as Node;
   await (empty.includes(witness) ? site.mount(witness) : bringUp(site, without(site, first)));
   if (empty.includes(witness) && site.withoutOneTag.has(witness)) {
-    // The second founding looks to itself exactly like the old copy of `copyInRestartLoop`, so it may stop. The real member must not.
+    // The second cluster cannot tell itself from the stale copy in `copyInRestartLoop`, so it may stop. The real member must not.
     await stage.sleep(3 * GREETED_MS);
     demand(witness.member !== undefined, `${witness.name} stops on the word of another founding`);
     for (const node of shuffled(random, empty)) if (node !== witness) await site.mount(node);
@@ -96,14 +96,14 @@ export async function foundedTwice(site: Site): Promise<void> {
     await site.restart(first);
     await stage.sleep(GREETED_MS / 2);
   }
-  // The second founding drops the member that it has lost. That must mean nothing to the real one, which has the same id.
+  // The second cluster removes its missing member. That must not affect the real member, which has the same ID.
   await stage.ask(first, (api) => api.memberRemove(AS_ROOT, witness.id));
   await site.restart(witness);
   await stage.sleep(3 * GREETED_MS);
   for (const node of shuffled(random, empty)) if (node !== witness) await site.mount(node);
 }
 
-/** A bare majority takes a write. One of it is put back from a copy, and only the rest of it has seen a later start. */
+/** A bare majority commits a write. One of its members reverts to a stale copy, and only the others (the witnesses) saw a later boot. */
 async function revert(site: Site, between: (witnesses: readonly Node[]) => Promise<void> = async () => {}) {
   const [victim, ...others] = shuffled(site.random, site.nodes) as [Node, ...Node[]];
   const late = others.splice(0, others.length / 2);
@@ -128,10 +128,13 @@ export async function copyOutlivesWitness(site: Site): Promise<void> {
   await site.mount(victim);
 }
 
-/** The last release whose refusal does not say which directory it has seen. */
+/** The last release whose handshake rejection lacks the tag of the data directory that it has seen. */
 export const WITHOUT_TAGS = "0.5.0";
 
-/** The witnesses do not name its tag, and have restarted too often for the copy to recognize them. So it stores no verdict. */
+/**
+ * The witnesses send no directory tag, and have restarted too often for the stale copy to recognize them. The copy therefore does not
+ * persist their rejection, but must still stay out of the quorum.
+ */
 export async function copyInRestartLoop(site: Site): Promise<void> {
   const { victim, witnesses, late } = await revert(site, async (some) => {
     for (const witness of some) witness.release = earlierRelease(WITHOUT_TAGS) ?? TODAY;

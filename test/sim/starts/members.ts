@@ -5,9 +5,9 @@ import { pick } from "../weather.js";
 import type { Node } from "../world.js";
 import { SERVICE_MS_MAX, type Site } from "./site.js";
 
-/* Faults between the steps of a change of members. */
+/* These histories inject faults between the steps of a membership change. */
 
-/** More than a page. */
+/** The value spans more than one page, so that its write can be torn. */
 const LARGE_VALUE_BYTES = 4_500;
 
 /** Removes a member, and adds a new one on its machine. It is not started yet. */
@@ -44,7 +44,7 @@ export async function faultInReplacement(site: Site): Promise<void> {
   await bringUp(site, down);
 }
 
-/** A member that has missed the new one's first start lists it as unstarted, and it is the only one that the flags name. */
+/** A new member loses its disk, and must not join again. Its flags name only a lagging peer, which still lists it as unstarted. */
 export async function newMemberLosesDisk(site: Site): Promise<void> {
   const added = await replace(site, { isLearner: false });
   await site.demandAll("before the new member starts");
@@ -86,7 +86,7 @@ export async function damageInPromotion(site: Site): Promise<void> {
   await site.promote(learner);
 }
 
-/** It hears of its removal from its peers, and remembers it when they are away. */
+/** A member that was removed while down learns that from its peers, and must remember it when they are unreachable. */
 export async function removedWhileAway(site: Site): Promise<void> {
   const { stage } = site;
   const victim = pick(site.random, site.nodes);

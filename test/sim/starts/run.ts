@@ -7,15 +7,15 @@ import { HISTORIES, type History } from "./histories.js";
 import { Site } from "./site.js";
 
 const CHECK_EVERY_MS = 50;
-/** In virtual time. A history that waits for something that never comes is a violation too. */
+/** A history that does not finish within this much virtual time is a violation. */
 const SEED_MS_MAX = 600_000;
 
-/** The seeds take the histories in turn, so any run of this many seeds plays them all. */
+/** Consecutive seeds cycle through the histories, so a range of seeds as long as the table covers them all. */
 export const historyOf = (seed: number): string => Object.keys(HISTORIES)[seed % Object.keys(HISTORIES).length] as string;
 
 /**
- * A cluster is founded or grows from one member, and then meets two histories of starts. After each, when its cause is gone and without any
- * command, every member must serve every write that the cluster acknowledged.
+ * Bootstraps a cluster or grows it from one member, and then runs two histories of startup faults. After each, every member must serve
+ * every acknowledged write without operator intervention.
  */
 export async function runStartsSeed(seed: number, options: SeedOptions = {}): Promise<ScenarioResult> {
   const random = seededRandom(seed);
@@ -48,7 +48,7 @@ export async function runStartsSeed(seed: number, options: SeedOptions = {}): Pr
   return { seed, violation, trace, fingerprint: crc32c(Buffer.from(trace.join("\n"))), operations: 0, counts };
 }
 
-/** Some units have had --force-new-cluster from the beginning, where it is spent without effect. */
+/** Creates the cluster. Some members have --force-new-cluster from their first start, which uses up the flag without effect. */
 async function found(site: Site, size: number): Promise<void> {
   const { random } = site;
   for (const node of site.nodes) node.isForced = random.chance(1, 4);

@@ -9,7 +9,7 @@ import { AS_ROOT, Stage } from "../stage.js";
 import { pick } from "../weather.js";
 import type { Node, World } from "../world.js";
 
-/** Several elections, and a start that waits for a silent peer. */
+/** This allows for several elections, and for a start that waits for an unresponsive peer. */
 export const SERVICE_MS_MAX = 20_000;
 const REFUSALS = ["StartRefused", "CannotRecover", "MemberRemoved", "CannotJoin"];
 
@@ -19,19 +19,19 @@ interface Addition {
   readonly otherUrls?: readonly string[];
 }
 
-/** A cluster of machines with service managers, which start whatever has ended. It remembers the writes that the cluster acknowledged. */
+/** A cluster of machines whose service managers restart any process that exits. It records the acknowledged writes. */
 export class Site {
   readonly world: World;
   readonly stage: Stage;
   readonly operator: Operator;
   readonly random: Random;
-  /** Any other node that runs on its own directory must never be refused. */
+  /** These nodes may refuse to start. For any other node that has its real data directory, a refusal is a violation. */
   readonly mayBeRefused = new Set<Node>();
-  /** These have run a release without tags, and have restarted more often than a hello can list. */
+  /** These nodes have run a release without directory tags, and have restarted more often than a Hello frame can list. */
   readonly withoutOneTag = new Set<Node>();
   /** The last refusal of each node. */
   readonly refusals = new Map<Node, string>();
-  /** The directories of nodes that run on another one for now. */
+  /** Keeps the real data directories of the nodes that temporarily run on a substitute. */
   readonly #unmounted = new Map<Node, damage.Copy>();
   readonly #acknowledged: string[] = [];
   #writes = 0;
@@ -65,7 +65,7 @@ export class Site {
     return true;
   }
 
-  /** Members of different foundings must never exchange an entry or a vote. */
+  /** Members of separately bootstrapped clusters must never exchange an entry or a vote. */
   checkLinks(): void {
     for (const node of this.nodes)
       for (const { url } of node.member?.peers.views() ?? []) {
@@ -80,7 +80,7 @@ export class Site {
 
   // ---------------------------------------------------------------- clients
 
-  /** Resolves with true if the write is acknowledged. Only those of the world's own cluster must last. */
+  /** Resolves with true if the write is acknowledged. Only writes to the original cluster must be durable. */
   async write(node: Node | undefined, bytes = 1): Promise<boolean> {
     const key = `k${++this.#writes}`;
     const mustLast = node?.otherRecords === undefined;
@@ -109,7 +109,7 @@ export class Site {
     }
   }
 
-  /** Also waits until each has published itself, and has its peers' starts on record. */
+  /** Requires every running member to serve, and then gives them time to publish their attributes and record their peers' boots. */
   async demandAll(when: string): Promise<void> {
     for (const node of this.stage.nodes) await this.demandService(node, when);
     await this.stage.sleep(1_200);
@@ -117,7 +117,7 @@ export class Site {
 
   // ---------------------------------------------------------------- machines
 
-  /** The nodes go down, and will start with empty directories, or with these copies. */
+  /** Stops the nodes, and replaces their data directories with `instead`, which is empty by default. */
   unmount(nodes: readonly Node[], instead = damage.EMPTY_COPY): void {
     const records = instead === damage.EMPTY_COPY ? new Map() : undefined;
     takeDown(this, nodes);
@@ -129,7 +129,7 @@ export class Site {
     }
   }
 
-  /** The node goes down, and will go on with a copy of its directory, which has a history of its own. */
+  /** Stops the node and saves its directory for `mount`. Until then, its Raft history is checked separately from the cluster's. */
   branch(node: Node): void {
     takeDown(this, [node]);
     this.#unmounted.set(node, damage.copyOf(node));
@@ -176,7 +176,7 @@ export class Site {
   async add(at: number, { isLearner, otherUrls = [] }: Addition): Promise<Node> {
     const peerUrls = [`http://m${at + 1}:2380`, ...otherUrls];
     let id: Node["id"] | undefined;
-    // An id follows from the address and the second.
+    // A member ID is derived from the peer URL and the current second, so wait to get a new one.
     await this.stage.sleep(1_000);
     await this.operator.insist(
       (members) => {

@@ -1,3 +1,4 @@
+// Bugs that are injected into the apiserver or the store, to show that the checker of the "writes" scenario catches them.
 import { type ApiRequest, type ApiResponse, requestWith } from "../../../src/control-plane/apiserver/index.js";
 import { utf8, utf8Text } from "../../../src/lib/base/index.js";
 import { asUnsent, type CallContext, EtcdError, Later } from "../../../src/store/etcd/api/index.js";
@@ -154,7 +155,7 @@ export const WRITES_BUGS = {
     scenario: "writes",
     caughtAs: /^backwards: a watch .* back to BOOKMARK/m,
     door: (handle) => {
-      // Only once for each master, because watchers would otherwise never reach the end of the history.
+      // The bug fires only once per master, because watchers would otherwise never reach the end of the history.
       let hasStruck = false;
       return async (request) => {
         let last: ApiObject | undefined;

@@ -2,9 +2,9 @@ import type { Random } from "../../../src/lib/base/index.js";
 import type { Clock } from "../../../src/lib/host/index.js";
 
 export const MASTERS = [0, 1, 2] as const;
-/** client-go: repetitions after Retry-After. */
+/** client-go retries this many times after Retry-After. */
 const RETRIES_MAX = 10;
-/** Go's HTTP/2 transport: repetitions of a stream that the server declared unprocessed. */
+/** Go's HTTP/2 transport retries a stream this many times if the server declares it unprocessed. */
 const UNPROCESSED_MAX = 7;
 
 export interface Request {
@@ -16,23 +16,23 @@ export interface Request {
 export interface Sent extends Request {
   /** Aborts when the client disconnects. */
   readonly signal: AbortSignal;
-  /** Gets the text of a response with 200 as it comes, instead of the reply. */
+  /** If set, the body of a 200 response is streamed to this callback instead of being returned in the reply. */
   readonly onText?: (text: string) => void;
-  /** Called when the request has certainly ended at the server, which may be long after the reply. Without proof, never. */
+  /** Called once the request is known to have ended at the server. That may be long after the reply, or never. */
   readonly onEnded?: () => void;
 }
 export type Reply =
   | { readonly kind: "response"; readonly code: number; readonly retryAfter: string | undefined; readonly text: string }
-  /** By GOAWAY or REFUSED_STREAM. */
+  /** The server declared the request unprocessed with GOAWAY or REFUSED_STREAM. */
   | { readonly kind: "unprocessed" }
   | { readonly kind: "unreachable" }
   | { readonly kind: "disconnected" }
   | { readonly kind: "connection lost" };
 
-/** What a driver gives to the workload. */
+/** The environment that the workload runs in, provided by the simulator or by a driver for a real cluster. */
 export interface Surroundings {
   readonly clock: Pick<Clock, "monotonicMs" | "after">;
-  /** One request to one master. Never rejects, and ends when the signal aborts. */
+  /** Sends one request to one master. Never rejects, and resolves when the signal aborts at the latest. */
   send(master: number, sent: Sent): Promise<Reply>;
   count(what: string): void;
   note(text: string): void;
@@ -47,13 +47,13 @@ export async function within<T>({ clock }: Surroundings, ms: number, work: (sign
   return work(controller.signal).finally(() => timer.cancel());
 }
 
-/** The pause after which client-go repeats a request of any method. undefined: it does not. */
+/** Returns the delay after which client-go would retry a request of any method, or undefined if it would not retry. */
 export function retryAfterMs(reply: Reply): number | undefined {
   if (reply.kind !== "response" || (reply.code !== 429 && reply.code < 500)) return undefined;
   return /^\d+$/.test(reply.retryAfter ?? "") ? Number(reply.retryAfter) * 1_000 : undefined;
 }
 
-/** Repeats as client-go does, behind a load balancer that picks any master for each attempt. */
+/** Retries as client-go does, behind a load balancer that picks a random master for each attempt. */
 export async function repeating(
   around: Surroundings,
   { random, signal }: { readonly random: Random; readonly signal: AbortSignal },

@@ -11,7 +11,7 @@ const END_MS = 3_000;
 const SETTLE_MS = 8_000;
 const PUT = putRequest({ key: utf8("k"), value: utf8("v") });
 
-/** Each cuts a member off, and returns it. A write that it takes then is in no log after the partition. */
+/** Each case partitions a member and returns it. A write sent to that member is in no log once the partition has healed. */
 const PLACES: Readonly<Record<string, (members: Cluster) => Promise<Running>>> = {
   "waits for a leader": async ({ world, follower, cutOff }) => {
     cutOff(follower);

@@ -1,6 +1,6 @@
 import { VERBS } from "./writers.js";
 
-/** What even a short run must have counted: a history without these proves nothing about them. */
+/** Even a short run must hit each of these counters. Otherwise it would pass without testing that case. */
 export const EXERCISED: readonly string[] = [
   ...VERBS.map((verb) => `stored: ${verb}`),
   ...["notStored: 404", "notStored: 409", "unknown: 504", "call: repeated", "gave up: by disconnecting", "gave up: by timeout"],

@@ -3,10 +3,10 @@ import { pick } from "../weather.js";
 import { MASTERS, type Surroundings, sleep } from "./client.js";
 
 export type Harm = "kill" | "pause" | "cut off" | "hang the disk of" | "slow down";
-/** One way, between a slowed master and the others: its cache lags, but it stays in service. */
+/** With this one-way delay to its peers, a master's cache lags, but the master stays in service. */
 export const SLOW_LINK_MS = 400;
 
-/** What a driver can do to its masters. */
+/** The faults that a driver can inject into its masters. */
 export interface Harms {
   leader(): Promise<number>;
   begin(harm: Harm, master: number): Promise<void>;
@@ -34,12 +34,12 @@ export const FAULTS = {
 export type Fault = keyof typeof FAULTS;
 export const FAULT_NAMES = Object.keys(FAULTS) as readonly Fault[];
 
-/** Longer than the store's timeout for a request, and than the API's for a call to the store. */
+/** The outage outlasts both the store's request timeout and the apiserver's timeout for store calls. */
 const NO_QUORUM_MS = 10_000;
 const HARM_MS = { min: 1_500, spread: 2_500 };
 const CALM_MS = { min: 800, spread: 1_200 };
 
-/** One fault, from its beginning until the masters have had some calm after it. */
+/** Injects one fault, heals it, and gives the masters time to recover. */
 export async function strike(around: Surroundings, harms: Harms, fault: Fault, random: Random): Promise<void> {
   const { harm, victims } = FAULTS[fault];
   const leader = await harms.leader();

@@ -1,4 +1,4 @@
-/* What clients of the API did and heard, and what the store holds. All times come from one clock, the driver's. */
+/* The recorded requests and responses of API clients, and the store's changes. All times come from the driver's clock. */
 
 export const KIND_NAMES = ["pods", "things"] as const;
 export type KindName = (typeof KIND_NAMES)[number];
@@ -7,15 +7,15 @@ export type Verb = "create" | "generate" | "update" | "merge patch" | "JSON patc
 /** The mark of the objects that are there before the first call. */
 export const SETUP_MARK = "setup";
 
-/** What the judge compares of an object. */
+/** The fields of an object that the checker compares. */
 export interface State {
   readonly name: string;
   readonly uid: string;
   readonly revision: number;
-  /** Of the attempts that last wrote the object, and its status. */
+  /** These identify the attempts that last wrote the object and its status. */
   readonly mark: string;
   readonly statusMark: string;
-  /** A label, and the field `spec.nodeName`. */
+  /** Selectors match on these: `color` is a label, and `node` is `spec.nodeName`. */
   readonly color: string;
   readonly node: string;
   readonly isTerminating: boolean;
@@ -27,26 +27,26 @@ export interface Change {
   readonly kind: KindName;
   readonly name: string;
   readonly revision: number;
-  /** undefined: the key was deleted. */
+  /** This is undefined if the key was deleted. */
   readonly state: State | undefined;
-  /** No member had applied it earlier. 0 if the driver cannot tell. */
+  /** No member applied the change before this time. It is 0 if the driver cannot tell. */
   readonly notBeforeMs: number;
 }
 
 export type Outcome =
-  /** `objects`: those that the response names as written or deleted. */
+  /** `objects` are those that the response reports as written or deleted. */
   | { readonly kind: "stored"; readonly objects: readonly State[] }
-  /** `isIdempotent`: with Retry-After, or declared unprocessed by HTTP/2. */
+  /** `isRepeatable` is true after Retry-After, an unprocessed HTTP/2 stream, or a failure to connect. */
   | { readonly kind: "notStored"; readonly why: string; readonly isRepeatable: boolean }
   | { readonly kind: "unknown"; readonly why: string };
 
 /** One request. A call has several if its client is told to repeat it. */
 export interface Attempt {
-  /** The call's mark and the attempt's number. It is in the body, and it is the user's name, which webhooks see. */
+  /** Combines the call's mark and the attempt's number. It is sent in the body and as the user name, which webhooks see. */
   readonly mark: string;
   readonly sentMs: number;
   outcome: Outcome;
-  /** By then the request had certainly ended at the server. Infinite without proof of that. */
+  /** The time by which the request had certainly ended at the server, or infinity if that is unknown. */
   endedMs: number;
 }
 export interface Call {
@@ -65,12 +65,12 @@ export interface Proposal {
   readonly name: string;
   /** The revision that the transaction requires of the object; 0 for a create. */
   readonly base: number;
-  /** undefined: the key is to be deleted. */
+  /** This is undefined for a deletion. */
   readonly state: State | undefined;
   readonly atMs: number;
 }
 
-/** One call of an admission webhook. A deletion leaves no mark in the store, so its review tells whose it is. */
+/** One call of an admission webhook. A deletion leaves no mark in the store, so only its review identifies the attempt. */
 export interface Review {
   readonly mark: string;
   readonly phase: "mutating" | "validating";
@@ -99,7 +99,7 @@ export interface Get {
   readonly name: string;
   /** The oldest revision of the store that the request allows. */
   readonly min: number;
-  /** undefined: not found. */
+  /** This is undefined if the object was not found. */
   readonly state: State | undefined;
   readonly answeredMs: number;
 }
@@ -125,8 +125,8 @@ export interface History {
   readonly gets: readonly Get[];
   readonly lists: readonly List[];
   readonly watches: readonly Watch[];
-  /** In the order of their revisions, from the first object on. */
+  /** All changes since the first object was created, in revision order. */
   readonly changes: readonly Change[];
-  /** A review may reach the webhook so long after the server began it. */
+  /** The maximum delay between the server starting a review and the webhook receiving it. */
   readonly reviewLagMs: number;
 }

@@ -1,7 +1,7 @@
 import { type Get, type History, KIND_NAMES, type List, type Selector, type State, type Watch } from "./history.js";
 import type { Finding, Step } from "./judge.js";
 
-/** Gets, lists and watches equal the history, and no version goes backwards. */
+/** Checks that gets, lists and watches agree with the store's history, and that no resourceVersion goes backwards. */
 export function judgeReads({ gets, lists, watches }: History, steps: readonly Step[]): readonly Finding[] {
   return KIND_NAMES.flatMap((kind) => {
     const ofKind = <T extends { readonly kind: string }>(all: readonly T[]): T[] => all.filter((each) => each.kind === kind);

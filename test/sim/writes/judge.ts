@@ -15,7 +15,7 @@ interface Author {
   readonly attempt: Attempt;
 }
 
-/** All that is wrong with a history of the API's writes, reads and watches. Pure. */
+/** Returns all violations in a history of API writes, reads and watches. It has no side effects. */
 export function judge(history: History): readonly Finding[] {
   const steps = stepsOf(history.changes);
   const writes = new Writes(history, steps);
@@ -24,7 +24,7 @@ export function judge(history: History): readonly Finding[] {
 }
 
 const FINDINGS_TOLD = 3;
-/** The first few of each rule. */
+/** Formats the first few findings of each rule. */
 export const findingLines = (findings: readonly Finding[]): readonly string[] =>
   RULES.flatMap((rule) => {
     const texts = findings.filter((finding) => finding.rule === rule).map(({ text }) => text);
@@ -57,7 +57,7 @@ function push<T>(map: Map<string, T[]>, key: string, value: T): void {
   else existing.push(value);
 }
 
-/** The mark that a put stored. undefined: the change is part of the setup, or completes a deletion. */
+/** Returns the mark that a put stored, or undefined if the change is part of the setup or completes a deletion. */
 function markOf({ before, state }: Step): string | undefined {
   if (state === undefined) return undefined;
   if (before === undefined) return state.mark === SETUP_MARK ? undefined : state.mark;
@@ -140,7 +140,7 @@ class Writes {
     const reviews = this.#reviewsOf(step).filter((review) => review.mark === mark);
     if (reviews.length === 0 && this.#reviewed.has(mark))
       findings.push({ rule: "precondition", text: `${made} on top of ${stateText(step.before)}, which its webhook has not seen` });
-    // A create has no such base: its transaction requires only that the key is absent, and may be older than the last deletion.
+    // Creates are exempt: their transaction requires only that the key is absent, and may predate the last deletion.
     if (step.before !== undefined && this.#bornMs(step, step.before.revision) > endedMs)
       findings.push({ rule: "late", text: `${made} on top of revision ${step.before.revision}, which is newer than its request's end` });
     else if (reviews.length > 0 && reviews.every((review) => review.answeredMs > endedMs))
@@ -158,7 +158,7 @@ class Writes {
     return Math.max(step.notBeforeMs, earliest.length === 0 ? 0 : Math.min(...earliest));
   }
 
-  /** What was answered with 2xx is in the history, as it was shown. */
+  /** Every write that got a 2xx response must be in the store's history, as the response showed it. */
   *lost(): Iterable<Finding> {
     for (const author of this.#authors.values()) {
       const { outcome } = author.attempt;

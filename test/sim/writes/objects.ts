@@ -23,7 +23,7 @@ export const KINDS = {
   },
 } as const satisfies Record<KindName, unknown>;
 
-/** The fields that the workload reads, of an object, or of the Status that answers a DELETE. */
+/** The fields that the workload reads from an object, or from the Status that a DELETE returns. */
 export interface ApiObject {
   readonly metadata: {
     readonly name?: string;
@@ -51,7 +51,7 @@ export const stateOf = ({ metadata, spec, status, details }: ApiObject, revision
   isTerminating: metadata.deletionTimestamp !== undefined,
 });
 
-/** The workload's changes among the store's. `value`: undefined for a deleted key. */
+/** Selects the store's changes that affect the workload's objects. `value` is undefined for a deleted key. */
 export function changesOf(
   all: readonly { readonly key: string; readonly revision: number; readonly value: string | undefined; readonly notBeforeMs?: number }[],
 ): readonly Change[] {
@@ -63,7 +63,7 @@ export function changesOf(
   });
 }
 
-/** The workload's write in an entry of the log, if it has one. */
+/** Extracts the workload's write from a Raft entry, if it contains one. */
 export function proposalsIn(data: Bytes, atMs: number): readonly Proposal[] {
   const command = decodeBody(decodeEnvelope(data));
   if (command.kind !== "txn") return [];
@@ -78,15 +78,15 @@ export function proposalsIn(data: Bytes, atMs: number): readonly Proposal[] {
 export interface Look {
   readonly kind: KindName;
   readonly role: "named" | "generated" | "crowd";
-  /** Decides what must be equal in each object of a name: its node, and whether webhooks see its creates and updates. */
+  /** Determines what stays fixed when an object is recreated: its node, and whether webhooks see its creates and updates. */
   readonly index: number;
   readonly color: string;
 }
 export const nameOf = ({ role, index }: Pick<Look, "role" | "index">): string => `${role}-${index}`;
-/** Names that the calls compete for. The first has no webhook but for its deletion, since such writes take a path that never waits. */
+/** The number of names that calls compete for. The first has webhooks only for deletion, to cover the write path that never waits. */
 export const NAMED = 3;
 
-/** This object is never deleted, and only the writes that meet the start of a fault change it. */
+/** This object is never deleted. Only the writes sent at the start of a fault (`Writers.volley`) change it. */
 export const steadyLook = (kind: KindName): Look => ({ kind, role: "crowd", index: 0, color: COLORS[0] });
 
 export function objectOf(look: Look, mark: string): object {

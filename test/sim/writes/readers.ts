@@ -28,7 +28,7 @@ interface ListRequest extends Pick<List, "kind" | "selector" | "allowed"> {
   readonly limit?: number;
 }
 
-/** Gets, lists and watches. Each page and each resumed watch goes to any master. */
+/** Sends and records gets, lists and watches. Each page and each resumed watch goes to a random master. */
 export class Readers {
   readonly gets: Get[] = [];
   readonly lists: List[] = [];
@@ -63,7 +63,7 @@ export class Readers {
     );
   }
 
-  /** undefined: the list failed. */
+  /** Does a consistent list. Resolves with undefined if it fails. */
   listCurrent(random: Random, kind: KindName, selector: Selector): Promise<ApiObject | undefined> {
     return this.#list(random, { kind, selector, version: {}, allowed: { min: this.newest, max: ANY } });
   }
@@ -107,7 +107,7 @@ export class Readers {
     }
   }
 
-  /** One watch that begins with the existing objects: as a streaming list, or in the older way, by naming no version. */
+  /** Runs one watch that begins with the existing objects, either with sendInitialEvents or by omitting the resourceVersion. */
   async watchFromState(random: Random, kind: KindName): Promise<void> {
     const { newest } = this;
     const streaming = { sendInitialEvents: "true", resourceVersionMatch: "NotOlderThan" };

@@ -21,12 +21,12 @@ import { Workload } from "./workload.js";
 const LATENCY_MS = 1;
 const CALL_PAUSE_MS = 100;
 const SETTLE_MS_MAX = 60_000;
-/** Work that outlives its request gets this long to show, after the last call. */
+/** The run continues this long after the last call, to catch work that outlives its request. */
 const AFTERMATH_MS = 3_000;
-/** One seed in so many has enough objects for indexes: they double its cost. */
+/** Only one seed in this many creates enough objects to enable indexes, because that doubles its cost. */
 const CROWDED_EVERY = 7;
 
-/** One seed of the API's writes: the workload meets two faults, and the judge compares its record with the committed log. */
+/** Runs the API workload under two faults, and checks the recorded history against the committed log. */
 export async function runWritesSeed(seed: number, options: SeedOptions = {}): Promise<ScenarioResult> {
   const world = new World({ ...options, seed, members: 3, weather: { ...CALM, settings: {}, segmentBytes: 1024 * 1024 } });
   const story = new Story(world, options);
@@ -38,7 +38,7 @@ export async function runWritesSeed(seed: number, options: SeedOptions = {}): Pr
   return { seed, violation, trace, fingerprint: crc32c(Buffer.from(trace.join("\n"))), operations, counts: story.counts };
 }
 
-/** Seeds 1 to 6 meet each fault, and any 144 in a row each pair of them. */
+/** Seeds 1 to 6 cover every fault, and any 144 consecutive seeds cover every pair. */
 function faultsOf(seed: number): readonly Fault[] {
   const { length } = FAULT_NAMES;
   return [seed, seed + length / 2 + Math.floor(seed / length)].map((at) => assertDefined(FAULT_NAMES[at % length], "a fault"));
@@ -51,7 +51,7 @@ class Story implements Surroundings, Harms {
   readonly workload = new Workload(this);
   readonly #world: World;
   readonly #masters: Masters;
-  /** What breaks each open connection of a master. */
+  /** Holds a reset callback for each open connection of each master. */
   readonly #connections = new Map<Node, Set<() => void>>();
   readonly #proposals: Proposal[] = [];
   readonly #volleys: Promise<void>[] = [];
@@ -150,7 +150,7 @@ class Story implements Surroundings, Harms {
 
   // ---------------------------------------------------------------- connections
 
-  /** A paused master gets the request, and the news of a disconnect, when it runs again. */
+  /** A paused master sees the request, and any disconnect, only when it resumes. */
   send(master: number, sent: Sent): Promise<Reply> {
     const { stage } = this;
     const node = assertDefined(this.#world.nodes[master], "a master");

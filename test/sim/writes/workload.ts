@@ -6,14 +6,14 @@ import { type History, KIND_NAMES } from "./history.js";
 import { Readers, SELECTORS } from "./readers.js";
 import { Writers } from "./writers.js";
 
-/** Calls begin at their own pace up to this number: clients that wait for a sick master must not keep the load from the others. */
+/** Up to this many calls run concurrently, so that calls stuck on an unhealthy master do not take the load off the others. */
 const OPEN_CALLS_MAX = 40;
-/** Writes for each list or watch that is not followed up. */
+/** The number of writes for each one-off list or watch. */
 const WRITES_PER_READ = 4;
-/** For the watchers to reach the last revision, after the last call. */
+/** After the last call, the watchers get this long to reach the last revision. */
 const CATCH_UP_MS_MAX = 60_000;
 
-/** Clients that write, list and watch until `stop`, and their record. */
+/** Runs clients that write, list and watch until `stop`, and records their history. */
 export class Workload {
   readonly #around: Surroundings;
   readonly #readers: Readers;
@@ -41,7 +41,7 @@ export class Workload {
     this.#isStopping = true;
   }
 
-  /** Resolves after `stop`, when all calls have ended and each watcher has heard of them. `pauseMs`: between two calls, on average. */
+  /** Resolves after `stop`, once all calls have ended and all watchers have caught up. `pauseMs` is the mean time between calls. */
   async run(random: Random, pauseMs: number): Promise<void> {
     const watchers = SELECTORS.map((selectorOf, i) => {
       const own = random.fork(`watcher ${i}`);

@@ -10,12 +10,12 @@ import { impersonating, PROBE_MARK, WEBHOOK_TIMEOUT_MS } from "./setup.js";
 /** Outlasts the loss of the quorum, so that a patient client sees the store's timeout and may repeat. */
 const PATIENCE_MS = 20_000;
 const IMPATIENCE_MS = [3, 30, 600, 3_000] as const;
-/** Shorter than any fault. */
+/** This is shorter than any fault, so an impatient client gives up while the fault is active. */
 const VOLLEY_LIMIT_MS = 500;
-/** The last one is too slow for the server. */
+/** The last delay exceeds the webhook timeout. */
 const SLOW_REVIEW_MS = [100, 700, 1_500, 3_000, WEBHOOK_TIMEOUT_MS + 200] as const;
 
-/** What a call is about. */
+/** The object that a call targets. */
 interface Subject extends Look {
   /** The object as its client has read it, for an update. */
   readonly read?: ApiObject;
@@ -43,7 +43,7 @@ const REQUESTS: Readonly<Record<Verb, (subject: Subject, mark: string) => Reques
     patch(pathOf(look), "merge-patch+json", {
       metadata: { ...fieldsOf(look.precondition), labels: { color: look.color }, annotations: { mark } },
     }),
-  // Not idempotent: applied again, it changes the object again.
+  // This patch is deliberately not idempotent, so that applying it twice is visible.
   "JSON patch": (look, mark) =>
     patch(pathOf(look), "json-patch+json", [
       { op: "copy", from: "/metadata/annotations/mark", path: "/metadata/annotations/previous" },
@@ -62,7 +62,7 @@ const REQUESTS: Readonly<Record<Verb, (subject: Subject, mark: string) => Reques
   }),
 };
 export const VERBS = Object.keys(REQUESTS) as readonly Verb[];
-/** More creates than deletes, so that most calls find their object. */
+/** Creates outnumber deletes, so that most calls find their object. */
 const MIX: readonly Verb[] = [...VERBS, "create", "generate", "update", "apply", "merge patch", "JSON patch"];
 
 /** What the webhook does to the attempts of one call. */
@@ -72,12 +72,12 @@ interface Treatment {
   readonly isDenied: boolean;
 }
 const NO_TREATMENT: Treatment = { slowPhase: undefined, slowMs: 0, isDenied: false };
-/** How one call goes. */
+/** How the webhook and the client behave during one call. */
 interface Conduct {
   readonly treatment: Treatment;
   readonly givesUp: "never" | "by disconnecting" | "by timeout";
   readonly limitMs: number;
-  /** Gets the first attempt. Default: any master. */
+  /** The master that gets the first attempt. By default it is random. */
   readonly first?: number;
 }
 interface AdmissionReview {
@@ -97,7 +97,7 @@ export class Writers {
   readonly reviews: Review[] = [];
   readonly #around: Surroundings;
   readonly #readers: Readers;
-  /** By the attempt's mark. */
+  /** The key is the attempt's mark. */
   readonly #treatments = new Map<string, Treatment>();
   /** The last read of each object, by its path. */
   readonly #lastReads = new Map<string, ApiObject>();
@@ -115,13 +115,13 @@ export class Writers {
     const treatment = { slowPhase, slowMs: pick(random, SLOW_REVIEW_MS), isDenied: random.chance(1, 12) };
     const givesUp = pick(random, ["never", "never", "by disconnecting", "by timeout"] as const);
     await this.#call(random, verb, subject, { treatment, givesUp, limitMs: 1 + random.below(pick(random, IMPATIENCE_MS)) });
-    // A cache that lags shows best right after a write.
+    // A stale cache is most likely to be visible right after a write.
     if (random.chance(1, 2)) await this.#readers.getAnyhow(random, subject.kind, nameOf(subject));
   }
 
   /**
-   * Writes that do harm if they are stored twice, all to one master. Sent when a fault begins, they enter a log that cannot commit them, and
-   * end in each way before their fate is known. Calls at their own pace seldom hit that moment.
+   * Sends a burst of non-idempotent writes to one master as a fault begins. They enter a log that cannot commit them, and their requests
+   * end in every possible way before the outcome is known. Randomly timed calls seldom hit that moment.
    */
   async volley(random: Random, first: number): Promise<void> {
     const calls = KIND_NAMES.flatMap((kind) => [
@@ -155,7 +155,7 @@ export class Writers {
     if (call.precondition !== undefined && (last.code === 200 || last.code === 409)) around.count(`precondition: ${verb} ${last.code}`);
   }
 
-  /** undefined: the call needs an object, and there is none. */
+  /** Resolves with undefined if the call needs an existing object and none was found. */
   async #subjectOf(random: Random, verb: Verb): Promise<Subject | undefined> {
     const look: Look = { kind: pick(random, KIND_NAMES), role: "named", index: random.below(NAMED), color: pick(random, COLORS) };
     const isConditional = verb === "update" || ((verb === "delete" || verb === "merge patch") && random.chance(2, 3));
@@ -217,7 +217,7 @@ export class Writers {
     this.reviews.push(review);
     const treatment = this.#treatments.get(review.mark);
     if (treatment?.slowPhase === review.phase) {
-      // Only once: a write that is always slow would never win against the others.
+      // Delay each attempt only once, because a write that is always slow would lose every conflict.
       this.#treatments.set(review.mark, { ...treatment, slowPhase: undefined });
       around.count("webhook: slow");
       await sleep(around, treatment.slowMs);
@@ -231,7 +231,7 @@ export class Writers {
   }
 }
 
-/** What a reply promises. Whatever makes client-go repeat a request is a promise that it stored nothing. */
+/** Classifies a reply. Any reply that makes client-go retry must guarantee that nothing was stored. */
 function outcomeOf(reply: Reply): Outcome {
   if (reply.kind === "unprocessed" || reply.kind === "unreachable") return { kind: "notStored", why: reply.kind, isRepeatable: true };
   if (reply.kind !== "response") return { kind: "unknown", why: reply.kind };

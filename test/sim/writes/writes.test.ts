@@ -5,7 +5,7 @@ import { EXERCISED } from "./exercised.js";
 import { FAULT_NAMES } from "./faults.js";
 import { runWritesSeed } from "./run.js";
 
-/** Time in these worlds is virtual: how long they take is the machine's matter. */
+/** The simulation uses virtual time. Its wall-clock duration depends on the machine, so the timeout is generous. */
 const REAL = { timeout: 900_000 };
 
 test("the same seed gives the same trace", REAL, async () => {

@@ -14,7 +14,7 @@ import { filled, fingerprint, place } from "./place.js";
 const PAGE_BYTES = 4096;
 type Place = Awaited<ReturnType<typeof place>>;
 
-/** Checkpoints up to 6 in a table; 7, 8 and 9 in the log, each over more than one of its blocks. */
+/** Builds a backend with checkpoints 1 to 6 in an SSTable. Checkpoints 7 to 9 are in LevelDB's log, and each spans several blocks. */
 async function original() {
   const here = await place();
   const backend = await filled(here.open);
@@ -45,7 +45,7 @@ const zeroPage = (bytes: Buffer, at: number): Buffer => {
 const cut = (bytes: Buffer, at: number): Buffer => bytes.subarray(0, at);
 const harm = (path: string, change: (bytes: Buffer) => Buffer): void => writeFileSync(path, change(readFileSync(path)));
 
-/** Opens a harmed copy. Returns the index of a whole checkpoint, or "damaged" after checking that the refusal changed nothing. */
+/** Opens a corrupted copy. Returns the recovered checkpoint's index, or "damaged" after checking that the failed open changed no file. */
 async function verdict(from: Place, name: string, change: (bytes: Buffer) => Buffer, contents: ReadonlyMap<number, readonly string[]>) {
   const there = await place(from.root);
   harm(there.path(name), change);
@@ -155,7 +155,7 @@ describe("a harmed file", () => {
     backend.put("a", utf8("A"));
     await backend.checkpoint(meta(2));
     await backend.close();
-    // The length of the block's first key: too short for what LevelDB keeps after each key. It aborts when it compares it with another.
+    // Make the block's first key shorter than the trailer that LevelDB appends to each key. LevelDB aborts when it compares that key.
     harm(here.path(`gen-1/${readdirSync(here.path("gen-1")).find((name) => name.endsWith(".ldb"))}`), (bytes) => bytes.fill(3, 1, 2));
     await expect(withBackendCopy(here.nativeDirectory, async () => {})).rejects.toThrow(/block checksum/);
     const start = await readerProcess();

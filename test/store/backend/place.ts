@@ -17,7 +17,7 @@ function recordingLog(lines: string[]): Log {
   return { debug: note, info: note, warn: note, error: note, with: () => recordingLog(lines) };
 }
 
-/** A directory for a backend, or a copy of one as a crash would leave it. It is removed after the test. */
+/** Creates a backend directory that is removed after the test. With `copyOf`, it is a copy as a crash would leave it. */
 export async function place(copyOf?: string) {
   const root = mkdtempSync(join(tmpdir(), "trimast-backend-"));
   onTestFinished(() => rmSync(root, { recursive: true, force: true }));
@@ -40,7 +40,7 @@ export async function filled(open: () => Promise<LevelBackend>, checkpoints = 6)
   return backend;
 }
 
-/** Name, time of modification and contents of everything below `root`. */
+/** Lists the name, modification time and content hash of everything below `root`. */
 export function fingerprint(root: string): readonly string[] {
   return [".", ...readdirSync(root, { recursive: true, encoding: "utf8" }).sort()].map((name) => {
     const path = join(root, name);

@@ -17,7 +17,8 @@ import { until } from "../../kit/until.js";
 import { violation } from "../../kit/violation.js";
 import { delegate } from "../../sim/bug-hooks.js";
 
-// The end of a request must reach the member on each way in. What the member then does in a partition is in test/sim/writes/ended.test.ts.
+// A request's cancellation must reach the member over every transport. test/sim/writes/ended.test.ts covers what the member then does
+// during a partition.
 
 /** Writes of keys that end with this name are held in front of the member, as if they waited for a leader. */
 const HELD = "held";
@@ -53,7 +54,7 @@ afterEach(async () => {
   await store.stop();
 });
 
-/** Without `end`, the request must end by itself. */
+/** Cancels the held write by calling `end`, and checks that it is not stored. Without `end`, the request must time out. */
 async function expectDropped(end?: () => unknown): Promise<void> {
   const { context, key, release } = await until("the write arrives", () => held);
   if (end !== undefined) expect(hasEnded(context)).toBe(false);

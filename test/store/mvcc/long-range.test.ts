@@ -7,17 +7,17 @@ import { b, codeOr, compact, del, fresh, get, plain, put, txn } from "./kit.js";
 const KEYS = 3_000;
 const name = (i: number): string => `k${String(i).padStart(5, "0")}`;
 
-/** Keys in random order, most of them written several times. */
+/** Returns a store whose keys were written in random order, most of them several times. */
 function filled() {
   const store = fresh();
   const random = seededRandom(1);
   for (let i = 0; i < 3 * KEYS; i++) store.mvcc.apply(put(name(random.below(KEYS)), `v${random.below(50)}`));
   return store;
 }
-/** One key after the other: no range is involved. */
+/** Reads each key separately, so that the expected result does not depend on the range code under test. */
 const oneByOne = (mvcc: Mvcc): KeyValue[] => Array.from({ length: KEYS }, (_, i) => mvcc.range(get(name(i))).kvs).flat();
 
-/** Between any two steps keys are written and deleted, and the sweep of older history moves records. */
+/** Runs `steps` to the end, with puts, deletes and a compaction step between any two of them. */
 function disturbed<T>(mvcc: Mvcc, steps: Steps<T>): T {
   const random = seededRandom(2);
   const at = mvcc.revision();

@@ -22,7 +22,7 @@ interface Writes {
   readonly puts: string[];
   readonly deletes: (readonly [string, string])[];
 }
-/** etcd's checkIntervals, pair by pair; undefined for an overlap. */
+/** A reference version of etcd's checkIntervals that compares every pair. Returns undefined if writes overlap. */
 function byPairs(ops: readonly RequestOp[]): Writes | undefined {
   const all: Writes = { puts: [], deletes: [] };
   const isTaken = (key: string): boolean => all.puts.includes(key) || all.deletes.some(([from, to]) => from <= key && key < to);

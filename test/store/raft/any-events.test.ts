@@ -46,7 +46,7 @@ const event: fc.Arbitrary<RaftEvent> = fc.oneof(
   members.map((peer): RaftEvent => ({ kind: "snapshotSent", peer, outcome: "failed" })),
 );
 
-/** The host's half of the contract: persist, apply, install. */
+/** Acts as Raft's host: reports entries as persisted and applied, and snapshots as installed, until no work remains. */
 function answer(raft: Raft, effects: Effects): Effects[] {
   const events: RaftEvent[] = [];
   const last = effects.persist?.entries.at(-1);

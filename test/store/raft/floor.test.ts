@@ -46,7 +46,7 @@ describe("a voter's answer and the rules that it reports", () => {
 });
 
 describe("a former leader claims to have its whole term", () => {
-  /** It leads term 2 with the entries 2 and 3, and member 2 deposes it in term 3. */
+  /** Returns a member that led term 2, appended entries 2 and 3, and was deposed by member 2 in term 3. */
   function deposed(): Single {
     const s = new Single({ entries: log(1) });
     s.lead();

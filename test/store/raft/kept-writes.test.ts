@@ -4,7 +4,7 @@ import { violation } from "../../kit/violation.js";
 import { floorAt, log, Single, sent } from "./single.js";
 import { Stage } from "./stage.js";
 
-/** In each history, one wrong rule replaces the committed write `w`. The seeds of the simulators rarely or never reach these states. */
+/** In each test, a bug in one rule would overwrite the committed write `w`. Random simulation rarely or never reaches these states. */
 
 /** Plays a script, and checks that no index was applied with two different entries. Returns the lines of the trace. */
 function play(script: string): readonly string[] {

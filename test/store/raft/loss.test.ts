@@ -99,7 +99,7 @@ test.each<[readonly (Ballot | undefined)[], string]>([
 });
 
 describe("a member that lost its state", () => {
-  /** It had applied up to 2. */
+  /** Returns a member that lost its state after it had applied index 2. */
   function lost(): Single {
     const s = new Single({ entries: log(1, 1, 1, 1), commit: 2 });
     s.tick(1);

@@ -1,4 +1,4 @@
-// Elections while a change of members is in the log, and not known to be committed.
+// Tests elections while a membership change is in the log, but not known to be committed.
 import { describe, expect, test } from "vitest";
 import { index, memberId, NO_MEMBER, seededRandom, term } from "../../../src/lib/base/index.js";
 import { type Ballot, createRaft, DEFAULT_RAFT_LIMITS, decideElection, type MembershipChange } from "../../../src/store/raft/index.js";

@@ -5,7 +5,7 @@ import { append, bed, DIRECTORY, entry, hard, IDENTITY, NO_LOG, ORIGIN, SMALL, t
 
 const ENTRIES = 20;
 
-/** A batch of one sector for each entry: 7 in the first segment, the rest in the second. */
+/** Writes each entry as a batch of one sector. Seven land in the first segment, and the rest in the second. */
 async function written() {
   const log = bed();
   const wal = await log.create();
@@ -25,7 +25,7 @@ test("a flipped bit anywhere costs at most one batch, and nothing that is salvag
       const entries = runs.flatMap((run) => run.entries);
       expect(entries.length, `${path} at ${offset}`).toBeGreaterThanOrEqual(ENTRIES - 1);
       expect(entries.filter((e) => utf8Text(e.data) !== `e${e.index}`)).toEqual([]);
-      // A known end is the true one, or is not named.
+      // If salvage claims to know the end of the log and reports an index, that index must be correct.
       const last = runs.at(-1)?.entries.at(-1) ?? runs.at(-1)?.before;
       if (isEndKnown && last !== undefined) expect(last.index, `${path} at ${offset}`).toBe(ENTRIES);
     }

@@ -1,4 +1,4 @@
-// Verdicts that the order of events could decide. Scripts stand in for the processes, and the run's time passes only when it looks.
+// Tests verdicts that could depend on the order of events. Scripts replace the processes, and time advances only when the run polls.
 import { setImmediate as turn } from "node:timers/promises";
 import { afterEach, beforeAll, describe, expect, test, vi } from "vitest";
 import { temporaryPki } from "../../../src/cluster/pki/index.js";
@@ -35,14 +35,14 @@ interface Scene {
   readonly stage: Testbed;
   at(ms: number, act: () => void): void;
   every(ms: number, act: () => void): void;
-  /** With an error it fails. */
+  /** Ends the step, as a failure if `error` is given. */
   endStep(error?: string): void;
 }
 interface Script {
   readonly scenario?: Partial<Scenario>;
-  /** Default: the program reads once. */
+  /** By default the program does one read when it starts. */
   readonly start?: (stage: Testbed, user: string) => void;
-  /** Default: it ends at once. */
+  /** By default the step ends immediately. */
   readonly step?: (scene: Scene) => void;
 }
 
@@ -56,7 +56,7 @@ const lead = (stage: Testbed, user: string): void =>
 
 const scriptedProcess = () => ({ hasEnded: false, hasSucceeded: false, lastLines: [], exitDescription: "", kill: async () => {} });
 
-/** For all stages that open from now on. */
+/** Mocks Testbed so that every instance follows the script. */
 function follow({ start = read, step = ({ endStep }) => endStep() }: Script): void {
   const due = new Set<{ readonly stage: Testbed; readonly atMs: number; readonly act: () => void }>();
   vi.spyOn(Testbed.prototype, "tick").mockImplementation(async function (this: Testbed) {
@@ -98,7 +98,7 @@ async function onStage<T>(script: Script, use: (stage: Testbed) => Promise<T>): 
 }
 const playAlone = (script: Script) => onStage(script, (stage) => new Run(stage, { idleThresholdMs: QUIET_MS }).execute());
 
-/** Of one run without faults. The scripts store nothing, so states are not compared. */
+/** Builds a baseline from one run without faults. All fields are masked, because most scripts store nothing. */
 const referenceOf = (script: Script): Promise<Baseline> =>
   onStage(script, async (stage) => {
     const run = new Run(stage, { idleThresholdMs: QUIET_MS });
@@ -108,7 +108,7 @@ const referenceOf = (script: Script): Promise<Baseline> =>
     return { ...learned.baseline, rules: { occursInEveryRun: () => true, isMasked: () => true } };
   });
 
-/** Of a program that does nothing. */
+/** The baseline of a program that does nothing. */
 let idle: Baseline;
 beforeAll(async () => {
   image = await onStage({}, (stage) => stage.takeSnapshot());
@@ -177,7 +177,7 @@ describe("after a failed write", () => {
 });
 
 test("a heartbeat at the end of the patience is no alarm while the state is right", async () => {
-  // A watch that does not come back keeps the run waiting until then.
+  // The baseline expects a watch that is never opened, so the run waits for all of PATIENCE_MS.
   const checkpoints = idle.expectedAfterStep.map((one, step) =>
     step === 0 ? one : { ...one, watches: [{ side: "api", resource: "pods" } as const] },
   );

@@ -1,4 +1,4 @@
-// The decisions of a search across its plans. The runs are scripted: each raises alarms, and may wait them out.
+// Tests the decisions that a search makes across plans. The runs are mocked: each reports findings, and may wait for them to clear.
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -35,7 +35,7 @@ const phase = (actual: string): Finding => ({
 });
 const DIED: Finding = { kind: "died", text: "it exited with 1", differences: [] };
 
-/** The first alarm ends the run, unless it heals and is waited for. */
+/** Describes a mocked run. Its first finding ends it, unless that finding is transient and the search waits for it to clear. */
 interface Script {
   readonly call?: string;
   readonly heals?: Finding;

@@ -8,7 +8,7 @@ const clock = fakeTime();
 const PROMISE_MS = 3_000;
 const NEVER = 1e9;
 
-/** Answers probes and calls at `fromMs` of the test's time at the earliest. Without a leader it refuses probes. */
+/** A fake endpoint that holds its responses until the test's clock reaches `fromMs`. Its probes fail while it has no leader. */
 class Server {
   readonly name: string;
   readonly calls: string[] = [];

@@ -1,4 +1,4 @@
-// What a member that is open does about its peers' words.
+// Tests how a running member reacts to what its peers report.
 import { describe, expect, test } from "vitest";
 import {
   compareWithRecordedBoot,

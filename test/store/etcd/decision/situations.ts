@@ -13,7 +13,7 @@ import {
   type RepliesByTopic,
 } from "../../../../src/store/etcd/decision/index.js";
 
-/* Builds evidence for the tables. The member that decides is m1, and mN listens at "uN". */
+/* Builds the inputs for table tests of startup decisions. The deciding member is m1, and mN listens at "uN". */
 
 export const [OURS, OTHER] = [clusterId(0xc1n), clusterId(0xc2n)];
 export const id = (n: number) => memberId(BigInt(n));
@@ -26,9 +26,9 @@ export const started = (n: number, more: Partial<Member> = {}): Member => unstar
 export interface Peer {
   readonly members?: readonly Member[];
   readonly clusterId?: MemberList["clusterId"];
-  /** Default: the number of its address. */
+  /** The member ID in the peer's responses. It defaults to the number in its address. */
   readonly answersAs?: number;
-  /** Its cluster has a quorum. `true`: its own list is the current one. */
+  /** The linearizable member list, if the peer's cluster has a quorum. `true` means that it equals `members`. */
   readonly quorum?: true | readonly Member[];
   /** Absent for a release before 0.5.0. */
   readonly status?: Partial<PeerStatus>;
@@ -64,7 +64,7 @@ export interface Situation extends Partial<Pick<Evidence, "scan" | "siblings">> 
 
 const ROUNDS_MAX = 20;
 
-/** Answers the inquiries as the guard does. `steps` names each of them, and the last one is the decision. */
+/** Calls `decideStart` as the guard does, supplying what it asks for until it decides. `steps` lists those requests. */
 export function play({ peers = {}, scan, siblings = [], record, ...given }: Situation): { steps: string[]; decision: Decision } {
   const steps: string[] = [];
   let evidence: Evidence = {

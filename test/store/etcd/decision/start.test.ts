@@ -1,4 +1,4 @@
-// The table of starts: what the directory, the flags and the peers show, and what follows.
+// Table tests of the startup decision, given the data directory, the flags and the peers' responses.
 import { describe, expect, test } from "vitest";
 import type { Decision, DirectoryScan } from "../../../../src/store/etcd/decision/index.js";
 import { id, OTHER, OURS, type Peer, play, type Situation, started, unstarted } from "./situations.js";

@@ -31,7 +31,7 @@ function holdsNothing(change: object): boolean {
   return new HandshakeRejectionHandler(member as never, { isFirstBoot: at.isFirstBoot } as never).hasNoClientWrites;
 }
 
-// A member that holds nothing is stopped on any witness's word, so each doubt must count as data.
+// Any peer's rejection stops a member that has no client writes, so every uncertain case must count as having data.
 test.each([
   ["a founder without a client's write", {}, true],
   ["one that has just been born, with entries on their way", { isFirstBoot: true, lastIndex: 4 }, true],

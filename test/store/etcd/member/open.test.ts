@@ -4,7 +4,7 @@ import type { HardStateRecord } from "../../../../src/store/etcd/member/start/ha
 import { type DiskContents, planStartup, type StateOnDisk, type WalOnDisk } from "../../../../src/store/etcd/member/start/startup-plan.js";
 import { UNKNOWN_INDEX } from "../../../../src/store/raft/index.js";
 
-// The usual member: its log starts after 10 and ends with 30, all of term 2; its state is at 20; it was killed in term 2.
+// By default the member has entries 11 to 30 of term 2 in its WAL and a checkpoint at index 20, and was killed in term 2.
 const at = (i: number, t = 2) => ({ index: index(i), term: term(t) });
 const entries = (from: number, to: number, t = 2) =>
   Array.from({ length: to - from + 1 }, (_, n) => ({ ...at(from + n, t), kind: "command", data: NO_BYTES }) as const);
@@ -47,7 +47,7 @@ const USUAL: DiskContents = {
   ...{ legacyRebuildIndex: undefined, hasConfiguredPeers: true, isForced: false },
 };
 
-/** "STATE LOG LAST-INDEX", and the floor if there is one; or the refusal. */
+/** Summarizes the startup plan as "STATE LOG LAST-INDEX" plus any floor, or names the reason for a refusal. */
 function outcome(found: Partial<DiskContents>): string {
   const plan = planStartup({ ...USUAL, ...found });
   if (plan.kind !== "resume") return plan.kind === "refuse" ? `refuse ${plan.refusal}` : plan.kind;

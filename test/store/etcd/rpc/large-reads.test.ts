@@ -116,7 +116,7 @@ test("long reads wait for memory, and short ranges pass", async () => {
   for (const bytes of await Promise.all(reads)) expect(bytes).toBeGreaterThan(KEYS);
 });
 
-/** Keys from `prefix`, written in descending order, so that the order of keys is not the order of records. */
+/** Writes keys under `prefix` in descending order, so that key order differs from revision order. */
 async function written(prefix: string) {
   const keys = Array.from({ length: 5_000 }, (_, i) => `${prefix}${10_000 + i}`);
   await Promise.all(keys.toReversed().map(put));
