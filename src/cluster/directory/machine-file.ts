@@ -85,7 +85,7 @@ export interface MachineFile {
   readonly link: string;
   /** This is absent if the machine runs no pods. `images` holds the paths of the image archives that were passed with --images. */
   readonly node?: NodeSettings & { readonly images: readonly string[] };
-  /** Set on masters only, once they have reached the phase `ready`. */
+  /** Set on masters only. A machine that joins for the first time lacks this until the cluster has accepted its join request. */
   readonly settings?: MasterSettings;
   /**
    * `id` identifies the bootstrap token that was used for the last join. `claim` is a random secret with which this machine claims the

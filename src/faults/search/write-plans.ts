@@ -43,7 +43,7 @@ export interface WriteTarget {
 /**
  * The kinds of fault that are tried at a write. Each maps to a function that builds the plan's description from the write's label:
  *   its write 2, "create pods/default/a", fails
- * Here "its" refers to the controller. The descriptions are stored in users' plan files.
+ * Here "its" refers to the controller, and the second comma closes the label. The descriptions are stored in users' plan files.
  */
 const WRITE_FAULT_DESCRIPTIONS: Partial<Record<FaultKind, (write: string) => string>> = {
   kill: (write) => `killed after its ${write}`,
@@ -95,6 +95,7 @@ export function findWriteTargets(baseline: Baseline): readonly WriteTarget[] {
 
   return firstRunWritesByStep.flat().flatMap((write, i) => {
     const filter = createRequestFilter(write, baseline);
+    // `matchesRequest` always compares users. Passing the event's own user makes every user match.
     const matchesFilter = (event: ClientEvent): boolean => matchesRequest({ ...filter, user: event.user }, event);
     const matchesByRun = storedWritesByRun.map((writes) => writes.filter(matchesFilter));
 

@@ -9,8 +9,8 @@ import type { HttpServerSession } from "../wire/http/index.js";
  * Drains the connections of one listener: it closes them gracefully, so that their clients reconnect and may reach another server.
  * Requests in progress are completed.
  *
- * A call of `sendAway` sends away the clients that are connected at that moment. They may reconnect to this same server, so a server
- * with a lasting problem also sets `isLasting`, which keeps them from staying.
+ * `sendAway` drains once, and affects only the current connections. Their clients may reconnect to this same server. To make the
+ * draining last, also set `isLasting`.
  */
 export class ConnectionDrainer {
   readonly #http2 = new Set<HttpServerSession>();

@@ -13,62 +13,56 @@ import { omitUndefined, parseHostAndPort } from "../../lib/base/index.js";
 import { httpsUrl } from "./address.js";
 
 // A master (control-plane process) set up by `trimast init` or `trimast join` has no configuration file that lists all masters.
-// This module builds its `ClusterSpec`, the complete description of the cluster, from three sources:
-// - `MasterSettings`, which all masters share: the cluster-wide settings, ports and TLS, without any master's name or address;
-// - the operator's settings.yaml, which overrides those;
-// - the store's member list, which has the names and addresses.
-// The last two functions do the reverse, and extract the member list and the `MasterSettings` from a spec.
+// Its `ClusterSpec`, the complete description of the cluster, is built in two steps:
+// 1. `withSettingsFile` applies the operator's settings.yaml to the initial settings, with which the cluster was created. Input and
+//    result are both `MasterSettings`: what all masters share, without any master's name or address.
+// 2. `buildClusterSpec` adds the masters' names and addresses, from the store's member list.
 
-/**
- * The settings file that operators edit. It is read on every startup. Omitted settings keep the values that the cluster
- * was created with.
- */
+/** The settings file that operators edit. It is read on every startup. Omitted settings keep their initial values. */
 export const settingsPath = (dataDir: string): string => join(dataDir, "settings.yaml");
 export const readSettingsText = (dataDir: string): string | undefined =>
   existsSync(settingsPath(dataDir)) ? readFileSync(settingsPath(dataDir), "utf8") : undefined;
-
-/** The optional inputs of `resolveMachineSpec`. */
-interface MachineSources {
-  /** The cluster's current masters. */
-  readonly masters?: readonly MasterSpec[];
-  /** The spec with which this master last started. If it is given, settings that are less secure cause a warning or an error. */
-  readonly previousSpec?: ClusterSpec | undefined;
-}
-
-/** Computes the `ClusterSpec` for the master on this machine, by applying a settings file on top of the cluster's initial settings. */
-export async function resolveMachineSpec(initialSettings: MasterSettings, file: string, sources: MachineSources = {}): Promise<Resolution> {
-  // The initial settings name no master, but a spec needs one. The placeholder also serves callers that have no member list.
-  const placeholderMaster = buildMasterSpec(initialSettings, /* name */ "", "127.0.0.1");
-  const { masters = [placeholderMaster], previousSpec } = sources;
-
-  // Express the file and the initial settings as specs. Every spec needs a cluster name and store settings, even if there is no file.
-  const fileSettings = existsSync(file) ? await readSettingsFile(file) : undefined;
-  const { name, store } = initialSettings.cluster;
-  // The file has the serving options, such as the allowed hosts, only once, whereas a spec has them for each master.
-  const serving = fileSettings?.serving ?? initialSettings.serving ?? {};
-  const specFromFile = { name, store, ...fileSettings?.cluster, masters: masters.map((master) => ({ ...master, serving })) };
-  const initialSpec = { ...initialSettings.cluster, masters: [placeholderMaster] };
-
-  // Merge the two specs as layers: each requested setting overrides the inherited one.
-  return resolveSpec({
-    // As in `trimast master`, the masters' addresses are taken as requested, even if they differ from those of the last startup.
-    command: "master",
-    isFromFile: true,
-    requested: specFromFile,
-    inherited: storedSpecToLayer(initialSpec),
-    stored: previousSpec && { spec: previousSpec },
-  });
-}
-
-/** Reads `unset`, the list of security settings that the file removes intentionally. */
-export async function readIntendedRemovals(file: string): Promise<Pick<ClusterSpec, "unset">> {
-  return existsSync(file) ? omitUndefined({ unset: (await readSettingsFile(file)).cluster.unset }) : {};
-}
 
 /** Returns the initial settings with the settings file applied. */
 export async function withSettingsFile(initialSettings: MasterSettings, file: string): Promise<MasterSettings> {
   const { masters, ...cluster } = (await resolveMachineSpec(initialSettings, file)).spec;
   return { ...initialSettings, cluster, ...omitUndefined({ serving: masters[0]?.serving }) };
+}
+
+interface ResolveOptions {
+  /** The masters to list in the resulting spec. The default is a single placeholder. */
+  readonly masters?: readonly MasterSpec[];
+  /** The spec with which this master last started. If it is given, settings that are less secure cause a warning or an error. */
+  readonly previousSpec?: ClusterSpec | undefined;
+}
+
+/** Merges the settings file into the initial settings. Returns the result as a spec, with warnings and the origin of each value. */
+export async function resolveMachineSpec(initialSettings: MasterSettings, file: string, options: ResolveOptions = {}): Promise<Resolution> {
+  // Merging works on specs, so both inputs are converted first. A spec needs a cluster name, store settings and at least one master.
+  const placeholderMaster = buildMasterSpec(initialSettings, /* name */ "", "127.0.0.1");
+  const { masters = [placeholderMaster], previousSpec } = options;
+
+  const fileSettings = existsSync(file) ? await readSettingsFile(file) : undefined;
+  const { name, store } = initialSettings.cluster;
+  // A spec repeats the serving options, such as the allowed hosts, for each master.
+  const serving = fileSettings?.serving ?? initialSettings.serving ?? {};
+  const specFromFile = { name, store, ...fileSettings?.cluster, masters: masters.map((master) => ({ ...master, serving })) };
+  const initialSpec = { ...initialSettings.cluster, masters: [placeholderMaster] };
+  const initialValuesByKey = storedSpecToLayer(initialSpec);
+
+  return resolveSpec({
+    // This selects the rules for starting a single master: addresses and omitted settings are not taken from `previousSpec`.
+    command: "master",
+    isFromFile: true,
+    requested: specFromFile,
+    inherited: initialValuesByKey,
+    stored: previousSpec && { spec: previousSpec },
+  });
+}
+
+/** Reads the file's `unset` list. With `unset: [encryptionConfig]`, for example, an operator confirms the removal of that setting. */
+export async function readIntendedRemovals(file: string): Promise<Pick<ClusterSpec, "unset">> {
+  return existsSync(file) ? omitUndefined({ unset: (await readSettingsFile(file)).cluster.unset }) : {};
 }
 
 export const hostOf = (url: string): string => parseHostAndPort(url).host;

@@ -41,9 +41,9 @@ import { checkSecuritySettingsForJoin } from "./protections.js";
 
 export interface JoinContext {
   readonly dataDir: string;
-  /** The new contents of machine.json, in the phase "joining" and without the settings that the cluster will send. */
+  /** The new contents of machine.json, in the phase "joining". Any cluster settings in it are left from the machine's previous setup. */
   readonly machine: MachineFile & Required<Pick<MachineFile, "token">>;
-  /** The token that the user passed to the command. A token for masters includes `proof`, an HMAC that shows that a master issued it. */
+  /** The full join token that the user passed. A token for masters includes `proof`, an HMAC that shows that a master issued it. */
   readonly token: JoinToken;
   /** The connection to the existing master that handles the join request. */
   readonly endpoint: JoinEndpoint;
@@ -64,7 +64,8 @@ export type JoinStepEvent =
 export async function joinAsWorker({ dataDir, machine, endpoint }: JoinContext, report: Report<JoinStepEvent>): Promise<MachineFile> {
   const { name, address, node } = machine;
   const settings = await sendJoinRequest<WorkerJoinResponse>(endpoint, { role: "worker", name, address });
-  if (node?.seccompDefault && !settings.seccompDefault)
+  const losesSeccompDefault = node?.seccompDefault && !settings.seccompDefault;
+  if (losesSeccompDefault)
     report({
       kind: "warning",
       text: "the cluster does not set seccompDefault, so this node's new containers run without a seccomp profile",

@@ -154,7 +154,7 @@ async function startOtherMasters(
     } catch (error) {
       if (!(error instanceof MasterFailed || error instanceof MasterStuck)) throw error;
       report({ kind: "warning", text: error.message });
-      // A master that has reported a failure may not have exited yet, so the failure is recorded explicitly.
+      // Make `throwIfAnyExited` count this master, even if its process has not exited by then.
       if (error instanceof MasterFailed) started.addFailed(name);
     }
   }

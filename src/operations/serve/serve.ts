@@ -47,8 +47,8 @@ export async function serveMachine(dataDir: string, log: Log): Promise<never> {
   const machine = readReadyMachine(dataDir);
   recordProcess(dataDir, "service", process.pid);
 
-  // On a full disk, run only the node, so that it can free space by evicting pods. The process then exits, and is restarted. Evictions
-  // need a quorum, so this is skipped if the other masters have none without this one.
+  // On a full disk, run only the node, so that it can free space by evicting pods. The process then exits, and is restarted.
+  // Evictions need a working store, so this is skipped if this master is needed for a quorum.
   if (machine.node !== undefined && isDiskFull(dataDir) && !(await isMasterNeeded(dataDir, machine)))
     await runNodeUntilDiskHasSpace(dataDir, machine, log, /* minWaitMs */ 0);
 
@@ -151,8 +151,8 @@ async function handleMasterStartFailure(dataDir: string, machine: MachineFile, l
 }
 
 /**
- * Saves and returns the machine's current IP address. If the address changes later, the process exits so that it
- * restarts with the new one. The cluster's virtual IP, which a master may hold, never counts as the machine's address.
+ * Updates machine.json with the current IP address, and returns the file's contents. If the address changes later, the process exits so
+ * that it restarts with the new one. The cluster's virtual IP, which a master may hold, never counts as the machine's address.
  */
 function watchMachineAddress(dataDir: string, storedMachine: MachineFile, log: Log, virtualIpUrl?: string): MachineFile {
   const machine = withCurrentAddress(storedMachine, virtualIpUrl);

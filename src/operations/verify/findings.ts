@@ -91,11 +91,11 @@ function logFinding({ log }: DiskContents, plan: StartupPlan): Finding {
 }
 
 function isRefusedBecauseOfLog({ refusal, why }: Extract<StartupPlan, { kind: "refuse" }>): boolean {
-  const hasLostEntriesWithoutPeers = refusal === "onlyLogLost";
+  const isSoleCopyDamaged = refusal === "onlyLogLost";
   const hasLostVotes = refusal === "votesUnknown";
   // Votes are stored in both the log and the promise record, and only the message tells which of the two is to blame.
   const blamesPromiseRecord = why.includes("promise record");
-  return (hasLostEntriesWithoutPeers || hasLostVotes) && !blamesPromiseRecord;
+  return (isSoleCopyDamaged || hasLostVotes) && !blamesPromiseRecord;
 }
 
 /** `floor` is the highest log position that the member may have acknowledged but no longer has. */

@@ -44,8 +44,8 @@ export async function openLevelBackend(backendOptions: BackendOptions): Promise<
   const inspection = chooseInspection(current, lastShutdown);
   await inspectDatabase(location, inspection);
 
-  // A corrupt block can abort the process inside LevelDB, so "suspect" is recorded in advance. The backend changes the marker to "killed"
-  // after its first successful scan or checkpoint.
+  // A corrupt block can abort the process inside LevelDB, so "suspect" is recorded in advance. After the first successful scan or
+  // checkpoint, a crash no longer suggests corruption, and the backend records "killed" in advance instead.
   // Writing the marker also syncs the directory, so CURRENT is durable before the inactive generations are deleted below.
   await marker.write("suspect");
 
@@ -84,6 +84,7 @@ export function chooseInspection(current: Current, lastShutdown: ShutdownKind): 
   return {
     mustContain: requiredContents(current),
     wasClosedCleanly: lastShutdown === "clean",
+    // If this is false, the inspection verifies data blocks only up to a size limit.
     verifyAllBlocks: lastShutdown === "suspect",
   };
 }

@@ -59,6 +59,7 @@ export async function serveWrite(
     faultBeforeWrite = await injectBeforeWrite(injector, exchange, attributes);
     response = await serve(withObservingHooks(exchange, attributes, observed));
   } catch (error) {
+    // The journal distinguishes a failure of the server (429 or 5xx) from its refusal of the request itself.
     const outcome = isTransientError(error) ? "failed" : "refused";
     injector.record(attributes, { kind: "write", outcome, changed: [], ...describeAttempt() });
     throw error;
@@ -91,8 +92,7 @@ export async function serveWrite(
 
 /** Returns a copy of the exchange whose hooks fill in `observed`. */
 function withObservingHooks(exchange: Exchange, { verb, subresource }: RequestAttributes, observed: Observations): Exchange {
-  // `prefixOf` returns the storage key prefix for a row of the API server's table of resource types.
-  const resourcePrefix = prefixOf({ row: resourceTypeOf(exchange), namespace: "" });
+  const resourceKeyPrefix = prefixOf({ row: resourceTypeOf(exchange), namespace: "" });
   // The handler calls this hook when it has decoded the request body.
   const noteObject = (requestBody: KubeObject): void => {
     if (verb === "update") observed.knowsRival = includesConcurrentWrite(requestBody);
@@ -103,7 +103,7 @@ function withObservingHooks(exchange: Exchange, { verb, subresource }: RequestAt
     ...exchange,
     request: requestWith(exchange.request, { noteObject }),
     onStoredWrite: (write) => {
-      if (write.key.startsWith(resourcePrefix)) observed.storedWrites.push(write);
+      if (write.key.startsWith(resourceKeyPrefix)) observed.storedWrites.push(write);
     },
     // A deletion can request a dry run in its body.
     onDeleteOptions: (options) => {

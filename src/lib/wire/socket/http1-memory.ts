@@ -50,7 +50,7 @@ class Http1MemoryAccount implements MemoryAccount {
     this.#socket = socket;
     this.budget = budget;
   }
-  /** The part of `heldBytes` that is not freed when the client reads its responses. */
+  /** The part of `heldBytes` that is not in buffers. The budget subtracts it to find out how much data is buffered. */
   get requestStateBytes(): number {
     return this.#openRequestBytes + this.#upgradeHeadBytes + this.#partialHeadBytes;
   }
@@ -116,11 +116,11 @@ class Http1MemoryAccount implements MemoryAccount {
   #finishHead({ url = "", rawHeaders }: IncomingMessage): number {
     let parsedBytes = url.length;
     for (const text of rawHeaders) parsedBytes += text.length;
-    // `parsedBytes` can understate what the parser retains. It omits header lines beyond Node's limit, and the heads of earlier requests
-    // that Node answered without emitting "request". The raw byte count includes both. The last chunk is subtracted from that count,
-    // because it may contain the start of the body.
-    const rawBytes = this.#partialHeadBytes - this.#lastChunkBytes;
-    const bytes = Math.max(parsedBytes, rawBytes);
+    // The last chunk is left out, because it may contain the start of the body.
+    const receivedBytes = this.#partialHeadBytes - this.#lastChunkBytes;
+    // The parser may retain more than `parsedBytes`: header lines beyond Node's limit, and the heads of earlier requests that Node
+    // answered without emitting "request". `receivedBytes` includes both.
+    const bytes = Math.max(parsedBytes, receivedBytes);
     const lines = rawHeaders.length / 2;
     this.#parserMemory.recordHead(lines, bytes);
     this.#partialHeadBytes = 0;

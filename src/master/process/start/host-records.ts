@@ -22,20 +22,17 @@ import { isDerivedByRecovery } from "./ids.js";
 import { enclosingClusterDir, type MasterStartContext } from "./start-context.js";
 
 // Before a master (a control-plane process with a store member) may serve, the store's start guard checks that the master's data is safe
-// to start from. This module implements `HostRecords`, through which the guard reads and writes what this machine knows.
+// to use. This module implements `HostRecords`, which gives the guard the evidence for three dangers:
 //
-// Normally, a cluster directory encloses the data directories of all masters on this machine, which are each other's siblings. But a data
-// directory may also be elsewhere, and a store that runs alone (`trimast etcd`) has no cluster directory at all.
-//
-// This lets the guard detect three dangers:
-// - The data directory was wiped. To detect that, the machine keeps a start record outside that directory once the master has a WAL.
-// - A sibling belongs to a different cluster. The sibling's WAL shows its cluster ID.
-// - `trimast recover` has replaced this cluster with a new one. The new cluster has a recovery record in its store, and its masters report
-//   the recovery to the old masters, which then stop.
+// 1. The data directory was wiped. The evidence is the start record, a file with the member ID and cluster ID of the last start. It is
+//    outside the data directory: the record for PARENT/m1 is PARENT/started/m1.json.
+// 2. A sibling (another master in the same parent directory, such as PARENT/m2) belongs to a different cluster. Its WAL shows that.
+// 3. `trimast recover` has replaced this cluster with a new one. The new cluster describes the recovery in a key of its store, the
+//    recovery record. Its masters report the recovery to the old masters, which then stop.
 
 /**
- * The start record is kept under the data directory's parent. Trimast owns that parent only if it is a cluster directory. With
- * `trimast etcd --data-dir /var/lib/etcd`, for example, the parent is /var/lib, where no record should be created.
+ * Returns true if the data directory's parent is the cluster directory, which holds cluster.json. Any other parent is not Trimast's,
+ * such as /var/lib with `trimast etcd --data-dir /var/lib/etcd`.
  */
 const ownsParentDirectory = (context: MasterStartContext): boolean => enclosingClusterDir(context) !== undefined;
 
@@ -49,6 +46,7 @@ export function createHostRecords(context: MasterStartContext): HostRecords {
     hasSeparateWalDisk: hasSeparateWalDir(dataDir),
     readSiblings: async () => (await Promise.all(siblingDirectories(context).map(readSibling))).flat(),
     recordStart: ({ id, clusterId }) => {
+      // If the parent directory is not Trimast's, a start creates no record there, but still updates an existing one.
       const mayWriteRecord = ownsParentDirectory(context) || startRecord !== undefined;
       if (mayWriteRecord) writeStartRecord(dataDir, { id: hexId(id), clusterId: hexId(clusterId) });
     },
@@ -56,7 +54,7 @@ export function createHostRecords(context: MasterStartContext): HostRecords {
     recordRemoval: () => recordRemoval(dataDir),
     readRecovery: (member) => readOwnRecovery(context, member),
     trustsRecoveryReports: () => trustsRecoveryReports(context),
-    // A recovery derives the new cluster ID from the old one, so the guard can also recognize a recovery by the two IDs.
+    // Trimast 0.4.0 stores no recovery record. Its recoveries are recognized by the new cluster ID, which is derived from the old one.
     isRecoveredId: isDerivedByRecovery,
   };
 }
@@ -72,16 +70,17 @@ function markSiblingsAsRemovedByForceNewCluster(context: MasterStartContext): vo
 /** Returns whether to believe a peer that reports that `trimast recover` has replaced this cluster with the peer's. */
 function trustsRecoveryReports(context: MasterStartContext): boolean {
   if (!peersUseClusterCa(context)) return false;
+  // Without a cluster directory, as with `trimast etcd`, there is no machine.json to check.
   if (context.clusterDir === undefined) return true;
-  // An even later recovery may be creating this cluster right now. Until that recovery has stored its record, this master cannot tell which
-  // cluster is newer. machine.json has the phase "founding" while `trimast init` or `trimast recover` creates a cluster.
+  // Suppose that `trimast recover` was run twice: the first run created the peer's cluster, and the second is now creating this one.
+  // This cluster is then the newer one, but cannot know that until its recovery record is stored.
   const isBeingCreated = readMachineFile(context.clusterDir)?.phase.kind === "founding";
   return !isBeingCreated;
 }
 
 function findStartRecord(context: MasterStartContext): StartRecord | undefined {
   const record = readStartRecord(context.dataDir);
-  // In a directory that Trimast does not own, the file may be another program's, so it counts only if it contains a cluster ID.
+  // If the parent directory is not Trimast's, the file may be another program's, so it counts only if it contains a cluster ID.
   const isWrittenByTrimast = ownsParentDirectory(context) || record?.clusterId !== undefined;
   return isWrittenByTrimast ? record : undefined;
 }
@@ -116,11 +115,13 @@ export const peersUseClusterCa = ({ spec }: MasterStartContext): boolean =>
   spec.tls?.peer?.kind === "cluster" && spec.peerUrls.every(isSecure);
 
 /**
- * Returns the recovery record if `trimast recover` created this cluster, and otherwise undefined. Rejects while the
+ * Returns the recovery record to report to peers, or undefined if `trimast recover` did not create this cluster. Rejects while the
  * member cannot serve reads.
  */
 export async function readOwnRecovery(context: MasterStartContext, member: StoreMember): Promise<RecoveryRecord | undefined> {
+  // Peers trust a report only with the cluster's CA. And the record is a key, so reading it requires the member's key-value state.
   if (!peersUseClusterCa(context) || !member.hasState) return undefined;
   const record = await readRecovery(new MemberApi(member), { user: "root" });
+  // A record with another cluster ID was inherited from a backup of that cluster.
   return record?.clusterId === hexId(member.parts.config.clusterId) ? record : undefined;
 }

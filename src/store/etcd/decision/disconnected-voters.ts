@@ -4,19 +4,16 @@ import type { Identity, RepliesByTopic } from "./evidence.js";
 import type { QueryPeers } from "./outcome.js";
 import { collectMemberLists, followUpQueries, hasMajorityWithout, type PeerMemberList, requestMissingReplies } from "./peers.js";
 
-// Decides whether a running store member must stop because its cluster has moved on without it. The member finds that out by querying
-// the voters to which it has no Raft connection. There are two independent reasons to stop. In the examples, the voters are m1, m2 and
-// m3, and this member is m3.
+// Decides whether a store member must stop because its cluster has moved on without it. At startup and then periodically, the member
+// queries the voters to which it has no Raft connection. Two rules can stop it. In the examples, this member is m3 of three voters.
 //
-// 1. A missed restore. m1 and m2 were restored from a backup, which gave them a new cluster ID, but m3 was not.
+// "missedRestore": m1 and m2 were restored from a backup, which gave them a new cluster ID, but m3 was not.
 //
-// 2. An unproven removal. m1 reports that m3 has been removed, but m2 does not. That is no proof, because m1 may have been started with
-//    --force-new-cluster, which removes all others from m1's own member list. m2 and m3 could then still form a quorum, and two clusters
-//    would run. To prevent that, m3 stops if it is still starting and m1 has a leader.
-//
-// If m2 reports the removal too, the removal is proven. `PeerMonitor.awaitRemoval` then stops the member.
+// "removedByPeers": m1 was possibly forced, that is, started with --force-new-cluster, which removes all others from m1's member list.
+// m3 stops so that it does not form a second quorum with m2. The sign of this case is an unproven removal: m1 reports that m3 was
+// removed, but m2 does not. (If both report it, the removal is proven, and `PeerMonitor.awaitRemoval` stops m3 instead.)
 
-/** The information that a running member has about the voters that are not connected to it. */
+/** The information that a member has about the voters that are not connected to it. */
 export interface DisconnectedVotersInput {
   readonly identity: Identity;
   /** All voters, including this member. */
@@ -26,15 +23,15 @@ export interface DisconnectedVotersInput {
   /** True if this member has no data beyond what it got at bootstrap or from a backup. */
   readonly hasNoUniqueData: boolean;
   /**
-   * Enables the check for an unproven removal. It is true while this member is starting, unless a peer has announced its use of
-   * --force-new-cluster in a handshake. The check exists for peers before version 0.5.0, which do not announce that.
+   * Enables the rule "removedByPeers", a startup check for peers before version 0.5.0. Newer peers announce --force-new-cluster in their
+   * handshake. After such an announcement this is false, and the `ReplacementDetector` decides whether to stop.
    */
   readonly checksUnprovenRemoval: boolean;
-  /** The replies so far. The caller has already requested the local member lists of the disconnected voters. */
+  /** The replies so far. The caller has already sent "localMembers", which asks each disconnected voter for its own member list. */
   readonly replies: RepliesByTopic;
 }
 
-/** A `PeerMemberList` is one voter's reply to a member list query. It includes that voter's name and URL, and so stands for the voter. */
+/** What the member must do next. Each voter in it is represented by its reply (`PeerMemberList`), which has its name, URL and IDs. */
 export type DisconnectedVotersDecision =
   /** The caller must send these queries, and call again with the replies. */
   | QueryPeers
@@ -58,12 +55,14 @@ export function decideOnDisconnectedVoters(input: DisconnectedVotersInput): Disc
   const { identity, voters, replies } = input;
   const reachableVoters = collectMemberLists(replies, "localMembers", voters);
   const otherClusterVoters = reachableVoters.filter(({ clusterId }) => clusterId !== identity.clusterId);
-  // A missed restore is suspected only if so many voters have another cluster ID that this cluster has no majority without them.
+
+  // The suspects for "missedRestore" are the voters of other clusters, but only if this cluster has no majority without them.
   const votersBlockingQuorum = hasMajorityWithout(voters.length, otherClusterVoters.length) ? [] : otherClusterVoters;
-  // These voters report an unproven removal.
+  // These are the suspects for "removedByPeers".
   const possiblyForcedVoters = findPossiblyForcedVoters(input, reachableVoters);
 
-  // Both reasons to stop require that the other side has a leader. The status tells whether the other cluster comes from a backup.
+  // Each rule applies only if one of its suspects has a leader, which the query "linearizableMembers" tests.
+  // The query "status" tells whether a suspect was restored from a backup.
   const pendingQueries = requestMissingReplies(
     replies,
     followUpQueries([...votersBlockingQuorum, ...possiblyForcedVoters], "linearizableMembers"),

@@ -50,10 +50,10 @@ export class StateStore implements Backend {
   #canSkipRenaming = false;
   #isClosed = false;
   /**
-   * Incremented whenever the state is replaced or lost. A reader remembers the generation at which it began, so that it can tell when the
+   * Incremented whenever the state is replaced or lost. A reader remembers the version at which it began, so that it can tell when the
    * state has changed underneath it. For example, the MVCC index of the old state must not read records of the new one.
    */
-  #generation = 0;
+  #stateVersion = 0;
   /** Called for damage and for disk errors, before the caller sees the error. */
   onFailure: (error: Error) => void = () => {};
 
@@ -81,7 +81,7 @@ export class StateStore implements Backend {
     this.setCondition("lost");
   }
   setCondition(condition: StateCondition): void {
-    if (condition !== "sound") this.#generation++;
+    if (condition !== "sound") this.#stateVersion++;
     this.#condition = condition;
   }
 
@@ -119,10 +119,10 @@ export class StateStore implements Backend {
    * reads only records that its index refers to, so a missing record means that the state is damaged.
    */
   recordSpace(): Space {
-    const generation = this.#generation;
+    const stateVersion = this.#stateVersion;
     return {
       get: (key) => {
-        if (generation !== this.#generation) throw new EtcdError("unhealthy");
+        if (stateVersion !== this.#stateVersion) throw new EtcdError("unhealthy");
         const record = this.get(key);
         if (record !== undefined) return record;
         throw this.#reportFailure(new BackendDamaged(`record ${Buffer.from(key, "latin1").toString("hex")} is missing`));
@@ -155,15 +155,15 @@ export class StateStore implements Backend {
     return this.#withFailureReporting(() => this.#backend.checkpoint(meta));
   }
   scan(range: { readonly from: SpaceKey; readonly to: SpaceKey }): AsyncIterable<Pairs> {
-    return this.#iterateWithFailureReporting(() => this.#backend.scan(range), this.#generation);
+    return this.#iterateWithFailureReporting(() => this.#backend.scan(range), this.#stateVersion);
   }
   async snapshot(): Promise<BackendSnapshot> {
     if (this.#condition !== "sound") throw new EtcdError("unhealthy");
-    const generation = this.#generation;
+    const stateVersion = this.#stateVersion;
     const snapshot = await this.#withFailureReporting(() => this.#backend.snapshot());
     return {
       meta: snapshot.meta,
-      pairs: () => this.#iterateWithFailureReporting(() => snapshot.pairs(), generation),
+      pairs: () => this.#iterateWithFailureReporting(() => snapshot.pairs(), stateVersion),
       release: () => snapshot.release(),
     };
   }
@@ -183,26 +183,26 @@ export class StateStore implements Backend {
   }
 
   async #withFailureReporting<T>(run: () => Promise<T>): Promise<T> {
-    const generation = this.#generation;
+    const stateVersion = this.#stateVersion;
     try {
       return await run();
     } catch (error) {
-      throw this.#reportFailure(error, generation);
+      throw this.#reportFailure(error, stateVersion);
     }
   }
 
-  async *#iterateWithFailureReporting(open: () => AsyncIterable<Pairs>, generation: number): AsyncIterable<Pairs> {
+  async *#iterateWithFailureReporting(open: () => AsyncIterable<Pairs>, stateVersion: number): AsyncIterable<Pairs> {
     try {
       yield* open();
     } catch (error) {
-      throw this.#reportFailure(error, generation);
+      throw this.#reportFailure(error, stateVersion);
     }
   }
 
   /** Calls `onFailure` for damage and disk errors, and returns the error to throw. */
-  #reportFailure(error: unknown, generationAtStart = this.#generation): unknown {
+  #reportFailure(error: unknown, stateVersionAtStart = this.#stateVersion): unknown {
     // An error from contents that have since been replaced or lost says nothing about the current ones, so the caller may retry.
-    if (generationAtStart !== this.#generation) return new EtcdError("unhealthy", { cause: error });
+    if (stateVersionAtStart !== this.#stateVersion) return new EtcdError("unhealthy", { cause: error });
 
     const isLastingDiskError = error instanceof DiskError && !TRANSIENT_ERROR_CODES.has(error.code);
     if (isCorruptionError(error) || isLastingDiskError) this.onFailure(error);

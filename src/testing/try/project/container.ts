@@ -80,7 +80,7 @@ export class LocalContainer {
     }
 
     const podPaths = this.#volumeMounts.map(({ mountPath }) => mountPath);
-    if (this.#hasAccountFiles) podPaths.push(SERVICE_ACCOUNT_PATH);
+    if (this.#hasServiceAccountFiles) podPaths.push(SERVICE_ACCOUNT_PATH);
     this.#createDirectories(["/tmp", ...podPaths]);
 
     this.#bindMountedPaths = podPaths.filter((path) => this.#canBindMount(path));
@@ -144,6 +144,7 @@ export class LocalContainer {
   }
 
   get #supportsMounts(): boolean {
+    // The caller passes this option only if mounts are possible, because in-cluster clients read their credentials from a fixed path.
     return this.#options.inClusterConfig !== undefined;
   }
 
@@ -162,15 +163,15 @@ export class LocalContainer {
    * As with the ServiceAccount admission plugin, the pod gets the service account's files unless it opts out or mounts something else
    * at their path.
    */
-  get #hasAccountFiles(): boolean {
+  get #hasServiceAccountFiles(): boolean {
     const { pod, accountAutomountsToken } = this.#workload;
     const automountsToken = pod.spec.automountServiceAccountToken ?? accountAutomountsToken ?? true;
     const isPathOccupied = this.#volumeMounts.some(({ mountPath }) => posix.resolve("/", mountPath) === SERVICE_ACCOUNT_PATH);
     return this.#supportsMounts && automountsToken && !isPathOccupied;
   }
 
-  #listAccountFiles(): readonly LocalFile[] {
-    if (!this.#hasAccountFiles) return [];
+  #listServiceAccountFiles(): readonly LocalFile[] {
+    if (!this.#hasServiceAccountFiles) return [];
     const textByName = {
       namespace: this.#workload.pod.metadata.namespace,
       "ca.crt": this.#options.inClusterConfig?.ca,
@@ -230,7 +231,7 @@ export class LocalContainer {
       this.#apiBackedPaths.add(mount.mountPath);
       for (const file of mountFiles) volumeFiles.push(file);
     }
-    const files = new Map([...volumeFiles, ...this.#listAccountFiles()]);
+    const files = new Map([...volumeFiles, ...this.#listServiceAccountFiles()]);
 
     for (const path of this.#files.keys()) if (!files.has(path)) rmSync(path, { force: true });
     for (const [path, bytes] of files) {

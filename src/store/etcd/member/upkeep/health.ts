@@ -121,7 +121,7 @@ export class Health implements MemberHealth {
     const [oldest] = this.#pendingProbes;
     return oldest === undefined ? 0 : this.#nowMs() - oldest.startMs;
   }
-  /** True if clients should switch to another member. Requests with etcd's require-leader option then fail here. */
+  /** True if the member's sickness is a reason for clients to switch members. Requests with etcd's require-leader option then fail here. */
   get isLeftBehind(): boolean {
     // A stalled disk alone is not enough, because all members' disks may be equally slow.
     if (this.#sickness === "diskStalled") return this.#isOutOfSync;
@@ -205,8 +205,8 @@ export class Health implements MemberHealth {
     // An idle member that is in sync does not probe, so that an idle cluster does no extra work.
     if (this.#pendingProbes.size === 0) return this.#isOutOfSync || this.#member.isBusy;
 
-    // One pending probe is normally enough. But a silent leader may mean that the network has just become slow, and a probe from before
-    // the slowdown could still complete in time. A healthy member therefore starts another probe.
+    // One pending probe is normally enough. But a silent leader may mean that the network has just become slow. The pending probe may
+    // have been sent too early to reveal that, so a healthy member starts another one.
     const isLeaderSilent = this.#leaderAtLastCheck !== NO_MEMBER && this.#nowMs() - this.#lastContactMs > SWEEP_MS;
     const isHealthy = this.#sickness === undefined;
     return isHealthy && isLeaderSilent;
