@@ -28,8 +28,7 @@ import { userFileExists } from "./terminal/index.js";
 // 1. `readRequestedCluster` chooses the spec to start from. That is the user's configuration file (--config), a built-in file for 1, 3 or
 //    5 masters (--masters), or the spec that the previous start stored in the data directory.
 // 2. `readSettingFlags` parses the flags and TRIMAST_ environment variables that override single settings.
-// 3. `resolveSpec` merges both with the stored settings. With `isFromFile`, it applies all settings of the requested spec. Without, it
-//    takes only the cluster's name and masters from there, and keeps the stored settings.
+// 3. `resolveSpec` merges both with the stored settings.
 
 /** Lists the flags that override a key of the configuration file. Each has an example value, which error messages suggest. */
 const SETTING_FLAG_EXAMPLES = {
@@ -88,9 +87,9 @@ function readSettingFlag(key: FlagKey, flagValue: SettingFlags[FlagKey], env: No
   const isNestedSection = !("read" in schema);
   if (isNestedSection) return {};
 
-  // Parse the value as if it came from a configuration file in the working directory, so that relative paths are resolved from there.
-  const placeholderConfigPath = resolve(name);
-  const value = schema.read(rawValue, placeholderConfigPath);
+  // The parser resolves relative paths from the directory of the file that it is given. A flag has no file, so make one up.
+  const dummyFileInWorkingDirectory = resolve(name);
+  const value = schema.read(rawValue, dummyFileInWorkingDirectory);
   if (value instanceof InvalidValue)
     throw new CliError("TE0002", `${variable?.from ?? `--${name}`} ${value.why}`, {
       fix: `leave it out, or --${name} ${SETTING_FLAG_EXAMPLES[key]}`,
@@ -153,7 +152,7 @@ export async function resolveUpSettings(
   const resolution = resolveSpec({
     command: "up",
     requested: spec,
-    // A built-in file must not replace the stored settings, because `trimast up` remembers those of earlier runs.
+    // Only the user's own file overrides the stored settings. A built-in file supplies just the cluster's name and masters.
     isFromFile: isFromUserFile,
     wantsAutoPorts: isAutoPorts(readFlagOrEnv(flags.ports, "ports", process.env)),
     flags: readSettingFlags(flags),
@@ -171,19 +170,20 @@ export const withStartedBy = (dataDir: string, stored: StoredSettings): StoredSe
 });
 
 /**
- * Resolves the settings of `trimast master`. Unlike `trimast up`, this command treats a file as the complete configuration, even a
- * built-in file. Without --config or --masters, it uses the built-in file for three masters. If that file does not describe the cluster
- * in the data directory, it uses the stored spec instead.
+ * Resolves the settings of `trimast master`, which come from one of three sources:
+ * - The user's file replaces all stored settings.
+ * - A built-in file replaces them too, but must not weaken a security setting. The default is the file for three masters.
+ * - The stored spec is the default instead, if the cluster in the data directory does not match the default file.
  */
 export async function resolveMasterSettings(flags: SettingFlags, stored?: StoredSettings): Promise<ResolvedSettings> {
-  const needsStoredSpec = stored !== undefined && !isDescribedByBuiltInFile(stored);
-  const { origin, spec, isFromUserFile } = await readRequestedCluster(flags, needsStoredSpec ? stored : undefined);
-  const isFromUserOrBuiltInFile = spec !== stored?.spec;
+  const defaultsToStoredSpec = stored !== undefined && !matchesDefaultFile(stored);
+  const { origin, spec, isFromUserFile } = await readRequestedCluster(flags, defaultsToStoredSpec ? stored : undefined);
+  const isStoredSpec = spec === stored?.spec;
   const resolution = resolveSpec({
     command: "master",
     requested: spec,
-    isFromFile: isFromUserOrBuiltInFile,
-    // `resolveSpec` must tell the two kinds of file apart, because only the user's may weaken a stored security setting.
+    isFromFile: !isStoredSpec,
+    // This is ignored for the stored spec.
     isBuiltInFile: !isFromUserFile,
     flags: readSettingFlags(flags, MASTER_FLAGS),
     stored,
@@ -192,5 +192,5 @@ export async function resolveMasterSettings(flags: SettingFlags, stored?: Stored
 }
 
 /** Returns true for a cluster that `trimast master` has started with the peer addresses of the built-in file for three masters. */
-const isDescribedByBuiltInFile = ({ startedBy, spec }: StoredSettings): boolean =>
+const matchesDefaultFile = ({ startedBy, spec }: StoredSettings): boolean =>
   startedBy !== "up" && formatPeerAddresses(spec) === formatPeerAddresses(defaultClusterSpec(3));

@@ -73,8 +73,9 @@ export type Action = FaultAction | ProcessAction | SchedulingAction | ChildActio
 /** Interferes with the controller's requests, watches or etcd leases. */
 type FaultAction =
   /**
-   * Injects the fault. Its duration can be limited in two ways: `fault.forMs` counts from the injection, and `lastsMs` counts from the
-   * first request that the fault affects.
+   * Injects the fault. There are two ways to limit its duration:
+   * - `fault.forMs` counts from the injection.
+   * - `lastsMs` counts from the first request that the fault affects.
    */
   | { readonly do: "set"; readonly fault: PlannedFault; readonly lastsMs?: number }
   /** Keeps the watch open, but holds back its events until a "release" action. */

@@ -60,7 +60,7 @@ export interface WatchStart {
   readonly scope?: Scope;
   /** Identifies the client software by the request's headers. Different values mean different clients, even for the same user. */
   readonly client?: string;
-  /** The store's revision when the watch was opened. */
+  /** The store's present revision at the moment when the watch was opened. */
   readonly present?: number;
   /** Set if the watch begins with initial events for the existing objects. The value says whether a bookmark marks their end. */
   readonly initial?: "marked" | "unmarked";
@@ -222,8 +222,8 @@ export const toRequestKey = ({ verb, resource, name, subresource }: RequestAttri
   [verb, resource, name, subresource].join(" ");
 
 /**
- * Returns whether the event shows that the client made a request for objects or keys, including a request that a fault hit. Events
- * on an already open watch, lease renewals, discovery requests and changes of the auth token do not count.
+ * Returns whether the event shows that the client made a request for objects or keys, including a request that a fault hit. Lease grants
+ * and restarts count too. Events on an already open watch, lease renewals, discovery requests and changes of the auth token do not.
  */
 export const isResourceRequest = ({ kind }: EventDetails): boolean =>
   !["sent", "progress", "lease renewal", "watch ended", "discovered", "new token"].includes(kind);

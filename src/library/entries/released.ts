@@ -27,6 +27,7 @@ interface Report extends Omit<current.ClientsReport, "faults" | "events"> {
   readonly events: readonly Event[];
 }
 
+/** These members count a fault's hits, decide whether it can hit again, and end it. */
 type UnchangedFaultMembers = "id" | "hits" | "skipped" | "isSpent" | "isUseless" | "isDue" | "whenEnded" | "ended" | "end";
 
 /** A fault that is currently set. */
@@ -96,6 +97,7 @@ interface ClientFaults {
   answer(request: Request): Promise<InjectorResult>;
 }
 
+/** `brake` slows down the master's disk, and `own` describes its current disk and clock faults. */
 type UnchangedMasterMembers = "brake" | "clockOffsetMs" | "own" | "setDisk" | "setClock" | "setLink" | "heal";
 
 /** The faults of one master: those of its disk, its clock, its links to other masters, and its clients. */

@@ -39,6 +39,7 @@ sub attribute { pack('S S', 4 + length $_[1], $_[0]) . $_[1] }
 # Sends a netlink request (nlmsghdr, ifaddrmsg, attributes). Returns the errno of the response, or 0, and also stores it in $!.
 sub change_address {
   my ($type, $flags, $index, $extra_attributes) = @_;
+  # struct ifaddrmsg: family, prefix length, flags, scope, interface index.
   my $body = pack('C4 L', $is_v6 ? AF_INET6 : AF_INET, 8 * length $ip, $is_v6 ? $IFA_F_NODAD : 0, 0, $index) . attribute($IFA_LOCAL, $ip)
     . $extra_attributes;
   syswrite($netlink, pack('L S S x8', 16 + length $body, $type, $REQUEST_WITH_ACK | $flags) . $body) or die "$!\n";
@@ -62,11 +63,13 @@ sub announce {
   if ($is_v6) {
     socket(my $socket, AF_INET6, SOCK_RAW, $ICMPV6) or die "$!\n";
     setsockopt($socket, $IPPROTO_IPV6, $IPV6_MULTICAST_HOPS, 255) or die "$!\n";
+    # struct sockaddr_in6 for the multicast address ff02::1 on this interface.
     my $all_nodes = pack('S x6 n x12 n L', AF_INET6, 0xff02, 1, $index);
     # A Neighbor Advertisement (type 136) with the Override flag (0x20) and a target link-layer address option (type 2, length 1).
     send($socket, pack('C x3 C x3 a16 C C a6', 136, 0x20, $ip, 2, 1, $mac), 0, $all_nodes) or die "$!\n";
   } else {
     socket(my $socket, $AF_PACKET, SOCK_DGRAM, 0) or die "$!\n";
+    # struct sockaddr_ll for the MAC address ff:ff:ff:ff:ff:ff on this interface.
     my $broadcast = pack('S n i x3 C a8', $AF_PACKET, $ETH_P_ARP, $index, 6, "\xff" x 6);
     # An ARP request for Ethernet and IPv4, in which the virtual IP is both the sender and the target.
     send($socket, pack('n n C C n a6 a4 x6 a4', 1, 0x800, 6, 4, 1, $mac, $ip, $ip), 0, $broadcast) or die "$!\n";

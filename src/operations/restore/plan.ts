@@ -109,9 +109,9 @@ function describeChanges(
   for (const key of weakenedKeys)
     if (!droppedKeys.includes(key)) warnings.push(`the file changes ${key}: the cluster is less restricted than before`);
 
-  // `previous` has a different encryptionConfig than the existing cluster only if `withSettingsRequiredByData` added the backup's.
-  const takesEncryptionFromBackup = existing !== undefined && existing.spec.encryptionConfig !== previous.encryptionConfig;
-  if (takesEncryptionFromBackup && next.encryptionConfig !== undefined)
+  // In an in-place restore, `previous` consists of the existing settings plus additions from the backup.
+  const isEncryptionAddedByBackup = existing !== undefined && existing.spec.encryptionConfig !== previous.encryptionConfig;
+  if (isEncryptionAddedByBackup && next.encryptionConfig !== undefined)
     warnings.push(`the backup's data is encrypted, so the cluster gets an encryptionConfig: ${next.encryptionConfig}`);
   return warnings;
 }
@@ -171,39 +171,41 @@ const defaultRequest = (): RequestedCluster => ({
   origin: defaultConfigPath(DEFAULT_MASTER_COUNT),
 });
 
-// The next two functions call `resolveSpec`, which also merges the settings whenever a cluster starts. Its inputs are:
-// - `requested`: the spec to start. All of it applies if `isFromFile` is true, and otherwise only its list of masters.
-// - `stored`: the settings of the cluster's last start, which a restart keeps.
-// - `inherited`: settings that override only the defaults.
-
 /** Resolves the settings of a single member as `trimast master` will when it starts that member. The backup's settings play no part. */
 function resolveMemberSettings({ existing, requested }: PlanInput): RestorePlan {
-  // Without a request, the member keeps the settings in its directory.
+  // Without a request, the restore is like a restart, which keeps the settings that are stored in the directory.
   if (requested === undefined && existing !== undefined) {
-    const resolution = resolveSpec({ command: "master", requested: existing.spec, isFromFile: false, stored: existing });
-    return { ...resolution, origin: existing.origin };
+    const asRestart = { requested: existing.spec, isFromFile: false, stored: existing };
+    return { ...resolveSpec({ command: "master", ...asRestart }), origin: existing.origin };
   }
-  // `trimast master` applies the whole spec, so the built-in default is treated like a user's file here.
+
+  // `trimast master` treats even the built-in default as a configuration file, and applies every setting in it.
   const { spec, origin } = requested ?? defaultRequest();
-  return { ...resolveSpec({ command: "master", requested: spec, isFromFile: true }), origin };
+  const asConfigFile = { requested: spec, isFromFile: true };
+  return { ...resolveSpec({ command: "master", ...asConfigFile }), origin };
 }
 
 /** Resolves the settings of a whole cluster as `trimast up` will when it starts that cluster. */
 function resolveClusterSettings({ requested, wantsAutoPorts = false }: PlanInput, previous: RecordedSettings | undefined): RestorePlan {
   const upOptions = { command: "up", wantsAutoPorts } as const;
+  // `trimast up` applies every setting of a user's file. From a built-in default, it takes only the cluster's name and masters.
   const { spec, isFromFile, origin } = requested ?? defaultRequest();
 
-  // Without previous settings, there is nothing to inherit. But if `inherited` were omitted, the cluster would count as new and get
-  // the default seccomp profile, which may forbid system calls that the restored pods need.
-  if (previous === undefined) return { ...resolveSpec({ ...upOptions, requested: spec, isFromFile, inherited: {} }), origin };
+  if (previous === undefined) {
+    // A new cluster gets a default seccomp profile, which could break the restored pods. Passing inherited settings, even empty ones,
+    // tells `resolveSpec` that this cluster is not new.
+    return { ...resolveSpec({ ...upOptions, requested: spec, isFromFile, inherited: {} }), origin };
+  }
 
   // Without a request, the restore is like a restart of the previous cluster, which keeps its masters, addresses and TLS settings.
-  if (requested === undefined)
-    return { ...resolveSpec({ ...upOptions, requested: previous.spec, isFromFile: false, stored: previous }), origin: previous.origin };
+  if (requested === undefined) {
+    const asRestart = { requested: previous.spec, isFromFile: false, stored: previous };
+    return { ...resolveSpec({ ...upOptions, ...asRestart }), origin: previous.origin };
+  }
 
-  // The user has requested a new set of masters, so the previous settings only fill in what the request leaves out.
-  const targetSpec = isFromFile ? spec : withInheritedTls(previous.spec, spec);
-  return { ...resolveSpec({ ...upOptions, requested: targetSpec, isFromFile, inherited: inheritedSettings(previous.spec) }), origin };
+  // The user has requested a new set of masters. They inherit previous settings only where the request leaves a setting out.
+  const requestedSpec = isFromFile ? spec : withInheritedTls(previous.spec, spec);
+  return { ...resolveSpec({ ...upOptions, requested: requestedSpec, isFromFile, inherited: inheritedSettings(previous.spec) }), origin };
 }
 
 /** Returns the settings that carry over to a new set of masters, unless the user's file overrides or unsets them. */
@@ -218,8 +220,8 @@ const inheritedSettings = (spec: ClusterSpec): SettingsLayer => ({
 });
 
 /**
- * Copies TLS settings with generated certificates to the default spec's masters. User-supplied certificates may not be
- * valid for other masters, so they are not copied, and the restore is then rejected for dropping TLS.
+ * Copies the previous TLS settings to the default spec's masters, if Trimast generates the certificates. User-supplied certificate
+ * files may not be valid for other masters, so they are not copied. `planRestore` then rejects the restore for dropping TLS.
  */
 function withInheritedTls(previous: ClusterSpec, defaultSpec: ClusterSpec): ClusterSpec {
   const tls = previous.masters[0]?.tls;

@@ -81,7 +81,7 @@ class RotationDriver {
   readonly #options: DriverOptions;
   #endpoints: readonly string[];
   /** The result of the latest check of the nodes' confirmations. It is undefined if they have not been checked in this phase. */
-  #nodes: NodeRotationStatus | undefined;
+  #nodeStatus: NodeRotationStatus | undefined;
   /** When the current phase was confirmed. */
   #confirmedAtMs: number | undefined;
 
@@ -128,7 +128,7 @@ class RotationDriver {
     if (rotation.id !== expected.id) throw new RotationRejectedError("another command has begun a new rotation", "let that one finish");
     if (rotation.phase !== expected.phase) {
       this.#confirmedAtMs = undefined;
-      this.#nodes = undefined;
+      this.#nodeStatus = undefined;
       return { kind: "inProgress", rotation };
     }
 
@@ -154,8 +154,10 @@ class RotationDriver {
     rotation: Rotation,
   ): Promise<Exclude<NextAction, { readonly kind: "updateObjects" | "notifyNodes" }>> {
     const { dataDir, until } = this.#options;
+    // Send the new keys to the masters that have requested them, and find out which masters have yet to confirm the phase.
     const pendingMasters = await deliverKeys(dataDir, store, rotation);
-    let progress: RotationProgress = { ...rotation, lastPhaseToRun: until, pendingMasters, isGraceOver: this.#hasWaited(this.#graceMs()) };
+    const isGraceOver = this.#isConfirmedFor(this.#graceMs());
+    let progress: RotationProgress = { ...rotation, lastPhaseToRun: until, pendingMasters, isGraceOver };
     for (;;) {
       const decision = decideNextAction(progress);
       if (decision.kind === "updateObjects") {
@@ -179,10 +181,10 @@ class RotationDriver {
 
   /** Publishes the phase to the nodes. Returns those that have not confirmed it yet. */
   async #notifyNodes(rotation: Rotation, nodeScope: "real" | "all"): Promise<readonly PendingTarget[]> {
-    this.#nodes = await this.#withApi((client) =>
+    this.#nodeStatus = await this.#withApi((client) =>
       requestNodeRotation(client, { rotation, nodeScope, skipped: this.#options.skippedNodes, ca: this.#readCaBundle("ca") }),
     );
-    return this.#nodes?.pending ?? [];
+    return this.#nodeStatus?.pending ?? [];
   }
 
   #readCaBundle(name: KeyRingName): string {
@@ -192,7 +194,7 @@ class RotationDriver {
   async #beginPhaseWhenDue({ rotationStore, state }: StoreSession, rotation: Rotation, nextPhase: Phase): Promise<void> {
     if (isCaRotation(rotation)) {
       // Other processes on a master's machine use its kubeconfig. They send no confirmation, so give them time to reload that file.
-      if (!this.#hasWaited(LIMITS.PHASE_PAUSE_MS)) return;
+      if (!this.#isConfirmedFor(LIMITS.PHASE_PAUSE_MS)) return;
       // Join tokens are deleted because a removed machine could use one to obtain a node certificate from the new CA.
       if (nextPhase === "sign") await this.#withApi(deleteJoinTokens);
     }
@@ -214,14 +216,14 @@ class RotationDriver {
   }
 
   /** Returns whether the current phase has been confirmed for at least this long. */
-  #hasWaited(ms: number): boolean {
+  #isConfirmedFor(ms: number): boolean {
     return this.#confirmedAtMs !== undefined && this.#options.clock.monotonicMs() - this.#confirmedAtMs >= ms;
   }
 
   #graceMs(): number {
     if (this.#options.graceMs !== undefined) return this.#options.graceMs;
-    if (this.#nodes?.hasRealNodes) return LIMITS.PODS_GRACE_MS;
-    return (this.#nodes?.count ?? 0) > 0 ? LIMITS.SIMULATED_NODES_GRACE_MS : 0;
+    if (this.#nodeStatus?.hasRealNodes) return LIMITS.PODS_GRACE_MS;
+    return (this.#nodeStatus?.count ?? 0) > 0 ? LIMITS.SIMULATED_NODES_GRACE_MS : 0;
   }
 
   async #withStore<T>(work: (store: StoreSession) => Promise<T>): Promise<T> {

@@ -15,7 +15,7 @@ import { alarmFinding } from "./findings.js";
 import { memberNameById } from "./stopped.js";
 
 // This is the part of `trimast verify` that checks running members through the etcd API: their status, their membership and their alarms.
-// Each result (a finding) is attached to a member or to the whole cluster, and becomes one line of the report (a check).
+// A `Finding` says that something is sound, unsound or unknown. `checksFor` adds whom it concerns, which makes it a report line (`Check`).
 
 export interface ConnectOptions {
   /** Connects to one member at the given URLs. The caller closes the client. */

@@ -18,7 +18,7 @@ export interface RecordedBoot {
 /** A boot as it is sent in the handshake, with the nonces of the preceding boots, newest first. */
 export interface AnnouncedBoot extends RecordedBoot {
   readonly earlierNonces: readonly number[];
-  /** True if the directory has kept its tag through all boots. It is not true of one from an older release, whose nonces had no tag. */
+  /** True if all of the directory's boots have used one tag. An older release had no tags, and chose the whole nonce at random. */
   readonly hasOneTag?: boolean;
 }
 

@@ -82,12 +82,12 @@ export function decideForceNewCluster(identity: Identity, evidence: Evidence): D
 }
 
 /**
- * Describes this member for the election that check 2 predicts. For a member that can vote, `loss` says whether it has lost log entries:
- * "none", "possible" or "proven". Leaving `loss` undefined excludes the member from the election.
+ * Describes this member for the election that check 2 predicts. `loss` is the member's data loss ("none", "possible" or "proven"), or
+ * undefined if its vote must not be counted.
  *
- * A member without a WAL is excluded, because it might be unable to vote. The operator could find out only by starting it without the
- * flag, and check 2 must not suggest that. The operator may be working on a copy of the data directory, and once the peers have seen
- * a member start from a copy, they reject the original directory as outdated.
+ * The vote of a member without a WAL is not counted, because that member may be unable to vote. Check 2 would otherwise advise a normal
+ * startup that may not restore the quorum. Such an attempt does harm if it is made on a copy of the data directory: the peers then
+ * reject the original directory as outdated.
  */
 function describeLocalVoter({ id }: Identity, { directory }: Evidence, scan: UsedDirectoryScan): LocalVoter {
   return { id, loss: directory.hasWal ? scan.loss : undefined, hasUncommittedConfChange: scan.hasUncommittedConfChange };

@@ -35,7 +35,7 @@ export async function readDirectory(deps: GuardDeps): Promise<DirectoryFacts> {
   ]);
   const hasTermAndVote = termAndVote !== "absent" && termAndVote !== "damaged";
   const ids = hasTermAndVote ? termAndVote.identity : await readIdsFromWal(deps, identityFile === "damaged");
-  // The process that hosts the member has already determined these two facts.
+  // `hasData` is true if any part of the WAL or of the applied state exists, even a damaged part.
   const { hasData, hasSeparateWalDisk } = deps.hostRecords;
   return {
     idsInRaftData: ids && { id: memberId(ids.memberId), clusterId: clusterId(ids.clusterId) },
@@ -82,9 +82,9 @@ export async function scanDirectory(deps: GuardDeps, identity: Identity): Promis
   if (plan.kind === "refuse") return { ...usedDirectory, loss: undefined, hasUncommittedConfChange: false, mayHaveLostEntries: true };
 
   const { commit } = plan.hardState;
-  // `plan.state` says how the member would get its applied state. It waits for a snapshot only if it can neither load nor rebuild it.
+  // A member that can neither load nor rebuild its applied state needs a snapshot from the leader.
   const hasLocalState = plan.state !== "snapshot";
-  // This is set only if the end of the WAL may be lost. It is the highest log position that the member may have acknowledged.
+  // If the end of the WAL may be lost, the plan has the highest log position that the member may have acknowledged.
   const lostLogEnd = plan.floor;
   return {
     ...usedDirectory,

@@ -23,14 +23,12 @@ import type { StoppableTimers } from "./stoppable-timers.js";
 // A voter that is not connected to this member is usually just down. But the cluster may also have moved on without this member, which
 // must then stop to avoid a split brain. That can happen in three ways:
 //
-// 1. The cluster was replaced: an operator created a new one with --force-new-cluster or `trimast recover`. The monitor passes the signs
-//    of that to the `ReplacementDetector`, which decides whether this member must stop.
+// 1. The cluster was replaced: an operator created a new one with --force-new-cluster or `trimast recover`.
 // 2. This member missed a restore: the other voters were restored from a backup, and now have another cluster ID.
-// 3. This member was removed. One peer's report of that is not always proof, because a peer that was started with --force-new-cluster has
-//    removed all others from its own member list. The removal is proven once the voters that do not report it are too few for a quorum.
+// 3. This member was removed.
 //
-// The monitor has two sources of information. One is the handshake of each attempt to connect to a peer, whose outcome is available in
-// `member.peers.views()`. The other is `peerClient`, which queries a peer without a Raft connection.
+// The monitor learns of these from the handshakes of Raft connections, whose outcomes are in `member.peers.views()`, and from
+// `peerClient`, which queries a peer without a Raft connection.
 
 /** How long unresponsive peers may delay this member's startup. The periodic checks after startup use a longer timeout. */
 const START_CHECK_TIMEOUT_MS = 2_000;
@@ -46,7 +44,10 @@ const LEADERLESS_CHECKS_MAX = 5;
 
 export interface PeerMonitorDeps {
   readonly member: StoreMember;
-  /** It makes its decisions in the background. Its `waitForDecisions` rejects if this member must stop. */
+  /**
+   * Handles a replaced cluster. If `detectForceNewCluster` or `exchangeStatus` finds a replacement, the detector decides in the
+   * background whether this member must stop. If so, `waitForDecisions` rejects.
+   */
   readonly replacementDetector: ReplacementDetector;
   readonly peerClient: PeerQueryClient;
   readonly timers: StoppableTimers;
@@ -66,8 +67,8 @@ export class PeerMonitor {
   readonly #deps: PeerMonitorDeps;
   /** Addresses and cluster IDs that have already been logged. */
   readonly #loggedPeers = new Set<string>();
-  /** The peers with which a handshake had been rejected at the previous check. */
-  #previousSuspects: readonly MemberId[] = [];
+  /** The peers whose handshake with this member had ended in a rejection at the previous check. */
+  #previousPeersWithRejection: readonly MemberId[] = [];
 
   constructor(guardDeps: GuardDepsWithIdentity, deps: PeerMonitorDeps) {
     this.#guardDeps = guardDeps;
@@ -95,7 +96,11 @@ export class PeerMonitor {
   }
 
   /**
-   * Called after a peer has reported this member's removal. Resolves only when the member should stop:
+   * Called after a peer has reported this member's removal. One report may be misleading, because a peer that was started with
+   * --force-new-cluster removes all others from its own member list. The removal is proven once so many voters report it that the rest
+   * cannot form a quorum, for example two out of three.
+   *
+   * Resolves only when the member should stop:
    * - with true if the removal is proven, or this member has applied it from its own log;
    * - with false if the removal is unproven, but the member has had no leader for a while, or has stopped anyway.
    */
@@ -156,31 +161,28 @@ export class PeerMonitor {
     const disconnected = this.#disconnectedVoters();
     let replies = await peerClient.queryAll(NO_REPLIES, queriesForUrls(collectPeerUrls(disconnected), "localMembers"), memberListTimeoutMs);
 
-    // First, look for a cluster that has replaced this one. One from --force-new-cluster shows in the handshakes. One from
-    // `trimast recover` shows in the status of a voter that has left this cluster. If the detector finds either, it starts to decide.
+    // First, have the detector look for a replacement. A --force-new-cluster shows in the handshakes.
     replacementDetector.detectForceNewCluster();
-    const lists = collectMemberLists(replies, "localMembers", disconnected);
-    const departedVoters = lists.filter((list) => list.clusterId !== identity.clusterId || !includesMember(list, identity.id));
+    // A `trimast recover` shows in the status of a voter that has left this cluster. Each reply also identifies the voter that sent it.
+    const voterReplies = collectMemberLists(replies, "localMembers", disconnected);
+    const departedVoters = voterReplies.filter((reply) => reply.clusterId !== identity.clusterId || !includesMember(reply, identity.id));
     await Promise.all(departedVoters.map((voter) => replacementDetector.exchangeStatus(voter)));
 
     // Second, look for a missed restore or a removal. Each round either reaches a decision, or fetches more replies for the next round.
     for (;;) {
-      // More handshakes may have arrived by now. A single handshake can report both a --force-new-cluster and the removal that it caused.
-      // Read both without an await in between, so that the removal is never seen without its cause.
+      // Check the handshakes again, because more may have arrived. One handshake can report both a --force-new-cluster and the removal
+      // that it caused. An await between the next two lines could make that removal look like an ordinary one.
       const hasSeenForceNewCluster = replacementDetector.detectForceNewCluster();
       const removalReports = this.#collectRemovalReports();
       await replacementDetector.waitForDecisions();
 
-      // A member that may have the only copy of client writes does not stop for peers that have bootstrapped an empty cluster.
-      const hasNoUniqueData = member.handshakeRejections.hasNoClientWrites || this.#isFreshlyRestored();
-      const decision = decideOnDisconnectedVoters({
-        ...removalReports,
-        identity,
-        hasNoUniqueData,
-        // Peers before version 0.5.0 do not announce a --force-new-cluster. At startup, an unproven removal is taken as a sign of one.
-        checksUnprovenRemoval: isStarting && !hasSeenForceNewCluster,
-        replies,
-      });
+      // Stopping this member loses no data if it has never acknowledged a client's write, or if all its data is also in a backup.
+      const { hasNoClientWrites } = member.handshakeRejections;
+      const hasNoUniqueData = hasNoClientWrites || this.#isFreshlyRestored();
+      // A peer before version 0.5.0 does not announce its --force-new-cluster, and reports only that it has removed this member.
+      // So at startup, even an unproven removal stops this member, provided that the reporting peer has a leader.
+      const checksUnprovenRemoval = isStarting && !hasSeenForceNewCluster;
+      const decision = decideOnDisconnectedVoters({ ...removalReports, identity, hasNoUniqueData, checksUnprovenRemoval, replies });
       if (decision.kind === "keepRunning") return this.#logPeersOfOtherClusters(decision.otherClusterVoters);
       if (decision.kind === "queryPeers") {
         replies = await peerClient.queryAll(replies, decision.queries);
@@ -228,11 +230,12 @@ export class PeerMonitor {
       if (this.#loggedPeers.has(key)) continue;
       this.#loggedPeers.add(key);
 
-      // The advice depends on which side probably has the wrong data. It is this member if the other cluster has been running without
-      // it. But if this member was restored from a backup, it is more likely that the peer has missed the restore.
-      const hasRunInOtherCluster = members.some((m) => m.peerUrls.some((peerUrl) => flags.peerUrls.includes(peerUrl)) && hasStarted(m));
-      const hasOtherClusterRunWithoutSelf = members.some(hasStarted) && !hasRunInOtherCluster;
-      const isOwnDataSuspect = hasOtherClusterRunWithoutSelf && !identity.isRestored;
+      // The advice depends on which side probably has the wrong data.
+      const startedInOtherCluster = members.filter(hasStarted);
+      const isThisMember = ({ peerUrls }: Member): boolean => peerUrls.some((peerUrl) => flags.peerUrls.includes(peerUrl));
+      const otherClusterRanWithoutThisMember = startedInOtherCluster.length > 0 && !startedInOtherCluster.some(isThisMember);
+      // If this member was restored from a backup, the likelier explanation is that the peer has missed the restore.
+      const isOwnDataSuspect = otherClusterRanWithoutThisMember && !identity.isRestored;
       const fix = isOwnDataSuspect
         ? `if the peer's cluster is the correct one, ${messageContext.dataDir} contains a separately bootstrapped cluster, or data from before a restore. Stop this master, then: ${messageContext.rejoinFix}`
         : "if that peer has data from before a restore, or bootstrapped a cluster by mistake, stop it and add it to this cluster again";
@@ -242,19 +245,21 @@ export class PeerMonitor {
   }
 
   /**
-   * Warns the operator if members with empty data directories have bootstrapped a second cluster with the same ID. The sign of that
-   * is a peer whose handshakes keep being rejected, by either side. A single rejection is not enough: a lone peer with a wiped or stale
-   * directory is rejected too, but then stops immediately. So two consecutive checks must find a rejection.
+   * Warns the operator if the cluster was founded twice: members with empty data directories have bootstrapped a second cluster with
+   * the same ID. Handshakes between the two clusters then keep being rejected.
    */
   #reportSecondBootstrap(): void {
     const { member, replacementDetector } = this.#deps;
     const rejectedByThisMember = member.peers.views().flatMap(({ id, isDenied }) => (isDenied ? [id] : []));
     const rejectingThisMember = member.handshakeRejections.peersFromOtherBootstrap;
-    const suspects = [...new Set([...rejectedByThisMember, ...rejectingThisMember])];
-    for (const id of suspects.filter((suspectId) => this.#previousSuspects.includes(suspectId))) {
+    const peersWithRejection = [...new Set([...rejectedByThisMember, ...rejectingThisMember])];
+    // One rejection is not enough: a lone peer with a wiped or stale directory is rejected too, but then stops immediately.
+    const peersWithRepeatedRejection = peersWithRejection.filter((id) => this.#previousPeersWithRejection.includes(id));
+    for (const id of peersWithRepeatedRejection) {
       const peerName = member.state.members.get(id)?.name || hexId(id);
+      // This logs an error, and makes `trimast status` show the peer's cluster.
       replacementDetector.rivalClusters.record({ kind: "founding", at: peerName });
     }
-    this.#previousSuspects = suspects;
+    this.#previousPeersWithRejection = peersWithRejection;
   }
 }

@@ -15,20 +15,21 @@ export const RULES = {
   // m2 therefore records a floor: the position (term and index) of the last entry that it may have acknowledged, here entry 10. The floor
   // remains until replication has refilled m2's log up to that position.
   //
-  // Meanwhile, a candidate whose log ends before the floor gets only a conditional yes from m2, which is called an objection. Such a vote
-  // counts only if the election is unanimous. So m3 also needs the vote of m1, which still has the entries and votes no.
+  // Until then, m2 objects to any candidate whose log ends before the floor. An objection is a third kind of vote, besides yes and no.
+  // It does not count towards a majority, but it can be overridden if all voters respond and none votes no. Here, m3 cannot win,
+  // because m1 still has the entries and votes no.
 
-  // When a voter objects, that is, gives a conditional yes.
+  // When a voter objects.
   objectionInDoubt: "a voter whose last write may be torn objects to a candidate",
   objectionAfterLoss: "a voter that lost entries objects to a candidate",
-  // If this voter voted no, a cluster of two would never have a leader again.
+  // In a cluster of two, the member with the newer log may be unable to lead. If it voted no, the other could never be elected either.
   objectionWithoutState:
     "a voter that lost its database, and so cannot lead, objects to a candidate with an older log instead of voting no",
   objectionSpendsVote: "a vote with an objection uses up the voter's vote for the term",
-  // A voter cannot have acknowledged more entries in a term than that term's leader created.
+  // A term's leader created all entries of that term, including those that the voter has lost.
   formerLeaderTrusted: "a voter does not object to a candidate that led the floor's term and still has all entries of that term",
 
-  // How a unanimous election ends. If a majority has lost entries, every copy of a committed entry may be gone.
+  // When objections are overridden. That is unsafe if a majority has lost entries, because every copy of a committed entry may be gone.
   unanimousOverride: "a candidate with the votes of all voters wins in spite of objections",
   tooManyLosses: "a candidate with the votes of all voters does not win, because too many of them have lost entries",
 
@@ -39,8 +40,8 @@ export const RULES = {
   floorReached: "a voter clears its floor, because its log on disk has reached that position",
   floorAtStart: "a member sets a floor at startup, because log entries may be missing",
 
-  // Repairs of a damaged log or database. The database results from applying the log, and the IDs call it the "state". A member
-  // repairs it by replaying the log, or by installing a snapshot from the leader.
+  // Repairs of a damaged log or state machine (the database). A member rebuilds its database by replaying the log, or by installing
+  // a snapshot from the leader.
   logRewritten: "a damaged log is rewritten from its readable entries",
   stateReplayed: "a damaged database is rebuilt from the log",
   stateGivenUp: "a running member discards its damaged database",
@@ -53,7 +54,7 @@ export const RULES = {
   // Two processes that run with the same member ID, for example from a copied data directory.
   secondProcessRefused: "a member's second process is rejected while the first is connected",
 
-  // Full disks.
+  // The alarm for disks that have run out of room.
   roomAlarmRaised: "writes are rejected, because too few members have free disk space",
   roomAlarmEnded: "writes resume, because a majority has free disk space",
 

@@ -82,7 +82,7 @@ export function checkHistory(run: RunState): void {
   // Harmless differences are of interest only if a fault may have caused them.
   if (differences.length === 0 || run.isBeforeFirstFault) return;
   const text = `${formatAfterStep(step)}, the state is right, and only its history differs`;
-  // The run continues. If it passes, its outcome names the first step whose history differed.
+  // The run continues. If it passes, its outcome names the first step that took another trace (sequence of changes) than the baseline.
   run.differentHistoryOutcome ??= { kind: "another trace", finding: { kind: "state", text, differences }, step };
 }
 
@@ -115,7 +115,7 @@ function hasIgnoredStep(run: RunState): boolean {
   const stepEvents = run.testbed.events.slice(run.stepStart.eventCount);
   // A reconcile write is a successful change to anything but bookkeeping objects, such as Events and leader election Leases.
   const hasReconciled = selectReconcileWrites(stepEvents, run.baseline?.bookkeepingIds ?? new Set()).length > 0;
-  // A write that failed is a reaction too. Only no-op writes do not count.
+  // Any other write counts as a reaction too, even a failed or a bookkeeping one, unless it is a no-op.
   const hasAttemptedChange = stepEvents.some((event) => event.kind === "write" && event.outcome !== "unchanged");
   return !hasReconciled && !hasAttemptedChange;
 }
