@@ -58,8 +58,8 @@ export async function setClientFault(view: ClusterView, requested: ClientFault):
 
   const responses = await sendFault(masters, id, fault, view.dataDir);
   const failedIndex = responses.findIndex(({ status }) => status === "rejected");
-  const faultOfEachMaster = responses.filter((result) => result.status === "fulfilled").flatMap(({ value }) => value.set ?? []);
-  const [activeFault] = mergeFaults(faultOfEachMaster);
+  const successes = responses.filter((result) => result.status === "fulfilled");
+  const [activeFault] = mergeFaults(successes.flatMap(({ value: { set: faultOnMaster } }) => faultOnMaster ?? []));
   if (failedIndex >= 0 || activeFault === undefined) {
     await endClientFault(view, id);
     const { reason } = responses[failedIndex] as PromiseRejectedResult;
@@ -103,7 +103,8 @@ function selectMasters(view: ClusterView, fault: ClientFault): readonly MemberVi
 }
 
 async function sendFault(masters: readonly MemberView[], id: string, fault: ClientFault, dataDir: string | undefined) {
-  // A fault can be limited to a number of hits in the whole cluster, so the masters count their hits in a shared file.
+  // A fault can be limited to a number of hits in the whole cluster, so the masters count their hits in a shared file. Each master is
+  // identified in that file by its index.
   const counterFile = masters.length > 1 && dataDir !== undefined ? resolve(dataDir, `fault-${randomUUID()}.tally`) : undefined;
   const responses = await Promise.allSettled(
     masters.map((master, index) => sendToInjector(master, createSetRequest(id, fault, counterFile, index))),

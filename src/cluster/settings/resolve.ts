@@ -61,6 +61,7 @@ export function resolveSpec(input: SpecSources): Resolution {
   const sources: SpecSources = { ...input, requested: preserveLegacyToken(input) };
   const { masters, portMode } = resolveAddresses(sources);
   const previous = sources.stored ? storedSpecToLayer(sources.stored.spec) : {};
+  // On a restart, `portMode` can still be the stored "fixed" although this start was given `--ports auto`.
   const context: MergeContext = { ...sources, previous, hasFixedPorts: portMode === "fixed" && !sources.wantsAutoPorts };
 
   const layers = buildLayers(context);
@@ -161,7 +162,7 @@ function findOrigin(key: LayerKey, { previous, stored }: MergeContext, layers: L
   if (key in layers.flags) return "flag";
   if (key in layers.file) return "file";
   if (key in layers.retained) return findStoredOrigin(key, previous, stored?.provenance);
-  // The origin "chosen" stands for any value that an earlier command has set.
+  // An inherited value was "chosen" by an earlier command, such as `trimast init`.
   if (key in layers.inherited) return "chosen";
   return "default";
 }

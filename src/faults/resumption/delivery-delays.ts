@@ -14,7 +14,7 @@ import type { FaultSpan, Watch } from "./watch.js";
 // watch, and `addToTotals` later decides which of them count.
 
 export class DeliveryDelays {
-  /** The totals: the longest delay of any watch during each fault. The key is the fault's index in the run's list of faults. */
+  /** The result: the longest delay of any watch during each fault. The key is the fault's index in the run's list of faults. */
   readonly maxMsByFault = new Map<number, number>();
   readonly #faults: () => readonly FaultSpan[];
   readonly #commits: CommitTimes;
@@ -32,7 +32,7 @@ export class DeliveryDelays {
   }
 
   /**
-   * Adds a reconnection's delay directly to the totals. The old watch had delivered all events up to `caughtUpRevision`.
+   * Records a reconnection's delay directly in `maxMsByFault`. The old watch had delivered all events up to `caughtUpRevision`.
    *
    * The successor may leave a gap, for example if the client starts it at the store's current revision. `firstRevisionInGap` is then
    * the revision of the first event that neither watch delivers, or undefined if there is no such event.
@@ -53,7 +53,7 @@ export class DeliveryDelays {
     } else if (firstEvent !== undefined) recordWait(firstEvent.revision, firstEvent.atMs);
   }
 
-  /** Merges the delays that are stored on a watch into the totals. Call this after the watch has ended, or at the end of the run. */
+  /** Merges the delays that are stored on a watch into `maxMsByFault`. Call this after the watch has ended, or at the end of the run. */
   addToTotals({ maxDelayMsByFault, end, successor }: Watch): void {
     // `end.atMs` is when the master saw the watch end. If the successor was opened earlier, the master was serving a client that had left.
     const hadClientLeft = end !== undefined && successor !== undefined && successor.opening.atMs < end.atMs;

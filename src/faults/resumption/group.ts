@@ -89,8 +89,8 @@ export class WatchGroup {
   #pairWithPredecessor(newWatch: Watch): void {
     const openedMs = newWatch.opening.atMs;
     this.#dropAbandoned(openedMs);
-    // A candidate must have been opened and lost before the new watch was opened. Servers notice a disconnection late, so the loss is
-    // dated by its lower bound, `earliestReopenMs`. The new watch is itself in this list if it has ended in the meantime.
+    // A predecessor must have ended before the new watch was opened. Servers notice a disconnection late, so this compares with the
+    // earliest time at which the client may have reconnected. The new watch is itself in this list if it has already ended.
     const candidates = this.awaitingSuccessor.filter(
       (watch) => watch !== newWatch && watch.end.earliestReopenMs <= openedMs && watch.opening.atMs <= openedMs,
     );
@@ -98,7 +98,7 @@ export class WatchGroup {
     if (ended === undefined) return this.#onUnpairedOpening(openedMs);
 
     // A client has to resume only the watches that a fault ended. If a fault ended one candidate but not another, picking the wrong one
-    // would change the test's result, so the pairing does not count as certain.
+    // would change the test's result. The watches are still paired, but the new one may also be resuming a watch of another group.
     const hasMixedCauses = candidates.some((other) => other.end.atMs < openedMs && isEndedByFault(other) !== isEndedByFault(ended));
     if (hasMixedCauses) this.lastUnpairedOpeningMs = openedMs;
     this.#link(ended, newWatch);

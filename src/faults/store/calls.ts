@@ -55,7 +55,7 @@ export interface StoreFaultDependencies {
   readonly defaultUser?: string;
 }
 
-/** No fault targets this user. The call goes straight to the store, which makes it wait or rejects it. */
+/** Stands for a caller whose authentication has failed or is still pending. No fault targets it, so the store handles the call as usual. */
 const UNIDENTIFIED_USER = "";
 
 /** Returns the user of a call's token or certificate, if that can be determined without waiting. */

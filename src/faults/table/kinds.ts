@@ -39,8 +39,8 @@ export interface FaultDefinition {
   /** The fault hits once, unless a count or a duration is given. */
   readonly hitsOnceByDefault?: true;
   /**
-   * The fault's effect on what it has hit lasts until the fault is ended, for example because it withholds a response or watch
-   * events. Such a fault is therefore kept after it has reached its limit of hits.
+   * The effect of a hit, such as a withheld response, lasts until the fault is ended. The fault therefore stays active after its last
+   * allowed hit.
    */
   readonly hasLastingEffect?: true;
 }

@@ -55,8 +55,8 @@ export function verifyChains(
     const chain = [...chainSoFar, last];
     if (trusted.includes(last)) chains.push(chain);
 
-    // An issuer's role is either "CA" or "old root". An old root, such as an X.509 v1 certificate, has no basic constraints extension.
-    // It may end a chain but must not be an intermediate, so the search stops there.
+    // An issuer without the basic constraints extension, such as an old X.509 v1 root, does not have the role "CA". It may end a chain
+    // but must not be an intermediate, so the search stops there.
     const isLastAnIssuer = chainSoFar.length > 0;
     if (chain.length >= CHAIN_LENGTH_MAX || (isLastAnIssuer && readConstraints(last).role !== "CA")) return;
 
@@ -97,10 +97,10 @@ function meetsRequirements(certificate: X509Certificate, { nowMs, usage, isRevok
 /** Returns whether the issuer may sign certificates, and whether its path length constraint allows the intermediates below it. */
 function constraintsAllowSigning(issuer: X509Certificate, chainSoFar: Chain): boolean {
   const { role, pathLengthMax } = readConstraints(issuer);
-  const isCaOrOldRoot = role !== "leaf";
+  const maySign = role !== "leaf";
   // As in RFC 5280 and OpenSSL, but not in Go, a self-issued certificate does not add to the path length.
   const intermediates = chainSoFar.slice(1).filter((cert) => cert.subject !== cert.issuer);
-  return isCaOrOldRoot && intermediates.length <= pathLengthMax;
+  return maySign && intermediates.length <= pathLengthMax;
 }
 
 /** Returns whether `issuer` has signed `last` and is not in the chain yet. CAs that have signed each other would otherwise form a loop. */

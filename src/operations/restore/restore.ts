@@ -56,10 +56,12 @@ export async function restoreSnapshot(options: SnapshotOptions): Promise<Restore
   const { file, dataDir, member } = options;
   const prepared = await prepareRestore(file, options);
   const { holdsKubernetes, restoreBackup } = await import("../member-data/index.js");
+  // `keysSource` supplies everything that is saved apart from the snapshot: the PKI, the settings and the list of volumes.
+  const savedVolumes = prepared.keysSource?.backup.volumes ?? [];
   let { bumpRevision } = options;
   const restored = await writeCluster(options, prepared, {
     // Skip volumes when restoring a single member, because its machine may not be the one that they were saved on.
-    stageVolumes: async () => (member === undefined ? stageVolumes(file, dataDir, prepared.keysSource?.backup.volumes ?? []) : NO_VOLUMES),
+    stageVolumes: async () => (member === undefined ? stageVolumes(file, dataDir, savedVolumes) : NO_VOLUMES),
     stageMember: async (newMember) => {
       // Bump the revision for Kubernetes data. Otherwise running kubelets and controllers would watch from revisions
       // that the store has not reached, and miss changes.
@@ -76,7 +78,7 @@ export interface EtcdOptions extends RestoreDestination {
 }
 
 /**
- * Imports the data directory of a stopped etcd. If no Trimast keys and settings were found for it, the new cluster runs only the
+ * Imports the data directory of a stopped etcd. If no Trimast PKI and settings were found for it, the new cluster runs only the
  * store, without a Kubernetes API server or simulated nodes.
  */
 export async function importEtcdDirectory(options: EtcdOptions): Promise<RestoredCluster<ImportedMember>> {
@@ -116,8 +118,8 @@ function writeCluster<Member extends RestoredMember>(
   const { spec, memberNames, keysSource, warnings } = prepared;
   return restoreInto(dataDir, { command, members: memberNames }, async (transaction) => {
     const stagedVolumes = await steps.stageVolumes();
-    const replaces = replacedClusterId(spec, destination);
-    const memberOptions = { cluster: spec, log: SILENT, stageOnly: true, ...omitUndefined({ replaces }) };
+    const oldClusterId = replacedClusterId(spec, destination);
+    const memberOptions = { cluster: spec, log: SILENT, stageOnly: true, ...omitUndefined({ replaces: oldClusterId }) };
     const members = new Map<string, Member>();
     for (const name of memberNames) members.set(name, await steps.stageMember({ ...memberOptions, name, dataDir: join(dataDir, name) }));
 

@@ -27,7 +27,7 @@ import { type BackendCopies, modificationStamp, readOnlyDisk } from "./read-only
 
 // This is the part of `trimast verify` that inspects the directory of a stopped member. It reads the WAL, the backend
 // and the stored Raft term and vote as startup would, but without writing. The backend is the LevelDB database with
-// the member's applied state. The results are findings, each of which names the part that was checked and may suggest a fix.
+// the member's applied state. Each result is a finding about one part: "sound", "unsound" (has a problem) or "unknown" (inconclusive).
 
 export interface MemberDirectory {
   readonly name: string;
@@ -97,8 +97,10 @@ async function inspect(memberDir: MemberDirectory, copies: BackendCopies): Promi
 
   const { state } = scan;
   const member = toAdviceTarget(memberDir, ids.id, state?.members.get(ids.id));
+  // The findings predict the next startup, whose command-line flags are known only from cluster.json.
+  const areFlagsKnown = configured !== undefined;
   const findings = [
-    ...describeMemberScan(scan, { member, areFlagsKnown: configured !== undefined, hasSeparateWalDir: hasSeparateWalDir(directory) }),
+    ...describeMemberScan(scan, { member, areFlagsKnown, hasSeparateWalDir: hasSeparateWalDir(directory) }),
     ...(await unfinishedRepairFindings(disk)),
     ...(state === undefined ? [] : alarmFindings(state)),
   ];
@@ -201,6 +203,7 @@ const alarmFindings = ({ mvcc, members }: LoadedState): readonly Finding[] =>
 export const memberNameById = (members: readonly Member[], id: MemberId): string =>
   id === 0n ? "all members" : members.find((m) => m.id === id)?.name || hexId(id);
 
+/** Members are compared by their hashes, as with etcd's HashKV. A stopped member can be compared up to its latest revision. */
 function toReplica({ name, directory }: MemberDirectory, { mvcc, appliedIndex }: LoadedState): Replica {
   const hashAt = async (revision: number): Promise<HashKvResult> => {
     const run = mvcc.beginHash(revision);

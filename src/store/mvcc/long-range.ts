@@ -93,8 +93,7 @@ class RangeReader {
     if (request.countOnly) return { kind: "range", kvs: NO_KVS, more: false, count: yield* this.#count(from, to) };
 
     const limit = request.limit > 0 ? request.limit : Number.POSITIVE_INFINITY;
-    // Without a sort order or filters, the scan stops one key beyond the limit, which shows whether there are more. As in etcd, that
-    // includes a request with sortOrder "none" and a sortTarget such as "value": only the keys that were scanned are then sorted.
+    // Without a sort order or filters, the scan stops one key beyond the limit, which shows whether there are more.
     const canStopEarly = isDefaultOrder(request) && !hasRevisionFilters(request);
     const slotsMax = canStopEarly ? limit + 1 : Number.POSITIVE_INFINITY;
     let slots: number[] = [];
@@ -106,6 +105,7 @@ class RangeReader {
     const count = slots.length + unscannedCount;
 
     if (hasRevisionFilters(request)) slots = yield* this.#filter(slots);
+    // As in etcd, a request with a sort target but no sort order is sorted too, even though its scan may have stopped early.
     if (isSorted(request)) slots = yield* this.#sort(slots);
     const more = slots.length > limit;
     if (more) slots.length = limit;

@@ -21,23 +21,20 @@ import { FIRST_REPLICA_USER, SECOND_REPLICA_USER } from "./users.js";
 
 // `trimast try` tests a controller by running the user's test steps once for each plan of faults. This file carries out the plan of one
 // run. A plan is a list of actions, each scheduled before or after a step. Some actions act directly, for example by killing the
-// controller. Most pass a fault to the injector, which intercepts the controller's requests and counts those that the fault hits.
+// controller. Most pass a fault to the injector, which intercepts the controller's requests. A fault "hits" the requests that it affects.
 //
+// The testbed holds what belongs to the run: the cluster, the injector, the processes and the recorded requests (`events`).
 // After a disruption, such as a kill, the controller has a limited time to recover. `testbed.recordDisruption` restarts that time.
-// The testbed holds what belongs to the run: the cluster, the injector, the child processes and the recorded requests.
 //
-// A timed fault ends after its duration, which counts from one of three moments:
-// - The injection, if the fault has `forMs`. The injector counts that time down.
-// - The start of the next step, for those faults with `forMs` that must overlap the step.
-// - The first request that the fault hits, if the action has `lastsMs`.
-//
-// An open-ended fault lasts from one action to another:
+// A timed fault ends after a given duration. An open-ended fault lasts from one action to another:
 // - "hold" silences a watch, which stays open without events. "release" breaks that watch, so that the controller must reopen it.
+//   Optionally, a second fault then breaks the reopened watch too.
 // - "stop" kills the controller, and "start" starts it again.
 // - "cordon" makes all nodes unschedulable, and "uncordon" undoes that.
 
+/** The action "set" passes a fault to the injector. */
 type SetFaultAction = ActionTiming & Extract<Action, { readonly do: "set" }>;
-/** Names the objects that own the pods which stay pending while the nodes are cordoned. */
+/** The part of an "uncordon" action that names the owners of the pods which could not be scheduled. */
 type PendingPodOwners = Parameters<typeof checkEarlyReadiness>[0];
 
 /** Returns whether the action injects a fault that applies to whole connections, rather than to single requests. */
@@ -56,11 +53,11 @@ const WAS_DOWN_LOG_TEXT = "was down";
 
 /** Carries out each action of a plan before or after the test step at which it is scheduled. */
 export class PlanExecutor {
-  /** The plan may start a second replica while the first is still running. */
+  /** The plan may start a second replica of the controller while the first is still running. Messages call it the "second copy". */
   secondReplica: ControllerReplica | undefined;
   /** If true, an exit of the controller is not a failure, because the plan took away something that it depends on. */
   allowsControllerExit: boolean;
-  /** Set if the plan has deleted, edited or failed an object that the controller created. The run ends when that is repaired. */
+  /** Set if the plan has damaged a child, which is an object that the controller created. The run ends when the child is repaired. */
   childDamage: ChildDamage | undefined;
   /** A failure of the controller that only this kind of plan can reveal, such as a lost update. */
   finding: Finding | undefined;
@@ -70,7 +67,7 @@ export class PlanExecutor {
   inconclusiveReason: string | undefined;
 
   readonly #testbed: Testbed;
-  readonly #replica: ControllerReplica;
+  readonly #firstReplica: ControllerReplica;
   readonly #plan: Plan | undefined;
   readonly #injectedFaults: ActiveFault[] = [];
   readonly #timers: FaultTimers;
@@ -86,7 +83,7 @@ export class PlanExecutor {
 
   constructor(testbed: Testbed, replica: ControllerReplica, plan: Plan | undefined) {
     this.#testbed = testbed;
-    this.#replica = replica;
+    this.#firstReplica = replica;
     this.#plan = plan;
     // A plan has a grace period if even a correct controller backs off after its fault.
     const causesBackoff = plan?.graceMs !== undefined;
@@ -99,6 +96,7 @@ export class PlanExecutor {
 
   // ---- The progress of the plan
 
+  /** Returns whether the plan has had any effect yet. A fault that has hit no request does not count. */
   get hasInjectedFault(): boolean {
     return this.#hasActedDirectly || this.childDamage !== undefined || this.#injectedFaults.some(({ hits }) => hits > 0);
   }
@@ -117,10 +115,7 @@ export class PlanExecutor {
     return this.#lostUpdateCheck !== undefined;
   }
 
-  /**
-   * Returns whether the plan has work in progress that will end without a further action: a background task such as a restart, the
-   * check for a lost update, a takeover by the second replica, a second break of a reopened watch, or a fault's countdown.
-   */
+  /** Returns whether the plan has work in progress that will end by itself. Meanwhile, the run does not time out the controller. */
   get hasFaultInProgress(): boolean {
     return (
       this.#pendingTasks.size > 0 ||
@@ -131,7 +126,7 @@ export class PlanExecutor {
     );
   }
 
-  /** Returns whether the injector is counting down a fault's duration, or a fault's timer is waiting for the next step. */
+  /** Returns whether the next step must start immediately to overlap a timed fault. Faults timed from their first hit do not count. */
   get hasTimedFault(): boolean {
     return this.#timers.isWaitingForStep || this.#timers.isInjectorCountingDown;
   }
@@ -158,8 +153,8 @@ export class PlanExecutor {
   // ---- Calls from the run
 
   poll(): void {
-    const hasRivalWritten = this.#injectedFaults.some(({ fault, hits }) => fault.kind === "write-rival" && hits > 0);
-    if (hasRivalWritten) this.#lostUpdateCheck ??= new LostUpdateCheck(this.#testbed);
+    const hasCompetingWrite = this.#injectedFaults.some(({ fault, hits }) => fault.kind === "write-rival" && hits > 0);
+    if (hasCompetingWrite) this.#lostUpdateCheck ??= new LostUpdateCheck(this.#testbed);
     this.finding ??= this.#lostUpdateCheck?.poll();
     this.#silencedWatch.poll();
     this.secondReplica?.poll();
@@ -198,18 +193,18 @@ export class PlanExecutor {
   async #execute(action: ActionTiming & Action): Promise<void> {
     switch (action.do) {
       case "set":
-        // The ports through which the controller reaches the cluster must exist before a fault can block them, even before its startup.
+        // The controller may not have started yet, so open the ports of the TCP relays before the fault tries to block them.
         if (isConnectionFault(action)) await this.#testbed.processes.openPorts();
-        if (this.#needsDeferredTimer(action)) return this.#injectFaultWithDeferredTimer(action.fault);
-        return this.#injectFaultWithHandlers(action.fault, action.lastsMs);
+        if (this.#mustOverlapNextStep(action)) return this.#injectFaultTimedFromNextStep(action.fault);
+        return this.#injectFaultWithHitHandlers(action.fault, /* durationAfterHitMs */ action.lastsMs);
       case "hold":
         return this.#silencedWatch.silence(action.watch);
       case "release":
-        return this.#silencedWatch.breakWith(action.fault, action.again);
+        return this.#silencedWatch.breakWith(action.fault, /* secondFault */ action.again);
       case "stop":
         this.#hasActedDirectly = true;
         this.#keptUnavailable = "controller";
-        await this.#trackTask(this.#replica.stop(KILLED_LOG_TEXT));
+        await this.#trackTask(this.#firstReplica.stop(KILLED_LOG_TEXT));
         return;
       case "cordon":
         this.#hasActedDirectly = true;
@@ -217,13 +212,13 @@ export class PlanExecutor {
         await this.#trackTask(cordonNodes(this.#testbed, true));
         return;
       case "start":
-        return this.#restoreAvailability();
+        return this.#undoStopOrCordon();
       case "uncordon":
-        return this.#restoreAvailability(action);
+        return this.#undoStopOrCordon(/* podOwners */ action);
       case "restart":
         this.#hasActedDirectly = true;
         // The killed process's Leases and etcd leases are normally released. With `keepsLocks`, the new process finds them still held.
-        return this.#replica.restart(KILLED_LOG_TEXT, { keepsLocks: action.keepsLocks === true });
+        return this.#firstReplica.restart(KILLED_LOG_TEXT, { keepsLocks: action.keepsLocks === true });
       case "pause":
         // The fault selects the request at which the controller is paused.
         return onFirstHit(this.#testbed.injector, this.#injectFault(action.fault), () => this.#trackTask(this.#pause()));
@@ -248,11 +243,11 @@ export class PlanExecutor {
     }
   }
 
-  /** Undoes an earlier "stop" or "cordon" action. `podOwners` is used only after "cordon". */
-  async #restoreAvailability(podOwners: PendingPodOwners = { owners: [] }): Promise<void> {
+  /** Starts the stopped controller, or uncordons the nodes. Does nothing if `endOpenEndedFault` has already done so. */
+  async #undoStopOrCordon(podOwners: PendingPodOwners = { owners: [] }): Promise<void> {
     const wasUnavailable = this.#keptUnavailable;
     this.#keptUnavailable = undefined;
-    if (wasUnavailable === "controller") await this.#replica.restart(WAS_DOWN_LOG_TEXT);
+    if (wasUnavailable === "controller") await this.#firstReplica.restart(WAS_DOWN_LOG_TEXT);
     if (wasUnavailable !== "nodes") return;
 
     // The pods are still pending, so their owners must not report that they are ready.
@@ -271,7 +266,7 @@ export class PlanExecutor {
 
   #setPaused(isPaused: boolean): void {
     if (this.isControllerPaused === isPaused) return;
-    this.#replica.process?.setPaused(isPaused);
+    this.#firstReplica.process?.setPaused(isPaused);
     this.isControllerPaused = isPaused;
     this.#testbed.recordDisruption(`${FIRST_REPLICA_USER} is ${isPaused ? "paused" : "resumed"}`);
   }
@@ -284,6 +279,7 @@ export class PlanExecutor {
       ...(getFaultDefinition(fault.kind).extraParameter === "revision" && { revision }),
     });
     this.#injectedFaults.push(activeFault);
+    // `forMs` is a duration that counts from now. The injector itself ends the fault after that time.
     if (fault.forMs !== undefined) this.#timers.register(activeFault);
     if (fault.kind === "endpoint-down" && this.#testbed.config.scenario.endpoints !== 3)
       this.inconclusiveReason = "endpoint-down needs --endpoints 3";
@@ -291,31 +287,34 @@ export class PlanExecutor {
   }
 
   /**
-   * Some timed faults are meant to overlap the next step. Their timer waits for that step to begin. Otherwise the fault could end before
-   * a slow step has changed anything, and the plan would pass untested.
+   * Returns whether the fault's duration should count from the start of the next step, instead of from the injection. Otherwise a watch
+   * delay or an outage could end before a slow step has changed anything, and would test nothing.
    */
-  #needsDeferredTimer(action: SetFaultAction): boolean {
+  #mustOverlapNextStep(action: SetFaultAction): boolean {
     const { kind, forMs } = action.fault;
     // The user's steps are numbered from 1. Other numbers stand for the controller's startup and for the end of the run.
     const isBeforeStep = "before" in action && this.#testbed.config.scenario.steps[action.before - 1] !== undefined;
     const isDelayOrOutage = kind === "watch-late" || kind === "server-away";
     const isTimedFromFirstHit = action.lastsMs !== undefined;
     const isTimedFromInjection = forMs !== undefined && !isTimedFromFirstHit;
-    return isBeforeStep && isDelayOrOutage && isTimedFromInjection && !this.#timers.isWaitingForStep;
+    // Only one timer at a time can wait for a step.
+    const canDeferTimer = !this.#timers.isWaitingForStep;
+    return isBeforeStep && isDelayOrOutage && isTimedFromInjection && canDeferTimer;
   }
 
-  #injectFaultWithDeferredTimer({ forMs = 0, ...fault }: PlannedFault): void {
-    this.#timers.startAtNextStep(this.#injectFault(fault), forMs);
+  #injectFaultTimedFromNextStep({ forMs = 0, ...faultWithoutDuration }: PlannedFault): void {
+    this.#timers.startAtNextStep(this.#injectFault(faultWithoutDuration), forMs);
   }
 
-  /** Injects the fault. If it is meant to kill the controller or the Raft leader, the kill follows at its first hit. */
-  #injectFaultWithHandlers(fault: PlannedFault, durationAfterHitMs: number | undefined): void {
+  /** Injects the fault. Depending on the fault, its first hit then kills the controller, kills the Raft leader, or starts a timer. */
+  #injectFaultWithHitHandlers(fault: PlannedFault, durationAfterHitMs: number | undefined): void {
     const { injector, cluster } = this.#testbed;
     const activeFault = this.#injectFault(fault);
     const whenHit = (work: () => Promise<unknown>): void => onFirstHit(injector, activeFault, () => this.#trackTask(work()));
     // The fault blocks the request that it hit. End it as soon as the controller is dead, so that the writes of the restarted
     // process do not queue behind that request.
-    if (killsClient(fault.kind)) whenHit(() => this.#replica.restart(KILLED_LOG_TEXT, { beforeStart: () => injector.end(activeFault.id) }));
+    if (killsClient(fault.kind))
+      whenHit(() => this.#firstReplica.restart(KILLED_LOG_TEXT, { beforeStart: () => injector.end(activeFault.id) }));
     if (fault.kind === "kill-leader") whenHit(() => cluster.kill("leader"));
     if (durationAfterHitMs !== undefined) this.#timers.startAtFirstHit(activeFault, durationAfterHitMs);
   }
@@ -345,8 +344,7 @@ export class PlanExecutor {
     const deletionRevision = deletions[nth]?.changed[0]?.revision;
     if (deletionRevision === undefined) return;
 
-    // The fault counts as injected even if the controller only makes consistent lists: it was restarted, and saw the
-    // current state.
+    // The restart counts as an effect of the plan, even if the controller never lists with resourceVersion=0.
     this.#hasActedDirectly = true;
     const beforeStart = (): void => {
       const stale = this.#injectFault({ kind: "stale-list", side: "api" }, deletionRevision - 1);
@@ -361,7 +359,7 @@ export class PlanExecutor {
         new Promise((resolve) => setTimeout(resolve, STALE_CACHE_LAG_MS)).then(() => this.#testbed.injector.end(watchDelay.id));
       onFirstHit(this.#testbed.injector, stale, () => this.#trackTask(catchUp()));
     };
-    await this.#replica.restart(KILLED_LOG_TEXT, { beforeStart });
+    await this.#firstReplica.restart(KILLED_LOG_TEXT, { beforeStart });
   }
 
   /** Blocks the first replica's Lease renewals, and starts a second replica, which should take over. */
@@ -392,8 +390,8 @@ export class PlanExecutor {
 
   /** Revokes the `nth` etcd lease (counted from 0) that the controller's current process was granted. */
   async #revokeEtcdLease(nth: number): Promise<void> {
-    const lease = findGrantedLeases(this.#replica.currentProcessEvents)[nth];
-    if (lease === undefined || !(await this.#replica.etcdLeases.expire(lease))) return;
+    const lease = findGrantedLeases(this.#firstReplica.currentProcessEvents)[nth];
+    if (lease === undefined || !(await this.#firstReplica.etcdLeases.expire(lease))) return;
     this.#hasActedDirectly = true;
     this.allowsControllerExit = true;
     this.#testbed.recordDisruption(`lease ${nth + 1} is revoked`);

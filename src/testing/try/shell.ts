@@ -8,7 +8,7 @@ import type { ShellName } from "./types.js";
 
 // Runs the user's test steps for `trimast try`. The steps are the commands of a shell script. They run one at a time, and a failed step
 // may be retried. All steps of a test run share one shell, so that the shell state (variables, functions and the working directory)
-// carries over from step to step.
+// carries over from step to step. A step consists of a preamble, such as `cd`, `export` or a background job, and one main command.
 //
 // The shell runs the script `DRIVER`. For each step:
 // 1. `StepShell` writes the step to the shell's standard input, quoted so that it fits on one line.
@@ -99,10 +99,7 @@ class Step implements Command {
   readonly name: string;
   /** Keeps the last lines of the step's output for the report. */
   readonly tail = new OutputTail();
-  /**
-   * A step consists of a preamble, such as `cd`, `export` or a background job, and a main command. These are the preamble's commands
-   * that can run again to restore the shell state. Background jobs are excluded.
-   */
+  /** The commands of the step's preamble that can run again to restore the shell state. Background jobs are excluded. */
   readonly shellStateCommands: string;
   /** Undefined until the shell has printed the status. */
   status: string | undefined;
