@@ -131,7 +131,7 @@ function totalsLine(style: Style, report: TryReport): string {
 
 const OTHER_VERDICTS = [
   "late", // The controller recovered, but only after the timeout.
-  "another trace",
+  "another trace", // The states were right, but the sequence of changes differed from the baseline.
   "race", // A field differed from the baseline, but it also varies without faults.
   "accepted", // The failure is listed in the --accept file.
   "not reached", // The fault was never triggered.

@@ -24,7 +24,10 @@ export const newClusterDefaults = ({ requested }: SpecSources, { runtime }: Sett
   seccompDefault: true,
 });
 
-/** `configured` is the merge of layers 1 to 4. `lastStart` has all settings of the cluster's last start, and is empty before the first. */
+/**
+ * `configured` is the merge of layers 1 to 4. `lastStart` has all settings of the cluster's last start, including those that are not
+ * carried over. It is empty for a new cluster.
+ */
 export function buildDefaultLayer(sources: SpecSources, configured: SettingsLayer, lastStart: SettingsLayer): SettingsLayer {
   // `trimast master` starts a single master, and has no default addresses. Without API addresses, it runs only the store.
   if (sources.command === "master") {
@@ -51,8 +54,9 @@ function getsSharedAddress(lastStart: SettingsLayer): boolean {
 /** A user who selects `roles` gets only those components, and no nodes by default. */
 function getsSimulatedNodes({ flags, requested }: SpecSources, configured: SettingsLayer, lastStart: SettingsLayer): boolean {
   const areRolesInFlagsOrFile = flags?.roles !== undefined || requested.roles !== undefined;
-  // Even default roles are carried over into `configured` at a restart. They must not take the nodes away from a cluster that had some.
-  if ("nodes" in lastStart) return !areRolesInFlagsOrFile;
+  // At a restart, `configured.roles` may just be the last start's default. Only the flags and the file show that the user chose roles.
+  const isRestartWithNodes = "nodes" in lastStart;
+  if (isRestartWithNodes) return !areRolesInFlagsOrFile;
   return configured.roles === undefined;
 }
 

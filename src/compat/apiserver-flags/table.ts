@@ -56,7 +56,10 @@ const NODE_ADDRESS =
   "a node is reached at the address and port in its status, preferring InternalIP, then ExternalIP, Hostname, InternalDNS and ExternalDNS";
 const AUDIT_VERSION = "events have the version audit.k8s.io/v1";
 
-/** Every flag of kube-apiserver 1.36, including the deprecated ones, grouped as in its own help. */
+/**
+ * Every flag of kube-apiserver 1.36, including the deprecated ones, grouped as in its own help.
+ * An entry such as `rejected("bool", reason, "true")` rejects every value except "true".
+ */
 export const FLAGS = {
   // Generic
   "advertise-address": supported(

@@ -53,7 +53,7 @@ function createPlansForWatch(watch: WatchTarget, baseline: Baseline): readonly P
 const faultsOf = ({ actions }: Plan): readonly PlannedFault[] => actions.flatMap((action) => ("fault" in action ? [action.fault] : []));
 
 function createPlansForStep(watch: WatchTarget, step: number): readonly Plan[] {
-  // One resumable ending is enough after a silence. It is a reset if the side supports that.
+  // A silence plan holds back the watch's events, and then terminates the watch. Testing one of the two resumable endings is enough.
   const resumableEnding = watch.side === "api" ? "watch-reset" : "watch-end";
   const endings: readonly Ending[] = ["watch-expire", "watch-gone", resumableEnding];
   return [...createDisconnectPlans(watch, step), ...endings.map((ending) => createSilencePlan(watch, [step, step], ending))];
@@ -133,6 +133,7 @@ export function findStepsWithEvents(watch: WatchTarget, baseline: Baseline): rea
 /** Returns the watches that every baseline run had open at the end of the previous step. */
 const watchesOpenBefore = (step: number, baseline: Baseline): readonly WatchTarget[] => baseline.expectedAfterStep[step - 1]?.watches ?? [];
 
+/** Returns the object versions that the watch sent to the controller during the step. */
 const findDeliveredObjects = ({ events }: StepRecord, watch: WatchTarget): readonly ObjectVersion[] =>
   events.flatMap((event) => (event.kind === "sent" && isSameWatch(event, watch) ? event.shown : []));
 

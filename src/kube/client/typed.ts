@@ -7,18 +7,12 @@ import type { ResourceClient, WriteOptions } from "./resource-client.js";
 // it. Objects that a program sends may be looser, so there are two wider forms of `T`:
 // - `Input<T>` makes every field optional. Programs use it to declare the objects that they build.
 // - `Sendable<T>` is wider still. It is everything that the API accepts, such as `null` for any field, or a number for a quantity.
-//
-// The `Checked...` types make a misspelled or mistyped field a compile error. For the argument `{ replicaz: 3 }`, that works as follows:
-// 1. The compiler infers the argument's own type `O`, which is `{ replicaz: number }`.
-// 2. `CheckedAgainst` gives each field of `O` the type that the API expects. There is no such field, so it yields `{ replicaz: never }`.
-// 3. The parameter's type is the intersection of the two, which the argument does not satisfy. `NoInfer` keeps step 2 out of step 1.
 
 /**
- * An object as programs write it. Any field may be absent, because the server applies defaults. An enumeration may be
- * any string, because TypeScript widens the literals of an object that is stored in a variable. Keep it narrower than
- * `Sendable`: programs also read these values, and would otherwise have to handle `null` and numeric quantities.
+ * An object as programs write it. Any field may be absent, because the server applies defaults. An enumeration may be any string,
+ * because TypeScript widens the literals of an object that is stored in a variable. A field of the type `Json` accepts any value.
  *
- * The first condition matches a field that may hold any JSON. Such a field accepts any value.
+ * Keep this narrower than `Sendable`: programs also read these values, and would otherwise have to handle `null` and numeric quantities.
  */
 export type Input<T> = Json extends T
   ? unknown
@@ -30,14 +24,21 @@ export type Input<T> = Json extends T
         ? { readonly [Field in keyof T]?: Input<T[Field]> | undefined }
         : T;
 
+/** An update requires a name. A create requires only `metadata` (`ObjectToSend`), because the server can generate the name. */
 export type Named = { readonly metadata: Pick<Meta, "name"> };
+type NamedInput<T> = Input<T> & Named;
+
+/** Every `Input<T>` is also a `Sendable<T>`. The union lists both, because the compiler cannot prove that while `T` is generic. */
+type CreateArgument<T> = (Input<T> | Sendable<T>) & ObjectToSend;
 
 /**
- * The argument of `create`. Every `Input<T>` is also a `Sendable<T>`, but the compiler cannot prove that in generic code, where `T` is
- * not known yet. The union therefore lists both.
+ * An argument in which a misspelled or mistyped field is a compile error, but which may have parts of type `unknown`, such as a `spec`
+ * that was read from a file. For the argument `{ replicaz: 3 }`, the check works as follows:
+ * 1. The compiler infers the argument's own type `O`, which is `{ replicaz: number }`. `NoInfer` keeps the check out of this inference.
+ * 2. `CheckedAgainst` gives each field of `O` the type that the API expects. There is no such field, so it yields `{ replicaz: never }`.
+ * 3. The argument must have both types, and so is rejected.
  */
-type NewObject<T> = (Input<T> | Sendable<T>) & ObjectToSend;
-type NamedObject<T> = Input<T> & Named;
+type CheckedArgument<O, T> = O & NoInfer<CheckedAgainst<O, Sendable<T>>>;
 
 /**
  * Computes the type that a value of type `Actual` must also have in order to be valid as an `Expected`. The cases are, in order:
@@ -72,46 +73,48 @@ type CheckedFields<Actual, Expected> = [Expected] extends [never]
     };
 
 /**
- * Yields `never` for a field that the API does not declare. The exception is `Record<string, unknown>`, which is accepted: the condition
- * detects its index signature, and `unknown` is the only type of value that passes a check against `never`.
+ * Checks a field that the API does not declare. `string extends Field` is true only for an index signature.
+ * - A named field, such as `replicaz`, is rejected.
+ * - `Record<string, number>` is rejected too, because its values are checked against `never`.
+ * - `Record<string, unknown>` is accepted, because `unknown` passes every check.
  */
 type CheckedUndeclaredField<Field, Value> = string extends Field ? CheckedAgainst<Value, never> : never;
-
-/** An object with parts that the program has not typed, such as a `spec` that it has read from a file. */
-type PartlyTyped<O, T> = O & NoInfer<CheckedAgainst<O, Sendable<T>>>;
 
 /** True if `O` has no fields besides `metadata.name`. */
 type IsOnlyNamed<O extends Named> = [keyof O, keyof O["metadata"]] extends ["metadata", "name"] ? true : false;
 
 /**
- * The parameter type of `update`. `IsOnlyNamed` distinguishes two uses of the method:
- * - In `Parameters<typeof pods.update>` or in a mock, there is no argument to infer `O` from, so `O` is just `Named`. The parameter is
- *   then an `Input<T>` with a name, so that such code need not handle `null` or numeric quantities.
- * - In a call such as `pods.update(pod)`, `O` is the argument's type, and is checked against everything that the API accepts.
+ * In a call such as `pods.update(pod)`, this performs the same check as `CheckedArgument`.
  *
- * `O extends unknown` is always true. It makes the compiler check each member of a union separately.
+ * It differs where there is no argument, as in `Parameters<typeof pods.update>` or in a mock. `O` then falls back to its constraint,
+ * `Named`. Such code reads the object, so it gets the narrower `NamedInput<T>`, without `null` or numeric quantities.
  */
-type UpdateArgument<O extends Named, T> = O &
-  NoInfer<O extends unknown ? (IsOnlyNamed<O> extends true ? NamedObject<T> : CheckedAgainst<O, Sendable<T>>) : never>;
+type CheckedUpdate<O extends Named, T> = O &
+  // `O extends unknown` is always true. It makes the compiler check each member of a union separately.
+  NoInfer<O extends unknown ? (IsOnlyNamed<O> extends true ? NamedInput<T> : CheckedAgainst<O, Sendable<T>>) : never>;
 
 /** The verbs of a resource whose type is known. The compiler also checks the objects that are written. */
 export interface TypedResourceClient<T extends ApiObject> extends ResourceClient<T> {
   in(namespace: string): TypedResourceClient<T>;
   /** Creates an object whose fields all have known types. */
-  create(object: NewObject<T>, options?: WriteOptions): Promise<T>;
+  create(object: CreateArgument<T>, options?: WriteOptions): Promise<T>;
   /** Creates an object that has parts of type `unknown`. Only its other parts are checked. */
-  create<O extends ObjectToSend>(object: PartlyTyped<O, T>, options?: WriteOptions): Promise<T>;
+  create<O extends ObjectToSend>(object: CheckedArgument<O, T>, options?: WriteOptions): Promise<T>;
   /** This overload has the same signature as `update`, so that a program can choose between the two methods at run time. */
-  create<O extends Named>(object: T | NamedObject<T> | UpdateArgument<O, T>, options?: WriteOptions): Promise<T>;
-  /** An explicit type argument allows another shape, such as one with fields from a newer Kubernetes version. */
-  create<O extends ObjectToSend = never>(object: NewObject<T> | NoInfer<O>, options?: WriteOptions): Promise<T>;
-  update<O extends Named>(object: T | NamedObject<T> | UpdateArgument<O, T>, options?: WriteOptions): Promise<T>;
-  updateStatus<O extends Named>(object: T | NamedObject<T> | UpdateArgument<O, T>, options?: WriteOptions): Promise<T>;
+  create<O extends Named>(object: T | NamedInput<T> | CheckedUpdate<O, T>, options?: WriteOptions): Promise<T>;
+  /**
+   * `create<MyPod>(pod)` allows another shape, such as one with fields from a newer Kubernetes version. Without an explicit type
+   * argument, `O` is `never`, so this overload accepts nothing extra.
+   */
+  create<O extends ObjectToSend = never>(object: CreateArgument<T> | NoInfer<O>, options?: WriteOptions): Promise<T>;
+  /** Takes an object that the server returned (`T`), one declared as an `Input<T>`, or any other object that passes the check. */
+  update<O extends Named>(object: T | NamedInput<T> | CheckedUpdate<O, T>, options?: WriteOptions): Promise<T>;
+  updateStatus<O extends Named>(object: T | NamedInput<T> | CheckedUpdate<O, T>, options?: WriteOptions): Promise<T>;
 }
 
 /**
  * The type of the objects that a client or informer returns for the resource `R`, such as `Pod` for `RESOURCES.pods`. The resource
- * declares it in `~type`, a property that exists only for the compiler. If the caller asks for an incompatible type `T`, that wins.
+ * declares it in `~type`, a property that exists only for the compiler. If the caller asks for an incompatible `T`, the result is `T`.
  */
 export type Declared<R extends TypedResource<ApiObject>, T extends ApiObject> = R["~type"] extends T ? R["~type"] : T;
 

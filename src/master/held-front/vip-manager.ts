@@ -150,7 +150,8 @@ export class VipManager {
     const isBackoffOver = this.#failure !== undefined && this.#nowMs() - this.#failure.atMs >= FAILURE_BACKOFF_MS;
     if (isBackoffOver) this.#failure = undefined;
 
-    const isHealthy = storedLease !== "unreadable" && member.health.sickness === undefined && this.#failure === undefined;
+    const isStoreHealthy = storedLease !== "unreadable" && member.health.sickness === undefined;
+    const isHealthy = isStoreHealthy && this.#failure === undefined;
     return {
       memberId: hexId(member.id),
       isEligible: this.#phase === "serving" && isHealthy && !member.isLearner && !this.#options.mayBeUsedByOtherCluster(),

@@ -54,7 +54,7 @@ export function floorObjection(
 
 /**
  * Computes the flag `hasWholeTerm` for this member's own vote requests. It is true if the member has no floor, and its log still ends
- * where it did when the member stepped down as leader.
+ * where it did when the member stepped down as leader (`ledUpTo`).
  */
 export function hasWholeTerm({ logEndAtStepDown: ledUpTo, log, floor, faults }: State): boolean {
   if (faults.anyCandidateHasWholeTerm === true) return true;

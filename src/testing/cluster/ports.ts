@@ -152,8 +152,8 @@ export class Ports {
     const authenticator = {
       get on() {
         if (world.bypassesStoreAuth) return false;
-        const isEtcdAuthEnabled = masters.serving?.store.member.gate.on === true;
-        return isEtcdAuthEnabled;
+        const etcdAuth = masters.serving?.store.member.gate;
+        return etcdAuth?.on === true;
       },
       identify: (context: CallContext) => getServingMember().gate.identify(context),
     };

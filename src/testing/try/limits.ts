@@ -10,26 +10,26 @@ export const CONFIRMATIONS_MAX = 2;
 
 // ---- Idleness
 // A controller does not announce that it has finished its work. It counts as idle once it has changed nothing for a time, the idle
-// threshold. The threshold is derived from the user's quiet period (`--quiet`), and from the controller's pauses between changes.
+// threshold. Each run computes its threshold from the controller's pauses between changes, and from a fixed duration, `--quiet`.
 
-/** In the first baseline run the pauses are still unknown, so the threshold is generous: up to this multiple of the quiet period. */
+/** In the first baseline run the pauses are still unknown, so the threshold is generous: up to this multiple of `--quiet`. */
 export const FIRST_RUN_IDLE_FACTOR = 6;
-/** In later baseline runs, the threshold is this multiple of the longest pause seen so far, but at least the quiet period. */
+/** In later baseline runs, the threshold is this multiple of the longest pause seen so far, but at least `--quiet`. */
 export const PAUSE_FACTOR = 1.5;
 /**
  * Once the baseline is recorded, runs can save time with a shorter threshold:
- * min(quiet period, IDLE_THRESHOLD_MS_MIN + 2 * the step's longest pause in the baseline).
+ * min(`--quiet`, IDLE_THRESHOLD_MS_MIN + 2 * the step's longest pause in the baseline).
  */
 export const IDLE_THRESHOLD_MS_MIN = 100;
-/** After a fault or a failed write, the quiet period grows by this factor, because many clients retry after exactly one second. */
+/** After a fault or a failed write, a run waits this multiple of `--quiet`, because many clients retry after exactly one second. */
 export const AFTER_FAULT_FACTOR = 1.25;
 /**
- * A run waits this multiple of the quiet period in three cases: for the controller to reopen a watch, for it to retry a failed
+ * A run waits this multiple of `--quiet` in three cases: for the controller to reopen a watch, for it to retry a failed
  * write, and for its first resource request if it has so far only called the discovery API.
  */
 export const RECOVERY_WAIT_FACTOR = 3;
 /**
- * Watch events that a fault withholds are delivered after this multiple of the quiet period if a test step appears to be
+ * Watch events that a fault withholds are delivered after this multiple of `--quiet` if a test step appears to be
  * blocked by them.
  */
 export const BLOCKED_STEP_FACTOR = 2;
@@ -87,10 +87,7 @@ export const STALL_ELAPSED_MS_MAX = 50;
 export const BUSY_TIME_FACTOR = 0.2;
 /** Checking whether the controller needs the CPU reads two files for each thread, so it is done only once in this many polls. */
 export const POLLS_PER_BUSY_CHECK = 3;
-/**
- * That check is skipped if this process had less spare time than this between two polls. The interval then counts as busy,
- * whatever the controller did.
- */
+/** If this process was idle for less than this between two polls, the interval counts as busy, whatever the controller did. */
 export const IDLE_MS_MIN = 2;
 
 // ---- Restarts and faults

@@ -12,35 +12,26 @@ import type { SearchOptions } from "./search-config.js";
 import type { Testbed } from "./testbed.js";
 import type { PlanResult } from "./types.js";
 
-// `trimast try` tests a controller once for each plan of faults, and compares each run with a baseline of runs without faults. A failure
-// that a run detects is a `Finding`. It lists the differences from the baseline, if there are any.
+// `trimast try` tests a controller once for each plan of faults, and compares each run with a baseline of runs without faults.
 //
-// The result of a single run is its outcome. The result that the user sees for the plan is its verdict, which is decided in three steps:
-// 1. Run the plan. The controller must reach the baseline's state within a recovery timeout, after which it may get extra time. If it
-//    recovers in the extra time, the outcome is "late". If it does not recover even then, the failure is called persistent.
-// 2. If the outcome is "failed", replay the plan. The verdict is "failed" if the failure is reproduced, "unconfirmed" if it is not, and
-//    "race" if the same differences also occur without faults. Any other outcome becomes the verdict without a replay.
-// 3. Mark the result as a duplicate if an earlier plan seems to have hit the same bug.
-//
-// Extra time and replays are slow, so both are skipped if an earlier plan has already shown what they would show.
+// Each run ends with an `outcome`. If something went wrong, the outcome has a `finding`, which describes the problem and lists any
+// differences from the baseline. One run can mislead, so the plan's `verdict`, which the user sees, may differ from that outcome:
+// 1. Run the plan, which gives a provisional verdict. A controller that misses the recovery timeout may get extra time, and is only
+//    "late" if it then recovers.
+// 2. If the run failed, replay the plan. The verdict stays "failed" if the failure is reproduced, and otherwise becomes "unconfirmed".
+//    It becomes "race" if the same differences also occur without faults.
+// 3. Mark the plan as a duplicate if an earlier plan seems to have hit the same bug.
 
 const formatFieldValue = ({ object, path, actual }: Difference): string => `${object} ${path} ${actual}`;
-
-/**
- * Identifies a persistent failure. The key includes `failedCall`, the request that the fault hit, because a controller that never recovers
- * from a failed create may still recover from a failed update that has the same symptoms.
- */
-const toPersistenceKey = (plan: Plan, finding: Finding, failedCall: string | undefined): string =>
-  `${describeFailedCall(plan, failedCall)}\n${toCauseKey(finding)}`;
 
 /** Assigns verdicts to the plans of one search, using the results of earlier plans. */
 export class PlanJudge {
   /** The search's configuration and baseline. */
   readonly #prepared: PreparedSearch;
   readonly #options: SearchOptions;
-  /** For step 1: the persistent failures so far. A later plan that fails in the same way gets no extra time. */
-  readonly #persistentFindings = new Set<string>();
-  /** For step 2: whether a replay has reproduced a failure, by its likely cause. The promise is pending while such replays run. */
+  /** For step 1: the failures that outlasted the extra time. A later plan that fails in the same way gets no extra time. */
+  readonly #persistentFailureKeys = new Set<string>();
+  /** For step 2: maps each likely cause of a failure to whether a replay has reproduced it. The promise is pending during the replays. */
   readonly #confirmationsByCause = new Map<string, Promise<boolean>>();
   /** The unexpected field values that appeared before any fault was injected, and so come from a race in the controller. */
   readonly #racingValues = new Set<string>();
@@ -59,34 +50,35 @@ export class PlanJudge {
 
   async judge(numbered: NumberedPlan): Promise<PlanResult> {
     const { plan } = numbered;
-    // Step 1: run the plan.
-    const { result: firstResult, clues } = await runFirstAttempt(this.#prepared, numbered, this.#options, {
+    // Step 1: run the plan. `clues` has details of the run, such as its log and the request that the fault hit (`failedCall`).
+    const { result: provisional, clues } = await runFirstAttempt(this.#prepared, numbered, this.#options, {
       timeLimitSignal: this.#options.timeLimitSignal,
-      isWorthWaiting: ({ failedCall }, finding) => this.#isWorthWaiting(plan, finding, failedCall),
+      isWorthWaiting: ({ failedCall }, finding) => this.#getsExtraTime(plan, finding, failedCall),
     });
-    const { outcome } = firstResult;
-    // There is nothing to confirm if the plan found no failure, or one that the user has accepted as known.
-    if (!("finding" in outcome) || firstResult.verdict === "accepted") return firstResult;
+    const { outcome } = provisional;
+    // There is nothing to confirm if the run found no problem, or one that the user has listed in the --accept file.
+    if (!("finding" in outcome) || provisional.verdict === "accepted") return provisional;
 
+    // A single run can reveal a race too, if fields differ from the baseline before the first fault is injected.
     if (outcome.kind === "race") for (const difference of outcome.finding.differences) this.#racingValues.add(formatFieldValue(difference));
 
     // Step 2: replay a failure.
-    const result = outcome.kind === "failed" ? await this.#confirm(firstResult, outcome.finding) : firstResult;
+    const result = outcome.kind === "failed" ? await this.#confirm(provisional, outcome.finding) : provisional;
+    // `persistentFinding` is set only if the controller got extra time, and still did not recover.
     if (result.verdict === "failed" && clues.persistentFinding)
-      this.#persistentFindings.add(toPersistenceKey(plan, clues.persistentFinding, clues.failedCall));
+      this.#persistentFailureKeys.add(toPersistentFailureKey(plan, clues.persistentFinding, clues.failedCall));
     this.#savePlan(result, outcome);
 
     // Step 3: look for a duplicate. Each grouping key is one sign of a shared bug, such as the error that the controller logged.
-    // A failure that step 2 has revealed to be a race is grouped like other races.
-    const groupingKeys = listGroupingKeys(plan, result.verdict === "race" ? { ...outcome, kind: "race" } : outcome, clues);
-    return this.#markIfDuplicate(result, groupingKeys);
+    const revisedOutcome = result.verdict === "race" ? { ...outcome, kind: "race" as const } : outcome;
+    return this.#markIfDuplicate(result, listGroupingKeys(plan, revisedOutcome, clues));
   }
 
   /** Decides whether a controller that has missed the recovery timeout gets extra time, to tell a slow recovery from none. */
-  #isWorthWaiting(plan: Plan, finding: Finding, failedCall: string | undefined): boolean {
+  #getsExtraTime(plan: Plan, finding: Finding, failedCall: string | undefined): boolean {
     const { hasDeadline: isExtraTimeDisabled, acceptedFindings } = this.#options;
-    if (isExtraTimeDisabled || this.#persistentFindings.has(toPersistenceKey(plan, finding, failedCall))) return false;
-    // Neither a race nor a known failure from the user's --accept file is worth the time.
+    if (isExtraTimeDisabled || this.#persistentFailureKeys.has(toPersistentFailureKey(plan, finding, failedCall))) return false;
+    // Neither a race nor a known failure is worth the time. `accept` returns true if the --accept file lists the finding.
     return !this.#isRace(finding) && !acceptedFindings.accept(plan, finding);
   }
 
@@ -98,7 +90,7 @@ export class PlanJudge {
     const { rules } = this.#prepared.baseline;
     const isRacing = (difference: Difference): boolean =>
       rules.isMasked(difference.object, difference.path, difference.actual) || this.#racingValues.has(formatFieldValue(difference));
-    // A race cannot excuse a missing or unexpected object, or a value that breaks a built-in correctness rule.
+    // `mayBeRace` is false for a missing or unexpected object, and for a value that breaks a built-in correctness rule.
     return mayBeRace(finding) && finding.differences.every(isRacing);
   }
 
@@ -107,9 +99,8 @@ export class PlanJudge {
     // Failures are assumed to share a cause if they have the same symptoms and quote the same process output.
     const cause = toCauseKey(finding);
     // Wait for any earlier replays for this cause, and replay this plan only if they did not reproduce it.
-    const confirmation = Promise.resolve(this.#confirmationsByCause.get(cause)).then(
-      (isConfirmed) => isConfirmed || this.#failsAgain(result.plan, finding),
-    );
+    const earlierConfirmation = Promise.resolve(this.#confirmationsByCause.get(cause));
+    const confirmation = earlierConfirmation.then((isConfirmed) => isConfirmed || this.#failsAgain(result.plan, finding));
     this.#confirmationsByCause.set(cause, confirmation);
     try {
       const isConfirmed = await confirmation;
@@ -123,15 +114,15 @@ export class PlanJudge {
 
   async #failsAgain(plan: Plan, finding: Finding): Promise<boolean> {
     const isExtraTimeDisabled = this.#options.hasDeadline;
-    // More runs without faults may show that these fields vary anyway.
+    // More runs without faults may reveal a race, which makes the replays unnecessary.
     if (hasOnlyFieldDifferences(finding)) await this.#prepared.recordMoreBaselineRuns();
     for (let attempts = 0; attempts < CONFIRMATIONS_MAX && !this.#isRace(finding); attempts++) {
       // If the replay shows the same failure at the recovery timeout, that confirms it. If it shows a different failure, it gets extra
       // time, because that one may be temporary.
       const isWorthWaiting = (_: Testbed, replayFinding: Finding): boolean =>
-        !isExtraTimeDisabled && !isSameFinding(finding, replayFinding);
+        !isExtraTimeDisabled && !isReproducedBy(finding, replayFinding);
       const replay = await runPlanOnce(this.#prepared, plan, { isWorthWaiting });
-      if (replay.kind === "failed" && isSameFinding(finding, replay.finding)) return true;
+      if (replay.kind === "failed" && isReproducedBy(finding, replay.finding)) return true;
     }
     return false;
   }
@@ -158,10 +149,18 @@ export class PlanJudge {
 }
 
 /**
- * Two findings are the same if they share a symptom, such as a wrong value in the same field of the same object. If the first finding
- * lists no differences, as after a crash, only their kinds are compared.
+ * Combines the request that the fault hit with the failure's likely cause. The request matters, because a controller that never recovers
+ * from a failed create may still recover from a failed update that has the same symptoms.
  */
-function isSameFinding(first: Finding, second: Finding): boolean {
-  if (first.differences.length === 0) return first.kind === second.kind;
-  return listSymptoms(first).some((symptom) => listSymptoms(second).includes(symptom));
+function toPersistentFailureKey(plan: Plan, finding: Finding, failedCall: string | undefined): string {
+  return `${describeFailedCall(plan, failedCall)}\n${toCauseKey(finding)}`;
+}
+
+/**
+ * A replay reproduces a finding if they share a symptom, such as a wrong value in the same field of the same object. If the original
+ * finding lists no differences, as after a crash, only the kinds are compared.
+ */
+function isReproducedBy(original: Finding, replayed: Finding): boolean {
+  if (original.differences.length === 0) return original.kind === replayed.kind;
+  return listSymptoms(original).some((symptom) => listSymptoms(replayed).includes(symptom));
 }

@@ -46,8 +46,8 @@ export function resolveIdentity(evidence: Evidence): IdentityResult {
   // Without an identity file, the member either joins an existing cluster for the first time, or is an initial member.
   if (identityFile === "absent") return flags.initialState === "existing" ? resolveFromPeers(evidence) : resolved(asInitialMember(flags));
 
-  // The identity file is intact. If a restore wrote it, `restoreFlagsClusterId` is the cluster ID that --initial-cluster yielded at that
-  // time. If the flags yield other IDs now, the member is being started with a different member list than it was restored with.
+  // The identity file is intact. A restored member must start with the same --initial-cluster that the restore was given. To check that,
+  // the restore saves the cluster ID that it derived from its flags, as `restoreFlagsClusterId`.
   const mustMatchFlags = !prefersStoredIds && identityFile.restoreFlagsClusterId !== undefined;
   if (mustMatchFlags && (identityFile.restoreFlagsClusterId !== flags.clusterId || identityFile.id !== flags.id))
     return rejectStart({ rule: "flagsChangedSinceRestore", storedIds: identityFile });
@@ -83,8 +83,8 @@ function resolveFromPeers(evidence: Evidence): IdentityResult {
   // is not marked as initial. It waits until the others dial it.
   if (peers.length === 0) return resolved({ ...asInitialMember(flags), isInitialMember: false });
 
-  // The first round of queries asks each peer whether it runs upstream etcd, whose peer protocol is incompatible. To save a round trip,
-  // the same round fetches each peer's local member list, which may be stale but needs no quorum.
+  // Upstream etcd's peer protocol is incompatible, so the first round of queries asks each peer whether it runs etcd. To save a round
+  // trip, that check also requests each peer's local member list, which may be stale but needs no quorum.
   const rejectionOrRequest = checkNoEtcdPeers(evidence);
   if (rejectionOrRequest !== undefined) return rejectionOrRequest;
 

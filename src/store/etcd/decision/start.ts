@@ -52,7 +52,7 @@ function decideWithIdentity(identity: Identity, evidence: Evidence, mayForce: bo
   const lostDataCheck = directory.hasData ? undefined : checkNotStartedBefore(identity, evidence);
   if (lostDataCheck !== undefined) return lostDataCheck;
 
-  // Even without those two, the term-and-vote file may exist. It then supplies `idsInRaftData`.
+  // Even without a WAL or a database, the term-and-vote file may exist. `idsInRaftData` then has the IDs from that file.
   const isEmpty = !directory.hasData && directory.idsInRaftData === undefined;
   if (isEmpty) return decideFirstStart(identity, evidence);
 
@@ -100,8 +100,8 @@ function checkNotFromBeforeRestore(identity: Identity, { directory, machineRecor
 function checkMissingLog(identity: Identity, evidence: Evidence): CheckResult {
   const { directory, scan } = evidence;
   if (directory.hasWal || scan?.kind !== "used") return undefined;
-  // The scan rates the data loss as "none", "possible" or "proven". It gives no rating if the directory cannot be opened at all. The
-  // check then passes, because the attempt to open the directory reports a more specific error.
+  // `scan.loss` rates the loss of log entries or of the database as "none", "possible" or "proven". There is no rating if the directory
+  // cannot be opened at all. The check then passes, because the attempt to open the directory reports a more specific error.
   const isTooDamagedToOpen = scan.loss === undefined;
   if (isTooDamagedToOpen) return undefined;
 
@@ -111,7 +111,7 @@ function checkMissingLog(identity: Identity, evidence: Evidence): CheckResult {
   if (directory.hasSeparateWalDisk) return rejection;
 
   const others = (scan.members ?? identity.members).filter(({ id }) => id !== identity.id);
-  // If this member is the only voter, it has no leader to recover from. It may then start only if it has certainly lost no entries.
+  // The only voter of a cluster has no leader to recover from, so it may start only if it has certainly lost no log entries.
   if (others.every(({ isLearner }) => isLearner)) return scan.mayHaveLostEntries ? rejection : undefined;
 
   const leaderCheck = checkLeaderAvailable(identity, evidence, scan);

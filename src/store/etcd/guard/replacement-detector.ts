@@ -23,19 +23,16 @@ import { replacedError } from "./startup-errors.js";
 // After a loss of quorum, an operator can create a successor: a new cluster that replaces the old one. If members of the old cluster
 // then come back, both clusters could accept writes. This module runs in every member, and prevents or reports such a split brain.
 //
-// There are two kinds of successor:
-// - --force-new-cluster keeps the cluster ID, but begins a new incarnation (generation) of the cluster, with a random ID. An old member
-//   learns of that incarnation in the handshake of a peer connection.
-// - `trimast recover` assigns a new cluster ID. It stores a recovery record, which lists the IDs of the replaced clusters as `ancestors`.
-//   An old member finds that record in a peer's status report (`PeerStatus`), which members exchange outside of Raft.
-//
 // An old member that learns of a successor normally stops. But a disaster recovery drill must not stop production. So if the old cluster
-// has had a quorum since before the successor existed, the member overrules the successor: it keeps running in spite of it.
+// has had a quorum since before the successor existed, the member overrules the successor, which means that the member keeps running.
+// For example, m1 was forced into a new cluster 5 minutes ago. If m2 and m3 have had a quorum for an hour, they keep running. If they
+// regained their quorum only a minute ago, they stop.
 //
-// For example, m1 was forced into a new cluster 5 minutes ago. If m2 and m3 have had a quorum for an hour, they overrule that cluster.
-// If they were down, and regained their quorum only a minute ago, they stop.
-//
-// Either decision is saved as a marker file in the member's directory, so that it survives a restart.
+// How a member learns of a successor depends on the command that created the successor:
+// - --force-new-cluster keeps the cluster ID, but appends a random ID to the cluster's list of incarnations (generations). Members
+//   exchange that list in the handshake of a peer connection.
+// - `trimast recover` assigns a new cluster ID, and stores a recovery record with the IDs of the replaced clusters (`ancestors`). Members
+//   exchange that record in status reports (`PeerStatus`), which this module sends and serves outside of Raft.
 
 interface SuccessorCluster {
   /** The incarnation ID after --force-new-cluster, or the cluster ID after `trimast recover`. */
@@ -43,7 +40,10 @@ interface SuccessorCluster {
   /** The name of one of that cluster's members. */
   readonly memberName: string;
   readonly createdBy: "force" | "recover";
-  /** The time since the successor was created. It is undefined if the successor runs a version that does not report it. */
+  /**
+   * The time since the successor was created. Older Trimast versions do not report it. A decision without the age is only a guess, and
+   * is not saved. Any other decision is saved as a marker file in the member's directory, so that it survives a restart.
+   */
   readonly ageMs: number | undefined;
 }
 
@@ -60,10 +60,7 @@ export class ReplacementDetector {
   readonly replaced: Promise<never>;
   /** The other clusters that are running alongside this one. They are logged, and shown by `trimast status`. */
   readonly rivalClusters: RivalClusters;
-  /**
-   * The dependencies that all split-brain checks share. `identity` has this member's IDs, `hostRecords` answers questions about
-   * recoveries, and `onRule` tells tests which decision was made.
-   */
+  /** Includes this member's IDs (`identity`), access to its recovery record (`hostRecords`), and a hook for tests (`onRule`). */
   readonly #guardDeps: GuardDepsWithIdentity;
   readonly #member: StoreMember;
   readonly #peerClient: PeerQueryClient;
@@ -125,7 +122,8 @@ export class ReplacementDetector {
 
     // A cluster that Trimast 0.4.0 has recovered does not report the recovery. It is recognized by its cluster ID, which is derived
     // from the old ID, and its age is unknown.
-    if (peerStatus?.recovery === undefined && hostRecords.isRecoveredId(peer.clusterId, identity.clusterId))
+    const hasNoRecoveryRecord = peerStatus?.recovery === undefined;
+    if (hasNoRecoveryRecord && hostRecords.isRecoveredId(peer.clusterId, identity.clusterId))
       this.#decideOnSuccessor({ id: hexId(peer.clusterId), memberName: formatPeerNames([peer]), createdBy: "recover", ageMs: undefined });
     return peerStatus;
   }
@@ -157,11 +155,12 @@ export class ReplacementDetector {
 
   #processPeerStatus(peerStatus: PeerStatus, ownStatus: PeerStatus): void {
     const { name, clusterId, recovery } = peerStatus;
-    if (this.#isFromRunningPredecessor(peerStatus, ownStatus)) this.rivalClusters.record({ kind: "predecessor", at: name });
+    // If this cluster is itself a successor, the old cluster may still be running. This one then must not claim the API's virtual IP.
+    if (this.#isOverruledByOldCluster(peerStatus, ownStatus)) this.rivalClusters.record({ kind: "predecessor", at: name });
 
     if (!isSuccessorOf(peerStatus, ownStatus)) return;
-    // The peer only seems to be a successor if this cluster comes from an even later recovery, but `ownStatus` lacks the recovery record.
-    // That record is a key in the store, so a member without its key-value data must not decide.
+    // The recovery record is a key in the store. Without its key-value data, this member cannot read its own record, and so cannot tell
+    // which of the two clusters is the newer one.
     const hasKeyValueData = this.#member.hasState;
     if (!hasKeyValueData) return;
     // Reports are not trusted if peers are not authenticated with the cluster's CA, or while this cluster is still being created.
@@ -169,21 +168,20 @@ export class ReplacementDetector {
       this.#decideOnSuccessor({ id: clusterId, memberName: name, createdBy: "recover", ageMs: recovery?.ageMs });
   }
 
-  /**
-   * Checks for the reverse situation: this cluster is the successor, and the peer belongs to the old cluster (the predecessor), which has
-   * overruled it. While the predecessor runs, this cluster does not claim the Kubernetes API's virtual IP.
-   */
-  #isFromRunningPredecessor(peerStatus: PeerStatus, ownStatus: PeerStatus): boolean {
-    // If --force-new-cluster created this cluster, the predecessor has overruled one of the incarnation IDs in this member's handshake.
-    // Those IDs are the same for every receiver, so any member ID will do as the argument.
-    const { incarnations: ownIncarnations = [] } = this.#member.incarnation.describeTo(this.#member.id);
+  /** Returns true if this cluster has replaced the peer's cluster, but the peer has decided to keep running. */
+  #isOverruledByOldCluster(peerStatus: PeerStatus, ownStatus: PeerStatus): boolean {
+    // After --force-new-cluster, the peer refers to this cluster by an incarnation ID. Handshakes list those IDs, whatever the receiver.
+    const anyReceiver = this.#member.id;
+    const ownHandshake = this.#member.incarnation.describeTo(anyReceiver);
+    const { incarnations: ownIncarnations = [] } = ownHandshake;
     if (ownIncarnations.some(({ id = 0n }) => peerStatus.overruled.includes(hexId(id)))) return true;
 
-    // If `trimast recover` created this cluster, the predecessor has overruled its cluster ID. A cluster from another drill may have done
-    // so too, but is no predecessor. So the peer must belong to the original cluster or to a listed ancestor.
-    const isOriginalCluster = peerStatus.recovery === undefined;
-    const isListedAncestor = ownStatus.recovery?.ancestors.includes(peerStatus.clusterId) === true;
-    return (isOriginalCluster || isListedAncestor) && peerStatus.overruled.includes(ownStatus.clusterId);
+    // After `trimast recover`, the peer refers to this cluster by its cluster ID. Suppose that two drills have recovered B and then C
+    // from the production cluster A. Both A and B may overrule C, but only A counts here, because C does not descend from B.
+    const wasPeerNeverRecovered = peerStatus.recovery === undefined;
+    const isPeerListedAsReplaced = ownStatus.recovery?.ancestors.includes(peerStatus.clusterId) === true;
+    const isPeerInOldCluster = wasPeerNeverRecovered || isPeerListedAsReplaced;
+    return isPeerInOldCluster && peerStatus.overruled.includes(ownStatus.clusterId);
   }
 
   #decideOnSuccessor(successorCluster: SuccessorCluster): void {
@@ -234,8 +232,7 @@ export class ReplacementDetector {
 
     const reason = describeReplacement(successorCluster, guardDeps.messageContext.name);
     guardDeps.onRule?.("replaced");
-    // The marker file prevents this member from starting again. It is not written if the successor's age is unknown, because the
-    // decision is then a guess.
+    // The marker file prevents this member from starting again.
     if (isAgeKnown) await writeMarker(guardDeps.host, `replaced-${id}`, [reason, ...urls]);
     throw replacedError(guardDeps.messageContext, id, reason);
   }
@@ -268,10 +265,7 @@ export class ReplacementDetector {
     return currentList?.clusterId === identity.clusterId && includesMember(currentList, identity.id);
   }
 
-  /**
-   * Overrules the successor, so that this member keeps running. A marker file preserves the decision across restarts, unless the
-   * successor's age is unknown, in which case the decision is only a guess.
-   */
+  /** Records that this member keeps running in spite of the successor. */
   async #overruleSuccessor({ id, memberName, ageMs }: SuccessorCluster): Promise<void> {
     this.rivalClusters.record({ kind: "successor", at: memberName });
     if (ageMs === undefined || this.#overruledSuccessorIds.has(id)) return;

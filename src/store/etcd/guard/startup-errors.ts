@@ -65,7 +65,7 @@ export function createStartupError(rejection: StartRejection, context: ErrorCont
     case "notAdded":
       return cannotJoinError(rejection, context, lastPeerError);
     case "logAbsent":
-      return new CannotRecover("logAbsent", "the log is missing", adviceContext(rejection.id, context));
+      return new CannotRecover("logAbsent", "the log is missing", describeMember(rejection.id, context));
     // Another member on this host (the sibling) was restored from a backup, but this member was not.
     case "predatesRestore": {
       const { ownIds, sibling } = rejection;
@@ -93,7 +93,7 @@ export function createStartupError(rejection: StartRejection, context: ErrorCont
   }
 }
 
-const adviceContext = (id: MemberId, { flags, messageContext }: ErrorContext): AdviceContext => ({
+const describeMember = (id: MemberId, { flags, messageContext }: ErrorContext): AdviceContext => ({
   ...messageContext,
   id,
   advertisePeerUrls: flags.peerUrls,
@@ -106,7 +106,7 @@ function lostDataError({ id, evidenceSource }: RejectionByRule<"directoryWiped">
   if (evidenceSource === "machineRecord") return context.messageContext.createMissingDataError();
 
   // A peer detected the loss during an earlier run, and this member saved the peer's report.
-  if (evidenceSource === "storedPeerReport") return createWipedDirectoryError(adviceContext(id, context));
+  if (evidenceSource === "storedPeerReport") return createWipedDirectoryError(describeMember(id, context));
 
   // A peer's member list shows that this member has started before. The message begins like etcd's for the same case.
   if (evidenceSource === "peer") {

@@ -94,8 +94,9 @@ export class HandshakeRejectionHandler {
 
     // Without its state, this member has no member list, and assumes that the peer is on it.
     const isPeerAMember = !hasState || state.members.get(from) !== undefined;
-    // Part of every nonce is a tag that identifies the data directory. The peer reports the tag that it has recorded for this member.
+    // `nonces` has the nonces of the recent boots, newest first.
     const [currentNonce = 0] = hardStateFile.record.nonces;
+    // Part of every nonce is a tag that identifies the data directory. The peer reports the tag that it has recorded for this member.
     const hasSeenThisDirectory = recordedDirectoryTag === directoryTag(currentNonce);
     const decision = decideAfterRejection({
       peerContinuity: this.compareBoot(from, boot),
@@ -120,8 +121,8 @@ export class HandshakeRejectionHandler {
    * would reuse the counter and nonce, and peers could not tell the data directory from a copy that was taken now.
    */
   linkCameUp(): void {
-    if (this.#deps.hardStateFile.record.wasBootRejected && this.#member.peers.views().every(({ up }) => up))
-      this.#persistWasBootRejected(false);
+    const areAllPeersConnected = (): boolean => this.#member.peers.views().every(({ up }) => up);
+    if (this.#deps.hardStateFile.record.wasBootRejected && areAllPeersConnected()) this.#persistWasBootRejected(false);
   }
 
   #recordPeerOfSecondCluster(from: MemberId): void {
