@@ -12,7 +12,7 @@ import {
 } from "../../cluster/directory/index.js";
 import { findMissingSharedKeyFile, prepareCertificates, waitForClock } from "../../cluster/pki/index.js";
 import { findExposedUrls } from "../../cluster/processes/index.js";
-import { buildProvenance, type MasterSpec, mergeSecuritySettings } from "../../cluster/settings/index.js";
+import { buildProvenance, type MasterSpec, mergeSecuritySettings, throwIfPeerTlsAdded } from "../../cluster/settings/index.js";
 import { assertDefined } from "../../lib/base/index.js";
 import { createNodeClock, createNodeLog } from "../../lib/host/node/index.js";
 import { requireMasterName } from "../../operations/observe/index.js";
@@ -110,7 +110,9 @@ async function plan(dataDir: string, flags: MasterFlags): Promise<Planned> {
   if (outside !== undefined)
     throw new CliError("TE0102", `${stripHttpScheme(outside)} of ${name} in ${from} is not a loopback address`, { fix: CLUSTER_TLS_FIX });
   await validateNewlyReferencedFiles({ ...spec, masters: [mine] }, stored?.spec);
-  return { ...settled, mine, spread: hasRemoteMasters(spec, mine) };
+  const planned = { ...settled, mine, spread: hasRemoteMasters(spec, mine) };
+  if (stored !== undefined && keepsStoredSpec(dataDir, stored, planned)) throwIfPeerTlsAdded(stored.spec, spec);
+  return planned;
 }
 
 /** All files are read, because one that is in use may have been edited since the start. */
@@ -119,11 +121,16 @@ async function checkNextStart(dataDir: string, flags: MasterFlags): Promise<void
   await validateNewlyReferencedFiles({ ...spec, masters: [mine] }, undefined);
 }
 
-/** One master's flags do not change a directory that `up` made. Its protections are always recorded, so that the next start can guard them. */
+/** One master's flags do not replace the settings of a directory that `up` made, nor the roles of the other masters in it. */
+function keepsStoredSpec(dataDir: string, file: ClusterFile, { spec, spread, origins }: Planned): boolean {
+  const changesRoles = origins.roles === "flag" && file.spec.loops?.join() !== spec.loops?.join();
+  return !spread && (changesRoles || detectClusterKind(dataDir) === "up");
+}
+
+/** The master's protections are recorded even if the stored settings are kept, so that the next start can guard them. */
 function fileOf(dataDir: string, file: ClusterFile | undefined, planned: Planned): ClusterFile {
-  const { spec, origin, spread, origins } = planned;
-  const changesRoles = origins.roles === "flag" && file?.spec.loops?.join() !== spec.loops?.join();
-  if (file === undefined || spread || !(changesRoles || detectClusterKind(dataDir) === "up"))
+  const { spec, origin } = planned;
+  if (file === undefined || !keepsStoredSpec(dataDir, file, planned))
     return { formatVersion: 1, masters: [], ...file, spec, origin, startedBy: "master", provenance: buildProvenance(spec, planned) };
   return { ...file, spec: mergeSecuritySettings(spec, file.spec) };
 }

@@ -86,6 +86,11 @@ function throwIfPeerTlsChanged({ stored, requested }: RestartRequest, portMode: 
   throw peerTlsChangeError(hasSecurePeers(stored));
 }
 
+/** Guards a start that leaves the stored peer URLs as they are. The next start would use them, and so silently return to plain text. */
+export function throwIfPeerTlsAdded(stored: ClusterSpec, next: ClusterSpec): void {
+  if (hasSecurePeers(next) && !hasSecurePeers(stored)) throw peerTlsChangeError(false);
+}
+
 /** Keeps a master's stored hosts and ports, but applies the requested TLS settings, which may change the scheme of its client URLs. */
 function withRequestedTls({ tls: _tls, ...stored }: MasterSpec, requested: MasterSpec): MasterSpec {
   const scheme = requested.clientUrls.some(isSecure) ? "https:" : "http:";

@@ -1,4 +1,4 @@
-export { formatPeerAddresses } from "./addresses.js";
+export { formatPeerAddresses, throwIfPeerTlsAdded } from "./addresses.js";
 export type { Fix } from "./advice.js";
 export { advise, type ClusterKind, fixFor, type Problem, resolveFix } from "./advice.js";
 export type { AuditWebhookSettings } from "./audit-webhook.js";

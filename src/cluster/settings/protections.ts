@@ -33,6 +33,7 @@ const hasExtraItems = (list: List, baseline: List): boolean =>
 const gainsItems = (previous: List, next: List): boolean => hasExtraItems(next, previous);
 const losesItems = (previous: List, next: List): boolean => hasExtraItems(previous, next);
 
+/** All masters have the same allow lists, so the first one stands for all. */
 const weakenedIfAllowListGrows =
   (key: keyof Pick<ServingSettings, "allowedUsers" | "allowedHosts" | "allowedOrigins">): WeakeningTest =>
   (previous, next) =>
@@ -99,7 +100,7 @@ const findUnconfirmedWeakenings = ({ previous, next, file }: SettingsChange): re
   Object.entries(PROTECTIONS).filter(([key, { isWeakened }]) => isWeakened(previous, next) && !file?.unset?.includes(key));
 
 /**
- * Returns the keys of all weakened protections without throwing, for callers that report them with their own advice.
+ * Returns the keys of the protections that are weakened without confirmation, for callers that report them with their own advice.
  */
 export const findWeakened = (change: SettingsChange): readonly string[] => findUnconfirmedWeakenings(change).map(([key]) => key);
 
@@ -144,6 +145,8 @@ type AllowListKey = (typeof ALLOW_LISTS)[number];
  *
  * For example, a cluster has no audit log, and one master is then started with an audit policy. The policy must be stored, so that
  * `checkWeakenedSettings` notices if a later startup drops it.
+ *
+ * Peer TLS cannot be merged, because the peer URLs identify the members. The caller must refuse it with `throwIfPeerTlsAdded`.
  */
 export function mergeSecuritySettings(running: ClusterSpec, stored: ClusterSpec): ClusterSpec {
   // Allow lists and TLS are set per master. Find those for which the stored settings are weaker than the running ones.
@@ -167,7 +170,7 @@ function narrowAllowLists(master: MasterSpec, keys: readonly AllowListKey[], lim
   return { ...master, serving: { ...master.serving, ...lists } };
 }
 
-/** Returns the intersection of two allow lists, where "*" matches everything. */
+/** Returns the intersection of two allow lists. Only the first, which is the wider one, may contain the wildcard "*". */
 const commonItems = (one: List = [], other: List = []): List => (one.includes("*") ? other : one.filter((item) => other.includes(item)));
 
 function withClientTls(master: MasterSpec, client: TlsSide): MasterSpec {

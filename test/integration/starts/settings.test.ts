@@ -186,3 +186,19 @@ prove("a setting that is taken out is gone", {
       expect(fleet.log("a", 100_000)).toContain("tlsSan, encryptionConfig, disableAdmissionPlugins, allowedOrigins");
     }),
 });
+
+test("a master cannot add peer TLS in a directory of up, whose next start would drop it", async () => {
+  const at = new Workshop();
+  onTestFinished(() => at.close());
+  const [client, peer] = await freePorts(2);
+  const masters = [{ name: "m1", client: `127.0.0.1:${client}`, peer: `127.0.0.1:${peer}` }];
+  at.write("plain.yaml", fileOf({ masters, roles: ["store"] }));
+  at.write("tls.yaml", fileOf({ masters, roles: ["store"], tls: { cluster: true } }));
+  await at.done("up", "--detach", "--no-context", "--config", "plain.yaml", "--data-dir", "d");
+  await at.done("down", "--data-dir", "d");
+  const before = at.read("d/cluster.json");
+
+  const result = await at.run(["master", "--name", "m1", "--config", "tls.yaml", "--initial-cluster-state", "existing", "--data-dir", "d"]);
+  expect(result).toMatchObject({ code: 2, stderr: expect.stringContaining("created without TLS between its masters") });
+  expect(at.read("d/cluster.json")).toBe(before);
+});
