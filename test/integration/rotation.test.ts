@@ -131,7 +131,7 @@ test("kubeconfig names the administrator's key if it cannot be read", async () =
   rmSync(at.path("m1/pki/admin.key"));
   const result = await at.run(["kubeconfig", "--data-dir", "m1", "--for", "bob"]);
   replaceFile(at.path("m1/pki/admin.key"), key);
-  expect(result).toEqual({ code: 2, stdout: "", stderr: expect.stringContaining("cannot read ca.crt, admin.crt or admin.key") });
+  expect(result).toEqual({ code: 1, stdout: "", stderr: expect.stringContaining("cannot read ca.crt, admin.crt or admin.key") });
 });
 
 test("a CA that one master renews reaches the others and the namespaces, and join tokens stay good", async () => {

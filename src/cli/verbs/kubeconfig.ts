@@ -99,8 +99,8 @@ function readAdminAccess(dataDir: string): NonNullable<ReturnType<typeof adminAc
     throw new CliError("TE0001", `the cluster in ${dataDir} does not serve the Kubernetes API`, { fix: fixFor("noApi") });
   const access = adminAccess(dataDir, spec);
   if (access === undefined)
-    throw new CliError("TE0001", `cannot read ca.crt, admin.crt or admin.key in ${pkiDirectory(dataDir)}`, {
-      fix: "run this command as the owner of these files; if one is missing, copy it from another master or a backup",
+    throw new CliError("TE0116", `cannot read ca.crt, admin.crt or admin.key in ${pkiDirectory(dataDir)}`, {
+      fix: "run this command as the owner of these files; if one is missing, copy it from another master. If ca.crt and ca.key are here, trimast restart recreates the other two",
     });
   return access;
 }

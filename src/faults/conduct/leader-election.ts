@@ -18,7 +18,7 @@ export class LeaderElectionCheck {
   /** The `holderIdentity` that this client wrote into each Lease that it has acquired and not released. */
   readonly #ownIdentityByLease = new Map<string, string>();
   /** The writes that the client has attempted without being the leader, such as creating its namespace. */
-  readonly #writesWithoutLease = new Set<string>();
+  readonly #standbyWrites = new Set<string>();
 
   constructor(leases: Map<string, LeaseState>) {
     this.#leases = leases;
@@ -38,9 +38,10 @@ export class LeaderElectionCheck {
     return { rule: "wrote without its Lease", text };
   }
 
+  /** Tracks the holder of each Lease. Only a successful write of a Lease has a `holder`. */
   record(write: EventOf<"write">): void {
     const { resource, holder, user, atMs } = write;
-    if (this.#ownIdentityByLease.size === 0) this.#writesWithoutLease.add(toRequestKey(write));
+    if (this.#ownIdentityByLease.size === 0) this.#standbyWrites.add(toRequestKey(write));
     if (resource !== LEASES || holder === undefined) return;
 
     const name = write.changed[0]?.name ?? write.name;
@@ -53,12 +54,13 @@ export class LeaderElectionCheck {
   #isAllowedForNonLeader(write: EventOf<"write">): boolean {
     if (concernsLeaseOrEvent(write) || write.isDryRun) return true;
     // For example, every replica tries to create the namespace at startup. Repeating that is harmless as long as nothing is stored.
-    return write.outcome !== "stored" && this.#writesWithoutLease.has(toRequestKey(write));
+    return write.outcome !== "stored" && this.#standbyWrites.has(toRequestKey(write));
   }
 
   #hadLostLease(name: string, write: EventOf<"write">): boolean {
     const lease = this.#leases.get(name);
     if (lease === undefined || lease.holder === NO_HOLDER) return false;
+    // Writes are attributed by user, so replicas that share a user cannot be told apart and are never reported.
     const isHeldByThisClient = lease.holder === this.#ownIdentityByLease.get(name) || lease.user === write.user;
     if (isHeldByThisClient) return false;
     if (write.outcome === "stored") return true;

@@ -36,7 +36,7 @@ export class UserGroups {
    * true if a limit or a filter may have omitted keys from the response.
    */
   recordRead(event: ClientEvent, { scope: readScope, revision, isPartial }: ReadCoverage): void {
-    // For a read from the etcd store, as opposed to the Kubernetes API, `isPaged` is set only from the second page of a list on.
+    // An etcd read has `isPaged` if it has a limit and a fixed revision, which is taken for a later page of a list.
     const isLaterEtcdPage = event.kind === "read" && event.isPaged === true && event.side === "store";
     for (const group of this.#candidatesForRead(readScope)) {
       const watchedScope = group.firstOpening.scope;

@@ -164,7 +164,7 @@ function failLaterPage({ step, event }: Read, fault: PlannedFault, description: 
     const [restartPlan] = failAfterRestart(fault, description, baseline, PAGED_OBJECTS_MIN);
     if (restartPlan !== undefined) return restartPlan;
   }
-  // An etcd read has `isPaged` set only from the second page on, so this list is known to have a later page.
+  // An etcd read has `isPaged` only if it looks like a later page itself, so the length of the list need not be checked.
   if (event.side === "store") return failOnce(fault, step, description);
   // An API list may fit on one page. The fault then shortens that page to force a second one, which needs enough objects.
   return event.shown.length >= PAGED_OBJECTS_MIN ? failOnce(fault, step, description) : undefined;

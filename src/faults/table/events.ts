@@ -111,7 +111,7 @@ type ReadDetails = {
   readonly revision?: number;
   /** The client listed with resourceVersion=0, which allows the server to return stale data. */
   readonly acceptsStale?: true;
-  /** The read is part of a paginated list. On the store side, this is set only from the second page on. */
+  /** The read is part of a paginated list. For etcd this is a heuristic: a limit and a fixed revision suggest a later page. */
   readonly isPaged?: true;
   /**
    * The injector shortened this page to make the client request another one, which a fault will then hit. The shortening itself does not

@@ -1,5 +1,4 @@
-import type { MemberId } from "../../../../lib/base/index.js";
-import { majority } from "../../../../lib/base/index.js";
+import { type MemberId, majority } from "../../../../lib/base/index.js";
 import { CallKind } from "../../../../lib/wire/gen/trimast-peer.js";
 import type { Raft } from "../../../raft/types.js";
 import type { Peers } from "../../peer/index.js";
