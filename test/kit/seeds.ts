@@ -16,6 +16,7 @@ const PINNED: readonly { readonly campaign: Campaign; readonly seed: number; rea
   { campaign: "starts", seed: 500791, found: "the checker took a verdict that had been overruled for the next one" },
   { campaign: "starts", seed: 500893, found: "the checker took the leaders of two clusters with different IDs for those of one" },
   { campaign: "starts", seed: 501008, found: "the checker wanted a second founding to go on that cannot tell itself from an old copy" },
+  { campaign: "starts", seed: 240382280, found: "a peer that died between two replies counted as restored, and stopped a sound member" },
   { campaign: "liveness", seed: 88221491, found: "a probe that left just before a link became slow delayed the notice of it" },
 ];
 

@@ -88,8 +88,10 @@ export function decideOnDisconnectedVoters(input: DisconnectedVotersInput): Disc
  * empty cluster, this member may have the only copy of the data, so it yields only if it has nothing to lose.
  */
 function shouldYieldToOtherCluster({ replies, hasNoUniqueData }: DisconnectedVotersInput, itsVoters: readonly PeerMemberList[]): boolean {
-  // A peer that does not say, because it runs an older version or did not reply, is assumed to have been restored.
-  const mayBeRestored = itsVoters.some(({ url }) => replies.status.get(url)?.isRestored !== false);
+  const restoreReports = itsVoters.map(({ url }) => replies.status.get(url)?.isRestored);
+  // Older versions do not report this, so a restore is assumed if no voter denies it. A missing report must not outweigh a denial,
+  // because that voter may simply have died before it could reply.
+  const mayBeRestored = restoreReports.includes(true) || !restoreReports.includes(false);
   return mayBeRestored || hasNoUniqueData;
 }
 

@@ -100,6 +100,7 @@ describe("a member without links", () => {
   test.each<[string, Peers, Partial<DisconnectedVotersInput>, string]>([
     ["its peers are down", {}, {}, "keepRunning beside 0"],
     ["a restored cluster works at both", { 2: foreign({ quorum: true, ...FOUNDED }), 3: foreign(RESTORED) }, {}, "missedRestore"],
+    ["one denies a restore, and the other died", { 2: foreign({ quorum: true, ...FOUNDED }), 3: foreign() }, {}, "keepRunning beside 2"],
     ["that cluster's release does not say", { 2: foreign({ quorum: true }), 3: foreign() }, {}, "missedRestore"],
     ["that cluster has no quorum", { 2: foreign(RESTORED), 3: foreign(RESTORED) }, {}, "keepRunning beside 2"],
     ["it works at one only", { 2: foreign({ quorum: true, ...RESTORED }) }, {}, "keepRunning beside 1"],
