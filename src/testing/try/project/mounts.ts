@@ -52,8 +52,8 @@ export function prepareMounts(directory: string, requested: readonly Mount[]): r
   const mounts = resolved.filter(({ target }) => !resolved.some((other) => other.target !== target && isBelow(target, other.target)));
 
   const root = join(directory, "root");
-  // The root is marked unbindable, so that recursive bind mounts leave it out. If the root is /tmp/x/root, the bind mount of /tmp would
-  // otherwise include /tmp/x/root/usr, which is the host's /usr. A controller that empties /tmp would then delete the host's files.
+  // The root is marked unbindable, so that recursive bind mounts leave it out. If the root is inside /tmp, the bind mount of /tmp would
+  // otherwise include the root's /usr, which is the host's. A controller that empties /tmp would then delete the host's files.
   const lines = [`${escapeFstabField(root)} ${escapeFstabField(root)} none bind,unbindable 0 0`];
   const bind = (source: string, target: string, isFolder: boolean, options: string): void => {
     if (isFolder) mkdirSync(join(root, target));
