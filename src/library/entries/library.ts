@@ -17,22 +17,13 @@ export type { ProxyOptions } from "../../compat/grpc-proxy/index.js";
 export { startProxy } from "../../compat/grpc-proxy/index.js";
 export { BackupUnreadable } from "../../master/backups/index.js";
 export type { RunningMaster, ServeRemote } from "../../master/process/index.js";
-export {
-  /** Computes the ID of a new cluster, as etcd does. */
-  clusterIdOf,
-  /** Converts a startup error to a code and a message. Codes added since the first releases become "other", unlike in `startFailureOf`. */
-  failureOf,
-  /** Computes the ID of a member of a new cluster, as etcd does. */
-  memberIdOf,
-  /** The main function of a master process. Unlike `startMaster`, it also handles the process's signals. */
-  runMaster,
-  /** The error for a store that did not accept a call in time. */
-  StoreAway,
-  /** Starts a standalone API server whose store runs in another process. */
-  serveRemote,
-  /** Converts a startup error to a code and a message. */
-  startFailureOf,
-} from "../../master/process/index.js";
+// - `clusterIdOf` and `memberIdOf` compute the IDs of a new cluster and its members, as etcd does.
+// - `runMaster` is the main function of a master process. Unlike `startMaster`, it also handles the process's signals.
+// - `serveRemote` starts a standalone API server whose store runs in another process.
+// - `startFailureOf` converts a startup error to a code and a message. `failureOf` does too, but returns only the codes that the first
+//   releases had.
+// - `StoreAway` is the error for a store that did not accept a call in time.
+export { clusterIdOf, failureOf, memberIdOf, runMaster, StoreAway, serveRemote, startFailureOf } from "../../master/process/index.js";
 // The options and results of the functions that work on backups and on a stopped master's data.
 export type {
   BackupFacts,
