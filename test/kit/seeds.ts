@@ -18,6 +18,7 @@ const PINNED: readonly { readonly campaign: Campaign; readonly seed: number; rea
   { campaign: "starts", seed: 501008, found: "the checker wanted a second founding to go on that cannot tell itself from an old copy" },
   { campaign: "starts", seed: 240382280, found: "a peer that died between two replies counted as restored, and stopped a sound member" },
   { campaign: "liveness", seed: 88221491, found: "a probe that left just before a link became slow delayed the notice of it" },
+  { campaign: "liveness", seed: 72890408, found: "the checker counted the last append of a deposed leader as catch-up traffic" },
 ];
 
 /** Seeds have 32 bits. This limit leaves room for a sweep to count up from the run's seed. */

@@ -6,6 +6,16 @@ const without = (raft: Raft, isIgnored: (event: RaftEvent) => boolean): Raft => 
   stepAll: (events) => raft.stepAll(events.filter((event) => !isIgnored(event))),
 });
 
+const APPEND_COPIES = 4;
+const withRepeatedAppends = (raft: Raft): Raft => ({
+  ...raft,
+  stepAll: (events) => {
+    const effects = raft.stepAll(events);
+    const sendNow = effects.sendNow.flatMap((message) => (message.kind === "append" ? Array(APPEND_COPIES).fill(message) : [message]));
+    return { ...effects, sendNow };
+  },
+});
+
 /** Reintroduces the bugs that release 0.3.0 had with unhealthy members and slow links. */
 export const LIVENESS_BUGS = {
   lateAnswerDropped: {
@@ -39,6 +49,14 @@ export const LIVENESS_BUGS = {
     member: ({ health }) => {
       health.check = () => {};
     },
+  },
+  appendsRepeated: {
+    says: "a leader sends each append many times",
+    // A deposed leader resumes in this seed, so the test also shows that the allowance for its writes hides no waste.
+    seed: 72890408,
+    caughtAs: /waste/,
+    scenario: "liveness",
+    raft: (config, start) => withRepeatedAppends(createRaft(config, start)),
   },
   apiStaysWhenSick: {
     says: "the API of a sick master keeps its clients",
