@@ -220,6 +220,25 @@ describe("the guard of protections", () => {
     expect(checkWeakenedSettings({ previous: stored, next: mergeSecuritySettings(start({}).spec, stored) })).toEqual([]);
   });
 
+  describe.each(["client", "peer"] as const)("after one master has run with other %s certificates", (side) => {
+    const unverified = { certFile: "tls.crt", keyFile: "tls.key" };
+    const verifiedBy = (trustedCaFile: string) => ({ ...unverified, trustedCaFile });
+    test.each([
+      ["a first CA is stored", { auto: true }, verifiedBy("ca.crt"), "running"],
+      ["another CA is stored", verifiedBy("old.crt"), verifiedBy("new.crt"), "running"],
+      ["a revocation list is stored", verifiedBy("ca.crt"), { ...verifiedBy("ca.crt"), crlFile: "revoked.crl" }, "running"],
+      ["the stored CA stays if the master had none", verifiedBy("ca.crt"), unverified, "stored"],
+    ] as const)("%s", (_, stored, running, kept) => {
+      const specs = { stored: start({ tls: { [side]: stored } }).spec, running: start({ tls: { [side]: running } }).spec };
+      expect(mergeSecuritySettings(specs.running, specs.stored).masters).toEqual(specs[kept].masters);
+    });
+  });
+
+  test("the lowest TLS version with which a master has run is stored", () => {
+    const [stored, running] = [start({ tls: { cluster: true } }).spec, start({ tls: { cluster: true, minVersion: "1.3" } }).spec];
+    expect(mergeSecuritySettings(running, stored).masters).toEqual(running.masters);
+  });
+
   test("a grant may shrink, and a protection may be added", () =>
     expect(
       checkWeakenedSettings({ previous: start({ allowedUsers: "*" }).spec, next: start({ allowedUsers: 997, auditPolicy: "x" }).spec }),
