@@ -2,6 +2,7 @@ import "./test/kit/home.js";
 
 import { availableParallelism } from "node:os";
 import { defineConfig } from "vitest/config";
+import { setExtraCertificatesAside } from "./test/kit/extra-certificates.js";
 import { RUN_SEED } from "./test/kit/seeds.js";
 import { countReporter } from "./test/runner/reporter.js";
 import { LongestFirst } from "./test/runner/sequencer.js";
@@ -10,9 +11,7 @@ import { testFiles } from "./test/runner/tiers.js";
 
 /** Many files wait for processes of their own: one more than there are cores keeps them busy. */
 const WORKERS = Math.min(availableParallelism() + 1, 8);
-// Certificates of public servers: Node reads them whenever a process starts, which is two thirds of its start, and gRPC for connections of its own.
-// Tests ask servers of their own alone.
-for (const name of ["NODE_EXTRA_CA_CERTS", "GRPC_DEFAULT_SSL_ROOTS_FILE_PATH"]) delete process.env[name];
+setExtraCertificatesAside();
 
 export default defineConfig(({ mode }) => {
   const tier = mode === "quick" || mode === "rest" ? mode : "all";

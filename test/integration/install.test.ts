@@ -9,6 +9,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { open } from "../../src/library/entries/kv.js";
 import { startCluster } from "../../src/testing/cluster/index.js";
 import { examplesOf } from "../kit/examples.js";
+import { withExtraCertificates } from "../kit/extra-certificates.js";
 import { playService } from "./example-service.js";
 
 const ROOT = resolve(import.meta.dirname, "../..");
@@ -52,7 +53,8 @@ describe("the packed package", () => {
     writeFileSync(join(app, "package.json"), JSON.stringify({ name: "app", private: true, type: "module" }));
     writeFileSync(join(app, "program.ts"), PROGRAM);
     const { version } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8")) as { readonly version: string };
-    await run("npm", "install", "--prefer-offline", "--fetch-retries=0", join(folder, `trimast-${version}.tgz`)).catch((error: Error) => {
+    const install = ["install", "--prefer-offline", "--fetch-retries=0", join(folder, `trimast-${version}.tgz`)];
+    await exec("npm", install, { cwd: app, env: withExtraCertificates() }).catch((error: Error) => {
       if (!NO_REGISTRY.test(error.message)) throw error;
       isThere = false;
     });
