@@ -45,7 +45,7 @@ export async function apiserver(flags: ApiserverFlags, out: Out): Promise<ExitCo
   // Each server has its own audit log, because several may share the directory.
   const auditLog = join(dataDir, `audit-${flags.listen.replace(":", "-")}.log`);
   const certificates = apiCertificateSource(dataDir, spec, server);
-  const { serveRemote, StoreAway } = await import("../../master/process/index.js");
+  const { serveRemote, StoreAway } = await import("../../master/process/api/index.js");
   const running = await serveRemote({
     endpoints: flags.etcdEndpoints.split(","),
     tls: readTls({

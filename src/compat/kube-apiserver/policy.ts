@@ -11,7 +11,7 @@ import {
 import { readKubeconfig } from "../../kube/client/index.js";
 import type { Host } from "../../lib/host/index.js";
 import { readText } from "../../lib/host/text/index.js";
-import { readAdmissionConfig } from "../../master/process/index.js";
+import { readAdmissionConfig } from "../../master/process/api/index.js";
 import { FLAGS, FlagError, type FlagName, type Flags } from "../apiserver-flags/index.js";
 import { readChoice, readFileFlag, readNumberInRange, withFlagErrorContext } from "./values.js";
 

@@ -7,7 +7,7 @@ import { formatIp, isV6, masked, parseCidr } from "../../lib/base/ip/index.js";
 import { CIPHER_SUITES, opensslCiphers } from "../../lib/host/index.js";
 import { hostPort } from "../../lib/http/index.js";
 import { selfSigned } from "../../lib/pki/index.js";
-import { apiServerIdentity, chooseAdvertisedAddress } from "../../master/process/index.js";
+import { apiServerIdentity, chooseAdvertisedAddress } from "../../master/process/api/index.js";
 import { FlagError, type Flags } from "../apiserver-flags/index.js";
 import { type KeyPair, readChoice, readKeyPairFiles, readKeyPairFlags, readNumberInRange, withFlagErrorContext } from "./values.js";
 

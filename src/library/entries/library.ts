@@ -16,14 +16,15 @@ export type { ProxyOptions } from "../../compat/grpc-proxy/index.js";
 // Starts a stateless proxy for the etcd API, like `etcd grpc-proxy`.
 export { startProxy } from "../../compat/grpc-proxy/index.js";
 export { BackupUnreadable } from "../../master/backups/index.js";
-export type { RunningMaster, ServeRemote } from "../../master/process/index.js";
+// `serveRemote` starts a standalone API server whose store runs in another process.
+// `StoreAway` is the error for a store that did not accept a call in time.
+export { type ServeRemote, StoreAway, serveRemote } from "../../master/process/api/index.js";
+export type { RunningMaster } from "../../master/process/index.js";
 // - `clusterIdOf` and `memberIdOf` compute the IDs of a new cluster and its members, as etcd does.
 // - `runMaster` is the main function of a master process. Unlike `startMaster`, it also handles the process's signals.
-// - `serveRemote` starts a standalone API server whose store runs in another process.
 // - `startFailureOf` converts a startup error to a code and a message. `failureOf` does too, but returns only the codes that the first
 //   releases had.
-// - `StoreAway` is the error for a store that did not accept a call in time.
-export { clusterIdOf, failureOf, memberIdOf, runMaster, StoreAway, serveRemote, startFailureOf } from "../../master/process/index.js";
+export { clusterIdOf, failureOf, memberIdOf, runMaster, startFailureOf } from "../../master/process/index.js";
 // The options and results of the functions that work on backups and on a stopped master's data.
 export type {
   BackupFacts,

@@ -1,9 +1,3 @@
-export { readAdmissionConfig } from "./api/admission.js";
-export { apiServerIdentity, chooseAdvertisedAddress } from "./api/api.js";
-export { type Files, readFiles } from "./api/api-files.js";
-export type { ApiHost } from "./api/api-settings.js";
-export { type ServeRemote, serveRemote } from "./api/remote-api.js";
-export { connectStore, StoreAway } from "./api/store-wait.js";
 export { COST, createPasswords } from "./auth/passwords.js";
 export { openLoopbackPort } from "./client-ports/loopback.js";
 export { openClientPorts, toServerOptions } from "./client-ports/ports.js";
