@@ -13,6 +13,7 @@ import { connect } from "../kit/etcd.js";
 import { KILLER } from "../kit/killer.js";
 import { missingProgram } from "../kit/missing.js";
 import { lacks } from "../kit/needs.js";
+import { nodeOptionsWith } from "../kit/node-options.js";
 import { freePorts } from "../kit/ports.js";
 import { until } from "../kit/until.js";
 
@@ -35,7 +36,7 @@ afterAll(() => at.close());
 
 /** Runs a command and kills it at `point`. Returns false if the command finished before that. */
 async function isKilled(point: number | string, args: readonly string[]): Promise<boolean> {
-  const env = { KILL_AT: String(point), NODE_OPTIONS: `--import ${pathToFileURL(at.path("killer.mjs"))}` };
+  const env = { KILL_AT: String(point), NODE_OPTIONS: nodeOptionsWith(`--import ${pathToFileURL(at.path("killer.mjs"))}`) };
   const { code, stderr } = await at.run(args, { env });
   if (code !== null) expect([code, stderr]).toEqual([0, ""]);
   return code === null;

@@ -31,8 +31,8 @@ for (const { source, tests, majors } of BRANCHES)
   for (const major of majors) {
     const node = nodeProgram(major) ?? "";
     test.skipIf(lacks(missingUnless(node, `Node.js ${major}`)))(`${source} works on Node.js ${major}`, async () => {
-      // The inner run must not write to this run's record, nor take its shard.
-      const inherited = Object.entries(process.env).filter(([name]) => !/^(VITEST|TRIMAST_(TEST_|SHARD))/.test(name));
+      // The inner run must not write to this run's record, nor take its shard or the startup snapshot of another version.
+      const inherited = Object.entries(process.env).filter(([name]) => !/^(VITEST|NODE_OPTIONS|TRIMAST_(TEST_|SHARD))/.test(name));
       const env = { ...Object.fromEntries(inherited), NO_COLOR: "1", PATH: `${dirname(node)}${delimiter}${process.env["PATH"]}` };
       const { stdout } = await exec(node, ["node_modules/vitest/vitest.mjs", "run", ...tests], { env }).catch((error) => ({
         stdout: `${error.stdout}${error.stderr}`,

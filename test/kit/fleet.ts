@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { readServiceProcesses } from "../../src/operations/service/processes.js";
 import { cleanEnvironment, Lan } from "./machines.js";
+import { nodeOptionsWith } from "./node-options.js";
 import { until } from "./until.js";
 
 /** The path is relative to the working directory (the checkout), because this file may run from a bundle elsewhere. */
@@ -182,7 +183,10 @@ export class Fleet {
   shiftClock(name: string, ms: number): void {
     const file = join(this.directory, `${name}.clock`);
     writeFileSync(file, String(ms));
-    this.#clocks.set(name, { CLOCK_SHIFT_FILE: file, NODE_OPTIONS: `--require ${JSON.stringify(resolve("test/kit/shifted-clock.cjs"))}` });
+    this.#clocks.set(name, {
+      CLOCK_SHIFT_FILE: file,
+      NODE_OPTIONS: nodeOptionsWith(`--require ${JSON.stringify(resolve("test/kit/shifted-clock.cjs"))}`),
+    });
   }
 
   /** Replaces the machine's IP address, as a new DHCP lease would. */

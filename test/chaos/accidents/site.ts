@@ -49,7 +49,8 @@ export class Machine {
     const clients = ["--listen-client-urls", this.clientUrl, "--advertise-client-urls", this.clientUrl];
     const peers = ["--listen-peer-urls", this.peerUrl, "--initial-advertise-peer-urls", this.peerUrl];
     const log = openSync(`${this.disk}.log`, "a");
-    const env = { PATH: process.env["PATH"], HOME: process.env["HOME"] };
+    const { PATH, HOME, NODE_OPTIONS, NODE_COMPILE_CACHE } = process.env;
+    const env = { PATH, HOME, NODE_OPTIONS, NODE_COMPILE_CACHE };
     this.#child = spawn(program, [...args, ...place, ...clients, ...peers, ...this.flags], { env, stdio: ["ignore", log, log] });
     closeSync(log);
   }

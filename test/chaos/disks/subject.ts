@@ -3,6 +3,7 @@ import { appendFileSync, closeSync, openSync, readFileSync, renameSync, writeFil
 import { resolve } from "node:path";
 import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
+import { nodeOptionsWith } from "../../kit/node-options.js";
 import { awakeMs } from "../../kit/until.js";
 import { violation } from "../../kit/violation.js";
 import { wait } from "../clients.js";
@@ -90,7 +91,11 @@ export class Subject {
   spawn(args: readonly string[], command?: "restore" | "import"): void {
     const settings = { root: this.directory, planFile: `${this.directory}.plan`, clientPort: this.#options.clientPort, command };
     const inherited = Object.entries(process.env).filter(([name]) => !/^(ETCD|TRIMAST)_/.test(name));
-    const env = { ...Object.fromEntries(inherited), NODE_OPTIONS: `--require "${PRELOAD}"`, CHAOS_STEPS: JSON.stringify(settings) };
+    const env = {
+      ...Object.fromEntries(inherited),
+      NODE_OPTIONS: nodeOptionsWith(`--require "${PRELOAD}"`),
+      CHAOS_STEPS: JSON.stringify(settings),
+    };
     this.note(`trimast ${args[0]} starts`);
     const log = openSync(`${this.directory}.log`, "a");
     const [program = "", ...rest] = [...UNPRIVILEGED, process.execPath, PROGRAM, ...args];

@@ -96,6 +96,18 @@ describe("a program's parts", () => {
     expect(start().seen).toEqual({ read: ["main.js", "count.js"], written: [] });
   });
 
+  test.each([
+    ['--snapshot-blob="a b/startup.blob"', false],
+    ["--require a.cjs", true],
+  ])("with NODE_OPTIONS of %s are shared with other processes: %s", (options, isShared) => {
+    vi.stubEnv("NODE_OPTIONS", "");
+    openCodeCache(folder, "build").write("main.js", Buffer.from("code"));
+    vi.stubEnv("NODE_OPTIONS", options);
+    const code = openCodeCache(folder, "build").read("main.js");
+    vi.unstubAllEnvs();
+    expect(code !== undefined).toBe(isShared);
+  });
+
   test("leave no unfinished file", () => {
     start();
     expect(readdirSync(kept()).sort()).toEqual(["count.js", "main.js"]);

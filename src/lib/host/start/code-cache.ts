@@ -13,8 +13,13 @@ const FOLDER_MODE = 0o755;
 const engine = (flags: readonly string[]): string =>
   [process.version, process.arch, ...flags.map((flag) => flag.replaceAll(/[^\w]+/g, ""))].join("-");
 
+/** V8 rejects code that was compiled under another startup snapshot, so this flag also counts if it is in NODE_OPTIONS. */
+const SNAPSHOT_FLAG = "--snapshot-blob";
+const flagsOfProcess = (): readonly string[] =>
+  process.env["NODE_OPTIONS"]?.includes(SNAPSHOT_FLAG) ? [...process.execArgv, SNAPSHOT_FLAG] : process.execArgv;
+
 /** `folder`: the program's own. `build` names the program, for the user's folder, which has one build at a time. */
-export function openCodeCache(folder: string, build: string, flags: readonly string[] = process.execArgv): CodeCache {
+export function openCodeCache(folder: string, build: string, flags: readonly string[] = flagsOfProcess()): CodeCache {
   const [own, builds] = [join(folder, "code", engine(flags)), join(userCache(), "trimast", "code")];
   const users = join(builds, build, engine(flags));
   return {
