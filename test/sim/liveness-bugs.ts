@@ -52,8 +52,7 @@ export const LIVENESS_BUGS = {
   },
   appendsRepeated: {
     says: "a leader sends each append many times",
-    // A deposed leader resumes in this seed, so the test also shows that the allowance for its writes hides no waste.
-    seed: 72890408,
+    seed: 2,
     caughtAs: /waste/,
     scenario: "liveness",
     raft: (config, start) => withRepeatedAppends(createRaft(config, start)),

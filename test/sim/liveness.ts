@@ -200,9 +200,7 @@ class Liveness {
   async #heal(sick: ReadonlyMap<Node, Sickness>): Promise<void> {
     const { stage } = this;
     const world = this.#world;
-    const [beganMs, sentBefore] = [world.nowMs, new Map([...sick.keys()].map((node) => [node, world.net.bytesSentTo(node.name)]))];
     const appliedBefore = new Map([...sick.keys()].map((node) => [node, node.member?.state.appliedIndex ?? 0]));
-    const staleBytes = this.#bytesOfDeposedLeader();
     world.note("everything heals");
     world.net.heal();
     stage.gone.clear();
@@ -211,6 +209,9 @@ class Liveness {
       node.clock.resume();
       this.#operator.start(node);
     }
+    // A paused leader sends its waiting writes at the instant that it resumes, before it can learn of its successor. That is not catch-up.
+    await stage.sleep(0);
+    const [beganMs, sentBefore] = [world.nowMs, new Map([...sick.keys()].map((node) => [node, world.net.bytesSentTo(node.name)]))];
     await this.#settle("after everything healed");
     for (const [node, before] of sentBefore) {
       const entries = world.record.log((appliedBefore.get(node) ?? 0) + 1 < 2 ? 2 : (appliedBefore.get(node) ?? 0) + 1);
@@ -220,16 +221,9 @@ class Liveness {
       // Clients go on writing: an entry that is not committed yet has been sent, but is not in the record.
       const isUnderWay = (stage.leader?.member?.raft.status().lastIndex ?? 0) > world.record.highest;
       const allowed = RESENT_FACTOR_MAX * missing + CHATTER_BYTES_PER_MS * (world.nowMs - beganMs + this.#plan.electionMs);
-      if (sent > allowed + staleBytes + (isUnderWay ? VALUE_BYTES_MAX : 0))
+      if (sent > allowed + (isUnderWay ? VALUE_BYTES_MAX : 0))
         throw new Violation(`waste: ${node.name} lacked ${missing} bytes, and was sent ${sent}`);
     }
-  }
-
-  /** A deposed leader that resumes sends its waiting writes once before it learns the new term. They never commit, so the record lacks them. */
-  #bytesOfDeposedLeader(): number {
-    const { nodes, leader } = this.stage;
-    if (!nodes.some((node) => node !== leader && node.member?.status.role === "leader")) return 0;
-    return this.clients.operations.reduce((sum, op) => sum + (op.kind === "write" && op.revision === undefined ? op.value.length : 0), 0);
   }
 
   /** Waits until every member is healthy, needs no repair, and has applied everything committed before this call. */
