@@ -1,5 +1,6 @@
 // The last step of `.ci/run`: `main.ts RECORDS [--complete]` evaluates the results of both tiers in that folder, and retries failed files.
-// `--complete` means that all programs are installed, so only listed skips are allowed. `--rest-path` is the second tier's PATH.
+// `--complete` means that all programs are installed, so only listed skips are allowed.
+// `--rest-path` and `--rest-options` are the second tier's PATH and NODE_OPTIONS.
 import { spawnSync } from "node:child_process";
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -18,7 +19,7 @@ const SECOND_TRY_MS_MAX = 1_200_000;
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
-  options: { complete: { type: "boolean", default: false }, "rest-path": { type: "string" } },
+  options: { complete: { type: "boolean", default: false }, "rest-path": { type: "string" }, "rest-options": { type: "string" } },
 });
 const [records = ""] = positionals;
 if (records === "") throw new Error("main.ts RECORDS [--complete]");
@@ -37,7 +38,8 @@ function tryAgain(file: string): RunRecord {
   // A failure that only one version of Node.js has must not pass as flaky on the other.
   const hasFailedInQuick = quick.results.some((result) => result.file === file && result.failed > 0);
   const PATH = (hasFailedInQuick ? undefined : values["rest-path"]) ?? process.env["PATH"];
-  const env = { ...process.env, PATH, TRIMAST_SHARD: "1/1", TRIMAST_SEED: String(RUN_SEED), TRIMAST_TEST_RECORD: record };
+  const NODE_OPTIONS = (hasFailedInQuick ? undefined : values["rest-options"]) ?? process.env["NODE_OPTIONS"];
+  const env = { ...process.env, PATH, NODE_OPTIONS, TRIMAST_SHARD: "1/1", TRIMAST_SEED: String(RUN_SEED), TRIMAST_TEST_RECORD: record };
   spawnSync("npx", ["vitest", "run", file], { stdio: "inherit", env, timeout: SECOND_TRY_MS_MAX });
   return readRecord(record);
 }
