@@ -10,6 +10,7 @@ import {
   resolveSpec,
   SERVING,
   type SpecSources,
+  throwIfTlsRestrictionsDiffer,
 } from "../../src/cluster/settings/index.js";
 import { parseClusterConfig } from "../../src/cluster/settings/parse.js";
 
@@ -220,23 +221,32 @@ describe("the guard of protections", () => {
     expect(checkWeakenedSettings({ previous: stored, next: mergeSecuritySettings(start({}).spec, stored) })).toEqual([]);
   });
 
-  describe.each(["client", "peer"] as const)("after one master has run with other %s certificates", (side) => {
-    const unverified = { certFile: "tls.crt", keyFile: "tls.key" };
-    const verifiedBy = (trustedCaFile: string) => ({ ...unverified, trustedCaFile });
+  describe("one master's TLS settings, in a directory that keeps its own", () => {
+    const files = { certFile: "tls.crt", keyFile: "tls.key", trustedCaFile: "ca.crt" };
+    const check = (stored: object | undefined, running: object) => () => {
+      const { spec } = start({ tls: running });
+      throwIfTlsRestrictionsDiffer(mergeSecuritySettings(spec, start({ tls: stored }).spec), spec);
+    };
     test.each([
-      ["a first CA is stored", { auto: true }, verifiedBy("ca.crt"), "running"],
-      ["another CA is stored", verifiedBy("old.crt"), verifiedBy("new.crt"), "running"],
-      ["a revocation list is stored", verifiedBy("ca.crt"), { ...verifiedBy("ca.crt"), crlFile: "revoked.crl" }, "running"],
-      ["the stored CA stays if the master had none", verifiedBy("ca.crt"), unverified, "stored"],
-    ] as const)("%s", (_, stored, running, kept) => {
-      const specs = { stored: start({ tls: { [side]: stored } }).spec, running: start({ tls: { [side]: running } }).spec };
-      expect(mergeSecuritySettings(specs.running, specs.stored).masters).toEqual(specs[kept].masters);
+      ["client.trustedCaFile", { client: { auto: true } }, { client: files }],
+      ["peer.trustedCaFile", { peer: files }, { peer: { ...files, trustedCaFile: "new.crt" } }],
+      ["client.crlFile", { client: files }, { client: { ...files, crlFile: "revoked.crl" } }],
+      ["client.clientCertAuth", { client: files }, { client: { ...files, clientCertAuth: true } }],
+      ["client.allowedHostnames", { client: files }, { client: { ...files, allowedHostnames: ["a"] } }],
+      ["peer.allowedNames", { peer: { ...files, allowedNames: ["a", "b"] } }, { peer: { ...files, allowedNames: ["a"] } }],
+      ["peer.skipClientSanVerification", { peer: { ...files, skipClientSanVerification: true } }, { peer: files }],
+      ["client", { cluster: true, client: { auto: true } }, { cluster: true }],
+      ["minVersion", undefined, { client: files, minVersion: "1.3" }],
+      ["cipherSuites", { cluster: true }, { cluster: true, cipherSuites: ["TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384"] }],
+    ])("are refused if the next start would drop tls.%s", (key, stored, running) => {
+      expect(check(stored, running)).toThrow(`changes tls.${key} for`);
+      expect(check(running, running)).not.toThrow();
     });
-  });
-
-  test("the lowest TLS version with which a master has run is stored", () => {
-    const [stored, running] = [start({ tls: { cluster: true } }).spec, start({ tls: { cluster: true, minVersion: "1.3" } }).spec];
-    expect(mergeSecuritySettings(running, stored).masters).toEqual(running.masters);
+    test.each([
+      ["turn on client TLS, which is stored", undefined, { client: files }],
+      ["name another certificate", { client: files }, { client: { ...files, certFile: "new.crt" } }],
+      ["lack a stored restriction", { client: { ...files, crlFile: "revoked.crl" }, minVersion: "1.3" }, { client: files }],
+    ])("may %s", (_, stored, running) => expect(check(stored, running)).not.toThrow());
   });
 
   test("a grant may shrink, and a protection may be added", () =>

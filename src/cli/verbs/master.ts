@@ -12,7 +12,13 @@ import {
 } from "../../cluster/directory/index.js";
 import { findMissingSharedKeyFile, prepareCertificates, waitForClock } from "../../cluster/pki/index.js";
 import { findExposedUrls } from "../../cluster/processes/index.js";
-import { buildProvenance, type MasterSpec, mergeSecuritySettings, throwIfPeerTlsAdded } from "../../cluster/settings/index.js";
+import {
+  buildProvenance,
+  type MasterSpec,
+  mergeSecuritySettings,
+  throwIfPeerTlsAdded,
+  throwIfTlsRestrictionsDiffer,
+} from "../../cluster/settings/index.js";
 import { assertDefined } from "../../lib/base/index.js";
 import { createNodeClock, createNodeLog } from "../../lib/host/node/index.js";
 import { requireMasterName } from "../../operations/observe/index.js";
@@ -111,7 +117,10 @@ async function plan(dataDir: string, flags: MasterFlags): Promise<Planned> {
     throw new CliError("TE0102", `${stripHttpScheme(outside)} of ${name} in ${from} is not a loopback address`, { fix: CLUSTER_TLS_FIX });
   await validateNewlyReferencedFiles({ ...spec, masters: [mine] }, stored?.spec);
   const planned = { ...settled, mine, spread: hasRemoteMasters(spec, mine) };
-  if (stored !== undefined && keepsStoredSpec(dataDir, stored, planned)) throwIfPeerTlsAdded(stored.spec, spec);
+  if (stored !== undefined && keepsStoredSpec(dataDir, stored, planned)) {
+    throwIfPeerTlsAdded(stored.spec, spec);
+    throwIfTlsRestrictionsDiffer(mergeSecuritySettings(spec, stored.spec), spec);
+  }
   return planned;
 }
 

@@ -1,5 +1,4 @@
-import { omitUndefined } from "../../lib/base/index.js";
-import { isSecure, type TlsSettings, type TlsSide } from "../../lib/host/index.js";
+import { isSecure, type TlsSide } from "../../lib/host/index.js";
 import { SettingsRefused } from "./error.js";
 import type { ClusterSpec, MasterSpec, ServingSettings } from "./spec.js";
 
@@ -147,7 +146,7 @@ type AllowListKey = (typeof ALLOW_LISTS)[number];
  * For example, a cluster has no audit log, and one master is then started with an audit policy. The policy must be stored, so that
  * `checkWeakenedSettings` notices if a later startup drops it.
  *
- * Peer TLS cannot be turned on here, because the peer URLs identify the members. The caller must refuse it with `throwIfPeerTlsAdded`.
+ * Peer TLS cannot be merged, because the peer URLs identify the members. The caller must refuse it with `throwIfPeerTlsAdded`.
  */
 export function mergeSecuritySettings(running: ClusterSpec, stored: ClusterSpec): ClusterSpec {
   // Allow lists and TLS are set per master. Find those for which the stored settings are weaker than the running ones.
@@ -156,9 +155,8 @@ export function mergeSecuritySettings(running: ClusterSpec, stored: ClusterSpec)
   const masters = stored.masters.map((master) => {
     const runningMaster = running.masters.find(({ name }) => name === master.name);
     const narrowed = narrowAllowLists(master, listsToNarrow, runningMaster?.serving);
-    if (runningMaster?.tls === undefined) return narrowed;
-    const merged = { ...narrowed, tls: mergeTls(runningMaster.tls, master.tls) };
-    return needsClientTls ? withSecureClientUrls(merged) : merged;
+    const clientTls = runningMaster?.tls?.client;
+    return needsClientTls && clientTls ? withClientTls(narrowed, clientTls) : narrowed;
   });
 
   const stillDisabled = stored.disableAdmissionPlugins?.filter((plugin) => running.disableAdmissionPlugins?.includes(plugin));
@@ -175,23 +173,8 @@ function narrowAllowLists(master: MasterSpec, keys: readonly AllowListKey[], lim
 /** Returns the intersection of two allow lists. Only the first, which is the wider one, may contain the wildcard "*". */
 const commonItems = (one: List = [], other: List = []): List => (one.includes("*") ? other : one.filter((item) => other.includes(item)));
 
-/** Takes the running TLS settings, so that the next start does not return to an old CA or forget a revocation list. */
-function mergeTls(running: TlsSettings, stored: TlsSettings = {}): TlsSettings {
-  const { client, peer, ...versionsAndCiphers } = running;
-  const sides = { client: chooseTlsSide(client, stored.client), peer: stored.peer && chooseTlsSide(peer, stored.peer) };
-  return { ...versionsAndCiphers, ...omitUndefined(sides) };
-}
-
-/** One master's run must not turn off TLS or the verification of certificates for the whole directory. */
-function chooseTlsSide(running: TlsSide | undefined, stored: TlsSide | undefined): TlsSide | undefined {
-  const dropsVerification = verifiesCertificates(stored) && !verifiesCertificates(running);
-  return dropsVerification ? stored : (running ?? stored);
-}
-
-const verifiesCertificates = (side: TlsSide | undefined): boolean =>
-  side?.kind === "cluster" || (side?.kind === "files" && side.trustedCaFile !== undefined);
-
-function withSecureClientUrls(master: MasterSpec): MasterSpec {
+function withClientTls(master: MasterSpec, client: TlsSide): MasterSpec {
   const secure = (urls: readonly string[]): readonly string[] => urls.map((url) => url.replace(/^http:/, "https:"));
-  return { ...master, clientUrls: secure(master.clientUrls), advertiseClientUrls: secure(master.advertiseClientUrls) };
+  const urls = { clientUrls: secure(master.clientUrls), advertiseClientUrls: secure(master.advertiseClientUrls) };
+  return { ...master, ...urls, tls: { ...master.tls, client } };
 }

@@ -187,7 +187,7 @@ prove("a setting that is taken out is gone", {
     }),
 });
 
-test("a master cannot add peer TLS in a directory of up, whose next start would drop it", async () => {
+test("a master cannot add peer TLS or a TLS restriction in a directory of up, whose next start would drop it", async () => {
   const at = new Workshop();
   onTestFinished(() => at.close());
   const [client, peer] = await freePorts(2);
@@ -200,5 +200,8 @@ test("a master cannot add peer TLS in a directory of up, whose next start would 
 
   const result = await at.run(["master", "--name", "m1", "--config", "tls.yaml", "--initial-cluster-state", "existing", "--data-dir", "d"]);
   expect(result).toMatchObject({ code: 2, stderr: expect.stringContaining("created without TLS between its masters") });
+  at.write("strict.yaml", fileOf({ masters, roles: ["store"], tls: { client: { auto: true }, minVersion: "1.3" } }));
+  const strict = await at.run(["master", "--name", "m1", "--config", "strict.yaml", "--data-dir", "d"]);
+  expect(strict).toMatchObject({ code: 2, stderr: expect.stringContaining("changes tls.minVersion") });
   expect(at.read("d/cluster.json")).toBe(before);
 });
