@@ -3,7 +3,7 @@ import type { TlsSide } from "../../lib/host/index.js";
 import { SettingsRefused } from "./error.js";
 import type { ClusterSpec } from "./spec.js";
 
-/** The TLS settings that limit who may connect, keyed by their names in the configuration file. A falsy value means no limit. */
+/** The TLS settings that restrict connections, keyed by their names in the configuration file. A falsy value means no restriction. */
 type Restrictions = Readonly<Record<string, unknown>>;
 
 /**
