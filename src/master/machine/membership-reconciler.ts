@@ -6,7 +6,7 @@ import { changeMembers, MemberApi, type StoreMember } from "../../store/etcd/mem
 import { httpsUrl } from "./address.js";
 import { ADDRESS_SEARCH_MS, CAUGHT_UP_LAG_MAX, MASTERS_MAX, MEMBERSHIP_RECONCILE_MS } from "./limits.js";
 import { nextPeerUrls } from "./peer-urls.js";
-import { isPromotionOrDemotionPossible, nextRoleChange, type ObservedMember, type RoleChange } from "./votes.js";
+import { findOwnRoleChange, type ObservedMember, type RoleChange } from "./votes.js";
 
 export interface MembershipReconcilerOptions {
   readonly member: StoreMember;
@@ -118,10 +118,9 @@ export class MembershipReconciler {
 
   async #reconcileVoterStatus(members: readonly Member[]): Promise<void> {
     const { member } = this.#options;
-    // Every master works out which member should be promoted or demoted next, but only that member makes the change.
-    const observeAll = (): Promise<ObservedMember[]> => Promise.all(members.map((listed) => this.#observeMember(listed)));
-    const change = isPromotionOrDemotionPossible(members) ? nextRoleChange(await observeAll()) : undefined;
-    if (change?.id !== member.id) {
+    const listed = members.map((entry) => ({ ...entry, isLeader: entry.id === member.status.leader }));
+    const change = await findOwnRoleChange(member, listed, (entry) => this.#observeMember(entry));
+    if (change === undefined) {
       this.#pendingRoleChange = undefined;
       return;
     }

@@ -4,11 +4,15 @@ import { DEMOTION_DELAY_MS, DEMOTION_DELAY_WITH_LEARNER_MS, VOTERS_MAX } from ".
 // possible up to VOTERS_MAX, by promoting and demoting themselves. Every master evaluates the same pure rule, and acts only if the rule
 // selects it.
 
-/** A member's state, as observed by the local master. */
-export interface ObservedMember {
+/** What the local master knows about a member without querying it. */
+interface ListedMember {
   readonly id: bigint;
   readonly isLearner: boolean;
   readonly isLeader: boolean;
+}
+
+/** A member's state, as observed by the local master. */
+export interface ObservedMember extends ListedMember {
   /** A member that responds is ready if it is healthy and has caught up with the leader. */
   readonly state: "ready" | "behind" | "unreachable";
   /** True if the member runs as a service set up by `trimast init` or `join`, and therefore promotes or demotes itself. */
@@ -29,6 +33,28 @@ export function isPromotionOrDemotionPossible(members: readonly Pick<ObservedMem
   const learners = members.filter((m) => m.isLearner).length;
   const voters = members.length - learners;
   return voters % 2 === 0 || learners >= learnersNeededForPromotion(voters);
+}
+
+/**
+ * Returns the result of `nextRoleChange` if it selects `self`. It observes all members only if that is likely. Each observation costs
+ * two masters a TLS handshake, and after a removal they need their time for the clients that are failing over.
+ */
+export async function findOwnRoleChange<Listed extends ListedMember>(
+  self: ListedMember,
+  members: readonly Listed[],
+  observe: (member: Listed) => Promise<ObservedMember>,
+): Promise<RoleChange | undefined> {
+  if (self.isLeader || !isPromotionOrDemotionPossible(members)) return undefined;
+  if (!self.isLearner) {
+    const voters = members.filter((member) => !member.isLearner);
+    if (voters.length % 2 === 1) return undefined;
+    // The last follower is the one to be demoted, unless it cannot demote itself.
+    const lastFollower = voters.findLast((member) => !member.isLeader);
+    const isOtherMember = lastFollower !== undefined && lastFollower.id !== self.id;
+    if (isOtherMember && (await observe(lastFollower)).canPromoteOrDemoteItself) return undefined;
+  }
+  const change = nextRoleChange(await Promise.all(members.map(observe)));
+  return change?.id === self.id ? change : undefined;
 }
 
 /**

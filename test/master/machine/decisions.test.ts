@@ -1,10 +1,16 @@
-import { describe, expect, test } from "vitest";
+import { isDeepStrictEqual } from "node:util";
+import { describe, expect, test, vi } from "vitest";
 import { memberId } from "../../../src/lib/base/index.js";
 import { chooseDefaultAddress, findReplacementAddress } from "../../../src/master/machine/address.js";
 import { decideJoin } from "../../../src/master/machine/join/admission.js";
 import { parseJoinRequest, validateMachineName } from "../../../src/master/machine/join/protocol.js";
 import { checkRecoveryIsSafe } from "../../../src/master/machine/recovery.js";
-import { isPromotionOrDemotionPossible, nextRoleChange, type ObservedMember } from "../../../src/master/machine/votes.js";
+import {
+  findOwnRoleChange,
+  isPromotionOrDemotionPossible,
+  nextRoleChange,
+  type ObservedMember,
+} from "../../../src/master/machine/votes.js";
 import { renderUnit } from "../../../src/operations/service/systemd.js";
 import { IS_WINDOWS } from "../../kit/systems.js";
 
@@ -47,6 +53,39 @@ describe("votes", () => {
     const change = nextRoleChange(seatsOf(text));
     expect(change === undefined ? "nothing" : `${change.kind} ${change.id}`).toBe(expected);
     if (change !== undefined) expect(isPromotionOrDemotionPossible(seatsOf(text))).toBe(true);
+  });
+
+  test("each master finds exactly the change that selects it, in every cluster of up to five", async () => {
+    const kinds = ["L", "V", "V-", "V~", "Vx", "l", "l-", "l~", "lx"];
+    let lists: string[][] = [[]];
+    const wrong: string[] = [];
+    for (let size = 1; size <= 5; size++) {
+      lists = lists.flatMap((list) => kinds.filter((kind) => kind !== "L" || !list.includes("L")).map((kind) => [...list, kind]));
+      for (const text of lists.filter((list) => list.includes("L")).map((list) => list.join(" "))) {
+        const members = seatsOf(text);
+        const change = nextRoleChange(members);
+        for (const self of members) {
+          const own = await findOwnRoleChange(self, members, async (member) => member);
+          if (!isDeepStrictEqual(own, change?.id === self.id ? change : undefined)) wrong.push(`member ${self.id} of ${text}`);
+        }
+      }
+    }
+    expect(wrong).toEqual([]);
+  });
+
+  test.each([
+    ["L V V l", [0, 0, 0, 0]],
+    ["L V V V", [0, 1, 1, 4]],
+    ["V V V L", [1, 1, 4, 0]],
+    ["L V V l l", [0, 0, 0, 5, 5]],
+  ])("in %s, the masters send %j status queries", async (text, expected) => {
+    const members = seatsOf(text);
+    const countQueries = async (self: ObservedMember): Promise<number> => {
+      const observe = vi.fn(async (member: ObservedMember) => member);
+      await findOwnRoleChange(self, members, observe);
+      return observe.mock.calls.length;
+    };
+    expect(await Promise.all(members.map(countQueries))).toEqual(expected);
   });
 
   test("healthy masters come to rest with the largest odd number of voters, from any start", () => {
