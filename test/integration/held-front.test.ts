@@ -1,8 +1,9 @@
 // Three masters in network namespaces manage the front's virtual IP. It must move to another master however its holder fails.
-import { execFileSync } from "node:child_process";
+import { execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { has } from "../kit/etcd.js";
 import { folderFor } from "../kit/folder.js";
 import { Lan, missingForMachines } from "../kit/machines.js";
@@ -103,6 +104,21 @@ describe.skipIf(lacks(missingForMachines() ?? missingUnless(has("perl", ["-v"]),
     await lan.kill(lost, signal);
     if (signal === "SIGTERM") expect(lan.log(lost)).toContain("front address removed");
     await expectMoveFrom(lost).finally(() => start(lost));
+  });
+
+  test("a removed holder ends an idle watch without an error before it gives up the address", async () => {
+    const lost = await findHolder();
+    await isServed();
+    const command = ["kubectl", "--kubeconfig", "certs/kubeconfig", "get", "--raw", "/api/v1/namespaces?watch=true"];
+    const [program = "", ...args] = lan.inside("desk", command);
+    const watch = spawn(program, args, { cwd, stdio: ["ignore", "pipe", "inherit"] });
+    onTestFinished(() => void watch.kill());
+    await once(watch.stdout, "data");
+    const other = lost === "m1" ? "m2" : "m1";
+    await lan.trimast(other, ["remove", lost, "--data-dir", other], { cwd });
+    await until("the watch has ended", () => watch.exitCode !== null);
+    expect(watch.exitCode).toBe(0);
+    await expectMoveFrom(lost);
   });
 
   test("an IPv6 front is announced too, is no source address, and stays while the store is full", async () => {

@@ -1,8 +1,9 @@
 import { expect, test } from "vitest";
 import type { MemberId } from "../../src/lib/base/index.js";
 import { MemberApi } from "../../src/store/etcd/member/index.js";
+import { SWEEP_MS } from "../../src/store/etcd/member/limits.js";
 import { copyOf, putBack } from "./damage.js";
-import type { Running } from "./three-members.js";
+import { cluster, type Running } from "./three-members.js";
 import { World } from "./world.js";
 
 /** With the time after which members count as healthy. */
@@ -44,6 +45,23 @@ test("a learner that one follower added is removed through another at once", asy
     expect(outcome).toBe("changed");
     expect(world.nowMs - beganMs).toBeLessThan(SOON_MS);
   }
+});
+
+test.each([
+  ["leader", "leader"],
+  ["leader", "other"],
+  ["follower", "follower"],
+  ["follower", "other"],
+] as const)("a %s that is removed through the %s turns its clients away at its next health check", async (role, through) => {
+  const members = await cluster();
+  const { world, outcome, other, put } = members;
+  const { member, api } = members[role];
+  await world.run(world.nowMs + START_MS);
+  expect(await outcome(members[through].api.memberRemove({ requireLeader: true }, member.id))).not.toHaveProperty("error");
+  await world.run(world.nowMs + SOON_MS + SWEEP_MS);
+  expect(member.health.sickness).toBe("noLeader");
+  expect(await outcome(api.memberList({ requireLeader: true }, { linearizable: true }), SOON_MS)).toEqual({ error: "noLeader" });
+  expect(await put(other, "k")).not.toHaveProperty("error");
 });
 
 test("a copy of the only voter elects itself, and the learner does not follow it", async () => {

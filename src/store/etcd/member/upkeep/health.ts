@@ -12,6 +12,7 @@ import { SlownessDetector } from "./slowness.js";
 //
 // A timer calls `Health.check`, which looks for three symptoms:
 // - Lost contact: the leader has been silent for `sickMs` (two election timeouts). The leader itself must hear from a majority.
+//   A member that has left the cluster does not wait that long, because no leader will contact it again.
 // - An overdue probe: the member tests itself with linearizable reads, called probes, and one has been pending for `sickMs`.
 // - A stalled disk: a write to the Raft log has been pending for `diskStallMs` (one election timeout).
 //
@@ -109,6 +110,11 @@ export class Health implements MemberHealth {
    */
   get isCurrent(): boolean {
     return this.#hasEverCaughtUp && !this.#isOutOfSync;
+  }
+  /** True once the member has applied its own removal. A removed leader stays until it has handed over its leadership. */
+  get hasLeftCluster(): boolean {
+    const { id, isLeader, state } = this.#member;
+    return state.members.wasRemoved(id) && !isLeader;
   }
   get isDiskStalled(): boolean {
     return this.#writer.writingMs() > this.#member.times.diskStallMs;
@@ -239,7 +245,7 @@ export class Health implements MemberHealth {
   /** Records whether the member has fallen out of sync, and returns the most serious sickness that applies. */
   #diagnose(): Sickness | undefined {
     const { outOfService, raft, times } = this.#member;
-    const hasLostContact = this.#nowMs() - this.#lastContactMs >= times.sickMs;
+    const hasLostContact = this.hasLeftCluster || this.#nowMs() - this.#lastContactMs >= times.sickMs;
     const isProbeOverdue = this.#oldestProbeAgeMs >= times.sickMs;
     const { isDiskStalled } = this;
     const isApplyBlockedByDisk = isDiskStalled && this.#hasUnappliedEntries();
