@@ -35,7 +35,7 @@ export const ERRORS = {
   TE0101: defineError(
     EXIT.usage,
     "the configuration is wrong",
-    "A cluster configuration has an unknown key, a wrong value, or is not YAML. The message gives the line and column.",
+    "A cluster configuration is not YAML, has an unknown key or a wrong value, or conflicts with the stored settings. The message says where.",
     "compare with cluster-configs/three-masters.yaml; editors check it with cluster-configs/cluster.schema.json",
   ),
   TE0102: defineError(

@@ -4,6 +4,7 @@ import {
   CLUSTER_WIDE_SETTINGS,
   checkWeakenedSettings,
   defaultClusterSpec,
+  listCertificateWarnings,
   mergeSecuritySettings,
   nameInFile,
   PROTECTIONS,
@@ -225,11 +226,12 @@ describe("the guard of protections", () => {
     const files = { certFile: "tls.crt", keyFile: "tls.key", trustedCaFile: "ca.crt" };
     const check = (stored: object | undefined, running: object) => () => {
       const { spec } = start({ tls: running });
-      throwIfTlsRestrictionsDiffer(mergeSecuritySettings(spec, start({ tls: stored }).spec), spec);
+      throwIfTlsRestrictionsDiffer(mergeSecuritySettings(spec, start({ tls: stored }).spec), spec, "up");
     };
     test.each([
       ["client.trustedCaFile", { client: { auto: true } }, { client: files }],
       ["peer.trustedCaFile", { peer: files }, { peer: { ...files, trustedCaFile: "new.crt" } }],
+      ["peer.trustedCaFile", { peer: { auto: true } }, { peer: files }],
       ["client.crlFile", { client: files }, { client: { ...files, crlFile: "revoked.crl" } }],
       ["client.clientCertAuth", { client: files }, { client: { ...files, clientCertAuth: true } }],
       ["client.allowedHostnames", { client: files }, { client: { ...files, allowedHostnames: ["a"] } }],
@@ -244,9 +246,18 @@ describe("the guard of protections", () => {
     });
     test.each([
       ["turn on client TLS, which is stored", undefined, { client: files }],
+      ["reorder names", { peer: { ...files, allowedNames: ["a", "b"] } }, { peer: { ...files, allowedNames: ["b", "a"] } }],
       ["name another certificate", { client: files }, { client: { ...files, certFile: "new.crt" } }],
       ["lack a stored restriction", { client: { ...files, crlFile: "revoked.crl" }, minVersion: "1.3" }, { client: files }],
     ])("may %s", (_, stored, running) => expect(check(stored, running)).not.toThrow());
+    test.each(["client", "peer"])("get a warning if the next start would return to the old %s key", (side) => {
+      const stored = start({ tls: { [side]: files } }).spec;
+      const running = start({ tls: { [side]: { ...files, keyFile: "new.key" } } }).spec;
+      expect(listCertificateWarnings(stored, running, "master")).toEqual([
+        `the file changes tls.${side}.keyFile for this run only. To store the change, start once without --roles`,
+      ]);
+      expect(listCertificateWarnings(running, running, "master")).toEqual([]);
+    });
   });
 
   test("a grant may shrink, and a protection may be added", () =>

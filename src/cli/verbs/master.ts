@@ -14,6 +14,7 @@ import { findMissingSharedKeyFile, prepareCertificates, waitForClock } from "../
 import { findExposedUrls } from "../../cluster/processes/index.js";
 import {
   buildProvenance,
+  listCertificateWarnings,
   type MasterSpec,
   mergeSecuritySettings,
   throwIfPeerTlsAdded,
@@ -117,11 +118,13 @@ async function plan(dataDir: string, flags: MasterFlags): Promise<Planned> {
     throw new CliError("TE0102", `${stripHttpScheme(outside)} of ${name} in ${from} is not a loopback address`, { fix: CLUSTER_TLS_FIX });
   await validateNewlyReferencedFiles({ ...spec, masters: [mine] }, stored?.spec);
   const planned = { ...settled, mine, spread: hasRemoteMasters(spec, mine) };
-  if (stored !== undefined && keepsStoredSpec(dataDir, stored, planned)) {
-    throwIfPeerTlsAdded(stored.spec, spec);
-    throwIfTlsRestrictionsDiffer(mergeSecuritySettings(spec, stored.spec), spec);
-  }
-  return planned;
+  if (stored === undefined || !keepsStoredSpec(dataDir, stored, planned)) return planned;
+
+  throwIfPeerTlsAdded(stored.spec, spec);
+  const nextSpec = mergeSecuritySettings(spec, stored.spec);
+  const createdBy = detectClusterKind(dataDir) === "up" ? "up" : "master";
+  throwIfTlsRestrictionsDiffer(nextSpec, spec, createdBy);
+  return { ...planned, warnings: [...planned.warnings, ...listCertificateWarnings(nextSpec, spec, createdBy)] };
 }
 
 /** All files are read, because one that is in use may have been edited since the start. */

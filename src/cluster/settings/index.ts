@@ -65,7 +65,7 @@ export {
   type ServingSettings,
 } from "./spec.js";
 export { tlsFiles } from "./tls-files.js";
-export { throwIfTlsRestrictionsDiffer } from "./tls-restrictions.js";
+export { listCertificateWarnings, throwIfTlsRestrictionsDiffer } from "./tls-restrictions.js";
 export { oneOf } from "./values.js";
 export type { Resolved } from "./variables.js";
 export { readFlagOrEnv } from "./variables.js";
