@@ -64,6 +64,18 @@ test.each([
   expect(await put(other, "k")).not.toHaveProperty("error");
 });
 
+test("a removed leader has not left the cluster while it still hands over", async () => {
+  const { world, leader, cutOff } = await cluster();
+  const { member, api } = leader;
+  await world.run(world.nowMs + START_MS);
+  void api.memberRemove({}, member.id);
+  await world.run(world.nowMs + SOON_MS, () => member.state.members.wasRemoved(member.id));
+  cutOff(leader);
+  expect([member.state.members.wasRemoved(member.id), member.isLeader, member.health.hasLeftCluster]).toEqual([true, true, false]);
+  await world.run(world.nowMs + START_MS);
+  expect(member.health.hasLeftCluster).toBe(true);
+});
+
 test("a copy of the only voter elects itself, and the learner does not follow it", async () => {
   const world = new World({ seed: 5, members: 1 });
   const [voter] = world.nodes as [Running];

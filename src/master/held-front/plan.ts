@@ -47,6 +47,8 @@ export interface MemberLeaseView {
   readonly memberId: string;
   /** Whether this master may hold the VIP: its store member is a healthy Raft voter, and its API server responds. */
   readonly isEligible: boolean;
+  /** True from this master's removal from the cluster until its API server has stopped. */
+  readonly isDraining: boolean;
   readonly isLeader: boolean;
   readonly lease: Lease | undefined;
   /** The current Raft term while the NOSPACE alarm is active, and otherwise undefined. */
@@ -110,6 +112,9 @@ export type Step =
 export function planStep(state: LeaseState, view: MemberLeaseView, { nowMs, renewMs }: LeaseTimings & { readonly nowMs: number }): Step {
   const { lease, isEligible } = view;
   const isRequestDue = nowMs - state.lastRequestMs >= renewMs;
+  // The API server needs the VIP to close its clients' connections. A removed master cannot release the lease, so the others wait
+  // until the VIP's lifetime has ended in any case.
+  if (view.isDraining) return "wait";
   if (nowMs < state.blockedUntilMs) return "removeVip";
 
   const hasNoSpaceAlarm = view.noSpaceTerm !== undefined;

@@ -150,13 +150,12 @@ export class VipManager {
     const isBackoffOver = this.#failure !== undefined && this.#nowMs() - this.#failure.atMs >= FAILURE_BACKOFF_MS;
     if (isBackoffOver) this.#failure = undefined;
 
-    // A removed member is sick, but it cannot release the lease, so no other master would get the VIP any sooner. It keeps the VIP
-    // until it stops or the VIP's lifetime ends, because its API server needs the address to close its clients' connections.
-    const mustYieldForSickness = member.health.sickness !== undefined && !member.health.hasLeftCluster;
-    const isHealthy = storedLease !== "unreadable" && !mustYieldForSickness && this.#failure === undefined;
+    const isStoreHealthy = storedLease !== "unreadable" && member.health.sickness === undefined;
+    const isHealthy = isStoreHealthy && this.#failure === undefined;
     return {
       memberId: hexId(member.id),
       isEligible: this.#phase === "serving" && isHealthy && !member.isLearner && !this.#options.mayBeUsedByOtherCluster(),
+      isDraining: member.health.hasLeftCluster && this.#phase !== "stopped",
       isLeader: member.isLeader,
       lease: storedLease === "unreadable" ? undefined : storedLease,
       noSpaceTerm: this.#noSpaceTerm(),

@@ -38,6 +38,17 @@ const stories: Readonly<Record<string, readonly (readonly [nowMs: number, view: 
     [100, of("b", 2), "removeVip"],
   ],
   "a learner or a sick master claims nothing": [[0, { isEligible: false }, "removeVip"]],
+  "a removed holder keeps the address without renewing it, until its API has stopped": [
+    [0, of("me"), "acquireOrRenewLease"],
+    [500, { ...of("me"), isEligible: false, isDraining: true }, "wait"],
+    [1_000, { ...of("me"), isEligible: false }, "releaseLease"],
+  ],
+  "so does the removed leader of a full store": [
+    [0, FULL, "removeVip"],
+    [2_500, FULL, "confirmLeadership"],
+    [2_600, { noSpaceTerm: 4, isEligible: false, isDraining: true }, "wait"],
+    [3_600, { noSpaceTerm: 4, isEligible: false }, "removeVip"],
+  ],
   "a sick holder drops at once, and releases": [
     [0, of("me"), "acquireOrRenewLease"],
     [50, { ...of("me"), isEligible: false }, "removeVip"],
@@ -67,7 +78,15 @@ const stories: Readonly<Record<string, readonly (readonly [nowMs: number, view: 
 test.each(Object.entries(stories))("%s", (_, story) => {
   let memory = INITIAL_LEASE_STATE;
   const steps = story.map(([nowMs, more]) => {
-    const view: MemberLeaseView = { memberId: "me", isEligible: true, isLeader: false, lease: undefined, noSpaceTerm: undefined, ...more };
+    const view: MemberLeaseView = {
+      memberId: "me",
+      isEligible: true,
+      isDraining: false,
+      isLeader: false,
+      lease: undefined,
+      noSpaceTerm: undefined,
+      ...more,
+    };
     memory = updateLeaseState(memory, view, { ...TIMES, nowMs });
     const step = planStep(memory, view, { ...TIMES, nowMs });
     if (step !== "wait" && step !== "removeVip") memory = { ...memory, lastRequestMs: nowMs };
