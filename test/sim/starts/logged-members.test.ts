@@ -121,3 +121,22 @@ test("force keeps the uncommitted writes of a leader without a quorum, but does 
     expect(leader.member?.mvcc.revision()).toBe(committed + 1);
     expect(site.world.trace.join("\n")).toContain(`with commits up to revision ${committed};`);
   }, 3));
+
+test.each(["committed", "uncommitted"])("force brings back a member whose log has its own %s removal", (removal) =>
+  play(async (site) => {
+    const leader = site.stage.leader as Node;
+    const others = site.nodes.filter((node) => node !== leader);
+    site.mayBeRefused.add(leader);
+    if (removal === "uncommitted") takeDown(site, others);
+    const response = await site.stage.ask(leader, (api) => api.memberRemove(AS_ROOT, leader.id));
+    expect(response !== undefined).toBe(removal === "committed");
+    takeDown(site, site.nodes);
+    await force(site, leader);
+    await site.demandService(leader, "after force");
+    takeDown(site, [leader]);
+    await site.restart(leader);
+    await site.demandService(leader, "after the next start");
+    expect(leader.member?.state.members.list()).toMatchObject([{ id: leader.id, name: leader.name, peerUrls: [urlOf(leader.name)] }]);
+    expect(leader.member?.state.members.wasRemoved(leader.id)).toBe(false);
+  }, 3),
+);

@@ -82,7 +82,9 @@ export async function forceNewCluster(
 
   // Apply the remaining entries, remove the other members, and start an empty log.
   const unappliedEntries = log.entries.filter((entry) => !isCommitted(entry));
-  const source: IncarnationSource = { kind: "survivor", id: config.id, state, unappliedEntries, termAndVote: log.hardState };
+  const { id, name, advertisePeerUrls: peerUrls, clientUrls } = config;
+  const member = { id, name, peerUrls, clientUrls, isLearner: false };
+  const source: IncarnationSource = { kind: "survivor", member, state, unappliedEntries, termAndVote: log.hardState };
   const { base, hardState } = await beginIncarnation(source, {
     backend: store,
     beginLog: (start, initialHardState) => wal.reset(start, initialHardState),

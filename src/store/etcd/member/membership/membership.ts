@@ -141,12 +141,13 @@ export class ClusterMembers {
     return raftChangeOf(change);
   }
 
-  /** The quorum is lost for good: all other members are removed. */
-  keepOnly(id: MemberId): void {
+  /** Makes the survivor the only member, and a voter. If it had been removed, it is added again as given. */
+  keepOnly(survivor: Member): void {
+    const { id } = survivor;
     for (const other of [...this.#members.keys()])
       if (other !== id) this.apply(membershipCommand("REMOVE", { ...EMPTY_MEMBER, id: other }));
-    const self = this.#members.get(id);
-    if (self) this.#members.set(id, { ...self, isLearner: false });
+    this.#removed.delete(id);
+    this.#members.set(id, { ...(this.#members.get(id) ?? survivor), isLearner: false });
   }
 
   #urlTaken(urls: readonly string[], except: MemberId): boolean {

@@ -1,6 +1,6 @@
-import type { MemberId } from "../../../../lib/base/index.js";
 import type { Backend } from "../../../backend/types.js";
 import type { Entry, HardState, LogPosition } from "../../../raft/types.js";
+import type { Member } from "../../api/index.js";
 import { applyEntriesOffline, type State } from "../applier.js";
 import { checkpointMeta } from "../snapshots/checkpoints.js";
 
@@ -8,8 +8,8 @@ import { checkpointMeta } from "../snapshots/checkpoints.js";
 // incarnation of the cluster.
 
 type IncarnationOrigin =
-  /** --force-new-cluster was used on the surviving member with this ID, which becomes the only member. The cluster keeps its ID. */
-  | { readonly kind: "survivor"; readonly id: MemberId }
+  /** --force-new-cluster was used on this surviving member, which becomes the only member. The cluster keeps its ID. */
+  | { readonly kind: "survivor"; readonly member: Member }
   /** A restore, import or recovery. The state lists new members under a new cluster ID, and existing alarms do not apply to them. */
   | { readonly kind: "restored" };
 
@@ -39,7 +39,7 @@ export async function beginIncarnation(
 ): Promise<{ readonly base: LogPosition; readonly hardState: HardState }> {
   const { state, unappliedEntries, termAndVote } = source;
   for await (const entry of unappliedEntries) applyEntriesOffline(state, [entry]);
-  if (source.kind === "survivor") state.members.keepOnly(source.id);
+  if (source.kind === "survivor") state.members.keepOnly(source.member);
   else for (const { memberId, alarm } of state.mvcc.alarms()) state.mvcc.apply({ kind: "alarm", action: "deactivate", memberId, alarm });
   await target.backend.checkpoint(checkpointMeta(state));
   const base = { index: state.appliedIndex, term: state.appliedTerm };
