@@ -254,7 +254,7 @@ describe("the guard of protections", () => {
       const stored = start({ tls: { [side]: files } }).spec;
       const running = start({ tls: { [side]: { ...files, keyFile: "new.key" } } }).spec;
       expect(listCertificateWarnings(stored, running, "master")).toEqual([
-        `the file changes tls.${side}.keyFile for this run only. To store the change, start once without --roles`,
+        `the file changes tls.${side}.keyFile for this run only, and the next start returns to the stored certificate. To change it for all masters, start once without --roles`,
       ]);
       expect(listCertificateWarnings(running, running, "master")).toEqual([]);
     });

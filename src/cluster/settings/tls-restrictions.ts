@@ -39,7 +39,9 @@ export function listCertificateWarnings(stored: ClusterSpec, running: ClusterSpe
   });
   return keys.length === 0
     ? []
-    : [`the file changes ${keys.join(", ")} for this run only. To store the change, ${HOW_TO_STORE[createdBy]}`];
+    : [
+        `the file changes ${keys.join(", ")} for this run only, and the next start returns to the stored certificate. To change it for all masters, ${HOW_TO_STORE[createdBy]}`,
+      ];
 }
 
 function filesOf({ masters }: ClusterSpec, side: "client" | "peer"): Extract<TlsSide, { kind: "files" }> | undefined {
