@@ -140,3 +140,15 @@ test.each(["committed", "uncommitted"])("force brings back a member whose log ha
     expect(leader.member?.state.members.wasRemoved(leader.id)).toBe(false);
   }, 3),
 );
+
+test("force is refused on a member that has stopped after its removal, although its peers are silent", () =>
+  play(async (site, first) => {
+    site.mayBeRefused.add(first);
+    await site.stage.ask(first, (api) => api.memberRemove(AS_ROOT, first.id));
+    expect(await site.stage.waitFor(HISTORY_MS_MAX, () => site.stage.gone.has(first))).toBe(true);
+    takeDown(site, site.nodes);
+    site.stage.gone.delete(first);
+    await force(site, first);
+    expect(first.member).toBeUndefined();
+    expect(site.refusals.get(first)).toMatch(/Only if the other members will never run again: keep its directory, delete .*removed/);
+  }, 3));

@@ -20,6 +20,7 @@ import {
 // - Check 1: the cluster has removed this member, and has a leader without it.
 // - Check 2: this member and the reachable peers could elect a leader, so a normal startup would restore the quorum.
 // - Check 3: a peer has a leader right now.
+// - Check 4: this member has applied its own removal. Its peers no longer dial it, so they would never learn of the new cluster.
 //
 // A peer answers three queries:
 // - "localMembers" returns the peer's own copy of the member list. Any reply shows that the peer is reachable.
@@ -30,7 +31,7 @@ import {
 // The functions here do no I/O. If one needs a scan of the data directory or replies from peers, it returns a request. The caller adds
 // the results to `evidence`, and calls the function again, until it gets a final decision.
 
-/** Runs the three checks for the starting member, whose member ID and cluster ID are in `identity`. */
+/** Runs the four checks for the starting member, whose member ID and cluster ID are in `identity`. */
 export function decideForceNewCluster(identity: Identity, evidence: Evidence): Decision {
   const { scan, replies } = evidence;
   // A scan finds the directory either "blank" or "used". The caller has handled a blank one, so this tests only for a missing scan.
@@ -76,6 +77,9 @@ export function decideForceNewCluster(identity: Identity, evidence: Evidence): D
   if (peersWithLeader.length > 0)
     return rejectStart({ rule: "quorumNotLost", finding: "hasLeader", peerNames: formatPeerNames(peersWithLeader) });
 
+  // Check 4: this member has applied its own removal. The operator overrides this by deleting the marker file behind `isRemoved`.
+  if (evidence.directory.isRemoved && containsOwnRemoval(scan, identity)) return rejectStart({ rule: "removed" });
+
   // No check applies, so the new cluster may be forced.
   const membersToRemove = uniqueById(storedMembers).filter(({ id }) => id !== identity.id && !scan.removedMemberIds?.includes(id));
   return { kind: "force", identity, effects: buildLossWarnings(membersToRemove, reachablePeers) };
@@ -91,6 +95,11 @@ export function decideForceNewCluster(identity: Identity, evidence: Evidence): D
  */
 function describeLocalVoter({ id }: Identity, { directory }: Evidence, scan: UsedDirectoryScan): LocalVoter {
   return { id, loss: directory.hasWal ? scan.loss : undefined, hasUncommittedConfChange: scan.hasUncommittedConfChange };
+}
+
+function containsOwnRemoval({ members, removedMemberIds = [] }: UsedDirectoryScan, { id }: Identity): boolean {
+  const isMissingFromState = members?.every((member) => member.id !== id) ?? false;
+  return isMissingFromState || removedMemberIds.includes(id);
 }
 
 /** Writes that only the removed members have are lost, so the operator is warned. */

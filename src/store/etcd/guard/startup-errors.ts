@@ -1,5 +1,5 @@
 import { hexId, type MemberId, unreachable } from "../../../lib/base/index.js";
-import { IDENTITY_FILE, StartRefused, type StartRejection } from "../decision/index.js";
+import { IDENTITY_FILE, REMOVED_FILE, StartRefused, type StartRejection } from "../decision/index.js";
 import { type AdviceContext, CannotRecover, createWipedDirectoryError, FORCED_FILE, WrongDirectory } from "../member/index.js";
 import type { GuardDeps, MessageContext } from "./dependencies.js";
 
@@ -41,7 +41,7 @@ export function createStartupError(rejection: StartRejection, context: ErrorCont
   const { name, dataDir, rejoinFix, pathOf } = context.messageContext;
   switch (rejection.rule) {
     case "removed":
-      return new MemberRemoved(`${name} has been permanently removed from the cluster. To bring it back: ${rejoinFix}`);
+      return createRemovedError(context);
     // The identity file holds the member ID and cluster ID of a member that has joined a running cluster or was restored from a backup.
     case "identityUnknown":
       return new Error(
@@ -187,4 +187,12 @@ export function replacedError({ rejoinFix, pathOf }: MessageContext, newClusterI
     what: `${what}. This member's data belongs to the old cluster, and has not been deleted`,
     fix: `${rejoinFix}. To continue with this data instead, stop the other cluster, and before the next start: touch ${pathOf(`overruled-${newClusterId}`)}`,
   });
+}
+
+function createRemovedError({ flags, messageContext: { name, rejoinFix, pathOf } }: ErrorContext): MemberRemoved {
+  const message = `${name} has been permanently removed from the cluster. To bring it back: ${rejoinFix}`;
+  if (!flags.forceNewCluster) return new MemberRemoved(message);
+  return new MemberRemoved(
+    `${message}. Only if the other members will never run again: keep its directory, delete ${pathOf(REMOVED_FILE)} and any ${pathOf(FORCED_FILE)}, and repeat ${FORCE_FLAG}. All writes since the removal are then lost`,
+  );
 }
