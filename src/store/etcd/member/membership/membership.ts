@@ -141,13 +141,18 @@ export class ClusterMembers {
     return raftChangeOf(change);
   }
 
-  /** Makes the survivor the only member, and a voter. If it had been removed, it is added again as given. */
-  keepOnly(survivor: Member): void {
-    const { id } = survivor;
+  /** Undoes a member's removal. Only --force-new-cluster may do that, for the survivor. */
+  readmit(member: Member): void {
+    this.#removed.delete(member.id);
+    if (!this.#members.has(member.id)) this.#members.set(member.id, member);
+  }
+
+  /** The quorum is lost for good: all other members are removed. */
+  keepOnly(id: MemberId): void {
     for (const other of [...this.#members.keys()])
       if (other !== id) this.apply(membershipCommand("REMOVE", { ...EMPTY_MEMBER, id: other }));
-    this.#removed.delete(id);
-    this.#members.set(id, { ...(this.#members.get(id) ?? survivor), isLearner: false });
+    const self = this.#members.get(id);
+    if (self) this.#members.set(id, { ...self, isLearner: false });
   }
 
   #urlTaken(urls: readonly string[], except: MemberId): boolean {

@@ -39,8 +39,12 @@ export async function beginIncarnation(
 ): Promise<{ readonly base: LogPosition; readonly hardState: HardState }> {
   const { state, unappliedEntries, termAndVote } = source;
   for await (const entry of unappliedEntries) applyEntriesOffline(state, [entry]);
-  if (source.kind === "survivor") state.members.keepOnly(source.member);
-  else for (const { memberId, alarm } of state.mvcc.alarms()) state.mvcc.apply({ kind: "alarm", action: "deactivate", memberId, alarm });
+  if (source.kind === "survivor") {
+    state.members.readmit(source.member);
+    state.members.keepOnly(source.member.id);
+  } else {
+    for (const { memberId, alarm } of state.mvcc.alarms()) state.mvcc.apply({ kind: "alarm", action: "deactivate", memberId, alarm });
+  }
   await target.backend.checkpoint(checkpointMeta(state));
   const base = { index: state.appliedIndex, term: state.appliedTerm };
   const hardState = { term: termAndVote.term, vote: termAndVote.vote, commit: base.index };
