@@ -4,6 +4,7 @@ import { availableParallelism } from "node:os";
 import { defineConfig } from "vitest/config";
 import { setExtraCertificatesAside } from "./test/kit/extra-certificates.js";
 import { RUN_SEED } from "./test/kit/seeds.js";
+import { createRunCgroup } from "./test/runner/cpu-meter.js";
 import { countReporter } from "./test/runner/reporter.js";
 import { LongestFirst } from "./test/runner/sequencer.js";
 import { parseShard } from "./test/runner/shards.js";
@@ -12,6 +13,7 @@ import { testFiles } from "./test/runner/tiers.js";
 /** Many files wait for processes of their own: one more than there are cores keeps them busy. */
 const WORKERS = Math.min(availableParallelism() + 1, 8);
 setExtraCertificatesAside();
+createRunCgroup();
 
 export default defineConfig(({ mode }) => {
   const tier = mode === "quick" || mode === "rest" ? mode : "all";
@@ -27,7 +29,7 @@ export default defineConfig(({ mode }) => {
       sequence: { sequencer: LongestFirst },
       testTimeout: 300_000,
       hookTimeout: 300_000,
-      setupFiles: ["./test/kit/file-home.ts", "./test/kit/file-seed.ts"],
+      setupFiles: ["./test/kit/file-cpu.ts", "./test/kit/file-home.ts", "./test/kit/file-seed.ts"],
       reporters: [countReporter, "default"],
       projects: [
         { extends: true, test: { name: "together", env, include: together, isolate: false } },

@@ -12,6 +12,8 @@ export interface FileResult {
   /** The messages include stack traces, because they are the only evidence left if the file passes on retry. */
   readonly errors: readonly string[];
   readonly seconds: number;
+  /** Includes the processes that the file started. It is unknown without cgroups. */
+  readonly cpuSeconds?: number | undefined;
 }
 
 export interface RunRecord {

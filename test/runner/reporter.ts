@@ -30,6 +30,7 @@ function resultOf(module: TestModule): FileResult {
     skipReasons: [...new Set([...(module.meta().missing ?? []), ...notes])],
     errors: [...hookErrors, ...testErrors],
     seconds: Math.round(module.diagnostic().duration / 1_000),
+    cpuSeconds: module.meta().cpuSeconds,
   };
 }
 
