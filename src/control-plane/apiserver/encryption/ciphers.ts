@@ -1,7 +1,6 @@
-import { createCipheriv, createDecipheriv, randomBytes, timingSafeEqual } from "node:crypto";
+import { createCipheriv, createDecipheriv, randomBytes } from "node:crypto";
+import { xsalsa20poly1305 } from "@noble/ciphers/salsa.js";
 import { asBuffer, type Bytes } from "../../../lib/base/index.js";
-import { poly1305 } from "./poly1305.js";
-import { xsalsa20 } from "./salsa20.js";
 
 /** Encrypts values with one key, in Kubernetes' formats. `at`: the value's key in the store. `decrypt` throws for what it cannot read. */
 export interface Cipher {
@@ -13,8 +12,6 @@ const GCM_NONCE_BYTES = 12;
 const TAG_BYTES = 16;
 const CBC_BLOCK_BYTES = 16;
 const BOX_NONCE_BYTES = 24;
-/** The stream's beginning, which is the key of the tag. */
-const BOX_KEY_BYTES = 32;
 const tooShort = (): Error => new Error("the stored value is too short");
 
 /** Nonce, text, tag. The place is authenticated too: a value that was copied to another key cannot be read there. */
@@ -56,24 +53,18 @@ export function aesCbc(key: Bytes): Cipher {
 
 /** Nonce, tag, text: NaCl's secretbox. */
 export function secretbox(key: Bytes): Cipher {
-  const streamed = (text: Bytes, nonce: Bytes): { readonly tagKey: Buffer; readonly text: Buffer } => {
-    const all = xsalsa20(Buffer.concat([Buffer.alloc(BOX_KEY_BYTES), text]), key, nonce);
-    return { tagKey: all.subarray(0, BOX_KEY_BYTES), text: all.subarray(BOX_KEY_BYTES) };
-  };
   return {
     encrypt: (value) => {
       const nonce = randomBytes(BOX_NONCE_BYTES);
-      const { tagKey, text } = streamed(value, nonce);
-      return Buffer.concat([nonce, poly1305(text, tagKey), text]);
+      return Buffer.concat([nonce, xsalsa20poly1305(key, nonce).encrypt(value)]);
     },
     decrypt: (data) => {
-      const begin = BOX_NONCE_BYTES + TAG_BYTES;
-      if (data.length < begin) throw tooShort();
-      const secret = data.subarray(begin);
-      const { tagKey, text } = streamed(secret, data.subarray(0, BOX_NONCE_BYTES));
-      if (!timingSafeEqual(poly1305(secret, tagKey), data.subarray(BOX_NONCE_BYTES, begin)))
-        throw new Error("the stored value was not encrypted with this key, or was changed");
-      return text;
+      if (data.length < BOX_NONCE_BYTES + TAG_BYTES) throw tooShort();
+      try {
+        return asBuffer(xsalsa20poly1305(key, data.subarray(0, BOX_NONCE_BYTES)).decrypt(data.subarray(BOX_NONCE_BYTES)));
+      } catch (cause) {
+        throw new Error("the stored value was not encrypted with this key, or was changed", { cause });
+      }
     },
   };
 }

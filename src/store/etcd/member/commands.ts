@@ -45,15 +45,6 @@ export type LogCommand =
   | { readonly kind: "clusterVersion"; readonly version: number; readonly limits?: ClusterLimits | undefined }
   | { readonly kind: "membership"; readonly change: log.MembershipCommand };
 
-export interface LoggedCommand {
-  readonly version: number;
-  readonly origin: number;
-  readonly sequence: number;
-  readonly user: string;
-  readonly authRevision: number;
-  readonly command: LogCommand;
-}
-
 function bodyOf(command: LogCommand, encoded: Bytes | undefined): Bytes {
   switch (command.kind) {
     case "put":

@@ -4,9 +4,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
 import { Encryption, parseEncryption } from "../../../../src/control-plane/apiserver/encryption/index.js";
+import { PROBE_MS } from "../../../../src/control-plane/apiserver/encryption/limits.js";
 import { utf8, utf8Text } from "../../../../src/lib/base/index.js";
 import { SILENT } from "../../../../src/lib/host/index.js";
-import { createNodeClock } from "../../../../src/lib/host/node/index.js";
+import { MovableClock } from "../../../kit/movable-clock.js";
+import { until } from "../../../kit/until.js";
 import { TestKms } from "./kms.js";
 
 const AT = utf8("/registry/secrets/default/one");
@@ -14,6 +16,7 @@ const TEXT = '{"kind":"Secret","apiVersion":"v1","metadata":{"name":"one"},"data
 const SECRET = "0123456789abcdef0123456789abcdef";
 const LENGTHS = { "16": 16, "24": 24, "32": 32 } as const;
 
+const clock = new MovableClock();
 const stops: (() => void)[] = [];
 afterEach(() => {
   for (const stop of stops.splice(0)) stop();
@@ -24,7 +27,7 @@ const keyOf = (name: string, bytes: number): string =>
 /** Providers as they stand in a file. */
 async function encryptionOf(...providers: readonly string[]): Promise<Encryption> {
   const text = `{"apiVersion":"apiserver.config.k8s.io/v1","kind":"EncryptionConfiguration","resources":[{"resources":["secrets"],"providers":[${providers.join()}]}]}`;
-  const encryption = new Encryption({ rules: parseEncryption(text, "f"), apiServer: "a", clock: createNodeClock(), log: SILENT });
+  const encryption = new Encryption({ rules: parseEncryption(text, "f"), apiServer: "a", clock, log: SILENT });
   stops.push(() => encryption.stop());
   await encryption.start();
   return encryption;
@@ -134,6 +137,10 @@ test("a KMS key that changes encrypts from the next health check on, and the old
   const first = await encryptionOf(providerOf(kms));
   const value = first.encrypt(utf8(TEXT), AT);
   kms.keyId = "kek-2";
+  expect(await read(first, value)).toEqual({ text: TEXT, isStale: false });
+  clock.advance(PROBE_MS);
+  await until("the running server encrypts with the new key", () => Buffer.from(first.encrypt(utf8(TEXT), AT)).includes("kek-2"));
+  expect(await read(first, value)).toEqual({ text: TEXT, isStale: true });
   const second = await encryptionOf(providerOf(kms));
   expect(await read(second, value)).toEqual({ text: TEXT, isStale: true });
   expect(await read(second, second.encrypt(utf8(TEXT), AT))).toEqual({ text: TEXT, isStale: false });

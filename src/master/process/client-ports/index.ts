@@ -1,2 +1,0 @@
-export { openLoopbackPort } from "./loopback.js";
-export { openClientPorts, toServerOptions } from "./ports.js";
