@@ -115,7 +115,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   // The network that counts as a machine's for its pods. node: sockets and programs in it.
   "networking/network": { may: ["lib/host", "lib/host/programs"], node: true },
   "networking/proxy/rules": { may: ["kube/api"], pure: true },
-  "networking/proxy/policies": { may: ["kube/api", "kube/meta"], pure: true },
+  "networking/proxy/policies": { may: ["lib/base/ip", "kube/api", "kube/meta"], pure: true },
   "networking/proxy/nftables": { may: ["networking/proxy/rules", "networking/proxy/policies"], pure: true },
   "networking/proxy": {
     may: [

@@ -378,6 +378,26 @@ describe.skipIf(lacks(missing)).each(SECONDS)("two machines $where", ({ second, 
     await until("it is open again", isOpen);
   });
 
+  test("admit the other's Ingress by its node's address, as policies for release 0.5.0 do", async () => {
+    const header = { apiVersion: "networking.k8s.io/v1", metadata: { name: "entry" } };
+    await cluster.api.apply({ ...header, kind: "Ingress", spec: { defaultBackend: { service: { name: "web-1", port: { number: 80 } } } } });
+    onTestFinished(() => cluster.api.deleteAll(ingresses));
+    onTestFinished(() => cluster.api.deleteAll(networkPolicies));
+    const admit = (address: string) =>
+      cluster.api.apply({
+        ...header,
+        kind: "NetworkPolicy",
+        spec: { podSelector: {}, ingress: [{ from: [{ ipBlock: { cidr: `${address}/32` } }] }] },
+      });
+    const isServed = async (): Promise<boolean> =>
+      (await cluster.on("world", "timeout", "2", "busybox", "wget", "-qO-", `http://${NODE}`).catch(() => "")) === "web-1\n";
+    await until("the Ingress serves", isServed);
+    await admit(WORLD);
+    await until("the policy shuts it out", async () => !(await isServed()));
+    await admit(NODE);
+    await until("the policy admits it", isServed);
+  });
+
   test("restore routes that were removed, and their tunnel", async () => {
     const routes = () => cluster.on("node", "ip", "route", "show", "root", "10.244.0.0/16");
     const before = await routes();

@@ -1,4 +1,4 @@
-import { type Namespace, type NetworkPolicy, type Pod, RESOURCES } from "../../kube/api/index.js";
+import { type Namespace, type NetworkPolicy, type Node, type Pod, RESOURCES } from "../../kube/api/index.js";
 import { type Informer, InformerFactory, type InformerFactoryOptions } from "../../kube/client/index.js";
 import { type Clock, DelayedTask, type Log } from "../../lib/host/index.js";
 import type { ManagedNftTable, NodeNetwork } from "../network/index.js";
@@ -31,6 +31,7 @@ export class NetworkPolicies {
   readonly #factory: InformerFactory;
   readonly #policies: Informer<NetworkPolicy>;
   readonly #namespaces: Informer<Namespace>;
+  readonly #nodes: Informer<Node>;
   /** One a family that pods have. */
   readonly #tables: readonly { readonly family: Family; readonly table: KernelTable }[];
   readonly #task: DelayedTask;
@@ -45,6 +46,7 @@ export class NetworkPolicies {
     this.#factory = new InformerFactory(options);
     this.#policies = this.#factory.of<NetworkPolicy>(RESOURCES.networkPolicies);
     this.#namespaces = informers.of<Namespace>(RESOURCES.namespaces);
+    this.#nodes = informers.of<Node>(RESOURCES.nodes);
     const tableOf = (family: Family, podRange: string) => ({
       family,
       table: new KernelTable({ ...options, family, frame: policyFrame({ ...options, family, podRange }) }),
@@ -60,6 +62,7 @@ export class NetworkPolicies {
     this.#stopListening = [
       this.#policies.addHandlers({ add: changed, update: changed, delete: changed }),
       this.#namespaces.addHandlers({ add: ifUsed, update: ifUsed, delete: ifUsed }),
+      this.#nodes.addHandlers({ add: ifUsed, update: (old, now) => addressesOf(old) !== addressesOf(now) && ifUsed(), delete: ifUsed }),
     ];
     this.#factory.start();
     // Also without policies: an earlier process may have left its table.
@@ -100,9 +103,9 @@ export class NetworkPolicies {
     const pods = this.#watchPods();
     await pods.synced();
     if (this.#isStopped) return true;
-    const [namespaces, all] = [this.#namespaces.lister.list(), pods.lister.list()];
+    const [namespaces, nodes, all] = [this.#namespaces.lister.list(), this.#nodes.lister.list(), pods.lister.list()];
     for (const { family, table } of this.#tables)
-      await table.set(policyContent(policyRules({ policies, namespaces, pods: all, nodeName, family }), family));
+      await table.set(policyContent(policyRules({ policies, namespaces, pods: all, nodes, nodeName, family }), family));
     return true;
   }
   #watchPods(): Informer<Pod> {
@@ -120,6 +123,7 @@ export class NetworkPolicies {
     this.#pods = undefined;
   }
 }
+const addressesOf = ({ spec, status }: Node): string => JSON.stringify([spec.podCIDRs, status?.addresses]);
 /** What policies look at: pods report their status all the time. */
 const factsOf = ({ metadata, spec, status }: Pod): string =>
   JSON.stringify([

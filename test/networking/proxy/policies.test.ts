@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { Namespace, NetworkPolicy, Pod } from "../../../src/kube/api/index.js";
+import type { Namespace, NetworkPolicy, Node, Pod } from "../../../src/kube/api/index.js";
 import { type PolicyRules, policyRules, type Way } from "../../../src/networking/proxy/policies/index.js";
 
 const namespaces = ["shop", "ops"].map((name) => ({ metadata: { name, labels: { name } } }) as unknown as Namespace);
@@ -115,4 +115,17 @@ describe("network policies", () => {
     expect(starting("n1", "web").isStarting).toEqual({ in: true, out: false });
     expect([starting("n1", "db"), starting("n2", "web")].map(({ isStarting }) => isStarting.in)).toEqual([false, false]);
   });
+});
+
+test.each([
+  ["192.0.2.0/24", [], ["10.0.1.1"]],
+  ["192.0.2.8/32", [], []],
+  ["192.0.2.0/24", ["192.0.2.7/32"], []],
+  ["0.0.0.0/0", ["10.0.0.0/16"], []],
+])("the block %s without %j also admits the tunnel addresses %j, but only inbound", (cidr, except, admitted) => {
+  const node = { spec: { podCIDRs: ["fd00::/64", "10.0.1.0/24"] }, status: { addresses: [{ type: "InternalIP", address: "192.0.2.7" }] } };
+  const peers = [{ ipBlock: { cidr, except } }];
+  const policies = [policy({ policyTypes: ["Ingress", "Egress"], ingress: [{ from: peers }], egress: [{ to: peers }] })];
+  const { gates } = policyRules({ policies, namespaces, pods: PODS, nodes: [node as unknown as Node], nodeName: "n1" });
+  expect(gates).toMatchObject([{ peers: { pods: admitted } }, { peers: { pods: [] } }]);
 });

@@ -1,5 +1,6 @@
-import type { LabelSelector, Namespace, NetworkPolicy, NetworkPolicyPeer, NetworkPolicyPort, Pod } from "../../../kube/api/index.js";
+import type { LabelSelector, Namespace, NetworkPolicy, NetworkPolicyPeer, NetworkPolicyPort, Node, Pod } from "../../../kube/api/index.js";
 import { fromLabelSelector, type JsonObject, matchesLabels } from "../../../kube/meta/index.js";
+import { admittedTunnelAddresses } from "./tunnel-addresses.js";
 import type { Gate, Guard, NamedPlace, Peers, PolicyRules, PortRange, Ports, Way } from "./types.js";
 
 export interface PoliciesInput {
@@ -7,6 +8,7 @@ export interface PoliciesInput {
   readonly namespaces: readonly Namespace[];
   /** Pods of the whole cluster. */
   readonly pods: readonly Pod[];
+  readonly nodes?: readonly Node[];
   readonly nodeName: string;
   /** Default: IPv4. Addresses and blocks of the other family have rules of their own. */
   readonly family?: "IPv4" | "IPv6";
@@ -15,7 +17,7 @@ const WAYS = { in: "Ingress", out: "Egress" } as const;
 const PORT_MAX = 65_535;
 
 /** The peers that may connect to this node's pods, in a fixed order. */
-export function policyRules({ policies, namespaces, pods, nodeName, family = "IPv4" }: PoliciesInput): PolicyRules {
+export function policyRules({ policies, namespaces, pods, nodes = [], nodeName, family = "IPv4" }: PoliciesInput): PolicyRules {
   const cluster = new ClusterPods(pods, namespaces, family);
   const own = [...cluster.pods].filter(({ spec }) => spec.nodeName === nodeName);
   const gates: Gate[] = [];
@@ -26,7 +28,7 @@ export function policyRules({ policies, namespaces, pods, nodeName, family = "IP
     if (selected.length === 0) continue;
     for (const way of ["in", "out"] as const) {
       if (!policy.spec.policyTypes.includes(WAYS[way])) continue;
-      const made = gatesFor(policy, { way, selected, cluster });
+      const made = gatesFor(policy, { way, selected, cluster, nodes });
       gates.push(...made);
       for (const pod of selected) {
         const known = gatesOf.get(pod);
@@ -92,8 +94,9 @@ interface Selected {
   /** This node's pods that the policy selects. */
   readonly selected: readonly Pod[];
   readonly cluster: ClusterPods;
+  readonly nodes: readonly Node[];
 }
-function gatesFor({ metadata, spec }: NetworkPolicy, { way, selected, cluster }: Selected): readonly Gate[] {
+function gatesFor({ metadata, spec }: NetworkPolicy, { way, selected, cluster, nodes }: Selected): readonly Gate[] {
   const rules =
     way === "in"
       ? (spec.ingress ?? []).map(({ from, ports }) => ({ peers: from, ports }))
@@ -101,12 +104,13 @@ function gatesFor({ metadata, spec }: NetworkPolicy, { way, selected, cluster }:
   return rules.map(({ peers = [], ports = [] }, i): Gate => {
     const peerPods = peers.flatMap((peer) => (peer.ipBlock === undefined ? cluster.peersOf(peer, metadata.namespace ?? "") : []));
     const blocks = peers.flatMap(({ ipBlock }) => (ipBlock === undefined || !cluster.isOfFamily(ipBlock.cidr) ? [] : [ipBlock]));
+    const tunnels = way === "in" ? blocks.flatMap((block) => admittedTunnelAddresses(block, nodes)) : [];
     const among: Peers =
       peers.length === 0
         ? { kind: "all" }
         : {
             kind: "some",
-            pods: [...new Set(peerPods.flatMap((pod) => cluster.addressesOf(pod)))].sort(),
+            pods: [...new Set([...peerPods.flatMap((pod) => cluster.addressesOf(pod)), ...tunnels])].sort(),
             blocks: blocks.map(({ cidr, except = [] }) => ({ range: cidr, except: except.filter((one) => cluster.isOfFamily(one)) })),
           };
     // A port's name is looked up where the connection goes to. A block may hold any pod.
