@@ -76,7 +76,8 @@ async function play({ user, folder, umask, variables, prepare, whileRunning, whi
   expect(readFileSync(proxied, "utf8")).toBe("");
 
   // This shows that the proxy variables were in effect, and that a remote store is reached through the proxy, as with etcdctl.
-  await project.attempt("kv", "get", "a", "--endpoints", "store.invalid:2379", "--timeout", "60s");
+  const { stderr } = await project.attempt("kv", "get", "a", "--endpoints", "store.invalid:2379", "--timeout", "60s");
+  expect(stderr).toMatch(/_proxy sends this connection through a proxy.*add store\.invalid to no_proxy/i);
   expect(readFileSync(proxied, "utf8")).toMatch(/^(store\.invalid:2379\n)+$/);
 }
 

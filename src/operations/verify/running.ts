@@ -139,11 +139,8 @@ const adviceForError = (error: unknown): string =>
     ? "authenticate as the store's root user: --user root --password-file FILE"
     : "start the member or check its log, then verify again. A member does not open its client port while it waits for data from its peers";
 
-/** grpc-js appends "Resolution note:" to its error messages even if the note is empty. */
-const withoutEmptyNote = (message: string): string => message.replace(/\. Resolution note: $/, "");
-
 const noResponseFinding = (urls: readonly string[], error: unknown): Finding =>
-  unknownFinding("status", `no status from ${urls.join(", ")}: ${withoutEmptyNote(errorMessage(error))}`, adviceForError(error));
+  unknownFinding("status", `no status from ${urls.join(", ")}: ${errorMessage(error)}`, adviceForError(error));
 
 /** Reads the member list from the most up-to-date member. The read is not linearizable, so it works without a quorum. */
 async function listMembers(responding: readonly SuccessfulProbe[], { timeoutMs }: ConnectOptions): Promise<readonly Member[] | Error> {

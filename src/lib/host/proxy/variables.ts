@@ -19,6 +19,17 @@ export interface Server {
   readonly port: number;
 }
 
+/** Returns the name of the variable that sets the proxy for a protocol. */
+const proxyVariable = (protocol: Protocol, env: Environment): string | undefined => PROXY_VARIABLES[protocol].find((name) => env[name]);
+
+/** Returns the name of the variable that lists the hosts which bypass the proxy. */
+const noProxyVariable = (protocol: Protocol, env: Environment): string =>
+  [...(protocol === "grpc" ? ["no_grpc_proxy"] : []), "NO_PROXY", "no_proxy"].find((name) => env[name]) ?? "NO_PROXY";
+
+/** Explains a failed connection through a proxy. It leaves out the proxy's URL, which may contain a password. */
+export const proxyAdvice = ({ protocol, host }: Server, env: Environment): string =>
+  `${proxyVariable(protocol, env)} sends this connection through a proxy; to connect directly, add ${host} to ${noProxyVariable(protocol, env)}`;
+
 /** Returns the URL of the proxy that is configured for a protocol, ignoring NO_PROXY. */
 export function configuredProxy(protocol: Protocol, env: Environment): string | undefined {
   const proxy = PROXY_VARIABLES[protocol].map((name) => env[name]).find(Boolean);
@@ -30,7 +41,7 @@ export function proxyFor({ protocol, host, port }: Server, env: Environment): st
   const proxy = configuredProxy(protocol, env);
   if (proxy === undefined) return undefined;
   const name = host.toLowerCase();
-  const noProxyList = (protocol === "grpc" && env["no_grpc_proxy"]) || env["NO_PROXY"] || env["no_proxy"] || "";
+  const noProxyList = env[noProxyVariable(protocol, env)] ?? "";
   return isThisMachine(name) || matchesNoProxy(name, port, noProxyList) ? undefined : proxy;
 }
 

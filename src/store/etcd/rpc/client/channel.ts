@@ -4,7 +4,7 @@ import { checkServerIdentity, createSecureContext, type PeerCertificate } from "
 import * as grpc from "@grpc/grpc-js";
 import { asBuffer, tlsTrustOptions } from "../../../../lib/base/index.js";
 import { endpointOf } from "../../../../lib/host/index.js";
-import { proxyFor } from "../../../../lib/host/proxy/index.js";
+import { proxyAdvice, proxyFor } from "../../../../lib/host/proxy/index.js";
 
 // Creates the grpc-js client for one etcd endpoint, with its TLS credentials and its HTTP proxy settings.
 
@@ -61,6 +61,13 @@ const LOCALHOST = "localhost";
 const serverNameOptions = (url: string): grpc.ChannelOptions =>
   isIP(endpointHost(url)) === 0 ? {} : { "grpc.ssl_target_name_override": LOCALHOST, "grpc.default_authority": toGrpcTarget(url) };
 
+interface Route {
+  readonly target: string;
+  readonly options: grpc.ChannelOptions;
+  /** What to tell the user if no connection can be made. */
+  readonly advice?: string;
+}
+
 /**
  * Returns the address to connect to and, if that is a proxy, the channel options for an HTTP CONNECT tunnel to the endpoint.
  *
@@ -68,11 +75,14 @@ const serverNameOptions = (url: string): grpc.ChannelOptions =>
  * grpc-js would interpret these variables differently (for example, it ignores NO_PROXY=*), so `createGrpcClient` turns off its
  * own proxy detection.
  */
-function resolveProxyRoute(url: string, ignoreProxy: boolean): { readonly target: string; readonly options: grpc.ChannelOptions } {
+function resolveProxyRoute(url: string, ignoreProxy: boolean): Route {
   const endpoint = endpointOf(url);
-  const proxy = endpoint.kind === "unix" || ignoreProxy ? undefined : proxyFor({ ...endpoint, protocol: "grpc" }, process.env);
+  const direct = { target: toGrpcTarget(url), options: {} };
+  if (endpoint.kind === "unix" || ignoreProxy) return direct;
+  const server = { ...endpoint, protocol: "grpc" } as const;
+  const proxy = proxyFor(server, process.env);
   // grpc-js supports only plain HTTP proxies. With any other kind of proxy, connect directly.
-  if (proxy === undefined || !URL.canParse(proxy) || new URL(proxy).protocol !== "http:") return { target: toGrpcTarget(url), options: {} };
+  if (proxy === undefined || !URL.canParse(proxy) || new URL(proxy).protocol !== "http:") return direct;
   const { hostname, port, username, password } = new URL(proxy);
   const proxyCredentials = username === "" ? {} : { "grpc.http_connect_creds": unescapeUrl(`${username}:${password}`) };
   const options = {
@@ -80,13 +90,25 @@ function resolveProxyRoute(url: string, ignoreProxy: boolean): { readonly target
     "grpc.default_authority": toGrpcTarget(url),
     ...proxyCredentials,
   };
-  return { target: `dns:${hostname}:${port || HTTP_PORT}`, options };
+  return { target: `dns:${hostname}:${port || HTTP_PORT}`, options, advice: proxyAdvice(server, process.env) };
 }
 const HTTP_PORT = 80;
 
+const ADVICE = new WeakMap<grpc.Client, string>();
+/** grpc-js appends this to its messages even if the note is empty. */
+const EMPTY_NOTE = /\. Resolution note: $/;
+const NOT_CONNECTED = ["No connection established", "Name resolution failed", "Waiting for LB pick"];
+
+/** Returns the message of a failed call. grpc-js does not mention that a connection failed at a proxy, so that is added. */
+export function failureMessage(client: grpc.Client, error: grpc.ServiceError): string {
+  const message = (error.details ?? error.message).replace(EMPTY_NOTE, "");
+  const advice = ADVICE.get(client);
+  return advice !== undefined && NOT_CONNECTED.some((words) => message.includes(words)) ? `${message} (${advice})` : message;
+}
+
 export function createGrpcClient(endpoint: string, { tls, receiveBytesMax, ignoreProxy = false }: ChannelOptions): grpc.Client {
-  const { target, options } = resolveProxyRoute(endpoint, ignoreProxy);
-  return new grpc.Client(target, createCredentials(endpoint, tls), {
+  const { target, options, advice } = resolveProxyRoute(endpoint, ignoreProxy);
+  const client = new grpc.Client(target, createCredentials(endpoint, tls), {
     ...options,
     ...serverNameOptions(endpoint),
     "grpc.enable_http_proxy": 0,
@@ -95,4 +117,6 @@ export function createGrpcClient(endpoint: string, { tls, receiveBytesMax, ignor
     "grpc.initial_reconnect_backoff_ms": 50,
     "grpc.max_reconnect_backoff_ms": 1_000,
   });
+  if (advice !== undefined) ADVICE.set(client, advice);
+  return client;
 }

@@ -5,7 +5,7 @@ import { type AuthenticateResponse, AuthService, KVService } from "../../../../l
 import { Reader as ReaderClass } from "../../../../lib/wire/index.js";
 import { asUnsent, type CallContext, type Credentials, EtcdError, GRPC, isUnavailable, RemoteError } from "../../api/index.js";
 import { type Calls, CancellationMonitor, type ClientMethod, type Duplex, errorOf, type StreamEnds } from "../stub/index.js";
-import { type ChannelOptions, createGrpcClient } from "./channel.js";
+import { type ChannelOptions, createGrpcClient, failureMessage } from "./channel.js";
 import { Endpoints } from "./endpoints.js";
 import { ATTEMPTS_PER_ENDPOINT, PROBE_TIMEOUT_MS, STREAM_SILENCE_MS } from "./limits.js";
 import { deferred, isStaleLogin, Login } from "./login.js";
@@ -128,7 +128,7 @@ export class Connection implements Calls {
       this.#metadata(context),
       this.#options(context),
       (error, answer) =>
-        done(error ? { error: fromStatus(error) } : { response: method.response.decode(ReaderClass.create(answer as Buffer)) }),
+        done(error ? { error: fromStatus(client, error) } : { response: method.response.decode(ReaderClass.create(answer as Buffer)) }),
     );
   }
 
@@ -179,7 +179,7 @@ export class Connection implements Calls {
         waitsSinceMs = CLOCK.monotonicMs();
       }
     } catch (error) {
-      throw isLeft ? new EtcdError("timeoutConnectionLost") : fromStatus(error as grpc.ServiceError);
+      throw isLeft ? new EtcdError("timeoutConnectionLost") : fromStatus(client, error as grpc.ServiceError);
     } finally {
       release();
       call.cancel();
@@ -231,7 +231,7 @@ export class Connection implements Calls {
         if (open) on.message(method.response.decode(ReaderClass.create(bytes)));
       });
       begun.on("error", (status: grpc.ServiceError) => {
-        const error = fromStatus(status);
+        const error = fromStatus(endpoint.channel, status);
         if (isUnavailable(error)) this.#endpoints.reportUnavailable(endpoint);
         if (open && sent !== undefined && wasNeverSent(error) && tries < this.#endpoints.count && !this.#endpoints.isClosed) call = begin();
         else close(error);
@@ -279,8 +279,8 @@ export class Connection implements Calls {
   }
 }
 
-const fromStatus = (error: grpc.ServiceError): Error =>
-  errorOf(error.code ?? grpc.status.UNKNOWN, error.details ?? error.message, { cause: error });
+const fromStatus = (client: grpc.Client, error: grpc.ServiceError): Error =>
+  errorOf(error.code ?? grpc.status.UNKNOWN, failureMessage(client, error), { cause: error });
 
 /** Other errors, such as for missing credentials, show that the member is serving. */
 function isUnfit(error: unknown): boolean {
