@@ -5,11 +5,11 @@
 // before it packs, also for people who install from git.
 import "./check-node.mjs";
 
-import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { build as esbuild, transform } from "esbuild";
+import { emitDeclarations } from "./declarations.mjs";
 import { licensesText } from "./licenses.mjs";
 
 const ROOT = resolve(import.meta.dirname, "..");
@@ -163,23 +163,7 @@ if (!(process.argv.includes("--if-stale") && fresh())) {
   const page = await buildPage({ configFile: join(ROOT, "vite.config.ts"), build: { outDir: join(fresh, "page") } });
   inputs.push(...page.output.flatMap(({ moduleIds = [] }) => moduleIds));
   writeFileSync(join(fresh, "THIRD-PARTY-LICENSES.md"), licensesText(inputs));
-  if (process.argv.includes("--types")) {
-    // Whether all is well is what `npm run check` looks at, in four times the time.
-    const options = [
-      "--noCheck",
-      "--noEmit",
-      "false",
-      "--emitDeclarationOnly",
-      "--declaration",
-      "--outDir",
-      join(fresh, "types"),
-      "--rootDir",
-      "src",
-    ];
-    execFileSync(process.execPath, [join(ROOT, "node_modules/typescript/bin/tsc"), "-p", join(ROOT, "tsconfig.build.json"), ...options], {
-      stdio: "inherit",
-    });
-  }
+  if (process.argv.includes("--types")) await emitDeclarations(ROOT, join(fresh, "types"));
   rmSync(OUT, { recursive: true, force: true });
   renameSync(fresh, OUT);
 }

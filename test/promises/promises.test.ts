@@ -25,26 +25,21 @@ import { type Outputs, observeOutputs } from "./outputs.js";
 import type { PlanFiles } from "./plans.js";
 import { ENCRYPTION, ENCRYPTION_FILE, KEPT_IMAGE, KEPT_SECRET, SECRETS, servedConfiguration } from "./served-data.js";
 import { readSurface, runTrimast, type Surface } from "./surface.js";
-import { compileReleases, exportedNames, programsOf, type ReleaseTypes, readTypes, unpackTypes } from "./types.js";
 
 const ROOT = resolve(import.meta.dirname, "../..");
 const RELEASES = join(import.meta.dirname, "releases");
 const VERSIONS = readdirSync(RELEASES);
-/** Exports since the last recorded release. Each is promised for good with the next one, so it is added here on purpose, never by accident. */
-const ADDED: Readonly<Record<string, readonly string[]>> = { "./kv": ["Caller"], "./raft": ["Ballot", "Electorate", "decideElection"] };
 const LOST = violation("a write that the release acknowledged is lost");
 
 const work = mkdtempSync(join(tmpdir(), "trimast-promises-"));
 let today: Surface & Outputs;
-let types: ReleaseTypes;
 beforeAll(async () => {
   const outputs = observeOutputs(ROOT, work);
-  const [surface, declarations] = await Promise.all([readSurface(ROOT), readTypes(ROOT, join(work, "types"))]).finally(
+  const surface = await readSurface(ROOT).finally(
     // Its cluster ends with it, also where the others fail.
     () => outputs.catch(() => undefined),
   );
   today = { ...surface, ...(await outputs) };
-  types = declarations;
 });
 afterAll(() => rmSync(work, { recursive: true, force: true }));
 
@@ -54,32 +49,6 @@ const missing = (promised: readonly string[], found: readonly string[] | undefin
 
 const recordedBy = (release: string, name: string): Buffer => readFileSync(join(RELEASES, release, name));
 const promisedBy = (release: string) => JSON.parse(recordedBy(release, "surface.json").toString("utf8")) as Surface & Outputs;
-const TYPED = VERSIONS.map((version) => ({
-  version,
-  types: unpackTypes(recordedBy(version, "types.gz")),
-  values: Object.fromEntries(Object.entries(promisedBy(version).exports).map(([entry, names]) => [entry, Object.keys(names)])),
-}));
-
-test("programs that were compiled against a release's types compile", async () => {
-  expect(
-    VERSIONS.filter((version) => Object.keys(programsOf(version)).length === 0),
-    "releases without programs",
-  ).toEqual([]);
-  expect((await compileReleases(TYPED, types, join(work, "compiled"))).join("\n")).toBe("");
-});
-
-test("an entry point exports what a release has promised, and the listed additions", () => {
-  const promised = TYPED.map((release) => exportedNames(release.types));
-  const added = Object.entries(exportedNames(types)).flatMap(([entry, names]) => {
-    expect(missing(Object.keys(today.exports[entry] ?? {}), names), `values of ${entry} without a declaration`).toEqual([]);
-    const news = missing(
-      names,
-      promised.flatMap((earlier) => earlier[entry] ?? []),
-    );
-    return news.length === 0 ? [] : [[entry, news]];
-  });
-  expect(Object.fromEntries(added)).toEqual(ADDED);
-});
 
 test("the formats that came with release 0.4.0 are in its data", () => {
   const inData = (archive: string, path: RegExp): readonly string[] => textsIn(recordedBy("0.4.0", archive), path);
@@ -92,17 +61,12 @@ test("the formats that came with release 0.4.0 are in its data", () => {
 /** Of the clusters that a release founds. */
 const clusterVersionOf = (release: string): number => (release.localeCompare("0.4.0", "en", { numeric: true }) < 0 ? 1 : 2);
 
-describe.each(TYPED)("release $version", ({ version: release, types: declared }) => {
+describe.each(VERSIONS)("release %s", (release) => {
   const recorded = (name: string): Buffer => recordedBy(release, name);
   const promised = promisedBy(release);
 
   test("every export is there and is of its kind", () => {
     for (const [entry, values] of Object.entries(promised.exports)) expect(today.exports[entry], entry).toMatchObject(values);
-  });
-
-  test("every name is exported, of types too", () => {
-    const now = exportedNames(types);
-    for (const [entry, names] of Object.entries(exportedNames(declared))) expect(missing(names, now[entry]), entry).toEqual([]);
   });
 
   test("every command takes its arguments and flags", () => {

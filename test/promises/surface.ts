@@ -4,6 +4,7 @@ import { readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { promisify } from "node:util";
+import { runCommand } from "../kit/commands.js";
 
 const COMMAND_MS_MAX = 60_000;
 
@@ -27,15 +28,15 @@ export interface Ran {
 }
 /** Runs the built program as a shell does. Never rejects for an exit code. */
 export async function runTrimast(root: string, args: readonly string[], env: Readonly<Record<string, string>> = {}): Promise<Ran> {
-  const options = { env: { ...process.env, NO_COLOR: "1", ...env }, timeout: COMMAND_MS_MAX, maxBuffer: 64 * 1024 * 1024 };
-  try {
-    const { stdout, stderr } = await promisify(execFile)(process.execPath, [join(root, "dist/trimast.js"), ...args], options);
-    return { code: 0, stdout, stderr };
-  } catch (error) {
-    const { code, stdout, stderr } = error as { code?: unknown; stdout: string; stderr: string };
-    if (typeof code !== "number") throw error;
-    return { code, stdout, stderr };
-  }
+  const program = join(root, "dist/trimast.js");
+  const { code, ...output } = await runCommand({
+    program,
+    args,
+    env: { ...process.env, NO_COLOR: "1", ...env },
+    timeoutMs: COMMAND_MS_MAX,
+  });
+  if (code === null) throw new Error(`trimast ${args.join(" ")} was killed\n${output.stdout}${output.stderr}`);
+  return { code, ...output };
 }
 
 export async function readSurface(root: string): Promise<Surface> {
@@ -58,7 +59,7 @@ async function readPages(root: string): Promise<Pages> {
 }
 const pageOf = (pages: Pages, ...args: readonly string[]): string => pages[args.join(" ")] ?? "";
 
-async function readExports(root: string): Promise<Surface["exports"]> {
+export async function readExports(root: string): Promise<Surface["exports"]> {
   const { exports } = JSON.parse(readFileSync(join(root, "package.json"), "utf8")) as {
     exports: Record<string, string | { default: string }>;
   };

@@ -3,9 +3,10 @@
 import { execFile } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
-import { dirname, join, normalize, resolve } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { promisify } from "node:util";
 import { gunzipSync, gzipSync } from "node:zlib";
+import { emitDeclarations, importedFile } from "../../scripts/declarations.mjs";
 
 /** Several look at the types that files share several times, which pays only on a machine that has nothing else to do. */
 const ONE_CHECKER = "--singleThreaded";
@@ -21,38 +22,8 @@ export interface ReleaseTypes {
 export const packTypes = (types: ReleaseTypes): Buffer => gzipSync(JSON.stringify(types), { level: 9 });
 export const unpackTypes = (archive: Buffer): ReleaseTypes => JSON.parse(gunzipSync(archive).toString("utf8")) as ReleaseTypes;
 
-/** Writes the declarations of a checkout into `out` and reads back what can be reached from outside. */
-export async function readTypes(root: string, out: string): Promise<ReleaseTypes> {
-  // Whether the checkout itself compiles is no question here: that takes two thirds of the time.
-  const emit = [ONE_CHECKER, "--noCheck", "--noEmit", "false", "--emitDeclarationOnly", "--declaration"];
-  const place = ["--outDir", out, "--rootDir", join(root, "src")];
-  await promisify(execFile)(process.execPath, [TSC, "-p", join(root, "tsconfig.build.json"), ...emit, ...place]).catch(
-    (error: { readonly stdout: string }) => {
-      throw new Error(error.stdout);
-    },
-  );
-  const { exports } = JSON.parse(readFileSync(join(root, "package.json"), "utf8")) as {
-    exports: Record<string, string | { types: string }>;
-  };
-  const entries: Record<string, string> = {};
-  for (const [entry, target] of Object.entries(exports))
-    if (typeof target !== "string") entries[entry] = target.types.replace("./dist/types/", "").replace(/\.d\.ts$/, "");
-  return { entries, files: reachable(out, Object.values(entries)) };
-}
-
-const IMPORTED = /(?:from |import\()"(\.[^"]+)"/g;
-const importedFile = (from: string, path: string): string => normalize(join(dirname(from), path.replace(/\.js$/, "")));
-function reachable(root: string, entries: readonly string[]): Declarations {
-  const files: Record<string, string> = {};
-  const waiting = [...entries];
-  for (let file = waiting.pop(); file !== undefined; file = waiting.pop()) {
-    if (files[file] !== undefined) continue;
-    const text = readFileSync(join(root, `${file}.d.ts`), "utf8");
-    files[file] = text;
-    for (const [, path] of text.matchAll(IMPORTED)) waiting.push(importedFile(file, path as string));
-  }
-  return files;
-}
+/** Writes the declarations of a checkout into `out`, as the package ships them. */
+export const readTypes = (root: string, out: string): Promise<ReleaseTypes> => emitDeclarations(root, out);
 
 /** A new kind of fault is no break. That none goes away is held by the recorded surface and by the programs that name them. */
 const FAULT_KINDS = /^((?:export )?type (?:Released)?FaultKind = )[^;]*;/gm;

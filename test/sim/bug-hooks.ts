@@ -19,7 +19,7 @@ export interface BugHooks {
   readonly scenario?: "starts" | "liveness" | "kubernetes" | "writes" | "loops";
   wal?(wal: Wal): Wal;
   contents?(contents: WalContents, node: Node): WalContents;
-  raft?(config: RaftConfig, start: RaftStart): Raft;
+  raft?(config: RaftConfig, start: RaftStart): Required<Raft>;
   parts?(parts: MemberDeps, node: Node, world: World): MemberDeps;
   guard?(parts: GuardDeps, node: Node): GuardDeps;
   backend?(backend: Backend, store: MemoryStore): Backend;

@@ -1,13 +1,13 @@
 import { createRaft, type Raft, type RaftEvent } from "../../src/store/raft/index.js";
 import type { BugHooks } from "./bug-hooks.js";
 
-const without = (raft: Raft, isIgnored: (event: RaftEvent) => boolean): Raft => ({
+const without = (raft: Required<Raft>, isIgnored: (event: RaftEvent) => boolean): Required<Raft> => ({
   ...raft,
   stepAll: (events) => raft.stepAll(events.filter((event) => !isIgnored(event))),
 });
 
 const APPEND_COPIES = 4;
-const withRepeatedAppends = (raft: Raft): Raft => ({
+const withRepeatedAppends = (raft: Required<Raft>): Required<Raft> => ({
   ...raft,
   stepAll: (events) => {
     const effects = raft.stepAll(events);

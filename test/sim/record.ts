@@ -36,7 +36,7 @@ export class RaftRecord {
   }
 
   /** `createRaft` whose instances report here. */
-  wrap(createRaft: (config: RaftConfig, start: RaftStart) => Raft): (config: RaftConfig, start: RaftStart) => Raft {
+  wrap(createRaft: (config: RaftConfig, start: RaftStart) => Required<Raft>): (config: RaftConfig, start: RaftStart) => Required<Raft> {
     return (config, start) => {
       const raft = createRaft(config, start);
       const votes = new Map<number, MemberId>();

@@ -23,7 +23,7 @@ function hiding(parts: MemberDeps, isHidden: (path: string) => boolean): MemberD
   };
 }
 
-const ignoring = (raft: Raft, isIgnored: (event: RaftEvent) => boolean): Raft => ({
+const ignoring = (raft: Required<Raft>, isIgnored: (event: RaftEvent) => boolean): Required<Raft> => ({
   ...raft,
   stepAll: (events) => raft.stepAll(events.filter((event) => !isIgnored(event))),
 });

@@ -1,5 +1,5 @@
 import type { ApiObject, Resource } from "../api/index.js";
-import { apiVersionOf, type Json, StatusError } from "../meta/index.js";
+import { apiVersionOf, failure, type Json, StatusError } from "../meta/index.js";
 import { LIST_PAGE_OBJECTS } from "./limits.js";
 import type { ObjectToSend } from "./objects.js";
 import type { Query, RestClient, RestRequest } from "./rest.js";
@@ -169,10 +169,10 @@ export class ResourceClient<T extends ApiObject> {
     return this.#write("POST", this.#home(object).path(), this.#headed(object), options);
   }
   update(object: T, options: WriteOptions = {}): Promise<T> {
-    return this.#write("PUT", this.#home(object).path(object.metadata.name), this.#headed(object), options);
+    return this.#replace(object, options);
   }
   updateStatus(object: T, options: WriteOptions = {}): Promise<T> {
-    return this.#write("PUT", this.#home(object).path(object.metadata.name, "status"), this.#headed(object), options);
+    return this.#replace(object, options, "status");
   }
   patch(name: string, type: keyof typeof PATCH_TYPES, patch: unknown, options: PatchOptions = {}): Promise<T> {
     const { subresource, signal, dryRun, ...query } = options;
@@ -204,6 +204,12 @@ export class ResourceClient<T extends ApiObject> {
     });
   }
 
+  #replace(object: T, options: WriteOptions, subresource?: string): Promise<T> {
+    // The types `Input` and `Sendable` leave the name optional.
+    const name = (object as Partial<ObjectToSend>).metadata?.name;
+    if (!name) return Promise.reject(failure("BadRequest", `a ${this.of.kind} needs metadata.name to be updated`));
+    return this.#write("PUT", this.#home(object).path(name, subresource), this.#headed(object), options);
+  }
   /** A client for all namespaces writes each object to the namespace in the object's metadata. */
   #home(object: unknown): ResourceClient<T> {
     if (!this.of.namespaced || this.namespace !== "") return this;

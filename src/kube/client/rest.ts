@@ -1,6 +1,6 @@
 import { type Bytes, utf8, utf8Text, verify } from "../../lib/base/index.js";
 import { type Clock, stage } from "../../lib/host/index.js";
-import type { ApiObject, Resource, TypedResource } from "../api/index.js";
+import type { ApiObject, Resource, Sendable, TypedResource } from "../api/index.js";
 import { asRead, equalJson, type Json } from "../meta/index.js";
 import { decodeStoredJson, encodeJson } from "../schema/index.js";
 import { type ApplyOptions, applyAll } from "./apply.js";
@@ -9,7 +9,7 @@ import { RETRIES_MAX, RETRY_AFTER_SECONDS_MAX } from "./limits.js";
 import type { ClientMetrics } from "./loop-metrics.js";
 import { ResourceClient } from "./resource-client.js";
 import type { SharedEvent, Transport, TransportRequest, TransportResponse } from "./transport.js";
-import type { Declared, Manifest, TypedResourceClient } from "./typed.js";
+import type { Declared, DeclaresManifest, Manifest, TypedResourceClient } from "./typed.js";
 import { eachAlone } from "./watch.js";
 
 /** One acquisition of a Lease: the apiserver refuses writes that carry an outdated one. */
@@ -94,6 +94,8 @@ export class RestClient {
 
   /** Server-side apply of YAML documents or objects, in order. Unknown fields are refused. Waits until a CRD is served. */
   apply<O extends Manifest>(objects: string | readonly O[], options?: ApplyOptions): Promise<ApiObject[]>;
+  apply<O extends Sendable<Manifest>>(objects: readonly DeclaresManifest<O>[], options?: ApplyOptions): Promise<ApiObject[]>;
+  apply<O extends Sendable<Manifest>>(object: DeclaresManifest<O>, options?: ApplyOptions): Promise<ApiObject>;
   apply<O extends Manifest>(object: O, options?: ApplyOptions): Promise<ApiObject>;
   async apply(input: unknown, options: ApplyOptions = {}): Promise<ApiObject | ApiObject[]> {
     const [program = ""] = this.#options.userAgent.replaceAll("/", " ").split(" ");

@@ -26,6 +26,9 @@ export type Input<T> = Json extends T
 
 /** An update requires a name. A create requires only `metadata` (`ObjectToSend`), because the server can generate the name. */
 export type Named = { readonly metadata: Pick<Meta, "name"> };
+/** A value that is declared as `Input<T>` or `Sendable<T>` may lack its name as far as the compiler knows, so that is checked at run time. */
+type PossiblyNamed = Sendable<Named>;
+type MetadataFields<O extends PossiblyNamed> = keyof NonNullable<O["metadata"]>;
 type NamedInput<T> = Input<T> & Named;
 
 /** Every `Input<T>` is also a `Sendable<T>`. The union lists both, because the compiler cannot prove that while `T` is generic. */
@@ -81,17 +84,20 @@ type CheckedFields<Actual, Expected> = [Expected] extends [never]
 type CheckedUndeclaredField<Field, Value> = string extends Field ? CheckedAgainst<Value, never> : never;
 
 /** True if `O` has no fields besides `metadata.name`. */
-type IsOnlyNamed<O extends Named> = [keyof O, keyof O["metadata"]] extends ["metadata", "name"] ? true : false;
+type IsOnlyNamed<O extends PossiblyNamed> = [keyof O, MetadataFields<O>] extends ["metadata", "name"] ? true : false;
 
 /**
  * In a call such as `pods.update(pod)`, this performs the same check as `CheckedArgument`.
  *
  * It differs where there is no argument, as in `Parameters<typeof pods.update>` or in a mock. `O` then falls back to its constraint,
- * `Named`. Such code reads the object, so it gets the narrower `NamedInput<T>`, without `null` or numeric quantities.
+ * `PossiblyNamed`. Such code reads the object, so it gets the narrower `NamedInput<T>`, without `null` or numeric quantities.
  */
-type CheckedUpdate<O extends Named, T> = O &
+type CheckedUpdate<O extends PossiblyNamed, T> = O &
   // `O extends unknown` is always true. It makes the compiler check each member of a union separately.
-  NoInfer<O extends unknown ? (IsOnlyNamed<O> extends true ? NamedInput<T> : CheckedAgainst<O, Sendable<T>>) : never>;
+  NoInfer<O extends unknown ? (IsOnlyNamed<O> extends true ? NamedInput<T> : CheckedWithName<O, T>) : never>;
+
+/** An object whose type has no `metadata.name` at all is rejected. */
+type CheckedWithName<O extends PossiblyNamed, T> = "name" extends MetadataFields<O> ? CheckedAgainst<O, Sendable<T>> : Named;
 
 /** The verbs of a resource whose type is known. The compiler also checks the objects that are written. */
 export interface TypedResourceClient<T extends ApiObject> extends ResourceClient<T> {
@@ -101,15 +107,15 @@ export interface TypedResourceClient<T extends ApiObject> extends ResourceClient
   /** Creates an object that has parts of type `unknown`. Only its other parts are checked. */
   create<O extends ObjectToSend>(object: CheckedArgument<O, T>, options?: WriteOptions): Promise<T>;
   /** This overload has the same signature as `update`, so that a program can choose between the two methods at run time. */
-  create<O extends Named>(object: T | NamedInput<T> | CheckedUpdate<O, T>, options?: WriteOptions): Promise<T>;
+  create<O extends PossiblyNamed>(object: T | NamedInput<T> | CheckedUpdate<O, T>, options?: WriteOptions): Promise<T>;
   /**
    * `create<MyPod>(pod)` allows another shape, such as one with fields from a newer Kubernetes version. Without an explicit type
    * argument, `O` is `never`, so this overload accepts nothing extra.
    */
   create<O extends ObjectToSend = never>(object: CreateArgument<T> | NoInfer<O>, options?: WriteOptions): Promise<T>;
   /** Takes an object that the server returned (`T`), one declared as an `Input<T>`, or any other object that passes the check. */
-  update<O extends Named>(object: T | NamedInput<T> | CheckedUpdate<O, T>, options?: WriteOptions): Promise<T>;
-  updateStatus<O extends Named>(object: T | NamedInput<T> | CheckedUpdate<O, T>, options?: WriteOptions): Promise<T>;
+  update<O extends PossiblyNamed>(object: T | NamedInput<T> | CheckedUpdate<O, T>, options?: WriteOptions): Promise<T>;
+  updateStatus<O extends PossiblyNamed>(object: T | NamedInput<T> | CheckedUpdate<O, T>, options?: WriteOptions): Promise<T>;
 }
 
 /**
@@ -124,3 +130,6 @@ export interface Manifest {
   readonly kind: string;
   readonly metadata: { readonly name: string; readonly namespace?: string | undefined };
 }
+
+/** Accepts a type such as `Sendable<Deployment>`, which declares the fields of a manifest as optional. `apply` checks them at run time. */
+export type DeclaresManifest<O> = O & NoInfer<keyof Manifest extends keyof O ? unknown : Manifest>;

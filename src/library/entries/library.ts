@@ -4,9 +4,11 @@
 
 import * as kubeApiserver from "../../compat/kube-apiserver/index.js";
 import * as faults from "../../master/faults/index.js";
+import * as remoteApi from "../../master/process/api/index.js";
 import type { WatchedMember } from "../../master/process/index.js";
 import * as internal from "../../master/process/index.js";
 import * as memberData from "../../operations/member-data/index.js";
+import type { ReleasedApiServer, ReleasedMember } from "./leaked.js";
 import type { ReleasedMasterFaults } from "./released.js";
 
 // Errors for a data directory that another process has open, or that already contains files.
@@ -16,10 +18,8 @@ export type { ProxyOptions } from "../../compat/grpc-proxy/index.js";
 // Starts a stateless proxy for the etcd API, like `etcd grpc-proxy`.
 export { startProxy } from "../../compat/grpc-proxy/index.js";
 export { BackupUnreadable } from "../../master/backups/index.js";
-// `serveRemote` starts a standalone API server whose store runs in another process.
 // `StoreAway` is the error for a store that did not accept a call in time.
-export { type ServeRemote, StoreAway, serveRemote } from "../../master/process/api/index.js";
-export type { RunningMaster } from "../../master/process/index.js";
+export { type ServeRemote, StoreAway } from "../../master/process/api/index.js";
 // - `clusterIdOf` and `memberIdOf` compute the IDs of a new cluster and its members, as etcd does.
 // - `runMaster` is the main function of a master process. Unlike `startMaster`, it also handles the process's signals.
 // - `startFailureOf` converts a startup error to a code and a message. `failureOf` does too, but returns only the codes that the first
@@ -48,7 +48,7 @@ export { recordCluster } from "../../testing/recorder/index.js";
 
 // `ReleasedMasterFaults` is the type of the class `MasterFaults` as it was published in version 0.4.0. The internal class has changed
 // since. The options and casts below expose only the published type, so that such changes do not alter the public API.
-export interface MasterOptions extends Omit<internal.MasterOptions, "faults" | "opened"> {
+export interface MasterOptions extends Omit<internal.MasterOptions, "faults" | "opened" | "inspect" | "waiting"> {
   /**
    * Lets a test slow this master's disk, shift its clock, and cut its connections to other masters. The value must be an instance of
    * `MasterFaults`, which is deprecated but still works.
@@ -57,11 +57,30 @@ export interface MasterOptions extends Omit<internal.MasterOptions, "faults" | "
   /**
    * Called when the store member has been opened, with the member and the objects that report its status, such as its metrics. Startup
    * continues afterwards, and may still fail.
+   * @deprecated It exposes internals. Use `RunningMaster.api` or the master's metrics instead.
    */
-  readonly opened?: (watched: Omit<WatchedMember, "faults"> & { readonly faults: ReleasedMasterFaults }) => void;
+  readonly opened?: (
+    watched: Omit<WatchedMember, "faults" | "member"> & { readonly faults: ReleasedMasterFaults; readonly member: ReleasedMember },
+  ) => void;
+  /**
+   * Called when the member is open but has not published its name and client URLs yet. A rejection aborts startup.
+   * @deprecated It exposes internals. Use `RunningMaster.api` instead.
+   */
+  readonly inspect?: (member: ReleasedMember) => Promise<void>;
+  /**
+   * Called if the member has no applied state yet, and must receive it from its peers before serving clients.
+   * @deprecated It exposes internals. `startMaster` resolves when the member has its state.
+   */
+  readonly waiting?: (member: ReleasedMember) => Promise<void>;
+}
+export interface RunningMaster extends internal.RunningMaster {
+  /** @deprecated It exposes internals. Use `api` instead. */
+  readonly member: ReleasedMember;
 }
 /** Starts a master in this process. If startup fails, nothing is left open, so the caller may try again. */
-export const startMaster = internal.startMaster as unknown as (options: MasterOptions) => Promise<internal.RunningMaster>;
+export const startMaster = internal.startMaster as unknown as (options: MasterOptions) => Promise<RunningMaster>;
+/** Starts a standalone API server whose store runs in another process. */
+export const serveRemote: (options: remoteApi.ServeRemote) => Promise<ReleasedApiServer> = remoteApi.serveRemote;
 
 /**
  * Prepares a data directory for a member that the cluster has just added.

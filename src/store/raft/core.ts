@@ -67,7 +67,7 @@ import type { Effects, HardState, Raft, RaftConfig, RaftEvent, RaftStart, RaftSt
  *
  * A step's effects result from all of its events together: carry out all of them.
  */
-export function createCore(config: RaftConfig, start: RaftStart, faults: Faults): Raft {
+export function createCore(config: RaftConfig, start: RaftStart, faults: Faults): Required<Raft> {
   checkConfig(config);
   const s = startState(config, start, faults);
   const stepAll = (events: readonly RaftEvent[]): Effects => {

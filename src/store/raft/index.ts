@@ -31,6 +31,6 @@ export type {
 export { ROLES } from "./types.js";
 
 /** Creates one member's Raft state machine. The manual is in core.ts. */
-export const createRaft = (config: RaftConfig, start: RaftStart): Raft => createCore(config, start, {});
+export const createRaft = (config: RaftConfig, start: RaftStart): Required<Raft> => createCore(config, start, {});
 export { QUEUEING_SHARE } from "./limits.js";
 export { Pace } from "./pace.js";

@@ -301,8 +301,11 @@ export interface Raft {
   /** Ticks until the core next needs a `tick` event; Infinity without a pending deadline. */
   ticksUntilDeadline(): number;
   membership(): Membership;
-  /** Returns the members whose votes this member would count as a candidate. */
-  electorate(): Electorate;
+  /**
+   * Returns the members whose votes this member would count as a candidate. The result of `createRaft` always has it. It is optional
+   * because programs that implement this interface may be older than the method.
+   */
+  electorate?(): Electorate;
   /** The leader's view of each peer; empty on other members. */
   progress(): ReadonlyMap<MemberId, Progress & { readonly recentlyActive: boolean }>;
   /** Lowest index still in memory; a follower that needs earlier entries gets a snapshot. */

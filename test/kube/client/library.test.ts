@@ -10,6 +10,7 @@ import {
   defineResource,
   definitionOf,
   findCluster,
+  type Input,
   isConflict,
   isNotFound,
   KubeconfigError,
@@ -41,6 +42,36 @@ describe("against a cluster", () => {
   });
   afterAll(() => cluster.stop());
   const map = (name: string, more: object = {}) => ({ apiVersion: "v1", kind: "ConfigMap", metadata: { name }, ...more });
+
+  test("objects that are declared as Sendable or Input can be written, and a missing name is an error", async () => {
+    const deployments = client.resource(RESOURCES.deployments, "default");
+    const labels = { app: "declared" };
+    const spec = {
+      selector: { matchLabels: labels },
+      template: { metadata: { labels }, spec: { containers: [{ name: "c", image: "i" }] } },
+    };
+    const sendable: Sendable<Deployment> = {
+      apiVersion: "apps/v1",
+      kind: "Deployment",
+      metadata: { name: "sendable", labels: null },
+      spec,
+    };
+    const input: Input<Deployment> = { apiVersion: "apps/v1", kind: "Deployment", metadata: { name: "input" }, spec };
+    const written = [
+      [await deployments.create(sendable), await deployments.create(input)],
+      [await deployments.update(sendable), await deployments.update(input)],
+      [await deployments.updateStatus(sendable), await deployments.updateStatus(input)],
+      [await client.apply(sendable), await client.apply(input)],
+      await client.apply([sendable, input]),
+    ];
+    for (const pair of written) expect(pair.map(({ metadata }) => metadata.name)).toEqual(["sendable", "input"]);
+    const nameless: Sendable<Deployment> = { spec };
+    await expect(deployments.update(nameless)).rejects.toThrow("a Deployment needs metadata.name");
+    // @ts-expect-error: the compiler sees that this one has no name
+    await expect(deployments.update({ metadata: { labels }, spec })).rejects.toThrow("needs metadata.name");
+    // @ts-expect-error: nor has this one a kind
+    await expect(client.apply({ apiVersion: "v1", metadata: { name: "a" } })).rejects.toThrow("needs kind");
+  });
 
   test("a resource gives the type, and the compiler and the server refuse the same mistakes", async () => {
     const maps = client.resource(RESOURCES.configMaps, "default");

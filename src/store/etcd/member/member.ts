@@ -65,7 +65,7 @@ const originOf = (random: Random): number => random.below(0x1_0000_0000) * 0x10_
 export class StoreMember {
   readonly parts: MemberDeps;
   readonly state: State;
-  readonly raft: Raft;
+  readonly raft: Required<Raft>;
   readonly backend: Backend;
   readonly peers: Peers;
   readonly reads: Reads;

@@ -78,7 +78,7 @@ export interface MemberDeps {
   readonly discardBackend: () => Promise<void>;
   readonly openWal: OpenWal;
   readonly createWal: CreateWal;
-  readonly createRaft: (config: RaftConfig, start: RaftStart) => Raft;
+  readonly createRaft: (config: RaftConfig, start: RaftStart) => Required<Raft>;
   readonly beginLoad: BeginLoad;
   readonly mvccRange: { readonly from: string; readonly to: string };
   readonly auth: AuthParts;

@@ -38,7 +38,7 @@ interface StartedStorage {
   readonly store: StateStore;
   readonly wal: Wal;
   readonly hardStateFile: HardStateFile;
-  readonly raft: Raft;
+  readonly raft: Required<Raft>;
   readonly state: State;
   readonly hardState: HardState;
   /** Callbacks from the state to the member. They are placeholders until the member exists and assigns them. */
