@@ -84,7 +84,7 @@ describe("the packed package", () => {
     const listed = namesIn(readFileSync(join(dist, "THIRD-PARTY-LICENSES.md"), "utf8"), /^## (\S+) [\d.]+ \(/gm);
     const sources = files.flatMap((name) => JSON.parse(readFileSync(join(dist, `${name}.map`), "utf8")).sources).join("\n");
     expect(listed).toEqual(
-      expect.arrayContaining([...namesIn(sources, /node_modules\/([^/]+)\/(?!.*node_modules)/g), "preact", "bcryptjs"]),
+      expect.arrayContaining([...namesIn(sources, /node_modules\/((?:@[^/]+\/)?[^/]+)\/(?!.*node_modules)/g), "preact", "bcryptjs"]),
     );
     const { dependencies } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
     expect(Object.keys(dependencies)).toEqual(["@grpc/grpc-js", "jose", "level", "msgpackr", "protobufjs"]);
@@ -92,6 +92,12 @@ describe("the packed package", () => {
     // A browser cannot load from node_modules, so the dashboard's page has a copy of msgpackr's decoder.
     expect(listed.filter((name) => existsSync(join(app, "node_modules", name as string)))).toEqual(["msgpackr"]);
     expect(sources).not.toMatch(/node_modules\/(@grpc|jose|level|msgpackr|protobufjs)\//);
+  });
+
+  test("it has no declarations that its entries do not reach", ({ skip }) => {
+    if (!isThere) skip("no registry can be reached");
+    const has = (file: string): boolean => existsSync(join(app, "node_modules/trimast/dist/types", file));
+    expect(["library/entries/kv.d.ts", "cli", "store/raft/core.d.ts"].map(has)).toEqual([true, false, false]);
   });
 
   test("a stack trace names the source", async ({ skip }) => {
@@ -151,22 +157,19 @@ describe("the packed package", () => {
 
   describe("the commands of examples/README.md", () => {
     const commands = readFileSync(join(ROOT, "examples/README.md"), "utf8").match(/^npx trimast .*/gm) ?? [];
-    const OUTPUTS = [
-      [1, /watch of jobs\/\*: skipped [1-9]/],
-      [0, /watches: \d+ terminated by faults; \d+ resumed without skipping events\n.*no broken rule/],
-      [1, /with the fault +rolebindings.*shop\/deployer +\(absent\)/],
-      [0, /2 of 2 plans passed/],
-    ] as const;
+    // outgoing.test.ts runs the two that find the bugs, with the README's other commands.
+    const fixed = commands.filter((command) => command.endsWith("--fixed"));
+    const OUTPUTS = [/watches: \d+ terminated by faults; \d+ resumed without skipping events\n.*no broken rule/, /2 of 2 plans passed/];
 
     test("are those of the README", () => {
       const shown = readFileSync(join(ROOT, "README.md"), "utf8").match(/npx trimast .*examples\/.*/g);
-      expect([commands.length, shown]).toEqual([OUTPUTS.length, commands.filter((command) => !command.endsWith("--fixed"))]);
+      expect([fixed.length, shown]).toEqual([OUTPUTS.length, commands.filter((command) => !command.endsWith("--fixed"))]);
     });
-    test.for([...OUTPUTS.entries()])("command %i finds the bug, or passes its fix", async ([i, [exit, words]], { skip }) => {
+    test.for([...OUTPUTS.entries()])("command %i passes the fixed program", async ([i, words], { skip }) => {
       if (!isThere) skip("no registry can be reached");
-      const [program = "", ...args] = commands[i]?.replaceAll("examples/", "node_modules/trimast/examples/").split(" ") ?? [];
+      const [program = "", ...args] = fixed[i]?.replaceAll("examples/", "node_modules/trimast/examples/").split(" ") ?? [];
       const ended: { code?: number; stdout: string; stderr: string } = await exec(program, args, { cwd: app }).catch((error) => error);
-      expect([ended.code ?? 0, ended.stdout + ended.stderr]).toEqual([exit, expect.stringMatching(words)]);
+      expect([ended.code ?? 0, ended.stdout + ended.stderr]).toEqual([0, expect.stringMatching(words)]);
     });
   });
 

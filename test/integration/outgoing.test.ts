@@ -14,7 +14,7 @@ import { lacks } from "../kit/needs.js";
  */
 const ROOT = resolve(import.meta.dirname, "../..");
 const PAGES = ["README.md", "docs/getting-started.md", "docs/faults.md"];
-const MS_MAX = 300_000;
+const MS_MAX = 900_000;
 const ADDRESS = "10.78.0.1";
 
 /** npx is one more start of Node.js and npm, and does the same for each: only the first command uses the real one. */
@@ -40,6 +40,19 @@ function commandsIn(page: string): readonly string[] {
 /** A terminal would stay with what `npm start` starts; a cluster of another size is another cluster. */
 const inBackground = (command: string): string =>
   command.replace(/^npm start -- (.*)$/, "npm start -- $1 --detach --ports auto --data-dir other && npx trimast down --data-dir other");
+
+/** The README's examples have a bug each, so their commands end with 1. All other commands must succeed. */
+const FINDINGS = {
+  "examples/watcher.mjs": /watch of jobs\/\*: skipped [1-9]/,
+  "examples/operator.mjs": /with the fault +rolebindings.*shop\/deployer +\(absent\)/,
+};
+
+/** A reader sees who leads, and types more slowly than an election ends. */
+function asReaderTypes(command: string): string {
+  if (command === "npx trimast resume m1") return "npx trimast resume m1 || npx trimast resume m2 || npx trimast resume m3";
+  if (/ leader( follower| --for \S+)?$/.test(command)) return `npx trimast wait --for leader && ${command}`;
+  return has("etcdctl") ? command : command.replace(/^etcdctl/, "npx trimast kv");
+}
 
 if (lacks(missing)) test.skip("needs what this machine lacks: the run ends with the reason");
 else {
@@ -74,6 +87,7 @@ else {
     mkdirSync(join(directory, "node_modules/.bin"), { recursive: true });
     symlinkSync(ROOT, join(directory, "node_modules/trimast"));
     symlinkSync("../trimast/dist/trimast.js", join(directory, "node_modules/.bin/trimast"));
+    symlinkSync(join(ROOT, "examples"), join(directory, "examples"));
     writeFileSync(join(directory, "package.json"), JSON.stringify({ name: "laptop", scripts: { start: "trimast up" } }));
   });
   afterAll(async () => {
@@ -94,16 +108,22 @@ else {
     "no command of the first pages sends anything to another machine",
     async () => {
       // Each page begins with all masters.
-      const commands = PAGES.flatMap((page) => ["npx trimast start --all", ...commandsIn(page)]).map(inBackground);
+      const commands = PAGES.flatMap((page) => ["npx trimast up --detach && npx trimast start --all", ...commandsIn(page)]).map(
+        inBackground,
+      );
       expect(commands.length).toBeGreaterThan(20);
+      expect(commands.filter((command) => command.includes("examples/"))).toHaveLength(Object.keys(FINDINGS).length);
       await run("npx trimast up --detach");
-      const done: string[] = [];
+      const prelude = [NPX, "export KUBECONFIG=.trimast/kubeconfig"];
       for (const command of commands) {
-        const shown = has("etcdctl") ? command : command.replace(/^etcdctl/, "npx trimast kv");
-        // Some wait for a key or a quorum, and some are refused in this order: what counts is what leaves.
-        await run(`export KUBECONFIG=.trimast/kubeconfig; timeout 30 sh -c "$1" </dev/null || true`, `${NPX}; ${shown}`);
-        done.push(shown);
-        expect(left(), done.slice(-3).join("; ")).toEqual([]);
+        if (command.startsWith("export ETCDCTL")) prelude.push(command);
+        // The page on several clusters uses the contexts in the user's own kubeconfig.
+        const script = [...prelude, ...(/ --(name|context) /.test(command) ? ["unset KUBECONFIG"] : []), asReaderTypes(command)].join("; ");
+        const output = await run('sh -c "$1" </dev/null 2>&1; printf "\\n%s" $?', script);
+        const [, finding] = Object.entries(FINDINGS).find(([program]) => command.endsWith(program)) ?? [];
+        expect.soft(output.split("\n").at(-1), `${command}\n${output}`).toBe(finding === undefined ? "0" : "1");
+        if (finding !== undefined) expect(output).toMatch(finding);
+        expect(left(), command).toEqual([]);
       }
       await run(`${NPX}; npx trimast open svc/kubernetes || true`);
       expect(left()).toEqual([]);

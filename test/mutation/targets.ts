@@ -21,6 +21,14 @@ export const TARGETS: Readonly<Record<string, Target>> = {
     },
     tests: ["test/store/raft/*.test.ts", "!test/store/raft/{any-events,log}.test.ts"],
   },
+  watches: {
+    sources: { "src/store/mvcc/watch/hub.ts": "all" },
+    tests: ["test/store/mvcc/{watch,watch-hub}.test.ts"],
+  },
+  leases: {
+    sources: { "src/store/etcd/member/lessor.ts": "all" },
+    tests: ["test/store/etcd/member/lessor.test.ts"],
+  },
   decision: {
     sources: {
       "src/store/etcd/decision/first-start.ts": "all",

@@ -6,7 +6,7 @@ import { createRequire } from "node:module";
 import { join, resolve } from "node:path";
 import { type Node, parse } from "acorn";
 import { transform } from "esbuild";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { slashed } from "../kit/systems.js";
 
 const SRC = resolve(import.meta.dirname, "../../src");
@@ -49,6 +49,8 @@ async function expressionsIn(file: string): Promise<readonly Expression[]> {
 /** Those that modules build of parts, as they are after loading. */
 async function builtIn(files: readonly string[]): Promise<readonly Expression[]> {
   const found: Expression[] = [];
+  // A module that another test has loaded would build nothing here.
+  vi.resetModules();
   const Real = globalThis.RegExp;
   for (const file of files) {
     globalThis.RegExp = new Proxy(Real, {
@@ -90,6 +92,7 @@ test("no regular expression takes more than linear time", async () => {
   expect(late, "build it once, when the module is loaded").toEqual([]);
 
   const built = await builtIn(files.filter((f) => readFileSync(join(SRC, f), "utf8").includes("new RegExp(")));
+  expect(built.length, "modules build some while they load").toBeGreaterThan(10);
   const all = [...literal.filter((e) => e.source !== "new RegExp"), ...built];
   const sources = [...new Set(all.map((e) => e.source))].sort();
   // Looking at one takes up to seconds: what was found to be linear stays so.

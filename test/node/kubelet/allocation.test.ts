@@ -41,7 +41,12 @@ describe("a node refuses", () => {
       "NodeAffinity",
       "Predicate NodeAffinity failed: node(s) didn't match Pod's node affinity/selector",
     ],
-    ["a port of the machine that is taken", busy.spec, "OutOfcpu", ""],
+    [
+      "a port of the machine that is taken",
+      { containers: [{ name: "a", ports: [{ hostPort: 80, containerPort: 8080, protocol: "TCP" }] }] },
+      "NodePorts",
+      "Predicate NodePorts failed: node(s) didn't have free ports for the requested pod ports",
+    ],
     [
       "pods for another system",
       { os: { name: "windows" } },
@@ -58,7 +63,7 @@ describe("a node refuses", () => {
   test.each(cases)("%s", (_name, spec, reason, message) => {
     const rejection = refusePod(podOf("new", spec), node, [busy]);
     expect(rejection?.reason).toBe(reason);
-    if (message !== "") expect(rejection?.message).toBe(message);
+    expect(rejection?.message).toBe(message);
   });
   test("nothing that fits, and no resource that it has never heard of", () => {
     expect(refusePod(podOf("new", asking({ cpu: "500m", "example.com/dongle": "1" })), node, [busy])).toBeUndefined();

@@ -258,6 +258,21 @@ describe("watch: history", () => {
     expect(client.lines()).toEqual(["#0 @0 | canceled | compacted@4", "#1 @6 | put b= c6 m6 v1 l0"]);
   });
 
+  test.each([
+    [2, "#0 @3 | put a=1 c2 m2 v1 l0 | put a=2 c2 m3 v2 l0"],
+    [3, "#0 @0 | canceled | compacted@3"],
+  ])("a watcher that lags at revision 2 meets a compaction at %i", (revision, response) => {
+    const { mvcc, client, stream } = setup();
+    stream.create(watching("a"));
+    client.take();
+    stream.pause();
+    for (const command of [put("a", "1"), put("a", "2"), compact(revision)]) mvcc.apply(command);
+    sweep(mvcc);
+    stream.resume();
+    settle(mvcc);
+    expect(client.lines()).toEqual([response]);
+  });
+
   test("answers to requests of a paused stream come first when it resumes", () => {
     const { mvcc, client, stream } = setup();
     mvcc.apply(put("a", "1"));
