@@ -2,12 +2,14 @@ import "./test/kit/home.js";
 
 import { availableParallelism } from "node:os";
 import { defineConfig } from "vitest/config";
+import { parseCLI } from "vitest/node";
 import { setExtraCertificatesAside } from "./test/kit/extra-certificates.js";
 import { RUN_SEED } from "./test/kit/seeds.js";
 import { createRunCgroup } from "./test/runner/cpu-meter.js";
 import { countReporter } from "./test/runner/reporter.js";
 import { LongestFirst } from "./test/runner/sequencer.js";
 import { parseShard } from "./test/runner/shards.js";
+import { sourceBundle } from "./test/runner/source-bundle.js";
 import { testFiles } from "./test/runner/tiers.js";
 
 /** Many files wait for processes of their own: one more than there are cores keeps them busy. */
@@ -16,24 +18,36 @@ setExtraCertificatesAside();
 createRunCgroup();
 
 export default defineConfig(({ mode }) => {
-  const tier = mode === "quick" || mode === "rest" ? mode : "all";
-  const { together, alone } = testFiles(import.meta.dirname, tier, parseShard(process.env["TRIMAST_SHARD"]));
-  // Projects evaluate this file again without the mode, so they get the tier as a value.
-  // GOGC: kubectl spends a quarter of its start on collecting garbage.
-  const env = { GOGC: "400", TRIMAST_VERIFY: "1", TRIMAST_TEST_TIER: tier, TRIMAST_SEED: String(RUN_SEED) };
+  const hasNames = parseCLI(["vitest", ...process.argv.slice(2)], { allowUnknownOptions: true }).filter.length > 0;
+  const tier = !hasNames && (mode === "quick" || mode === "rest") ? mode : "all";
+  const { together, alone, unbundled } = testFiles(import.meta.dirname, tier, parseShard(process.env["TRIMAST_SHARD"]));
+  // A few files load faster than the bundle is built, and watch mode must see changes. A second try in CI runs as its first did.
+  const isBundled = process.argv.includes("run") && (!hasNames || process.env["TRIMAST_TEST_RECORD"] !== undefined);
+  const plugins = isBundled ? [sourceBundle()] : [];
+  // By default, kubectl spends much of its start on collecting garbage and on idle threads.
+  const env = { GOGC: "400", GOMAXPROCS: "1", TRIMAST_VERIFY: "1", TRIMAST_SEED: String(RUN_SEED) };
   return {
     test: {
       pool: "forks",
       maxWorkers: WORKERS,
       experimental: { fsModuleCache: true },
+      // The built package needs no transformation.
+      server: { deps: { external: [/\/dist\/lib\//] } },
       sequence: { sequencer: LongestFirst },
       testTimeout: 300_000,
       hookTimeout: 300_000,
-      setupFiles: ["./test/kit/file-cpu.ts", "./test/kit/file-home.ts", "./test/kit/file-seed.ts"],
+      setupFiles: [
+        "./test/kit/file-cpu.ts",
+        "./test/kit/file-home.ts",
+        "./test/kit/file-seed.ts",
+        "./test/kit/file-limits.ts",
+        "./test/kit/file-commands.ts",
+      ],
       reporters: [countReporter, "default"],
       projects: [
-        { extends: true, test: { name: "together", env, include: together, isolate: false } },
-        { extends: true, test: { name: "alone", env, include: alone } },
+        { extends: true, plugins, test: { name: "together", env, include: together, isolate: false } },
+        { extends: true, plugins, test: { name: "alone", env, include: alone } },
+        { extends: true, test: { name: "unbundled", env, include: unbundled } },
       ],
     },
   };

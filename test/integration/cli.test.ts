@@ -6,6 +6,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } fr
 import { type ClusterFile, isAlive, signal } from "../../src/cluster/directory/index.js";
 import { getProcessRef } from "../../src/lib/host/process/index.js";
 import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";
+import { type Ended, runCommand } from "../kit/commands.js";
 import { doneInProcess, runInProcess } from "../kit/in-process.js";
 import { addMember, removeMember } from "../kit/masters.js";
 import { freePorts } from "../kit/ports.js";
@@ -17,12 +18,7 @@ const PROGRAM = resolve(process.env["TRIMAST_CLI"] ?? resolve(import.meta.dirnam
 /** Where a test is about masters alone: the API's start is most of the work. */
 const STORE = ["--roles", "store"] as const;
 const LOST = violation("an acknowledged write is lost");
-
-interface Ended {
-  readonly code: number | null;
-  readonly stdout: string;
-  readonly stderr: string;
-}
+const COMMAND_MS_MAX = 200_000;
 
 let directory = "";
 const children: ChildProcess[] = [];
@@ -58,7 +54,8 @@ function begin(
   const ended = new Promise<Ended>((done) => child.on("close", (code) => done({ code, stdout, stderr })));
   return { child, ended, stdout: () => stdout };
 }
-const cli = (...args: string[]): Promise<Ended> => begin(args).ended;
+const cli = (...args: string[]): Promise<Ended> =>
+  runCommand({ program: PROGRAM, args, env: environment(), cwd: directory, timeoutMs: COMMAND_MS_MAX });
 async function done(...args: string[]): Promise<string> {
   const { code, stdout, stderr } = await cli(...args);
   expect({ args, code, stderr }).toEqual({ args, code: 0, stderr: "" });

@@ -5,17 +5,10 @@ import { join, resolve } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { connect } from "../../src/library/entries/kv.js";
 import { Workshop } from "../kit/command-line.js";
+import { leaderFirst } from "../kit/leaders.js";
 
 const ROOT = resolve(import.meta.dirname, "../..");
 const PATIENCE = { timeout: 60_000 };
-
-async function leaderFirst(endpoints: readonly string[]): Promise<readonly string[]> {
-  for (const endpoint of endpoints) {
-    const metrics = await (await fetch(`http://${endpoint}/metrics`)).text();
-    if (/^etcd_server_is_leader 1$/m.test(metrics)) return [endpoint, ...endpoints.filter((other) => other !== endpoint)];
-  }
-  throw new Error("no master leads");
-}
 
 test("the gRPC client of docs/store.md sees each event once across a killed leader", async () => {
   const shop = new Workshop();

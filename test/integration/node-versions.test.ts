@@ -9,11 +9,17 @@ import { lacks } from "../kit/needs.js";
 
 const exec = promisify(execFile);
 
+/** Names a test or a group as `FILE:LINE`. Vitest fails if none begins in that line. */
+function testAt(file: string, title: string): string {
+  const source = readFileSync(file, "utf8");
+  return `${file}:${source.slice(0, source.indexOf(title)).split("\n").length}`;
+}
+
 /** Each place where the source branches on what Node.js has, the tests of it, and a version for each side of the branch. */
 const BRANCHES = [
   { source: "node/images/uncompressed.ts", tests: ["test/node/images/unzstd.test.ts"], majors: [20, 24, 26] },
   { source: "lib/wire/socket/upgrade.ts", tests: ["test/lib/http/upgrades.test.ts"], majors: [24, 26] },
-  { source: "compat/etcd/service-manager.ts", tests: ["test/integration/etcd-starts.test.ts", "-t", "Type=notify"], majors: [20, 24] },
+  { source: "compat/etcd/service-manager.ts", tests: [testAt("test/integration/etcd-starts.test.ts", "Type=notify")], majors: [20, 24] },
 ];
 /** These report the version, and do nothing else with it. */
 const REPORTS = ["operations/doctor/probes.ts"];
@@ -27,20 +33,21 @@ test("the table has every branch", () => {
   expect(branching.sort()).toEqual([...BRANCHES.map(({ source }) => source), ...REPORTS].sort());
 });
 
-for (const { source, tests, majors } of BRANCHES)
-  for (const major of majors) {
-    const node = nodeProgram(major) ?? "";
-    test.skipIf(lacks(missingUnless(node, `Node.js ${major}`)))(`${source} works on Node.js ${major}`, async () => {
-      // The inner run must not write to this run's record, nor take its shard or the startup snapshot of another version.
-      const inherited = Object.entries(process.env).filter(([name]) => !/^(VITEST|NODE_OPTIONS|TRIMAST_(TEST_|SHARD))/.test(name));
-      const env = { ...Object.fromEntries(inherited), NO_COLOR: "1", PATH: `${dirname(node)}${delimiter}${process.env["PATH"]}` };
-      const { stdout } = await exec(node, ["node_modules/vitest/vitest.mjs", "run", ...tests], { env }).catch((error) => ({
-        stdout: `${error.stdout}${error.stderr}`,
-      }));
-      expect(stdout).toMatch(/Tests +[1-9]\d* passed/);
-      expect(stdout).not.toMatch(/FAIL|Unhandled/);
-    });
-  }
+for (const major of new Set(BRANCHES.flatMap(({ majors }) => majors))) {
+  const tests = BRANCHES.flatMap((branch) => (branch.majors.includes(major) ? branch.tests : []));
+  const node = nodeProgram(major) ?? "";
+  test.skipIf(lacks(missingUnless(node, `Node.js ${major}`)))(`the branches work on Node.js ${major}`, async () => {
+    // The inner run must not write to this run's record, nor take its shard or the startup snapshot of another version.
+    const inherited = Object.entries(process.env).filter(([name]) => !/^(VITEST|NODE_OPTIONS|TRIMAST_(TEST_|SHARD))/.test(name));
+    const env = { ...Object.fromEntries(inherited), NO_COLOR: "1", PATH: `${dirname(node)}${delimiter}${process.env["PATH"]}` };
+    const { stdout } = await exec(node, ["node_modules/vitest/vitest.mjs", "run", ...tests], { env }).catch((error) => ({
+      stdout: `${error.stdout}${error.stderr}`,
+    }));
+    expect(stdout).toMatch(/Tests +[1-9]\d* passed/);
+    expect(stdout).toContain(`Test Files  ${tests.length} passed`);
+    expect(stdout).not.toMatch(/FAIL|Unhandled/);
+  });
+}
 
 test.each([
   ["20.18.3", 1],

@@ -6,11 +6,13 @@ import { join, resolve } from "node:path";
 import { createSecureContext, type SecureContext } from "node:tls";
 import { promisify } from "node:util";
 import { parse } from "yaml";
+import { outputOf } from "./commands.js";
 
 /** TRIMAST_CLI: another build of the same. */
 export const PROGRAM = process.env["TRIMAST_CLI"] ?? resolve(import.meta.dirname, "../../dist/trimast.js");
 const FIRST_BYTES_MS_MAX = 60_000;
 const KUBECTL_MS_MAX = 120_000;
+const COMMAND_MS_MAX = 600_000;
 const LEADERLESS_MS_MAX = 30_000;
 /** Between two attempts of what was told to come back later. */
 const AGAIN_MS = 100;
@@ -89,7 +91,7 @@ export class TestApi {
 
   /** A verb of the command line about this cluster. */
   async trimast(...args: readonly string[]): Promise<string> {
-    return (await exec(process.execPath, [PROGRAM, ...args, "--data-dir", this.directory])).stdout;
+    return outputOf({ program: PROGRAM, args: [...args, "--data-dir", this.directory], timeoutMs: COMMAND_MS_MAX });
   }
   /** Whoever leads: an election may be on when it is asked for. */
   async killLeader(): Promise<void> {

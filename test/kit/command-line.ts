@@ -1,20 +1,16 @@
-import { spawn } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { type ClusterFile, isAlive } from "../../src/cluster/directory/index.js";
 import type { ProcessRef } from "../../src/lib/host/process/index.js";
+import { type Ended, runCommand } from "./commands.js";
 
 /** TRIMAST_CLI: another build of the same. */
 const PROGRAM = resolve(process.env["TRIMAST_CLI"] ?? resolve(import.meta.dirname, "../../dist/trimast.js"));
 /** A command that does not end is a result too: it is killed then, and has no exit code. */
 const COMMAND_MS_MAX = 200_000;
 
-export interface Ended {
-  readonly code: number | null;
-  readonly stdout: string;
-  readonly stderr: string;
-}
+export type { Ended };
 export interface RunOptions {
   readonly env?: Readonly<Record<string, string>>;
   /** Below the workshop's directory. */
@@ -46,17 +42,7 @@ export class Workshop {
     if (args.includes("--data-dir") && named !== undefined) this.#dataDirs.add(resolve(cwd, named));
     const inherited = Object.entries(process.env).filter(([k]) => !/^(ETCD|TRIMAST)_/.test(k));
     const env = { ...Object.fromEntries(inherited), NO_COLOR: "1", ...options.env };
-    const child = spawn(process.execPath, [PROGRAM, ...args], { env, cwd, stdio: ["ignore", "pipe", "pipe"] });
-    let [stdout, stderr] = ["", ""];
-    child.stdout.on("data", (text: Buffer) => (stdout += text.toString()));
-    child.stderr.on("data", (text: Buffer) => (stderr += text.toString()));
-    const limit = setTimeout(() => child.kill("SIGKILL"), COMMAND_MS_MAX);
-    return new Promise((done) =>
-      child.on("close", (code) => {
-        clearTimeout(limit);
-        done({ code, stdout, stderr });
-      }),
-    );
+    return runCommand({ program: PROGRAM, args, env, cwd, timeoutMs: COMMAND_MS_MAX, needsOwnProcess: options.env !== undefined });
   }
   /** What it prints; anything but success is an error with its words. */
   async done(...args: readonly string[]): Promise<string> {

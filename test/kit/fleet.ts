@@ -3,6 +3,7 @@ import { closeSync, existsSync, mkdirSync, mkdtempSync, openSync, readFileSync, 
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { readServiceProcesses } from "../../src/operations/service/processes.js";
+import { runCommand } from "./commands.js";
 import { cleanEnvironment, Lan } from "./machines.js";
 import { nodeOptionsWith } from "./node-options.js";
 import { until } from "./until.js";
@@ -18,7 +19,7 @@ const LOG_TAIL = 3_000;
 export interface Outcome {
   readonly code: number | null;
   readonly stdout: string;
-  /** stdout and stderr, interleaved. */
+  /** Both stdout and stderr. */
   readonly text: string;
 }
 export interface FleetStatus {
@@ -60,16 +61,28 @@ export class Fleet {
   /** Starts a program on a machine, where `trimast` needs no `--data-dir`. */
   spawn(on: string, command: readonly string[], output: "pipe" | number = "pipe"): ChildProcess {
     const [program = "", ...args] = this.lan.inside(on, command);
-    const env = {
-      ...cleanEnvironment(),
-      ...this.#clocks.get(on),
-      TRIMAST_DATA_DIR: this.dataDir(on),
-      KUBECONFIG: join(this.dataDir(on), "kubeconfig"),
-    };
+    const env = this.#environment(on);
     return spawn(program, args, { cwd: this.directory, env, stdio: [output === "pipe" ? "pipe" : "ignore", output, output] });
+  }
+  #environment(on: string): NodeJS.ProcessEnv {
+    const dataDir = this.dataDir(on);
+    return { ...cleanEnvironment(), ...this.#clocks.get(on), TRIMAST_DATA_DIR: dataDir, KUBECONFIG: join(dataDir, "kubeconfig") };
+  }
+
+  async #execTrimast(on: string, args: readonly string[]): Promise<Outcome> {
+    const place = { cwd: this.directory, env: this.#environment(on), wrapper: this.lan.inside(on, []) };
+    const { code, stdout, stderr } = await runCommand({
+      ...place,
+      program: PROGRAM,
+      args,
+      timeoutMs: COMMAND_MS_MAX,
+      needsOwnProcess: this.#clocks.has(on),
+    });
+    return { code, stdout, text: stdout + stderr };
   }
 
   exec(on: string, command: readonly string[], input = ""): Promise<Outcome> {
+    if (command[1] === PROGRAM && input === "") return this.#execTrimast(on, command.slice(2));
     const child = this.spawn(on, command);
     let [stdout, text] = ["", ""];
     child.stdout?.on("data", (part: Buffer) => {

@@ -14,3 +14,12 @@ export async function underOneLeader<T>(termOf: () => Promise<number | undefined
     }
   }
 }
+
+/** Orders a store's endpoints, with or without `http://`, so that a client begins at the leader. */
+export async function leaderFirst(endpoints: readonly string[]): Promise<readonly string[]> {
+  for (const endpoint of endpoints) {
+    const metrics = await (await fetch(`http://${endpoint.replace("http://", "")}/metrics`)).text();
+    if (/^etcd_server_is_leader 1$/m.test(metrics)) return [endpoint, ...endpoints.filter((other) => other !== endpoint)];
+  }
+  throw new Error("no master leads");
+}

@@ -2,6 +2,7 @@ import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, openSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
+import { outputOf, stopCommandHosts } from "./commands.js";
 import { has } from "./etcd.js";
 import { type Missing, missingRoot, missingUnless } from "./missing.js";
 
@@ -141,7 +142,8 @@ export class Lan {
     );
   }
   trimast(on: string, args: readonly string[], options: { readonly cwd: string }): Promise<string> {
-    return this.run(on, [process.execPath, PROGRAM, ...args], options);
+    const wrapper = this.inside(on, []);
+    return outputOf({ program: PROGRAM, args, wrapper, cwd: options.cwd, env: cleanEnvironment(), timeoutMs: COMMAND_MS_MAX });
   }
 
   /** The command line that runs a command on a machine, with the mounts of this one: `ip netns exec` hides cgroups. */
@@ -151,6 +153,7 @@ export class Lan {
 
   async close(): Promise<void> {
     await Promise.all([...this.#running.keys()].map((what) => this.kill(what)));
+    await stopCommandHosts();
     // A namespace takes its links with it.
     for (const name of [...this.#machines.map((m) => m.name), "switch"]) ip("netns", "del", this.#space(name));
   }

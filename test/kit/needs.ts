@@ -21,11 +21,9 @@ export function lacks(...reasons: readonly Missing[]): boolean {
 }
 
 type Declare = (title: string, body: () => unknown) => void;
-const ignore: Declare = () => {};
 
-/** Declares individual tests that need more than Node.js. `npm test` omits them, but still runs the rest of their file. */
+/** Declares individual tests that need more than Node.js. As with `lacks`, their file leaves the quick tier. */
 export function needing(...reasons: readonly Missing[]): { readonly test: Declare; readonly describe: Declare } {
-  if (process.env["TRIMAST_TEST_TIER"] === "quick") return { test: ignore, describe: ignore };
   const isLacking = lacks(...reasons);
   return { test: test.skipIf(isLacking), describe: (title, body) => describe.skipIf(isLacking)(title, () => void body()) };
 }

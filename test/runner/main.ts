@@ -7,9 +7,9 @@ import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { RUN_SEED } from "../kit/seeds.js";
 import { ALLOWED_SKIPS } from "./allowed-skips.js";
-import { type FileResult, type RunRecord, readRecord } from "./record.js";
+import { costsText } from "./costs.js";
+import { type RunRecord, readRecord } from "./record.js";
 import { SEED_LINE } from "./reporter.js";
-import { RECORDED_SECONDS_MIN } from "./seconds.js";
 import { parseShard } from "./shards.js";
 import { testFiles } from "./tiers.js";
 import { failuresOf, judge, type Run, verdictText } from "./verdict.js";
@@ -44,13 +44,8 @@ function tryAgain(file: string): RunRecord {
   return readRecord(record);
 }
 
-function writeSeconds(results: readonly FileResult[]): void {
-  const long = results.filter(({ seconds }) => seconds >= RECORDED_SECONDS_MIN).sort((a, b) => b.seconds - a.seconds);
-  const rows = Object.fromEntries(long.map(({ file, seconds }) => [file, seconds]));
-  writeFileSync(join(records, "file-seconds.json"), `${JSON.stringify(rows, undefined, 2)}\n`);
-}
-
 const verdict = judge([quick, runOf("rest")], { allowedSkips: values.complete ? ALLOWED_SKIPS : undefined, tryAgain });
 process.stdout.write(`\n${SEED_LINE}\n${verdictText(verdict)}`);
 process.exitCode = failuresOf(verdict) === 0 ? 0 : 1;
-if (process.exitCode === 0) writeSeconds(verdict.results);
+if (verdict.results.some(({ cpuSeconds }) => cpuSeconds !== undefined))
+  writeFileSync(join(records, "file-costs.json"), costsText(verdict.results));

@@ -1,11 +1,9 @@
 import { relative } from "node:path";
 import type { Reporter, TestModule } from "vitest/node";
 import { RUN_SEED } from "../kit/seeds.js";
+import { heaviestFilesText } from "./costs.js";
 import { appendToRecord, type FileResult, sumOf } from "./record.js";
 import { skipsText } from "./skips.js";
-
-/** Files that take at least this long are listed after the run, as candidates for speeding up. */
-const LONG_SECONDS = 20;
 
 /** Errors arrive from the workers as plain objects. */
 function textOf(error: unknown): string {
@@ -38,16 +36,10 @@ function resultOf(module: TestModule): FileResult {
 const hasEnded = (module: TestModule): boolean =>
   module.state() !== "queued" && module.state() !== "pending" && [...module.children.allTests("pending")].length === 0;
 
-function longFilesText(results: readonly FileResult[]): string {
-  const long = results.filter(({ seconds }) => seconds >= LONG_SECONDS).sort((a, b) => b.seconds - a.seconds);
-  const lines = long.map(({ file, seconds }) => `${String(seconds).padStart(5)} s  ${file}\n`);
-  return long.length === 0 ? "" : `\nfiles over ${LONG_SECONDS} s:\n${lines.join("")}`;
-}
-
 export const SEED_LINE = `seed ${RUN_SEED}: TRIMAST_SEED=${RUN_SEED} plays it again\n`;
 const RECORD = process.env["TRIMAST_TEST_RECORD"];
 
-/** Writes the run's record, if one is named. Before Vitest's summary it prints long files, skips, the seed and `N passed, N failed`. */
+/** Writes the run's record, if one is named. Before Vitest's summary it prints the heaviest files, skips, the seed and `N passed, N failed`. */
 export const countReporter: Reporter = {
   onTestRunStart(): void {
     process.stdout.write(SEED_LINE);
@@ -59,6 +51,6 @@ export const countReporter: Reporter = {
     if (RECORD !== undefined) appendToRecord(RECORD, { kind: "end", errors: errors.map(textOf) });
     const results = modules.map(resultOf);
     const counts = `${sumOf(results, "passed")} passed, ${sumOf(results, "failed") + errors.length} failed`;
-    process.stdout.write(`${longFilesText(results)}\n${skipsText(results)}\n${SEED_LINE}\n${counts}\n`);
+    process.stdout.write(`${heaviestFilesText(results)}\n${skipsText(results)}\n${SEED_LINE}\n${counts}\n`);
   },
 };

@@ -1,4 +1,4 @@
-import { SECONDS } from "./seconds.js";
+import { COSTS } from "./costs.js";
 
 /** One of `count` parts of the suite; `number` begins at 1. */
 export interface Shard {
@@ -19,7 +19,7 @@ export function parseShard(text = "1/1"): Shard {
 
 /** Balances the shards by duration: files are assigned longest first, each to the least loaded shard. */
 export function filesOfShard(files: readonly string[], { number, count }: Shard): readonly string[] {
-  const secondsOf = (file: string): number => SECONDS[file] ?? UNRECORDED_SECONDS;
+  const secondsOf = (file: string): number => COSTS[file]?.seconds ?? UNRECORDED_SECONDS;
   const shards = Array.from({ length: count }, () => ({ seconds: 0, files: [] as string[] }));
   for (const file of files.toSorted().toSorted((a, b) => secondsOf(b) - secondsOf(a))) {
     const lightest = shards.reduce((least, shard) => (shard.seconds < least.seconds ? shard : least));

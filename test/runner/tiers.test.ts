@@ -1,7 +1,8 @@
 import { readdirSync } from "node:fs";
 import { resolve } from "node:path";
 import { expect, test } from "vitest";
-import { SECONDS } from "./seconds.js";
+import { GROUPS } from "../rooms.js";
+import { COSTS } from "./costs.js";
 import { parseShard } from "./shards.js";
 import { runsOn, type Tier, testFiles } from "./tiers.js";
 
@@ -14,8 +15,14 @@ test("the two runs of CI cover every file that is named like a test", () => {
     .flatMap((folder) => readdirSync(resolve(ROOT, folder), { recursive: true, encoding: "utf8" }).map((name) => `${folder}/${name}`))
     .map((file) => file.replaceAll("\\", "/"))
     .filter((file) => /\.(test|spec)\.\w+$/.test(file));
-  expect([...new Set([...filesOf("quick"), ...filesOf("rest")])].sort()).toEqual(named.sort());
+  expect([...filesOf("quick"), ...filesOf("rest")].sort()).toEqual(named.sort());
   expect(filesOf("quick")).toEqual(expect.arrayContaining(["test/integration/leader-killed.test.ts", "test/sim/few-seeds.test.ts"]));
+});
+
+test("the quick tier has tests of every group, and the record names no file that is gone", () => {
+  const quick = filesOf("quick");
+  expect(GROUPS.filter((group) => !quick.some((file) => file.startsWith(`test/${group}/`)))).toEqual([]);
+  expect(Object.keys(COSTS).filter((file) => !ALL.includes(file))).toEqual([]);
 });
 
 test.each([
@@ -29,7 +36,7 @@ test.each([
 test.each([2, 5])("%i shards have each file once, and about the same time", (count) => {
   const shards = Array.from({ length: count }, (_, i) => filesOf("all", `${i + 1}/${count}`));
   expect(shards.flat().sort()).toEqual(ALL);
-  const seconds = shards.map((files) => files.reduce((sum, file) => sum + (SECONDS[file] ?? 1), 0));
+  const seconds = shards.map((files) => files.reduce((sum, file) => sum + (COSTS[file]?.seconds ?? 1), 0));
   expect(Math.max(...seconds) / Math.min(...seconds)).toBeLessThan(1.05);
 });
 

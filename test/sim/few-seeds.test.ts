@@ -1,14 +1,9 @@
-// Runs a few simulator seeds in the quick tier: those that once found a bug, and new ones whenever the sources change.
+// The quick tier's share of the simulator. `new-seeds.test.ts` plays the seeds that follow these.
 import { test } from "vitest";
-import { RUN_SEED, seedsOf } from "../kit/seeds.js";
-import { expectClean } from "./clean.js";
+import { RUN_SEED, seedsFrom } from "../kit/seeds.js";
+import { expectClean, QUICK_SEEDS } from "./clean.js";
+import type { Scenario } from "./sweep.js";
 
-test.each([
-  { scenario: "safety", count: 36 },
-  { scenario: "starts", count: 14 },
-  { scenario: "liveness", count: 12 },
-  { scenario: "kubernetes", count: 2 },
-  { scenario: "writes", count: 2 },
-] as const)(`$count seeds of $scenario from ${RUN_SEED}, and the pinned ones, run clean`, async ({ scenario, count }) => {
-  await expectClean(scenario, seedsOf(scenario, count));
+test.each(Object.entries(QUICK_SEEDS))(`%s: %i seeds from ${RUN_SEED} run clean`, async (scenario, count) => {
+  await expectClean(scenario as Scenario, seedsFrom(RUN_SEED, count));
 });

@@ -1,20 +1,29 @@
 import { parseArgs } from "node:util";
 import { RUN_SEED, seedsFrom } from "../kit/seeds.js";
 import type { Bug } from "./bugs.js";
+import { COVERAGE, type CoveredScenario } from "./coverage.js";
 import { earlierRelease, LAST_VERSION } from "./earlier-releases.js";
+import { findCover } from "./find-cover.js";
 import { SCENARIOS, type Scenario, sweep } from "./sweep.js";
 
 // `npm run sim -- [safety|starts|liveness|kubernetes|writes|loops] --seeds N [--seed S] [--bug NAME] [--verbose]`: N seeds from S (or S alone; without S, from the run's seed). Prints how often each fault struck, or the trace
-// of the first seed that breaks a rule; with --verbose all of it, and the members' log lines.
+// of the first seed that breaks a rule; with --verbose all of it, and the members' log lines. --cover prints seeds for coverage.ts.
 const options = {
   seeds: { type: "string" },
   seed: { type: "string" },
   bug: { type: "string" },
+  cover: { type: "boolean" },
   verbose: { type: "boolean" },
 } as const;
 const { values, positionals } = parseArgs({ options, allowPositionals: true });
 const [scenario = "safety"] = positionals;
 if (!Object.hasOwn(SCENARIOS, scenario)) throw new Error(`no scenario ${scenario}; there are: ${Object.keys(SCENARIOS).join(", ")}`);
+if (values.cover) {
+  if (!Object.hasOwn(COVERAGE, scenario) || Object.keys(values).length > 1)
+    throw new Error(`--cover takes no other flag, and one of these scenarios: ${Object.keys(COVERAGE).join(", ")}`);
+  console.log(`seeds: [${(await findCover(scenario as CoveredScenario)).join(", ")}],`);
+  process.exit(0);
+}
 const from = Number(values.seed ?? RUN_SEED);
 const count = Number(values.seeds ?? (values.seed === undefined ? 300 : 1));
 const counts = new Map<string, number>();

@@ -90,6 +90,8 @@ const SLOW_SYNC_MS = 20;
 const QUOTAS = [6_000, 12_000, 40_000, DEFAULT_STORE.quotaBytes];
 /** Steps after which the real event loop gets a turn. */
 const STEPS_AT_ONCE = 10_000;
+/** A run that takes more steps counts as one that never ends. */
+const STEPS_MAX = 20_000_000;
 
 /** Whole clusters in one thread and virtual time: real members over simulated disks, clocks and links. */
 export class World {
@@ -390,6 +392,7 @@ export class World {
     await promiseJobsDone();
     for (let steps = 1; this.violation === undefined && this.schedule.nowMs < untilMs && !done(); steps++) {
       try {
+        if (steps > STEPS_MAX) throw new Violation(`the run has not ended after ${STEPS_MAX} steps`);
         if (!this.schedule.step()) break;
       } catch (error) {
         this.fail(error instanceof Error ? error : new Error(String(error)));

@@ -29,7 +29,7 @@ beforeAll(() => {
   api = new API({ cwd: ROOT });
   const [first] = api.updateSnapshot({ openProjects: [join(ROOT, "tsconfig.json")] }).getProjects();
   project = first as Project;
-}, 120_000);
+});
 afterAll(() => api.close());
 
 const isFunction = (node: Node): boolean =>
@@ -74,7 +74,7 @@ function throwing(file: string): readonly string[] {
   return found;
 }
 
-test("functions that return promises reject instead of throwing: those with a throw are async", { timeout: 120_000 }, () => {
+test("functions that return promises reject instead of throwing: those with a throw are async", () => {
   const files = project.program.getSourceFileNames().filter((file) => file.startsWith(join(ROOT, "src/")));
   expect(files.length, "the compiler lists the sources").toBeGreaterThan(1_000);
   expect(files.flatMap(throwing)).toEqual([]);

@@ -7,6 +7,8 @@ export const RETRY_MS_MAX = 120_000;
 /** Each retry starts kubectl, which takes CPU from the cluster that it waits for, so the pause doubles up to the maximum. */
 export const RETRY_PAUSE_MS = 200;
 export const RETRY_PAUSE_MS_MAX = 1_000;
+/** A long wait pauses for this share of its time so far, if that is more. */
+export const RETRY_PAUSE_SHARE = 1 / 8;
 /** A `%` step waits this long for the number of events that it names. */
 export const EVENTS_MS_MAX = 10_000;
 export const EVENTS_POLL_MS = 20;

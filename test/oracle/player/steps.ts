@@ -12,6 +12,7 @@ import {
   RETRY_MS_MAX,
   RETRY_PAUSE_MS,
   RETRY_PAUSE_MS_MAX,
+  RETRY_PAUSE_SHARE,
 } from "./limits.js";
 import { EtcdMasks } from "./mask-etcd.js";
 import { maskJson } from "./mask-json.js";
@@ -123,12 +124,13 @@ export class StepRunner {
   }
 
   async #retry(command: string): Promise<Answers> {
-    const deadlineMs = performance.now() + RETRY_MS_MAX;
+    const startMs = performance.now();
     for (let pauseMs = RETRY_PAUSE_MS; ; pauseMs = Math.min(2 * pauseMs, RETRY_PAUSE_MS_MAX)) {
       const { stdout, stderr, exit } = await this.#workspace.run(command);
       if (exit === 0) return [];
-      await sleep(pauseMs);
-      if (performance.now() >= deadlineMs) return [`? never: ${firstLine(stderr || stdout)}`];
+      const waitedMs = performance.now() - startMs;
+      if (waitedMs >= RETRY_MS_MAX) return [`? never: ${firstLine(stderr || stdout)}`];
+      await sleep(Math.max(pauseMs, waitedMs * RETRY_PAUSE_SHARE));
     }
   }
 

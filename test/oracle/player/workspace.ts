@@ -42,8 +42,8 @@ export class Workspace {
         ? { ETCDCTL_API: "3", ETCDCTL_ENDPOINTS: target.endpoint.replace(/^http:\/\//, "") }
         : { KUBECONFIG: kubeconfig };
     const places = { PATH: `${bin}:${process.env["PATH"]}`, HOME: this.directory, KUBECACHEDIR: join(this.directory, ".cache") };
-    // GOGC: kubectl spends a quarter of its start on collecting garbage.
-    this.#env = { ...places, ...access, GOGC: "400", TERM: "dumb", LC_ALL: "C", TZ: "UTC" };
+    // By default, kubectl spends much of its start on collecting garbage and on idle threads.
+    this.#env = { ...places, ...access, GOGC: "400", GOMAXPROCS: "1", TERM: "dumb", LC_ALL: "C", TZ: "UTC" };
   }
 
   /** Replaces `${NAME}` by a captured value. Unknown names stay. */

@@ -13,7 +13,6 @@ import { pick } from "../weather.js";
 import { type Node, SILENT } from "../world.js";
 import { inWorld } from "./run.js";
 
-const REAL = { timeout: 900_000 };
 const LEASE_KEY = "/registry/leases/kube-system/fence";
 const WRITES_PREFIX = "/registry/configmaps/default/fenced-";
 const RENEW_MS = 100;
@@ -124,7 +123,7 @@ async function play(story: Story) {
   return { ...assertDefined(history, "a history"), refused };
 }
 
-test("renewals fail no fenced write", REAL, async () => {
+test("renewals fail no fenced write", async () => {
   const { writes, renewals, refused } = await play({ seed: 1, hasTakeovers: false });
   expect(writes).toBeGreaterThan(100);
   expect(renewals).toBeGreaterThan(10);
@@ -134,7 +133,7 @@ test("renewals fail no fenced write", REAL, async () => {
 test.for([
   { among: "masters of this release", isMixed: false },
   { among: "stores of mixed releases", isMixed: true },
-])("a replaced leader's writes are refused, among $among", REAL, async ({ isMixed }, { skip }) => {
+])("a replaced leader's writes are refused, among $among", async ({ isMixed }, { skip }) => {
   if (isMixed && earlierRelease(LAST_VERSION) === undefined) skip("this clone lacks the last release");
   for (const seed of seedsFrom(1, 3)) {
     const { stale, acquisitions, refused } = await play({ seed, hasTakeovers: true, isMixed });
@@ -144,6 +143,6 @@ test.for([
   }
 });
 
-test("a store that ignores the fence is caught", REAL, async () => {
+test("a store that ignores the fence is caught", async () => {
   expect((await play({ seed: 1, hasTakeovers: true, ignoresFence: true })).stale).not.toEqual([]);
 });

@@ -9,9 +9,7 @@ import { inWorld } from "./run.js";
 
 const FACTORS = { usual: 1, slow: 3 };
 
-test("slower heartbeats are rarer, and their node answers a false alarm at once but is found dead later", {
-  timeout: 900_000,
-}, async () => {
+test("slower heartbeats are rarer, and their node answers a false alarm at once but is found dead later", async () => {
   const renewals = { usual: 0, slow: 0 };
   const readiness: string[] = [];
   const world = await inWorld({ seed: 1, members: 1 }, async (stage) => {

@@ -10,9 +10,6 @@ import { SimulatedCluster } from "./cluster.js";
 import { inWorld } from "./run.js";
 import { type Gate, gated, holding, isOfCollector } from "./streams.js";
 
-/** The simulation uses virtual time. Its wall-clock duration depends on the machine, so the timeout is generous. */
-const REAL = { timeout: 900_000 };
-
 /** A cluster in which the test controls the watch events and responses that the controllers receive. */
 class History {
   readonly cluster: SimulatedCluster;
@@ -49,7 +46,7 @@ class History {
 }
 
 function history(name: string, members: number, play: (history: History) => Promise<void>): void {
-  test(name, REAL, async () => {
+  test(name, async () => {
     const { violation } = await inWorld({ seed: 1, members }, async (stage) => {
       const played = new History(stage);
       await played.cluster.masters.startAll();

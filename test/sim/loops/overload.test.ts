@@ -9,7 +9,6 @@ import type { Stage } from "../stage.js";
 import type { Node } from "../world.js";
 import { inWorld } from "./run.js";
 
-const REAL = { timeout: 900_000 };
 const SETTLE_MS = 8_000;
 
 /** A master's scheduler and controllers get no response for this long, as when its API thread has a backlog. */
@@ -50,15 +49,15 @@ const stallHolders = (ms: number) => async (stage: Stage, stall: Stall) => {
   await stage.sleep(ms);
 };
 
-test("a holder that cannot renew for longer than its Lease lasts keeps it", REAL, async () => {
+test("a holder that cannot renew for longer than its Lease lasts keeps it", async () => {
   expect(await play(2, stallHolders(25_000))).toEqual({ takeovers: 0, steppedAside: 0, elections: 0 });
 });
 
-test("a holder that stays stuck is replaced, although its process runs", REAL, async () => {
+test("a holder that stays stuck is replaced, although its process runs", async () => {
   expect((await play(2, stallHolders(70_000))).takeovers).toBeGreaterThan(0);
 });
 
-test.each([900, 1_200, 2_500])("no master steps aside or hands over while all disks need about %i ms for a sync", REAL, async (syncMs) => {
+test.each([900, 1_200, 2_500])("no master steps aside or hands over while all disks need about %i ms for a sync", async (syncMs) => {
   const outcome = await play(1, async (stage) => {
     const random = stage.world.random.fork("overload");
     const put = (node: Node) => stage.ask(node, (api) => api.put({}, putRequest({ key: utf8("k"), value: utf8("v") })));
@@ -86,7 +85,7 @@ const withDisks = (leader: (node: Node) => void, followersMs: readonly number[])
   for (const node of stage.nodes) node.latency.heal();
 };
 
-test("a leader whose disk hangs leaves its roles to masters that are only slow", REAL, async () => {
+test("a leader whose disk hangs leaves its roles to masters that are only slow", async () => {
   const { steppedAside } = await play(
     1,
     withDisks((leader) => leader.latency.hang(), [600, 600]),
@@ -94,7 +93,7 @@ test("a leader whose disk hangs leaves its roles to masters that are only slow",
   expect(steppedAside).toBeGreaterThan(0);
 });
 
-test("a leader with a slow disk finds the one follower with a fast disk", REAL, async () => {
+test("a leader with a slow disk finds the one follower with a fast disk", async () => {
   await play(
     1,
     withDisks((leader) => leader.latency.slow(3_000), [800, 0]),

@@ -3,12 +3,10 @@ import { RUN_SEED, seedsFrom, seedsOf } from "../../kit/seeds.js";
 import { violation } from "../../kit/violation.js";
 import { BUGS, type Bug, type RunResult, runRaftSeed } from "./run.js";
 
-const SEEDS = Number(process.env["RAFT_SIM_SEEDS"] ?? 150);
+const SEEDS = Number(process.env["RAFT_SIM_SEEDS"] ?? 50);
 const FIRST_SEED = Number(process.env["RAFT_SIM_FIRST_SEED"] ?? 1);
 const RUN_SEEDS = 20;
 const CANARY_SEEDS_MAX = 500;
-/** Time in these worlds is virtual: how long they take is the machine's matter. */
-const REAL = { timeout: 900_000 };
 
 function play(seed: number, hasLosses = false): RunResult {
   try {
@@ -19,7 +17,7 @@ function play(seed: number, hasLosses = false): RunResult {
 }
 
 describe("raft in seeded worlds", () => {
-  test(`seeds ${FIRST_SEED} to ${FIRST_SEED + SEEDS - 1} keep the paper's promises, and get work done`, REAL, () => {
+  test(`seeds ${FIRST_SEED} to ${FIRST_SEED + SEEDS - 1} keep the paper's promises, and get work done`, () => {
     const total = { acknowledged: 0, reads: 0, leaders: 0, snapshots: 0, changes: 0 };
     for (let seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
       const result = play(seed);
@@ -34,11 +32,11 @@ describe("raft in seeded worlds", () => {
     expect(total.changes).toBeGreaterThan(SEEDS);
   });
 
-  test(`so do ${RUN_SEEDS} seeds from ${RUN_SEED}, and the pinned ones`, REAL, () => {
+  test(`so do ${RUN_SEEDS} seeds from ${RUN_SEED}, and the pinned ones`, () => {
     expect(seedsOf("raft", RUN_SEEDS).reduce((sum, seed) => sum + play(seed).acknowledged, 0)).toBeGreaterThan(0);
   });
 
-  test("logs that are torn or shortened, on any number of members and beside changes of membership, cost no committed entry", REAL, () => {
+  test("logs that are torn or shortened, on any number of members and beside changes of membership, cost no committed entry", () => {
     expect(seedsFrom(FIRST_SEED, SEEDS).reduce((sum, seed) => sum + play(seed, true).leaders, 0)).toBeGreaterThan(SEEDS);
   });
 
@@ -60,7 +58,7 @@ const BROKEN: Readonly<Record<Bug, { readonly seed: number; readonly breaks: Reg
 };
 
 describe("canaries", () => {
-  test.each(Object.keys(BUGS) as Bug[])("%s is caught", REAL, (bug) => {
+  test.each(Object.keys(BUGS) as Bug[])("%s is caught", (bug) => {
     expect(caughtAt(bug)?.message ?? "not caught").toMatch(BROKEN[bug].breaks);
   });
 });

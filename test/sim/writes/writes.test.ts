@@ -5,15 +5,12 @@ import { EXERCISED } from "./exercised.js";
 import { FAULT_NAMES } from "./faults.js";
 import { runWritesSeed } from "./run.js";
 
-/** The simulation uses virtual time. Its wall-clock duration depends on the machine, so the timeout is generous. */
-const REAL = { timeout: 900_000 };
-
-test("the same seed gives the same trace", REAL, async () => {
+test("the same seed gives the same trace", async () => {
   const [a, b] = [await runWritesSeed(2), await runWritesSeed(2)];
   expect(b.trace).toEqual(a.trace);
 });
 
-test("under each fault, a call stores at most once, as its answer says, and not after its end", REAL, async () => {
+test("under each fault, a call stores at most once, as its answer says, and not after its end", async () => {
   const counts = await expectClean("writes", seedsFrom(1, FAULT_NAMES.length / 2));
   const rarer = [
     "indexed",

@@ -46,7 +46,7 @@ describe("in virtual time", () => {
     expect(new Date(starts[0] ?? 0)).toEqual(new Date("2026-01-01T00:01:00Z"));
     expect(secondsBetween(starts)).toEqual(Array(59).fill(60));
     expect(items.every(({ status }) => status?.succeeded === 1)).toBe(true);
-  }, 120_000);
+  });
 
   test("a job's back-off doubles", async () => {
     const c = await cluster({ loops: true, nodes: 1, stages: failing });
@@ -58,7 +58,7 @@ describe("in virtual time", () => {
     // Each runs for a second before it fails, and times are whole seconds.
     const waits = secondsBetween(created).map((seconds) => Math.round(seconds / 10) * 10);
     expect(waits).toEqual([10, 20, 40, 80]);
-  }, 60_000);
+  });
 
   test("a finished job is there until its ttl is over", async () => {
     const c = await cluster({ loops: true, nodes: 1 });
@@ -68,7 +68,7 @@ describe("in virtual time", () => {
     const livedMs = c.now().getTime() - Date.parse(finished);
     expect(livedMs).toBeGreaterThanOrEqual(600_000);
     expect(livedMs).toBeLessThan(602_000);
-  }, 60_000);
+  });
 
   test("a lease of the store ends, and its keys with it", async () => {
     const c = await cluster();
@@ -91,7 +91,7 @@ describe("in virtual time", () => {
     const first = await run(7);
     expect(await run(7)).toBe(first);
     expect(await run(8)).not.toBe(first);
-  }, 60_000);
+  });
 
   test("nothing moves unless the test waits", async () => {
     const c = await cluster({ startsAt: new Date("2030-06-01T12:00:00Z") });
@@ -123,7 +123,7 @@ describe("in virtual time", () => {
     expect(b.now().getTime() - a.now().getTime()).toBeLessThan(1_000);
     await b.advance("1h");
     expect(b.now().getTime() - a.now().getTime()).toBeGreaterThanOrEqual(3_600_000);
-  }, 60_000);
+  });
 
   test("an answer from outside of the process takes no time", async () => {
     const c = await cluster({ loops: true, nodes: 1 });
@@ -134,7 +134,7 @@ describe("in virtual time", () => {
     const before = c.now();
     expect(await c.client.text({ method: "GET", path: "/api/v1/namespaces/default/pods/p/log" })).toMatch(/nothing runs here/);
     expect(c.now()).toEqual(before);
-  }, 60_000);
+  });
 
   test("what does not become true fails with the last look, and when", async () => {
     const c = await cluster();

@@ -1,0 +1,43 @@
+// A fault that never strikes, or a rule that never decides, is untested however many seeds pass.
+import { RULES } from "../../src/store/etcd/member/index.js";
+import { ACCIDENTS } from "./accidents.js";
+import { earlierRelease, LAST_VERSION } from "./earlier-releases.js";
+import { ENDINGS } from "./endings.js";
+import { SICKNESSES } from "./sicknesses.js";
+import { HISTORIES } from "./starts/histories.js";
+
+const asRule = (name: string): string => `rule ${name}`;
+const START_RULES = [
+  "directoryWiped",
+  "oldCopy",
+  "secondBootstrap",
+  "removedByPeers",
+  "removed",
+  "quorumNotLost",
+  "replaced",
+  "keptQuorum",
+];
+
+/** For each scenario, what must happen, and seeds in which all of it does. `npm run sim -- SCENARIO --cover` finds such seeds. */
+export const COVERAGE = {
+  safety: {
+    seeds: [1],
+    required: [
+      ...["crash", "leaderCrash", "powerCut", "crashAtDiskCall", "crashInStart", "crashInInstallation", "cleanStop", "pause"],
+      ...["partition", "reset", "isolatedLeader", "diskError", "slowLink", "hungDisk", "membership", "release", "tornWrite", "demotion"],
+      ...["damage", "damageWhileRunning", "damageOfTheOnlyCopy", "olderCopy", "olderState", "membershipBesideDamage"],
+      ...(earlierRelease(LAST_VERSION) === undefined ? [] : ["damageOnLastRelease"]),
+      ...Object.keys({ ...ACCIDENTS, ...ENDINGS }),
+      ...Object.keys(RULES).map(asRule),
+    ],
+  },
+  starts: {
+    seeds: [1],
+    required: [...Object.keys(HISTORIES), ...START_RULES.map(asRule)],
+  },
+  liveness: {
+    seeds: [1],
+    required: Object.keys(SICKNESSES).flatMap((name) => [`${name} leader`, `${name} follower`]),
+  },
+} as const;
+export type CoveredScenario = keyof typeof COVERAGE;
