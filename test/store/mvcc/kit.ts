@@ -171,6 +171,8 @@ export function line(r: HubResponse): string {
   ].filter(Boolean);
   return [`#${r.watchId} @${r.revision}`, ...flags, ...r.events.map(plainEvent)].join(" | ");
 }
+const SETTLE_STEPS_MAX = 10_000;
 export function settle(mvcc: Mvcc, recordsMax = 1000): void {
-  while (mvcc.watches.catchUp(recordsMax) === "more");
+  for (let step = 0; mvcc.watches.catchUp(recordsMax) === "more"; step++)
+    if (step === SETTLE_STEPS_MAX) throw new Error("the watchers never catch up");
 }
