@@ -7,8 +7,8 @@ import { Stage } from "./stage.js";
 /** In each test, a bug in one rule would overwrite the committed write `w`. Random simulation rarely or never reaches these states. */
 
 /** Plays a script, and checks that no index was applied with two different entries. Returns the lines of the trace. */
-function play(script: string): readonly string[] {
-  const lines = new Stage().run(script.replaceAll(/^ +/gm, "")).split("\n");
+function play(script: string, stage = new Stage()): readonly string[] {
+  const lines = stage.run(script.replaceAll(/^ +/gm, "")).split("\n");
   const applied = new Map<string, string>();
   for (const line of lines) {
     const [, at, entry = ""] = /applies (\d+)\/(.*)/.exec(line) ?? [];
@@ -65,4 +65,17 @@ test("a floor outlives a crash between the arrival of the lost entry and its syn
   const restarted = new Single({ entries: log(1), floor: stored });
   const answers = sent(restarted.hear("vote", 3, 2, { preVote: false, transfer: false, lastTerm: term(1), lastIndex: index(1) }));
   expect(answers, violation("a vote for a log without the committed entry 2")).toMatchObject([{ granted: false, objection: "loss" }]);
+});
+
+test("a leader before 0.4.0 does not name the end of its log, so a floor stays for its term", () => {
+  const stage = new Stage();
+  stage.rewrite = (message) => {
+    const newerField = { readIndexAnswer: "lastIndex", heartbeat: "acknowledged" }[message.kind as string];
+    return newerField === undefined ? message : { ...message, [newerField]: undefined };
+  };
+  const script = `
+    nodes 3 / timeout 1 / settle / hold 1 / drop append 1>3 / propose 1 w / settle
+    crash 2 / lose 2 1 / restart 2 / drop append 1>2 / tick 10 / sync 1 / settle / crash 1 / pass / tick 80
+    restart 1 / tick 80`;
+  expect(membersThatApply(after(play(script, stage), "restart 1"), "w")).toEqual(["1", "2", "3"]);
 });

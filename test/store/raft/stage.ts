@@ -34,6 +34,8 @@ export class Stage {
   readonly #held = new Set<MemberId>();
   #showsAll = false;
   #contexts = 0;
+  /** Changes each message before it is delivered. */
+  rewrite = (message: Message): Message => message;
 
   run(script: string): string {
     for (const line of script.split("\n")) {
@@ -174,7 +176,7 @@ export class Stage {
     const member = this.#member(to);
     const quiet = message.kind === "heartbeat" || message.kind === "heartbeatAnswer";
     if (!quiet || this.#showsAll) this.#say(`${from}>${to} ${describeMessage(message)}${lost || !member.up ? " (lost)" : ""}`);
-    if (!lost && member.up) member.step([{ kind: "receive", message }]);
+    if (!lost && member.up) member.step([{ kind: "receive", message: this.rewrite(message) }]);
   }
 
   #stepped(m: SimMember, effects: Effects): void {
