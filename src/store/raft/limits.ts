@@ -18,8 +18,8 @@ export const DEFAULT_RAFT_LIMITS: RaftLimits = {
   pendingReadsMax: 65_536,
 };
 
-/** A link's queue may delay a heartbeat by this share of the election timeout. */
-export const QUEUEING_SHARE = 1 / 4;
+/** A link's queue may delay a heartbeat by this share of the election timeout. It must exceed the longest supported round trip. */
+export const QUEUEING_SHARE = 3 / 4;
 
 /** A message with a term beyond this is invalid: at one election a millisecond it takes 100,000 years to get there. */
 export const TERM_MAX = 2 ** 52;

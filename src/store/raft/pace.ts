@@ -1,39 +1,30 @@
-/** On a high-latency link, the window is divided into this many messages. */
-const MESSAGES_PER_WINDOW = 8;
-
-/**
- * While the bytes in flight do not exceed this multiple of `bytesMin`, the link is assumed to have no queue. The factor is above 1
- * because the last message that is sent may exceed the window.
- */
-const UNQUEUED_FACTOR = 1.5;
+/** A burst can pass a traffic shaper faster than a stream would, so a measurement vouches for at most this multiple of its bytes. */
+const GROWTH_MAX = 8;
 
 /** Times may be in Raft ticks or in milliseconds, as long as the caller uses one unit throughout. */
 export interface PaceLimits {
   /** The smallest and the largest size of the congestion window. */
   readonly bytesMin: number;
   readonly bytesMax: number;
-  /** The maximum queueing delay: how much longer than the fastest acknowledgement any other may take. */
+  /** How long a message may wait behind others. On a link whose round trip is longer than this, it may wait for one round trip. */
   readonly queueingMax: number;
 }
 
 export interface AcknowledgedMessage {
   readonly bytes: number;
-  /** The bytes that were in flight before this acknowledgement. */
+  /** The bytes that were in flight when the message was sent, including its own. */
   readonly bytesInFlight: number;
   readonly sentAt: number;
 }
 
 /**
- * Paces the messages to one peer with a congestion window, which limits the bytes in flight. Heartbeats share the
- * connection, so a queueing delay above the election timeout would look like a dead leader. The window grows while
- * acknowledgements are about as fast as the fastest so far, and is halved when they are not.
+ * Limits the bytes in flight to one peer, because heartbeats and reads wait behind them. The window is what the link delivers in one round
+ * trip plus the allowed wait. Each acknowledgement measures that rate, so a longer round trip alone does not count as congestion.
  */
 export class Pace {
   readonly #limits: PaceLimits;
   #windowBytes: number;
-  /** The estimated round-trip time without queueing. It is usually the time of the fastest acknowledgement so far. */
-  #baselineDelay = Number.POSITIVE_INFINITY;
-  #shrunkAt = Number.NEGATIVE_INFINITY;
+  #roundTrip = Number.POSITIVE_INFINITY;
 
   constructor(limits: PaceLimits) {
     this.#limits = limits;
@@ -45,37 +36,23 @@ export class Pace {
     return this.#windowBytes;
   }
 
-  /** The size limit of one message. A high-latency link is only kept full by several messages in flight. */
+  /** The size limit of one message. Neither side hears the other while one is transmitted, so it is small enough for the slowest link. */
   get messageBytes(): number {
-    const isHighLatency = Number.isFinite(this.#baselineDelay) && this.#baselineDelay > this.#limits.queueingMax / 2;
-    return isHighLatency ? this.#windowBytes / MESSAGES_PER_WINDOW : this.#windowBytes;
+    return this.#limits.bytesMin;
   }
 
   /** Adjusts the window when the peer has acknowledged a message. */
   acknowledged({ bytes, bytesInFlight, sentAt }: AcknowledgedMessage, now: number): void {
     const { bytesMin, bytesMax, queueingMax } = this.#limits;
     const delay = now - sentAt;
-    this.#updateBaseline(delay, bytesInFlight);
-    // A message that was sent before the window was last reduced says nothing about the current window.
-    if (sentAt < this.#shrunkAt) return;
+    // This holds for every message of the smallest window, so a round trip that has grown is always measured in the end.
+    const metNoQueue = bytesInFlight - bytes < bytesMin;
+    this.#roundTrip = metNoQueue ? delay : Math.min(this.#roundTrip, delay);
 
-    const isCongested = delay > this.#baselineDelay + queueingMax;
-    const isWindowHalfFull = bytesInFlight * 2 >= this.#windowBytes;
-    if (isCongested) {
-      this.#windowBytes = Math.max(bytesMin, Math.min(this.#windowBytes, bytesInFlight) / 2);
-      this.#shrunkAt = now;
-    } else if (isWindowHalfFull) {
-      // A mostly unused window does not grow, because fast acknowledgements then do not show that the link can carry more.
-      this.#windowBytes = Math.min(bytesMax, this.#windowBytes + bytes / 2);
-    }
-  }
-
-  #updateBaseline(delay: number, bytesInFlight: number): void {
-    const { bytesMin, queueingMax } = this.#limits;
-    // A long delay without a queue means that the link itself has become slower. The baseline must then rise, or the link would count
-    // as congested forever. For example, with a `queueingMax` of 100, a delay of 300 sets it to 250, so delays up to 350 are tolerated.
-    const isUnqueued = bytesInFlight <= bytesMin * UNQUEUED_FACTOR;
-    const hasLinkSlowed = isUnqueued && delay > this.#baselineDelay + queueingMax;
-    this.#baselineDelay = hasLinkSlowed ? delay - queueingMax / 2 : Math.min(this.#baselineDelay, delay);
+    const allowedDelay = this.#roundTrip + Math.max(queueingMax, this.#roundTrip);
+    const deliverableBytes = bytesInFlight * (delay > 0 ? Math.min(GROWTH_MAX, allowedDelay / delay) : GROWTH_MAX);
+    // A message that was on time shows only a lower bound, because the sender may have had no more to send.
+    const window = delay > allowedDelay ? deliverableBytes : Math.max(this.#windowBytes, deliverableBytes);
+    this.#windowBytes = Math.max(bytesMin, Math.min(bytesMax, window));
   }
 }

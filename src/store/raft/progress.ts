@@ -5,14 +5,12 @@ import type { Progress, RaftConfig, RaftLimits } from "./types.js";
 
 /** Appends sent to one follower and not acknowledged: the last index of each, oldest first, and their bytes. */
 export class Window {
-  #lasts: number[] = [];
-  #sizes: number[] = [];
-  #sentAt: number[] = [];
+  readonly #appends: (AcknowledgedMessage & { readonly last: Index })[] = [];
   #head = 0;
   #bytes = 0;
 
   get count(): number {
-    return this.#lasts.length - this.#head;
+    return this.#appends.length - this.#head;
   }
 
   isFull(limits: RaftLimits, pace: Pace): boolean {
@@ -20,27 +18,22 @@ export class Window {
   }
 
   add(last: Index, bytes: number, now: number): void {
-    this.#sentAt.push(now);
-    this.#lasts.push(last);
-    this.#sizes.push(bytes);
     this.#bytes += bytes;
+    this.#appends.push({ last, bytes, bytesInFlight: this.#bytes, sentAt: now });
   }
 
-  /** Acknowledging `match` acknowledges all earlier appends too. */
+  /** Acknowledging `match` acknowledges all earlier appends too. Returns the newest of them. */
   freeTo(match: Index): AcknowledgedMessage | undefined {
-    const bytesInFlight = this.#bytes;
-    let sentAt: number | undefined;
-    while (this.#head < this.#lasts.length && (this.#lasts[this.#head] as number) <= match) {
-      this.#bytes -= this.#sizes[this.#head] as number;
-      sentAt = this.#sentAt[this.#head++];
+    let newest: AcknowledgedMessage | undefined;
+    for (let append = this.#appends[this.#head]; append !== undefined && append.last <= match; append = this.#appends[++this.#head]) {
+      this.#bytes -= append.bytes;
+      newest = append;
     }
-    if (this.#head === this.#lasts.length || this.#head >= 256) {
-      this.#lasts.splice(0, this.#head);
-      this.#sizes.splice(0, this.#head);
-      this.#sentAt.splice(0, this.#head);
+    if (this.#head === this.#appends.length || this.#head >= 256) {
+      this.#appends.splice(0, this.#head);
       this.#head = 0;
     }
-    return sentAt === undefined ? undefined : { bytes: bytesInFlight - this.#bytes, bytesInFlight, sentAt };
+    return newest;
   }
 }
 

@@ -20,6 +20,7 @@ export interface TransferOptions {
 interface SentChunk {
   readonly chunk: SnapshotChunkInit;
   readonly bytes: number;
+  readonly bytesInFlight: number;
   readonly sentAt: number;
 }
 
@@ -79,7 +80,7 @@ export class SnapshotTransfer {
     const nextChunkBytes = (): number => Math.min(chunkBytes, this.#congestionWindow.bytes / SNAPSHOT_WINDOW_CHUNKS);
     for await (const chunk of splitIntoChunks(snapshot, { stream: this.#streamId, sizeBytes }, nextChunkBytes)) {
       const bytes = [...(chunk.key ?? []), ...(chunk.value ?? [])].reduce((sum, part) => sum + part.length, 0);
-      this.#unacknowledged.push({ chunk, bytes, sentAt: clock.monotonicMs() });
+      this.#unacknowledged.push({ chunk, bytes, bytesInFlight: this.#bytesInFlight + bytes, sentAt: clock.monotonicMs() });
       this.#bytesInFlight += bytes;
       peers.sendSnapshotChunk(this.#to, chunk);
       while (this.#bytesInFlight >= this.#congestionWindow.bytes) await this.#waitForResponse();
@@ -111,7 +112,7 @@ export class SnapshotTransfer {
       const oldest = this.#unacknowledged[0];
       if (oldest === undefined || (oldest.chunk.sequence ?? 0) >= acceptedChunkCount) return;
       this.#unacknowledged.shift();
-      this.#congestionWindow.acknowledged({ ...oldest, bytesInFlight: this.#bytesInFlight }, now);
+      this.#congestionWindow.acknowledged(oldest, now);
       this.#bytesInFlight -= oldest.bytes;
       this.#pendingEchoes.clear();
       this.#resends = 0;
