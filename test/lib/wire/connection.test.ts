@@ -422,6 +422,28 @@ describe("floods", () => {
     expect(peer.connection.isClosed).toBe(false);
   });
 
+  test.each(["no response", "an error that crosses the reset"])("2,000 calls a second that expire with %s are no flood", (outcome) => {
+    const peer = new Recorder().greeted();
+    for (let second = 0; second < 8; second++) {
+      const ids = Array.from({ length: 2_000 }, (_, i) => 1 + 2 * (2_000 * second + i));
+      peer.receive(...ids.map((id) => head(id, END_HEADERS | END_STREAM)));
+      peer.nowMs += 1_000;
+      if (outcome !== "no response")
+        for (const id of ids) peer.connection.sendHeaders(peer.stream(id), encodeHeaders([[":status", "200"]]), true);
+      peer.receive(...ids.map((id) => frame(TYPE.rst, 0, id, uint32(8))));
+      expect(peer.goaway()).toBeUndefined();
+    }
+  });
+
+  test("calls that expired while the server stood still are no flood, but more than fit into that time are", () => {
+    const peer = new Recorder().greeted();
+    peer.connection.expectBacklog(1_000);
+    let count = 0;
+    for (; count < 10_000 && !peer.connection.isClosed; count++)
+      peer.receive(open(1 + 2 * count), frame(TYPE.rst, 0, 1 + 2 * count, uint32(8)));
+    expect(count - 1).toBe(HTTP2_LIMITS.RESETS_MAX + 1_000 * HTTP2_LIMITS.BACKLOG_RESETS_PER_MS);
+  });
+
   test("a block that never ends is cut", () => {
     const peer = new Recorder().greeted().receive(head(1, 0));
     for (let i = 0; i < 100 && !peer.connection.isClosed; i++) peer.receive(frame(TYPE.continuation, 0, 1));

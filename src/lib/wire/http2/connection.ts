@@ -26,6 +26,7 @@ import {
   HEADER_CACHE_ENTRIES,
   HEADER_LIST_BYTES_MAX,
   OUT_CUT_BYTES,
+  RAPID_RESET_MS_MAX,
   STREAM_OVERHEAD_BYTES,
   STREAM_WINDOW_BYTES,
   STREAMS_MAX,
@@ -153,6 +154,8 @@ export class Http2Connection<App = unknown> {
   /** A header block that is continued in CONTINUATION frames. */
   #block: { readonly streamId: number; readonly endStream: boolean; readonly parts: Bytes[]; bytes: number; frames: number } | undefined;
   readonly #flood: FloodGuard;
+  /** When the input that is being parsed was read. */
+  #receivedMs = 0;
   readonly #pings: PingPolicy | undefined;
   readonly #streamsMax: number;
   #pendingBytes = 0;
@@ -215,6 +218,7 @@ export class Http2Connection<App = unknown> {
   /** Processes bytes from the socket, in pieces of any size. Never throws: a peer's protocol error ends the stream or the connection. */
   receive(chunk: Buffer): void {
     if (this.#closed) return;
+    this.#receivedMs = this.#options.nowMs();
     try {
       const input = this.#joined(chunk);
       if (input !== undefined) this.#parse(input);
@@ -222,6 +226,11 @@ export class Http2Connection<App = unknown> {
       if (!(error instanceof ConnectionError)) throw error;
       this.#fail(error.code, error.message);
     }
+  }
+
+  /** @internal Call this before `receive` if the thread has stood still since the last input. */
+  expectBacklog(stalledMs: number): void {
+    this.#flood.expectBacklog(stalledMs);
   }
 
   /**
@@ -465,6 +474,7 @@ export class Http2Connection<App = unknown> {
   /** Opens a stream that the peer started. */
   #open(streamId: number, list: HeaderList | "tooLarge", endStream: boolean): void {
     const stream = new Http2Stream<App>(streamId, this.#peerInitialWindow, STREAM_WINDOW_BYTES);
+    stream.openedMs = this.#receivedMs;
     this.#streams.set(streamId, stream);
     if (list !== "tooLarge") this.keep(stream, STREAM_OVERHEAD_BYTES + heapBytesOf(list));
     this.#moreHeaders(stream, list, endStream);
@@ -544,7 +554,8 @@ export class Http2Connection<App = unknown> {
     // The reset was sent before the end of the response reached the peer.
     if (stream === undefined) return this.#countEcho();
     // Cancelling is how clients end a watch or a single keep-alive. Only work that is abandoned before any response is a rapid reset.
-    if (!stream.headersSent) this.#countReset();
+    const hasWaited = this.#receivedMs - stream.openedMs >= RAPID_RESET_MS_MAX;
+    if (!stream.headersSent && !hasWaited) this.#countReset();
     this.#drop(stream, input.readUInt32BE(from));
   }
 
@@ -672,6 +683,7 @@ export class Http2Connection<App = unknown> {
   /** Creates the stream of a request that arrived as a whole, for an answer that comes later or in pieces. */
   adopt(streamId: number): Http2Stream<App> {
     const stream = new Http2Stream<App>(streamId, this.#peerInitialWindow, STREAM_WINDOW_BYTES);
+    stream.openedMs = this.#receivedMs;
     stream.headersSeen = true;
     stream.remoteClosed = true;
     this.#streams.set(streamId, stream);
@@ -839,6 +851,8 @@ export class Http2Connection<App = unknown> {
 
   #writeHeaders(stream: Http2Stream<App>, headers: HeaderBlock, endStream: boolean): void {
     this.#pings?.spoke();
+    // An error for an expired deadline often crosses the client's reset.
+    if (endStream && !stream.headersSent) this.#flood.dataFramesSent++;
     stream.headersSent = true;
     const fields = headers instanceof Uint8Array ? headers : this.#encoder.encode(headers);
     // After this we do not use the table, so any smaller size is confirmed as 0.

@@ -1,4 +1,4 @@
-import { FLOOD_PERIOD_MS, IDLE_FRAMES_MAX, RESETS_MAX } from "./limits.js";
+import { BACKLOG_RESETS_PER_MS, FLOOD_PERIOD_MS, IDLE_FRAMES_MAX, RESETS_MAX } from "./limits.js";
 
 /** Frames that answer one of ours: for about every DATA frame, gRPC clients send a PING to measure bandwidth and a WINDOW_UPDATE. */
 const ECHOES_A_DATA_FRAME = 4;
@@ -10,7 +10,7 @@ export class FloodGuard {
   #idleFrames = 0;
   #resets = 0;
   #echoes = 0;
-  /** DATA frames that we sent in this period. */
+  /** DATA frames that we sent in this period, and responses without any. */
   dataFramesSent = 0;
 
   constructor(nowMs: () => number) {
@@ -20,12 +20,22 @@ export class FloodGuard {
 
   #newPeriod(): void {
     const now = this.#nowMs();
-    if (now - this.#periodStartMs < FLOOD_PERIOD_MS) return;
+    if (now - this.#periodStartMs >= FLOOD_PERIOD_MS) this.#startPeriod(now);
+  }
+
+  #startPeriod(now: number): void {
     this.#periodStartMs = now;
     this.#idleFrames = 0;
     this.#resets = 0;
     this.#echoes = 0;
     this.dataFramesSent = 0;
+  }
+
+  /** After a stall, each call that expired meanwhile arrives together with its reset. They are allowed for one period. */
+  expectBacklog(stalledMs: number): void {
+    const unused = Math.min(0, this.#resets);
+    this.#startPeriod(this.#nowMs());
+    this.#resets = Math.min(unused, -stalledMs * BACKLOG_RESETS_PER_MS);
   }
 
   /** Counts a frame that does no useful work; returns true when there are too many. */

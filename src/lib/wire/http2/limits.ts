@@ -34,6 +34,10 @@ export const BURST_BYTES = 512 * 1024;
 export const IDLE_FRAMES_MAX = 10_000;
 /** Streams that the peer may reset per period before their response has begun: CVE-2023-44487. */
 export const RESETS_MAX = 1_000;
+/** A reset does not count if the server has kept its stream waiting for this long: clients' deadlines expire during an outage. */
+export const RAPID_RESET_MS_MAX = 100;
+/** For each millisecond in which the server stood still, a client may have given up on this many calls that it had not read yet. */
+export const BACKLOG_RESETS_PER_MS = 5;
 export const FLOOD_PERIOD_MS = 10_000;
 /** Incomplete messages, and messages whose stream has not ended, over all streams of a connection. */
 export const HELD_BYTES_MAX = 128 * 1024 * 1024;

@@ -28,6 +28,8 @@ export class Http2Stream<App = unknown> {
   pendingBytes = 0;
   /** This stream's share of the connection's `keptBytes`. */
   keptBytes = 0;
+  /** @internal When the peer opened the stream. */
+  openedMs = Number.NaN;
   app: App | undefined;
 
   constructor(id: number, sendWindow: number, receiveWindow: number) {

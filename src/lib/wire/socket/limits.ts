@@ -12,6 +12,8 @@ export const CONNECTIONS_BYTES_MAX = 512 * 1024 * 1024;
 export const KEEPALIVE_CHECKS_PER_PERIOD = 4;
 /** If a keep-alive check is late by more than this many periods, the process is assumed to have been suspended. */
 export const LATE_PERIODS_MAX = 2;
+/** How often a thread with HTTP/2 connections checks whether it has stood still. */
+export const STALL_CHECK_MS = 500;
 /** Buffered output of this size is flushed at once, instead of at the end of the event loop iteration. */
 export const FLUSH_THRESHOLD_BYTES = 4 * 1024;
 /** The number of file descriptors that are reserved for the WAL, the database and peer connections. etcd reserves the same number. */

@@ -10,6 +10,7 @@ import {
   PAUSE_THRESHOLD_BYTES,
 } from "./limits.js";
 import { type ConnectionMemoryBudget, getMemoryBudget, type MemoryAccount, UNCOUNTED } from "./memory.js";
+import { totalStalledMs } from "./stalls.js";
 
 /** The protocol on a socket, without the socket: HTTP/2 and the layers above it. */
 export interface Session {
@@ -28,7 +29,10 @@ export interface Session {
     | "pace"
     | "isBurstOver"
     | "nextBurst"
-  >;
+  > & {
+    /** Only protocols that count a peer's frames by the second need to know of a stall. */
+    expectBacklog?(stalledMs: number): void;
+  };
   /** Memory used by unfinished requests. */
   readonly heldBytes: number;
 }
@@ -138,6 +142,7 @@ export class Http2Socket implements MemoryAccount {
   #ending = false;
   /** Whether data arrived since the last check; when the silence began; when we sent a PING. */
   #heard = true;
+  #stalledMs = totalStalledMs();
   #silentSinceMs = 0;
   #askedMs: number | undefined;
   /** Disconnects a client that does not send its settings in time, or does not close after we have. */
@@ -265,6 +270,9 @@ export class Http2Socket implements MemoryAccount {
   #receive(chunk: Buffer): void {
     const { connection } = this.#session;
     this.#heard = true;
+    const stalledMs = totalStalledMs();
+    if (stalledMs > this.#stalledMs) connection.expectBacklog?.(stalledMs - this.#stalledMs);
+    this.#stalledMs = stalledMs;
     connection.receive(chunk);
     this.#shared.memory.updateUsage(this);
     if (this.#timer === undefined || this.#ending || !connection.isSettled) return;
