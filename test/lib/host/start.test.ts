@@ -82,10 +82,20 @@ describe("a program's parts", () => {
   test("are compiled again where what was kept is damaged, and that is replaced", () => {
     // Before the first start: this process remembers what it compiled, and would not look at the file.
     const path = join(folder, "code", `${process.version}-${process.arch}`);
-    mkdirSync(path, { recursive: true });
-    writeFileSync(join(path, "count.js"), "damaged");
+    openCodeCache(folder, "build", []).write("count.js", Buffer.from("damaged"));
     expect(start()).toEqual({ seen: { read: ["count.js"], written: ["main.js", "count.js"] }, value: { value: join("a", "1") } });
-    expect(readFileSync(join(path, "count.js")).length).toBeGreaterThan("damaged".length);
+    expect(readFileSync(join(path, "count.js")).length).toBeGreaterThan(2 * "damaged".length);
+  });
+
+  test("are compiled again if one byte behind the header is damaged, which V8 would not notice", () => {
+    start();
+    const code = readFileSync(join(kept(), "count.js"));
+    writeFileSync(
+      join(kept(), "count.js"),
+      code.map((byte, at) => (at === code.length >> 1 ? ~byte : byte)),
+    );
+    expect(start().seen).toEqual({ read: ["main.js"], written: ["count.js"] });
+    expect(start().seen).toEqual({ read: ["main.js", "count.js"], written: [] });
   });
 
   test("are kept apart for a process with other flags, which could not read them", () => {

@@ -1,6 +1,7 @@
 import { closeSync, fstatSync, mkdirSync, openSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
+import { crc32 } from "node:zlib";
 
 /** Kept code is a convenience: without a place for it, or with a full disk, programs start as they did before. */
 export interface CodeCache {
@@ -34,12 +35,25 @@ export function openCodeCache(folder: string, build: string, flags: readonly str
 }
 const userCache = (): string => process.env["XDG_CACHE_HOME"] || join(homedir(), ".cache");
 
+const CHECKSUM_BYTES = 4;
+
+/** V8 checks only the header of cached code, and crashes on damage behind it, which a power cut can leave in these unsynced files. */
+function withChecksum(code: Buffer): Buffer {
+  const file = Buffer.concat([code], code.length + CHECKSUM_BYTES);
+  file.writeUInt32LE(crc32(code), code.length);
+  return file;
+}
+function verified(file: Buffer): Buffer | undefined {
+  const code = file.subarray(0, -CHECKSUM_BYTES);
+  return code.length > 0 && crc32(code) === file.readUInt32LE(code.length) ? code : undefined;
+}
+
 function readTrusted(path: string): Buffer | undefined {
   try {
     const fd = openSync(path, "r");
     try {
       const { uid } = fstatSync(fd);
-      return uid === 0 || uid === process.getuid?.() || process.platform === "win32" ? readFileSync(fd) : undefined;
+      return uid === 0 || uid === process.getuid?.() || process.platform === "win32" ? verified(readFileSync(fd)) : undefined;
     } finally {
       closeSync(fd);
     }
@@ -54,7 +68,7 @@ function written(folder: string, part: string, code: Buffer): boolean {
   const unfinished = `${path}.${process.pid}`;
   try {
     mkdirSync(folder, { recursive: true, mode: FOLDER_MODE });
-    writeFileSync(unfinished, code, { mode: 0o644 });
+    writeFileSync(unfinished, withChecksum(code), { mode: 0o644 });
     renameSync(unfinished, path);
     return true;
   } catch {
