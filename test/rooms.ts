@@ -1337,6 +1337,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   "operations/base": { may: ["cluster/settings"] },
   "operations/observe": {
     may: [
+      "cluster/control",
       "cluster/directory",
       "cluster/members",
       "cluster/pki",

@@ -43,6 +43,7 @@ jobs:
           - npm run sim -- starts --seeds 5000
           - npm run sim -- liveness --seeds 1000
           - npm run sim -- kubernetes --seeds 100
+          - npm run sim -- lasting --seed 0 --seeds 400
           - npm run sim -- writes --seeds 1000
           - npm run sim -- loops --seeds 1000
           - npm run mutate

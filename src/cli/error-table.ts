@@ -230,7 +230,7 @@ export const ERRORS = {
   TE0401: defineError(
     EXIT.quorumLost,
     "no quorum",
-    "Fewer than a majority of the masters run, reach each other and have all their data. Writes and linearizable reads wait, and continue as soon as a majority is back, so start the unreachable masters first. If they are permanently lost, or all respond but none can be elected, restore a backup or continue with the master that has the newest log. Writes that it has not received are then lost.",
+    "Fewer than a majority of the masters run, reach each other and have all their data. Writes and linearizable reads time out until a majority is back, so start the unreachable masters first. If they are permanently lost, or all respond but none can be elected, restore a backup or continue with the master that has the newest log. Writes that it has not received are then lost.",
     (clusterKind) =>
       `${advise("mastersDown", clusterKind)}; only if they are permanently lost, continue with a surviving master: ${advise("majorityLost", clusterKind)}`,
   ),

@@ -8,7 +8,7 @@ export { shellQuote };
 
 /** Verbs that act on a data directory. */
 const COMMAND =
-  /\btrimast (?:up|master|start|restart|rejoin|down|reset|kill|pause|resume|partition|cut|slow|disk|clock|heal|clients|fault(?= --user)|status|wait|top|doctor|why|kubectl|node add|image \w+|kv lease [\w-]+|kv (?!lease)\w+|snapshot save|config print|verify(?! --endpoints)|finish-upgrade|serve|recover|uninstall|remove|token (?:ls|rm)|rotate \w+)(?![\w-])/g;
+  /\btrimast (?:up|master|start|restart|rejoin|down|reset|kill|pause|resume|partition|cut|slow|disk|clock|heal|clients|fault(?= --user)|status|wait|top|logs|doctor|why|kubectl|node add|image \w+|kv lease [\w-]+|kv (?!lease)\w+|snapshot save|config print|verify(?! --endpoints)|finish-upgrade|serve|recover|uninstall|remove|token (?:ls|rm)|rotate \w+)(?![\w-])/g;
 /** Where a command in a hint ends and the next words begin. */
 const END = /[,;·)]| {2,}| or /;
 
@@ -17,7 +17,7 @@ const NPM_SCRIPTS = /^['"]?trimast\b|^node dist\/trimast\.js\b/;
 /** Commands in a hint as the user can type them. */
 export function addNpxIfNeeded(hint: string, env = process.env): string {
   const isByNpm = NPM_SCRIPTS.test(env["npm_lifecycle_script"] ?? "");
-  return isByNpm ? hint.replace(/(?<!npx )\btrimast (?=[a-z])/g, "npx trimast ") : hint;
+  return isByNpm ? hint.replace(/(?<!npx )\btrimast (?=[a-z](?!\d))/g, "npx trimast ") : hint;
 }
 
 /** Hints are written for the usual directory. For a cluster elsewhere each command in them names it: pasted as they are, they would act on

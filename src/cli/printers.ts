@@ -13,6 +13,7 @@ import {
 import { advise } from "../cluster/settings/index.js";
 import { majority, omitUndefined } from "../lib/base/index.js";
 import type { NodeVersions } from "../operations/observe/api/index.js";
+import type { Failover } from "../operations/observe/index.js";
 import { addDataDirToHint } from "./hints.js";
 import { kubeconfigExportCommand } from "./platform.js";
 import { bad, fromHome, ok, paint, type Style, sign, table, warn } from "./style.js";
@@ -91,7 +92,7 @@ const summaryLines = (style: Style, view: ClusterView): readonly string[] =>
   [quorumLines, frontLines, backupLines, upgradeLines].flatMap((lines) => lines(style, view));
 
 export function statusText(style: Style, view: StatusView): string {
-  const rows = [["MEMBER", "STATE", "ROLE", "TERM", "INDEX", "APPLIED", "CLIENT"], ...view.members.map((m) => narrow(style, m))];
+  const rows = [["MEMBER", "STATE", "ROLE", "TERM", "INDEX", "APPLIED", "CLIENT", "PID"], ...view.members.map((m) => narrow(style, m))];
   return [table(rows), "", ...nodeLines(style, view), ...summaryLines(style, view)].join("\n");
 }
 function nodeLines(style: Style, { nodes = [], clusterNodes }: StatusView): readonly string[] {
@@ -134,7 +135,16 @@ function narrow(style: Style, m: MemberView): string[] {
   const isHealthy = shown === "running" || shown === "connected";
   const state = paint(style, isHealthy ? "green" : shown === "paused" || shown === "repairing" ? "yellow" : "red", shown);
   const text = (n: number | undefined): string => (n === undefined ? "-" : String(n));
-  return [m.name, state, s?.role ?? "-", text(s?.term), text(s?.raftIndex), text(s?.appliedIndex), stripHttpScheme(m.clientUrl)];
+  return [
+    m.name,
+    state,
+    s?.role ?? "-",
+    text(s?.term),
+    text(s?.raftIndex),
+    text(s?.appliedIndex),
+    stripHttpScheme(m.clientUrl),
+    text(m.process?.pid),
+  ];
 }
 
 /** Clients take host:port for plain text; any other scheme must be named. */
@@ -158,21 +168,28 @@ function startFix({ file, dataDir }: ClusterView): string {
   return unfinished?.fix ?? advise(findLiveSupervisor(file) === undefined ? "needsStart" : "mastersDown", detectClusterKind(dataDir));
 }
 
+/** A master that runs but is cut off does not count in `quorum.up`, so "up" would be the wrong word. */
+function describeUp({ members, quorum }: ClusterView): string {
+  const running = members.filter((m) => (m.state === "running" || m.state === "connected") && m.status?.role !== "learner").length;
+  return running > quorum.up ? "reach each other" : "up";
+}
+const problemLine = (style: Style, { what, fix }: ReturnType<typeof brokenNow>[number], { dataDir }: ClusterView): string =>
+  warn(style, `${what}   fix: ${addDataDirToHint(fix, dataDir)}`);
+
 /** How much more may fail, and what is broken now. */
 export function quorumLines(style: Style, view: ClusterView): string[] {
   const { members, up, canLose, leader, term } = view.quorum;
   const lines: string[] = [];
-  const running = view.members.filter((m) => (m.state === "running" || m.state === "connected") && m.status?.role !== "learner").length;
-  const are = running > up ? "reach each other" : "up";
+  const are = describeUp(view);
   const verdict = verdictOf(view);
   if (verdict === "stopped") lines.push(warn(style, `stopped   start: ${addDataDirToHint(startFix(view), view.dataDir)}`));
   else if (verdict === "unknown")
     lines.push(bad(style, `${up} of ${members} known to be up: whether there is a quorum is unknown from here`));
   else if (verdict === "noQuorum")
-    lines.push(bad(style, `${up} of ${members} ${are}: NO QUORUM. Writes wait; ${majority(members)} are needed.`));
+    lines.push(bad(style, `${up} of ${members} ${are}: NO QUORUM. Writes time out; ${majority(members)} are needed.`));
   else if (leader === null) lines.push(warn(style, `${up} of ${members} ${are}, no leader yet`));
   else lines.push((canLose > 0 ? ok : warn)(style, `${up} of ${members} ${are}, ${leader} leads in term ${term}: ${margin(canLose)}`));
-  for (const b of problemsOf(view)) lines.push(warn(style, `${b.what}   fix: ${addDataDirToHint(b.fix, view.dataDir)}`));
+  for (const b of problemsOf(view)) lines.push(problemLine(style, b, view));
   return lines;
 }
 export const margin = (canLose: number): string => (canLose > 0 ? `can lose ${canLose} more` : "losing one more stops writes");
@@ -230,38 +247,52 @@ export function readyBlock(style: Style, f: ReadyFacts): string {
   ].join("\n");
 }
 
-export interface KillFacts {
+interface Killed {
   readonly name: string;
   readonly pid: number;
-  readonly elected?: { readonly name: string; readonly term: number; readonly ms: number };
-  readonly acknowledged?: { readonly by: readonly string[]; readonly ms: number; readonly kept: boolean | undefined };
 }
+/** This is the JSON output of `kill`. Its `name` and `pid` are those of the first master. */
+export interface KillFacts extends Killed, Failover {
+  readonly killed?: readonly Killed[];
+}
+
+function firstWriteRow(style: Style, { acknowledged }: Failover): string[] {
+  if (acknowledged === undefined) return [warn(style, "no write was seen to succeed")];
+  const { by, ms, kept, checkedRevision } = acknowledged;
+  const checked = checkedRevision === undefined ? "" : ` up to revision ${checkedRevision}`;
+  const lost = kept === undefined ? "" : kept ? `0 acknowledged writes lost${checked}` : "COMMITTED ENTRIES ARE MISSING FROM THE LOG";
+  return [(kept === false ? bad : ok)(style, `first write acknowledged by ${by.join(",")}`), afterKill(ms), lost];
+}
+const afterKill = (ms: number): string => `t=+${Math.round(ms)} ms`;
 
 export function killText(style: Style, f: KillFacts, view: ClusterView, autoRestart: boolean): string {
   const { members, up, canLose } = view.quorum;
   const kind = detectClusterKind(view.dataDir);
-  const at = (ms: number): string => `t=+${Math.round(ms)} ms`;
+  const { killed = [f] } = f;
+  const deaths = killed.map(({ name, pid }) => `${name} killed (pid ${pid}, SIGKILL)`);
   if (verdictOf(view) === "unknown")
-    return warn(style, addDataDirToHint(`${f.name} killed (pid ${f.pid}, SIGKILL). For the other machines: trimast status`, view.dataDir));
+    return warn(style, addDataDirToHint(`${deaths.join(", ")}. For the other machines: trimast status`, view.dataDir));
+  const start = killed.length === 1 ? advise("down", kind, f) : advise("mastersDown", kind);
+  const otherProblems = problemsOf(view)
+    .filter(({ what }) => !what.endsWith(" is down"))
+    .map((problem) => problemLine(style, problem, view));
   if (!hasQuorum(view.quorum)) {
+    const effect = up === 0 ? "No master answers." : "Serializable reads go on; writes time out.";
+    const fixes = [...new Set([start, advise("mastersDown", kind)])].join("      or      ");
     return [
-      bad(style, `${f.name} killed (pid ${f.pid}, SIGKILL). ${up} of ${members} up: NO QUORUM. Serializable reads go on; writes wait.`),
-      addDataDirToHint(
-        `    fix:  ${advise("down", kind, f)}      or      ${advise("mastersDown", kind)}        why: trimast explain TE0401`,
-        view.dataDir,
-      ),
+      bad(style, `${deaths.join(", ")}. ${up} of ${members} ${describeUp(view)}: NO QUORUM. ${effect}`),
+      addDataDirToHint(`    fix:  ${fixes}        why: trimast explain TE0401`, view.dataDir),
+      ...otherProblems,
     ].join("\n");
   }
-  const steps: string[][] = [[bad(style, `${f.name} killed (pid ${f.pid}, SIGKILL)`), "t=0"]];
-  if (f.elected) steps.push([ok(style, `${f.elected.name} elected, term ${f.elected.term}`), at(f.elected.ms)]);
-  if (f.acknowledged) {
-    const lost =
-      f.acknowledged.kept === undefined ? "" : f.acknowledged.kept ? "0 acknowledged writes lost" : "THE LOG IS SHORTER THAN BEFORE";
-    steps.push([ok(style, `first write acknowledged by ${f.acknowledged.by.join(",")}`), at(f.acknowledged.ms), lost]);
-  }
+  const steps = deaths.map((death) => [bad(style, death), "t=0"]);
+  if (f.elected) steps.push([ok(style, `${f.elected.name} elected, term ${f.elected.term}`), afterKill(f.elected.ms)]);
+  steps.push(firstWriteRow(style, f));
   const next = canLose > 0 ? `can lose ${canLose} more.` : "losing one more stops writes.";
-  const restart = autoRestart
-    ? "it is started again by itself"
-    : `heal: ${advise("down", kind, f)}${kind === "up" ? "   (auto-restart is off)" : ""}`;
-  return [table(steps, ""), warn(style, `${up} of ${members} masters up: ${next}   ${addDataDirToHint(restart, view.dataDir)}`)].join("\n");
+  const restart = autoRestart ? "it is started again by itself" : `heal: ${start}${kind === "up" ? "   (auto-restart is off)" : ""}`;
+  return [
+    table(steps, ""),
+    warn(style, `${up} of ${members} masters ${describeUp(view)}: ${next}   ${addDataDirToHint(restart, view.dataDir)}`),
+    ...otherProblems,
+  ].join("\n");
 }

@@ -108,7 +108,7 @@ export class Field {
     return controlGet<MasterStatus>(this.#socket(m), "/status", { timeoutMs: ASK_MS_MAX }).catch(() => undefined);
   }
 
-  /** A black hole between the two sides; connections stay open. */
+  /** A black hole between the two sides. */
   async cut(side: readonly TestMaster[]): Promise<void> {
     const rest = this.masters.filter((m) => !side.includes(m));
     const peers = (list: readonly TestMaster[]): string[] => list.map((m) => m.name);

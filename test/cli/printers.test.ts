@@ -110,10 +110,10 @@ describe("status", () => {
 
   test("all up", () => {
     expect(statusText(PLAIN, HEALTHY)).toMatchInlineSnapshot(`
-      "  MEMBER  STATE    ROLE      TERM  INDEX  APPLIED  CLIENT
-        m1      running  follower  7     20     20       127.0.0.1:2379
-        m2      running  leader    7     20     20       127.0.0.1:22379
-        m3      running  follower  7     20     18       127.0.0.1:32379
+      "  MEMBER  STATE    ROLE      TERM  INDEX  APPLIED  CLIENT           PID
+        m1      running  follower  7     20     20       127.0.0.1:2379   100
+        m2      running  leader    7     20     20       127.0.0.1:22379  101
+        m3      running  follower  7     20     18       127.0.0.1:32379  102
 
         ✓ 3 of 3 up, m2 leads in term 7: can lose 1 more"
     `);
@@ -130,12 +130,12 @@ describe("status", () => {
   });
   test("no quorum says what is broken and what to type", () => {
     expect(statusText(PLAIN, LOST)).toMatchInlineSnapshot(`
-      "  MEMBER  STATE    ROLE          TERM  INDEX  APPLIED  CLIENT
-        m1      running  preCandidate  7     20     20       127.0.0.1:2379
-        m2      down     -             -     -      -        127.0.0.1:22379
-        m3      paused   -             -     -      -        127.0.0.1:32379
+      "  MEMBER  STATE    ROLE          TERM  INDEX  APPLIED  CLIENT           PID
+        m1      running  preCandidate  7     20     20       127.0.0.1:2379   100
+        m2      down     -             -     -      -        127.0.0.1:22379  -
+        m3      paused   -             -     -      -        127.0.0.1:32379  102
 
-        ✗ 1 of 3 up: NO QUORUM. Writes wait; 2 are needed.
+        ✗ 1 of 3 up: NO QUORUM. Writes time out; 2 are needed.
         ! m2 is down   fix: trimast start m2
         ! m3 is paused   fix: trimast resume m3"
     `);
@@ -147,10 +147,10 @@ describe("status", () => {
       member(2, "running", { faults: [{ peer: "m1", drop: false, delayMs: 200 }] }),
     );
     expect(statusText(PLAIN, cut)).toMatchInlineSnapshot(`
-      "  MEMBER  STATE    ROLE      TERM  INDEX  APPLIED  CLIENT
-        m1      running  follower  7     20     20       127.0.0.1:2379
-        m2      running  leader    7     20     20       127.0.0.1:22379
-        m3      running  follower  7     20     20       127.0.0.1:32379
+      "  MEMBER  STATE    ROLE      TERM  INDEX  APPLIED  CLIENT           PID
+        m1      running  follower  7     20     20       127.0.0.1:2379   100
+        m2      running  leader    7     20     20       127.0.0.1:22379  101
+        m3      running  follower  7     20     20       127.0.0.1:32379  102
 
         ! 3 of 3 up, m2 leads in term 7: losing one more stops writes
         ! m1 and m2 are cut off from each other   fix: trimast heal
@@ -289,8 +289,9 @@ describe("kill", () => {
   });
   test("the one too many", () => {
     expect(killText(PLAIN, { name: "m2", pid: 4711 }, LOST, false)).toMatchInlineSnapshot(`
-      "  ✗ m2 killed (pid 4711, SIGKILL). 1 of 3 up: NO QUORUM. Serializable reads go on; writes wait.
-          fix:  trimast start m2      or      trimast start --all        why: trimast explain TE0401"
+      "  ✗ m2 killed (pid 4711, SIGKILL). 1 of 3 up: NO QUORUM. Serializable reads go on; writes time out.
+          fix:  trimast start m2      or      trimast start --all        why: trimast explain TE0401
+        ! m3 is paused   fix: trimast resume m3"
     `);
   });
 });

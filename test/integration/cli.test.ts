@@ -228,7 +228,7 @@ describe("three stores that break and are whole again", () => {
   test("partition, slow, heal, pause and resume say what is broken now", async () => {
     await led();
     const cut = await done("partition", "leader");
-    const [, leader = ""] = /cut (m\d) off from m\d,m\d: connections stay open/.exec(cut) ?? [];
+    const [, leader = ""] = /cut (m\d) off from m\d,m\d: nothing passes/.exec(cut) ?? [];
     expect(leader, cut).not.toBe("");
     expect(cut).toContain("next: trimast heal");
     await until("the others elect", async () => {

@@ -1,5 +1,5 @@
 import { signerOf, temporaryPki } from "../../src/cluster/pki/index.js";
-import { connectedMajority, type Links, linksOf } from "../../src/cluster/processes/index.js";
+import { connectedMajority, type Links, mastersDown } from "../../src/cluster/processes/index.js";
 import { LOOPS } from "../../src/cluster/settings/index.js";
 import { type ApiRequest, type ApiResponse, type RunningApiServer, startApiServer } from "../../src/control-plane/apiserver/index.js";
 import { StepAsideGate } from "../../src/control-plane/apiserver/step-aside-gate.js";
@@ -18,7 +18,7 @@ import { assertDefined } from "../../src/lib/base/index.js";
 import type { SimClock } from "../../src/lib/host/sim/index.js";
 import { type RunningLoops, releaseLeases, startLoops } from "../../src/master/loops/index.js";
 import { StepAside } from "../../src/master/process/api/step-aside.js";
-import type { StoreMember } from "../../src/store/etcd/member/index.js";
+import { AbsentPeers, type StoreMember } from "../../src/store/etcd/member/index.js";
 import { identifiersOf } from "../../src/testing/cluster/virtual.js";
 import { delegate } from "./bug-hooks.js";
 import type { Stage } from "./stage.js";
@@ -49,6 +49,20 @@ export interface MastersOptions {
   /** Intercepts the requests of a master's scheduler and controllers to its apiserver. */
   readonly loopsDoor?: (handle: Handle, node: Node) => Handle;
   readonly steppedAside?: () => void;
+}
+
+/** In a master, these facts reach the loops as messages from the store's thread. */
+function linksOf(member: StoreMember): Links {
+  let onLost = (): void => {};
+  const absent = new AbsentPeers(member, () => onLost());
+  return {
+    isDown: (master) => mastersDown(member, absent).includes(master),
+    connectedMajority: () => connectedMajority(member),
+    onLost: (run) => {
+      onLost = run;
+      return absent;
+    },
+  };
 }
 
 /** Runs an apiserver, scheduler and controllers on each member, wired as in a master. Chaos tests cover sockets, TLS and HTTP/2. */
@@ -91,9 +105,9 @@ export class Masters {
     this.#masters.set(name, master);
     const inner: Handle = (request) => api.server.handle(request);
     const server = delegate(api.server, { handle: this.#options.loopsDoor?.(inner, node) ?? inner });
-    const parts = { host, api: delegate(api, { server }), name, links: this.#linksOf(member), caPem: keys.ca };
+    const parts = { host, api: delegate(api, { server }), name, caPem: keys.ca };
     const loops = this.#options.hasLoops
-      ? startLoops({ ...parts, loops: LOOPS.filter((loop) => loop !== "registry"), signer: signerOf(keys) })
+      ? startLoops({ ...parts, links: linksOf(member), loops: LOOPS.filter((loop) => loop !== "registry"), signer: signerOf(keys) })
       : undefined;
     master.loops = loops;
     const others = this.#stage.world.nodes.map((each) => each.name).filter((other) => other !== name);
@@ -122,12 +136,6 @@ export class Masters {
         loops?.setSuspended(false);
       },
     });
-  }
-
-  /** Treats paused peers as disconnected. Real links close after five seconds of unanswered pings, but simulated ones send no pings. */
-  #linksOf(member: StoreMember): Links {
-    const isPaused = (name: string): boolean => this.#stage.nodes.some((node) => node.name === name && node.clock.paused);
-    return { ...linksOf(member), connectedMajority: () => connectedMajority(member).filter((name) => !isPaused(name)) };
   }
 
   /** Stops the scheduler and controllers gracefully, so that they release their Leases. */

@@ -1,4 +1,5 @@
 import { runKubernetesSeed } from "./kubernetes.js";
+import { runLastingSeed } from "./lasting/run.js";
 import { runSickSeed } from "./liveness.js";
 import { runLoopsSeed } from "./loops/run.js";
 import { runSeed, type SeedOptions } from "./scenario.js";
@@ -11,6 +12,7 @@ export const SCENARIOS = {
   liveness: runSickSeed,
   kubernetes: runKubernetesSeed,
   writes: runWritesSeed,
+  lasting: runLastingSeed,
   loops: runLoopsSeed,
 } as const;
 export type Scenario = keyof typeof SCENARIOS;

@@ -8,6 +8,7 @@ import type { Member } from "../../src/store/etcd/api/index.js";
 import type { Identity } from "../../src/store/etcd/decision/index.js";
 import { listMembers, MEMBER_LIST_PATH, StartGuard } from "../../src/store/etcd/guard/index.js";
 import type { AuthParts, MemberApi, MemberConfig, MemberDeps, StoreMember } from "../../src/store/etcd/member/index.js";
+import { deriveTimeouts } from "../../src/store/etcd/member/timeouts.js";
 import { FRAME_BYTES_MAX, LINK_QUEUE_BYTES_MAX } from "../../src/store/etcd/peer/index.js";
 import { MVCC_FROM, MVCC_TO } from "../../src/store/mvcc/index.js";
 import type { Wal } from "../../src/store/wal/index.js";
@@ -123,6 +124,7 @@ export class World {
       random: this.random.fork("net"),
       latencyMs: this.weather.latencyMs ?? LATENCY_MS,
       limits: LINK_LIMITS,
+      silenceMs: deriveTimeouts({ ...DEFAULT_STORE, ...this.weather.settings }).linkSilenceMs,
     });
     this.founders = Array.from({ length: options.members }, (_, i) => founder(i));
     for (const m of this.founders) this.#addNode(m, false);

@@ -1,5 +1,5 @@
 import { isStopped, readClusterFile } from "../../cluster/directory/index.js";
-import { pause } from "../../cluster/members/index.js";
+import { observeMembers, pause, verdictOf } from "../../cluster/members/index.js";
 import { fixFor, readFlagOrEnv } from "../../cluster/settings/index.js";
 import { hexId, leaseId, utf8 } from "../../lib/base/index.js";
 import { isSecure } from "../../lib/host/index.js";
@@ -111,10 +111,21 @@ export async function withStore(flags: KvFlags, run: (call: Call) => Promise<Exi
   } catch (error) {
     const failure = toStoreOperationError(error, endpoints, timeoutMs);
     const isLate = failure instanceof OperationError && failure.reason === "unavailable";
-    throw isLate && (await isQuorumLost(endpoints, remotes)) ? new CliError("TE0401", failure.message, { cause: error }) : failure;
+    throw isLate && ((await isLocalQuorumLost(flags)) || (await isQuorumLost(endpoints, remotes)))
+      ? new CliError("TE0401", failure.message, { cause: error })
+      : failure;
   } finally {
     api.close();
   }
+}
+
+/** Over the network, a paused master looks like a slow one. Its own machine can tell them apart. */
+async function isLocalQuorumLost(flags: KvFlags): Promise<boolean> {
+  const dataDir = dataDirOf(flags.dataDir, process.env);
+  const file = readFlagOrEnv(flags.endpoints, "endpoints", process.env) === undefined ? readClusterFile(dataDir) : undefined;
+  if (file === undefined) return false;
+  const view = await observeMembers(dataDir, file);
+  return verdictOf(view) === "noQuorum" && view.members.every(({ state }) => state !== "unreachable");
 }
 
 const json = (value: unknown): string => JSON.stringify(value);
@@ -215,6 +226,7 @@ function opJson(result: OpResult): object {
 /** Prints events until Ctrl-C, or until the store ends the watch. */
 export async function watch(key: string, end: string | undefined, flags: KvFlags, out: Out): Promise<ExitCode> {
   const api = new RemoteEtcd(createClientOptionsFactory(flags)(resolveStoreEndpoints(flags)));
+  api.keepsCreatedWatches = true;
   try {
     return await new Promise<ExitCode>((resolve, reject) => {
       process.once("SIGINT", () => resolve(EXIT.interrupted));

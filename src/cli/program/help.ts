@@ -26,6 +26,7 @@ export const HELP: Readonly<Record<string, Readonly<Record<string, Entry>>>> = {
   },
   Inspection: {
     status: ["show the masters, the leader and how many failures the cluster can tolerate", "status -o wide"],
+    logs: ["print the local masters' logs, merged by time", "logs m1 m2 --follow"],
     top: ["show each master's memory, CPU and log entries per second", "top --watch"],
     dashboard: ["print a single-use link to the dashboard", "dashboard --open"],
     doctor: ["check what this machine supports, for a bug report", "doctor"],
@@ -111,15 +112,15 @@ export const HELP: Readonly<Record<string, Readonly<Record<string, Entry>>>> = {
     apiserver: ["run only an API server, on a remote Trimast or etcd", "apiserver --etcd-endpoints http://127.0.0.1:2379"],
   },
   "Fault injection": {
-    kill: ["SIGKILL a master (and report the failover) or a container node and its pods", "kill leader"],
-    pause: ["SIGSTOP a master", "pause m2"],
-    resume: ["SIGCONT a paused master", "resume m2"],
-    partition: ["isolate masters from the others; connections stay open", "partition m1 --for 10s"],
+    kill: ["SIGKILL masters (and report the failover) or a container node and its pods", "kill leader"],
+    pause: ["SIGSTOP masters", "pause m2"],
+    resume: ["SIGCONT paused masters", "resume m2"],
+    partition: ["isolate masters from the others, as dropped packets do", "partition m1 --for 10s"],
     cut: ["cut the link between two masters only", "cut m1 m2 --one-way"],
     slow: ["delay traffic between a master and the others", "slow m2 200ms"],
     disk: ["make a master's disk slow or hang", "disk m2 --slow 300ms"],
     clock: ["shift a master's wall clock", "clock m2 +5m", "clock m2 -5m"],
-    heal: ["end all injected faults, of masters and of clients", "heal"],
+    heal: ["end all injected faults and pauses, of masters and of clients", "heal"],
   },
   Testing: {
     try: [
@@ -143,10 +144,7 @@ export const HELP: Readonly<Record<string, Readonly<Record<string, Entry>>>> = {
 };
 
 /** Maps commands that other tools have to their equivalents in Trimast. */
-export const COMMAND_SUGGESTIONS: ReadonlyMap<string, string> = new Map([
-  ["stop", "trimast down"],
-  ["logs", "masters log to the folder logs in the data directory (.trimast/logs); for a pod: trimast kubectl logs POD"],
-]);
+export const COMMAND_SUGGESTIONS: ReadonlyMap<string, string> = new Map([["stop", "trimast down"]]);
 
 export const formatExamples = (examples: readonly string[]): string =>
   `\nExamples:\n${examples.map((example) => `  trimast ${example}`).join("\n")}`;

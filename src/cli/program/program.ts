@@ -263,14 +263,14 @@ function addLife(program: Command, out: Out, done: Done): void {
 function addFaults(program: Command, out: Out, done: Done): void {
   const faults = () => import("../verbs/faults.js");
   const killing = () => import("../verbs/kill.js");
-  addClusterSelectionFlags(program.command("kill <name|leader>"))
+  addClusterSelectionFlags(program.command("kill <name|leader> [more...]"))
     .addOption(new Option("-o, --output <format>", "text or json").choices(["text", "json"]))
-    .action(async (who, flags) => done(await (await killing()).kill(who, flags, out)));
-  addClusterSelectionFlags(program.command("pause <name|leader>")).action(async (who, flags) =>
-    done(await (await killing()).pauseMaster(who, flags, out)),
+    .action(async (who, more, flags) => done(await (await killing()).kill([who, ...more], flags, out)));
+  addClusterSelectionFlags(program.command("pause <name|leader> [more...]")).action(async (who, more, flags) =>
+    done(await (await killing()).pauseMaster([who, ...more], flags, out)),
   );
-  addClusterSelectionFlags(program.command("resume <name>")).action(async (who, flags) =>
-    done(await (await killing()).resumeMaster(who, flags, out)),
+  addClusterSelectionFlags(program.command("resume <name> [more...]")).action(async (who, more, flags) =>
+    done(await (await killing()).resumeMaster([who, ...more], flags, out)),
   );
   addClusterSelectionFlags(program.command("partition <names...>"))
     .option("--for <duration>", "heal after this time, such as 10s")
@@ -310,6 +310,9 @@ function addLooking(program: Command, out: Out, done: Done): void {
   addClusterSelectionFlags(program.command("top"))
     .option("--watch", "refresh every second")
     .action(async (flags) => done(await (await import("../status/top.js")).top(flags, out)));
+  addClusterSelectionFlags(program.command("logs [names...]"))
+    .option("-f, --follow", "keep printing new lines until interrupted")
+    .action(async (names, flags) => done(await (await import("../status/logs.js")).logs(names, flags, out)));
   addClusterSelectionFlags(program.command("doctor")).action(async (flags) =>
     done(await (await import("../status/doctor.js")).doctor(flags, out)),
   );

@@ -1,5 +1,6 @@
 import { diagnose } from "../../operations/doctor/index.js";
 import { EXIT, type ExitCode } from "../errors.js";
+import { addDataDirToHint } from "../hints.js";
 import type { Out } from "../out.js";
 import { dataDirOf } from "../resolve.js";
 import { bad, ok, warn } from "../style.js";
@@ -8,8 +9,9 @@ import { bad, ok, warn } from "../style.js";
  * Implements `trimast doctor`, which prints what this machine supports. It fails only if starting a cluster would fail.
  */
 export async function doctor(flags: { readonly dataDir?: string }, out: Out): Promise<ExitCode> {
-  const findings = await diagnose({ dataDir: dataDirOf(flags.dataDir, process.env), env: process.env });
+  const dataDir = dataDirOf(flags.dataDir, process.env);
+  const findings = await diagnose({ dataDir, env: process.env });
   const formatters = { ok, warn, bad };
-  for (const finding of findings) out.print(formatters[finding.level](out.style, finding.text));
+  for (const finding of findings) out.print(formatters[finding.level](out.style, addDataDirToHint(finding.text, dataDir)));
   return findings.some((finding) => finding.level === "bad") ? EXIT.failed : EXIT.done;
 }

@@ -9,6 +9,7 @@ import {
   ownerOfPort,
   type PortTaken,
   replaceTakenPorts,
+  waitForEphemeralPorts,
   withFreeApiPorts,
   withFreePorts,
 } from "../../cluster/processes/index.js";
@@ -92,26 +93,22 @@ export async function planUp(dataDir: string, previous: ClusterFile | undefined,
 
 /**
  * Returns the settings that differ from those of the running cluster, and so would take effect only after a restart. Each is
- * named by its flag if it was given as one, and otherwise by its configuration key. If the settings are invalid, the only item
- * describes the error.
+ * named by its flag if it was given as one, and otherwise by its configuration key. It rejects if the settings are invalid.
  */
 export async function findPendingSettings(running: ClusterFile, flags: UpFlags): Promise<readonly string[]> {
-  try {
-    const { spec, origins } = await resolveUpSettings(flags, running);
-    // Default `nodes` to 0 on both sides, so that an unset count and an explicit 0 are equal.
-    const changed = changedKeys({ nodes: 0, ...running.spec }, { nodes: 0, ...withListenAddress(spec, flags) }).map(({ key }) => key);
-    // The `grpcServer` setting is stored with each master, so the first master's value is compared.
-    if (spec.masters[0]?.serving?.grpcServer !== running.spec.masters[0]?.serving?.grpcServer) changed.push("grpcServer");
-    // --container-nodes is omitted because the caller handles a change of it while the cluster is running.
-    return changed
-      .map((key) => (Reflect.get(origins, key) === "flag" ? `--${flagName(key)}` : key))
-      .filter((name) => name !== "--container-nodes");
-  } catch (error) {
-    return [`${flags.masters === undefined ? "the settings" : "--masters"} (${(error as Error).message})`];
-  }
+  const { spec, origins } = await resolveUpSettings(flags, running);
+  // Default `nodes` to 0 on both sides, so that an unset count and an explicit 0 are equal.
+  const changed = changedKeys({ nodes: 0, ...running.spec }, { nodes: 0, ...withListenAddress(spec, flags) }).map(({ key }) => key);
+  // The `grpcServer` setting is stored with each master, so the first master's value is compared.
+  if (spec.masters[0]?.serving?.grpcServer !== running.spec.masters[0]?.serving?.grpcServer) changed.push("grpcServer");
+  // --container-nodes is omitted because the caller handles a change of it while the cluster is running.
+  return changed
+    .map((key) => (Reflect.get(origins, key) === "flag" ? `--${flagName(key)}` : key))
+    .filter((name) => name !== "--container-nodes");
 }
 
 export async function assertPortsAvailable({ spec }: UpPlan, previous: ClusterFile | undefined): Promise<void> {
+  await waitForEphemeralPorts(spec.masters);
   // Check the ports of the masters first, and then the port of the load balancer.
   const portInUse = (await findPortsInUse(spec.masters))[0] ?? (await findLoadBalancerPortInUse(spec));
   if (portInUse === undefined) return;

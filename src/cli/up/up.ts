@@ -17,9 +17,10 @@ import {
   watchForDirectoryRemoval,
 } from "../../cluster/directory/index.js";
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
+import { verdictOf } from "../../cluster/members/index.js";
 import { kubeconfigPath } from "../../cluster/pki/index.js";
 import { dashboardLink, forgetNodeGroups, Supervisor } from "../../cluster/processes/index.js";
-import { advise, buildProvenance, isOpenToAll, VERSION } from "../../cluster/settings/index.js";
+import { buildProvenance, isOpenToAll, resolveFix, VERSION } from "../../cluster/settings/index.js";
 import { stopProcesses } from "../../node/lifecycle/index.js";
 import { observeLocalCluster, StartedProcesses } from "../../operations/observe/index.js";
 import {
@@ -43,6 +44,7 @@ import { Beside } from "./beside.js";
 import { bindKeys } from "./hot-keys.js";
 import { assertPortsAvailable, checkFlags, findPendingSettings, planUp, type UpFlags, type UpPlan } from "./plan.js";
 import { createReport, type Report } from "./report.js";
+import { alreadyRunningText, observeSettled, startDownMasters } from "./running.js";
 
 /** A program that runs `up` in its own process, and stops it through `signal` instead of an OS signal. */
 export interface UpOwner {
@@ -97,39 +99,34 @@ function onlyThese({ dataDir, spec }: UpPlan, out: Out): void {
 
 async function alreadyRuns(dataDir: string, file: ClusterFile, flags: UpFlags, out: Out): Promise<ExitCode> {
   await contextFor({ dataDir, spec: { ...file.spec, name: claimName(dataDir, file.spec.name) } }, flags, out);
-  const waiting = await findPendingSettings(file, flags);
-  if (waiting.length > 0)
-    out.complain(
-      warn(
-        out.errorStyle,
-        addDataDirToHint(
-          `${waiting.join(", ")}: nothing changes while the cluster runs   fix: trimast down, then repeat the command`,
-          dataDir,
-        ),
-      ),
-    );
+  await warnOfPendingSettings(dataDir, file, flags, out);
   const quiet = flags.json ? { ...out, print: () => {} } : out;
-  await changeNumber(dataDir, file, readSettingFlags(flags).containerNodes, quiet);
-  const hasNodes = await startMissing(dataDir, quiet);
+  await startDownMasters(dataDir, quiet);
+  const hasLostQuorum = ["noQuorum", "stopped"].includes(verdictOf(await observeSettled(dataDir)));
+  if (!hasLostQuorum) await changeNumber(dataDir, file, readSettingFlags(flags).containerNodes, quiet);
+  const hasNodes = !hasLostQuorum && (await startMissing(dataDir, quiet));
   const view = await observeLocalCluster(dataDir);
-  const { up: running, members, leader } = view.quorum;
-  if (flags.json) out.print(JSON.stringify({ event: "alreadyRunning", members: running, leader }));
-  else {
-    const by = findLiveSupervisor(file);
-    out.print(
-      ok(
-        out.style,
-        `already running in ${dataDir}: ${running} of ${members} masters up, leader ${leader ?? "none"}${by ? ` (up: pid ${by.pid})` : ""}`,
-      ),
-    );
-    out.print(
-      addDataDirToHint(
-        `    next: trimast status      ${running < members ? `${advise("mastersDown", detectClusterKind(dataDir))}      ` : ""}trimast down`,
-        dataDir,
-      ),
+  const { up: members, leader } = view.quorum;
+  out.print(flags.json ? JSON.stringify({ event: "alreadyRunning", members, leader }) : alreadyRunningText(out.style, view));
+  if (hasLostQuorum) return EXIT.quorumLost;
+  return hasNodes ? EXIT.done : EXIT.notReady;
+}
+
+async function warnOfPendingSettings(dataDir: string, file: ClusterFile, flags: UpFlags, out: Out): Promise<void> {
+  const complain = (what: string, fix: string): void =>
+    out.complain(warn(out.errorStyle, `${what}   fix: ${addDataDirToHint(fix, dataDir)}`));
+  try {
+    const pending = await findPendingSettings(file, flags);
+    if (pending.length > 0)
+      complain(`${pending.join(", ")}: nothing changes while the cluster runs`, "trimast down, then repeat the command");
+  } catch (error) {
+    // Stopping the cluster would not help, because the next start would refuse these settings.
+    const { message, fix } = toCliError(error);
+    complain(
+      `${flags.masters === undefined ? "the settings" : "--masters"} cannot be applied: ${message}`,
+      resolveFix(fix, detectClusterKind(dataDir)),
     );
   }
-  return hasNodes ? EXIT.done : EXIT.notReady;
 }
 
 // ---------------------------------------------------------------- running

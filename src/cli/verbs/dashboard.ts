@@ -1,9 +1,12 @@
+import { hasQuorum } from "../../cluster/members/index.js";
 import { dashboardLink } from "../../cluster/processes/index.js";
 import { fixFor } from "../../cluster/settings/index.js";
 import { observeLocalCluster, requireClusterFile } from "../../operations/observe/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
+import { addDataDirToHint } from "../hints.js";
 import type { Out } from "../out.js";
 import { dataDirOf } from "../resolve.js";
+import { warn } from "../style.js";
 import { openInBrowser } from "../terminal/index.js";
 
 export interface DashboardFlags {
@@ -17,8 +20,10 @@ export async function dashboard(flags: DashboardFlags, out: Out): Promise<ExitCo
   requireClusterFile(dataDir);
   const link = dashboardLink(dataDir);
   if (link === undefined) throw new CliError("TE0505", "this cluster has no dashboard");
-  if ((await observeLocalCluster(dataDir)).quorum.up === 0)
-    throw new CliError("TE0201", `no master runs in ${dataDir}`, { fix: fixFor("mastersDown") });
+  const { quorum } = await observeLocalCluster(dataDir);
+  if (quorum.up === 0) throw new CliError("TE0201", `no master runs in ${dataDir}`, { fix: fixFor("mastersDown") });
+  if (!hasQuorum(quorum))
+    out.complain(warn(out.errorStyle, addDataDirToHint("this link works only once the quorum is back   details: trimast status", dataDir)));
   out.print(link);
   if (flags.open) openInBrowser(link);
   return EXIT.done;

@@ -182,7 +182,7 @@ interface KillOptions {
 async function killOnFirstHit({ clientProcess, ...options }: KillOptions, out: Out): Promise<ExitCode> {
   out.print("    waiting for the client's write; press Ctrl-C to remove the fault");
   const code = await runOnFaultHit(options, async () => {
-    if (clientProcess === undefined) return kill("leader", { dataDir: options.dataDir }, out);
+    if (clientProcess === undefined) return kill(["leader"], { dataDir: options.dataDir }, out);
     killTargetProcess(clientProcess);
     const writeOutcome = options.fault.kind === "kill-before" ? "is not stored" : "is stored";
     out.print(styleAsError(out.style, `process ${clientProcess.pid} killed (SIGKILL): its write ${writeOutcome}, and was never answered`));

@@ -8,14 +8,14 @@ import { CliError, type ExitCode } from "../errors.js";
 import { RECOVERY_MS_MAX } from "../limits.js";
 import type { Out } from "../out.js";
 import { dataDirOf } from "../resolve.js";
-import { chosen, reportFault, resolveName } from "./kill.js";
+import { chosen, reportFault, resolveName, signalAndWait } from "./kill.js";
 
 export interface FaultFlags {
   readonly dataDir?: string;
   readonly for?: string;
 }
 
-/** A black hole between the named masters and the others: connections stay open, nothing passes. */
+/** A black hole between the named masters and the others, as with a firewall that drops packets. */
 export async function partition(names: readonly string[], flags: FaultFlags, out: Out): Promise<ExitCode> {
   const { view, dataDir } = await observeRunningCluster(flags);
   const cut = namesOrLeader(view, names);
@@ -27,7 +27,7 @@ export async function partition(names: readonly string[], flags: FaultFlags, out
   await Promise.all([...tell(view, cut, { peers: rest, drop: true, ...ends }), ...tell(view, rest, { peers: cut, drop: true, ...ends })]);
   const until = forMs === undefined ? "" : `, for ${flags.for}`;
   return reportFault(
-    `cut ${cut.join(",")} off from ${rest.join(",")}${until}: connections stay open, nothing passes`,
+    `cut ${cut.join(",")} off from ${rest.join(",")}${until}: nothing passes`,
     "trimast heal",
     await observeLocalCluster(dataDir),
     out,
@@ -118,8 +118,9 @@ async function inject<Path extends keyof FaultRequests>(member: MemberView, path
   });
 }
 
-/** Ends every injected fault. Paused masters are resumed by `resume`, dead ones by `start`. */
+/** Ends every injected fault, including pauses. Dead masters are started by `start`. */
 export async function heal(flags: FaultFlags, out: Out): Promise<ExitCode> {
+  await resumeAll(dataDirOf(flags.dataDir, process.env));
   const { view, dataDir } = await observeRunningCluster(flags);
   await Promise.all(
     tell(
@@ -132,7 +133,14 @@ export async function heal(flags: FaultFlags, out: Out): Promise<ExitCode> {
     const now = await observeLocalCluster(dataDir);
     return hasQuorum(now.quorum) && now.members.some((m) => m.status?.sickness !== undefined) ? undefined : now;
   });
-  return reportFault("no injected faults any more", "trimast status", recovered ?? (await observeLocalCluster(dataDir)), out);
+  const silent = view.members.filter(({ state, process }) => state === "unreachable" && process !== undefined).map(({ name }) => name);
+  const what = silent.length === 0 ? "no injected faults any more" : `ended the injected faults of all masters but ${silent.join(", ")}`;
+  return reportFault(what, "trimast status", recovered ?? (await observeLocalCluster(dataDir)), out);
+}
+
+async function resumeAll(dataDir: string): Promise<void> {
+  const paused = (await observeLocalCluster(dataDir)).members.filter(({ state }) => state === "paused");
+  if (paused.length > 0) await signalAndWait(dataDir, paused, { signal: "SIGCONT", to: "running" });
 }
 
 export async function observeRunningCluster(flags: FaultFlags): Promise<{ readonly view: ClusterView; readonly dataDir: string }> {

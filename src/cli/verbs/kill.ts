@@ -1,9 +1,14 @@
-import { controlPost, type MasterStatus, type ProbeAnswer } from "../../cluster/control/index.js";
 import { findLiveSupervisor, processState, readClusterFile, signal } from "../../cluster/directory/index.js";
-import { type ClusterView, computeQuorum, hasQuorum, type MemberView, pause, pollUntil, statusOf } from "../../cluster/members/index.js";
+import { type ClusterView, computeQuorum, hasQuorum, type MemberView, pollUntil } from "../../cluster/members/index.js";
 import { fixFor } from "../../cluster/settings/index.js";
 import { splitNodeAndMasterNames } from "../../operations/lifecycle/index.js";
-import { observeLocalCluster, requireClusterFile, requireLocalProcess, requireMasterName } from "../../operations/observe/index.js";
+import {
+  measureFailover,
+  observeLocalCluster,
+  requireClusterFile,
+  requireLocalProcess,
+  requireMasterName,
+} from "../../operations/observe/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { addDataDirToHint } from "../hints.js";
 import { FAILOVER_TIMEOUT_MS } from "../limits.js";
@@ -19,25 +24,37 @@ export interface KillFlags {
 }
 
 /** SIGKILL, and then the story of what the others do about it. */
-export async function kill(who: string, flags: KillFlags, out: Out): Promise<ExitCode> {
+export async function kill(names: readonly string[], flags: KillFlags, out: Out): Promise<ExitCode> {
   const dataDir = dataDirOf(flags.dataDir, process.env);
-  const [node] = splitNodeAndMasterNames(dataDir, requireClusterFile(dataDir), [who]).nodes;
+  const [node] = splitNodeAndMasterNames(dataDir, requireClusterFile(dataDir), names).nodes;
+  if (node !== undefined && names.length > 1)
+    throw new CliError("TE0002", `${node.name} is a node, which is killed by itself`, { fix: `trimast kill ${node.name}` });
   if (node !== undefined) return killOne(dataDir, node, flags, out);
   const before = await observeLocalCluster(dataDir);
-  const victim = chosen(before, who);
-  const process_ = requireLocalProcess(victim);
-  const survivors = before.members.filter((m) => m.name !== victim.name && m.state === "running");
-  const began = performance.now();
-  if (!signal(process_, "SIGKILL")) throw new CliError("TE0203", `${victim.name} is gone already`, { fix: fixFor("down", victim.name) });
+  const victims = chooseAll(before, names);
+  const processes = victims.map((victim) => ({ ...requireLocalProcess(victim), name: victim.name }));
+  const killedMs = performance.now();
+  const killed = processes.filter((each) => signal(each, "SIGKILL")).map(({ name, pid }) => ({ name, pid }));
+  const [first] = killed;
+  if (first === undefined) throw new CliError("TE0203", `${namesOf(victims)} is gone already`, { fix: fixFor("mastersDown") });
+  const survivors = before.members.filter((m) => !victims.includes(m) && m.state === "running");
   // Masters that are cut off run too, but cannot elect a leader: waiting for them would take the whole time limit.
-  const left = computeQuorum(before.members.map((m) => (m.name === victim.name ? { ...m, state: "down" as const } : m)));
-  const next = survivors.length > 0 && hasQuorum(left) ? await follow(victim, survivors, began) : {};
-  await pollUntil(FAILOVER_TIMEOUT_MS, () => (processState(process_) === "gone" ? true : undefined));
-  const facts: KillFacts = { name: victim.name, pid: process_.pid, ...next };
-  const after = await observeLocalCluster(dataDir);
+  const left = computeQuorum(before.members.map((m) => (victims.includes(m) ? { ...m, state: "down" as const } : m)));
+  const failover = survivors.length > 0 && hasQuorum(left) ? await measureFailover(victims, survivors, killedMs) : {};
+  await pollUntil(FAILOVER_TIMEOUT_MS, () => processes.every((each) => processState(each) === "gone") || undefined);
+  const facts: KillFacts = { ...first, killed, ...failover };
   if (flags.output === "json") out.print(JSON.stringify(facts));
-  else out.print(killText(out.style, facts, after, autoRestart(dataDir)));
+  else out.print(killText(out.style, facts, await observeLocalCluster(dataDir), autoRestart(dataDir)));
   return EXIT.done;
+}
+
+const namesOf = (masters: readonly MemberView[]): string => masters.map(({ name }) => name).join(" ");
+
+/** Resolves all names before any master is harmed. Each `follower` is one that the command does not name otherwise. */
+export function chooseAll(view: ClusterView, names: readonly string[]): readonly MemberView[] {
+  const resolved = new Set<string>();
+  for (const who of names) resolved.add(resolveName(view, who, [...names, ...resolved]));
+  return [...resolved].map((name) => chosen(view, name));
 }
 
 /** Resolves a name, `leader` or `follower` to a master's name. `taken` lists the followers that the command has already chosen. */
@@ -63,39 +80,6 @@ export function chosen(view: ClusterView, who: string): MemberView {
   return member;
 }
 
-/** Watches the survivors, and sends an entry through the log meanwhile: its acknowledgement marks when writes go on. */
-async function follow(victim: MemberView, survivors: readonly MemberView[], began: number): Promise<Omit<KillFacts, "name" | "pid">> {
-  const acknowledged = firstAcknowledged(survivors).then((answer) => answer && { ...answer, ms: performance.now() - began });
-  const elected = victim.status?.role === "leader" ? await newLeader(victim, survivors, began) : undefined;
-  const first = await acknowledged;
-  if (!first) return elected ? { elected } : {};
-  const commitIndex = victim.status?.commitIndex;
-  const kept = commitIndex === undefined ? undefined : first.appliedIndex >= commitIndex;
-  return { ...(elected ? { elected } : {}), acknowledged: { by: survivors.map((m) => m.name), ms: first.ms, kept } };
-}
-
-async function newLeader(victim: MemberView, survivors: readonly MemberView[], began: number): Promise<KillFacts["elected"]> {
-  const led = (s: MasterStatus | undefined): s is MasterStatus => s !== undefined && s.leader !== "" && s.leader !== victim.name;
-  return pollUntil(FAILOVER_TIMEOUT_MS, async () => {
-    const statuses = await Promise.all(survivors.map((m) => statusOf(requireLocalProcess(m))));
-    const status = statuses.find(led);
-    return status && { name: status.leader, term: status.term, ms: performance.now() - began };
-  });
-}
-
-async function firstAcknowledged(survivors: readonly MemberView[]): Promise<ProbeAnswer | undefined> {
-  const asks = survivors.map(async (m) => {
-    for (const deadline = performance.now() + FAILOVER_TIMEOUT_MS; performance.now() < deadline; await pause(20)) {
-      const answer = await controlPost<ProbeAnswer>(requireLocalProcess(m).socket, "/probe", {}, { timeoutMs: FAILOVER_TIMEOUT_MS }).catch(
-        () => undefined,
-      );
-      if (answer) return answer;
-    }
-    throw new Error("no answer");
-  });
-  return Promise.any(asks).catch(() => undefined);
-}
-
 /** Whether an attached `up --restart` will start the master again. */
 function autoRestart(dataDir: string): boolean {
   const file = readClusterFile(dataDir);
@@ -104,11 +88,11 @@ function autoRestart(dataDir: string): boolean {
 
 // ---------------------------------------------------------------- pause and resume
 
-export async function pauseMaster(who: string, flags: KillFlags, out: Out): Promise<ExitCode> {
-  return signalMaster(who, flags, out, { from: "running", signal: "SIGSTOP", to: "paused", undo: "resume" });
+export async function pauseMaster(names: readonly string[], flags: KillFlags, out: Out): Promise<ExitCode> {
+  return signalMaster(names, flags, out, { from: "running", signal: "SIGSTOP", to: "paused", undo: "resume" });
 }
-export async function resumeMaster(who: string, flags: KillFlags, out: Out): Promise<ExitCode> {
-  return signalMaster(who, flags, out, { from: "paused", signal: "SIGCONT", to: "running", undo: "pause" });
+export async function resumeMaster(names: readonly string[], flags: KillFlags, out: Out): Promise<ExitCode> {
+  return signalMaster(names, flags, out, { from: "paused", signal: "SIGCONT", to: "running", undo: "pause" });
 }
 
 interface Move {
@@ -118,19 +102,32 @@ interface Move {
   readonly undo: string;
 }
 
-async function signalMaster(who: string, flags: KillFlags, out: Out, move: Move): Promise<ExitCode> {
-  if (process.platform === "win32") throw new CliError("TE0203", "Windows cannot pause a process", { fix: `trimast partition ${who}` });
+async function signalMaster(names: readonly string[], flags: KillFlags, out: Out, move: Move): Promise<ExitCode> {
+  if (process.platform === "win32")
+    throw new CliError("TE0203", "Windows cannot pause a process", { fix: `trimast partition ${names.join(" ")}` });
   const dataDir = dataDirOf(flags.dataDir, process.env);
-  const view = await observeLocalCluster(dataDir);
-  const member = chosen(view, who);
-  if (member.state !== move.from) throw new CliError("TE0203", `${member.name} is ${member.state}, not ${move.from}`);
-  signal(requireLocalProcess(member), move.signal);
+  const masters = chooseAll(await observeLocalCluster(dataDir), names);
+  for (const { name, state } of masters) if (state !== move.from) throw new CliError("TE0203", `${name} is ${state}, not ${move.from}`);
+  const now = await signalAndWait(dataDir, masters, move);
+  const what = `${masters.map(({ name }) => name).join(", ")} ${masters.length === 1 ? "is" : "are"} ${move.to} (${move.signal})`;
+  return reportFault(what, `trimast ${move.undo} ${namesOf(masters)}`, now, out);
+}
+
+/** Returns the cluster's state once the signal has taken effect on all of these masters. */
+export async function signalAndWait(
+  dataDir: string,
+  masters: readonly MemberView[],
+  move: Pick<Move, "signal" | "to">,
+): Promise<ClusterView> {
+  for (const each of masters.map(requireLocalProcess)) signal(each, move.signal);
+  let pending = masters;
   const now = await pollUntil(FAILOVER_TIMEOUT_MS, async () => {
-    const v = await observeLocalCluster(dataDir);
-    return v.members.find((m) => m.name === member.name)?.state === move.to ? v : undefined;
+    const view = await observeLocalCluster(dataDir);
+    pending = view.members.filter(({ name, state }) => state !== move.to && masters.some((master) => master.name === name));
+    return pending.length === 0 ? view : undefined;
   });
-  if (!now) throw new CliError("TE0204", `${member.name} is not ${move.to}`);
-  return reportFault(`${member.name} is ${move.to} (${move.signal})`, `trimast ${move.undo} ${member.name}`, now, out);
+  if (now === undefined) throw new CliError("TE0204", `${namesOf(pending)} is not ${move.to}`);
+  return now;
 }
 
 /** What was done, what is broken now, what to type next. */

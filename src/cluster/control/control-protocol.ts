@@ -18,6 +18,8 @@ export interface MasterStatus {
   readonly lastTerm?: number;
   readonly rivals?: readonly RivalStatus[];
   readonly commitIndex: number;
+  /** The term of the entry at `commitIndex`. Releases before 0.7.0 do not report it. */
+  readonly commitTerm?: number;
   readonly appliedIndex: number;
   readonly revision: number;
   readonly rssBytes: number;
@@ -173,7 +175,13 @@ export interface PeerAddressRequest {
 }
 
 /** POST /probe: one entry through the whole log, changing nothing. */
+export interface ProbeRequest {
+  /** The index of an earlier entry, whose term the answer reports. */
+  readonly termOf?: number;
+}
 export interface ProbeAnswer {
+  /** It is 0 if the log ends before that entry, and absent if the entry is compacted or the master is older than 0.7.0. */
+  readonly termAt?: number;
   readonly ms: number;
   readonly leader: string;
   readonly term: number;

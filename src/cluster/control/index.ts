@@ -17,6 +17,7 @@ export {
   type PeerAddressRequest,
   type PeerFaultView,
   type ProbeAnswer,
+  type ProbeRequest,
   type RivalStatus,
   type StartOthersAnswer,
   type StartOthersRequest,

@@ -112,3 +112,12 @@ function margin(up: readonly Voter[], holds: (left: readonly Voter[]) => boolean
   }
   return worst - 1;
 }
+
+/** Returns whether there is a leader, and every voter runs, is not sick, and reaches all others. */
+export function isHealthy({ quorum, members }: { readonly quorum: Quorum; readonly members: readonly MemberView[] }): boolean {
+  const voters = votersOf(members, clusterMembers(members));
+  return (
+    quorum.leader !== null &&
+    voters.every((voter) => voter.isUp && isWhole(voter) && !hasNoDisk(voter) && groupOf(voter, voters) === voters.length)
+  );
+}

@@ -7,6 +7,10 @@ import { freePorts, isTaken } from "./ports.js";
 
 export const DASHBOARD_URL = "http://127.0.0.1:6480";
 
+/** Returns where a master with an API serves the dashboard, unless `trimast up` gives it another address. */
+export const configuredDashboardUrl = ({ dashboard = DASHBOARD_URL }: ClusterSpec): string | undefined =>
+  dashboard === "off" ? undefined : dashboard;
+
 export interface DashboardAt {
   readonly url: string;
   /** Absent where it cannot be inherited, or while other masters have it: the master then tries to listen until it succeeds. */
@@ -34,7 +38,9 @@ export async function openDashboard(
 
 /** A link that opens the dashboard once, as the owner of the data directory. Undefined: the cluster has none. */
 export function dashboardLink(dataDir: string, nowMs = Date.now()): string | undefined {
-  const at = readClusterFile(dataDir)?.dashboard;
+  const file = readClusterFile(dataDir);
+  const hasApi = file?.spec.masters.some(({ apiUrl }) => apiUrl !== undefined) === true;
+  const at = file?.dashboard ?? (hasApi ? configuredDashboardUrl(file.spec) : undefined);
   // Behind #, so that it is in no request and in no log.
   return at && `${at}/#${new Seal(readPki(dataDir).serviceAccountKey).link(nowMs)}`;
 }

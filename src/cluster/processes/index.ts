@@ -1,8 +1,8 @@
 export { clientEnvironment } from "./client-environment.js";
 export type { ContainerNode, NodeView } from "./container-nodes.js";
 export { containerNodeNames, containerNodes, getNodeView, NODES_FOLDER } from "./container-nodes.js";
-export { DASHBOARD_URL, dashboardLink } from "./dashboard.js";
-export { connectedMajority, type Links, linksOf, mastersDown } from "./links.js";
+export { configuredDashboardUrl, DASHBOARD_URL, dashboardLink } from "./dashboard.js";
+export { connectedMajority, type Links, mastersDown } from "./links.js";
 export { NODE_ANNOTATIONS, WORKER_VARIABLE } from "./node-annotations.js";
 export { addNodeGroup, forgetNodeGroups, type NodesArguments, nodeGroupsOf, nodesPlan } from "./nodes.js";
 export { keepOwnLogShort } from "./own-log.js";
@@ -26,6 +26,7 @@ export {
   type PortTaken,
   portsOfCluster,
   replaceTakenPorts,
+  waitForEphemeralPorts,
   withFreeApiPorts,
   withFreePorts,
   withoutApi,

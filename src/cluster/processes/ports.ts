@@ -1,4 +1,5 @@
 import { connect, createServer, type Server } from "node:net";
+import { setTimeout as sleep } from "node:timers/promises";
 import { endpointOf, isSecure, type TlsSide } from "../../lib/host/index.js";
 import type { ClusterSpec, MasterSpec } from "../settings/index.js";
 import { isLoopback } from "../settings/index.js";
@@ -52,6 +53,21 @@ export async function findPortsInUse(masters: readonly MasterSpec[]): Promise<re
     }),
   );
   return tried.filter((t): t is NonNullable<typeof t> => t !== undefined);
+}
+
+/** Linux gives ports from this one upwards to outgoing connections. */
+const EPHEMERAL_PORT_MIN = 32_768;
+const EPHEMERAL_WAIT_MS_MAX = 5_000;
+const EPHEMERAL_POLL_MS = 100;
+
+/** Some default ports lie in the ephemeral range. This waits briefly for those that are in use without a listener. */
+export async function waitForEphemeralPorts(masters: readonly MasterSpec[]): Promise<void> {
+  const deadlineMs = performance.now() + EPHEMERAL_WAIT_MS_MAX;
+  for (const url of masters.flatMap(({ clientUrls, peerUrls, apiUrl }) => clientUrls.concat(peerUrls, apiUrl ?? []))) {
+    const endpoint = endpointOf(url);
+    if (endpoint.kind !== "tcp" || endpoint.port < EPHEMERAL_PORT_MIN) continue;
+    while (performance.now() < deadlineMs && (await isTaken(url)) && !(await acceptsConnections(url))) await sleep(EPHEMERAL_POLL_MS);
+  }
 }
 
 /** The address that all apiservers share, when another program of this machine has it. An address elsewhere is not ours to try. */

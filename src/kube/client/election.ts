@@ -78,6 +78,8 @@ export class LeaseElection {
   #seen: { readonly version: string; readonly atMs: number; readonly lease: Lease } | undefined;
   #running: Promise<void> | undefined;
   #nudge: AbortController | undefined;
+  /** A nudge that comes while a standby reads the Lease must not be lost. */
+  #isNudged = false;
   #leading = false;
   #deposed: AbortController | undefined;
   /** How long a renewal takes: a slow one counts at once, and is forgotten little by little. */
@@ -109,15 +111,18 @@ export class LeaseElection {
   nudge(): void {
     // Do not wait for the renewal in flight, which takes seconds on an unhealthy server.
     if (this.#o.isUnfit?.()) this.#deposed?.abort();
+    this.#isNudged = true;
     this.#nudge?.abort();
   }
 
   async #run(): Promise<void> {
     const period = this.#o.retryPeriodMs ?? RETRY_PERIOD_MS;
     while (!this.#stop.signal.aborted) {
+      this.#isNudged = false;
       const won = this.#o.isUnfit?.() ? undefined : await this.#try();
       if (won !== undefined && !this.#stop.signal.aborted && !this.#o.isUnfit?.()) await this.#reign(won);
-      else if (!this.#stop.signal.aborted) await this.#sleep(period + this.#o.random.below(Math.ceil(period * RETRY_JITTER)));
+      else if (!this.#stop.signal.aborted && !this.#isNudged)
+        await this.#sleep(period + this.#o.random.below(Math.ceil(period * RETRY_JITTER)));
     }
   }
   async #sleep(ms: number): Promise<void> {

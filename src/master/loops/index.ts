@@ -107,7 +107,7 @@ const STARTS: Readonly<Record<Loop, (context: LoopContext) => RunningLoop>> = {
 
 /**
  * The loops of one master: each stands for election with the same loop of the others. A standby need not wait for a Lease to run out when
- * the holder's link is down: the store refuses what a holder that only seemed dead still writes.
+ * the Raft leader has lost the holder too: the store refuses what a holder that only seemed dead still writes.
  */
 export function startLoops(options: LoopsOptions): RunningLoops {
   const { loops, api, host, name, links } = options;

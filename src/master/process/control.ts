@@ -8,6 +8,7 @@ import {
   type PeerAddressRequest,
   type PeerFaultView,
   type ProbeAnswer,
+  type ProbeRequest,
   type RivalStatus,
   type StartOthersAnswer,
   type StartOthersRequest,
@@ -18,7 +19,7 @@ import { type ServiceCommand, VERSION } from "../../cluster/settings/index.js";
 import type { StoreFrame } from "../../dashboard/server/feed/index.js";
 import type { RevisionRange } from "../../faults/chaos/index.js";
 import type { InjectorRequest } from "../../faults/injector/index.js";
-import { check, hexId, type MemberId, memberId, omitUndefined, utf8 } from "../../lib/base/index.js";
+import { check, hexId, index, type MemberId, memberId, omitUndefined, utf8 } from "../../lib/base/index.js";
 import { rangeRequest } from "../../store/etcd/api/index.js";
 import { describeDeadlock, PUBLISHED_CLUSTER_VERSION, type StoreMember } from "../../store/etcd/member/index.js";
 import { countMatchingEvents, type MasterFaults, readChangedKeys } from "../faults/index.js";
@@ -76,7 +77,7 @@ export async function openControl(options: ControlOptions): Promise<ControlServe
       if (!options.member.peers.suggestAddress(memberId(BigInt(`0x${id}`)), url)) throw new Error(`${id} is no member that it knows`);
       return {};
     },
-    "POST /probe": () => probe(options),
+    "POST /probe": (body) => probe(options, (body ?? {}) as ProbeRequest),
     "POST /start": (body) => options.start(body as StartOthersRequest),
     "POST /stop": (body) => {
       // After the answer left: the process ends.
@@ -118,6 +119,7 @@ export function statusOf({
     raftIndex: member.raft.status().lastIndex,
     ...omitUndefined({ lastTerm: member.raft.termAt(member.raft.status().lastIndex), rivals: guard?.rivals }),
     commitIndex: member.raft.status().commit,
+    ...omitUndefined({ commitTerm: member.raft.termAt(member.raft.status().commit) }),
     appliedIndex: member.state.appliedIndex,
     revision: member.mvcc.revision(),
     rssBytes: process.memoryUsage.rss(),
@@ -162,14 +164,21 @@ const faultsOf = (member: StoreMember): PeerFaultView[] =>
   member.peers.views().flatMap((v) => (v.fault === undefined ? [] : [{ peer: nameOf(member, v.id), ...v.fault }]));
 
 /** A command that changes nothing (what this member published already), through the log: when it is acknowledged, writes are. */
-async function probe({ member }: ControlOptions): Promise<ProbeAnswer> {
+async function probe({ member }: ControlOptions, { termOf = 0 }: ProbeRequest): Promise<ProbeAnswer> {
   const began = performance.now();
   const self = member.state.members.get(member.id);
   check(self !== undefined, "a member that runs knows itself");
   const publish = { id: member.id, name: self.name, clientUrls: [...self.clientUrls], speaks: PUBLISHED_CLUSTER_VERSION };
   await member.propose({ kind: "publish", publish }, {});
   const { leader, term } = member.status;
-  return { ms: performance.now() - began, leader: nameOf(member, leader), term, appliedIndex: member.state.appliedIndex };
+  const termAt = termOf > member.raft.status().lastIndex ? 0 : member.raft.termAt(index(termOf));
+  return {
+    ...omitUndefined({ termAt }),
+    ms: performance.now() - began,
+    leader: nameOf(member, leader),
+    term,
+    appliedIndex: member.state.appliedIndex,
+  };
 }
 
 function setLinks({ member, faults, links }: ControlOptions, request: FaultRequest): void {

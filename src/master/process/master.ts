@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { DirectoryLocked, throwIfRestoreUnfinished } from "../../cluster/directory/index.js";
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
 import { apiAddress } from "../../cluster/pki/index.js";
-import { DASHBOARD_URL } from "../../cluster/processes/index.js";
+import { configuredDashboardUrl, waitForEphemeralPorts } from "../../cluster/processes/index.js";
 import type { ClusterSpec, MasterArguments, MasterSpec } from "../../cluster/settings/index.js";
 import { withClientFaults } from "../../faults/store/index.js";
 import { type Bytes, check, omitUndefined } from "../../lib/base/index.js";
@@ -141,6 +141,7 @@ export async function startMaster(masterOptions: MasterOptions): Promise<Running
   if ("heldBy" in lock) throw directoryLockedError(options.dataDir, lock);
   return startOrUnwind(async (disposers) => {
     disposers.defer(() => lock.release());
+    await waitForEphemeralPorts([spec]);
     const thread = disposers.use(startApiThreadIfNeeded(options, spec));
     faults.clients.api = thread?.injector;
     const master = await runMaster(options, spec, { disk, disposers, thread, vip });
@@ -390,10 +391,6 @@ export async function openMember(
   return member;
 }
 
-/** Returns the configured dashboard URL. It is used unless `trimast up` passed one in. */
-const defaultDashboardUrl = ({ dashboard = DASHBOARD_URL }: ClusterSpec): string | undefined =>
-  dashboard === "off" ? undefined : dashboard;
-
 /** Returns the API server URLs that other machines can connect to: this master's in `reachedAt`, and the other masters' in `others`. */
 function apiAddresses({ masters }: ClusterSpec, name: string): Pick<ApiArguments["spec"], "reachedAt" | "others"> {
   const apiUrlsFor = (selected: readonly MasterSpec[]): readonly string[] => selected.flatMap((master) => apiAddress({}, master) ?? []);
@@ -404,7 +401,7 @@ function apiAddresses({ masters }: ClusterSpec, name: string): Pick<ApiArguments
 /** Returns the API thread's arguments as plain data, or undefined for a master without an API. */
 function apiArguments(options: StartOptions, { apiUrl, serving }: MasterSpec): ApiArguments | undefined {
   if (apiUrl === undefined) return undefined;
-  const { cluster, name, start: launchMode, dataDir, frontFd, joinsFront, apiFd, dashboard = defaultDashboardUrl(cluster) } = options;
+  const { cluster, name, start: launchMode, dataDir, frontFd, joinsFront, apiFd, dashboard = configuredDashboardUrl(cluster) } = options;
   return {
     name,
     settings: { ...cluster, ...omitUndefined({ serving }) },

@@ -4,7 +4,7 @@ import { createServer } from "node:net";
 import { cpus, freemem, platform, release, totalmem } from "node:os";
 import { join } from "node:path";
 import { detectClusterKind, isRemoteMaster, listLiveMasters, readClusterFile } from "../../cluster/directory/index.js";
-import { statusOf } from "../../cluster/members/index.js";
+import { type ClusterView, isHealthy, statusOf } from "../../cluster/members/index.js";
 import { describePortOwner, findPortsInUse, ownerOfPort } from "../../cluster/processes/index.js";
 import { advise, type ClusterSpec, defaultClusterSpec, VERSION } from "../../cluster/settings/index.js";
 import { classifyWriteFailure, existingFolder } from "../../lib/host/folders/index.js";
@@ -174,6 +174,12 @@ async function checkPorts(dataDir: string): Promise<readonly Finding[]> {
 
 async function describeCluster(dataDir: string): Promise<Finding> {
   if (!existsSync(join(dataDir, "cluster.json"))) return ok(`no cluster in ${dataDir}`);
-  const { quorum } = await observeWholeCluster(dataDir);
-  return ok(`cluster in ${dataDir}: ${quorum.up} of ${quorum.members} up, leader ${quorum.leader ?? "none"}`);
+  return judgeCluster(await observeWholeCluster(dataDir));
+}
+
+/** A faulty cluster is only a warning here, because the exit code of `doctor` is about the machine. */
+export function judgeCluster(view: ClusterView): Finding {
+  const { dataDir, quorum } = view;
+  const text = `cluster in ${dataDir}: ${quorum.up} of ${quorum.members} up, leader ${quorum.leader ?? "none"}`;
+  return isHealthy(view) ? ok(text) : warn(`${text}   details: trimast status`);
 }

@@ -1,4 +1,6 @@
+export { type Failover, measureFailover } from "./failover.js";
 export { existingKubeconfig } from "./kubeconfig.js";
+export { openMasterLogs } from "./logs.js";
 export { parseMasterNames, requireMasterName } from "./names.js";
 export { exitedAfterStartError, StartedProcesses } from "./started.js";
 export {

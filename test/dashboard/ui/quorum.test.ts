@@ -229,4 +229,16 @@ describe.skipIf(lacks(missingUnless(hasBrowser, "chromium")))("the quorum in a b
     expect([code, json["message"]]).toEqual([409, "this cluster replays a recording, and does not support faults"]);
     expect(itsComplaints).toEqual([]);
   });
+
+  test("without any master, the page greys what it last knew", async () => {
+    await api.trimast("start", "--all");
+    await api.trimast("wait", "--for=leader", "--timeout", "60s");
+    const other = await browser.newPage();
+    await other.goto(dashboardLink(api.directory) as string);
+    await other.getByText("3 of 3 masters, can lose 1").waitFor({ timeout: 60_000 });
+    await api.trimast("kill", "m1", "m2", "m3");
+    await other.getByText("This is the last known state").waitFor();
+    expect(await other.evaluate('getComputedStyle(document.querySelector(".quorum > .stack")).filter')).toBe("grayscale(1)");
+    expect(await other.getByText("Kill a master and see").count()).toBe(0);
+  });
 });

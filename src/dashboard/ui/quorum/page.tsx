@@ -1,5 +1,6 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { QuorumFrame } from "../../server/feed/index.js";
+import { feed } from "../feed.js";
 import { useFetchedJson } from "../parts/asked.js";
 import { HollowClusterNotice } from "../parts/hollow.jsx";
 import { quorum, quorumRefused } from "../shell/quorum.js";
@@ -34,11 +35,12 @@ function Live() {
   }, [frame]);
   if (frame === undefined) return <p role="status">{quorumRefused.value}</p>;
   const member = frame.members.find((m) => m.name === chosen) ?? frame.members.find((m) => m.name === frame.leader) ?? frame.members[0];
+  const isStale = feed.master.value === "";
   return (
-    <div class="quorum">
+    <div class={isStale ? "quorum stale" : "quorum"}>
       <header>
         <h1>Quorum</h1>
-        <HollowClusterNotice />
+        {isStale ? <p role="status">This is the last known state. The present one is unknown.</p> : <HollowClusterNotice />}
       </header>
       <div class="stack">
         <div class="masters">
@@ -50,7 +52,7 @@ function Live() {
       <div class="stack">
         <Latency />
         <ActiveFaults broken={frame.broken} />
-        <EventList events={timeline.value} />
+        {(!isStale || timeline.value.length > 0) && <EventList events={timeline.value} />}
       </div>
       <Logs frame={frame} />
     </div>

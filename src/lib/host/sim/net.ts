@@ -8,7 +8,10 @@ interface Schedule {
   at(atMs: number, run: () => void): unknown;
   after(delayMs: number, run: () => void): unknown;
 }
-type HostClock = Pick<SimClock, "deliver">;
+type HostClock = Pick<SimClock, "deliver"> & { readonly paused?: boolean };
+
+/** Real links are pinged this often. */
+const PING_MS = 1_000;
 
 export interface SimNetOptions {
   readonly schedule: Schedule;
@@ -16,6 +19,8 @@ export interface SimNetOptions {
   readonly latencyMs: { readonly min: number; readonly max: number };
   /** As on a real link, a larger frame breaks the link, and a full queue refuses frames. There are no limits by default. */
   readonly limits?: { readonly frameBytesMax: number; readonly linkQueueBytesMax: number };
+  /** As on a real link, the side that dialled closes it after its pings have been unanswered for this long. By default it stays open. */
+  readonly silenceMs?: number;
 }
 
 /** The properties of the path from one host to another, which all their connections share. */
@@ -38,13 +43,28 @@ export class SimNet {
   readonly #options: SimNetOptions;
   readonly #hosts = new Map<string, Host>();
   readonly #owners = new Map<string, Host>();
-  /** "a>b": frames from a to b are lost; the connection stays open. */
+  /** "a>b": frames from a to b are lost, and so are pings and new connections between the two. */
   readonly #holes = new Set<string>();
   readonly #shapes = new Map<string, LinkShape & { busyUntilMs: number }>();
   readonly #bytesTo = new Map<string, number>();
 
   constructor(options: SimNetOptions) {
     this.#options = options;
+  }
+
+  /** Pings are not sent as frames: one is answered unless the path is broken or the peer is paused. */
+  #keepPinging(link: SimLink, unansweredMs = 0): void {
+    const { silenceMs } = this.#options;
+    if (silenceMs === undefined) return;
+    this.schedule.after(PING_MS, () =>
+      link.owner.clock.deliver(() => {
+        if (link.closed) return;
+        const [here, there] = [link.owner, link.other.owner];
+        const isSilent = there.clock.paused || this.isHole(here.name, there.name) || this.isHole(there.name, here.name);
+        if (isSilent && unansweredMs >= silenceMs) link.close();
+        else this.#keepPinging(link, isSilent ? unansweredMs + PING_MS : 0);
+      }),
+    );
   }
 
   /** The network for the process `name`; an earlier process of that name is killed. */
@@ -144,6 +164,7 @@ export class SimNet {
         if (far.closed) return;
         far.accepted(accept(far));
         near.openLater();
+        this.#keepPinging(near);
       });
     });
     return near;

@@ -5,7 +5,7 @@ import type { InjectorResponse } from "../../../faults/injector/index.js";
 import type { FaultView } from "../../../faults/table/index.js";
 import type { Log } from "../../../lib/host/index.js";
 import { getMemoryBudget, ThreadTotals } from "../../../lib/wire/socket/index.js";
-import type { StoreMember } from "../../../store/etcd/member/index.js";
+import { AbsentPeers, type StoreMember } from "../../../store/etcd/member/index.js";
 import { type RpcMethod, statusOf } from "../../../store/etcd/rpc/index.js";
 import { serveThread } from "../../../store/etcd/thread/index.js";
 import type { ApiInjector } from "../../faults/index.js";
@@ -112,7 +112,7 @@ export function startApiThread({ args, log, onLoaded, onFatal }: ApiThreadOption
     // Calls run as root: the API server does its own authorization, and must keep working after `etcdctl auth enable`.
     serveThread({ port: mainPort, methods, nowMs, statusOf, user: "root" });
     // Tell the thread that the store is ready, and which gRPC method paths it serves.
-    sendCommand({ kind: "begin", paths: methods.map((m) => m.path), ...readLinkState(member) });
+    sendCommand({ kind: "begin", paths: methods.map((m) => m.path), ...readLinkState(member, []) });
     subscriptions.push(...forwardMemberState(member, sendCommand));
     await listening.promise;
   };
@@ -140,11 +140,11 @@ export function startApiThread({ args, log, onLoaded, onFatal }: ApiThreadOption
 }
 
 /**
- * Returns the state of the member's peer connections ("links"), and its Raft role. `down` names the masters to which it has no
- * connection. `connected` names this master and those to which it has one, but is empty unless they form a majority.
+ * Returns the state of the member's peer connections ("links"), and its Raft role. `down` names the masters that the leader
+ * cannot reach either. `connected` names this master and those to which it has a connection, but is empty unless they form a majority.
  */
-const readLinkState = (member: StoreMember): LinkState => ({
-  down: mastersDown(member),
+const readLinkState = (member: StoreMember, down: readonly string[]): LinkState => ({
+  down,
   connected: connectedMajority(member),
   isLearner: member.isLearner,
 });
@@ -153,7 +153,9 @@ const readLinkState = (member: StoreMember): LinkState => ({
 function forwardMemberState(member: StoreMember, sendCommand: (message: ApiThreadCommand) => void): readonly { stop(): void }[] {
   let { isLearner } = member;
   // The API thread stores each update. If `lost` is true, it also calls the listeners that have subscribed to lost peer connections.
-  const reportLinks = ({ lost }: { readonly lost: boolean }): void => sendCommand({ kind: "links", ...readLinkState(member), lost });
+  const reportLinks = ({ lost }: { readonly lost: boolean }): void =>
+    sendCommand({ kind: "links", ...readLinkState(member, mastersDown(member, absent)), lost });
+  const absent = new AbsentPeers(member, () => reportLinks({ lost: true }));
   const reportRole = (): void => {
     if (isLearner === member.isLearner) return;
     isLearner = member.isLearner;
@@ -164,7 +166,8 @@ function forwardMemberState(member: StoreMember, sendCommand: (message: ApiThrea
   const reportHealth = (): void => sendCommand({ kind: "health", sickness: member.health.sickness, isSlow: member.health.isSlow });
   reportHealth();
   return [
-    member.onLink((isUp) => reportLinks({ lost: !isUp })),
+    absent,
+    member.onLink(() => reportLinks({ lost: false })),
     member.observe(reportRole),
     member.health.onChange(reportHealth),
     member.health.onSlownessChange(reportHealth),

@@ -63,7 +63,7 @@ class MirroredLinks implements Links {
   connectedMajority(): readonly string[] {
     return this.#state.connected;
   }
-  /** Calls the listener when a connection to another master is lost, and also when the member changes between learner and voter. */
+  /** Calls the listener when the set of masters that are down changes, and also when the member changes between learner and voter. */
   onLost(listener: () => void): { stop(): void } {
     this.#lossListeners.add(listener);
     return { stop: () => this.#lossListeners.delete(listener) };

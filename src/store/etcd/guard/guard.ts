@@ -44,10 +44,20 @@ export class StartGuard {
   #isRemovalPending = false;
 
   private constructor(deps: GuardDeps, { kind, identity }: StartDecision) {
-    this.peerClient = new PeerQueryClient(deps.peerRequests);
+    this.peerClient = new PeerQueryClient({
+      ...deps.peerRequests,
+      request: (url, call) =>
+        this.#isCutOffFrom(url) ? Promise.resolve({ why: "the link is cut" }) : deps.peerRequests.request(url, call),
+    });
     this.#deps = { ...deps, identity };
     this.#startKind = kind;
     this.#timers = new StoppableTimers(deps.host.clock);
+  }
+
+  /** These queries open connections of their own, which an injected cut must stop too. */
+  #isCutOffFrom(url: string): boolean {
+    const member = this.#opened?.member;
+    return member?.peers.views().some(({ id, fault }) => fault?.drop && member.state.members.get(id)?.peerUrls.includes(url)) === true;
   }
 
   /** Runs before the member opens, so that its data is untouched if startup is rejected. */

@@ -129,7 +129,7 @@ function otherClusterError(
 ): Error {
   const isRunningPeer = "url" in other;
   if (isRunningPeer) {
-    const what = `${other.name} at ${other.url} is a member of cluster ${hexId(clusterId)} already: ${name} would bootstrap a second one`;
+    const what = `${other.name} at ${other.url} is a member of cluster ${hexId(clusterId)} already: ${name} would bootstrap a second one. If a new cluster is intended, stop all old members first`;
     return new StartRefused({ reason: "otherCluster", what, fix: rejoinFix });
   }
 

@@ -19,6 +19,7 @@ export { type Replay, restoredSource } from "./start/replay.js";
 export { type MemberScan, readMemberIdentity, type ScanDeps, scanMemberStorage } from "./start/scan.js";
 export { type DiskContents, planStartup, type Refusal, type StartupPlan } from "./start/startup-plan.js";
 export { deriveTimeouts, type MemberTimeouts } from "./timeouts.js";
+export { AbsentPeers } from "./upkeep/absent-peers.js";
 export type { MemberHealth, Sickness } from "./upkeep/health.js";
 export { type Ping, pingPeer } from "./upkeep/round-trips.js";
 export { CLUSTER_VERSION, ETCD_VERSION, PUBLISHED_CLUSTER_VERSION, STORAGE_VERSION, SUPPORTED_CLUSTER_VERSION } from "./versions.js";

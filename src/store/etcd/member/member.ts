@@ -232,6 +232,7 @@ export class StoreMember {
       clusterId: config.clusterId,
       maxClusterVersion: SUPPORTED_CLUSTER_VERSION,
       answerMs: this.times.answerMs,
+      silenceMs: this.times.linkSilenceMs,
       clusterVersion: () => this.state.members.clusterVersion,
       limits: localLimits(config),
       boots: this.#starts,

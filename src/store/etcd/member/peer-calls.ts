@@ -19,6 +19,7 @@ export interface HashPort extends Pick<StatePort, "mvcc"> {
 }
 export interface AnswerPort extends RenewalPort, HashPort, RoundTripDeps {
   readonly health: Pick<Health, "sickness" | "hasSlowDisk">;
+  readonly peers: Pick<Peers, "call" | "isUp">;
   readonly quorum: { readonly ageMs: number };
   readonly repairing: string | undefined;
   promoteHere(id: MemberId): Promise<void>;
@@ -54,6 +55,9 @@ async function answer(member: AnswerPort, call: Call): Promise<AnswerInit> {
       return { freeDiskBytes: await member.parts.host.disk.freeBytes() };
     case CallKind.QUORUM:
       return { quorumAgeMs: Math.floor(member.quorum.ageMs), isRepairing: member.repairing !== undefined };
+    case CallKind.CONFIRM_ABSENT:
+      if (!member.isLeader) throw new EtcdError("notLeader");
+      return call.id === member.id || member.peers.isUp(memberId(call.id)) ? { error: "the member is connected" } : {};
     case CallKind.MAJORITY_ROUND_TRIP: {
       const ms = await majorityRoundTripMs(member);
       // "behind" does not disqualify this member, because the caller's links may be the cause.

@@ -64,6 +64,8 @@ export interface PeersOptions extends HelloOptions {
   readonly log: Log;
   /** Timeout for a dial, a hello and a call. */
   readonly answerMs: number;
+  /** @internal An injected cut closes the links after this time, as unanswered pings do on a broken network. */
+  readonly silenceMs: number;
   /** Where others reach this member. */
   readonly peerUrls: readonly string[];
   /** A member whose address has changed needs a link to put that into the log, so it is dialled at the address in its hello. */
@@ -114,6 +116,8 @@ interface Peer {
   readonly incoming: Map<Link, Start | undefined>;
   readonly calls: Map<number, Waiting>;
   fault: PeerFault | undefined;
+  /** Runs when an injected cut has lasted for `silenceMs`. */
+  silence?: Timer | undefined;
   /** Runs when it was removed. */
   farewell: Timer | undefined;
   delayed: number;
@@ -289,7 +293,13 @@ export class Peers {
 
   setFault(id: MemberId, fault: PeerFault | undefined): void {
     const peer = this.#peers.get(id);
-    if (peer) peer.fault = fault;
+    if (peer === undefined) return;
+    const wasCut = isCut(peer);
+    peer.fault = fault;
+    if (isCut(peer) === wasCut) return;
+    peer.silence?.cancel();
+    if (wasCut) this.#redialNow(peer);
+    else peer.silence = this.#options.clock.after(this.#options.silenceMs, () => closeLinks(peer));
   }
 
   /** Handlers for a link that another member dialled. Given to Net.listen. */
@@ -326,6 +336,8 @@ export class Peers {
   #greet(link: Link, hello: Hello | undefined): Peer | undefined {
     const id = memberId(hello?.memberId ?? 0n);
     const existing = this.#peers.get(id);
+    // TCP needs both directions, so even a one-way cut lets no new connection through.
+    if (existing !== undefined && isCut(existing)) return void link.close();
     const caller: IncomingPeer = {
       isMember: existing !== undefined,
       connectedBoot: existing?.state.kind === "up" ? existing.hello?.start : undefined,
@@ -402,7 +414,7 @@ export class Peers {
   #dial(peer: Peer): void {
     const urls = peer.movedTo ?? peer.urls;
     const url = urls[peer.dials++ % Math.max(1, urls.length)];
-    if (url === undefined) return this.#scheduleRedial(peer);
+    if (url === undefined || isCut(peer)) return this.#scheduleRedial(peer);
     peer.url = url;
     const { clock, net, peerUrls, answerMs } = this.#options;
     const waitForAnswer = (limitMs: number): void => {
@@ -429,7 +441,7 @@ export class Peers {
   #onOutgoing(peer: Peer, link: Link, bytes: Bytes): void {
     const frame = decodeFrame(bytes);
     if (frame === undefined) return link.close();
-    if (peer.state.kind === "dialling") return this.#greeted(peer, link, frame.hello);
+    if (peer.state.kind === "dialling") return isCut(peer) ? link.close() : this.#greeted(peer, link, frame.hello);
     peer.receivedBytes += bytes.length;
     this.#withFault(peer, "in", () => {
       peer.heardFrames++;
@@ -522,6 +534,7 @@ export class Peers {
 
   #forget(peer: Peer): void {
     peer.farewell?.cancel();
+    peer.silence?.cancel();
     const state = peer.state;
     peer.state = { kind: "stopped" };
     if (state.kind === "waiting") state.timer.cancel();
@@ -581,6 +594,13 @@ export class Peers {
       run();
     });
   }
+}
+
+const isCut = ({ fault }: Peer): boolean => fault?.drop === true;
+
+function closeLinks({ state, incoming }: Peer): void {
+  if (state.kind === "up") state.link.close();
+  for (const link of [...incoming.keys()]) link.close();
 }
 
 function decodeFrame(bytes: Bytes): Frame | undefined {

@@ -30,6 +30,8 @@ export interface RemoteOptions {
 export class RemoteEtcd extends EtcdStub {
   readonly #connection: Connection;
   readonly #retriesWatchesForever: boolean;
+  /** @internal Like `keepsWatches`, but a watch that no server has ever confirmed still fails, because its endpoints may be wrong. */
+  keepsCreatedWatches = false;
   /** With `keepsWatches`, a watch reconnects indefinitely until the caller closes it. Otherwise it fails after a few attempts. */
   constructor(options: RemoteOptions, { keepsWatches } = { keepsWatches: false }) {
     const connection = new Connection({ ...options, nowMs: options.nowMs ?? (() => performance.now()) });
@@ -41,19 +43,19 @@ export class RemoteEtcd extends EtcdStub {
   /** With several endpoints, the stream resumes at another one if its endpoint is lost, unresponsive or unhealthy. */
   override watch(context: CallContext, sink: WatchSink): WatchStream {
     // A broken stream cannot be reopened elsewhere if there is only one endpoint.
-    if (this.#connection.maxStreamReopens === 0 && !this.#retriesWatchesForever) return super.watch(context, sink);
+    if (this.#connection.maxStreamReopens === 0 && !this.#retriesWatchesForever && !this.keepsCreatedWatches)
+      return super.watch(context, sink);
     return new ResumingWatch(sink, {
       clock: CLOCK,
       open: (streamSink) => super.watch(context, streamSink),
-      maxAttempts: (error) => this.#maxWatchAttempts(error),
+      maxAttempts: (error, wasCreated) =>
+        this.#maxWatchAttempts(error, this.#retriesWatchesForever || (wasCreated && this.keepsCreatedWatches)),
     });
   }
-  #maxWatchAttempts(error: Error): number {
+  #maxWatchAttempts(error: Error, isKept: boolean): number {
     // A watch with `require-leader` must end with an error when there is no leader.
     const isLeaderless = error instanceof EtcdError && error.code === "noLeader";
-    return this.#retriesWatchesForever && !isLeaderless && !this.#connection.isClosed
-      ? Number.POSITIVE_INFINITY
-      : this.#connection.maxStreamReopens;
+    return isKept && !isLeaderless && !this.#connection.isClosed ? Number.POSITIVE_INFINITY : this.#connection.maxStreamReopens;
   }
 
   /** Renewals are idempotent, so they can be retried as many times as a broken stream may be reopened. */

@@ -13,7 +13,7 @@ export interface ResumingWatchOptions {
   /** Opens a stream to the currently best endpoint. */
   readonly open: (sink: WatchSink) => WatchStream;
   /** Returns the maximum number of consecutive failed attempts, given the error of the last one. */
-  readonly maxAttempts: (error: Error) => number;
+  readonly maxAttempts: (error: Error, wasCreated: boolean) => number;
 }
 
 interface Watcher {
@@ -138,7 +138,7 @@ export class ResumingWatch implements WatchStream {
     this.#stream = undefined;
     if (!isUnavailable(error)) return this.#fail(error);
     this.#failedAttempts++;
-    if (this.#failedAttempts > this.#options.maxAttempts(error)) return this.#fail(error);
+    if (this.#failedAttempts > this.#options.maxAttempts(error, this.#lastResponse !== undefined)) return this.#fail(error);
 
     this.#pendingCreates = [...this.#byServerId.values(), ...this.#pendingCreates];
     this.#byServerId.clear();

@@ -1,0 +1,98 @@
+// Needs Unix: it pauses processes.
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { type AddressInfo, connect, createServer } from "node:net";
+import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from "vitest";
+import { statusOf } from "../../src/cluster/members/index.js";
+import { findPortsInUse, waitForEphemeralPorts } from "../../src/cluster/processes/index.js";
+import { rangeRequest } from "../../src/store/etcd/api/index.js";
+import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";
+import { PROGRAM } from "../kit/api.js";
+import { Workshop } from "../kit/command-line.js";
+import { until } from "../kit/until.js";
+import { watching } from "../store/mvcc/kit.js";
+
+const at = new Workshop();
+const run = (...args: string[]) => at.run([...args, "--data-dir", "d"]);
+const done = (...args: string[]) => at.done(...args, "--data-dir", "d");
+const put = (key: string, value: string) => until("a write succeeds", () => done("kv", "put", key, value));
+const untilHealthy = () => until("all masters are healthy", async () => (await done("up", "--detach")).includes("✓ already running"));
+
+beforeAll(() => done("up", "--detach", "--masters", "5", "--roles", "store", "--ports", "auto"));
+afterEach(async () => {
+  await done("heal");
+  await untilHealthy();
+});
+afterAll(() => at.close());
+
+test("a partition closes the links, and kill does not credit the master behind it", async () => {
+  await put("a", "1");
+  await done("partition", "m5");
+  const { socket = "" } = at.clusterFile("d").masters.find(({ name }) => name === "m5") ?? {};
+  await until("m5 cannot connect", async () => (await statusOf({ socket }))?.peers.every(({ cannotConnect }) => cannotConnect));
+  await done("wait", "--for=leader", "--timeout", "60s");
+  const { name, acknowledged } = JSON.parse(await done("kill", "leader", "-o", "json"));
+  expect(acknowledged).toMatchObject({ by: ["m1", "m2", "m3", "m4"].filter((each) => each !== name), kept: true });
+  expect(await done("logs", "m5")).toMatch(/^m5 \S \S+ WARN +peer became inactive/m);
+});
+
+test("without a quorum no command reports success, and heal resumes", async () => {
+  expect((await run("pause", "m1", "m9")).code).not.toBe(0);
+  expect(await done("pause", "m1", "m2", "m3")).toContain("NO QUORUM");
+  expect(await run("up", "--detach")).toMatchObject({ code: 4, stdout: expect.not.stringContaining("✓") });
+  expect(await run("kv", "put", "a", "2", "--timeout", "1s")).toMatchObject({ code: 4, stderr: expect.stringContaining("TE0401") });
+  expect(await done("heal")).not.toContain("paused");
+});
+
+test("up with another number of masters advises what works", async () => {
+  expect(await run("up", "--detach", "--masters", "3")).toMatchObject({ code: 0, stderr: expect.stringContaining("trimast reset") });
+});
+
+test("kv watch outlasts the loss of all masters", async () => {
+  const watcher = spawn(process.execPath, [PROGRAM, "kv", "watch", "w", "--rev", "1", "--data-dir", at.path("d")]);
+  onTestFinished(() => void watcher.kill("SIGKILL"));
+  let output = "";
+  watcher.stdout.on("data", (text) => (output += text));
+  await put("w", "before");
+  await until("the watch works", () => output.includes("before"));
+  expect(await done("kill", "m1", "m2", "m3", "m4", "m5")).toContain("No master answers");
+  // A watch that was never created gives up, so by then the first one has used as many attempts.
+  const endpoints = at.clusterFile("d").spec.masters.flatMap(({ clientUrls }) => clientUrls);
+  expect((await run("kv", "watch", "w", "--endpoints", endpoints.join())).stderr).toContain("TE0501");
+  await done("up", "--detach");
+  await put("w", "after");
+  await until("the watch goes on", () => output.includes("after"));
+});
+
+test.each(["m3 m4 m5", "m1"])("a watch at m1 survives more expired calls than a flood may have, while %s is paused", async (paused) => {
+  const store = new RemoteEtcd({ endpoints: at.clusterFile("d").spec.masters[0]?.clientUrls ?? [] });
+  onTestFinished(() => store.close());
+  const seen: unknown[] = [];
+  const stream = store.watch(
+    {},
+    { deliver: ({ created }) => seen.push(created ? "created" : "event"), closed: (error) => seen.push(error) },
+  );
+  stream.create(watching("busy"));
+  await until("the watch is created", () => seen.length > 0);
+  await done("pause", ...paused.split(" "));
+  const read = async () => store.range({ deadlineMonotonicMs: performance.now() + 1_000 }, rangeRequest({ key: Buffer.from("a") }));
+  for (let second = 0; second < 4; second++) await Promise.allSettled(Array.from({ length: 400 }, read));
+  await done("heal");
+  await put("busy", "1");
+  await until("the watch gets something", () => seen.length > 1);
+  expect(seen.slice(0, 2)).toEqual(["created", "event"]);
+});
+
+test("a start waits for a port that an outgoing connection holds", async () => {
+  const server = createServer((socket) => socket.on("error", () => {})).listen(0, "127.0.0.1");
+  onTestFinished(() => void server.close());
+  await once(server, "listening");
+  const socket = connect((server.address() as AddressInfo).port, "127.0.0.1");
+  await once(socket, "connect");
+  const masters = [
+    { name: "m", clientUrls: [`http://127.0.0.1:${socket.localPort}`], peerUrls: [], advertiseClientUrls: [], advertisePeerUrls: [] },
+  ];
+  setTimeout(() => socket.resetAndDestroy(), 300);
+  await waitForEphemeralPorts(masters);
+  expect(await findPortsInUse(masters)).toEqual([]);
+});
