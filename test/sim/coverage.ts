@@ -21,7 +21,7 @@ const START_RULES = [
 /** For each scenario, what must happen, and seeds in which all of it does. `npm run sim -- SCENARIO --cover` finds such seeds. */
 export const COVERAGE = {
   safety: {
-    seeds: [1],
+    seeds: [1, 2, 3, 4, 5, 6, 8, 9, 12, 16, 17, 20, 23, 24, 25, 26, 27, 30, 39],
     required: [
       ...["crash", "leaderCrash", "powerCut", "crashAtDiskCall", "crashInStart", "crashInInstallation", "cleanStop", "pause"],
       ...["partition", "reset", "isolatedLeader", "diskError", "slowLink", "hungDisk", "membership", "release", "tornWrite", "demotion"],
@@ -32,11 +32,11 @@ export const COVERAGE = {
     ],
   },
   starts: {
-    seeds: [1],
+    seeds: [1, 2, 3, 4, 5, 6, 7, 8, 9],
     required: [...Object.keys(HISTORIES), ...START_RULES.map(asRule)],
   },
   liveness: {
-    seeds: [1],
+    seeds: [1, 2, 3, 4, 5, 6, 7, 8, 11, 12, 14, 16, 17, 21, 24, 29, 31, 37, 38, 41, 42, 63, 78],
     required: Object.keys(SICKNESSES).flatMap((name) => [`${name} leader`, `${name} follower`]),
   },
 } as const;

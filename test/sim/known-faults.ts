@@ -12,7 +12,6 @@ const KNOWN_FAULTS = {
   failsAfterCrash: { in: ["0.3.0"], says: "it cannot start after some crashes" },
   appliesByFlags: { in: ["0.3.0"], says: "it applies with its own settings, and mistakes a lease's remaining time" },
   objectionIsRefusal: { in: ["0.3.0"], says: "as a candidate it takes an objection for a refusal" },
-  ignoresPromotedLearner: { in: ["0.5.0"], says: "as a candidate it does not count a learner whose promotion is in its log" },
 } as const satisfies Record<string, { readonly in: readonly string[]; readonly says: string }>;
 
 type KnownFault = keyof typeof KNOWN_FAULTS;
@@ -30,10 +29,7 @@ function endOfLog({ member }: Node) {
  * If no leader is elected only because every member with the best log has a known fault, returns that fault and those members. A member
  * with the best log and without the fault must win by itself.
  */
-export function blockedCandidates(
-  { nodes, leader, world }: Stage,
-  isChanging: boolean,
-): { readonly fault: KnownFault; readonly nodes: readonly Node[] } | undefined {
+export function blockedCandidates({ nodes, leader }: Stage): { readonly fault: KnownFault; readonly nodes: readonly Node[] } | undefined {
   const running = nodes.flatMap((node) => {
     const end = node.member?.repairing === "state" ? undefined : endOfLog(node);
     return end === undefined ? [] : [{ node, end }];
@@ -44,12 +40,5 @@ export function blockedCandidates(
   const candidates = best.filter(({ member }) => !member?.isLearner);
   if (candidates.length > 0 && candidates.every(({ release }) => hasFault(release, "objectionIsRefusal")))
     return { fault: "objectionIsRefusal", nodes: candidates };
-  const hasLearner = ({ member }: Node): boolean => member?.state.members.list().some(({ isLearner }) => isLearner) === true;
-  const isInChange = ({ member }: Node): boolean =>
-    isChanging || world.record.log((member?.state.appliedIndex ?? 0) + 1).some(({ kind }) => kind === "membership");
-  const isHalfLost = ({ member }: Node): boolean => 2 * objectors.length >= (member?.raft.membership().voters.length ?? 0);
-  const isBlocked = best.every(
-    (node) => hasFault(node.release, "ignoresPromotedLearner") && hasLearner(node) && isInChange(node) && isHalfLost(node),
-  );
-  return isBlocked ? { fault: "ignoresPromotedLearner", nodes: best } : undefined;
+  return undefined;
 }

@@ -243,7 +243,7 @@ class Scenario {
 
   /** Upgrades the members whose release is known to be unable to win this election, and no others. */
   #excuseKnownFault(): void {
-    const blocked = blockedCandidates(this.stage, this.#operator.isChanging);
+    const blocked = blockedCandidates(this.stage);
     if (blocked === undefined) return;
     this.#world.note(`known fault of ${blocked.nodes.map(({ name }) => name)}: ${blocked.fault}`);
     this.nemesis.counts.set(`known fault ${blocked.fault}`, 1);
