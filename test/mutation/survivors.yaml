@@ -156,3 +156,11 @@ src/store/etcd/decision/start.ts:
     mutants:
       - "checkMissingLog: if (directory.hasWal || «scan?.kind !== \"used\" → false») return undefined;"
       - "checkMissingLog: if (directory.hasWal || «scan?.kind → scan.kind» !== \"used\") return undefined;"
+
+src/store/etcd/member/lessor.ts:
+  - why: "A member that does not lead has no expiry times, so the loop finds nothing."
+    mutants:
+      - "Lessor: if («!this.#leading → false») return [];"
+  - why: "The numbers of checkpoints only have to differ."
+    mutants:
+      - "Lessor: «this.#checkpoints++ → this.#checkpoints--»;"

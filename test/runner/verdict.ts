@@ -42,7 +42,6 @@ export function judge(runs: readonly Run[], { allowedSkips, tryAgain }: Rules): 
   const failed = first.filter((result) => result.failed > 0);
   const violations = failed.flatMap((result) => violationsOf(result).map((error) => `${result.file} gets no second try: ${error}`));
   const problems = [...runs.flatMap(gapsOf), ...violations];
-  // A file can fail in both tiers. It is retried only once, with all of its tests.
   const files = [...new Set(failed.map(({ file }) => file))];
   const retried = problems.length === 0 && files.length <= SECOND_TRIES_MAX ? files : [];
   const again = retried.map((file): Run => ({ name: `the second try of ${file}`, files: [file], ...tryAgain(file) }));
