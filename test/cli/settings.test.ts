@@ -26,7 +26,6 @@ test.each([
 test.each([
   [{}, []],
   [{ masters: "3", nodes: "3" }, []],
-  [{ masters: "5" }, [expect.stringContaining("--masters")]],
   [
     { nodes: "0", images: ["package.json"], dualStack: true, grpcServer: "grpc-js" },
     ["--dual-stack", "--nodes", "--images", "--grpc-server"],
@@ -34,4 +33,9 @@ test.each([
 ])("settings that a running cluster does not follow: %j", async (flags, waiting) => {
   const { spec, origin } = await resolveUpSettings({}, undefined);
   expect(await findPendingSettings({ formatVersion: 1, spec, origin, masters: [] }, flags)).toEqual(waiting);
+});
+
+test("another number of masters is refused, because no restart would apply it", async () => {
+  const { spec, origin } = await resolveUpSettings({}, undefined);
+  await expect(findPendingSettings({ formatVersion: 1, spec, origin, masters: [] }, { masters: "5" })).rejects.toThrow("was created with");
 });
