@@ -23,7 +23,9 @@ test("a master that is cut off, and one that was removed, count for nothing", as
   await at.done("partition", "m3", ...D);
   await until("the others have a leader", async () => (await at.run(["wait", "--for=leader", "--timeout", "5s", ...D])).code === 0);
   expect(await status()).toMatchObject({ code: 0, quorum: { members: 3, up: 2, canLose: 0 }, states: ["running", "running", "running"] });
-  expect(await at.done("kill", "m2", ...D)).toContain("1 of 3 up: NO QUORUM");
+  const killed = await at.done("kill", "m2", ...D);
+  expect(killed).toContain("1 of 3 reach each other: NO QUORUM");
+  expect(killed).not.toMatch(/start (m2, )?m[13]/);
   expect(await status()).toMatchObject({ code: 4, quorum: { members: 3, up: 1, canLose: 0, leader: null } });
 
   await at.done("heal", ...D);

@@ -25,7 +25,9 @@ export function findDeadlockProblems(view: ClusterView, kind: ClusterKind): read
   const what = `no leader can be elected${mayHaveRemoteLeader ? " here" : ""}: ${why}`;
   if (waitsFor.length > 0) {
     const areDown = waitsFor.every((name) => view.members.some((m) => m.name === name && m.state === "down"));
-    return [{ what, fix: areDown ? advise("mastersDown", kind) : `start ${waitsFor.join(", ")}, or restore the connection` }];
+    if (areDown) return [{ what, fix: advise("mastersDown", kind) }];
+    const silent = waitsFor.filter((name) => !view.members.some((m) => m.name === name && m.process !== undefined));
+    return [{ what, fix: `${silent.length > 0 ? `start ${silent.join(", ")}, or ` : ""}restore the connection` }];
   }
   const fix = `continue with the master that has the newest data, losing the writes that it is missing: ${advise("majorityLost", kind)}`;
   return [{ what, fix }];

@@ -105,6 +105,13 @@ test("a master's --roles is not remembered, and the encryption that it adds to a
   expect(seen).toEqual({ ...spec, encryptionConfig: at.path("enc.yaml") });
 });
 
+test("a master that was started by hand has a link to its dashboard", async () => {
+  const { at, args } = await clusterOf(MASTER);
+  const [port] = await freePorts(1);
+  const { seen } = await during(at, args({ dashboard: `127.0.0.1:${port}` }), async () => fetch(await at.done("dashboard", ...D)));
+  expect([seen.status, seen.url]).toEqual([200, `http://127.0.0.1:${port}/`]);
+});
+
 async function etcdOf() {
   const at = workshop();
   const [client = "", peer = ""] = (await freePorts(2)).map((port) => `http://127.0.0.1:${port}`);
