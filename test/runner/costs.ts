@@ -13,7 +13,6 @@ export interface Cost {
 export const QUICK_CPU_SECONDS_MAX = 1;
 /** So is a file that waits for this long. */
 export const LONG_SECONDS_MIN = 5;
-const HEAVIEST_FILES = 25;
 
 /** The files that were costly in one run of `.ci/run`. Every file runs there, whatever this says. */
 export const COSTS = JSON.parse(readFileSync(resolve("test/runner/file-costs.json"), "utf8")) as Readonly<Record<string, Cost>>;
@@ -24,18 +23,4 @@ export function costsText(results: readonly FileResult[]): string {
     .filter(({ seconds, cpuSeconds = 0 }) => cpuSeconds > QUICK_CPU_SECONDS_MAX || seconds >= LONG_SECONDS_MIN)
     .map(({ file, seconds, cpuSeconds = 0 }) => `  "${file}": { "seconds": ${seconds}, "cpuSeconds": ${Number(cpuSeconds.toFixed(1))} }`);
   return `{\n${rows.sort().join(",\n")}\n}\n`;
-}
-
-export function heaviestFilesText(results: readonly FileResult[]): string {
-  const measured = results.flatMap(({ file, seconds, cpuSeconds }) => (cpuSeconds === undefined ? [] : [{ file, seconds, cpuSeconds }]));
-  if (measured.length === 0) return "\nCPU time by file: unknown, because it needs the right to create a cgroup on Linux\n";
-  const total = measured.reduce((sum, { cpuSeconds }) => sum + cpuSeconds, 0);
-  const lines = measured
-    .sort((a, b) => b.cpuSeconds - a.cpuSeconds)
-    .slice(0, HEAVIEST_FILES)
-    .map(({ file, seconds, cpuSeconds }) => {
-      const [cpu, share] = [cpuSeconds, (100 * cpuSeconds) / total].map((figure) => figure.toFixed(1).padStart(6));
-      return `${cpu} s${share} %  ${file} (ran for ${seconds} s)\n`;
-    });
-  return `\nthe heaviest files, of ${total.toFixed(0)} s of CPU time with their processes:\n${lines.join("")}`;
 }

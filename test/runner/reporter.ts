@@ -1,7 +1,7 @@
 import { relative } from "node:path";
 import type { Reporter, TestModule } from "vitest/node";
 import { RUN_SEED } from "../kit/seeds.js";
-import { heaviestFilesText } from "./costs.js";
+import { heaviestFilesText } from "./heaviest.js";
 import { appendToRecord, type FileResult, sumOf } from "./record.js";
 import { skipsText } from "./skips.js";
 

@@ -154,5 +154,3 @@ export interface Rules {
   readonly incomplete: boolean;
   readonly evaluationError: string;
 }
-
-export type Refusal = StatusError;
