@@ -131,6 +131,9 @@ src/store/raft/follower.ts:
       - "take: if («last > s.verified → last >= s.verified») s.verified = last;"
 
 src/store/etcd/decision/force.ts:
+  - why: "The text equals no member's id."
+    mutants:
+      - "containsOwnRemoval: function containsOwnRemoval({ members, removedMemberIds = «[] → [\"Stryker was here\"]» }: UsedDirectoryScan, { id }: Identity): boolean {"
   - why: "A blank scan has led to a first start before. The condition only narrows the type."
     mutants:
       - "listOtherMembers: «scan.kind === \"used\" → true» ? (scan.members ?? []).filter((m) => m.id !== id) : [];"
@@ -164,3 +167,34 @@ src/store/etcd/member/lessor.ts:
   - why: "The numbers of checkpoints only have to differ."
     mutants:
       - "Lessor: «this.#checkpoints++ → this.#checkpoints--»;"
+
+src/store/mvcc/watch/hub.ts:
+  - why: "The condition only saves work: the result is the same without it."
+    mutants:
+      - "Hub: this.#store.watched = «this.#watchers > 0 → true»;"
+      - "Hub: this.#store.watched = «this.#watchers > 0 → this.#watchers >= 0»;"
+      - "Hub: if («changes.length > 0 → true») {"
+      - "Hub: if («changes.length > 0 → changes.length >= 0») {"
+      - "Hub: if («changes.length === 1 → false») this.#notifyOne(first.key, events);"
+      - "Hub: if («this.#wantProgress.size > 0 → true») this.#answerProgress();"
+      - "Hub: if («this.#wantProgress.size > 0 → this.#wantProgress.size >= 0») this.#answerProgress();"
+      - "Hub #2: if («this.#wantProgress.size > 0 → true») this.#answerProgress();"
+      - "Hub #2: if («this.#wantProgress.size > 0 → this.#wantProgress.size >= 0») this.#answerProgress();"
+      - "Neighbours: if («this.#max === 0 → true») this.#max = alikeMax(this.#events);"
+  - why: "A lagging watcher is not among the interests, so deleting it there does nothing."
+    mutants:
+      - "Hub: if («!watcher.isLagging → true») this.#interests.delete(watcher);"
+  - why: "The list is emptied before its content reaches any stream."
+    mutants:
+      - "Hub: const found: Interest<Watcher>[] = «[] → [\"Stryker was here\"]»;"
+      - "Neighbours: #ids: bigint[] = «[] → [\"Stryker was here\"]»;"
+  - why: "Only streams with a lagging watcher are queued."
+    mutants:
+      - "Hub: if («watcher !== undefined → true») left -= this.#turn(watcher, Math.min(left, CATCH_UP_TURN_RECORDS));"
+  - why: "Ids are only collected together with a stream whose sink has this method."
+    mutants:
+      - "Neighbours: «this.#stream?.sink.deliverAlike?.(eventResponse(first, this.#events, this.#revision, false), ids) → this.#stream?.sink.deliverAlike(eventResponse(first, this.#events, this.#revision, false), ids)»;"
+      - "Neighbours: «this.#stream?.sink → this.#stream.sink».deliverAlike?.(eventResponse(first, this.#events, this.#revision, false), ids);"
+  - why: "The text has no key, so no watcher is interested in it."
+    mutants:
+      - "Hub: this.#store.changes = «[] → [\"Stryker was here\"]»;"
