@@ -1,20 +1,21 @@
 import { describe, expect, test } from "vitest";
 import { CATCH_UP_TURN_RECORDS, DELIVERED_ALIKE_BYTES_MAX, DELIVERED_ALIKE_MAX } from "../../../src/store/mvcc/limits.js";
+import type { Mvcc } from "../../../src/store/mvcc/types.js";
 import { compact, fresh, line, put, settle, TestStream, txn, watching } from "./kit.js";
 
-function storeWith(revisions) {
+function storeWith(revisions: number) {
   const { mvcc } = fresh();
   for (let i = 0; i < revisions; i++) mvcc.apply(put("a", String(i)));
   return mvcc;
 }
-function clientOf(mvcc, ...requests) {
+function clientOf(mvcc: Mvcc, ...requests: ReturnType<typeof watching>[]) {
   const client = new TestStream(mvcc);
   for (const request of requests) client.stream.create(request);
   client.take();
   return client;
 }
-const from = (startRevision, key = "a") => watching(key, "", { startRevision });
-const eventCounts = (client) => client.take().map(({ watchId, events }) => `#${watchId}: ${events.length}`);
+const from = (startRevision: number, key = "a") => watching(key, "", { startRevision });
+const eventCounts = (client: TestStream) => client.take().map(({ watchId, events }) => `#${watchId}: ${events.length}`);
 
 describe("bookkeeping", () => {
   test("a canceled watcher gets nothing more, whether it lagged or not, and the others go on", () => {
@@ -111,8 +112,8 @@ describe("catching up", () => {
 });
 
 describe("watchers that get the same event", () => {
-  function groupingClient(mvcc, watchers, options = {}) {
-    const [groups, lines] = [[], []];
+  function groupingClient(mvcc: Mvcc, watchers: number, options = {}) {
+    const [groups, lines]: [object[], string[]] = [[], []];
     const stream = mvcc.watches.open({
       deliver: (response) => lines.push(line(response)),
       deliverAlike: (response, ids) => groups.push({ size: ids.length, fragment: response.fragment }),
@@ -121,7 +122,7 @@ describe("watchers that get the same event", () => {
     lines.length = 0;
     return { groups, lines };
   }
-  const whole = (...sizes) => sizes.map((size) => ({ size, fragment: false }));
+  const whole = (...sizes: number[]) => sizes.map((size) => ({ size, fragment: false }));
 
   test("are grouped by stream, up to the limit", () => {
     const mvcc = storeWith(0);
