@@ -1,4 +1,5 @@
 import { EtcdError, RemoteError } from "../../../store/etcd/api/index.js";
+import { proxyAdviceIn } from "../../../store/etcd/rpc/client/index.js";
 import { OperationError } from "../../base/index.js";
 
 const NO_QUORUM_CODES: ReadonlySet<string> = new Set(["noLeader", "timeout", "timeoutLeaderFail", "timeoutConnectionLost"]);
@@ -11,8 +12,10 @@ export function toStoreOperationError(error: unknown, endpoints: readonly string
   if (error instanceof EtcdError && NO_QUORUM_CODES.has(error.code))
     return new OperationError("unavailable", error.message, { cause: error });
   if (!(error instanceof RemoteError)) return error;
-  if (error.code === UNAVAILABLE) return new OperationError("noEndpoint", `no answer from ${endpoints.join(", ")}`, { cause: error });
+  const advice = proxyAdviceIn(error, endpoints);
+  const asked = `${endpoints.join(", ")}${advice === undefined ? "" : ` (${advice})`}`;
+  if (error.code === UNAVAILABLE) return new OperationError("noEndpoint", `no answer from ${asked}`, { cause: error });
   if (error.code === DEADLINE_EXCEEDED)
-    return new OperationError("unavailable", `no answer within ${timeoutMs} ms from ${endpoints.join(", ")}`, { cause: error });
+    return new OperationError("unavailable", `no answer within ${timeoutMs} ms from ${asked}`, { cause: error });
   return new OperationError("storeRefused", error.message, { cause: error });
 }

@@ -106,6 +106,10 @@ export function failureMessage(client: grpc.Client, error: grpc.ServiceError): s
   return advice !== undefined && NOT_CONNECTED.some((words) => message.includes(words)) ? `${message} (${advice})` : message;
 }
 
+/** Returns the advice that `failureMessage` gave for one of these endpoints, for callers that reword the error. */
+export const proxyAdviceIn = ({ message }: Error, endpoints: readonly string[]): string | undefined =>
+  endpoints.flatMap((url) => resolveProxyRoute(url, false).advice ?? []).find((advice) => message.includes(advice));
+
 export function createGrpcClient(endpoint: string, { tls, receiveBytesMax, ignoreProxy = false }: ChannelOptions): grpc.Client {
   const { target, options, advice } = resolveProxyRoute(endpoint, ignoreProxy);
   const client = new grpc.Client(target, createCredentials(endpoint, tls), {
