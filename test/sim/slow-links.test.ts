@@ -103,6 +103,22 @@ describe("a member that is 600 ms away at 200 kB/s", () => {
     expect([caughtUp(), leader.member.isLeader]).toEqual([true, true]);
   });
 
+  test("does not make the leader sick while it catches up on large entries", async () => {
+    const { world, leader, follower, other, put, shape } = await cluster({ keepEntries: 5_000 });
+    world.crash(follower, "kill");
+    for (let i = 0; i < 50; i++) await put(leader, `k${i}`, 100_000);
+    await world.run(world.nowMs + 5_000);
+    shape(follower, FAR_AND_NARROW);
+    void world.start(follower);
+    await world.run(world.nowMs + 5_000);
+    world.crash(other, "kill");
+    for (let i = 0; i < 100; i++) {
+      leader.member.readable({}).then(undefined, () => {});
+      await world.run(world.nowMs + 200);
+      expect(leader.member.health.sickness).toBeUndefined();
+    }
+  });
+
   test("gets a snapshot whose chunks were lost for a while", async () => {
     const { world, leader, follower, put, shape } = await cluster({ keepEntries: 3 });
     world.crash(follower, "kill");

@@ -6,7 +6,7 @@ export interface PaceLimits {
   /** The smallest and the largest size of the congestion window. */
   readonly bytesMin: number;
   readonly bytesMax: number;
-  /** How long a message may wait behind others. On a link whose round trip is longer than this, it may wait for one round trip. */
+  /** How long a message may wait behind others. It may wait for half a round trip if that is longer. */
   readonly queueingMax: number;
 }
 
@@ -49,10 +49,12 @@ export class Pace {
     const metNoQueue = bytesInFlight - bytes < bytesMin;
     this.#roundTrip = metNoQueue ? delay : Math.min(this.#roundTrip, delay);
 
-    const allowedDelay = this.#roundTrip + Math.max(queueingMax, this.#roundTrip);
+    const allowedDelay = this.#roundTrip + Math.max(queueingMax, this.#roundTrip / 2);
     const deliverableBytes = bytesInFlight * (delay > 0 ? Math.min(GROWTH_MAX, allowedDelay / delay) : GROWTH_MAX);
+    // The sender exceeds the window by up to one message. Two are still allowed, because only they can show that the link has room.
+    const measured = Math.max(deliverableBytes - bytes, Math.min(deliverableBytes, 2 * bytes));
     // A message that was on time shows only a lower bound, because the sender may have had no more to send.
-    const window = delay > allowedDelay ? deliverableBytes : Math.max(this.#windowBytes, deliverableBytes);
+    const window = delay > allowedDelay ? measured : Math.max(this.#windowBytes, measured);
     this.#windowBytes = Math.max(bytesMin, Math.min(bytesMax, window));
   }
 }
