@@ -435,6 +435,18 @@ describe("floods", () => {
     }
   });
 
+  test("resets that are delayed on purpose have a limit too", () => {
+    const peer = new Recorder().greeted();
+    let count = 0;
+    for (; count < 2 * HTTP2_LIMITS.LATE_RESETS_MAX && !peer.connection.isClosed; count += 2_000) {
+      const ids = Array.from({ length: 2_000 }, (_, i) => 1 + 2 * (count + i));
+      peer.receive(...ids.map((id) => open(id)));
+      peer.nowMs += HTTP2_LIMITS.RAPID_RESET_MS_MAX;
+      peer.receive(...ids.map((id) => frame(TYPE.rst, 0, id, uint32(8))));
+    }
+    expect(count).toBe(HTTP2_LIMITS.LATE_RESETS_MAX + 2_000);
+  });
+
   test("calls that expired while the server stood still are no flood, but more than fit into that time are", () => {
     const peer = new Recorder().greeted();
     peer.connection.expectBacklog(1_000);

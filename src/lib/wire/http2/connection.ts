@@ -555,7 +555,7 @@ export class Http2Connection<App = unknown> {
     if (stream === undefined) return this.#countEcho();
     // Cancelling is how clients end a watch or a single keep-alive. Only work that is abandoned before any response is a rapid reset.
     const hasWaited = this.#receivedMs - stream.openedMs >= RAPID_RESET_MS_MAX;
-    if (!stream.headersSent && !hasWaited) this.#countReset();
+    if (!stream.headersSent) this.#countReset(hasWaited);
     this.#drop(stream, input.readUInt32BE(from));
   }
 
@@ -661,8 +661,8 @@ export class Http2Connection<App = unknown> {
   #countEcho(): void {
     if (this.#flood.echo()) throw new ConnectionError(ERROR.enhanceYourCalm, "too many frames without work in them");
   }
-  #countReset(): void {
-    if (this.#flood.reset()) throw new ConnectionError(ERROR.enhanceYourCalm, "too many streams reset");
+  #countReset(isLate = false): void {
+    if (this.#flood.reset(isLate)) throw new ConnectionError(ERROR.enhanceYourCalm, "too many streams reset");
   }
 
   // ---------------------------------------------------------------- out

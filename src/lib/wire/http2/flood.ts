@@ -1,4 +1,4 @@
-import { BACKLOG_RESETS_PER_MS, FLOOD_PERIOD_MS, IDLE_FRAMES_MAX, RESETS_MAX } from "./limits.js";
+import { BACKLOG_MS_MAX, BACKLOG_RESETS_PER_MS, FLOOD_PERIOD_MS, IDLE_FRAMES_MAX, LATE_RESETS_MAX, RESETS_MAX } from "./limits.js";
 
 /** Frames that answer one of ours: for about every DATA frame, gRPC clients send a PING to measure bandwidth and a WINDOW_UPDATE. */
 const ECHOES_A_DATA_FRAME = 4;
@@ -9,6 +9,7 @@ export class FloodGuard {
   #periodStartMs: number;
   #idleFrames = 0;
   #resets = 0;
+  #lateResets = 0;
   #echoes = 0;
   /** DATA frames that we sent in this period, and responses without any. */
   dataFramesSent = 0;
@@ -27,6 +28,7 @@ export class FloodGuard {
     this.#periodStartMs = now;
     this.#idleFrames = 0;
     this.#resets = 0;
+    this.#lateResets = 0;
     this.#echoes = 0;
     this.dataFramesSent = 0;
   }
@@ -35,7 +37,7 @@ export class FloodGuard {
   expectBacklog(stalledMs: number): void {
     const unused = Math.min(0, this.#resets);
     this.#startPeriod(this.#nowMs());
-    this.#resets = Math.min(unused, -stalledMs * BACKLOG_RESETS_PER_MS);
+    this.#resets = Math.min(unused, -Math.min(stalledMs, BACKLOG_MS_MAX) * BACKLOG_RESETS_PER_MS);
   }
 
   /** Counts a frame that does no useful work; returns true when there are too many. */
@@ -56,8 +58,8 @@ export class FloodGuard {
    * Counts a stream that was opened and then reset, by the peer or by us after a protocol error: both are equally cheap ways to make us
    * work.
    */
-  reset(): boolean {
+  reset(isLate = false): boolean {
     this.#newPeriod();
-    return ++this.#resets > RESETS_MAX;
+    return isLate ? ++this.#lateResets > LATE_RESETS_MAX : ++this.#resets > RESETS_MAX;
   }
 }

@@ -34,8 +34,12 @@ export const BURST_BYTES = 512 * 1024;
 export const IDLE_FRAMES_MAX = 10_000;
 /** Streams that the peer may reset per period before their response has begun: CVE-2023-44487. */
 export const RESETS_MAX = 1_000;
-/** A reset does not count if the server has kept its stream waiting for this long: clients' deadlines expire during an outage. */
+/** A reset is late, not rapid, if the server has kept its stream waiting for this long: clients' deadlines expire during an outage. */
 export const RAPID_RESET_MS_MAX = 100;
+/** Late resets per period. A client can delay its resets at will, so they have a limit too. */
+export const LATE_RESETS_MAX = 50_000;
+/** A connection gets no credit for stalls beyond this time, however many of them it has sat through. */
+export const BACKLOG_MS_MAX = 60_000;
 /** For each millisecond in which the server stood still, a client may have given up on this many calls that it had not read yet. */
 export const BACKLOG_RESETS_PER_MS = 5;
 export const FLOOD_PERIOD_MS = 10_000;
