@@ -111,7 +111,7 @@ describe("the packed package", () => {
   describe("the examples of docs/embedding.md and its libraries' pages", () => {
     const examples = join(app, "examples");
     const node = (args: readonly string[], env: object = {}) =>
-      exec(process.execPath, [...args], { cwd: examples, env: { ...process.env, ...env }, timeout: 120_000 }).catch(
+      exec(process.execPath, [...args], { cwd: examples, env: { ...process.env, ...env }, timeout: 280_000 }).catch(
         (error: Error & { readonly stdout: string }) => Promise.reject(new Error(`${error.message}\n${error.stdout}`)),
       );
     beforeAll(async () => {

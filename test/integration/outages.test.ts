@@ -40,7 +40,10 @@ test("without a quorum no command reports success, and heal resumes", async () =
   expect((await run("pause", "m1", "m9")).code).not.toBe(0);
   expect(await done("pause", "m1", "m2", "m3")).toContain("NO QUORUM");
   expect(await run("up", "--detach")).toMatchObject({ code: 4, stdout: expect.not.stringContaining("✓") });
-  expect(await run("kv", "put", "a", "2", "--timeout", "1s")).toMatchObject({ code: 4, stderr: expect.stringContaining("TE0401") });
+  expect(await run("kv", "put", "a", "2", "--timeout", "1s")).toMatchObject({
+    code: 4,
+    stderr: expect.stringMatching(/TE0401.*trimast heal/s),
+  });
   expect(await done("heal")).not.toContain("paused");
 });
 

@@ -1,5 +1,5 @@
 import { isStopped, readClusterFile } from "../../cluster/directory/index.js";
-import { observeMembers, pause, verdictOf } from "../../cluster/members/index.js";
+import { type ClusterView, observeMembers, pause, verdictOf } from "../../cluster/members/index.js";
 import { fixFor, readFlagOrEnv } from "../../cluster/settings/index.js";
 import { hexId, leaseId, utf8 } from "../../lib/base/index.js";
 import { isSecure } from "../../lib/host/index.js";
@@ -111,22 +111,30 @@ export async function withStore(flags: KvFlags, run: (call: Call) => Promise<Exi
   } catch (error) {
     const failure = toStoreOperationError(error, endpoints, timeoutMs);
     const isLate = failure instanceof OperationError && failure.reason === "unavailable";
-    throw isLate && ((await isLocalQuorumLost(flags)) || (await isQuorumLost(endpoints, remotes)))
-      ? new CliError("TE0401", failure.message, { cause: error })
-      : failure;
+    if (!isLate) throw failure;
+    const view = await observeOwnCluster(flags);
+    const isLostHere = view !== undefined && verdictOf(view) === "noQuorum" && view.members.every(({ state }) => state !== "unreachable");
+    if (!isLostHere && !(await isQuorumLost(endpoints, remotes))) throw failure;
+    throw new CliError("TE0401", failure.message, {
+      cause: error,
+      ...(view !== undefined && hasInjectedFault(view) ? { fix: "trimast heal" } : {}),
+    });
   } finally {
     api.close();
   }
 }
 
 /** Over the network, a paused master looks like a slow one. Its own machine can tell them apart. */
-async function isLocalQuorumLost(flags: KvFlags): Promise<boolean> {
+async function observeOwnCluster(flags: KvFlags): Promise<ClusterView | undefined> {
   const dataDir = dataDirOf(flags.dataDir, process.env);
   const file = readFlagOrEnv(flags.endpoints, "endpoints", process.env) === undefined ? readClusterFile(dataDir) : undefined;
-  if (file === undefined) return false;
-  const view = await observeMembers(dataDir, file);
-  return verdictOf(view) === "noQuorum" && view.members.every(({ state }) => state !== "unreachable");
+  return file === undefined ? undefined : observeMembers(dataDir, file);
 }
+
+const hasInjectedFault = ({ members }: ClusterView): boolean =>
+  members.some(
+    ({ state, status }) => state === "paused" || status?.ownFaults?.disk !== undefined || status?.faults.some(({ drop }) => drop),
+  );
 
 const json = (value: unknown): string => JSON.stringify(value);
 

@@ -17,6 +17,7 @@ export async function startDownMasters(dataDir: string, out: Out): Promise<void>
   const names = members.filter(({ state }) => state === "down").map(({ name }) => name);
   // Masters that were started by hand or by a service manager are started again in the same way.
   if (names.length === 0 || detectClusterKind(dataDir) !== "up") return;
+  out.print(`    starting ${names.join(", ")}, and waiting for a leader`);
   const print = printStartEvents(dataDir, out);
   await startCluster({ dataDir, names, all: false, report: (event) => (event.kind === "startsDone" ? undefined : print(event)) }).catch(
     (error: unknown) => out.complain(errorText(out.errorStyle, toCliError(error), ["up", "--data-dir", dataDir])),

@@ -17,7 +17,7 @@ import {
   watchForDirectoryRemoval,
 } from "../../cluster/directory/index.js";
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
-import { verdictOf } from "../../cluster/members/index.js";
+import { hasQuorum, verdictOf } from "../../cluster/members/index.js";
 import { kubeconfigPath } from "../../cluster/pki/index.js";
 import { dashboardLink, forgetNodeGroups, Supervisor } from "../../cluster/processes/index.js";
 import { buildProvenance, isOpenToAll, resolveFix, VERSION } from "../../cluster/settings/index.js";
@@ -102,7 +102,9 @@ async function alreadyRuns(dataDir: string, file: ClusterFile, flags: UpFlags, o
   await warnOfPendingSettings(dataDir, file, flags, out);
   const quiet = flags.json ? { ...out, print: () => {} } : out;
   await startDownMasters(dataDir, quiet);
-  const hasLostQuorum = ["noQuorum", "stopped"].includes(verdictOf(await observeSettled(dataDir)));
+  const settled = await observeSettled(dataDir);
+  const isLeaderless = hasQuorum(settled.quorum) && settled.quorum.leader === null;
+  const hasLostQuorum = isLeaderless || ["noQuorum", "stopped"].includes(verdictOf(settled));
   if (!hasLostQuorum) await changeNumber(dataDir, file, readSettingFlags(flags).containerNodes, quiet);
   const hasNodes = !hasLostQuorum && (await startMissing(dataDir, quiet));
   const view = await observeLocalCluster(dataDir);

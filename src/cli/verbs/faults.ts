@@ -140,7 +140,11 @@ export async function heal(flags: FaultFlags, out: Out): Promise<ExitCode> {
 
 async function resumeAll(dataDir: string): Promise<void> {
   const paused = (await observeLocalCluster(dataDir)).members.filter(({ state }) => state === "paused");
-  if (paused.length > 0) await signalAndWait(dataDir, paused, { signal: "SIGCONT", to: "running" });
+  if (paused.length === 0) return;
+  await signalAndWait(dataDir, paused, { signal: "SIGCONT", to: "running" }).catch((error: unknown) => {
+    // The others must still be healed if a master exits or stays silent. The report that follows names that master.
+    if (!(error instanceof CliError)) throw error;
+  });
 }
 
 export async function observeRunningCluster(flags: FaultFlags): Promise<{ readonly view: ClusterView; readonly dataDir: string }> {

@@ -26,6 +26,8 @@ export function findDeadlockProblems(view: ClusterView, kind: ClusterKind): read
   if (waitsFor.length > 0) {
     const areDown = waitsFor.every((name) => view.members.some((m) => m.name === name && m.state === "down"));
     if (areDown) return [{ what, fix: advise("mastersDown", kind) }];
+    const paused = waitsFor.filter((name) => view.members.some((m) => m.name === name && m.state === "paused"));
+    if (paused.length > 0) return [{ what, fix: `trimast resume ${paused.join(" ")}` }];
     const silent = waitsFor.filter((name) => !view.members.some((m) => m.name === name && m.process !== undefined));
     return [{ what, fix: `${silent.length > 0 ? `start ${silent.join(", ")}, or ` : ""}restore the connection` }];
   }

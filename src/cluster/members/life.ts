@@ -129,19 +129,21 @@ function failIfEnded(before: ClusterFile, names: readonly string[]): (now: Clust
 
 async function answering(dataDir: string, file: ClusterFile, names: readonly string[], check?: (now: ClusterFile) => void): Promise<void> {
   let isFetching = false;
+  let areRunning = false;
   const done = await pollUntil(START_TIMEOUT_MS, async () => {
     const now = readClusterFile(dataDir) ?? file;
     check?.(now);
     const view = await observeMembers(dataDir, now);
     const mine = view.members.filter((m) => names.includes(m.name));
-    const areRunning = mine.every((m) => m.state === "running");
+    areRunning = mine.every((m) => m.state === "running");
     isFetching = areRunning && mine.some((m) => m.status?.repairing === "state");
     if (!areRunning) return undefined;
     const hasState = view.members.some((m) => m.state === "connected" || (m.state === "running" && m.status?.repairing !== "state"));
     return !hasQuorum(view.quorum) || !hasState || (!isFetching && mine.every((m) => m.status?.leader !== "")) ? true : undefined;
   });
   if (done) return;
-  const what = isFetching ? "runs, but has not got its state from the others" : "did not answer";
+  const lack = isFetching ? "has not got its state from the others" : "has found no leader";
+  const what = areRunning ? `runs, but ${lack}` : "did not answer";
   throw new MasterStuck("start", `${names.join(",")} ${what} within ${START_TIMEOUT_MS} ms`);
 }
 

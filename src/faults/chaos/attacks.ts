@@ -10,7 +10,7 @@ export interface Masters {
   leader(): Promise<string | undefined>;
   kill(name: string): Promise<void>;
   pause(name: string): void;
-  /** Partitions the network: drops all traffic between these masters and the others. Connections stay open. */
+  /** Partitions the network: drops all traffic between these masters and the others. */
   partition(minority: readonly string[]): Promise<void>;
   slow(name: string, delayMs: number): Promise<void>;
   /** Resolves when all masters are running and connected, and accept writes. */
