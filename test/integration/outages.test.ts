@@ -2,6 +2,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer } from "node:net";
+import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from "vitest";
 import { statusOf } from "../../src/cluster/members/index.js";
 import { findPortsInUse, waitForEphemeralPorts } from "../../src/cluster/processes/index.js";
@@ -79,7 +80,18 @@ test.each(["m3 m4 m5", "m1"])("a watch at m1 survives more expired calls than a 
   await until("the watch is created", () => seen.length > 0);
   await done("pause", ...paused.split(" "));
   const read = async () => store.range({ deadlineMonotonicMs: performance.now() + 1_000 }, rangeRequest({ key: Buffer.from("a") }));
-  for (let second = 0; second < 4; second++) await Promise.allSettled(Array.from({ length: 400 }, read));
+  const { pid } = at.clusterFile("d").masters.find(({ name }) => name === "m1") as { pid: number };
+  for (let second = 0; second < 4; second++) {
+    const expired = Promise.allSettled(Array.from({ length: 400 }, read));
+    if (paused !== "m1") {
+      // m1 takes the calls, and then stands still until the client has given up, so its responses cross the client's resets.
+      await store.range({}, rangeRequest({ key: Buffer.from("a"), serializable: true }));
+      process.kill(pid, "SIGSTOP");
+      await expired.then(() => sleep(500));
+      process.kill(pid, "SIGCONT");
+    }
+    await expired;
+  }
   await done("heal");
   await put("busy", "1");
   await until("the watch gets something", () => seen.length > 1);

@@ -11,6 +11,7 @@ import {
   heapBytesOf,
   repeatedBlock,
 } from "../http2/index.js";
+import { ExpiryBudget } from "./expiries.js";
 import { encodeMessage, isOneMessage, MESSAGE_HEAD_BYTES, MessageReader, messageHead, timeoutMs } from "./messages.js";
 
 export interface CallStatus {
@@ -96,7 +97,7 @@ const OK_TRAILERS = repeatedBlock([
 ]);
 const ANSWER = { head: RESPONSE_HEAD, trailers: OK_TRAILERS };
 const HOLDS_TOO_MUCH = { code: 8, message: "grpc: too many unfinished messages on this connection" } as const;
-const CODE = { unknown: 2, unimplemented: 12, resourceExhausted: 8, internal: 13 } as const;
+const CODE = { unknown: 2, deadlineExceeded: 4, unimplemented: 12, resourceExhausted: 8, internal: 13 } as const;
 
 /** gRPC and plain HTTP on one HTTP/2 connection, without the socket. */
 export class GrpcServerSession {
@@ -104,6 +105,8 @@ export class GrpcServerSession {
   readonly options: GrpcServerSessionOptions;
   /** Memory used by this connection's unfinished requests. */
   heldBytes = 0;
+  /** @internal */
+  readonly expiries = new ExpiryBudget();
   readonly #heads = new WeakMap<HeaderList, RequestHead>();
 
   constructor(options: GrpcServerSessionOptions) {
@@ -322,6 +325,8 @@ class ServerCall implements GrpcCall, Part {
       this.accept();
       return this.#close(OK_TRAILERS);
     }
+    const hasExpired = status.code === CODE.deadlineExceeded && this.head.timeoutMs !== undefined;
+    if (hasExpired && !this.#session.expiries.take(this.#session.options.nowMs())) return this.#close("reset");
     const trailers: [string, string][] = [
       ["grpc-status", String(status.code)],
       ["grpc-message", encodeMessage(status.message)],
@@ -336,13 +341,14 @@ class ServerCall implements GrpcCall, Part {
     this.#session.connection.sendHeaders(this.#stream, RESPONSE_HEAD, false);
   }
 
-  #close(block: HeaderBlock): void {
+  #close(block: HeaderBlock | "reset"): void {
     this.#over = true;
     this.#count(0);
     this.#reader = undefined;
     const { connection } = this.#session;
     const early = !this.#stream.remoteClosed;
-    connection.sendHeaders(this.#stream, block, true);
+    if (block === "reset") connection.reset(this.#stream, ERROR.cancel);
+    else connection.sendHeaders(this.#stream, block, true);
     this.onOver?.();
     // The client may still be sending: stop it without an error (RFC 9113 8.1).
     if (early && this.#stream.pending === undefined) connection.reset(this.#stream, ERROR.none);

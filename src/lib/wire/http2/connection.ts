@@ -798,6 +798,8 @@ export class Http2Connection<App = unknown> {
 
   reset(stream: Http2Stream<App>, code: ErrorCode): void {
     if (this.#closed || !this.#streams.has(stream.id)) return;
+    // Both sides may cancel an expired call at once, so a reset from the peer is to be expected.
+    if (code === ERROR.cancel) this.#flood.dataFramesSent++;
     this.#reset(stream.id, code);
     this.#remove(stream);
   }
