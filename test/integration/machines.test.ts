@@ -120,8 +120,13 @@ describe.skipIf(lacks(missingForMachines() ?? missingUnless(has("perl", ["-v"]),
     fleet.shiftClock("c", -600_000);
     await until("a logs the drift", () => fleet.log("a").includes("prober found high clock drift"));
     await until("status names it", async () => /the clock of \w is \d+ s (behind|ahead)/.test(await statusOn("a")));
+    // A master watches its clock only once it has started completely, so the clock jumps until then.
+    let jumps = 0;
+    await until("c notices a jump", () => {
+      fleet.shiftClock("c", jumps++ % 2 === 0 ? 0 : -600_000);
+      return until("c notices this jump", () => fleet.log("c").includes("the clock has jumped"), 10_000);
+    });
     fleet.shiftClock("c", 0);
-    await until("c notices the jump", () => fleet.log("c").includes("the clock has jumped"));
     await fleet.expectMembers("c", 3);
     expect(certificate()).toBe(before);
   });

@@ -39,7 +39,10 @@ function commandsIn(page: string): readonly string[] {
 }
 /** A terminal would stay with what `npm start` starts; a cluster of another size is another cluster. */
 const inBackground = (command: string): string =>
-  command.replace(/^npm start -- (.*)$/, "npm start -- $1 --detach --ports auto --data-dir other && npx trimast down --data-dir other");
+  command.replace(
+    /^npm start -- (.*)$/,
+    "npm start -- $1 --detach --no-context --ports auto --data-dir other && npx trimast down --data-dir other",
+  );
 
 /** The README's examples have a bug each, so their commands end with 1. All other commands must succeed. */
 const FINDINGS = {

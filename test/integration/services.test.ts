@@ -379,8 +379,9 @@ describe.skipIf(lacks(missing)).each(SECONDS)("two machines $where", ({ second, 
   });
 
   test("admit the other's Ingress by its node's address, as policies for release 0.5.0 do", async () => {
+    const name = `web-${(await cluster.api.names(NODES)).indexOf("second")}`;
     const header = { apiVersion: "networking.k8s.io/v1", metadata: { name: "entry" } };
-    await cluster.api.apply({ ...header, kind: "Ingress", spec: { defaultBackend: { service: { name: "web-1", port: { number: 80 } } } } });
+    await cluster.api.apply({ ...header, kind: "Ingress", spec: { defaultBackend: { service: { name, port: { number: 80 } } } } });
     onTestFinished(() => cluster.api.deleteAll(ingresses));
     onTestFinished(() => cluster.api.deleteAll(networkPolicies));
     const admit = (address: string) =>
@@ -390,7 +391,7 @@ describe.skipIf(lacks(missing)).each(SECONDS)("two machines $where", ({ second, 
         spec: { podSelector: {}, ingress: [{ from: [{ ipBlock: { cidr: `${address}/32` } }] }] },
       });
     const isServed = async (): Promise<boolean> =>
-      (await cluster.on("world", "timeout", "2", "busybox", "wget", "-qO-", `http://${NODE}`).catch(() => "")) === "web-1\n";
+      (await cluster.on("world", "timeout", "2", "busybox", "wget", "-qO-", `http://${NODE}`).catch(() => "")) === `${name}\n`;
     await until("the Ingress serves", isServed);
     await admit(WORLD);
     await until("the policy shuts it out", async () => !(await isServed()));
