@@ -124,7 +124,7 @@ export async function withStore(flags: KvFlags, run: (call: Call) => Promise<Exi
   }
 }
 
-/** Over the network, a paused master looks like a slow one. Its own machine can tell them apart. */
+/** Over the network, a paused master looks like a slow one. Only the state of its local process tells them apart. */
 async function observeOwnCluster(flags: KvFlags): Promise<ClusterView | undefined> {
   const dataDir = dataDirOf(flags.dataDir, process.env);
   const file = readFlagOrEnv(flags.endpoints, "endpoints", process.env) === undefined ? readClusterFile(dataDir) : undefined;

@@ -1,4 +1,4 @@
-// What `up` does and says if some of the cluster's masters run already.
+// If some masters are already running, `up` starts the others and reports the cluster's state.
 import { detectClusterKind, findLiveSupervisor } from "../../cluster/directory/index.js";
 import { type ClusterView, hasQuorum, isHealthy, pollUntil } from "../../cluster/members/index.js";
 import { startCluster } from "../../operations/lifecycle/index.js";

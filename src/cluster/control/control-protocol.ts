@@ -176,7 +176,7 @@ export interface PeerAddressRequest {
 
 /** POST /probe: one entry through the whole log, changing nothing. */
 export interface ProbeRequest {
-  /** The index of an earlier entry, whose term the answer reports. */
+  /** If this is set, the response reports the term of the log entry at this index. */
   readonly termOf?: number;
 }
 export interface ProbeAnswer {

@@ -23,7 +23,7 @@ export class AbsentPeers {
   readonly #subscriptions: readonly { stop(): void }[];
   #ids: readonly MemberId[] = [];
   #timer: Timer | undefined;
-  /** Counts the changes of links and leaders, so that an answer from before the last one is ignored. */
+  /** Counts the changes of links and leaders, so that a response to a request from before the last change is ignored. */
   #epoch = 0;
 
   constructor(member: AbsentPeersPort, onChange: () => void) {

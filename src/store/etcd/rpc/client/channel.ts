@@ -64,7 +64,7 @@ const serverNameOptions = (url: string): grpc.ChannelOptions =>
 interface Route {
   readonly target: string;
   readonly options: grpc.ChannelOptions;
-  /** What to tell the user if no connection can be made. */
+  /** This text is added to the error if the connection through the proxy fails. */
   readonly advice?: string;
 }
 
