@@ -65,7 +65,10 @@ export class LeaderTransferMonitor {
     this.#slowChecks = areLinksSlow ? this.#slowChecks + 1 : 0;
     if (this.#slowChecks >= SLOW_CHECKS_MIN && member.nowMs() >= this.#nextSearchMs) void this.#transferToBetterConnectedVoter();
 
-    if (member.isLeader && isDiskStalled && this.#areOtherDisksWorking()) void this.#transferToHealthyDisk();
+    if (!member.isLeader || !isDiskStalled) return;
+    const isStalledTooLong = member.nowMs() - this.#stalledSinceMs > DISK_STALL_ELECTION_TIMEOUTS_MAX * member.parts.config.electionMs;
+    if (isStalledTooLong) this.#transferToWorkingDisk();
+    else if (this.#areOtherDisksWorking()) void this.#transferToHealthyDisk();
   }
 
   /** Notifies Raft when a stall begins or ends, and records when it began. */
@@ -87,16 +90,20 @@ export class LeaderTransferMonitor {
     return this.#member.raft.status().commit > this.#member.state.appliedIndex;
   }
 
+  /** After a very long stall, any voter whose disk is ahead will do. It may reach a majority that this leader does not. */
+  #transferToWorkingDisk(): void {
+    const { raft, state } = this.#member;
+    const progress = raft.progress();
+    const transferee = this.#listCandidates().find((id) => (progress.get(id)?.match ?? 0) > state.appliedIndex);
+    this.#transferTo(transferee, "the leader's disk is stalled");
+  }
+
   /**
    * Transfers leadership to a voter with a healthy disk. If all disks are slow, this member remains the leader, because an election
    * needs several fsyncs within its timeout and might never complete.
    */
   async #transferToHealthyDisk(): Promise<void> {
     const member = this.#member;
-    // After a very long stall, any voter will do.
-    const isStalledTooLong = member.nowMs() - this.#stalledSinceMs > DISK_STALL_ELECTION_TIMEOUTS_MAX * member.parts.config.electionMs;
-    if (isStalledTooLong) return this.#transferTo(this.pickTransferee(), "the leader's disk is stalled");
-
     if (this.#isSearchingHealthyDisk) return;
     this.#isSearchingHealthyDisk = true;
     let hasTransferred = false;
