@@ -435,6 +435,15 @@ describe("floods", () => {
     }
   });
 
+  test("a client whose deadlines are as short as 10 ms is no flood", () => {
+    const peer = new Recorder().greeted();
+    const ids = Array.from({ length: 2 * HTTP2_LIMITS.RESETS_MAX }, (_, i) => 1 + 2 * i);
+    peer.receive(...ids.map((id) => open(id)));
+    peer.nowMs += 10;
+    peer.receive(...ids.map((id) => frame(TYPE.rst, 0, id, uint32(8))));
+    expect(peer.goaway()).toBeUndefined();
+  });
+
   test("resets that are delayed on purpose have a limit too", () => {
     const peer = new Recorder().greeted();
     let count = 0;

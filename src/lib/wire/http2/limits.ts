@@ -35,7 +35,7 @@ export const IDLE_FRAMES_MAX = 10_000;
 /** Streams that the peer may reset per period before their response has begun: CVE-2023-44487. */
 export const RESETS_MAX = 1_000;
 /** A reset is late, not rapid, if the server has kept its stream waiting for this long: clients' deadlines expire during an outage. */
-export const RAPID_RESET_MS_MAX = 100;
+export const RAPID_RESET_MS_MAX = 5;
 /** Late resets per period. A client can delay its resets at will, so they have a limit too. */
 export const LATE_RESETS_MAX = 50_000;
 /** A connection gets no credit for stalls beyond this time, however many of them it has sat through. */
