@@ -1,4 +1,5 @@
 import { execFileSync } from "node:child_process";
+import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import * as http from "node:http";
 import * as https from "node:https";
@@ -201,4 +202,17 @@ describe.skipIf(process.platform === "win32")("a master that runs but cannot ser
     await until("it writes again", async () => (await call("put", "after")).ok);
     expect(await (await call("range", "late")).json()).not.toHaveProperty("kvs");
   }, 180_000);
+
+  test("stopped without a quorum, it ends its watches cleanly, although it cannot release its Leases", async () => {
+    await allServe();
+    const name = await until("a master runs the scheduler", holder);
+    await api.trimast("kill", ...NAMES.filter((other) => other !== name));
+    const { ca, cert, key } = api.access;
+    const [response] = await once(
+      https.get(`${serverOf(name)}/api/v1/namespaces?watch=1&resourceVersion=0`, { ca, cert, key, agent: false }),
+      "response",
+    );
+    process.kill(pidOf(name), "SIGTERM");
+    expect((await response.toArray()).join("")).toContain('"ADDED"');
+  });
 });

@@ -91,6 +91,9 @@ export function configureClusterApi({ settings, spec, host, clusterDir, auditLog
   } satisfies Partial<ApiConfig>;
 }
 
+/** A stopping master ends its watches after this time at the latest. It is well within the time that the API thread gets to stop. */
+const LEASE_RELEASE_WAIT_MS = 100;
+
 /** Starts a master's API server on its own address, and on the address that all masters share. */
 export async function serveApi(options: ServeApiOptions, disposers: Disposers): Promise<ServedApi> {
   const { name, settings, etcd, health, injector, links, host, spec, clusterDir, dashboard } = options;
@@ -138,6 +141,8 @@ export async function serveApi(options: ServeApiOptions, disposers: Disposers): 
     tls: activeKeys.kubeletClient,
   });
   disposers.use(stepAsideWhenUnhealthy(options, { api, sharedListeners: [sharedListener, ...extraListeners], others, loops }));
+  // Without a working store, releasing the Leases takes all the time that a stop has. The watches must not be cut off meanwhile.
+  disposers.defer(() => host.clock.after(LEASE_RELEASE_WAIT_MS, () => api.sendAway({ endsWatches: true })));
   return { ...api, reloadKeys: () => activeKeys.apply(readPki(clusterDir), api) };
 }
 
