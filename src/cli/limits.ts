@@ -1,8 +1,5 @@
 /** How long a command waits for its signal to take effect. */
 export const FAILOVER_TIMEOUT_MS = 30_000;
-/** From masters that serve to an answer at the address that they share. It is a matter of milliseconds. */
-export const API_TIMEOUT_MS = 30_000;
-export const API_POLL_MS = 50;
 export const LOGS_POLL_MS = 200;
 export const TOP_PERIOD_MS = 1_000;
 /** A kv request without an answer. etcdctl's --command-timeout. */

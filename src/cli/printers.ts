@@ -10,7 +10,7 @@ import {
   replicationLag,
   verdictOf,
 } from "../cluster/members/index.js";
-import { advise } from "../cluster/settings/index.js";
+import { advise, stripHttpScheme } from "../cluster/settings/index.js";
 import { majority, omitUndefined } from "../lib/base/index.js";
 import type { NodeVersions } from "../operations/observe/api/index.js";
 import type { Failover } from "../operations/observe/index.js";
@@ -147,8 +147,6 @@ function narrow(style: Style, m: MemberView): string[] {
   ];
 }
 
-/** Clients take host:port for plain text; any other scheme must be named. */
-export const stripHttpScheme = (url: string): string => url.replace(/^http:\/\//, "");
 export const megabytes = (bytes: number): string => (bytes === 0 ? "-" : `${Math.round(bytes / 1024 / 1024)} MB`);
 const cpuShare = (m: MemberView): string =>
   m.status?.upMs ? `${(m.status.cpuMicros / 10 / Math.max(1, m.status.upMs)).toFixed(1)}%` : "-";
@@ -185,6 +183,8 @@ export function quorumLines(style: Style, view: ClusterView): string[] {
   if (verdict === "stopped") lines.push(warn(style, `stopped   start: ${addDataDirToHint(startFix(view), view.dataDir)}`));
   else if (verdict === "unknown")
     lines.push(bad(style, `${up} of ${members} known to be up: whether there is a quorum is unknown from here`));
+  else if (verdict === "noQuorum" && hasQuorum(view.quorum))
+    lines.push(bad(style, `${up} of ${members} ${are}, but NO LEADER is elected. Writes time out.`));
   else if (verdict === "noQuorum")
     lines.push(bad(style, `${up} of ${members} ${are}: NO QUORUM. Writes time out; ${majority(members)} are needed.`));
   else if (leader === null) lines.push(warn(style, `${up} of ${members} ${are}, no leader yet`));
@@ -288,7 +288,7 @@ export function killText(style: Style, f: KillFacts, view: ClusterView, autoRest
   const steps = deaths.map((death) => [bad(style, death), "t=0"]);
   if (f.elected) steps.push([ok(style, `${f.elected.name} elected, term ${f.elected.term}`), afterKill(f.elected.ms)]);
   steps.push(firstWriteRow(style, f));
-  const next = canLose > 0 ? `can lose ${canLose} more.` : "losing one more stops writes.";
+  const next = verdictOf(view) === "noQuorum" ? "NO LEADER is elected." : `${margin(canLose)}.`;
   const restart = autoRestart ? "it is started again by itself" : `heal: ${start}${kind === "up" ? "   (auto-restart is off)" : ""}`;
   return [
     table(steps, ""),

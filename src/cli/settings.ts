@@ -7,6 +7,7 @@ import {
   type ClusterSpec,
   defaultClusterSpec,
   defaultConfigPath,
+  flagName,
   formatPeerAddresses,
   GRPC_ADAPTERS,
   InvalidValue,
@@ -55,8 +56,6 @@ export interface ClusterFlags {
   readonly config?: string;
 }
 export type SettingFlags = ClusterFlags & Readonly<Partial<Record<FlagKey, string | boolean | readonly string[]>>>;
-
-export const flagName = (key: string): string => key.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
 
 /**
  * Parses the flags named in `keys`, or their environment variables. The result has only the settings that were given, which override

@@ -1,7 +1,8 @@
 import { resolve } from "node:path";
 import { expect, test } from "vitest";
 import { readSettingFlags, resolveUpSettings } from "../../src/cli/settings.js";
-import { findPendingSettings } from "../../src/cli/up/plan.js";
+import { readUpSettings } from "../../src/cli/up/flags.js";
+import { findPendingSettings } from "../../src/operations/up/plan.js";
 
 test("a flag overrides its variable, and paths begin in the working directory", () => {
   const env = { TRIMAST_GRPC_SERVER: "grpc-js", TRIMAST_NODES: "2", TRIMAST_ROLES: "" };
@@ -32,10 +33,12 @@ test.each([
   ],
 ])("settings that a running cluster does not follow: %j", async (flags, waiting) => {
   const { spec, origin } = await resolveUpSettings({}, undefined);
-  expect(await findPendingSettings({ formatVersion: 1, spec, origin, masters: [] }, flags)).toEqual(waiting);
+  expect(await findPendingSettings({ formatVersion: 1, spec, origin, masters: [] }, readUpSettings(flags))).toEqual(waiting);
 });
 
 test("another number of masters is refused, because no restart would apply it", async () => {
   const { spec, origin } = await resolveUpSettings({}, undefined);
-  await expect(findPendingSettings({ formatVersion: 1, spec, origin, masters: [] }, { masters: "5" })).rejects.toThrow("was created with");
+  await expect(findPendingSettings({ formatVersion: 1, spec, origin, masters: [] }, readUpSettings({ masters: "5" }))).rejects.toThrow(
+    "was created with",
+  );
 });

@@ -5,13 +5,14 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createServer } from "node:tls";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
-import { planUp } from "../../src/cli/up/plan.js";
+import { readUpSettings } from "../../src/cli/up/flags.js";
 import { updateClusterFile } from "../../src/cluster/directory/index.js";
 import { STORE_MEMBER } from "../../src/cluster/directory/paths.js";
 import * as CLUSTER_LIMITS from "../../src/cluster/limits/index.js";
 import { futureNotBefore, prepareCertificates, renewIfDue, startCertificateRenewal, waitForClock } from "../../src/cluster/pki/index.js";
 import { createNodeLog } from "../../src/lib/host/node/index.js";
 import { createStatusFetcher } from "../../src/operations/observe/remote/ask-member.js";
+import { planUp } from "../../src/operations/up/plan.js";
 import { MovableClock } from "../kit/movable-clock.js";
 import { until } from "../kit/until.js";
 
@@ -35,7 +36,7 @@ const names = () => certificates().map(({ name, cert }) => `${name} ${cert.subje
 
 /** As if the clock had said so when the cluster was made. */
 async function madeDaysAgo(days: number) {
-  const { spec } = await planUp(directory, undefined, { masters: "3", nodes: "0", ports: "auto" });
+  const { spec } = await planUp(directory, undefined, readUpSettings({ masters: "3", nodes: "0", ports: "auto" }));
   for (const { name } of spec.masters) mkdirSync(join(directory, name));
   vi.useFakeTimers({ toFake: ["Date"], now: Date.now() - days * DAY_MS });
   prepareCertificates(directory, spec, spec.masters);

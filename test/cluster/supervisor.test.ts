@@ -3,10 +3,11 @@ import { request } from "node:https";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { planUp } from "../../src/cli/up/plan.js";
+import { readUpSettings } from "../../src/cli/up/flags.js";
 import { isAlive } from "../../src/cluster/directory/index.js";
 import { Supervisor } from "../../src/cluster/processes/index.js";
 import { getProcessRef } from "../../src/lib/host/process/index.js";
+import { planUp } from "../../src/operations/up/plan.js";
 import { IS_WINDOWS } from "../kit/systems.js";
 import { until } from "../kit/until.js";
 
@@ -28,7 +29,7 @@ const statusOf = (url: string): Promise<number | undefined> =>
   });
 
 test("a start is over when the APIs of all masters are ready", async () => {
-  const { spec, origin } = await planUp(dataDir, undefined, { masters: "3", nodes: "0", ports: "auto" });
+  const { spec, origin } = await planUp(dataDir, undefined, readUpSettings({ masters: "3", nodes: "0", ports: "auto" }));
   const supervisor = new Supervisor({ dataDir, cluster: spec, origin, attached: true, restart: false, onEvent: () => {} });
   const names = spec.masters.map((m) => m.name);
   await supervisor.prepareApi();
@@ -58,7 +59,7 @@ test.each([
   ["m1", false, "m1: not ready"],
   ["m2 m3", true, "m2, m3: not ready"],
 ])("a start in which %s cannot load (shared front: %s): %s", async (unready, sharesFront, outcome) => {
-  const { spec, origin } = await planUp(dataDir, undefined, { masters: "3", nodes: "0", ports: "auto" });
+  const { spec, origin } = await planUp(dataDir, undefined, readUpSettings({ masters: "3", nodes: "0", ports: "auto" }));
   const file = join(dataDir, "fake-master.cjs");
   writeFileSync(file, FAKE_MASTER);
   const lent = { program: { node: process.execPath, file, environment: { ...process.env, UNREADY: unready } } } as never;
@@ -86,7 +87,7 @@ test.each([
 });
 
 test("a master is started although its supervisor has not yet heard of its end", async () => {
-  const { spec, origin } = await planUp(dataDir, undefined, { masters: "1", roles: "store", ports: "auto" });
+  const { spec, origin } = await planUp(dataDir, undefined, readUpSettings({ masters: "1", roles: "store", ports: "auto" }));
   const supervisor = new Supervisor({ dataDir, cluster: spec, origin, attached: true, restart: false, onEvent: () => {} });
   supervisor.start(["m1"]);
   try {

@@ -1,6 +1,6 @@
 import { isStopped, readClusterFile } from "../../cluster/directory/index.js";
 import { type ClusterView, observeMembers, pause, verdictOf } from "../../cluster/members/index.js";
-import { fixFor, readFlagOrEnv } from "../../cluster/settings/index.js";
+import { advise, type Fix, fixFor, readFlagOrEnv } from "../../cluster/settings/index.js";
 import { hexId, leaseId, utf8 } from "../../lib/base/index.js";
 import { isSecure } from "../../lib/host/index.js";
 import { readText } from "../../lib/host/text/index.js";
@@ -16,7 +16,7 @@ import {
   type WatchResponse,
 } from "../../store/etcd/api/index.js";
 import { RemoteEtcd, type RemoteOptions } from "../../store/etcd/rpc/client/index.js";
-import { CliError, EXIT, type ExitCode } from "../errors.js";
+import { CliError, ERRORS, EXIT, type ExitCode } from "../errors.js";
 import { KV_TIMEOUT_MS } from "../limits.js";
 import type { Out } from "../out.js";
 import { dataDirOf } from "../resolve.js";
@@ -113,12 +113,9 @@ export async function withStore(flags: KvFlags, run: (call: Call) => Promise<Exi
     const isLate = failure instanceof OperationError && failure.reason === "unavailable";
     if (!isLate) throw failure;
     const view = await observeOwnCluster(flags);
-    const isLostHere = view !== undefined && verdictOf(view) === "noQuorum" && view.members.every(({ state }) => state !== "unreachable");
-    if (!isLostHere && !(await isQuorumLost(endpoints, remotes))) throw failure;
-    throw new CliError("TE0401", failure.message, {
-      cause: error,
-      ...(view !== undefined && hasInjectedFault(view) ? { fix: "trimast heal" } : {}),
-    });
+    const isLost = (view !== undefined && provesLostQuorum(view)) || (await isQuorumLost(endpoints, remotes));
+    if (!isLost) throw failure;
+    throw new CliError("TE0401", failure.message, { cause: error, fix: adviseOnLostQuorum(view) });
   } finally {
     api.close();
   }
@@ -129,6 +126,15 @@ async function observeOwnCluster(flags: KvFlags): Promise<ClusterView | undefine
   const dataDir = dataDirOf(flags.dataDir, process.env);
   const file = readFlagOrEnv(flags.endpoints, "endpoints", process.env) === undefined ? readClusterFile(dataDir) : undefined;
   return file === undefined ? undefined : observeMembers(dataDir, file);
+}
+
+export const provesLostQuorum = (view: ClusterView): boolean =>
+  verdictOf(view) === "noQuorum" && view.members.every(({ state }) => state !== "unreachable");
+
+export function adviseOnLostQuorum(view: ClusterView | undefined): Fix {
+  if (view === undefined || !hasInjectedFault(view)) return ERRORS.TE0401.fix;
+  const isAnyDown = view.members.some(({ state }) => state === "down");
+  return isAnyDown ? (kind) => `trimast heal; then ${advise("mastersDown", kind)}` : "trimast heal";
 }
 
 const hasInjectedFault = ({ members }: ClusterView): boolean =>

@@ -1,10 +1,11 @@
 import { listVolumes, readClusterFile } from "../../cluster/directory/index.js";
+import { stripHttpScheme } from "../../cluster/settings/index.js";
 import { type SavedBackup, saveBackup } from "../../operations/backup/index.js";
 import { EXIT, type ExitCode } from "../errors.js";
 import { shellQuote } from "../hints.js";
 import { type KvFlags, resolveStoreEndpoints, withStore } from "../kv/kv.js";
 import type { Out } from "../out.js";
-import { megabytes, stripHttpScheme } from "../printers.js";
+import { megabytes } from "../printers.js";
 import { dataDirOf } from "../resolve.js";
 import { ok, table, warn } from "../style.js";
 

@@ -1,4 +1,4 @@
-import { type ClusterView, hasQuorum, verdictOf } from "../../cluster/members/index.js";
+import { type ClusterView, verdictOf } from "../../cluster/members/index.js";
 import { findEarliestExpiry, futureNotBefore } from "../../cluster/pki/index.js";
 import { omitUndefined } from "../../lib/base/index.js";
 import { observeWholeCluster } from "../../operations/observe/index.js";
@@ -22,7 +22,7 @@ export async function status(flags: StatusFlags, out: Out): Promise<ExitCode> {
   const view = { ...(await observeWholeCluster(dataDir)), ...omitUndefined(dates) };
   const clusterNodes = flags.output === "name" ? undefined : await listNodes(dataDir, view);
   out.print(await statusIn(flags.output ?? "text", { ...view, clusterNodes }, out));
-  return hasQuorum(view.quorum) ? EXIT.done : EXIT.quorumLost;
+  return verdictOf(view) === "quorum" ? EXIT.done : EXIT.quorumLost;
 }
 
 async function listNodes(dataDir: string, view: ClusterView): Promise<StatusView["clusterNodes"]> {

@@ -2,7 +2,7 @@ import { CleanupProcess } from "../../testing/keeper/index.js";
 import { CliError, type ErrorCode } from "../errors.js";
 import type { Out } from "../out.js";
 import { warn } from "../style.js";
-import type { UpFlags } from "../up/plan.js";
+import type { UpFlags } from "../up/flags.js";
 
 export type Cleanup = CleanupProcess<UpFlags, ErrorCode>;
 

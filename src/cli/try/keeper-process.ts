@@ -7,7 +7,7 @@ import { runCleanupProcess, sendToParent } from "../../testing/keeper/index.js";
 import { toCliError } from "../errors.js";
 import type { Out } from "../out.js";
 import { PLAIN } from "../style.js";
-import type { UpFlags } from "../up/plan.js";
+import type { UpFlags } from "../up/flags.js";
 
 const silent = (): void => {};
 const out: Out = {

@@ -10,7 +10,7 @@ import { shellQuote } from "../hints.js";
 import type { Out } from "../out.js";
 import { recordExistingHistory, recordingName } from "../restore/record.js";
 import { bad, ok, warn } from "../style.js";
-import { checkFlags, type UpFlags } from "../up/plan.js";
+import { checkFlags, type UpFlags } from "../up/flags.js";
 import type { ChaosFindings } from "./chaos.js";
 import { startCleanup } from "./cleanup.js";
 

@@ -1,11 +1,11 @@
 import { join } from "node:path";
 import { DEFAULT_DATA_DIR } from "../../cluster/directory/index.js";
 import { findExposedUrls } from "../../cluster/processes/index.js";
+import { stripHttpScheme } from "../../cluster/settings/index.js";
 import { issueCertificates } from "../../operations/certificates/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { shellQuote } from "../hints.js";
 import type { Out } from "../out.js";
-import { stripHttpScheme } from "../printers.js";
 import { chosenDataDir } from "../resolve.js";
 import { resolveMasterSettings } from "../settings.js";
 import { ok, warn } from "../style.js";

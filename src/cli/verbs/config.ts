@@ -2,6 +2,7 @@ import { getClusterNameOfDirectory, type MasterSettings, readClusterFile, readMa
 import {
   type ClusterSpec,
   effectiveKeys,
+  flagName,
   formatEffectiveValue,
   nameInFile,
   readFlagOrEnv,
@@ -13,7 +14,6 @@ import type { Out } from "../out.js";
 import { dataDirOf } from "../resolve.js";
 import {
   type ClusterFlags,
-  flagName,
   hasConfigOrMastersOption,
   type ResolvedSettings,
   readRequestedCluster,

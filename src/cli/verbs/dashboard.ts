@@ -1,4 +1,4 @@
-import { hasQuorum } from "../../cluster/members/index.js";
+import { verdictOf } from "../../cluster/members/index.js";
 import { dashboardLink } from "../../cluster/processes/index.js";
 import { fixFor } from "../../cluster/settings/index.js";
 import { observeLocalCluster, requireClusterFile } from "../../operations/observe/index.js";
@@ -20,9 +20,9 @@ export async function dashboard(flags: DashboardFlags, out: Out): Promise<ExitCo
   requireClusterFile(dataDir);
   const link = dashboardLink(dataDir);
   if (link === undefined) throw new CliError("TE0505", "this cluster has no dashboard");
-  const { quorum } = await observeLocalCluster(dataDir);
-  if (quorum.up === 0) throw new CliError("TE0201", `no master runs in ${dataDir}`, { fix: fixFor("mastersDown") });
-  if (!hasQuorum(quorum))
+  const view = await observeLocalCluster(dataDir);
+  if (view.quorum.up === 0) throw new CliError("TE0201", `no master runs in ${dataDir}`, { fix: fixFor("mastersDown") });
+  if (verdictOf(view) !== "quorum")
     out.complain(warn(out.errorStyle, addDataDirToHint("this link works only once the quorum is back   details: trimast status", dataDir)));
   out.print(link);
   if (flags.open) openInBrowser(link);

@@ -1,6 +1,6 @@
 import { resolve } from "node:path";
 import type { MasterFailure } from "../../cluster/control/index.js";
-import { isLoopback, VERSION } from "../../cluster/settings/index.js";
+import { isLoopback, stripHttpScheme, VERSION } from "../../cluster/settings/index.js";
 import {
   ACCEPTED,
   COMMANDS,
@@ -21,7 +21,6 @@ import {
 import { endpointOf, isSecure, type Log } from "../../lib/host/index.js";
 import { CliError, EXIT, type ExitCode, OF_FAILURE, refusalOf } from "../errors.js";
 import type { Out } from "../out.js";
-import { stripHttpScheme } from "../printers.js";
 
 /** One member that takes etcd's own flags and variables, so that a script made for etcd starts it unchanged. */
 export async function etcd(args: readonly string[], out: Out): Promise<ExitCode> {

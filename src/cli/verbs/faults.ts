@@ -8,6 +8,7 @@ import { CliError, type ExitCode } from "../errors.js";
 import { RECOVERY_MS_MAX } from "../limits.js";
 import type { Out } from "../out.js";
 import { dataDirOf } from "../resolve.js";
+import { warn } from "../style.js";
 import { chosen, reportFault, resolveName, signalAndWait } from "./kill.js";
 
 export interface FaultFlags {
@@ -122,20 +123,21 @@ async function inject<Path extends keyof FaultRequests>(member: MemberView, path
 export async function heal(flags: FaultFlags, out: Out): Promise<ExitCode> {
   await resumeAll(dataDirOf(flags.dataDir, process.env));
   const { view, dataDir } = await observeRunningCluster(flags);
-  await Promise.all(
-    tell(
-      view,
-      view.members.map((m) => m.name),
-      { clear: true },
-    ),
-  );
+  const unhealed = await clearFaults(view);
   const recovered = await pollUntil(RECOVERY_MS_MAX, async () => {
     const now = await observeLocalCluster(dataDir);
     return hasQuorum(now.quorum) && now.members.some((m) => m.status?.sickness !== undefined) ? undefined : now;
   });
-  const silent = view.members.filter(({ state, process }) => state === "unreachable" && process !== undefined).map(({ name }) => name);
-  const what = silent.length === 0 ? "no injected faults any more" : `ended the injected faults of all masters but ${silent.join(", ")}`;
-  return reportFault(what, "trimast status", recovered ?? (await observeLocalCluster(dataDir)), out);
+  const after = recovered ?? (await observeLocalCluster(dataDir));
+  if (unhealed.length === 0) return reportFault("no injected faults any more", "trimast status", after, out);
+  return reportFault(`ended the injected faults of all masters but ${unhealed.join(", ")}`, "trimast status", after, out, warn);
+}
+
+/** Returns the local masters that have a process, but did not confirm the end of their faults. */
+async function clearFaults(view: ClusterView): Promise<readonly string[]> {
+  const local = view.members.filter(({ state, process }) => process !== undefined && state !== "removed");
+  const results = await Promise.allSettled(local.map(({ name }) => Promise.all(tell(view, [name], { clear: true }))));
+  return local.filter(({ state }, i) => state !== "running" || results[i]?.status === "rejected").map(({ name }) => name);
 }
 
 async function resumeAll(dataDir: string): Promise<void> {

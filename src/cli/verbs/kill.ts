@@ -124,15 +124,16 @@ export async function signalAndWait(
   const now = await pollUntil(FAILOVER_TIMEOUT_MS, async () => {
     const view = await observeLocalCluster(dataDir);
     pending = view.members.filter(({ name, state }) => state !== move.to && masters.some((master) => master.name === name));
-    return pending.length === 0 ? view : undefined;
+    // A master that has exited will never reach the state.
+    return pending.every(({ state }) => state === "down") ? view : undefined;
   });
-  if (now === undefined) throw new CliError("TE0204", `${namesOf(pending)} is not ${move.to}`);
+  if (now === undefined || pending.length > 0) throw new CliError("TE0204", `${namesOf(pending)} is not ${move.to}`);
   return now;
 }
 
 /** What was done, what is broken now, what to type next. */
-export function reportFault(what: string, undo: string, view: ClusterView, out: Out): ExitCode {
-  out.print(ok(out.style, what));
+export function reportFault(what: string, undo: string, view: ClusterView, out: Out, mark = ok): ExitCode {
+  out.print(mark(out.style, what));
   for (const line of quorumLines(out.style, view)) out.print(line);
   out.print(`    next: ${addDataDirToHint(undo, view.dataDir)}`);
   return EXIT.done;

@@ -17,6 +17,7 @@ import {
   listCertificateWarnings,
   type MasterSpec,
   mergeSecuritySettings,
+  stripHttpScheme,
   throwIfPeerTlsAdded,
   throwIfTlsRestrictionsDiffer,
 } from "../../cluster/settings/index.js";
@@ -34,7 +35,6 @@ import {
 import { CliError, type ExitCode, OF_FAILURE, toCliError } from "../errors.js";
 import { shellQuote } from "../hints.js";
 import type { Out } from "../out.js";
-import { stripHttpScheme } from "../printers.js";
 import { resolveNonServiceDataDir } from "../resolve.js";
 import { type ResolvedSettings, resolveMasterSettings, type SettingFlags, withStartedBy } from "../settings.js";
 import { printWarnings } from "../warnings.js";

@@ -1,5 +1,6 @@
 import { advise, type ClusterKind } from "../settings/index.js";
-import { isUnreachableRemote } from "./quorum.js";
+import { DEADLOCK_CONFIRM_MS } from "./limits.js";
+import { isElectionOverdue, isUnreachableRemote } from "./quorum.js";
 import type { ClusterProblem, ClusterView } from "./view.js";
 
 // An election is deadlocked if the running members cannot elect a leader among themselves, for example because some of
@@ -10,6 +11,16 @@ import type { ClusterProblem, ClusterView } from "./view.js";
 function selectDeadlockReport({ quorum, members }: ClusterView) {
   const reports = quorum.leader === null ? members.flatMap(({ status }) => status?.deadlock ?? []) : [];
   return reports.sort((a, b) => a.waitsFor.length - b.waitsFor.length)[0];
+}
+
+/** Returns a check for successive views, which tells a command that waits for a leader when to give up. */
+export function createDeadlockCheck(nowMs = () => performance.now()): (view: ClusterView) => boolean {
+  let sinceMs: number | undefined;
+  return (view) => {
+    const isReported = isElectionOverdue(view) && selectDeadlockReport(view) !== undefined;
+    sinceMs = isReported ? (sinceMs ?? nowMs()) : undefined;
+    return sinceMs !== undefined && nowMs() - sinceMs >= DEADLOCK_CONFIRM_MS;
+  };
 }
 
 /**

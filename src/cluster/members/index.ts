@@ -6,7 +6,8 @@ export {
   observeClients,
   setClientFault,
 } from "./client-faults.js";
-export { MasterEnded, MasterStuck, restartMasters, startHere, startMasters, stopMasterProcesses } from "./life.js";
+export { createDeadlockCheck } from "./deadlock.js";
+export { ElectionDeadlocked, MasterEnded, MasterStuck, restartMasters, startHere, startMasters, stopMasterProcesses } from "./life.js";
 export { EXIT_TIMEOUT_MS, STATUS_TIMEOUT_MS } from "./limits.js";
 export { findLinkProblems } from "./link-problems.js";
 export { brokenNow, type Fault, faultsIn, observeMembers, statusOf } from "./observe.js";

@@ -22,6 +22,7 @@ import {
 import * as CLUSTER_LIMITS from "../limits/index.js";
 import { type Lent, ownProgram, Supervisor } from "../processes/index.js";
 import type { ClusterSpec } from "../settings/index.js";
+import { createDeadlockCheck } from "./deadlock.js";
 import { EXIT_TIMEOUT_MS, START_TIMEOUT_MS, STATUS_TIMEOUT_MS } from "./limits.js";
 import { observeMembers } from "./observe.js";
 import { pollUntil } from "./poll.js";
@@ -46,6 +47,15 @@ export class MasterEnded extends MasterStuck {
   }
 }
 
+/** The masters have started and a majority runs, but it cannot elect a leader. */
+export class ElectionDeadlocked extends MasterStuck {
+  constructor(names: readonly string[]) {
+    super("start", `${names.join(",")} runs, but no leader can be elected`);
+  }
+}
+
+type StartOutcome = "settled" | "deadlocked";
+
 /**
  * Starts masters that are down: by `up` while it is attached, as daemons otherwise. Resolves when they answer, and know a leader if enough
  * are up. Rejects with StartRefused, MasterFailed or MasterStuck.
@@ -57,6 +67,10 @@ export async function startMasters(
 ): Promise<void> {
   if (names.length === 0) return;
   throwIfDataLost(dataDir, spec, names);
+  if ((await startAndWait(dataDir, { file, spec }, names)) === "deadlocked") throw new ElectionDeadlocked(names);
+}
+
+async function startAndWait(dataDir: string, { file, spec }: StartFrom, names: readonly string[]): Promise<StartOutcome> {
   const supervisor = findLiveSupervisor(file);
   if (supervisor) {
     await controlPost(supervisor.socket, "/start", { names });
@@ -101,7 +115,7 @@ interface StartFrom {
   readonly lent?: Lent;
 }
 /** As daemons that this process starts. */
-export async function startHere(dataDir: string, { file, spec, lent }: StartFrom, names: readonly string[]): Promise<void> {
+export async function startHere(dataDir: string, { file, spec, lent }: StartFrom, names: readonly string[]): Promise<StartOutcome> {
   const { origin } = file;
   const own = new Supervisor({ dataDir, cluster: spec, origin, attached: false, restart: false, onEvent: () => {}, lent });
   await own.prepareApi();
@@ -112,7 +126,7 @@ export async function startHere(dataDir: string, { file, spec, lent }: StartFrom
     throw error;
   });
   try {
-    await Promise.race([settled, answering(dataDir, file, names)]);
+    return await Promise.race([settled.then(() => "settled" as const), answering(dataDir, file, names)]);
   } finally {
     own.release();
   }
@@ -127,10 +141,16 @@ function failIfEnded(before: ClusterFile, names: readonly string[]): (now: Clust
   };
 }
 
-async function answering(dataDir: string, file: ClusterFile, names: readonly string[], check?: (now: ClusterFile) => void): Promise<void> {
+async function answering(
+  dataDir: string,
+  file: ClusterFile,
+  names: readonly string[],
+  check?: (now: ClusterFile) => void,
+): Promise<StartOutcome> {
+  const isDeadlocked = createDeadlockCheck();
   let isFetching = false;
   let areRunning = false;
-  const done = await pollUntil(START_TIMEOUT_MS, async () => {
+  const outcome = await pollUntil<StartOutcome>(START_TIMEOUT_MS, async () => {
     const now = readClusterFile(dataDir) ?? file;
     check?.(now);
     const view = await observeMembers(dataDir, now);
@@ -138,10 +158,11 @@ async function answering(dataDir: string, file: ClusterFile, names: readonly str
     areRunning = mine.every((m) => m.state === "running");
     isFetching = areRunning && mine.some((m) => m.status?.repairing === "state");
     if (!areRunning) return undefined;
+    if (isDeadlocked(view) && !isFetching) return "deadlocked";
     const hasState = view.members.some((m) => m.state === "connected" || (m.state === "running" && m.status?.repairing !== "state"));
-    return !hasQuorum(view.quorum) || !hasState || (!isFetching && mine.every((m) => m.status?.leader !== "")) ? true : undefined;
+    return !hasQuorum(view.quorum) || !hasState || (!isFetching && mine.every((m) => m.status?.leader !== "")) ? "settled" : undefined;
   });
-  if (done) return;
+  if (outcome !== undefined) return outcome;
   const lack = isFetching ? "has not got its state from the others" : "has found no leader";
   const what = areRunning ? `runs, but ${lack}` : "did not answer";
   throw new MasterStuck("start", `${names.join(",")} ${what} within ${START_TIMEOUT_MS} ms`);

@@ -7,6 +7,8 @@ export const FREE_DISK_BYTES_MIN = 64 * 1024 * 1024;
 export const START_TIMEOUT_MS = 60_000;
 /** How long a process may take to end after a stop request. */
 export const EXIT_TIMEOUT_MS = 10_000;
+/** A reported deadlock is believed after this time, because members still report it between a repair and the next election. */
+export const DEADLOCK_CONFIRM_MS = 5_000;
 export const POLL_MS = 10;
 /** A member is reported if its applied index is this far behind the commit index. etcd refuses writes at the same gap. */
 export const LAG_ENTRIES_MAX = 5_000;

@@ -1,16 +1,25 @@
 import { majority } from "../../lib/base/index.js";
 import type { ClusterMember } from "../control/index.js";
 import { diagnoseLink } from "./link-problems.js";
-import type { MemberView, Quorum } from "./view.js";
+import type { ClusterView, MemberView, Quorum } from "./view.js";
 
 export const hasQuorum = (q: Quorum): boolean => q.up >= majority(q.members);
 
 /** The member is on another machine, and neither it nor a member that is connected to it has responded. It may still be running. */
 export const isUnreachableRemote = ({ state, process }: MemberView): boolean => state === "unreachable" && process === undefined;
 
+/**
+ * Returns whether every responding member has waited for a leader longer than an election takes. A connected majority does not rule that
+ * out: the only member that reaches a majority may have too old a log to win.
+ */
+export const isElectionOverdue = ({ quorum, members }: Pick<ClusterView, "quorum" | "members">): boolean =>
+  hasQuorum(quorum) &&
+  quorum.leader === null &&
+  members.filter(isUp).every(({ status }) => status?.sickness !== undefined || status?.deadlock !== undefined);
+
 /** The verdict is `unknown` if the members of unknown state could complete a majority, and `stopped` if all are on this machine and none runs. */
 export function verdictOf({ quorum, members }: { readonly quorum: Quorum; readonly members: readonly MemberView[] }): Verdict {
-  if (hasQuorum(quorum)) return "quorum";
+  if (hasQuorum(quorum)) return isElectionOverdue({ quorum, members }) ? "noQuorum" : "quorum";
   if (members.every((m) => m.state === "down" || m.state === "removed")) return "stopped";
   return quorum.up + members.filter(isUnreachableRemote).length >= majority(quorum.members) ? "unknown" : "noQuorum";
 }

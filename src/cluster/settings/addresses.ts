@@ -110,3 +110,6 @@ const peerTlsChangeError = (hadTls: boolean): SettingsRefused =>
     `the cluster was created ${hadTls ? "with" : "without"} TLS between its masters. This cannot be changed, because the masters are identified by their ${hadTls ? "https" : "http"} peer URLs`,
     "start the cluster with its previous configuration and run trimast snapshot save FILE, then run trimast snapshot restore FILE --config NEW-CONFIG --data-dir NEW-DIR. Only tls.client can be changed without a restore",
   );
+
+/** Clients take host:port for plain text; any other scheme must be named. */
+export const stripHttpScheme = (url: string): string => url.replace(/^http:\/\//, "");

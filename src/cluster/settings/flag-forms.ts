@@ -44,3 +44,5 @@ export const cipherSuites = form("string", (value) => {
   const unknown = listOf(value).find((name) => !CIPHER_SUITES.includes(name));
   return unknown === undefined ? listOf(value) : new InvalidValue(`unexpected TLS cipher suite "${unknown}"`, CIPHER_SUITES[0]);
 });
+
+export const flagName = (key: string): string => key.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);

@@ -1,4 +1,4 @@
-export { formatPeerAddresses, throwIfPeerTlsAdded } from "./addresses.js";
+export { formatPeerAddresses, stripHttpScheme, throwIfPeerTlsAdded } from "./addresses.js";
 export type { Fix } from "./advice.js";
 export { advise, type ClusterKind, fixFor, type Problem, resolveFix } from "./advice.js";
 export type { AuditWebhookSettings } from "./audit-webhook.js";
@@ -17,6 +17,7 @@ export {
 export { parseDuration, parseGoDuration } from "./duration.js";
 export { changedKeys, effectiveKeys, formatEffectiveValue } from "./effective.js";
 export { ConfigError, SettingsRefused } from "./error.js";
+export { flagName } from "./flag-forms.js";
 export { type FlagKind, InvalidValue, type Keys, type Settings } from "./key.js";
 export {
   CLUSTER_WIDE_SETTINGS,

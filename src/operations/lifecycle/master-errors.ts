@@ -1,5 +1,5 @@
 import { MasterFailed } from "../../cluster/directory/index.js";
-import { MasterEnded, MasterStuck } from "../../cluster/members/index.js";
+import { ElectionDeadlocked, MasterEnded, MasterStuck } from "../../cluster/members/index.js";
 import { OperationError } from "../base/index.js";
 import { exitedAfterStartError } from "../observe/index.js";
 
@@ -12,6 +12,7 @@ function toOperationError(dataDir: string, error: unknown): unknown {
     return new OperationError(reason, error.message, { fix: `see ${dataDir}/logs/${error.master}.log` });
   }
   if (error instanceof MasterEnded) return exitedAfterStartError(dataDir, [error.master]);
+  if (error instanceof ElectionDeadlocked) return new OperationError("notReady", error.message, { fix: "trimast status" });
   if (error instanceof MasterStuck) {
     const isStuckExiting = error.during === "end";
     if (isStuckExiting) return new OperationError("noResponse", error.message);

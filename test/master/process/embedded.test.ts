@@ -3,11 +3,12 @@ import { fstatSync, mkdtempSync, openSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { planUp } from "../../../src/cli/up/plan.js";
+import { readUpSettings } from "../../../src/cli/up/flags.js";
 import { prepareCertificates } from "../../../src/cluster/pki/machine-pki.js";
 import { SILENT } from "../../../src/lib/host/index.js";
 import { MasterFaults } from "../../../src/master/faults/index.js";
 import { startMaster } from "../../../src/master/process/index.js";
+import { planUp } from "../../../src/operations/up/plan.js";
 
 /** Long after the master has stopped: what hangs would do so for an hour. */
 const END_MS_MAX = 60_000;
@@ -26,7 +27,7 @@ test("a program that runs a master ends by itself once it has stopped it", () =>
 test("a master closes spareFd, and resolves the target of a fault that is set before mayServe", async () => {
   const clusterDir = mkdtempSync(join(tmpdir(), "trimast-embedded-"));
   onTestFinished(() => rmSync(clusterDir, { recursive: true, force: true }));
-  const { spec: cluster } = await planUp(clusterDir, undefined, { masters: "1", nodes: "0", ports: "auto" });
+  const { spec: cluster } = await planUp(clusterDir, undefined, readUpSettings({ masters: "1", nodes: "0", ports: "auto" }));
   prepareCertificates(clusterDir, cluster, cluster.masters);
   const spareFd = openSync(join(clusterDir, "spare"), "w");
   const { ino } = fstatSync(spareFd);

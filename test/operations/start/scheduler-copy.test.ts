@@ -1,11 +1,9 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import type { Out } from "../../../src/cli/out.js";
-import { PLAIN } from "../../../src/cli/style.js";
-import { printStoredWarnings } from "../../../src/cli/warnings.js";
 import { schedulerCopyPath } from "../../../src/cluster/directory/index.js";
 import type { ClusterSpec } from "../../../src/cluster/settings/index.js";
+import { storedSettingsWarnings } from "../../../src/operations/start/index.js";
 import { syncSchedulerConfigCopy } from "../../../src/operations/start/scheduler-config.js";
 import { folderFor } from "../../kit/folder.js";
 
@@ -26,8 +24,6 @@ test("a file with a mistake does not replace the copy, where it would be read le
 test("a copy that cannot be read is a warning, and the command goes on", async () => {
   writeFileSync(join(dataDir, "cluster.json"), "{}");
   writeFileSync(copy, "profiles: [");
-  const warnings: string[] = [];
-  const out = { complain: (line: string) => warnings.push(line), errorStyle: PLAIN } as unknown as Out;
-  await printStoredWarnings({ spec: specWith(copy) }, out);
+  const warnings = await storedSettingsWarnings({ spec: specWith(copy) });
   expect(warnings).toEqual([expect.stringContaining("scheduler-config.yaml")]);
 });

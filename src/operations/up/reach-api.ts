@@ -4,8 +4,11 @@ import { readPki } from "../../cluster/pki/index.js";
 import { isOwnAddress } from "../../cluster/processes/index.js";
 import type { ClusterSpec } from "../../cluster/settings/index.js";
 import { tlsTrustOptions } from "../../lib/base/index.js";
-import { CliError } from "../errors.js";
-import { API_POLL_MS, API_TIMEOUT_MS } from "../limits.js";
+import { OperationError } from "../base/index.js";
+
+/** From masters that serve to an answer at the address that they share. It is a matter of milliseconds. */
+const API_TIMEOUT_MS = 30_000;
+const API_POLL_MS = 50;
 
 /** Resolves when the API answers at the address that clients use, with the cluster's own certificate; throws with the last reason why it does not. */
 export async function reachApi(dataDir: string, { front, masters }: ClusterSpec, isOver: () => boolean): Promise<void> {
@@ -23,7 +26,7 @@ export async function reachApi(dataDir: string, { front, masters }: ClusterSpec,
     },
     API_POLL_MS,
   );
-  if (!reached) throw new CliError("TE0113", `the API does not answer at ${url}: ${reason}`);
+  if (!reached) throw new OperationError("apiUnreachable", `the API does not answer at ${url}: ${reason}`);
 }
 
 /** Returns the error, or undefined after any response: the certificate already proves that the server is ours. */

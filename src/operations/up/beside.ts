@@ -1,15 +1,14 @@
 import { readClusterFile } from "../../cluster/directory/index.js";
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
 import { type ProcessPlan, processPlans, type StartedProcess, startProcess } from "../../cluster/processes/index.js";
-import type { Out } from "../out.js";
-import { warn } from "../style.js";
+import type { Report, Warning } from "../base/index.js";
 import type { UpPlan } from "./plan.js";
 
 export interface BesideOptions {
   readonly attached: boolean;
   readonly restarts: boolean;
   readonly isOver: () => boolean;
-  readonly out: Out;
+  readonly report: Report<Warning>;
   /** Resolves when the masters are ready. */
   readonly masters: Promise<unknown>;
 }
@@ -89,10 +88,10 @@ export class Beside {
     setTimeout(() => this.#again(plan), RESTART_MS);
   }
   #again(plan: ProcessPlan): void {
-    const { isOver, out } = this.#how;
+    const { isOver, report } = this.#how;
     if (isOver() || this.#isStopped) return;
-    out.complain(warn(out.errorStyle, `the process of ${plan.component} ended and is started again`));
-    const complain = (error: Error): void => out.complain(warn(out.errorStyle, `${plan.component}: ${error.message}`));
+    report({ kind: "warning", text: `the process of ${plan.component} ended and is started again` });
+    const complain = (error: Error): void => report({ kind: "warning", text: `${plan.component}: ${error.message}` });
     try {
       this.#spawn(plan).ready.catch(complain);
     } catch (error) {

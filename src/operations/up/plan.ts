@@ -13,32 +13,38 @@ import {
   withFreeApiPorts,
   withFreePorts,
 } from "../../cluster/processes/index.js";
-import { type ClusterSpec, changedKeys, readFlagOrEnv } from "../../cluster/settings/index.js";
-import { OperationError } from "../../operations/base/index.js";
-import { copiedDirectoryError } from "../../operations/observe/index.js";
-import { readSchedulerWarnings, validateNewlyReferencedFiles } from "../../operations/start/index.js";
-import { validateContainerNodes } from "../nodes/count.js";
-import { stripHttpScheme } from "../printers.js";
-import { flagName, isAutoPorts, type ResolvedSettings, readSettingFlags, resolveUpSettings, type SettingFlags } from "../settings.js";
+import {
+  type ClusterSpec,
+  changedKeys,
+  flagName,
+  type Resolution,
+  type Resolved,
+  type SettingsLayer,
+  stripHttpScheme,
+} from "../../cluster/settings/index.js";
+import { OperationError } from "../base/index.js";
+import { copiedDirectoryError } from "../observe/index.js";
+import { readSchedulerWarnings, validateNewlyReferencedFiles } from "../start/index.js";
+import { validateContainerNodes } from "./node-count.js";
 
-// Works out the cluster that `trimast up` will start on this machine, and checks its flags and ports before any process
+// Works out the cluster that `trimast up` will start on this machine, and checks its settings and ports before any process
 // starts. A cluster consists of masters (control-plane processes), each with a member of the etcd-compatible store and
 // usually a Kubernetes API server. `previous` is the cluster that the data directory already holds, if any.
 //
 // Clients reach the API servers through a load balancer. Its URL is `spec.front`, which is unset if the cluster has no Kubernetes API.
 
-export interface UpFlags extends SettingFlags {
-  readonly dataDir?: string;
-  readonly detach?: boolean;
-  readonly json?: boolean;
-  /** The only valid value is "auto", which picks free ports. */
-  readonly ports?: string;
+type ResolvedSettings = Resolution & { readonly origin: string };
+
+export interface UpSettings {
+  /** Merges the requested settings with those that the data directory holds. It rejects if they conflict. */
+  resolve(stored: ClusterFile | undefined): Promise<ResolvedSettings>;
+  /** Whether a configuration file or a number of masters was given. */
+  readonly specifiesMasters: boolean;
+  readonly wantsAutoPorts: boolean;
   /** An IP address of this machine at which other machines can reach the Kubernetes API. */
-  readonly listen?: string;
-  /** If true, `up` restarts masters that exit. */
-  readonly restart?: boolean;
-  /** If false, no context is added to the user's kubeconfig. */
-  readonly context?: boolean;
+  readonly listen: Pick<Resolved<string>, "value" | "from"> | undefined;
+  /** The settings that were given one by one, rather than in a file. */
+  readonly overrides: SettingsLayer;
 }
 
 export interface UpPlan extends ResolvedSettings {
@@ -46,9 +52,9 @@ export interface UpPlan extends ResolvedSettings {
 }
 
 /** Resolves the settings of `up`, and completes them with this machine's free ports and addresses. */
-export async function planUp(dataDir: string, previous: ClusterFile | undefined, flags: UpFlags): Promise<UpPlan> {
-  const resolved = await resolveUpSettings(flags, previous);
-  const isAutoPortsRequested = isAutoPorts(readFlagOrEnv(flags.ports, "ports", process.env));
+export async function planUp(dataDir: string, previous: ClusterFile | undefined, settings: UpSettings): Promise<UpPlan> {
+  const resolved = await settings.resolve(previous);
+  const isAutoPortsRequested = settings.wantsAutoPorts;
   // `resolved.ports` is the cluster's port mode, which an earlier `up` may have stored: "auto" if Trimast picks the ports, or "fixed".
   const shouldPickPorts = isAutoPortsRequested || resolved.ports === "auto";
   // Ports are picked only once, and are then stored in the data directory. A new cluster needs all of its ports. An existing
@@ -57,7 +63,7 @@ export async function planUp(dataDir: string, previous: ClusterFile | undefined,
   const needsFreePorts = !hasStoredApiPorts && shouldPickPorts;
   const assignFreePorts = previous === undefined ? withFreePorts : withFreeApiPorts;
   const specWithPorts = needsFreePorts ? await assignFreePorts(resolved.spec) : resolved.spec;
-  const specWithListenAddress = withListenAddress(specWithPorts, flags);
+  const specWithListenAddress = withListenAddress(specWithPorts, settings);
   // For an existing cluster, `--ports auto` replaces only the client and API ports that another process is now using.
   const spec = previous !== undefined && isAutoPortsRequested ? await replaceTakenPorts(specWithListenAddress) : specWithListenAddress;
   // Reject newly added addresses that would be reachable from the network without TLS.
@@ -68,7 +74,7 @@ export async function planUp(dataDir: string, previous: ClusterFile | undefined,
   const hasKubernetesApi = spec.front !== undefined;
   // Throw if nodes that run containers are requested without a runtime, or if lowering their number would drop a node that has volumes.
   if (hasKubernetesApi) validateContainerNodes(dataDir, spec);
-  if (flags.images !== undefined && spec.runtime === undefined)
+  if (settings.overrides.images !== undefined && spec.runtime === undefined)
     throw new OperationError("wrongValue", "--images applies only to nodes that run containers", { fix: "add --runtime containers" });
   // `readSchedulerWarnings` is called only because it throws for an invalid file. An unchanged path is not checked: that file
   // may have been deleted, in which case the copy in the data directory is used.
@@ -95,10 +101,10 @@ export async function planUp(dataDir: string, previous: ClusterFile | undefined,
  * Returns the settings that differ from those of the running cluster, and so would take effect only after a restart. Each is
  * named by its flag if it was given as one, and otherwise by its configuration key. It rejects if the settings are invalid.
  */
-export async function findPendingSettings(running: ClusterFile, flags: UpFlags): Promise<readonly string[]> {
-  const { spec, origins } = await resolveUpSettings(flags, running);
+export async function findPendingSettings(running: ClusterFile, settings: UpSettings): Promise<readonly string[]> {
+  const { spec, origins } = await settings.resolve(running);
   // Default `nodes` to 0 on both sides, so that an unset count and an explicit 0 are equal.
-  const changed = changedKeys({ nodes: 0, ...running.spec }, { nodes: 0, ...withListenAddress(spec, flags) }).map(({ key }) => key);
+  const changed = changedKeys({ nodes: 0, ...running.spec }, { nodes: 0, ...withListenAddress(spec, settings) }).map(({ key }) => key);
   // The `grpcServer` setting is stored with each master, so the first master's value is compared.
   if (spec.masters[0]?.serving?.grpcServer !== running.spec.masters[0]?.serving?.grpcServer) changed.push("grpcServer");
   // --container-nodes is omitted because the caller handles a change of it while the cluster is running.
@@ -117,22 +123,12 @@ export async function assertPortsAvailable({ spec }: UpPlan, previous: ClusterFi
   throw previous?.copiedFrom === undefined ? error : copiedDirectoryError(error.reason, error.message, previous.copiedFrom);
 }
 
-/** Throws for invalid or conflicting flags. The parsed values are not needed here. */
-export function checkFlags(flags: UpFlags): void {
-  readSettingFlags(flags);
-  isAutoPorts(readFlagOrEnv(flags.ports, "ports", process.env));
-  if (flags.detach && flags.restart)
-    throw new OperationError("wrongValue", "--restart cannot be used with --detach: `up` must keep running to restart masters", {
-      fix: "remove either --detach or --restart",
-    });
-}
-
 /**
  * Applies `--listen`: the load balancer gets an address that other machines can reach, while the masters
  * stay on loopback. Returns `spec` itself if the flag is not set or the cluster has no API.
  */
-function withListenAddress(spec: ClusterSpec, flags: UpFlags): ClusterSpec {
-  const requested = readFlagOrEnv(flags.listen, "listen", process.env);
+function withListenAddress(spec: ClusterSpec, settings: UpSettings): ClusterSpec {
+  const requested = settings.listen;
   if (requested === undefined || spec.front === undefined) return spec;
   const addresses = Object.values(networkInterfaces()).flatMap((all) => (all ?? []).map(({ address }) => address));
   const { value, from: flagOrVariableName } = requested;

@@ -2,20 +2,20 @@ import { listVolumes, localVolumes } from "../../cluster/directory/index.js";
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
 import { containerNodeNames } from "../../cluster/processes/index.js";
 import type { ClusterSpec } from "../../cluster/settings/index.js";
-import { CliError } from "../errors.js";
+import { OperationError } from "../base/index.js";
 
 /** Such nodes need a runtime; and one that is no longer asked for may have volumes that exist nowhere else. */
 export function validateContainerNodes(dataDir: string, { runtime, containerNodes: count = runtime && 1 }: ClusterSpec): void {
   if (count === undefined) return;
   if (runtime === undefined)
-    throw new CliError("TE0002", `${count} nodes that run containers need a runtime`, {
+    throw new OperationError("wrongValue", `${count} nodes that run containers need a runtime`, {
       fix: "add --runtime containers",
     });
   const all = containerNodeNames(dataDir, CLUSTER_LIMITS.CONTAINER_NODES_MAX);
   const lost = localVolumes(dataDir).filter(({ node }) => all.indexOf(node) >= count);
   const last = Math.max(...lost.map(({ node }) => all.indexOf(node) + 1));
   if (lost.length > 0)
-    throw new CliError("TE0002", `${all[last - 1]} would not come back, and has ${listVolumes(lost)}`, {
+    throw new OperationError("wrongValue", `${all[last - 1]} would not come back, and has ${listVolumes(lost)}`, {
       fix: `trimast up --container-nodes ${last}, then delete these claims, or leave it so`,
     });
 }

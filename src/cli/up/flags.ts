@@ -1,0 +1,36 @@
+import { readFlagOrEnv } from "../../cluster/settings/index.js";
+import { OperationError } from "../../operations/base/index.js";
+import type { UpSettings } from "../../operations/up/index.js";
+import { hasConfigOrMastersOption, isAutoPorts, readSettingFlags, resolveUpSettings, type SettingFlags } from "../settings.js";
+
+export interface UpFlags extends SettingFlags {
+  readonly dataDir?: string;
+  readonly detach?: boolean;
+  readonly json?: boolean;
+  /** The only valid value is "auto", which picks free ports. */
+  readonly ports?: string;
+  /** An IP address of this machine at which other machines can reach the Kubernetes API. */
+  readonly listen?: string;
+  /** If true, `up` restarts masters that exit. */
+  readonly restart?: boolean;
+  /** If false, no context is added to the user's kubeconfig. */
+  readonly context?: boolean;
+}
+
+/** Throws for invalid or conflicting flags. The parsed values are not needed here. */
+export function checkFlags(flags: UpFlags): void {
+  readSettingFlags(flags);
+  isAutoPorts(readFlagOrEnv(flags.ports, "ports", process.env));
+  if (flags.detach && flags.restart)
+    throw new OperationError("wrongValue", "--restart cannot be used with --detach: `up` must keep running to restart masters", {
+      fix: "remove either --detach or --restart",
+    });
+}
+
+export const readUpSettings = (flags: UpFlags): UpSettings => ({
+  resolve: (stored) => resolveUpSettings(flags, stored),
+  specifiesMasters: hasConfigOrMastersOption(flags),
+  wantsAutoPorts: isAutoPorts(readFlagOrEnv(flags.ports, "ports", process.env)),
+  listen: readFlagOrEnv(flags.listen, "listen", process.env),
+  overrides: readSettingFlags(flags),
+});

@@ -1,0 +1,3 @@
+export type { MastersReady, UpEvent } from "./options.js";
+export type { UpPlan, UpSettings } from "./plan.js";
+export { upCluster } from "./up.js";

@@ -1,0 +1,59 @@
+import { join } from "node:path";
+import { type ClusterFile, findLiveSupervisor, listLiveMasters, updateClusterFile } from "../../cluster/directory/index.js";
+import { kubeconfigPath } from "../../cluster/pki/index.js";
+import type { ContainerNode } from "../../cluster/processes/index.js";
+import { containerNodes, getNodeView } from "../../cluster/processes/index.js";
+import { stopNode } from "../../node/lifecycle/index.js";
+import { OperationError, type Report } from "../base/index.js";
+import { startNodes, wrapNodeError } from "../lifecycle/index.js";
+import { requireClusterFile } from "../observe/index.js";
+import { validateContainerNodes } from "./node-count.js";
+import type { UpEvent } from "./options.js";
+
+/** `up` while the cluster runs: nodes that are down, because a program was missing for instance, start. False: one still cannot. */
+export async function startMissing(dataDir: string, report: Report<UpEvent>): Promise<boolean> {
+  const file = requireClusterFile(dataDir);
+  // Such an `up` starts them again by itself.
+  if (findLiveSupervisor(file)?.restart === true || listLiveMasters(file).length === 0) return true;
+  const down = containerNodes(dataDir, file.spec).filter((node) => getNodeView(file, node).state !== "running");
+  return startNodes(dataDir, down, report).then(
+    () => true,
+    ({ message }: Error) => {
+      report({ kind: "warning", text: message });
+      return false;
+    },
+  );
+}
+
+/** `up` with another number of nodes, while the cluster runs. */
+export async function changeNumber(dataDir: string, file: ClusterFile, count: number | undefined, report: Report<UpEvent>): Promise<void> {
+  const nodes = containerNodes(dataDir, file.spec);
+  if (count === undefined || count === nodes.length) return;
+  if (nodes.length === 0 || findLiveSupervisor(file) !== undefined)
+    throw new OperationError("wrongMasterState", "this cluster gets another number of nodes when it starts", {
+      fix: `trimast down, then trimast up --runtime containers --container-nodes ${count}`,
+    });
+  validateContainerNodes(dataDir, { ...file.spec, containerNodes: count });
+  const left = nodes.slice(count);
+  for (const node of left) await drain(dataDir, node, count);
+  const changed = updateClusterFile(dataDir, (now) => {
+    const provenance = { file: {}, ...now?.provenance, chosen: { ...now?.provenance?.chosen, containerNodes: count } };
+    return now && { ...now, provenance, spec: { ...now.spec, containerNodes: count } };
+  });
+  if (changed === undefined) return;
+  if (left.length === 0) return void (await startNodes(dataDir, containerNodes(dataDir, changed.spec).slice(nodes.length), report));
+  await Promise.all(left.map((node) => wrapNodeError(node, stopNode(dataDir, file, node))));
+  const { deleteFormerNodes } = await import("../../node/process/index.js");
+  const machineNodes = nodes.slice(0, count).map(({ name }) => name);
+  await deleteFormerNodes({ kubeconfig: kubeconfigPath(dataDir), root: join(dataDir, "node"), machineNodes });
+  for (const { name } of left) report({ kind: "nodeRemoved", name });
+}
+async function drain(dataDir: string, { name }: ContainerNode, count: number): Promise<void> {
+  const { drainNode } = await import("../../node/process/index.js");
+  const { readKubeconfig } = await import("../../kube/client/index.js");
+  const reason = await drainNode(readKubeconfig(kubeconfigPath(dataDir)), name);
+  if (reason === undefined) return;
+  throw new OperationError("wrongMasterState", `${name} cannot go: ${reason}`, {
+    fix: `kubectl drain ${name} --force --ignore-daemonsets --delete-emptydir-data, then trimast up --container-nodes ${count}`,
+  });
+}

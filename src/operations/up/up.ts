@@ -1,0 +1,67 @@
+import {
+  claimName,
+  findLiveSupervisor,
+  formatNodeRange,
+  listLiveMasters,
+  MasterFailed,
+  readClusterFile,
+  throwIfDataLost,
+  throwIfRestoreUnfinished,
+} from "../../cluster/directory/index.js";
+import { forgetNodeGroups } from "../../cluster/processes/index.js";
+import {
+  prepareUndo,
+  readSchedulerWarnings,
+  readStoredCluster,
+  storedSettingsWarnings,
+  syncSchedulerConfigCopy,
+  throwIfDiskFull,
+  throwIfUnrelatedFiles,
+} from "../start/index.js";
+import { launchCluster } from "./launch.js";
+import type { UpOptions, UpOutcome } from "./options.js";
+import { assertPortsAvailable, planUp, type UpPlan } from "./plan.js";
+import { completeRunningCluster } from "./running.js";
+
+/** Implements `trimast up`: it creates or starts the directory's cluster, or starts what is down if the cluster is already running. */
+export async function upCluster(options: UpOptions): Promise<UpOutcome> {
+  const { dataDir, settings, report } = options;
+  throwIfRestoreUnfinished(dataDir);
+  const before = readStoredCluster(dataDir, settings.specifiesMasters);
+  if (before && (findLiveSupervisor(before) || listLiveMasters(before).length > 0)) return completeRunningCluster(before, options);
+  throwIfDiskFull(dataDir);
+  const planned = await planUp(dataDir, before, settings);
+  if (before === undefined) throwIfUnrelatedFiles(dataDir, planned.spec);
+  throwIfDataLost(
+    dataDir,
+    planned.spec,
+    planned.spec.masters.map((m) => m.name),
+  );
+  await assertPortsAvailable(planned, before);
+  const plan = {
+    ...planned,
+    spec: await syncSchedulerConfigCopy(dataDir, { ...planned.spec, name: claimName(dataDir, planned.spec.name) }),
+  };
+  if (plan.origins.nodes === "flag") onlyThese(plan, options);
+  await warnOfSettings(plan, options);
+  const undo = before === undefined ? prepareUndo(dataDir, plan.spec) : undefined;
+  report({ kind: "planned", plan });
+  return launchCluster(plan, options).catch((error: unknown) => {
+    // What such a start wrote would keep the right configuration out.
+    if (error instanceof MasterFailed && error.failure.refusal === undefined && error.failure.code === "wrongDirectory") undo?.();
+    throw error;
+  });
+}
+
+async function warnOfSettings({ dataDir, spec, warnings }: UpPlan, { report }: UpOptions): Promise<void> {
+  const { schedulerConfig, ...others } = spec;
+  for (const text of [...warnings, ...(await readSchedulerWarnings(schedulerConfig))]) report({ kind: "warning", text });
+  const addedNodes = readClusterFile(dataDir)?.addedNodes ?? [];
+  for (const text of await storedSettingsWarnings({ spec: others, addedNodes })) report({ kind: "warning", text });
+}
+
+/** --nodes says how many there are: scripts that add others after each start must not find those of the last time too. */
+function onlyThese({ dataDir, spec }: UpPlan, { report }: UpOptions): void {
+  for (const group of forgetNodeGroups(dataDir))
+    report({ kind: "warning", text: `${formatNodeRange(group)} do not come back: --nodes ${spec.nodes ?? 0} names all that start` });
+}
