@@ -88,10 +88,10 @@ export function decideOnDisconnectedVoters(input: DisconnectedVotersInput): Disc
  * empty cluster, this member may have the only copy of the data, so it yields only if it has nothing to lose.
  */
 function shouldYieldToOtherCluster({ replies, hasNoUniqueData }: DisconnectedVotersInput, itsVoters: readonly PeerMemberList[]): boolean {
-  const restoreReports = itsVoters.map(({ url }) => replies.status.get(url)?.isRestored);
-  // Older versions do not report this, so a restore is assumed if no voter denies it. A missing report must not outweigh a denial,
-  // because that voter may simply have died before it could reply.
-  const mayBeRestored = restoreReports.includes(true) || !restoreReports.includes(false);
+  // Silence is no evidence: if no voter sends its status, the member keeps running, and its next periodic check asks again.
+  const restoreReports = itsVoters.flatMap(({ url }) => replies.status.get(url) ?? []).map(({ isRestored }) => isRestored);
+  // The status of an older version lacks this field, and counts as a restore unless another voter denies that.
+  const mayBeRestored = restoreReports.includes(true) || (restoreReports.includes(undefined) && !restoreReports.includes(false));
   return mayBeRestored || hasNoUniqueData;
 }
 
