@@ -172,7 +172,7 @@ describe("masters with directories of their own", () => {
     await lan.put(1, "kept");
     const refusals = await Promise.all([2, 3].map((n) => lan.refusal(lan.start(n, "three.yaml"))));
     for (const [i, refusal] of refusals.entries()) {
-      expect(refusal).toContain("TE0120 m1 at");
+      expect(refusal).toMatch(/TE0120 m1 at.*stop all old members first/);
       expect(readdirSync(at.path(`h${i + 2}/m${i + 2}`))).toEqual(["LOCK"]);
       // For m2, `rejoin` runs twice. The second run finds the member already added.
       for (let time = 0; time < 2 - i; time++) await at.done(...advised(refusal, "rejoin"), "--timeout", "3s");

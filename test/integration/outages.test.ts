@@ -1,11 +1,14 @@
 // Needs Unix: it pauses processes.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { appendFileSync } from "node:fs";
 import { type AddressInfo, connect, createServer } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from "vitest";
+import { logPath } from "../../src/cluster/directory/index.js";
 import { statusOf } from "../../src/cluster/members/index.js";
-import { findPortsInUse, waitForEphemeralPorts } from "../../src/cluster/processes/index.js";
+import { findPortsInUse } from "../../src/cluster/processes/index.js";
+import { assertPortsAvailable, type UpPlan } from "../../src/operations/up/plan.js";
 import { rangeRequest } from "../../src/store/etcd/api/index.js";
 import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";
 import { PROGRAM } from "../kit/api.js";
@@ -46,6 +49,34 @@ test("without a quorum no command reports success, and heal resumes", async () =
     stderr: expect.stringMatching(/TE0401.*trimast heal/s),
   });
   expect(await done("heal")).not.toContain("paused");
+});
+
+test("up and status fail if the only master that reaches a majority cannot be elected", async () => {
+  await done("kill", "m1");
+  await done("pause", "m4");
+  // This write needs m2 and m3, so both have a newer log than m1.
+  await put("a", "3");
+  await done("cut", "m2", "m3");
+  await done("pause", "m5");
+  await until("the leader has stepped down", async () => !(await run("status", "-o", "json")).stdout.includes('"role": "leader"'));
+  expect(await run("up", "--detach")).toMatchObject({
+    code: 4,
+    stdout: expect.stringMatching(/NO LEADER.*trimast resume --data-dir d m4 m5/s),
+    stderr: expect.stringContaining("m1 runs, but no leader can be elected"),
+  });
+  expect((await run("status")).code).toBe(4);
+  await done("resume", "m4", "m5");
+  await put("a", "4");
+});
+
+test("logs --follow prints what is logged later", async () => {
+  const follower = spawn(process.execPath, [PROGRAM, "logs", "m2", "--follow", "--data-dir", at.path("d")]);
+  onTestFinished(() => void follower.kill("SIGKILL"));
+  let output = "";
+  follower.stdout.on("data", (text) => (output += text));
+  await until("the old lines are printed", () => output !== "");
+  appendFileSync(logPath(at.path("d"), "m2"), "a later line\n");
+  await until("the new line is printed", () => output.includes("a later line"));
 });
 
 test("up with another number of masters advises what works", async () => {
@@ -108,6 +139,6 @@ test("a start waits for a port that an outgoing connection holds", async () => {
     { name: "m", clientUrls: [`http://127.0.0.1:${socket.localPort}`], peerUrls: [], advertiseClientUrls: [], advertisePeerUrls: [] },
   ];
   setTimeout(() => socket.resetAndDestroy(), 300);
-  await waitForEphemeralPorts(masters);
+  await assertPortsAvailable({ spec: { masters } } as unknown as UpPlan, undefined);
   expect(await findPortsInUse(masters)).toEqual([]);
 });
