@@ -84,6 +84,19 @@ export class Lessor {
     return ttl;
   }
 
+  /**
+   * Gives back the time in which this leader stood still, because no client could renew then.
+   * @internal
+   */
+  postpone(mvcc: Mvcc, stalledMs: number): void {
+    const now = this.#clock.monotonicMs();
+    for (const { id, ttl } of mvcc.leases()) {
+      const until = this.#expiry.get(id);
+      // A lease may have been renewed since the stall ended, so none is extended beyond its whole TTL.
+      if (until !== undefined) this.#expiry.set(id, Math.max(until, Math.min(until + stalledMs, now + ttl * 1_000)));
+    }
+  }
+
   /** Whole seconds left, -1 for no such lease. */
   remaining(mvcc: Mvcc, id: LeaseId): number {
     const until = this.#expiry.get(id);

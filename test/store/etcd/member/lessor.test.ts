@@ -123,3 +123,20 @@ test("a checkpoint counts from its proposal until it is withdrawn, unless anothe
   apply(checkpointOf(5));
   expect(lessor.isCheckpointed(lease())).toBe(true);
 });
+
+test("a stall costs a lease no time, and gives none beyond its TTL", () => {
+  const { mvcc, lessor, wait, lease, remaining } = setup(10);
+  const remainingAfterStall = (): number => {
+    lessor.postpone(mvcc, 60_000);
+    return remaining();
+  };
+  wait(64_000);
+  expect(remainingAfterStall()).toBe(6);
+  lessor.renew(lease());
+  expect(remainingAfterStall()).toBe(10);
+  lessor.promote(mvcc);
+  const inherited = remaining();
+  expect(remainingAfterStall()).toBe(inherited);
+  lessor.demote();
+  expect(remainingAfterStall()).toBe(-1);
+});

@@ -2,7 +2,7 @@ import type { Clock, Timer } from "../../../../lib/host/index.js";
 
 interface Chore {
   readonly periodMs: number;
-  readonly run: () => void;
+  readonly run: (lateMs: number) => void;
   dueMs: number;
 }
 
@@ -24,7 +24,7 @@ export class Chores {
   }
 
   /** Infinity: never. */
-  every(periodMs: number, run: () => void): void {
+  every(periodMs: number, run: (lateMs: number) => void): void {
     if (!Number.isFinite(periodMs)) return;
     this.#chores.push({ periodMs, run, dueMs: this.#beganMs + periodMs });
   }
@@ -48,6 +48,7 @@ export class Chores {
 
 /** After a standstill a chore is done once, not once for each time it was missed. */
 function runOne(chore: Chore, nowMs: number): void {
-  chore.dueMs += Math.max(1, Math.ceil((nowMs - chore.dueMs) / chore.periodMs)) * chore.periodMs;
-  chore.run();
+  const lateMs = nowMs - chore.dueMs;
+  chore.dueMs += Math.max(1, Math.ceil(lateMs / chore.periodMs)) * chore.periodMs;
+  chore.run(lateMs);
 }

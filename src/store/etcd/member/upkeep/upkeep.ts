@@ -40,7 +40,7 @@ export function addUpkeep(chores: Chores, member: UpkeepPort, { limits, spotChec
   });
   chores.every((member.parts.tuning ?? TUNING).spotCheckMs, () => compare(() => spotCheck.run()));
   chores.every(REPAIR_CHECK_MS, () => void repair.cleanUp());
-  chores.every(LEASE_SCAN_MS, () => scanLeases(member));
+  chores.every(LEASE_SCAN_MS, (lateMs) => scanLeases(member, lateMs));
   chores.every(progressNotifyMs, () => member.mvcc.watches.notifyProgress());
   const compaction = new AutoCompaction(autoCompaction, member);
   chores.every(compaction.periodMs, () => compaction.run());
@@ -58,7 +58,9 @@ async function measureWays(member: UpkeepPort): Promise<void> {
   }
 }
 
-function scanLeases(member: UpkeepPort): void {
+function scanLeases(member: UpkeepPort, lateMs: number): void {
+  // After such a stall, the others would have elected a leader that extends all leases, had they had a quorum.
+  if (lateMs > member.parts.config.electionMs) member.lessor.postpone(member.mvcc, lateMs);
   // Until an entry of its own term is applied, a new leader may not have seen its predecessor's last renewals.
   if (member.state.appliedTerm < member.status.term) return;
   for (const id of member.lessor.expired())
