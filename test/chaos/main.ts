@@ -11,6 +11,7 @@ import { API_FAULTS } from "./attack.js";
 import { PROGRAMS, tryOwnPrograms } from "./clients/run.js";
 import { soakDefinitions } from "./definitions.js";
 import { disksReportText, isGoodDisks, runDisksChaos, SCENARIOS } from "./disks/run.js";
+import { runLinks } from "./links/run.js";
 import { isGoodLoops, loopsReportText } from "./loops/report.js";
 import { runLoopsChaos } from "./loops/run.js";
 import { isGoodNodes, nodesReportText, runNodesChaos } from "./nodes/run.js";
@@ -33,10 +34,10 @@ import { runWritesChaos, writesReportText } from "./writes/run.js";
 import { runYear, yearText } from "./year/run.js";
 
 /**
- * `npm run chaos -- [loops|definitions|watches|webhooks|writes|nodes|traffic|lost-node|volumes|upgrade|disks|accidents|sick|clients|planted|libraries|year|pairs] --minutes M [--masters 3|5] [--seed S]
+ * `npm run chaos -- [loops|definitions|watches|webhooks|writes|nodes|traffic|lost-node|volumes|upgrade|disks|accidents|sick|links|clients|planted|libraries|year|pairs] --minutes M [--masters 3|5] [--seed S]
  * [--workers W]`: real masters under load and under attack. `disks` also takes `--faults N` and `--only SCENARIO,...`;
  * `clients` takes `--only operator,loops`; `sick` takes `--only SICKNESS,...`, and with `--peers FOLDER` runs on the etcd and kube-apiserver there;
- * `accidents` takes both too. test/planted/README.md has the options of `planted`, and test/libraries/README.md those of `libraries`.
+ * `accidents` and `links` take both too. test/planted/README.md has the options of `planted`, and test/libraries/README.md those of `libraries`.
  */
 const TEXT = { type: "string" } as const;
 const FLAG = { type: "boolean", default: false } as const;
@@ -162,6 +163,12 @@ async function sick(): Promise<void> {
   // Clients that still wait for a lost answer keep their sockets.
   process.exit(broken.length === 0 ? 0 : 1);
 }
+async function links(): Promise<void> {
+  if (!isIsolated) process.exit(await runIsolated());
+  const wrong = await runLinks(positionals[1], { only: values.only?.split(","), peers: values.peers, progress: common.progress });
+  process.stdout.write(`${wrong.join("\n") || "nothing is wrong"}\n`);
+  process.exit(wrong.length === 0 ? 0 : 1);
+}
 async function clients(): Promise<void> {
   const flags = ["--jobs", values.workers ?? "3", ...(values.minutes === undefined ? [] : ["--time-limit", `${values.minutes}m`])];
   process.exitCode = tryOwnPrograms(values.only?.split(",") ?? Object.keys(PROGRAMS), flags) ? 0 : 1;
@@ -212,6 +219,7 @@ const CAMPAIGNS: Readonly<Record<string, () => Promise<void>>> = {
   disks,
   accidents,
   sick,
+  links,
   clients,
   planted,
   libraries,

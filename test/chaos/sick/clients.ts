@@ -40,7 +40,7 @@ export interface Client {
   run(session: Session): Promise<void>;
 }
 
-const accessOf = ({ kubeconfig }: Subject) => fromKubeconfig(readFileSync(kubeconfig, "utf8"), { directory: dirname(kubeconfig) });
+export const accessOf = ({ kubeconfig }: Subject) => fromKubeconfig(readFileSync(kubeconfig, "utf8"), { directory: dirname(kubeconfig) });
 
 /** The fields of a Deployment that the rollout client reads. */
 interface Answer {

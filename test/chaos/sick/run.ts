@@ -12,6 +12,8 @@ export interface SickOptions {
   readonly sickMs: { readonly min: number; readonly max: number };
   readonly sicknesses?: readonly Sickness[] | undefined;
   readonly places?: readonly Place[];
+  /** The default is all clients. */
+  readonly clients?: readonly string[];
   readonly progress: (line: string) => void;
 }
 
@@ -48,7 +50,7 @@ export async function runSickChaos(subject: Subject, options: SickOptions): Prom
 }
 
 /** Returns undefined until all members agree on the leader and report no errors. */
-async function patientAt(subject: Subject, place: Place): Promise<Patient | undefined> {
+export async function patientAt(subject: Subject, place: Place): Promise<Patient | undefined> {
   const statuses = await Promise.all(
     subject.stores.map((endpoint) => {
       const client = new RemoteEtcd({ endpoints: [endpoint] });
@@ -80,7 +82,8 @@ class Meter {
   }
 }
 
-async function measure(subject: Subject, sickness: Sickness, patient: Patient, { sickMs }: SickOptions): Promise<SickRow["gaps"]> {
+export async function measure(subject: Subject, sickness: Sickness, patient: Patient, options: SickOptions): Promise<SickRow["gaps"]> {
+  const { sickMs, clients = Object.keys(CLIENTS) } = options;
   const end = new AbortController();
   setMaxListeners(0, end.signal);
   const paused = new AbortController();
@@ -88,7 +91,9 @@ async function measure(subject: Subject, sickness: Sickness, patient: Patient, {
   const session = { subject, patient, signal: end.signal, paused: paused.signal };
   const running = [beat({ ...session, served: () => {} })];
   const meters = new Map<string, readonly Meter[]>();
-  for (const [name, client] of Object.entries(CLIENTS).filter(([, { canRun }]) => canRun?.(subject) ?? true)) {
+  for (const [name, client] of Object.entries(CLIENTS).filter(
+    ([name, { canRun }]) => clients.includes(name) && (canRun?.(subject) ?? true),
+  )) {
     const copies = Array.from({ length: client.copies }, () => new Meter());
     meters.set(name, copies);
     running.push(...copies.map(({ served }) => client.run({ ...session, served })));

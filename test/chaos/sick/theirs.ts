@@ -1,63 +1,19 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { generateKeyPairSync } from "node:crypto";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { connect, createServer, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { RemoteEtcd } from "../../../src/store/etcd/rpc/client/index.js";
 import { freePorts } from "../../kit/ports.js";
 import { until } from "../../kit/until.js";
+import { Links } from "./relays.js";
 import { type Patient, type Sickness, SLOW_LINK_MS, type Subject } from "./subject.js";
 
 const MEMBERS = [0, 1, 2];
 const TOKEN = "administrator";
 const POSSIBLE: readonly Sickness[] = ["cut off", "one link", "one way", "paused", "slow link"];
 
-/** Relays between etcd's members. A member names itself in the head of its first request. */
-class Links {
-  readonly ids = new Map<string, number>();
-  /** Delays in ms, keyed by "from>to". Infinity holds the bytes back until the link is healed, as TCP does. */
-  readonly delays = new Map<string, number>();
-  readonly #sockets = new Set<Socket>();
-  readonly #servers: { close(): void }[] = [];
-
-  relay(to: number, port: number, target: number): void {
-    const server = createServer((near) => {
-      const far = connect(target, "127.0.0.1");
-      let id: string | undefined;
-      // Members connect before their ids are known here.
-      const from = (): number | undefined => this.ids.get(id ?? "");
-      near.on("data", (chunk) => {
-        id ??= /X-Server-From: (\w+)/i.exec(chunk.toString("latin1"))?.[1];
-      });
-      this.#carry(near, far, () => `${from()}>${to}`);
-      this.#carry(far, near, () => `${to}>${from()}`);
-    });
-    this.#servers.push(server.listen(port, "127.0.0.1"));
-  }
-
-  #carry(source: Socket, sink: Socket, way: () => string): void {
-    let last: Promise<unknown> = Promise.resolve();
-    this.#sockets.add(source.setNoDelay());
-    source.on("error", () => {});
-    source.on("close", () => void last.then(() => sink.destroy()));
-    source.on("data", (chunk) => {
-      const sentMs = performance.now();
-      last = last.then(async () => {
-        while (performance.now() - sentMs < (this.delays.get(way()) ?? 0) && !sink.destroyed)
-          await new Promise((done) => setTimeout(done, 10));
-        sink.write(chunk);
-      });
-    });
-  }
-
-  close(): void {
-    for (const server of this.#servers) server.close();
-    for (const socket of this.#sockets) socket.destroy();
-  }
-}
-
-const flagsOf = (flags: Readonly<Record<string, string | number>>): string[] =>
+export const flagsOf = (flags: Readonly<Record<string, string | number>>): string[] =>
   Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`);
 
 /** Three members of etcd and one kube-apiserver that knows them all, with their defaults. The API itself is never the sick one here. */
@@ -130,6 +86,9 @@ function apiFlags(directory: string, stores: readonly string[], port: number): s
     "etcd-servers": stores.join(),
     "secure-port": port,
     "bind-address": "127.0.0.1",
+    // In a namespace without a default route, it finds no address by itself.
+    "advertise-address": "127.0.0.1",
+    "endpoint-reconciler-type": "none",
     "cert-dir": join(directory, "certificates"),
     "service-account-issuer": "https://kubernetes.default.svc",
     "service-account-signing-key-file": key,
