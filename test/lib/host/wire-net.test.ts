@@ -1,5 +1,6 @@
-import { connect, type Socket } from "node:net";
-import { afterAll, afterEach, beforeEach, describe, expect, test, vi } from "vitest";
+import { once } from "node:events";
+import { type AddressInfo, connect, createServer, type Socket } from "node:net";
+import { afterAll, afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import type { Link, Net } from "../../../src/lib/host/index.js";
 import { type PeerSecurity, wireNet } from "../../../src/lib/host/node/index.js";
 import { HELLO_BYTES_MAX, HELLO_TIMEOUT_MS, PEER_CONNECTIONS_MAX } from "../../../src/lib/host/node/limits.js";
@@ -161,4 +162,31 @@ describe("peers within TLS", () => {
     await listen(net(security(ours, "m1")), secure());
     expect(await greet(net(named), secure())).toBe("echo hello");
   });
+});
+
+test.each(["dialer", "listener"] as const)("the %s of a link sends 4 MB without waiting for a round trip", async (sender) => {
+  const net = wireNet({ limits: { ...LIMITS, silenceMs: 600_000 } });
+  const sizes: number[] = [];
+  const handlers = { onFrame: ({ length }: Uint8Array) => void sizes.push(length), onClose: () => {} };
+  const links: Partial<Record<typeof sender, Link>> = {};
+  listening = await net.listen(url, (link) => {
+    links.listener = link;
+    link.send(Buffer.from("hello"));
+    return handlers;
+  });
+  let holdResponses = (): unknown => undefined;
+  const relay = createServer((near) => {
+    const far = connect({ port, host: "127.0.0.1" });
+    sockets.push(...[near, far].map((socket) => socket.on("error", () => {})));
+    near.pipe(far).pipe(near);
+    holdResponses = () => (sender === "dialer" ? far : near).unpipe();
+  }).listen(0, "127.0.0.1");
+  onTestFinished(() => void relay.close());
+  await once(relay, "listening");
+  links.dialer = net.dial(`http://127.0.0.1:${(relay.address() as AddressInfo).port}`, handlers);
+  links.dialer.send(Buffer.from("hello"));
+  await until("both have greeted", () => sizes.length === 2);
+  holdResponses();
+  links[sender]?.send(new Uint8Array(4_000_000));
+  await until("the frame has arrived", () => sizes.includes(4_000_000));
 });

@@ -114,6 +114,7 @@ function dial(address: string, handlers: LinkHandlers, { limits, security }: Wir
       socket.destroy();
     },
   });
+  session.connection.widenStreamWindows();
   /** Shook hands, and has heard nothing since. */
   let isWaiting = false;
   socket.once("secureConnect", () => {
@@ -321,6 +322,8 @@ function peerStream(
 ): CallHandler {
   const { socket, session, stranger } = at;
   call.accept();
+  // Raft paces its own messages. The default window would limit a link to 1 MB for each round trip, and delay its heartbeats.
+  session.connection.widenStreamWindows();
   let handlers: LinkHandlers | undefined;
   const closed = once(() => handlers);
   const open = link(

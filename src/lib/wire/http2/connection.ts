@@ -796,6 +796,17 @@ export class Http2Connection<App = unknown> {
     if (!this.#closed && !stream.remoteClosed && this.#streams.has(stream.id)) this.#giveBack(stream, 0);
   }
 
+  /**
+   * Lets each open stream use the connection's whole window. It is for a connection that exists for one stream.
+   * @internal
+   */
+  widenStreamWindows(): void {
+    for (const stream of this.#streams.values()) {
+      stream.consumed = CONNECTION_WINDOW_BYTES - stream.receiveWindow;
+      if (stream.consumed > 0) this.#updateStream(stream);
+    }
+  }
+
   reset(stream: Http2Stream<App>, code: ErrorCode): void {
     if (this.#closed || !this.#streams.has(stream.id)) return;
     // Both sides may cancel an expired call at once, so a reset from the peer is to be expected.
