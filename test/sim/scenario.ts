@@ -1,5 +1,6 @@
 import { crc32c, type Random, seededRandom } from "../../src/lib/base/index.js";
 import type { StoreMember } from "../../src/store/etcd/member/index.js";
+import { UNKNOWN_INDEX } from "../../src/store/raft/floor.js";
 import { ACCIDENTS } from "./accidents.js";
 import type { Bug } from "./bugs.js";
 import { Clients } from "./clients.js";
@@ -154,8 +155,20 @@ class Scenario {
   }
 
   async #settle(when: string): Promise<void> {
-    if (!(await this.stage.waitFor(SETTLE_MS_MAX, () => this.#isSettled())))
-      throw new Violation(`the cluster did not settle ${when}: ${this.#states()}`);
+    const settles = () => this.stage.waitFor(SETTLE_MS_MAX, () => this.#isSettled());
+    if ((await settles()) || (this.#upgradeLeaderThatKeepsFloor() && (await settles()))) return;
+    throw new Violation(`the cluster did not settle ${when}: ${this.#states()}`);
+  }
+
+  /** Under a leader before 0.4.0, a floor without an index stays until the next term. The changelog says to upgrade that leader then. */
+  #upgradeLeaderThatKeepsFloor(): boolean {
+    const { leader, nodes } = this.stage;
+    const floors = nodes.map(({ member }) => member?.raft.floor?.());
+    const isKept = floors.some((floor) => floor?.index === UNKNOWN_INDEX && floor.term === leader?.member?.status.term);
+    if (leader?.release.version !== FIRST_FORMAT_VERSION || !isKept) return false;
+    leader.release = TODAY;
+    this.#world.crash(leader, "kill");
+    return true;
   }
 
   #isSettled(): boolean {
