@@ -166,8 +166,7 @@ class Scenario {
     const floors = nodes.map(({ member }) => member?.raft.floor?.());
     const isKept = floors.some((floor) => floor?.index === UNKNOWN_INDEX && floor.term === leader?.member?.status.term);
     if (leader?.release.version !== FIRST_FORMAT_VERSION || !isKept) return false;
-    leader.release = TODAY;
-    this.#world.crash(leader, "kill");
+    this.#upgrade([leader]);
     return true;
   }
 

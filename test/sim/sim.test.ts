@@ -27,6 +27,6 @@ describe("whole clusters in virtual time", () => {
   });
 
   test("with each sickness of their master, a client, its informer and a node go on at another, and a pod runs", async () => {
-    await expectClean("kubernetes", seedsFrom(1, Object.keys(SICKNESSES).length));
+    await expectClean("kubernetes", seedsFrom(1, 2 * Object.keys(SICKNESSES).length));
   });
 });

@@ -6,7 +6,7 @@ import { Incarnation, type IncarnationInit } from "./trimast-promise.js";
 
 export const RaftMessageKind = { NONE: 0, VOTE: 1, VOTE_ANSWER: 2, APPEND: 3, APPEND_ACCEPTED: 4, APPEND_REJECTED: 5, HEARTBEAT: 6, HEARTBEAT_ANSWER: 7, READ_INDEX: 8, READ_INDEX_ANSWER: 9, READ_INDEX_REFUSED: 10, PROPOSE: 11, TIMEOUT_NOW: 12 } as const;
 
-export const CallKind = { NONE: 0, LEASE_RENEW: 1, LEASE_TIME_TO_LIVE: 2, HASH_KV: 3, PROMOTE: 4, MOVE_LEADER: 5, FREE_DISK: 6, SPOT_CHECK: 7, MAJORITY_ROUND_TRIP: 8, QUORUM: 9, CONFIRM_ABSENT: 10 } as const;
+export const CallKind = { NONE: 0, LEASE_RENEW: 1, LEASE_TIME_TO_LIVE: 2, HASH_KV: 3, PROMOTE: 4, MOVE_LEADER: 5, FREE_DISK: 6, SPOT_CHECK: 7, MAJORITY_ROUND_TRIP: 8, QUORUM: 9, CONFIRM_ABSENT: 10, CONFIRM_FAST_DISK: 11, CONFIRM_FAST_MAJORITY: 12 } as const;
 
 export interface Frame {
   hello: Hello | undefined;

@@ -1,4 +1,4 @@
-import { leaseId, type MemberId, memberId, NO_BYTES, NO_MEMBER } from "../../../lib/base/index.js";
+import { leaseId, type MemberId, majority, memberId, NO_BYTES, NO_MEMBER } from "../../../lib/base/index.js";
 import { Answer, type AnswerInit, type Call, type CallInit, CallKind } from "../../../lib/wire/gen/trimast-peer.js";
 import { type CallContext, type EtcdCode, EtcdError, etcdCodeOf, type HashKvResult, hasEnded } from "../api/index.js";
 import type { CallOutcome, Peers } from "../peer/index.js";
@@ -58,6 +58,10 @@ async function answer(member: AnswerPort, call: Call): Promise<AnswerInit> {
     case CallKind.CONFIRM_ABSENT:
       if (!member.isLeader) throw new EtcdError("notLeader");
       return call.id === member.id || member.peers.isUp(memberId(call.id)) ? { error: "the member is connected" } : {};
+    case CallKind.CONFIRM_FAST_DISK:
+      return member.health.hasSlowDisk ? { error: "the disk is slow" } : {};
+    case CallKind.CONFIRM_FAST_MAJORITY:
+      return !member.health.hasSlowDisk && (await reachesFastMajority(member)) ? {} : { error: "no majority has fast disks" };
     case CallKind.MAJORITY_ROUND_TRIP: {
       const ms = await majorityRoundTripMs(member);
       // "behind" does not disqualify this member, because the caller's links may be the cause.
@@ -67,6 +71,19 @@ async function answer(member: AnswerPort, call: Call): Promise<AnswerInit> {
     default:
       return { error: "unknown call" };
   }
+}
+
+/** Resolves as soon as a majority has confirmed, because a paused voter would delay the response beyond the caller's limit. */
+function reachesFastMajority(member: RoundTripDeps): Promise<boolean> {
+  const { voters } = member.raft.membership();
+  let missing = majority(voters.length) - 1;
+  return new Promise((resolve) => {
+    const ask = async (id: MemberId): Promise<void> => {
+      const response = await member.peers.call(id, { kind: CallKind.CONFIRM_FAST_DISK });
+      if (response !== "unreachable" && response.error === "" && --missing === 0) resolve(true);
+    };
+    void Promise.all(voters.filter((id) => id !== member.id).map(ask)).then(() => resolve(false));
+  });
 }
 
 export async function remainingHere(member: RenewalPort, id: bigint): Promise<number> {

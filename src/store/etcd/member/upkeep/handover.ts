@@ -65,10 +65,7 @@ export class LeaderTransferMonitor {
     this.#slowChecks = areLinksSlow ? this.#slowChecks + 1 : 0;
     if (this.#slowChecks >= SLOW_CHECKS_MIN && member.nowMs() >= this.#nextSearchMs) void this.#transferToBetterConnectedVoter();
 
-    if (!member.isLeader || !isDiskStalled) return;
-    const isStalledTooLong = member.nowMs() - this.#stalledSinceMs > DISK_STALL_ELECTION_TIMEOUTS_MAX * member.parts.config.electionMs;
-    if (isStalledTooLong) this.#transferToWorkingDisk();
-    else if (this.#areOtherDisksWorking()) void this.#transferToHealthyDisk();
+    if (member.isLeader && isDiskStalled) void this.#transferToHealthyDisk();
   }
 
   /** Notifies Raft when a stall begins or ends, and records when it began. */
@@ -90,27 +87,23 @@ export class LeaderTransferMonitor {
     return this.#member.raft.status().commit > this.#member.state.appliedIndex;
   }
 
-  /** After a very long stall, any voter whose disk is ahead will do. It may reach a majority that this leader does not. */
-  #transferToWorkingDisk(): void {
-    const { raft, state } = this.#member;
-    const progress = raft.progress();
-    const transferee = this.#listCandidates().find((id) => (progress.get(id)?.match ?? 0) > state.appliedIndex);
-    this.#transferTo(transferee, "the leader's disk is stalled");
-  }
-
   /**
    * Transfers leadership to a voter with a healthy disk. If all disks are slow, this member remains the leader, because an election
    * needs several fsyncs within its timeout and might never complete.
    */
   async #transferToHealthyDisk(): Promise<void> {
     const member = this.#member;
+    const isStalledTooLong = member.nowMs() - this.#stalledSinceMs > DISK_STALL_ELECTION_TIMEOUTS_MAX * member.parts.config.electionMs;
+    const areOthersWorking = this.#areOtherDisksWorking();
+    // After a very long stall, any voter of a working majority will do.
+    if (isStalledTooLong && areOthersWorking) return this.#transferTo(this.pickTransferee(), "the leader's disk is stalled");
+    if (!isStalledTooLong && !areOthersWorking) return;
+
     if (this.#isSearchingHealthyDisk) return;
     this.#isSearchingHealthyDisk = true;
     let hasTransferred = false;
     const considerVoter = async (id: MemberId): Promise<void> => {
-      // Only the "unhealthy" error matters here. Other errors do not disqualify the voter, as early Trimast versions do not know the call.
-      const response = await member.peers.call(id, { kind: CallKind.MAJORITY_ROUND_TRIP });
-      if (response === "unreachable" || response.error === ETCD_ERRORS.unhealthy.text) return;
+      if (!(await (areOthersWorking ? this.#hasHealthyDisk(id) : this.#canWinWithoutLeader(id)))) return;
 
       const isStillNeeded = !hasTransferred && member.isLeader && this.#health.isDiskStalled;
       if (!isStillNeeded) return;
@@ -119,6 +112,18 @@ export class LeaderTransferMonitor {
     };
     await Promise.all(this.#listCandidates().map(considerVoter));
     this.#isSearchingHealthyDisk = false;
+  }
+
+  /** Only the "unhealthy" error matters here. Other errors do not disqualify the voter, as early Trimast versions do not know the call. */
+  async #hasHealthyDisk(id: MemberId): Promise<boolean> {
+    const response = await this.#member.peers.call(id, { kind: CallKind.MAJORITY_ROUND_TRIP });
+    return response !== "unreachable" && response.error !== ETCD_ERRORS.unhealthy.text;
+  }
+
+  /** A voter may reach a working majority that this leader cannot see, because one of its links is cut too. */
+  async #canWinWithoutLeader(id: MemberId): Promise<boolean> {
+    const response = await this.#member.peers.call(id, { kind: CallKind.CONFIRM_FAST_MAJORITY });
+    return response !== "unreachable" && response.error === "";
   }
 
   /** If this leader's round trip to a majority is slow, transfers leadership to the first voter that reports a much faster one. */
