@@ -167,9 +167,11 @@ function startFix({ file, dataDir }: ClusterView): string {
 }
 
 /** A master that runs but is cut off does not count in `quorum.up`, so "up" would be the wrong word. */
-function describeUp({ members, quorum }: ClusterView): string {
+export function describeUp({ members, quorum }: ClusterView): string {
   const running = members.filter((m) => (m.state === "running" || m.state === "connected") && m.status?.role !== "learner").length;
-  return running > quorum.up ? "reach each other" : "up";
+  if (running <= quorum.up) return "up";
+  const hasHangingDisk = members.some(({ status }) => status?.sickness === "diskStalled" || status?.ownFaults?.disk?.kind === "hang");
+  return hasHangingDisk ? "can store writes together" : "reach each other";
 }
 const problemLine = (style: Style, { what, fix }: ReturnType<typeof brokenNow>[number], { dataDir }: ClusterView): string =>
   warn(style, `${what}   fix: ${addDataDirToHint(fix, dataDir)}`);

@@ -1,5 +1,5 @@
 import { detectClusterKind } from "../cluster/directory/index.js";
-import { hasQuorum } from "../cluster/members/index.js";
+import { verdictOf } from "../cluster/members/index.js";
 import { advise } from "../cluster/settings/index.js";
 import type { Report } from "../operations/base/index.js";
 import type { StartEvent } from "../operations/lifecycle/index.js";
@@ -36,7 +36,7 @@ export const printStartEvents =
         for (const line of quorumLines(out.style, view)) out.print(line);
         const isAnyMasterDown = view.members.some((member) => member.state === "down");
         const next = isAnyMasterDown ? advise("mastersDown", detectClusterKind(dataDir)) : "trimast status";
-        if (!hasQuorum(view.quorum)) out.print(addDataDirToHint(`    next: ${next}`, dataDir));
+        if (verdictOf(view) !== "quorum") out.print(addDataDirToHint(`    next: ${next}`, dataDir));
       }
     }
   };

@@ -4,6 +4,7 @@ import { adviseOnLostQuorum, provesLostQuorum } from "../../src/cli/kv/kv.js";
 import type { Out } from "../../src/cli/out.js";
 import { killText, statusText } from "../../src/cli/printers.js";
 import { status as statusCommand } from "../../src/cli/status/status.js";
+import { holds } from "../../src/cli/status/wait.js";
 import { PLAIN } from "../../src/cli/style.js";
 import { alreadyRunningText } from "../../src/cli/up/running.js";
 import { heal } from "../../src/cli/verbs/faults.js";
@@ -187,7 +188,7 @@ describe("a majority without a leader", () => {
 
   test("is an outage once all members have waited long", async () => {
     const view = withOverdue(2);
-    expect([await exitOfStatus(view), provesLostQuorum(view)]).toEqual([4, true]);
+    expect([await exitOfStatus(view), provesLostQuorum(view), holds("quorum", view)]).toEqual([4, true, false]);
     expect(statusText(PLAIN, view)).toMatch(/✗ .*NO LEADER.*trimast resume m3/s);
   });
 

@@ -79,6 +79,13 @@ test("logs --follow prints what is logged later", async () => {
   await until("the new line is printed", () => output.includes("a later line"));
 });
 
+test("heal does not blame the disk that it has just repaired", async () => {
+  await done("kill", "follower", "follower");
+  await done("disk", "leader", "--hang");
+  expect((await run("kv", "put", "a", "3", "--timeout", "3s")).code).not.toBe(0);
+  expect(await done("heal")).not.toMatch(/NO QUORUM|check that disk/);
+});
+
 test("up with another number of masters advises what works", async () => {
   expect(await run("up", "--detach", "--masters", "3")).toMatchObject({ code: 0, stderr: expect.stringContaining("trimast reset") });
 });

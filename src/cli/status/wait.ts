@@ -1,4 +1,4 @@
-import { type ClusterView, hasQuorum, isUnreachableRemote, pollUntil } from "../../cluster/members/index.js";
+import { type ClusterView, isUnreachableRemote, pollUntil, verdictOf } from "../../cluster/members/index.js";
 import { OperationError } from "../../operations/base/index.js";
 import { observeWholeCluster } from "../../operations/observe/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
@@ -17,13 +17,13 @@ export interface WaitFlags {
 }
 
 /**
- * `quorum` holds if a majority is up, and `leader` if there is also a leader. `ready` needs every master up, and each that reports its
- * state healthy and following.
+ * `quorum` holds if a majority is up and its election is not overdue, and `leader` if there is also a leader. `ready` needs every master
+ * up, and each that reports its state healthy and following.
  */
 export function holds(condition: Condition, view: ClusterView): boolean {
   switch (condition) {
     case "quorum":
-      return hasQuorum(view.quorum);
+      return verdictOf(view) === "quorum";
     case "leader":
       return view.quorum.leader !== null;
     case "ready":

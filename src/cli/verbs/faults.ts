@@ -126,7 +126,10 @@ export async function heal(flags: FaultFlags, out: Out): Promise<ExitCode> {
   const unhealed = await clearFaults(view);
   const recovered = await pollUntil(RECOVERY_MS_MAX, async () => {
     const now = await observeLocalCluster(dataDir);
-    return hasQuorum(now.quorum) && now.members.some((m) => m.status?.sickness !== undefined) ? undefined : now;
+    // Masters report a hanging disk or a closed link for a moment after its repair, so the quorum is no measure yet.
+    const running = now.members.filter(({ state }) => state === "running" || state === "connected").length;
+    const isRecovering = !hasQuorum(now.quorum) || now.members.some((m) => m.status?.sickness !== undefined);
+    return hasQuorum({ ...now.quorum, up: running }) && isRecovering ? undefined : now;
   });
   const after = recovered ?? (await observeLocalCluster(dataDir));
   if (unhealed.length === 0) return reportFault("no injected faults any more", "trimast status", after, out);
