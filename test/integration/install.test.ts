@@ -10,6 +10,8 @@ import { open } from "../../src/library/entries/kv.js";
 import { startCluster } from "../../src/testing/cluster/index.js";
 import { examplesOf } from "../kit/examples.js";
 import { withExtraCertificates } from "../kit/extra-certificates.js";
+import { missingForMachines } from "../kit/machines.js";
+import { missingProgram } from "../kit/missing.js";
 import { playService } from "./example-service.js";
 
 const ROOT = resolve(import.meta.dirname, "../..");
@@ -157,7 +159,7 @@ describe("the packed package", () => {
 
   describe("the commands of examples/README.md", () => {
     const commands = readFileSync(join(ROOT, "examples/README.md"), "utf8").match(/^npx trimast .*/gm) ?? [];
-    // outgoing.test.ts runs the two that find the bugs, with the README's other commands.
+    // Where it can run, outgoing.test.ts has the two that find the bugs, with the README's other commands.
     const fixed = commands.filter((command) => command.endsWith("--fixed"));
     const OUTPUTS = [/watches: \d+ terminated by faults; \d+ resumed without skipping events\n.*no broken rule/, /2 of 2 plans passed/];
 
@@ -165,11 +167,17 @@ describe("the packed package", () => {
       const shown = readFileSync(join(ROOT, "README.md"), "utf8").match(/npx trimast .*examples\/.*/g);
       expect([fixed.length, shown]).toEqual([OUTPUTS.length, commands.filter((command) => !command.endsWith("--fixed"))]);
     });
-    test.for([...OUTPUTS.entries()])("command %i passes the fixed program", async ([i, words], { skip }) => {
+    const FINDINGS = [/watch of jobs\/\*: skipped [1-9]/, /with the fault +rolebindings.*shop\/deployer +\(absent\)/];
+    const isFoundElsewhere = (missingForMachines() ?? missingProgram("nft", "kubectl")) === undefined;
+    const cases = [
+      ...OUTPUTS.map((words, i) => ({ command: fixed[i], exit: 0, words })),
+      ...(isFoundElsewhere ? [] : FINDINGS.map((words, i) => ({ command: commands[2 * i], exit: 1, words }))),
+    ];
+    test.for(cases)("command %# exits with $exit", async ({ command, exit, words }, { skip }) => {
       if (!isThere) skip("no registry can be reached");
-      const [program = "", ...args] = fixed[i]?.replaceAll("examples/", "node_modules/trimast/examples/").split(" ") ?? [];
+      const [program = "", ...args] = command?.replaceAll("examples/", "node_modules/trimast/examples/").split(" ") ?? [];
       const ended: { code?: number; stdout: string; stderr: string } = await exec(program, args, { cwd: app }).catch((error) => error);
-      expect([ended.code ?? 0, ended.stdout + ended.stderr]).toEqual([0, expect.stringMatching(words)]);
+      expect([ended.code ?? 0, ended.stdout + ended.stderr]).toEqual([exit, expect.stringMatching(words)]);
     });
   });
 

@@ -16,15 +16,17 @@ const RETURN_MS = 10_000;
 const SEND_EVERY_MS = 20;
 const SURVIVORS: Readonly<Record<string, Place>> = { leader: "leader", follower: "follower" };
 
-/** What etcd and kube-apiserver give a client when there is no quorum. */
-const OUTCOMES_OF_THE_ORIGINALS = [
-  /^(served|created|ended|given up)$/,
-  /^(DEADLINE_EXCEEDED|CANCELLED)$/,
-  /^UNAVAILABLE etcdserver: (request timed out|no leader|leader changed)/,
-  /^HTTP (429|500|504)$/,
+/** Which clients may get which outcomes. A run with `--peers` prints those of etcd and kube-apiserver. */
+const ALLOWED: readonly (readonly [client: RegExp, outcome: RegExp])[] = [
+  [/./, /^served$/],
+  [/^store \w+, \d/, /^(DEADLINE_EXCEEDED|CANCELLED)$/],
+  [/^store (reads|writes|lease)/, /^UNAVAILABLE etcdserver: (request timed out|no leader|leader changed)/],
+  [/^API \w+, \d/, /^given up$/],
+  [/^API watch/, /^(created|ended)$/],
+  [/^API/, /^HTTP (429|500|504)$/],
   // kube-apiserver gives these two while it starts or stops, and client-go retries both. Trimast uses them in an outage too: 503 for
   // a request that stored nothing, and REFUSED_STREAM for one that crosses the GOAWAY which sends clients to another master.
-  /^(HTTP 503|reset 7)$/,
+  [/^API/, /^(HTTP 503|reset 7)$/],
 ];
 
 const BINDINGS = "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings";
@@ -91,7 +93,7 @@ async function play(subject: Subject, place: Place, { progress }: LinksOptions):
   for (const { name, outcomes, timer } of tallies) {
     clearInterval(timer);
     progress(`  ${name}: ${[...outcomes].map(([outcome, count]) => `${count} ${outcome}`).join("; ")}`);
-    const foreign = [...outcomes.keys()].filter((outcome) => !OUTCOMES_OF_THE_ORIGINALS.some((known) => known.test(outcome)));
+    const foreign = [...outcomes.keys()].filter((outcome) => !ALLOWED.some(([client, known]) => client.test(name) && known.test(outcome)));
     wrong.push(...foreign.map((outcome) => `${name}: ${outcome}`));
   }
   for (const group of groups) group.close();

@@ -9,8 +9,6 @@ import { type LinksOptions, selectCases } from "./options.js";
 
 /** This outlasts a Lease of 15 s that is no longer renewed. */
 const FAULT_MS = { min: 20_000, max: 30_000 };
-/** An election begins at a random time within one election timeout, so two plays of one fault differ by that much. */
-const GAP_SPREAD_MS = 1_000;
 
 type Means = "injected" | Verdict | "relay";
 interface Kind {
@@ -73,8 +71,7 @@ function judge(seen: Observation, injected: Observation): readonly string[] {
   return [
     seen.leaseMoves > 1 && `a Lease moved ${seen.leaseMoves} times`,
     seen.state !== injected.state && `"${seen.state}", but the command gave "${injected.state}"`,
-    !Number.isFinite(seen.gapMs) && "a client was not served again",
-    seen.gapMs > Math.max(PROMISED_MS, injected.gapMs + GAP_SPREAD_MS) && "a client waited longer than with the command",
+    seen.gapMs > PROMISED_MS && `a client waited for ${Math.round(seen.gapMs)} ms`,
   ].filter((what) => what !== false);
 }
 

@@ -1,5 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { ExpiryBudget } from "../../../src/lib/wire/grpc/expiries.js";
+import { FloodGuard } from "../../../src/lib/wire/http2/flood.js";
 import { ERROR, encodeHeaders, HTTP2_LIMITS } from "../../../src/lib/wire/http2/index.js";
 import {
   ACK,
@@ -463,6 +465,30 @@ describe("floods", () => {
     for (; count < 10_000 && !peer.connection.isClosed; count++)
       peer.receive(open(1 + 2 * count), frame(TYPE.rst, 0, 1 + 2 * count, uint32(8)));
     expect(count - 1).toBe(HTTP2_LIMITS.RESETS_MAX + 1_000 * HTTP2_LIMITS.BACKLOG_RESETS_PER_MS);
+  });
+
+  test("the credit for a stall has a limit", () => {
+    const guard = new FloodGuard(() => 0);
+    guard.expectBacklog(2 * HTTP2_LIMITS.BACKLOG_MS_MAX);
+    let count = 0;
+    while (!guard.reset()) count++;
+    expect(count).toBe(HTTP2_LIMITS.RESETS_MAX + HTTP2_LIMITS.BACKLOG_MS_MAX * HTTP2_LIMITS.BACKLOG_RESETS_PER_MS);
+  });
+
+  test("calls that both sides cancel at once are no flood", () => {
+    const peer = new Recorder().greeted();
+    for (let id = 1; id < 2 * HTTP2_LIMITS.IDLE_FRAMES_MAX + 100 && !peer.connection.isClosed; id += 2) {
+      peer.receive(open(id));
+      peer.connection.reset(peer.stream(id), ERROR.cancel);
+      peer.receive(frame(TYPE.rst, 0, id, uint32(8)));
+    }
+    expect(peer.goaway()).toBeUndefined();
+  });
+
+  test("300 expired calls of each period get a status", () => {
+    const budget = new ExpiryBudget();
+    const countAt = (nowMs: number): number => Array.from({ length: 400 }).filter(() => budget.take(nowMs)).length;
+    expect([0, 9_999, 10_000].map(countAt)).toEqual([300, 0, 300]);
   });
 
   test("a block that never ends is cut", () => {
