@@ -113,8 +113,10 @@ async function startApi(running: Programs, directory: string): Promise<RestClien
   const client = new RestClient({ transport: httpsTransport(readKubeconfig(kubeconfig)), clock: createNodeClock(), userAgent: "beside" });
   await until("kube-apiserver is ready", async () => (await client.text({ method: "GET", path: "/readyz" })) === "ok");
   const access = { kubeconfig, "authentication-kubeconfig": kubeconfig, "authorization-kubeconfig": kubeconfig, "bind-address": LOOPBACK };
+  // On a busy machine, a program that renews its Lease too late would exit.
+  const common = { ...access, "leader-elect": false };
   running.start("kube-controller-manager", {
-    ...access,
+    ...common,
     "secure-port": controllers,
     "service-account-private-key-file": tokens,
     "root-ca-file": ca,
@@ -129,7 +131,7 @@ async function startApi(running: Programs, directory: string): Promise<RestClien
     "kube-api-qps": 1_000,
     "kube-api-burst": 1_000,
   });
-  running.start("kube-scheduler", { ...access, "secure-port": scheduler });
+  running.start("kube-scheduler", { ...common, "secure-port": scheduler });
   return client;
 }
 

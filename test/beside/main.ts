@@ -6,6 +6,7 @@ import { parseArgs } from "node:util";
 import { parse, stringify } from "yaml";
 import { compareLooks } from "./compare.js";
 import type { Look } from "./facts.js";
+import { historiesCommand, judgeCommand } from "./histories.js";
 import { startKubernetes } from "./kubernetes.js";
 import { startTrimast } from "./plane.js";
 import { type Plays, playAll } from "./play.js";
@@ -13,7 +14,7 @@ import { FACTS, parseScenarios, type Scenario } from "./scenario.js";
 
 const USAGE = `usage: npm run beside -- FILE... [--peers DIR] [--record] [--only TEXT]...
 Plays scenarios against Trimast and against Kubernetes' own programs in DIR (or $PEERS), and prints where they differ. Without programs,
-against what was recorded beside FILE; --record renews that.`;
+against what was recorded beside FILE; --record renews that. For random histories, see: npm run beside -- judge`;
 /** Kubernetes has as much time as it takes, and two cores are slow with more. */
 const TOGETHER_MAX = 10;
 /** What differs is played again, with less beside it: then it is no accident of a busy machine. */
@@ -72,4 +73,6 @@ function report(scenario: Scenario, original: readonly Look[] | undefined, ours:
   return lines.length === 0;
 }
 
-process.exitCode = await main();
+const COMMANDS = new Map(Object.entries({ histories: historiesCommand, judge: judgeCommand }));
+const [command = "", ...args] = process.argv.slice(2);
+process.exitCode = await (COMMANDS.get(command) ?? main)(args);

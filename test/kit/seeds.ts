@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 
 /** The randomized tests that use the run's seed: simulator scenarios and chaos campaigns. */
 export type Campaign =
-  | ("safety" | "starts" | "liveness" | "kubernetes" | "writes" | "simulated loops" | "raft")
+  | ("safety" | "starts" | "liveness" | "kubernetes" | "writes" | "simulated loops" | "guarantees" | "raft")
   | ("store" | "definitions" | "disks" | "loops" | "nodes" | "traffic" | "volumes" | "watches" | "webhooks" | "real writes");
 
 /** Every run replays these seeds, which once found a bug. A property test's counterexample becomes a separate test instead. */

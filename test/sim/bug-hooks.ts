@@ -5,6 +5,7 @@ import type { MemberConfig, MemberDeps, StoreMember } from "../../src/store/etcd
 import type { MvccOptions } from "../../src/store/mvcc/index.js";
 import type { Raft, RaftConfig, RaftStart } from "../../src/store/raft/index.js";
 import type { Wal, WalContents } from "../../src/store/wal/index.js";
+import type { StoryName } from "../guarantees/play/play.js";
 import type { Handle } from "./masters.js";
 import type { Node, World } from "./world.js";
 
@@ -16,7 +17,9 @@ export interface BugHooks {
   /** A seed that is known to expose the bug. Tests try it first, and then search from seed 1. */
   readonly seed: number;
   /** The scenario that exposes the bug. The default is "safety". */
-  readonly scenario?: "starts" | "liveness" | "kubernetes" | "writes" | "loops";
+  readonly scenario?: "starts" | "liveness" | "kubernetes" | "writes" | "loops" | "guarantees";
+  /** The scenario "guarantees" plays only this story. */
+  readonly story?: StoryName;
   wal?(wal: Wal): Wal;
   contents?(contents: WalContents, node: Node): WalContents;
   raft?(config: RaftConfig, start: RaftStart): Required<Raft>;

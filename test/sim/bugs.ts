@@ -2,6 +2,7 @@ import { Later } from "../../src/store/etcd/api/index.js";
 import { type BugHooks, delegate } from "./bug-hooks.js";
 import { LIVENESS_BUGS } from "./liveness-bugs.js";
 import { LOOPS_BUGS } from "./loops/bugs.js";
+import { GUARANTEE_BUGS } from "./loops/guarantee-bugs.js";
 import { RECOVERY_BUGS } from "./recovery-bugs.js";
 import { STARTS_BUGS } from "./starts/bugs.js";
 import { WRITES_BUGS } from "./writes/bugs.js";
@@ -111,6 +112,7 @@ const TABLE = {
   ...LIVENESS_BUGS,
   ...WRITES_BUGS,
   ...LOOPS_BUGS,
+  ...GUARANTEE_BUGS,
 } as const satisfies Record<string, BugHooks>;
 
 export type Bug = keyof typeof TABLE;

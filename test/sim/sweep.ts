@@ -1,6 +1,7 @@
 import { runKubernetesSeed } from "./kubernetes.js";
 import { runLastingSeed } from "./lasting/run.js";
 import { runSickSeed } from "./liveness.js";
+import { runGuaranteesSeed } from "./loops/guarantees.js";
 import { runLoopsSeed } from "./loops/run.js";
 import { runSeed, type SeedOptions } from "./scenario.js";
 import { runStartsSeed } from "./starts/run.js";
@@ -14,6 +15,7 @@ export const SCENARIOS = {
   writes: runWritesSeed,
   lasting: runLastingSeed,
   loops: runLoopsSeed,
+  guarantees: runGuaranteesSeed,
 } as const;
 export type Scenario = keyof typeof SCENARIOS;
 

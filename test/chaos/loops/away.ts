@@ -3,6 +3,7 @@ import type { ApiObject, Resource, RestClient } from "../../../src/kube/client/i
 import type { TestApi } from "../../kit/api.js";
 import { until } from "../../kit/until.js";
 import { wait } from "../clients.js";
+import { NODE_COUNT } from "./campaign.js";
 import type { Event } from "./checks.js";
 import { NodesProcess } from "./nodes.js";
 import { insist, NAMESPACE } from "./workload.js";
@@ -37,9 +38,8 @@ type Thing = (typeof THINGS)[number];
 
 /** Some nodes are away for so long that their pods are put out; then they come back. What was not as it should be; empty: all was. */
 export async function awayForLong(api: TestApi, client: RestClient, progress: (line: string) => void): Promise<readonly string[]> {
-  const first = 1 + (await insist("nodes", () => client.resource(RESOURCES.nodes).listAll())).items.length;
   await api.trimast("node", "add", "--hollow", String(NODES));
-  const nodes = new NodesProcess(api, first);
+  const nodes = new NodesProcess(api, NODE_COUNT + 1);
   const look = new Look(client, new Set(nodes.names));
   try {
     for (const thing of THINGS) await insist(thing.name, () => client.resource(resourceOf(thing), NAMESPACE).create(objectOf(thing)));

@@ -1,4 +1,5 @@
 import type { ApiObject } from "../../../src/kube/client/index.js";
+import type { Recording } from "../../guarantees/play/play.js";
 import type { Pod } from "./witness.js";
 import type { Workload } from "./workload.js";
 
@@ -20,6 +21,8 @@ export interface LoopsReport {
   /** The invariants that were violated. */
   readonly broken: readonly string[];
   readonly warnings: ReadonlyMap<string, number>;
+  /** The random histories that ran beside the workload. Their faults are among `broken`. */
+  readonly histories?: Recording;
   /** The directory in which a failed run of real processes has kept the stuck objects and the logs. */
   readonly kept?: string;
 }
@@ -39,6 +42,9 @@ export function loopsReportText(r: LoopsReport): string {
     `seed ${r.seed}: ${r.faults.length} faults (${r.faults.join(", ")})`,
     `${created} created, ${scaled} scaled, ${rolled} rolled, ${deleted} deleted, ${harmed} harmed; ${r.podsSeen} pods seen; ${end} ${Math.round(r.settledMs)} ms`,
     `warnings: ${warnings === "" ? "none" : warnings}`,
+    ...(r.histories === undefined
+      ? []
+      : [`${Object.keys(r.histories.finals).length} histories settled, ${r.histories.changes.length} changes judged`]),
     ...r.unsettled.map((why) => `NOT SETTLED  ${why}`),
     ...r.stuck.map((object) => `  ${lineOf(object)}`),
     ...r.broken.map((why) => `BROKEN  ${why}`),

@@ -3,6 +3,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type ApiObject, fromKubeconfig, httpsTransport, RestClient } from "../../../src/kube/client/index.js";
 import { createNodeClock, createNodeLog } from "../../../src/lib/host/node/index.js";
+import { historiesOf } from "../../guarantees/play/play.js";
+import { playOnProcesses } from "../../guarantees/play/real.js";
+import { faultsOf, saveRecording } from "../../guarantees/recordings.js";
 import { TestApi } from "../../kit/api.js";
 import { withFindings } from "../../kit/violation.js";
 import { verbsOf } from "../attack.js";
@@ -14,6 +17,8 @@ import { isGoodLoops, type LoopsReport } from "./report.js";
 export interface LoopsChaosOptions extends LoopsOptions {
   /** At the end some nodes are away until their pods are put out: that takes a minute or two. */
   readonly isAwayToo?: boolean;
+  /** The random histories of test/guarantees run under the same faults, which takes at least a minute. */
+  readonly hasHistories?: boolean;
 }
 
 /** The campaign on real processes. A run that fails keeps its evidence. */
@@ -21,7 +26,10 @@ export async function runLoopsChaos(options: LoopsChaosOptions): Promise<LoopsRe
   const api = await TestApi.start(3, { loops: true, nodes: NODE_COUNT });
   try {
     const report = await attackAndCheck(api, options);
-    return isGoodLoops(report) ? report : { ...report, kept: keep(api.directory, report.stuck) };
+    if (isGoodLoops(report)) return report;
+    const kept = keep(api.directory, report.stuck);
+    if (report.histories !== undefined) saveRecording(join(kept, "histories.json.br"), report.histories);
+    return { ...report, kept };
   } catch (error) {
     throw withFindings(error, [`the logs are kept in ${keep(api.directory, [])}`]);
   } finally {
@@ -39,7 +47,9 @@ async function attackAndCheck(api: TestApi, options: LoopsChaosOptions): Promise
     ...(options.isAwayToo && { encore: (client: RestClient) => awayForLong(api, client, options.progress) }),
   };
   try {
-    return await playLoops(cluster, options);
+    const playing = options.hasHistories ? playOnProcesses(cluster.client(), historiesOf(options.seed)) : undefined;
+    const [report, histories] = await Promise.all([playLoops(cluster, options), playing]);
+    return histories === undefined ? report : { ...report, histories, broken: [...report.broken, ...faultsOf(histories)] };
   } finally {
     nodes.end();
   }

@@ -6,7 +6,7 @@ import { SimClock } from "../../../src/lib/host/sim/index.js";
 import { HollowNodes, hollowNode } from "../../../src/node/kubelet/index.js";
 import type { MasterVerbs } from "../../chaos/attack.js";
 import { type LoopsCluster, NODE_COUNT, type NodeVerbs } from "../../chaos/loops/campaign.js";
-import { type Handle, Masters } from "../masters.js";
+import { type Handle, Masters, type MastersOptions } from "../masters.js";
 import { Violation } from "../record.js";
 import type { Stage } from "../stage.js";
 import { type Node, SILENT } from "../world.js";
@@ -17,6 +17,10 @@ const LAUNCH_MS_MAX = 300;
 /** A master that is told to stop is killed after this time. */
 const STOP_MS_MAX = 5_000;
 
+interface ClusterOptions extends Pick<MastersOptions, "webhooksOf"> {
+  readonly hollowNodes?: number;
+}
+
 /** Simulates the cluster and the CLI commands that `chaos -- loops` uses. */
 export class SimulatedCluster implements LoopsCluster {
   readonly log: Log = SILENT;
@@ -26,17 +30,20 @@ export class SimulatedCluster implements LoopsCluster {
   readonly #random: Random;
   readonly #clock: SimClock;
   readonly #apis: Masters;
+  readonly #hollowNodes: number;
   /** The clock of the nodes' process; undefined while that is down. */
   #nodesClock: SimClock | undefined;
   #nodesLife = 0;
 
   /** `door` intercepts the requests of each master's scheduler and controllers to its apiserver. */
-  constructor(stage: Stage, random: Random, door: (handle: Handle, node: Node) => Handle) {
+  constructor(stage: Stage, random: Random, door: (handle: Handle, node: Node) => Handle, options: ClusterOptions = {}) {
+    const { hollowNodes = NODE_COUNT, ...masters } = options;
     const { world } = stage;
     this.#stage = stage;
     this.#random = random;
+    this.#hollowNodes = hollowNodes;
     this.#clock = new SimClock(world.schedule);
-    this.#apis = new Masters(stage, { hasLoops: true, loopsDoor: door });
+    this.#apis = new Masters(stage, { ...masters, hasLoops: true, loopsDoor: door });
     const started = (node: Node): void => stage.spawn(() => this.#apis.start(node));
     world.observer = { started, died: () => {}, refused: () => false, reached: () => {} };
     const kill = (name: string): Promise<void> => this.#command(async () => world.crash(await this.#master(name), "kill"));
@@ -104,12 +111,12 @@ export class SimulatedCluster implements LoopsCluster {
     this.#nodesClock = undefined;
   }
   #startNodes(): void {
-    if (this.#nodesClock !== undefined) return;
+    if (this.#nodesClock !== undefined || this.#hollowNodes === 0) return;
     const { world } = this.#stage;
     const clock = new SimClock(world.schedule);
     this.#nodesClock = clock;
     const host = { clock, random: this.#random.fork(`nodes ${++this.#nodesLife}`), log: world.logOf({ name: "nodes" } as Node) };
-    const nodes = Array.from({ length: NODE_COUNT }, (_, i) => hollowNode(`node-${i + 1}`, i));
+    const nodes = Array.from({ length: this.#hollowNodes }, (_, i) => hollowNode(`node-${i + 1}`, i));
     const hollow = new HollowNodes({ ...host, client: this.client(clock), nodes, version: KUBERNETES_VERSION });
     clock.after(this.#random.below(LAUNCH_MS_MAX), () => hollow.start());
   }

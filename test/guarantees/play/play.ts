@@ -1,0 +1,88 @@
+import { RESOURCES } from "../../../src/kube/api/index.js";
+import { isAlreadyExists, type RestClient } from "../../../src/kube/client/index.js";
+import { assertDefined, seededRandom } from "../../../src/lib/base/index.js";
+import { insist, unless } from "../../chaos/loops/workload.js";
+import { finalState } from "../checker/final-state.js";
+import type { History } from "../checker/history.js";
+import { Machines } from "./machines.js";
+import { drain, lostNodes, placement } from "./node-stories.js";
+import { allocations, owners, quota, teardown } from "./object-stories.js";
+import { BUILT_IN, Recorder, SCOPE_PREFIX } from "./recorder.js";
+import { numbers } from "./steps.js";
+import { User } from "./user.js";
+import { SLOW, SLOW_WRITES, type WebhookAddress, webhookConfiguration } from "./webhook.js";
+import { cron, daemons, job, recreate, rolling, stateful } from "./workload-stories.js";
+
+const STORIES = { rolling, recreate, daemons, stateful, job, cron, drain, lostNodes, placement, owners, teardown, allocations, quota };
+export type StoryName = keyof typeof STORIES;
+const STORY_NAMES = Object.keys(STORIES) as readonly StoryName[];
+/** Consecutive seeds of histories go through the stories in turn. */
+export const storyOf = (seed: number): StoryName => assertDefined(STORY_NAMES[seed % STORY_NAMES.length], "a story");
+/** Returns the seeds of the histories that a run plays: one of each story. */
+export const historiesOf = (runSeed: number): readonly number[] => STORY_NAMES.map((_, i) => runSeed * STORY_NAMES.length + i);
+export const scopeOfSeed = (seed: number): string => `${SCOPE_PREFIX}${seed}-${storyOf(seed).toLowerCase()}`;
+
+export interface PlayOptions {
+  readonly client: RestClient;
+  readonly webhook: WebhookAddress;
+  readonly seeds: readonly number[];
+  /** How many histories run at a time. The default is all. */
+  readonly together?: number;
+  readonly lagMs: number;
+}
+export interface Recording extends History {
+  /** The final state of each history that reached one, by its seed. */
+  readonly finals: Readonly<Record<number, readonly string[]>>;
+  /** The histories that got stuck, and the gaps in the recording. */
+  readonly failures: readonly string[];
+}
+
+/** Plays histories on one cluster, each in its own namespace and on its own nodes. */
+export async function playHistories({ client, webhook, seeds, together = seeds.length, lagMs }: PlayOptions): Promise<Recording> {
+  const recorder = new Recorder(client);
+  const finals: Record<number, readonly string[]> = {};
+  const failures: string[] = [];
+  const players = seeds.map((seed) => {
+    const random = seededRandom(seed);
+    const user = new User(client, recorder, scopeOfSeed(seed), random.fork("user"));
+    return { seed, user, machines: new Machines(user, random.fork("machines")) };
+  });
+  const waiting = players.values();
+  const work = async (): Promise<void> => {
+    for (const { seed, user, machines } of waiting) {
+      try {
+        finals[seed] = await playOne(storyOf(seed), user, machines);
+      } catch (error) {
+        failures.push(`${user.scope} is stuck: ${(error as Error).message}`);
+      }
+    }
+  };
+  try {
+    const configurations = client.resource(RESOURCES.validatingWebhookConfigurations);
+    await insist("the webhook", () => configurations.create(webhookConfiguration(webhook)).catch(unless(isAlreadyExists)), client.clock);
+    await Promise.all(Object.values(BUILT_IN).map((resource) => recorder.follow(resource)));
+    await Promise.all(numbers(together).map(work));
+    const changes = await recorder.changes();
+    return {
+      changes,
+      deletedByUser: players.flatMap(({ user }) => user.deleted),
+      lagMs,
+      finals,
+      failures: [...recorder.gaps, ...failures],
+    };
+  } finally {
+    for (const { machines } of players) machines.stop();
+    recorder.stop();
+  }
+}
+
+async function playOne(story: StoryName, user: User, machines: Machines): Promise<readonly string[]> {
+  const { scope, client, recorder } = user;
+  await user.create("Namespace", scope, { metadata: { labels: { [SLOW]: user.pick(["nothing", ...Object.keys(SLOW_WRITES)]) } } });
+  const accounts = client.resource(RESOURCES.serviceAccounts, scope);
+  await user.insist("the service account", () => accounts.create({ metadata: { name: "default" } }).catch(unless(isAlreadyExists)));
+  void machines.run();
+  await STORIES[story](user, machines);
+  await user.settle();
+  return finalState(recorder.objects(scope));
+}

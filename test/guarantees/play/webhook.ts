@@ -1,0 +1,40 @@
+import { pause } from "../../../src/kube/client/index.js";
+import type { JsonObject } from "../../../src/kube/meta/index.js";
+import type { Random } from "../../../src/lib/base/index.js";
+import type { Clock } from "../../../src/lib/host/index.js";
+import { pick } from "../../sim/weather.js";
+
+/** The value of this label on a namespace says which of its writes the webhook delays. */
+export const SLOW = "example.com/slow";
+export const SLOW_WRITES = {
+  creations: { operations: ["CREATE"], resources: ["pods", "jobs", "services"] },
+  deletions: { operations: ["DELETE"], resources: ["pods"] },
+  bindings: { operations: ["CREATE"], resources: ["pods/binding"] },
+  status: {
+    operations: ["UPDATE"],
+    resources: ["replicasets", "daemonsets", "statefulsets", "jobs", "cronjobs", "persistentvolumeclaims"].map((name) => `${name}/status`),
+  },
+};
+const DELAYS_MS = [0, 300, 1_000, 2_000];
+
+export interface WebhookAddress {
+  readonly url: string;
+  readonly caBundle?: string;
+}
+export const webhookConfiguration = (clientConfig: WebhookAddress) => ({
+  metadata: { name: "slow-writes" },
+  webhooks: Object.entries(SLOW_WRITES).map(([name, rule]) => ({
+    name: `${name}.example.com`,
+    clientConfig,
+    rules: [{ apiGroups: ["*"], apiVersions: ["v1"], ...rule }],
+    namespaceSelector: { matchLabels: { [SLOW]: name } },
+    admissionReviewVersions: ["v1"],
+    sideEffects: "None",
+  })),
+});
+
+export async function allowSlowly(review: JsonObject, clock: Clock, random: Random): Promise<JsonObject> {
+  await pause(clock, pick(random, DELAYS_MS));
+  const { uid = "" } = review["request"] as JsonObject;
+  return { apiVersion: "admission.k8s.io/v1", kind: "AdmissionReview", response: { uid, allowed: true } };
+}

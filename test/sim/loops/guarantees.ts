@@ -1,0 +1,80 @@
+import type { Webhooks } from "../../../src/control-plane/apiserver/webhooks/index.js";
+import { shuffle } from "../../../src/faults/chaos/index.js";
+import { assertDefined, crc32c, seededRandom } from "../../../src/lib/base/index.js";
+import { API_FAULTS, attackWith } from "../../chaos/attack.js";
+import { judge } from "../../guarantees/checker/judge.js";
+import { historiesOf, playHistories, type Recording, storyOf } from "../../guarantees/play/play.js";
+import { allowSlowly } from "../../guarantees/play/webhook.js";
+import { timelineOf } from "../../guarantees/recordings.js";
+import type { BugHooks } from "../bug-hooks.js";
+import { BUGS } from "../bugs.js";
+import type { Handle } from "../masters.js";
+import { Violation } from "../record.js";
+import type { ScenarioResult, SeedOptions } from "../scenario.js";
+import type { Stage } from "../stage.js";
+import { pick } from "../weather.js";
+import type { Node } from "../world.js";
+import { SimulatedCluster } from "./cluster.js";
+import { inWorld } from "./run.js";
+import { lagging } from "./streams.js";
+
+/** Each seed picks one of these as the longest delay of a controller's requests and watch events. */
+const LAGS_MS = [10, 100, 400, 1_500];
+/** This covers those delays, the webhook's and a failover, along a chain of two controllers. */
+const LAG_MS_MAX = 15_000;
+/** The faults strike while most histories are busy. */
+const ATTACK = { durationMs: 14_000, calmMs: 5_000 };
+const HARMS_MS = [300, 3_000];
+
+/** Plays one history of each story on three simulated masters that die, and judges them. */
+export async function runGuaranteesSeed(seed: number, options: SeedOptions = {}): Promise<ScenarioResult> {
+  const bug = BUGS[options.bug ?? "none"];
+  const seeds = historiesOf(seed).filter((each) => bug.story === undefined || storyOf(each) === bug.story);
+  const counts = new Map([["histories", seeds.length]]);
+  const timeline: string[] = [];
+  const world = await inWorld({ ...options, seed, members: 3 }, async (stage) => {
+    const recording = await play(stage, seed, seeds, bug);
+    const { alarms, counts: judged } = judge(recording);
+    for (const [rule, count] of judged) counts.set(rule, count);
+    if (alarms[0] !== undefined) timeline.push(...timelineOf(recording, alarms[0].scope, alarms[0].revision));
+    const wrong = [...alarms.map(({ text }) => text), ...recording.failures];
+    if (wrong.length > 0) throw new Violation(wrong.join("\n"));
+  });
+  const trace = [...world.trace, ...timeline];
+  return { seed, violation: world.violation, trace, fingerprint: crc32c(Buffer.from(trace.join("\n"))), operations: 0, counts };
+}
+
+/** Plays the given histories under the faults of `seed`. */
+export async function simulateHistories(seed: number, seeds: readonly number[]): Promise<Recording> {
+  let recording: Recording | undefined;
+  const { violation } = await inWorld({ seed, members: 3 }, async (stage) => {
+    recording = await play(stage, seed, seeds, BUGS.none);
+  });
+  if (violation !== undefined) throw violation;
+  return assertDefined(recording, "a recording");
+}
+
+async function play(stage: Stage, seed: number, seeds: readonly number[], bug: BugHooks): Promise<Recording> {
+  const random = seededRandom(seed).fork("guarantees");
+  const lagMs = pick(random, LAGS_MS);
+  const door = (handle: Handle, { clock, name, life }: Node): Handle =>
+    lagging(bug.door?.(handle) ?? handle, clock, random.fork(`lag ${name} ${life}`), lagMs);
+  const delays = random.fork("webhook");
+  const webhooksOf = ({ clock }: Node): Webhooks => ({
+    call: async (_, review) => ({ kind: "answer", body: await allowSlowly(review, clock, delays) }),
+  });
+  const cluster = new SimulatedCluster(stage, random.fork("cluster"), door, { webhooksOf, hollowNodes: 0 });
+  await cluster.masters.startAll();
+  const attack = {
+    ...ATTACK,
+    harmMs: pick(random, HARMS_MS),
+    faults: shuffle(random, API_FAULTS),
+    progress: (line: string) => stage.world.note(line),
+  };
+  const [recording] = await Promise.all([
+    playHistories({ client: cluster.client(), webhook: { url: "https://webhook.example.com" }, seeds, lagMs: LAG_MS_MAX }),
+    // A planted bug shows without faults, which cost most of a short run.
+    bug.story === undefined && attackWith(cluster.masters, attack, random.fork("attack"), []),
+  ]);
+  return recording;
+}
