@@ -19,7 +19,7 @@ const deploymentWith =
     const { edit, roll, undo, harm } = editsOf(user, machines, "Deployment");
     const scale = () => edit({ replicas: user.pick([2, 3, 5]) });
     const pause = () => edit({ paused: true });
-    const spec = { replicas: user.pick([3, 4]), strategy: user.pick(strategies), minReadySeconds: user.pick(MIN_READY_SECONDS) };
+    const spec = { replicas: user.pick([3, 6]), strategy: user.pick(strategies), minReadySeconds: user.pick(MIN_READY_SECONDS) };
     await machines.add(2);
     await user.create("Deployment", APP, workloadOf(user, APP, spec));
     await user.settle();
@@ -36,7 +36,7 @@ const deploymentWith =
     await perhapsDelete(user, "Deployment");
   };
 const rollingWith = (maxSurge: number | string, maxUnavailable: number | string) => ({ rollingUpdate: { maxSurge, maxUnavailable } });
-export const rolling = deploymentWith([rollingWith(1, 0), rollingWith("50%", 0), rollingWith(0, 1), rollingWith("25%", "25%")]);
+export const rolling = deploymentWith([rollingWith(2, 0), rollingWith("50%", 0), rollingWith(0, 1), rollingWith("25%", "25%")]);
 export const recreate = deploymentWith([{ type: "Recreate" }]);
 
 export const daemons: Story = async (user, machines) => {
