@@ -22,6 +22,8 @@ export const sum = (sets: readonly ReplicaSet[], of: (set: ReplicaSet) => number
   sets.reduce((total, set) => total + (of(set) ?? 0), 0);
 export const wantedBy = (sets: readonly ReplicaSet[]): number => sum(sets, (s) => s.spec.replicas);
 export const availableOf = (sets: readonly ReplicaSet[]): number => sum(sets, (s) => s.status?.availableReplicas);
+/** The available pods that a set will keep. After a scale-down, its status still counts the others for a while. */
+export const stayingAvailable = (set: ReplicaSet): number => Math.min(set.spec.replicas, set.status?.availableReplicas ?? 0);
 
 export const byAge = (a: ReplicaSet, b: ReplicaSet): number => {
   const [x, y] = [a.metadata.creationTimestamp, b.metadata.creationTimestamp];

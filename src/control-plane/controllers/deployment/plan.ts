@@ -13,7 +13,6 @@ import {
   revisionOf,
 } from "./annotations.js";
 import {
-  availableOf,
   byAge,
   currentSize,
   hasDeadline,
@@ -22,6 +21,7 @@ import {
   maxSurge,
   maxUnavailable,
   proportional,
+  stayingAvailable,
   sum,
   wantedBy,
 } from "./arithmetic.js";
@@ -244,18 +244,20 @@ class Planner {
     const old = this.#old.filter((s) => s.spec.replicas > 0);
     const current = this.#current as ReplicaSet;
     const minAvailable = d.spec.replicas - maxUnavailable(d);
-    const currentUnavailable = current.spec.replicas - (current.status?.availableReplicas ?? 0);
+    const currentUnavailable = current.spec.replicas - stayingAvailable(current);
     const most = wantedBy(this.#all) - minAvailable - currentUnavailable;
     if (wantedBy(old) === 0 || most <= 0) return false;
     let cleaned = 0;
     for (const set of old) {
       const sick = set.spec.replicas - (set.status?.availableReplicas ?? 0);
+      // The set was scaled down, and its status still counts pods that are leaving. Its next status continues the rollout.
+      if (sick < 0) return cleaned > 0;
       const gone = Math.min(most - cleaned, sick);
       if (gone <= 0) continue;
       this.#scale(set, set.spec.replicas - gone);
       cleaned += gone;
     }
-    const spare = availableOf(this.#all) - minAvailable;
+    const spare = sum(this.#all, stayingAvailable) - minAvailable;
     let shrunk = 0;
     for (const set of this.#old.filter((s) => s.spec.replicas > 0)) {
       const gone = Math.min(set.spec.replicas, spare - shrunk);

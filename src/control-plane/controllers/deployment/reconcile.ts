@@ -165,7 +165,8 @@ class DeploymentController implements RunningController {
    */
   async #collision(d: Deployment, set: NewSet, client: ResourceClient<ReplicaSet>, error: unknown): Promise<boolean> {
     const there = await client.get(set.metadata.name);
-    if (controllerOf(there)?.uid === d.metadata.uid && sameTemplate(there.spec.template, d.spec.template)) return true;
+    // The plan did not know this set, so its other steps are void. The watch event of the set starts the next reconcile.
+    if (controllerOf(there)?.uid === d.metadata.uid && sameTemplate(there.spec.template, d.spec.template)) return false;
     const status: DeploymentStatus = { ...d.status, collisionCount: (d.status?.collisionCount ?? 0) + 1 };
     await this.#deployment(d).updateStatus({ ...d, status });
     throw error;

@@ -33,6 +33,8 @@ class GarbageCollector implements RunningController {
   readonly #x: ControllerContext;
   readonly #graph = new OwnerGraph();
   readonly #monitors = new Map<string, { readonly informer: Informer<ApiObject>; readonly resource: Discovered }>();
+  /** The UIDs that each stopped watch left in the graph. These objects may still exist, and block their owners. */
+  readonly #unwatched = new Map<Discovered, readonly string[]>();
   readonly #kinds = new OwnerKinds();
   #enqueue: Enqueue | undefined;
   #ready: Promise<void> | undefined;
@@ -90,12 +92,30 @@ class GarbageCollector implements RunningController {
         if (known.has(key) || failures.some((f) => f.startsWith(`${resource.group}/`))) continue;
         this.#monitors.delete(key);
         void informer.stop();
-        for (const object of informer.lister.list()) this.#gone(object.metadata.uid);
+        this.#unwatched.set(
+          resource,
+          informer.lister.list().map(({ metadata }) => metadata.uid),
+        );
       }
+      this.#forgetUnwatched();
       return true;
     } catch (error) {
       this.#x.log.warn("cannot discover resources", { why: (error as Error).message });
       return false;
+    }
+  }
+  /** Forgets the objects of a stopped watch once the list of another version has come without them, or their kind no longer exists. */
+  #forgetUnwatched(): void {
+    if (this.#stopped) return;
+    const definitions = this.#x.informers.of(RESOURCES.customResourceDefinitions).lister;
+    for (const [resource, uids] of this.#unwatched) {
+      const name = qualifiedName(resource);
+      const successor = [...this.#monitors.values()].find((monitor) => qualifiedName(monitor.resource) === name);
+      // A CRD that serves no version still keeps its objects.
+      const isKnown = successor?.informer.hasSynced ?? definitions.named("", name) === undefined;
+      if (!isKnown) continue;
+      this.#unwatched.delete(resource);
+      for (const uid of uids) if (this.#graph.get(uid)?.resource === resource) this.#gone(uid);
     }
   }
   #monitor(resource: Discovered): void {
@@ -110,6 +130,7 @@ class GarbageCollector implements RunningController {
     const take = (object: ApiObject): void => this.#wanted(this.#graph.set(nodeOf(resource, object)));
     informer.addHandlers({ add: take, update: (_, now) => take(now), delete: (last) => this.#deleted(last.metadata.uid) });
     informer.start();
+    void informer.synced().then(() => this.#forgetUnwatched());
     this.#monitors.set(monitorKey(resource), { informer, resource });
   }
   #wanted({ look, elsewhere }: Wanted): void {
@@ -256,6 +277,7 @@ function ifObjectGone(error: unknown): undefined {
 }
 
 const monitorKey = (r: Resource): string => `${r.group}/${r.version}/${r.resource}`;
+const qualifiedName = (r: Resource): string => `${r.resource}.${r.group}`;
 const slim = ({ managedFields: _, annotations: __, labels: ___, ...metadata }: ApiObject["metadata"]): ApiObject["metadata"] => metadata;
 const referenceOf = (node: Node): { apiVersion: string; kind: string; name: string; uid: string } => ({
   apiVersion: apiVersionOf(node.resource),

@@ -38,6 +38,8 @@ const calm = progress("ReplicaSetUpdated");
 const steady: DeploymentGiven = {
   status: { ...progress("NewReplicaSetAvailable").status, updatedReplicas: 10, availableReplicas: 10, readyReplicas: 10 },
 };
+const strict = { ...calm, surge: 1, unavailable: 0 };
+const oldest = (replicas: number, more: SetGiven = {}): ReplicaSet => set("oldest", { replicas, image: "v0", ageSeconds: 2_000, ...more });
 const recreate = { ...steady, strategy: { type: "Recreate" } } as const;
 
 decisions("deployment", decide, [
@@ -125,5 +127,23 @@ decisions("deployment", decide, [
       ],
     },
     "FailedCreate",
+  ],
+  [
+    "cleanupUnhealthyReplicas",
+    "an old set still counts pods that are leaving",
+    { d: strict, sets: [old(9, { has: 10 }), now(2)] },
+    "nothing",
+  ],
+  [
+    "reconcileOldReplicaSets",
+    "a set without replicas still counts pods",
+    { d: strict, sets: [oldest(0, { has: 3 }), old(9), now(2)] },
+    "old 9>8",
+  ],
+  [
+    "reconcileOldReplicaSets",
+    "after an undo the new set still counts pods that are leaving, which Kubernetes takes for spare",
+    { d: strict, sets: [old(9), now(2, { has: 5 })] },
+    "old 9>8",
   ],
 ]);
