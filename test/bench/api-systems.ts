@@ -74,7 +74,15 @@ export async function startOurs(what: "whole" | "api"): Promise<ApiSystem> {
 export interface PeerSystem extends ApiSystem {
   /** This token belongs to a member of system:masters, whose requests are never queued. */
   readonly administratorToken: string;
-  readonly pids: readonly number[];
+  readonly processes: readonly ChildProcess[];
+}
+
+const hasEnded = (child: ChildProcess): boolean => child.exitCode !== null || child.signalCode !== null;
+/** Throws if one of the processes has ended. `logOf` supplies its last output for the message. */
+export function assertRunning(processes: readonly ChildProcess[], logOf?: (child: ChildProcess) => string | undefined): void {
+  const ended = processes.find(hasEnded);
+  if (ended !== undefined)
+    throw new Error(`${ended.spawnfile} ended with ${ended.signalCode ?? `code ${ended.exitCode}`}\n${logOf?.(ended) ?? ""}`.trim());
 }
 
 /** Starts a kube-apiserver on three etcd members, so that an acknowledged write is on two of three disks, as in Trimast. */
@@ -115,14 +123,16 @@ export async function startPeer(binary: string, etcdBinary: string): Promise<Pee
     await etcd.stop();
     rmSync(directory, { recursive: true, force: true });
   };
-  const isReady = async (): Promise<boolean> => (await call(side, "GET", "/readyz")).code === 200;
-  await pollUntil("kube-apiserver is ready", isReady, READY_MS_MAX).catch(async (error) => {
-    await stop();
-    throw error;
-  });
+  const processes = [child, ...etcd.members.flatMap((member) => member.process ?? [])];
+  const isReadyOrDead = async (): Promise<boolean> => processes.some(hasEnded) || (await call(side, "GET", "/readyz")).code === 200;
+  await pollUntil("kube-apiserver is ready", isReadyOrDead, READY_MS_MAX)
+    .then(() => assertRunning(processes))
+    .catch(async (error) => {
+      await stop();
+      throw error;
+    });
   const readyMs = performance.now();
   // No controller runs here to create the default service account.
   const token = await account((method, path, body) => call(side, method, path, body));
-  const pids = [child, ...etcd.members.map((member) => member.process)].flatMap((each) => each?.pid ?? []);
-  return { server: side.server, token, administratorToken: administrator, pids, startedMs, readyMs, stop };
+  return { server: side.server, token, administratorToken: administrator, processes, startedMs, readyMs, stop };
 }

@@ -1,9 +1,11 @@
-import { execFile } from "node:child_process";
+import { execFile, spawn } from "node:child_process";
+import { once } from "node:events";
 import { resolve } from "node:path";
 import { promisify } from "node:util";
 import { describe, expect, test } from "vitest";
 import { missingProgram } from "../kit/missing.js";
 import { lacks } from "../kit/needs.js";
+import { assertRunning } from "./api-systems.js";
 import { frameOf, parse } from "./h2load.js";
 import { whereIs } from "./systems.js";
 import { median, summarise, tableText } from "./table.js";
@@ -88,4 +90,12 @@ time for request:      311us     25.31ms       572us       401us    93.10%`;
   test("a gRPC frame is one byte of zero, four of length, and the message", () => {
     expect([...frameOf(Uint8Array.of(7, 8))]).toEqual([0, 0, 0, 0, 2, 7, 8]);
   });
+});
+
+test("a peer that has ended is reported with its code and output", async () => {
+  const peer = spawn(process.execPath, ["-e", "process.exit(3)"]);
+  const check = () => assertRunning([peer], () => "no stages found");
+  expect(check).not.toThrow();
+  await once(peer, "exit");
+  expect(check).toThrow("ended with code 3\nno stages found");
 });

@@ -1,11 +1,12 @@
-import { spawn } from "node:child_process";
+import { type ChildProcess, spawn } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Deployment, Node } from "../../src/kube/api/index.js";
 import { TestApi } from "../kit/api.js";
-import { type Called, call, made, startPeer } from "./api-systems.js";
+import { assertRunning, type Called, call, made, startPeer } from "./api-systems.js";
+import { KWOK_STAGES } from "./kwok-stages.js";
 import { isShort, mastersOf } from "./loops.js";
 import { alternate, type BenchOptions } from "./options.js";
 import type { Row } from "./table.js";
@@ -17,12 +18,14 @@ type Size = typeof FULL;
 const DEPLOYMENTS = "/apis/apps/v1/namespaces/default/deployments";
 const POLL_MS = 500;
 const WAIT_MS_MAX = 1_800_000;
+const LOG_CHARACTERS_MAX = 2_000;
+const STAGES_FILE = "stages.yaml";
 /** These flags lift client-go's rate limits, which would otherwise decide the result. */
 const LOOP_FLAGS = ["--kube-api-qps=5000", "--kube-api-burst=10000", "--secure-port=0"];
 const PEER_PROGRAMS = {
   "kube-controller-manager": LOOP_FLAGS,
   "kube-scheduler": LOOP_FLAGS,
-  kwok: ["--manage-all-nodes=true", "--node-lease-duration-seconds=40", "--cidr=10.128.0.0/12"],
+  kwok: [`--config=${STAGES_FILE}`, "--manage-all-nodes=true", "--node-lease-duration-seconds=40", "--cidr=10.128.0.0/12"],
 };
 
 interface Cluster {
@@ -107,14 +110,25 @@ async function startKubernetes(peers: string): Promise<Cluster> {
     contexts: [{ name: "bench", context: { cluster: "bench", user: "bench" } }],
   };
   writeFileSync(kubeconfig, JSON.stringify(config));
-  const children = Object.entries(PEER_PROGRAMS).map(([name, flags]) =>
-    spawn(join(peers, name), [`--kubeconfig=${kubeconfig}`, ...flags], { stdio: "ignore", env: { HOME: directory } }),
-  );
+  writeFileSync(join(directory, STAGES_FILE), KWOK_STAGES);
+  const logs = new Map<ChildProcess, string>();
+  const children = Object.entries(PEER_PROGRAMS).map(([name, flags]) => {
+    const child = spawn(resolve(peers, name), [`--kubeconfig=${kubeconfig}`, ...flags], {
+      stdio: ["ignore", "ignore", "pipe"],
+      cwd: directory,
+      env: { HOME: directory },
+    });
+    const log = (text: Buffer | Error): void => void logs.set(child, `${logs.get(child) ?? ""}${text}`.slice(-LOG_CHARACTERS_MAX));
+    child.stderr.on("data", log);
+    return child.on("error", log);
+  });
+  const processes = [...api.processes, ...children];
   const kill = (): void => {
     for (const child of children) child.kill("SIGKILL");
   };
   process.once("exit", kill);
-  const request: Cluster["request"] = (method, path, body) => call({ ...api, token: api.administratorToken }, method, path, body);
+  const request: Cluster["request"] = (method, path, body) =>
+    call({ ...api, token: api.administratorToken }, method, path, body).finally(() => assertRunning(processes, (child) => logs.get(child)));
   return {
     request,
     addNodes: async (count) => {
@@ -123,7 +137,7 @@ async function startKubernetes(peers: string): Promise<Cluster> {
         const metadata = { name: `node-${i}`, labels: { "kubernetes.io/hostname": `node-${i}` } };
         made(await request("POST", "/api/v1/nodes", { metadata, status: { capacity, allocatable: capacity } }));
       }
-      return [...api.pids, ...children.flatMap(({ pid }) => pid ?? [])];
+      return processes.flatMap(({ pid }) => pid ?? []);
     },
     stop: async () => {
       kill();
