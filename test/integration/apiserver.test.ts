@@ -95,6 +95,13 @@ describe("one master with the role apiserver", () => {
     expect((await api.request("GET", MAPS, undefined, anonymous)).json()).toMatchObject({ code: 403, reason: "Forbidden" });
   });
 
+  test("deleting a collection of Jobs warns that their pods stay, unless a policy is given", async () => {
+    const warningOf = async (query: string) =>
+      (await api.request("DELETE", `/apis/batch/v1/namespaces/default/jobs${query}`)).headers["warning"];
+    expect(String(await warningOf(""))).toContain("child pods are preserved");
+    expect(await warningOf("?propagationPolicy=Orphan")).toBeUndefined();
+  });
+
   test("warnings carry any character, and no more of them than a header holds", async () => {
     const map = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "warned" } };
     const maps = "/api/v1/namespaces/default/configmaps?dryRun=All";

@@ -23,7 +23,13 @@ const TRUE: Readonly<Record<string, readonly string[]>> = {
     "'%s'.format([[1, 2]]) == '[1, 2]' && strings.quote('a\"b') == '\"a\\\\\"b\"'",
     "'😀b'.size() == 2 && '\\uff5e' < '😀'",
   ],
-  "regular expressions": ["'abcabc'.find('[b-c]+') == 'bc'", "'abcabc'.findAll('[bc]', 3) == ['b', 'c', 'b']", "'aaaa'.matches('^(a+)+$')"],
+  "regular expressions": [
+    "'1.2.3'.findAll('[0-9]*') == ['1', '2', '3']",
+    "'a1bc'.findAll('[0-9]*', 3) == ['', '1', '']",
+    "'abcabc'.find('[b-c]+') == 'bc'",
+    "'abcabc'.findAll('[bc]', 3) == ['b', 'c', 'b']",
+    "'aaaa'.matches('^(a+)+$')",
+  ],
   lists: [
     "[1, 2, 3].sum() == 6 && [1, 2].max() == 2 && ['b', 'a'].min() == 'a'",
     "[1, 2, 2].isSorted() && [1, 2, 1].lastIndexOf(1) == 2",

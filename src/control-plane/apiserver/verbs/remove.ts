@@ -33,6 +33,8 @@ async function readDeleteOptions(x: Exchange): Promise<DeleteOptions> {
 async function deleteOptions(x: Exchange): Promise<DeleteOptions> {
   const options = await readDeleteOptions(x);
   x.onDeleteOptions?.({ isDryRun: isDryRun(options) });
+  const isJob = x.found.row.group === "batch" && x.found.row.resource === "jobs";
+  if (isJob && options.propagationPolicy === undefined && options.orphanDependents === undefined) x.warnings.add(ORPHANS_BY_DEFAULT);
   return options;
 }
 
@@ -47,14 +49,6 @@ const ORPHANS_BY_DEFAULT =
 export async function deleteVerb(x: Exchange): Promise<ApiResponse> {
   const output = outputOf(x);
   const options = await deleteOptions(x);
-  if (
-    x.found.row.group === "batch" &&
-    x.found.row.resource === "jobs" &&
-    options.propagationPolicy === undefined &&
-    options.orphanDependents === undefined
-  ) {
-    x.warnings.add(ORPHANS_BY_DEFAULT);
-  }
   await admitDeletion(x, x.info.name, options);
   const deleted = await deleteOne(x, options, x.info.name);
   const code = deleted.kind === "pending" && options.orphanDependents === false ? 202 : 200;

@@ -21,9 +21,10 @@ export function plan(service: Service, pods: readonly Pod[]): Planned {
   for (const pod of pods) {
     if (!isEndpoint(pod, publishNotReadyAddresses)) continue;
     const ports = portsOf(service, pod);
-    if (ports === undefined) continue;
+    const ip = ipOf(pod, service);
+    if (ports === undefined || ip === undefined) continue;
     const ready = publishNotReadyAddresses || isReady(pod);
-    found.set(pod.metadata.uid, { address: addressOf(pod, service), ready, ports: [...ports] });
+    found.set(pod.metadata.uid, { address: addressOf(pod, service, ip), ready, ports: [...ports] });
   }
   const subsets = pack([...found.values()]);
   const count = subsets.reduce((n, s) => n + (s.addresses?.length ?? 0) + (s.notReadyAddresses?.length ?? 0), 0);
@@ -50,21 +51,21 @@ function portsOf(service: Service, pod: Pod): readonly CoreEndpointPort[] | unde
   });
   return ports.length === 0 ? undefined : ports;
 }
-function addressOf(pod: Pod, service: Service): EndpointAddress {
+function addressOf(pod: Pod, service: Service, ip: string): EndpointAddress {
   const hostname = hostnameOf(pod, service);
   const { namespace, name, uid } = pod.metadata;
   return {
-    ip: ipOf(pod, service),
+    ip,
     ...(hostname === undefined ? {} : { hostname }),
     ...(pod.spec.nodeName ? { nodeName: pod.spec.nodeName } : {}),
     targetRef: { kind: "Pod", ...(namespace === undefined ? {} : { namespace }), name, uid },
   };
 }
-/** The pod's address in the service's first family. */
-function ipOf(pod: Pod, service: Service): string {
+/** The pod's address in the service's first family, if it has one. */
+function ipOf(pod: Pod, service: Service): string | undefined {
   const wantsSix = service.spec.ipFamilies?.[0] === "IPv6";
   const ips = pod.status?.podIPs?.map((p) => p.ip) ?? [];
-  return ips.find((ip) => ip.includes(":") === wantsSix) ?? pod.status?.podIP ?? "";
+  return ips.find((ip) => ip.includes(":") === wantsSix);
 }
 
 const text = (port: CoreEndpointPort): string => `${port.name ?? ""}|${port.protocol ?? ""}|${String(port.port).padStart(6, "0")}`;

@@ -33,7 +33,12 @@ function findAll(text: string, pattern: string, limit: bigint): Result {
   if (regex instanceof CelError) return new CelError(`Illegal regex: ${regex.message}`);
   const matcher = regex.matcher(text);
   const found: string[] = [];
-  while ((limit < 0n || found.length < Number(limit)) && matcher.find()) found.push(matcher.group() ?? "");
+  let previousEnd = -1;
+  while ((limit < 0n || found.length < Number(limit)) && matcher.find()) {
+    // Go skips an empty match that touches the previous match.
+    if (matcher.end() !== previousEnd) found.push(matcher.group() ?? "");
+    previousEnd = matcher.end();
+  }
   return new ArrayList(found);
 }
 function find(text: string, pattern: string): Result {

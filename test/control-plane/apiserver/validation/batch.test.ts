@@ -27,10 +27,23 @@ describe("schedules", () => {
 });
 
 describe("time zones", () => {
-  test.each(["Europe/Berlin", "UTC", "Asia/Calcutta", "America/Argentina/Buenos_Aires"])("%s is one", (z) =>
-    expect(isTimeZone(z)).toBe(true),
+  test.each(["Europe/Berlin", "UTC", "Asia/Calcutta", "Asia/Kolkata", "US/Pacific", "EST", "Etc/GMT+5", "America/Argentina/Buenos_Aires"])(
+    "%s is one",
+    (z) => expect(isTimeZone(z)).toBe(true),
   );
-  test.each(["europe/berlin", "Mars/Base", "+01:00", ""])("%s is none", (z) => expect(isTimeZone(z)).toBe(false));
+  test.each(["europe/berlin", "asia/kolkata", "US/pacific", "BST", "CST", "PST", "IST", "SystemV/EST5", "Mars/Base", "+01:00", ""])(
+    "%s is none",
+    (z) => expect(isTimeZone(z)).toBe(false),
+  );
+  test("a CronJob with a zone that an earlier release accepted can be updated, but not created", () => {
+    const cronJobs = kindOf("batch", "CronJob");
+    const template = { spec: { restartPolicy: "Never", containers: [{ name: "c", image: "i" }] } };
+    const cronJob = (timeZone: string, schedule = "@daily") => ({ spec: { schedule, timeZone, jobTemplate: { spec: { template } } } });
+    const refusal = [expect.stringContaining("unknown time zone BST")];
+    expect(cronJobs.created(cronJob("BST"))).toEqual(refusal);
+    expect(cronJobs.updated(cronJob("BST"), cronJob("UTC"))).toEqual(refusal);
+    expect(cronJobs.updated(cronJob("BST", "@hourly"), cronJob("BST"))).toEqual([]);
+  });
 });
 
 describe("indexes of a job", () => {

@@ -132,4 +132,10 @@ decisions("cronjob", decide, [
     { at: "10:04:00", spec: { successfulJobsHistoryLimit: 0 }, status: listed("a"), jobs: [job("a", "Complete")] },
     "forget a",
   ],
+  [
+    "syncCronJob",
+    "an earlier release stored a zone that is refused today",
+    { at: "10:05:00", spec: { timeZone: "BST", schedule: "5 16 * * *" } },
+    "start for 10:05",
+  ],
 ]);

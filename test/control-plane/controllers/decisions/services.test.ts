@@ -56,6 +56,7 @@ decisions("endpoints", subsets, [
     },
     "1 2: 10.0.0.1",
   ],
+  ["podToEndpointAddressForService", "the pod has no address of the family", { spec: { ipFamilies: ["IPv6"] }, pods: [ready] }, "nothing"],
 ]);
 
 interface Sliced extends Given {

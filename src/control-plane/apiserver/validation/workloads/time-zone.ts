@@ -1,10 +1,16 @@
-/** Names of the zone database; case counts, as in a file system. Offsets ("+01:00") are none. */
-export function isTimeZone(name: string): boolean {
-  if (!/^[A-Za-z]/.test(name)) return false;
+import { ZONE_NAMES } from "./zone-names.js";
+
+/**
+ * Whether the name is in the IANA database, and the CronJob controller can compute its times. `Intl` alone cannot tell: it ignores case,
+ * and has aliases of its own, such as BST for Bangladesh. Its list has no links, but adds zones that are newer than the table.
+ */
+export const isTimeZone = (name: string): boolean =>
+  (ZONE_NAMES.has(name) || Intl.supportedValuesOf("timeZone").includes(name)) && isKnownToIntl(name);
+
+function isKnownToIntl(timeZone: string): boolean {
   try {
-    const known = new Intl.DateTimeFormat("en", { timeZone: name }).resolvedOptions().timeZone;
-    // A name that is kept must be kept as it is; an alias becomes another.
-    return known === name || known.toLowerCase() !== name.toLowerCase();
+    new Intl.DateTimeFormat("en", { timeZone });
+    return true;
   } catch {
     return false;
   }
