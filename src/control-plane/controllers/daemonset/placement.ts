@@ -18,6 +18,7 @@ function tolerationsOf(spec: PodSpec): readonly Toleration[] {
     a.key === b.key && a.effect === b.effect && (a.operator ?? "Equal") === (b.operator ?? "Equal") && (a.value ?? "") === (b.value ?? "");
   return [...given.filter((g) => !added.some((a) => isSame(a, g))), ...added];
 }
+const asInteger = (text = ""): number => (/^[+-]?\d+$/.test(text) ? Number(text) : Number.NaN);
 function fits(value: string | undefined, { operator, values = [] }: NodeSelectorRequirement): boolean {
   switch (operator) {
     case "In":
@@ -29,9 +30,9 @@ function fits(value: string | undefined, { operator, values = [] }: NodeSelector
     case "DoesNotExist":
       return value === undefined;
     case "Gt":
-      return value !== undefined && Number(value) > Number(values[0]);
+      return asInteger(value) > asInteger(values[0]);
     case "Lt":
-      return value !== undefined && Number(value) < Number(values[0]);
+      return asInteger(value) < asInteger(values[0]);
     default:
       return false;
   }

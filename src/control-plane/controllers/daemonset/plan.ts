@@ -55,7 +55,8 @@ function byNode(pods: readonly Pod[]): ReadonlyMap<string, readonly Pod[]> {
 /** Those that run before those that wait, then the older. */
 const byAge = (a: Pod, b: Pod): number => {
   const placed = Number(Boolean(b.spec.nodeName)) - Number(Boolean(a.spec.nodeName));
-  return placed || (a.metadata.creationTimestamp < b.metadata.creationTimestamp ? -1 : 1);
+  const rank = ({ metadata }: Pod): string => `${metadata.creationTimestamp} ${metadata.name}`;
+  return placed || (rank(a) < rank(b) ? -1 : 1);
 };
 
 /** One pod on each node that fits: which are missing, which are too many. */
@@ -131,7 +132,9 @@ export function planUpdate(observed: Observed): Pick<Plan, "creates" | "deletes"
   }));
   // Nodes that should have a pod but have none count as unavailable too.
   const empty = [...places].filter(([name, p]) => p.runs && !states.some((s) => s.node === name)).length;
-  return surge > 0 ? surging(states, surge, available) : replacing(states, (unavailable === 0 ? 1 : unavailable) - empty, available);
+  if (surge === 0) return replacing(states, (unavailable === 0 && desired > 0 ? 1 : unavailable) - empty, available);
+  const { creates, deletes } = surging(states, surge, available);
+  return { creates, deletes: [...deletes, ...retiring(states, desired, available)] };
 }
 interface NodeState {
   readonly node: string;
@@ -171,13 +174,19 @@ function surging(states: readonly NodeState[], most: number, available: (pod: Po
     else if (stale !== undefined && fresh !== undefined) {
       if (available(fresh)) deletes.push(stale);
       else surge++;
-    } else if (stale !== undefined) {
-      if (place?.runs !== true) deletes.push(stale);
-      else if (!available(stale)) allowed.push(node);
+    } else if (stale !== undefined && place?.runs) {
+      if (!available(stale)) allowed.push(node);
       else candidates.push(node);
     }
   }
   return { creates: [...allowed, ...candidates.slice(0, Math.max(0, most - surge))], deletes };
+}
+/** Returns the old pods to delete from nodes that get no new one. Available ones stay until enough pods are available elsewhere. */
+function retiring(states: readonly NodeState[], desired: number, available: (pod: Pod) => boolean): readonly Pod[] {
+  const regular = states.filter(({ isOdd, place }) => !isOdd && place !== undefined);
+  const spare = regular.flatMap(({ stale, fresh }) => stale ?? fresh ?? []).filter(available).length - desired;
+  const old = regular.filter(({ place, fresh }) => !place?.runs && fresh === undefined).flatMap(({ stale }) => stale ?? []);
+  return [...old.filter((pod) => !available(pod)), ...old.filter(available).slice(0, Math.max(0, spare))];
 }
 
 export function statusOf(observed: Observed): DaemonSetStatus {

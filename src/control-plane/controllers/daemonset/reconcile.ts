@@ -12,7 +12,7 @@ import {
 } from "../framework/types.js";
 import { claimSelected } from "../shared/claim-selected.js";
 import { ignoreNotFoundError, ignoreNotFoundOrConflict } from "../shared/gone.js";
-import { indexOwners } from "../shared/indexes.js";
+import { indexOwners, ownerIn } from "../shared/indexes.js";
 import { type KeptRevision, keepRevision } from "../shared/keep-revision.js";
 import { PodControl, type PodDraft } from "../shared/pod-control.js";
 import { isBeingDeleted, isOver, selects } from "../shared/pods.js";
@@ -34,6 +34,10 @@ export const daemonSetRow: ControllerDefinition = {
 /** Pauses before a failed pod is replaced. Kubernetes: 1 s up to 15 min. */
 const REPLACE_MS_MIN = 1_000;
 const REPLACE_MS_MAX = 900_000;
+/** A failure is forgotten after this time, as in client-go's backoff. */
+const FAILURE_KEPT_MS = 2 * REPLACE_MS_MAX;
+/** The key has the generation, so that a corrected template need not wait for the backoff of the broken one. */
+const failureKey = ({ metadata }: DaemonSet, node: string): string => `${metadata.uid}/${metadata.generation}/${node}`;
 
 class DaemonSetController implements RunningController {
   readonly watches: readonly Watch[];
@@ -45,7 +49,7 @@ class DaemonSetController implements RunningController {
   readonly #expected: Expectations;
   readonly #control: PodControl;
   readonly #takeover: TakeoverGuard;
-  /** By "uid/node": when a failed pod was last replaced, and the pause before the next replacement. */
+  /** By `failureKey`: when a failed pod was last replaced, and the pause before the next replacement. */
   readonly #failures = new Map<string, { readonly atMs: number; readonly pauseMs: number }>();
 
   constructor(context: ControllerContext) {
@@ -77,11 +81,10 @@ class DaemonSetController implements RunningController {
     return sets.filter((s) => selects(s.spec.selector, object.metadata.labels)).map(keyOf);
   }
   #podChanged(pod: Pod, kind: "add" | "update" | "delete", old: Pod | undefined): readonly string[] {
-    const keys = this.#ownersOf(pod);
-    const reference = controllerOf(pod);
-    const [key] = keys;
-    if (reference?.kind === "DaemonSet" && key !== undefined) this.#control.seen(key, pod, { kind, old });
-    return keys;
+    const owner = ownerIn(this.#sets, "DaemonSet", pod);
+    if (owner !== undefined) this.#control.seen(keyOf(owner), pod, { kind, old });
+    const former = old === undefined ? undefined : ownerIn(this.#sets, "DaemonSet", old);
+    return [...this.#ownersOf(pod), ...(former === undefined || former === owner ? [] : [keyOf(former)])];
   }
   /** Only the sets for which the node became another place. */
   #nodeChanged(node: Node, kind: "add" | "update" | "delete", old: Node | undefined): readonly string[] {
@@ -108,6 +111,8 @@ class DaemonSetController implements RunningController {
     const claimant = { client: this.#x.client, owner: set, ownerResource: RESOURCES.daemonSets };
     const revisions = await claimSelected(claimant, "controllerRevisions", this.#revisions);
     const current = await this.#revision(set, revisions);
+    // This comes first, because a pod that arrives after the pods were read would meet the expectations without being counted.
+    const mayAct = this.#expected.satisfied(key);
     const pods = await claimSelected(claimant, "pods", this.#pods);
     const nowMs = this.#x.clock.wallMs();
     const mayReplace = (node: string): boolean => this.#waitMs(set, node) === 0;
@@ -116,7 +121,7 @@ class DaemonSetController implements RunningController {
     const observed: Observed = { set, hash: current.hash, nodes: this.#nodes.lister.list(), pods: counted, nowMs, mayReplace };
     let failed: unknown;
     let requeueAfterMs = nextLookMs(observed);
-    if (this.#expected.satisfied(key)) {
+    if (mayAct) {
       const planned = plan(observed);
       requeueAfterMs = this.#failedLook(set, planned, requeueAfterMs);
       const isQuiet = planned.creates.length + planned.deletes.length === 0;
@@ -124,9 +129,9 @@ class DaemonSetController implements RunningController {
       if (step.creates.length > 0) await this.#takeover.assertCacheIsCurrent(set, pods);
       for (const { type, reason, message } of planned.events) this.#x.events.event(set, type, reason, message);
       failed = await this.#act(key, set, current.hash, step);
-      if (isQuiet) await this.#cleanUp(set, current.old, pods);
+      if (failed === undefined) await this.#cleanUp(set, current.old, pods);
     }
-    await this.#writeStatus(set, observed);
+    await this.#writeStatus(set, observed, mayAct);
     if (failed !== undefined) throw failed;
     return requeueAfterMs;
   }
@@ -149,13 +154,15 @@ class DaemonSetController implements RunningController {
   }
 
   #waitMs(set: DaemonSet, node: string): number {
-    const last = this.#failures.get(`${set.metadata.uid}/${node}`);
+    const last = this.#failures.get(failureKey(set, node));
     return last === undefined ? 0 : Math.max(0, last.atMs + last.pauseMs - this.#x.clock.monotonicMs());
   }
   #failedLook(set: DaemonSet, planned: Plan, requeueAfterMs: number | undefined): number | undefined {
     let next = requeueAfterMs;
+    const keptSinceMs = this.#x.clock.monotonicMs() - FAILURE_KEPT_MS;
+    for (const [key, { atMs }] of this.#failures) if (atMs < keptSinceMs) this.#failures.delete(key);
     for (const node of planned.failedNodes) {
-      const key = `${set.metadata.uid}/${node}`;
+      const key = failureKey(set, node);
       const waitMs = this.#waitMs(set, node);
       if (waitMs > 0) next = Math.min(next ?? waitMs, waitMs);
       else {
@@ -178,8 +185,10 @@ class DaemonSetController implements RunningController {
     const undeleted = await this.#control.delete(key, set, deletes);
     return unmade ?? undeleted;
   }
-  async #writeStatus(set: DaemonSet, observed: Observed): Promise<void> {
-    const status = statusOf(observed);
+  async #writeStatus(set: DaemonSet, observed: Observed, hasActed: boolean): Promise<void> {
+    const { observedGeneration: current, ...counts } = statusOf(observed);
+    const observedGeneration = hasActed ? current : set.status?.observedGeneration;
+    const status = observedGeneration === undefined ? counts : { ...counts, observedGeneration };
     if (isJsonEqual(status, set.status ?? {})) return;
     const client = this.#x.client.resource<DaemonSet>(RESOURCES.daemonSets, set.metadata.namespace);
     await client.updateStatus({ ...set, status }).catch(ignoreNotFoundError);

@@ -1,6 +1,7 @@
 import type { Deployment, ReplicaSet } from "../../../kube/api/index.js";
 
 export const REVISION = "deployment.kubernetes.io/revision";
+export const ROLLBACK_TO = "deprecated.deployment.rollback.to";
 const REVISION_HISTORY = "deployment.kubernetes.io/revision-history";
 const DESIRED_REPLICAS = "deployment.kubernetes.io/desired-replicas";
 const MAX_REPLICAS = "deployment.kubernetes.io/max-replicas";
@@ -13,14 +14,14 @@ const NOT_COPIED: ReadonlySet<string> = new Set([
   REVISION_HISTORY,
   DESIRED_REPLICAS,
   MAX_REPLICAS,
-  "deprecated.deployment.rollback.to",
+  ROLLBACK_TO,
 ]);
 type Annotations = Readonly<Record<string, string>>;
 
 const asCount = (text: string | undefined): number | undefined =>
   text !== undefined && /^\d{1,10}$/.test(text) && Number(text) < 2 ** 31 ? Number(text) : undefined;
 /** 64 bits: people and tools write revisions of their own. */
-const asRevision = (text: string | undefined): bigint | undefined =>
+export const asRevision = (text: string | undefined): bigint | undefined =>
   text !== undefined && /^-?\d{1,19}$/.test(text) && BigInt.asIntN(64, BigInt(text)) === BigInt(text) ? BigInt(text) : undefined;
 export const revisionOf = (set: ReplicaSet): bigint => asRevision(set.metadata.annotations?.[REVISION]) ?? 0n;
 export const desiredOf = (set: ReplicaSet): number | undefined => asCount(set.metadata.annotations?.[DESIRED_REPLICAS]);
@@ -46,6 +47,12 @@ export function currentAnnotations(deployment: Deployment, given: Annotations, r
   if (old !== undefined) annotations[REVISION_HISTORY] = history(given[REVISION_HISTORY] ?? "", old);
   return annotations;
 }
+/** A rollback restores the annotations that were copied to the set, such as the cause of its change. */
+export const restoredAnnotations = (own: Annotations, set: ReplicaSet): Annotations =>
+  Object.fromEntries([
+    ...Object.entries(own).filter(([key]) => NOT_COPIED.has(key)),
+    ...Object.entries(set.metadata.annotations ?? {}).filter(([key]) => !NOT_COPIED.has(key)),
+  ]);
 /** Removes the oldest revisions if the list is too long. */
 function history(before: string, revision: string): string {
   const numbers = before === "" ? [revision] : [...before.split(","), revision];

@@ -71,10 +71,14 @@ export const isSelectingAll = (d: Deployment): boolean => Object.keys(d.spec.sel
 export function sameTemplate(a: PodTemplateSpec, b: PodTemplateSpec): boolean {
   return isJsonEqual(plain(a), plain(b));
 }
-function plain(template: PodTemplateSpec): PodTemplateSpec {
+export function plain(template: PodTemplateSpec): PodTemplateSpec {
   const { [HASH]: _, ...labels } = template.metadata?.labels ?? {};
   return { ...template, metadata: { ...template.metadata, labels } };
 }
+
+const hasOtherDesired = (set: ReplicaSet, d: Deployment): boolean =>
+  set.spec.replicas > 0 && (desiredOf(set) ?? d.spec.replicas) !== d.spec.replicas;
+const isObserved = (set: ReplicaSet): boolean => (set.metadata.generation ?? 0) <= (set.status?.observedGeneration ?? 0);
 
 /** Computes the next step of a deployment, and its status. */
 export function plan(observed: Observed): Plan {
@@ -113,7 +117,7 @@ class Planner {
       this.#cleanUp();
       return this.#counted();
     }
-    const isScaled = this.#all.some((s) => s.spec.replicas > 0 && (desiredOf(s) ?? d.spec.replicas) !== d.spec.replicas);
+    const isScaled = this.#all.some((s) => hasOtherDesired(s, d));
     if (isScaled) {
       this.#scaleAll();
       return this.#counted();
@@ -211,7 +215,8 @@ class Planner {
     const active = this.#all.filter((s) => s.spec.replicas > 0);
     if (active.length <= 1) {
       const only = active[0] ?? this.#current ?? this.#old.at(-1);
-      if (only !== undefined) this.#scale(only, d.spec.replicas);
+      // The set may have the new size already. Its annotation must follow even so, or the rollout would never go on.
+      if (only !== undefined) this.#scale(only, d.spec.replicas, hasOtherDesired(only, d));
       return;
     }
     const current = this.#current;
@@ -278,6 +283,8 @@ class Planner {
     if (isComplete(this.#d, this.#d.status)) this.#cleanUp();
   }
   #oldPodsRun(): boolean {
+    // A set that has not noticed its scale-down may still be creating pods.
+    if (!this.#old.every(isObserved)) return true;
     if (sum(this.#old, (s) => s.status?.replicas) > 0) return true;
     return [...this.#pods].some(([uid, pods]) => uid !== this.#current?.metadata.uid && pods.some((pod) => !isOver(pod)));
   }
@@ -289,8 +296,7 @@ class Planner {
     const kept = this.#old.filter((s) => !isBeingDeleted(s)).sort((a, b) => Number(revisionOf(a) - revisionOf(b)) || byAge(a, b));
     for (const set of kept.slice(0, Math.max(0, kept.length - limit))) {
       const isIdle = (set.status?.replicas ?? 0) === 0 && set.spec.replicas === 0;
-      if (isIdle && (set.metadata.generation ?? 0) <= (set.status?.observedGeneration ?? 0))
-        this.#actions.push({ kind: "delete", name: set.metadata.name });
+      if (isIdle && isObserved(set)) this.#actions.push({ kind: "delete", name: set.metadata.name });
     }
   }
 }

@@ -24,6 +24,7 @@ import { REVISION } from "./annotations.js";
 import { hasDeadline } from "./arithmetic.js";
 import { withCondition } from "./conditions.js";
 import { type Action, isSelectingAll, type NewSet, type Plan, plan, sameTemplate } from "./plan.js";
+import { planRollback } from "./rollback.js";
 
 export const deploymentRow: ControllerDefinition = {
   name: "deployment",
@@ -83,6 +84,13 @@ class DeploymentController implements RunningController {
       candidates: candidatesOf(this.#sets, deployment),
       matches: (set) => selects(deployment.spec.selector, set.metadata.labels),
     });
+    const rollback = planRollback(deployment, sets);
+    if (rollback !== undefined) {
+      await client.update(rollback.updated);
+      const { type, reason, message } = rollback.event;
+      this.#x.events.event(deployment, type, reason, message);
+      return undefined;
+    }
     const pods = new Map(sets.map((s) => [s.metadata.uid, this.#pods.lister.by("controller", s.metadata.uid)]));
     const planned = plan({ deployment, sets, pods, nowMs: this.#x.clock.wallMs() });
     const latest = new Map(sets.map((s) => [s.metadata.name, s]));

@@ -1,8 +1,9 @@
 import { RESOURCES } from "../../../kube/api/index.js";
-import { type ApiObject, Informer, isNotFound, pause, type Resource, type ResourceClient } from "../../../kube/client/index.js";
+import { type ApiObject, Informer, isConflict, isNotFound, pause, type Resource, type ResourceClient } from "../../../kube/client/index.js";
 import { apiVersionOf, type OwnerReference, StatusError } from "../../../kube/meta/index.js";
 import type { ControllerContext, ControllerDefinition, Enqueue, RunningController } from "../framework/types.js";
 import { type Discovered, discover } from "../shared/discovery.js";
+import { isJsonEqual } from "../shared/same.js";
 import { blocks, FOREGROUND, isForeground, isOrphaning, type Node, nodeOf, ORPHAN, OwnerGraph, type Wanted } from "./graph.js";
 import { OwnerKinds } from "./kinds.js";
 import { type OwnerState, plan } from "./plan.js";
@@ -201,13 +202,11 @@ class GarbageCollector implements RunningController {
       case "none":
         return undefined;
       case "setOwners":
-        await this.#patch(client, object, { ownerReferences: action.owners });
+        await this.#patch(client, object, "ownerReferences", action.owners);
         return undefined;
       case "delete": {
-        const current = action.unblock === undefined ? object : await this.#patch(client, object, { ownerReferences: action.unblock });
-        if (current === undefined) return undefined;
-        const preconditions = { uid: node.uid, resourceVersion: current.metadata.resourceVersion };
-        await client.delete(node.name, { propagationPolicy: action.policy, preconditions }).catch(ifObjectGone);
+        const current = action.unblock === undefined ? object : await this.#patch(client, object, "ownerReferences", action.unblock);
+        if (current !== undefined) await deleteDependent(client, current, action.policy).catch(ifObjectGone);
         return undefined;
       }
     }
@@ -249,7 +248,7 @@ class GarbageCollector implements RunningController {
         if (object === undefined || object.metadata.uid !== dependent.uid) return;
         const owners = object.metadata.ownerReferences ?? [];
         const kept = owners.filter((o) => o.uid !== node.uid);
-        if (kept.length < owners.length) await this.#patch(client, object, { ownerReferences: kept });
+        if (kept.length < owners.length) await this.#patch(client, object, "ownerReferences", kept);
       }),
     );
     const failed = results.find((r) => r.status === "rejected");
@@ -261,12 +260,45 @@ class GarbageCollector implements RunningController {
   }
   async #without(client: ResourceClient<ApiObject>, object: ApiObject, finalizer: string): Promise<void> {
     const finalizers = object.metadata.finalizers ?? [];
-    if (finalizers.includes(finalizer)) await this.#patch(client, object, { finalizers: finalizers.filter((f) => f !== finalizer) });
+    if (finalizers.includes(finalizer))
+      await this.#patch(
+        client,
+        object,
+        "finalizers",
+        finalizers.filter((f) => f !== finalizer),
+      );
   }
-  /** The patch only applies to the version that was checked. */
-  #patch(client: ResourceClient<ApiObject>, object: ApiObject, metadata: object): Promise<ApiObject | undefined> {
-    const { name, resourceVersion, uid } = object.metadata;
-    return client.patch(name, "merge", { metadata: { resourceVersion, uid, ...metadata } }).catch(ifObjectGone);
+  /** The patch only applies while the field is as it was checked. Other changes do not matter, so a busy object cannot starve it. */
+  #patch(
+    client: ResourceClient<ApiObject>,
+    { metadata }: ApiObject,
+    field: "ownerReferences" | "finalizers",
+    value: readonly unknown[],
+  ): Promise<ApiObject | undefined> {
+    const path = `/metadata/${field}`;
+    const operations = [
+      { op: "test", path: "/metadata/uid", value: metadata.uid },
+      { op: "test", path, value: metadata[field] },
+      { op: "replace", path, value },
+    ];
+    return client.patch(metadata.name, "json", operations).catch(ifObjectGone);
+  }
+}
+
+/** An object that is written all the time never matches a checked version. As in Kubernetes, it is deleted if its owners are still the same. */
+async function deleteDependent(
+  client: ResourceClient<ApiObject>,
+  checked: ApiObject,
+  propagationPolicy: "Foreground" | "Background" | "Orphan",
+): Promise<void> {
+  const { name, uid, resourceVersion, ownerReferences } = checked.metadata;
+  try {
+    await client.delete(name, { propagationPolicy, preconditions: { uid, resourceVersion } });
+  } catch (error) {
+    if (!isConflict(error)) throw error;
+    const { metadata } = await client.get(name);
+    if (metadata.deletionTimestamp !== undefined || !isJsonEqual(metadata.ownerReferences ?? [], ownerReferences)) throw error;
+    await client.delete(name, { propagationPolicy, preconditions: { uid } });
   }
 }
 

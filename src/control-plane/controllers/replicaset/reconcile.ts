@@ -73,8 +73,9 @@ export class SetController<S extends ApiObject> implements RunningController {
       const former = ownerIn(this.#sets, this.#kind.resource.kind, old);
       if (former !== undefined && former !== owner) keys.push(keyOf(former));
     }
-    const relabelled = change !== "update" || old?.metadata.labels !== pod.metadata.labels;
-    if (controllerOf(pod) !== undefined || change === "delete" || !relabelled) return keys;
+    if (controllerOf(pod) !== undefined || change === "delete") return keys;
+    const isSameOrphan = old !== undefined && controllerOf(old) === undefined && old.metadata.labels === pod.metadata.labels;
+    if (isSameOrphan) return keys;
     return [...keys, ...this.#selecting(pod)];
   }
   #selecting(pod: Pod): readonly string[] {
@@ -128,10 +129,10 @@ export class SetController<S extends ApiObject> implements RunningController {
         return undefined;
     }
   }
-  /** Pods of the sets that one deployment owns, this one's included. */
+  /** Pods of the sets that one deployment owns, this one's included. As in Kubernetes, a set without an owner has none. */
   #family(set: ReplicaSet): readonly Pod[] {
     const owner = controllerOf(set);
-    const kin = owner === undefined ? [set] : this.#sets.lister.by("controller", owner.uid);
+    const kin = owner === undefined ? [] : this.#sets.lister.by("controller", owner.uid);
     return kin.flatMap((s) => this.#pods.lister.by("controller", s.metadata.uid)).filter(isActive);
   }
 

@@ -19,11 +19,13 @@ interface Ranked {
 const magnitude = (sinceMs: number | undefined, nowMs: number): number =>
   sinceMs === undefined ? -1 : Math.floor(Math.log2(Math.max(1, nowMs - sinceMs) * 1_000_000));
 const cost = (pod: Pod): number => Number(pod.metadata.annotations?.[DELETION_COST] ?? 0) || 0;
-const restarts = (pod: Pod): number => {
-  const most = (list: readonly { readonly restartCount?: number }[] | undefined): number =>
-    Math.max(0, ...(list ?? []).map((c) => c.restartCount ?? 0));
-  return Math.max(most(pod.status?.containerStatuses), most(pod.status?.initContainerStatuses));
-};
+const mostRestarts = (statuses: readonly { readonly restartCount?: number }[] = []): number =>
+  Math.max(0, ...statuses.map((c) => c.restartCount ?? 0));
+const restarts = (pod: Pod): number => mostRestarts(pod.status?.containerStatuses);
+function sidecarRestarts({ spec, status }: Pod): number {
+  const isSidecar = (name: string): boolean => spec.initContainers?.find((c) => c.name === name)?.restartPolicy === "Always";
+  return mostRestarts(status?.initContainerStatuses?.filter(({ name }) => isSidecar(name)));
+}
 const readySince = (pod: Pod): number | undefined => msOf(conditionOf(pod.status?.conditions, "Ready")?.lastTransitionTime);
 
 /** Negative: `a` goes before `b`. The order of Kubernetes' scale down. */
@@ -41,7 +43,7 @@ function compare(a: Ranked, b: Ranked, nowMs: number): number {
     const order = byAge(readySince(a.pod), readySince(b.pod), a.pod, b.pod, nowMs);
     if (order !== 0) return order;
   }
-  const restarted = restarts(b.pod) - restarts(a.pod);
+  const restarted = restarts(b.pod) - restarts(a.pod) || sidecarRestarts(b.pod) - sidecarRestarts(a.pod);
   if (restarted !== 0) return restarted;
   return byAge(msOf(a.pod.metadata.creationTimestamp), msOf(b.pod.metadata.creationTimestamp), a.pod, b.pod, nowMs);
 }

@@ -1,6 +1,7 @@
 import type { ControllerRevision } from "../../../kube/api/index.js";
 import type { ApiObject } from "../../../kube/client/index.js";
 import { equalJson, type Json, type JsonObject, sortedJson } from "../../../kube/meta/index.js";
+import { applyDefaults, DecodeError, decodeJson, kindSchema } from "../../../kube/schema/index.js";
 import { ownerReference } from "./claim.js";
 import { hashOf } from "./hash.js";
 
@@ -37,6 +38,23 @@ const byNumber = (a: ControllerRevision, b: ControllerRevision): number =>
   a.revision - b.revision || (a.metadata.creationTimestamp < b.metadata.creationTimestamp ? -1 : 1);
 export const hashLabel = (revision: ControllerRevision): string => revision.metadata.labels?.[REVISION_HASH] ?? revision.metadata.name;
 
+/**
+ * Returns a revision's data as it would be written today. Another release may have stored the same template with other defaults or empty
+ * fields, and that must not replace all pods.
+ */
+function withCurrentDefaults({ kind }: ApiObject, { data }: ControllerRevision): Json {
+  const schema = kindSchema({ group: "apps", version: "v1", kind });
+  if (schema === undefined) return null;
+  try {
+    const text = sortedJson({ ...(data as JsonObject), apiVersion: "apps/v1", kind });
+    const { spec } = applyDefaults(schema, decodeJson(text, schema, { fieldValidation: "ignore" }).object);
+    return templateData((spec as JsonObject | undefined)?.["template"]);
+  } catch (error) {
+    if (error instanceof DecodeError) return null;
+    throw error;
+  }
+}
+
 /** Pure: which revision is the current one, and what to write so that it is. */
 export function planRevision(
   owner: ApiObject,
@@ -52,10 +70,13 @@ export function planRevision(
   const sorted = [...options.revisions].sort(byNumber);
   const same = sorted.filter((r) => equalJson(r.data ?? null, data));
   const highest = sorted.at(-1)?.revision ?? 0;
-  const current = same.at(-1);
+  const current = same.at(-1) ?? sorted.slice(-1).find((latest) => equalJson(withCurrentDefaults(owner, latest), data));
   if (current !== undefined) {
-    const action: RevisionAction =
-      current.revision === highest ? { kind: "none", revision: current } : { kind: "renumber", revision: current, number: highest + 1 };
+    // A late cache can give two revisions one number, and `rollout undo` needs them in order.
+    const isLatest = sorted.every((r) => r === current || r.revision < current.revision);
+    const action: RevisionAction = isLatest
+      ? { kind: "none", revision: current }
+      : { kind: "renumber", revision: current, number: highest + 1 };
     return {
       hash: current.metadata.labels?.[options.hashLabel] ?? current.metadata.name,
       action,

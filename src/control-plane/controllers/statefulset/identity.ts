@@ -20,6 +20,18 @@ export const isWanted = (set: StatefulSet, ordinal: number): boolean =>
   ordinal >= firstOrdinal(set) && ordinal < firstOrdinal(set) + replicasOf(set);
 
 export const claimName = (set: StatefulSet, template: string, ordinal: number): string => `${template}-${set.metadata.name}-${ordinal}`;
+export const isClaimOf = (set: StatefulSet, name: string): boolean =>
+  (set.spec.volumeClaimTemplates ?? []).some(
+    ({ metadata }) => name.startsWith(`${metadata.name}-`) && ordinalOf(set, name.slice(metadata.name.length + 1)) >= 0,
+  );
+/** Whether a scale-down gave the claim to a former pod of this ordinal, so that the garbage collector is about to delete it. */
+export const isClaimStale = (set: StatefulSet, ordinal: number, claim: PersistentVolumeClaim): boolean =>
+  set.spec.persistentVolumeClaimRetentionPolicy?.whenScaled === "Delete" &&
+  (claim.metadata.ownerReferences ?? []).some(({ kind, name }) => kind === "Pod" && name === podName(set, ordinal));
+export function hasOtherController(set: StatefulSet, pod: Pod, claim: PersistentVolumeClaim): boolean {
+  const uid = controllerOf(claim)?.uid;
+  return uid !== undefined && uid !== set.metadata.uid && uid !== pod.metadata.uid;
+}
 /** Claims of one pod, as they are made. */
 export const claimsOf = (
   set: StatefulSet,
@@ -31,6 +43,8 @@ export const claimsOf = (
       namespace: set.metadata.namespace,
       labels: { ...metadata.labels, ...set.spec.selector.matchLabels },
       ...(metadata.annotations === undefined ? {} : { annotations: metadata.annotations }),
+      ...(metadata.finalizers === undefined ? {} : { finalizers: metadata.finalizers }),
+      ...(metadata.ownerReferences === undefined ? {} : { ownerReferences: metadata.ownerReferences }),
     },
     spec,
   }));
@@ -82,9 +96,8 @@ export function claimOwners(set: StatefulSet, pod: Pod, claim: PersistentVolumeC
   });
   const isScaledDown = !isWanted(set, ordinalOf(set, pod.metadata.name));
   const after: Reference[] = [...others];
-  const controller = controllerOf(claim);
   // A claim with another controller is left unchanged.
-  if (controller === undefined || controller.uid === set.metadata.uid || controller.uid === pod.metadata.uid) {
+  if (!hasOtherController(set, pod, claim)) {
     if (whenScaled === "Delete" && isScaledDown) after.push(owned("Pod", "v1", pod));
     else if (whenDeleted === "Delete") after.push(owned("StatefulSet", "apps/v1", set));
   }

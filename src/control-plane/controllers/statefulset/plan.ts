@@ -60,8 +60,9 @@ export function plan(observed: Observed): Plan {
   }
   const all = [...ordinals.map((n) => byOrdinal.get(n)), ...[...condemned].reverse()];
   const firstSick = all.find((p) => !healthy(p));
+  // All claims get their owners first, so that the retention policy also holds for a pod that is evicted before its turn.
+  for (const pod of condemned) actions.push({ kind: "mend", pod, labels: undefined });
   for (const pod of condemned) {
-    actions.push({ kind: "mend", pod, labels: undefined });
     if (isBeingDeleted(pod)) {
       if (isOrdered) return { actions, requeueAfterMs };
       continue;
@@ -90,7 +91,7 @@ function updates(
   const { partition = 0, maxUnavailable } = set.spec.updateStrategy.rollingUpdate ?? {};
   if (maxUnavailable === undefined) return oneUpdate(replicas.slice(partition), update, healthy);
   // As many at a time as may be unavailable.
-  let room = Math.max(1, scaled(maxUnavailable, replicasOf(set), "up")) - replicas.filter((p) => !healthy(p)).length;
+  let room = Math.max(1, scaled(maxUnavailable, replicasOf(set), "down")) - replicas.filter((p) => !healthy(p)).length;
   const actions: Action[] = [];
   for (let i = replicas.length - 1; i >= partition && room > 0; i--) {
     const pod = replicas[i];

@@ -11,12 +11,25 @@ import { type ControllerContext, type ControllerDefinition, type RunningControll
 import { claimSelected } from "../shared/claim-selected.js";
 import { createNamed, podFrom } from "../shared/create.js";
 import { ignoreNotFoundError, ignoreNotFoundOrConflict } from "../shared/gone.js";
-import { indexOwners } from "../shared/indexes.js";
+import { indexOwners, ownerIn } from "../shared/indexes.js";
 import { keepRevision } from "../shared/keep-revision.js";
 import { isBeingDeleted, selects } from "../shared/pods.js";
 import { REVISION_HASH } from "../shared/revisions.js";
 import { isJsonEqual } from "../shared/same.js";
-import { claimName, claimOwners, claimsOf, isWanted, ordinalOf, podName, templateOf } from "./identity.js";
+import { HeldNames } from "./held-names.js";
+import {
+  claimName,
+  claimOwners,
+  claimsOf,
+  hasOtherController,
+  isClaimOf,
+  isClaimStale,
+  isWanted,
+  ordinalOf,
+  podName,
+  templateOf,
+} from "./identity.js";
+import { OwnWrites } from "./own-writes.js";
 import { type Action, type Observed, plan, statusOf } from "./plan.js";
 
 export const statefulSetRow: ControllerDefinition = {
@@ -29,6 +42,8 @@ export const statefulSetRow: ControllerDefinition = {
 
 /** Label of a stateful set's revisions; its pods are labelled with the revision's name instead. */
 const HASH = "controller.kubernetes.io/hash";
+/** A cache that catches up by a new list may cause no event, so a set that waits for its caches is also checked this often. */
+const CACHE_CHECK_MS = 1_000;
 
 interface Revisions {
   readonly current: ControllerRevision;
@@ -43,6 +58,8 @@ class StatefulSetController implements RunningController {
   readonly #revisions: Informer<ControllerRevision>;
   readonly #pods: Informer<Pod>;
   readonly #claims: Informer<PersistentVolumeClaim>;
+  readonly #writes: OwnWrites;
+  readonly #heldNames: HeldNames;
 
   constructor(context: ControllerContext) {
     const { informers } = context;
@@ -51,11 +68,25 @@ class StatefulSetController implements RunningController {
     this.#revisions = indexOwners(informers.of<ControllerRevision>(RESOURCES.controllerRevisions));
     this.#pods = indexOwners(informers.of<Pod>(RESOURCES.pods));
     this.#claims = informers.of<PersistentVolumeClaim>(RESOURCES.persistentVolumeClaims);
+    this.#writes = new OwnWrites(this.#pods);
+    this.#heldNames = new HeldNames(context.clock);
     this.watches = [
+      this.#heldNames,
       watching(this.#sets, (set) => [keyOf(set)]),
-      watching(this.#pods, (pod, { old }) => this.#ownersOf(pod, old)),
+      watching(this.#pods, (pod, { old }) => this.#podChanged(pod, old)),
+      watching(this.#claims, (claim) => this.#setsOf(claim)),
       watching(this.#revisions, (revision, { old }) => this.#ownersOf(revision, old)),
     ];
+  }
+  #podChanged(pod: Pod, old: Pod | undefined): readonly string[] {
+    const beginsToTerminate = old !== undefined && !isBeingDeleted(old) && (pod.metadata.deletionGracePeriodSeconds ?? 0) > 0;
+    const set = beginsToTerminate ? ownerIn(this.#sets, "StatefulSet", pod) : undefined;
+    if (set !== undefined && !this.#writes.hasDeleted(keyOf(set), pod)) this.#heldNames.hold(keyOf(set), keyOf(pod));
+    return this.#ownersOf(pod, old);
+  }
+  #setsOf({ metadata: { namespace = "", name } }: PersistentVolumeClaim): readonly string[] {
+    const sets = this.#sets.lister.inNamespace(namespace);
+    return sets.filter((set) => isClaimOf(set, name)).map(keyOf);
   }
   #ownersOf(object: Pod | ControllerRevision, old: Pod | ControllerRevision | undefined): readonly string[] {
     const { namespace = "" } = object.metadata;
@@ -70,6 +101,8 @@ class StatefulSetController implements RunningController {
 
   async reconcile(key: string): Promise<number | undefined> {
     const set = this.#sets.lister.get(key);
+    if (set !== undefined && !this.#writes.areCached(key)) return CACHE_CHECK_MS;
+    this.#writes.forget(key);
     if (set === undefined) return undefined;
     const claimant = { client: this.#x.client, owner: set, ownerResource: RESOURCES.statefulSets };
     const owned = await claimSelected(claimant, "controllerRevisions", this.#revisions);
@@ -88,13 +121,16 @@ class StatefulSetController implements RunningController {
     const created: { revision: string }[] = [];
     let failed: unknown;
     try {
+      // After a scale-down was undone, a claim must not go with its pod. So this does not wait for the pod's turn.
+      const wanted = isBeingDeleted(set) ? [] : pods.filter((pod) => isWanted(set, ordinalOf(set, pod.metadata.name)));
+      for (const pod of wanted) await this.#ownClaims(set, pod);
       for (const action of planned.actions) await this.#act(set, action, revisions, created);
     } catch (error) {
       failed = error;
     }
     await this.#writeStatus(set, statusOf({ ...observed, created }));
-    if (failed !== undefined) throw failed;
     await this.#cleanUp(set, revisions, pods);
+    if (failed !== undefined) throw failed;
     return planned.requeueAfterMs;
   }
   /** Revisions that a set leaves behind when it alone is deleted. Without them it would make another one, and the next set replace all pods for it. */
@@ -124,16 +160,19 @@ class StatefulSetController implements RunningController {
       case "delete": {
         const { name, uid } = action.pod.metadata;
         await this.#said(set, "Delete", `Delete Pod ${name} in StatefulSet ${set.metadata.name}`, () =>
-          pods.delete(name, { preconditions: { uid } }).catch(ignoreNotFoundError),
+          this.#writes.recordDeletion(keyOf(set), action.pod, () =>
+            pods.delete(name, { preconditions: { uid } }).catch(ignoreNotFoundError),
+          ),
         );
         return;
       }
       case "mend": {
         const { pod, labels } = action;
         if (labels !== undefined) await pods.patch(pod.metadata.name, "merge", { metadata: { uid: pod.metadata.uid, labels } });
+        const ordinal = ordinalOf(set, pod.metadata.name);
+        if (!isWanted(set, ordinal)) return this.#ownClaims(set, pod);
         // It waits for its claims, which may have been deleted since it was created.
-        if (pod.status?.phase === "Pending") await this.#createClaims(set, ordinalOf(set, pod.metadata.name));
-        await this.#ownClaims(set, pod);
+        if (pod.status?.phase === "Pending") await this.#createClaims(set, ordinal);
         return;
       }
     }
@@ -149,9 +188,11 @@ class StatefulSetController implements RunningController {
       throw error;
     }
   }
-  /** Creates a pod after its claims. Returns false if a pod of that name exists. */
+  /** Creates a pod after its claims. Returns false if a pod of that name exists, or if the pod has to wait. */
   async #create(set: StatefulSet, ordinal: number, revision: ControllerRevision): Promise<boolean> {
     const name = podName(set, ordinal);
+    if (this.#heldNames.has(`${set.metadata.namespace}/${name}`)) return false;
+    if (this.#cachedClaims(set, ordinal).some((claim) => isClaimStale(set, ordinal, claim))) return false;
     await this.#createClaims(set, ordinal);
     const kept = (revision.data as unknown as { spec: { template: PodTemplateSpec & { $patch?: string } } }).spec.template;
     const { $patch: _, ...template } = kept;
@@ -162,7 +203,9 @@ class StatefulSetController implements RunningController {
     });
     try {
       const pod = await createNamed(pods, object, set.metadata.uid);
+      this.#writes.record(keyOf(set), this.#pods, pod);
       this.#x.events.event(set, "Normal", "SuccessfulCreate", `Create Pod ${name} in StatefulSet ${set.metadata.name} successful`);
+      this.#warnOfOtherControllers(set, pod, ordinal);
       await this.#ownClaims(set, pod);
       return true;
     } catch (error) {
@@ -190,7 +233,7 @@ class StatefulSetController implements RunningController {
       }
       if (there !== undefined) continue;
       try {
-        await client.create(object);
+        this.#writes.record(keyOf(set), this.#claims, await client.create(object));
         this.#x.events.event(set, "Normal", "SuccessfulCreate", `Create Claim ${name} ${where} success`);
       } catch (error) {
         if (isAlreadyExists(error)) continue;
@@ -199,18 +242,29 @@ class StatefulSetController implements RunningController {
       }
     }
   }
+  #cachedClaims(set: StatefulSet, ordinal: number): readonly PersistentVolumeClaim[] {
+    const names = (set.spec.volumeClaimTemplates ?? []).map(({ metadata }) => claimName(set, metadata.name, ordinal));
+    return names.flatMap((name) => this.#claims.lister.named(set.metadata.namespace ?? "", name) ?? []);
+  }
+  #warnOfOtherControllers(set: StatefulSet, pod: Pod, ordinal: number): void {
+    if (!Object.values(set.spec.persistentVolumeClaimRetentionPolicy ?? {}).includes("Delete")) return;
+    for (const claim of this.#cachedClaims(set, ordinal)) {
+      if (!hasOtherController(set, pod, claim)) continue;
+      const text = `PersistentVolumeClaim ${claim.metadata.name} has another controller, so the retention policy is ignored for this claim`;
+      this.#x.events.event(set, "Warning", "ConflictingController", text);
+    }
+  }
   async #ownClaims(set: StatefulSet, pod: Pod): Promise<void> {
-    const { namespace = "" } = set.metadata;
     const ordinal = ordinalOf(set, pod.metadata.name);
-    for (const { metadata } of set.spec.volumeClaimTemplates ?? []) {
-      const there = this.#claims.lister.named(namespace, claimName(set, metadata.name, ordinal));
-      const owners = there === undefined ? undefined : claimOwners(set, pod, there);
-      if (there === undefined || owners === undefined || (isWanted(set, ordinal) && isBeingDeleted(there))) continue;
+    for (const there of this.#cachedClaims(set, ordinal)) {
+      const owners = claimOwners(set, pod, there);
+      if (owners === undefined || (isWanted(set, ordinal) && isBeingDeleted(there))) continue;
       const owned = { ...there, metadata: { ...there.metadata, ownerReferences: [...owners] } };
-      await this.#x.client
-        .resource<PersistentVolumeClaim>(RESOURCES.persistentVolumeClaims, namespace)
+      const written = await this.#x.client
+        .resource<PersistentVolumeClaim>(RESOURCES.persistentVolumeClaims, set.metadata.namespace)
         .update(owned)
         .catch(ignoreNotFoundError);
+      if (written !== undefined) this.#writes.record(keyOf(set), this.#claims, written);
     }
   }
 
@@ -223,10 +277,13 @@ class StatefulSetController implements RunningController {
   }
   /** Revisions beyond the history go, but for those that are in use. */
   async #cleanUp(set: StatefulSet, { current, update, old }: Revisions, pods: readonly Pod[]): Promise<void> {
+    const limit = set.spec.revisionHistoryLimit ?? 10;
+    // The API accepts a negative limit, which means none.
+    if (limit < 0) return;
     const used = new Set([current.metadata.name, update.metadata.name, ...pods.map((p) => p.metadata.labels?.[REVISION_HASH])]);
     const idle = old.filter((r) => !used.has(r.metadata.name));
     const client = this.#x.client.resource(RESOURCES.controllerRevisions, set.metadata.namespace);
-    for (const revision of idle.slice(0, Math.max(0, idle.length - (set.spec.revisionHistoryLimit ?? 10))))
+    for (const revision of idle.slice(0, Math.max(0, idle.length - limit)))
       await client.delete(revision.metadata.name, { preconditions: { uid: revision.metadata.uid } }).catch(ignoreNotFoundOrConflict);
   }
 }

@@ -42,7 +42,10 @@ function decide({
     ...events.map((e) => e.reason),
   );
 }
+const OLD = { isOld: true };
 const surge = { maxSurge: 1, maxUnavailable: 0 };
+const leavingA = { isRollout: true, rolling: surge, nodes: [node("a", taint("NoSchedule")), node("b")] };
+const aboveOne = { nodeSelectorTerms: [{ matchExpressions: [{ key: "name", operator: "Gt", values: ["1"] }] }] };
 
 decisions("daemonset", decide, [
   ["podsShouldBeOnNode", "nodes without a pod", {}, "make on a b"],
@@ -168,5 +171,55 @@ decisions("daemonset", decide, [
     "a new pod beside an old one is ready",
     { isRollout: true, rolling: surge, pods: [on("x", "a", { isOld: true }), on("z", "a"), on("y", "b")] },
     "end x",
+  ],
+  [
+    "rollingUpdate",
+    "a node gets no new pod, and the others are not available",
+    { ...leavingA, pods: [on("x", "a", OLD), on("y", "b", { ready: false })] },
+    "nothing",
+  ],
+  [
+    "rollingUpdate",
+    "a node gets no new pod, and the others are available",
+    { ...leavingA, pods: [on("x", "a", OLD), on("y", "b")] },
+    "end x",
+  ],
+  [
+    "rollingUpdate",
+    "a node gets no new pod, and its old one is not ready",
+    { ...leavingA, pods: [on("x", "a", { ...OLD, ready: false })] },
+    "end x",
+  ],
+  ["rollingUpdate", "an old pod's node is not in the cache", { ...leavingA, pods: [on("x", "c", OLD), on("y", "b")] }, "nothing"],
+  [
+    "rollingUpdate",
+    "an unavailable old pod does not use up the surge",
+    { isRollout: true, rolling: surge, pods: [on("x", "a", OLD), on("y", "b", { ...OLD, ready: false })] },
+    "make on b a",
+  ],
+  [
+    "findUpdatedPodsOnNode",
+    "a node with two old pods counts as unavailable",
+    { isRollout: true, pods: [on("x", "a", OLD), on("z", "a", OLD), on("y", "b", OLD)] },
+    "nothing",
+  ],
+  [
+    "updatedDesiredNodeCounts",
+    "no node would get a new pod",
+    { isRollout: true, rolling: { maxUnavailable: "50%" }, nodes: [node("a", taint("NoSchedule"))], pods: [on("x", "a", OLD)] },
+    "nothing",
+  ],
+  ["podByCreationTimestampAndPhase", "two pods have the same age", { nodes: [node("a")], pods: [on("y", "a"), on("x", "a")] }, "end y"],
+  [
+    "podsShouldBeOnNode",
+    "the backoff also holds with surge, unlike in Kubernetes",
+    { nodes: [node("a")], rolling: surge, isBackingOff: true, pods: [on("x", "a", { phase: "Failed" })] },
+    "nothing",
+  ],
+  [
+    "predicates",
+    "Gt compares only integers",
+    { nodes: [node("2"), node("2.5")], spec: { affinity: { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: aboveOne } } } },
+    "make on 2",
   ],
 ]);

@@ -1,4 +1,5 @@
 import { plan } from "../../../../src/control-plane/controllers/deployment/plan.js";
+import { planRollback } from "../../../../src/control-plane/controllers/deployment/rollback.js";
 import type { Pod, ReplicaSet } from "../../../../src/kube/api/index.js";
 import { type DeploymentGiven, deployment, NOW, pod, type SetGiven, set, time } from "../objects.js";
 import { decisions, words } from "./table.js";
@@ -13,7 +14,7 @@ function decide({ d = {}, sets = [], oldPods = [] }: Given): string {
   const given = deployment(d);
   const { actions, status } = plan({ deployment: given, sets, pods: new Map([["uid-old", oldPods]]), nowMs: NOW });
   const steps = actions.map((a) => {
-    if (a.kind === "scale") return a.from === a.to ? "" : `${a.name} ${a.from}>${a.to}`;
+    if (a.kind === "scale") return a.from === a.to ? `annotate ${a.name}` : `${a.name} ${a.from}>${a.to}`;
     return a.kind === "create" ? `make ${a.set.spec.replicas}` : a.kind === "delete" && `forget ${a.name}`;
   });
   const before = new Map((given.status?.conditions ?? []).map((c) => [c.type, c.reason]));
@@ -40,6 +41,8 @@ const steady: DeploymentGiven = {
 };
 const strict = { ...calm, surge: 1, unavailable: 0 };
 const oldest = (replicas: number, more: SetGiven = {}): ReplicaSet => set("oldest", { replicas, image: "v0", ageSeconds: 2_000, ...more });
+const unobserved = (one: ReplicaSet): ReplicaSet => ({ ...one, metadata: { ...one.metadata, generation: 2 } });
+const pausedWithoutHistory = { ...progress("DeploymentPaused"), paused: true, revisionHistoryLimit: 0 };
 const recreate = { ...steady, strategy: { type: "Recreate" } } as const;
 
 decisions("deployment", decide, [
@@ -146,4 +149,76 @@ decisions("deployment", decide, [
     { d: strict, sets: [old(9), now(2, { has: 5 })] },
     "old 9>8",
   ],
+  [
+    "cleanupUnhealthyReplicas",
+    "older sets lose their sick pods before one with a late status ends the pass",
+    { d: strict, sets: [oldest(1, { available: 0 }), old(7, { has: 8 }), now(3)] },
+    "oldest 1>0",
+  ],
+  [
+    "scaleDownOldReplicaSetsForRollingUpdate",
+    "the oldest set shrinks first",
+    { d: calm, sets: [oldest(2), old(6), now(5)] },
+    "oldest 2>0; old 6>3",
+  ],
+  ["ResolveFenceposts", "both limits round to 0", { d: { ...calm, surge: 0, unavailable: "1%" }, sets: [old(10), now(0)] }, "old 10>9"],
+  [
+    "FindActiveOrLatest",
+    "no set is active or current",
+    { d: { ...calm, paused: true }, sets: [oldest(0), old(0)] },
+    "old 0>10; DeploymentPaused",
+  ],
+  [
+    "scale",
+    "it was scaled to the size of its only active set, where Kubernetes stalls",
+    { d: { ...calm, replicas: 8 }, sets: [old(8), now(0)] },
+    "annotate old",
+  ],
+  ["getReplicaSetFraction", "it was scaled to 0 in a rollout", { d: { ...calm, replicas: 0 }, sets: [old(8), now(5)] }, "old 8>0; new 5>0"],
+  [
+    "checkPausedConditions",
+    "it is paused after its deadline",
+    { d: { ...progress("ProgressDeadlineExceeded"), paused: true }, sets: [old(10)] },
+    "nothing",
+  ],
+  [
+    "oldPodsRunning",
+    "an old set still counts a pod",
+    { d: { ...calm, strategy: recreate.strategy }, sets: [old(0, { has: 1 })] },
+    "nothing",
+  ],
+  [
+    "oldPodsRunning",
+    "an old pod's phase is unknown",
+    { d: recreate, sets: [old(0)], oldPods: [pod("a", { phase: "Unknown" })] },
+    "nothing",
+  ],
+  [
+    "oldPodsRunning",
+    "an old set has not seen its scale-down, which Kubernetes ignores",
+    { d: recreate, sets: [unobserved(old(0))] },
+    "nothing",
+  ],
+  ["sync", "a paused one loses its history", { d: pausedWithoutHistory, sets: [old(0), now(10)] }, "forget old"],
+  [
+    "cleanupDeployment",
+    "old sets may still have pods",
+    { d: pausedWithoutHistory, sets: [oldest(0, { has: 1 }), unobserved(old(0)), now(10)] },
+    "nothing",
+  ],
+]);
+
+function rollBack({ to, d = {}, sets = [old(0), now(10)] }: Given & { readonly to: string }): string {
+  const { updated, event } =
+    planRollback(deployment({ ...d, annotations: { "deprecated.deployment.rollback.to": to, note: "" } }), sets) ?? {};
+  return words(updated?.spec.template.spec.containers[0]?.image, ...Object.keys(updated?.metadata.annotations ?? {}), event?.reason);
+}
+decisions("deployment: the rollback annotation", rollBack, [
+  ["getRollbackTo", "it is no number", { to: "x" }, "nothing"],
+  ["syncDeployment", "the deployment is paused", { to: "1", d: { paused: true } }, "nothing"],
+  ["rollback", "it names an old revision", { to: "1" }, "v1; DeploymentRollback"],
+  ["rollback", "it names the previous revision", { to: "0" }, "v1; DeploymentRollback"],
+  ["rollback", "there is no previous one", { to: "0", sets: [now(10)] }, "v2; note; DeploymentRollbackRevisionNotFound"],
+  ["rollback", "it names an unknown revision", { to: "7" }, "v2; note; DeploymentRollbackRevisionNotFound"],
+  ["rollbackToTemplate", "it names the current revision", { to: "2" }, "v2; note; DeploymentRollbackTemplateUnchanged"],
 ]);

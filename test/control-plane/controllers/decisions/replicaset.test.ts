@@ -1,5 +1,6 @@
 import { plan, statusOf } from "../../../../src/control-plane/controllers/replicaset/plan.js";
 import type { Pod } from "../../../../src/kube/api/index.js";
+import { stored } from "../../../kit/stored.js";
 import { NOW, pod, set } from "../objects.js";
 import { decisions, words } from "./table.js";
 
@@ -22,6 +23,13 @@ function decide({ replicas, pods = [], failure, minReadySeconds = 0 }: Given): s
   );
 }
 const many = (count: number): readonly Pod[] => Array.from({ length: count }, (_, i) => pod(`p${i}`));
+const withRestartedInit = (one: Pod, more: object): Pod =>
+  stored<Pod>({
+    ...one,
+    spec: { ...one.spec, initContainers: [{ name: "i", ...more }] },
+    status: { ...one.status, initContainerStatuses: [{ name: "i", restartCount: 9 }] },
+  });
+const SIDECAR = { restartPolicy: "Always" };
 
 decisions("replicaset", decide, [
   ["manageReplicas", "too few", { replicas: 3, pods: many(1) }, "make 2; 1 of 1 available"],
@@ -81,5 +89,17 @@ decisions("replicaset", decide, [
     "pods could not be ended",
     { replicas: 0, pods: many(1), failure: "denied" },
     "end p0; 1 of 1 available; ReplicaFailure FailedDelete",
+  ],
+  [
+    "compareMaxContainerRestarts",
+    "regular containers count before sidecars",
+    { replicas: 1, pods: [withRestartedInit(pod("a"), SIDECAR), pod("b", { restarts: 1 })] },
+    "end b; 2 of 2 available",
+  ],
+  [
+    "maxContainerRestarts",
+    "other init containers do not count",
+    { replicas: 1, pods: [withRestartedInit(pod("a"), {}), withRestartedInit(pod("b"), SIDECAR)] },
+    "end b; 2 of 2 available",
   ],
 ]);

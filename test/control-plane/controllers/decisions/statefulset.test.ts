@@ -117,4 +117,17 @@ decisions("statefulset", decide, [
     "end db-2",
   ],
   ["completeRollingUpdate", "all pods are new and ready", { isUpdating: true, pods: all({ isNew: true }) }, "rolled out"],
+  [
+    "getStatefulSetMaxUnavailable",
+    "a percentage rounds down",
+    { isUpdating: true, spec: rolling({ maxUnavailable: "50%" }), pods: all() },
+    "end db-2",
+  ],
+  ["processReplica", "a failed pod is already being deleted", { pods: [at(0, { phase: "Failed", deleting: true })] }, "nothing"],
+  [
+    "processReplica",
+    "a wanted pod is not ready: the scale-down waits",
+    { spec: { replicas: 1 }, pods: [at(0, { ready: false }), at(1)] },
+    "nothing",
+  ],
 ]);

@@ -4,10 +4,14 @@ import { describe, expect, test } from "vitest";
 export type Decision<State> = readonly [at: string, state: string, given: State, then: string];
 
 /** Goes through a controller's decisions, none left out. `decide` says in words what the plan is for a state. */
-export function decisions<State>(controller: string, decide: (given: State) => string, rows: readonly Decision<State>[]): void {
+export function decisions<State>(
+  controller: string,
+  decide: (given: State) => string | Promise<string>,
+  rows: readonly Decision<State>[],
+): void {
   describe(controller, () => {
-    test.each(rows)("%s: %s", (_at, _state, given, then) => {
-      expect(decide(given)).toBe(then);
+    test.each(rows)("%s: %s", async (_at, _state, given, then) => {
+      expect(await decide(given)).toBe(then);
     });
   });
 }

@@ -1,0 +1,290 @@
+// The decisions of the workload controllers that depend on errors, watch events and late caches. "|" separates passes.
+import { daemonSetRow } from "../../../../src/control-plane/controllers/daemonset/reconcile.js";
+import { deploymentRow } from "../../../../src/control-plane/controllers/deployment/reconcile.js";
+import { replicaSetRow } from "../../../../src/control-plane/controllers/replicaset/reconcile.js";
+import { ownerReference } from "../../../../src/control-plane/controllers/shared/claim.js";
+import { templateData } from "../../../../src/control-plane/controllers/shared/revisions.js";
+import { statefulSetRow } from "../../../../src/control-plane/controllers/statefulset/reconcile.js";
+import type { DaemonSet, Deployment } from "../../../../src/kube/api/index.js";
+import type { ApiObject } from "../../../../src/kube/client/index.js";
+import { deployment, type PodGiven, pod, set, time } from "../objects.js";
+import { type Describe, scripted } from "./scripted.js";
+import { decisions } from "./table.js";
+
+const labels = { app: "web" };
+const object = (kind: string, name: string, more: object = {}): ApiObject => ({
+  apiVersion: "v1",
+  kind,
+  metadata: { name, namespace: "ns", uid: `uid-${name}`, resourceVersion: "1", generation: 1, creationTimestamp: time(900), labels },
+  ...more,
+});
+const withMeta = (one: ApiObject, metadata: object): ApiObject => ({ ...one, metadata: { ...one.metadata, ...metadata } });
+const owned = (one: ApiObject, owner: ApiObject): ApiObject => withMeta(one, { ownerReferences: [ownerReference(owner)] });
+const deleting = (one: ApiObject): ApiObject => withMeta(one, { deletionTimestamp: time(0), deletionGracePeriodSeconds: 30 });
+const writes: Describe = (verb, kind, { metadata }) => (verb === "status" ? verb : `${verb} ${verb === "create" ? kind : metadata.name}`);
+
+const WEB = deployment();
+const webSet = (name: string, image: string) => owned(withMeta(set(name, { replicas: 10, image, revision: 1 }), { labels }), WEB);
+const rollout = [WEB, webSet("old", "v1")];
+const withCollisions: Describe = (verb, kind, one) => ((one as Deployment).status?.collisionCount ? "collision" : writes(verb, kind, one));
+decisions("deployment", scripted(deploymentRow, withCollisions), [
+  ["rolloutRolling", "all requests succeed", [{ put: rollout }], "create ReplicaSet; update old; status"],
+  ["syncDeployment", "it selects everything", [{ put: [deployment({ selector: {} })] }], "SelectingAll; status"],
+  ["syncStatusOnly", "it is being deleted", [{ put: [deleting(WEB)] }], "status"],
+  [
+    "rollback",
+    "it precedes the rollout",
+    [{ put: [...rollout, deployment({ annotations: { "deprecated.deployment.rollback.to": "1" } })] }],
+    "update web",
+  ],
+  [
+    "getNewReplicaSet",
+    "the set is refused",
+    [{ put: rollout, refuse: { create: "Forbidden" } }],
+    "create ReplicaSet; ReplicaSetCreateError; status; retry",
+  ],
+  [
+    "getNewReplicaSet",
+    "its own set is not cached yet",
+    [{ put: rollout, refuse: { create: "AlreadyExists" }, server: [webSet("new", "v2")] }],
+    "create ReplicaSet",
+  ],
+  [
+    "getNewReplicaSet",
+    "another set has the name",
+    [{ put: rollout, refuse: { create: "AlreadyExists" }, server: [set("other")] }],
+    "create ReplicaSet; collision; retry",
+  ],
+  [
+    "scaleReplicaSet",
+    "the cached set is outdated",
+    [{ put: rollout, refuse: { update: "Conflict" } }],
+    "create ReplicaSet; update old; retry",
+  ],
+]);
+
+const RS = set("rs");
+const A = owned(pod("a"), RS);
+const surplus = [set("rs", { replicas: 0 }), A];
+decisions("replicaset", scripted(replicaSetRow, writes), [
+  ["syncReplicaSet", "its new pod is not cached yet", [{ put: [RS] }, { put: [RS] }], "create Pod; status | status"],
+  ["syncReplicaSet", "it is being deleted", [{ put: [deleting(RS)] }], "status"],
+  [
+    "slowStartBatch",
+    "the first pod is refused",
+    [{ put: [set("rs", { replicas: 2 })], refuse: { create: "Forbidden" } }, {}],
+    "create Pod; FailedCreate; status; retry | create Pod; create Pod; status",
+  ],
+  [
+    "manageReplicas",
+    "a deletion is refused",
+    [{ put: surplus, refuse: { delete: "Forbidden" } }, {}],
+    "delete a; FailedDelete; status; retry | delete a; status",
+  ],
+  ["manageReplicas", "the pod is already gone", [{ put: surplus, refuse: { delete: "NotFound" } }], "delete a; status"],
+  [
+    "updateReplicaSetStatus",
+    "it conflicts twice",
+    [{ put: [set("rs", { has: 0 }), A], refuse: { status: "Conflict" } }],
+    "status; status; retry",
+  ],
+  ["claimPods", "the server has begun to delete the set", [{ put: [RS, pod("a")], server: [deleting(RS)] }], "retry"],
+  [
+    "updatePod",
+    "another owner releases a pod",
+    [{ put: [RS, owned(A, WEB)] }, { put: [withMeta(A, { ownerReferences: [] })] }],
+    "create Pod; status | patch a",
+  ],
+  [
+    "getIndirectlyRelatedPods",
+    "a set without an owner ignores crowded nodes",
+    [{ put: [set("rs", { replicas: 2 }), A, owned(pod("b"), RS), owned(pod("c", { node: "n2", restarts: 1 }), RS)] }],
+    "delete c; status",
+  ],
+]);
+
+const DEFAULTS = {
+  dnsPolicy: "ClusterFirst",
+  restartPolicy: "Always",
+  schedulerName: "default-scheduler",
+  securityContext: {},
+  terminationGracePeriodSeconds: 30,
+};
+const CONTAINER = {
+  name: "c",
+  image: "i:1",
+  imagePullPolicy: "IfNotPresent",
+  resources: {},
+  terminationMessagePath: "/end",
+  terminationMessagePolicy: "File",
+};
+const template = { metadata: { labels }, spec: { containers: [CONTAINER], ...DEFAULTS } };
+const workload = (kind: string, name: string, spec: object = {}) =>
+  object(kind, name, { spec: { selector: { matchLabels: labels }, template, updateStrategy: { type: "OnDelete" }, ...spec } });
+const revision = (owner: ApiObject, name = "r2", number = 2, of: object = template) =>
+  owned(object("ControllerRevision", name, { revision: number, data: templateData(of) }), owner);
+
+const DS = workload("DaemonSet", "ds");
+const DS_CHANGED = withMeta(DS, { generation: 2 });
+const daemons = [DS, revision(DS), object("Node", "n1")];
+const daemon = owned(pod("a"), DS);
+const [failedA, failedB] = [owned(pod("a", { phase: "Failed" }), DS), owned(pod("b", { phase: "Failed" }), DS)];
+const withGeneration: Describe = (verb, kind, one) =>
+  verb !== "status" ? writes(verb, kind, one) : (one as DaemonSet).status?.observedGeneration === 2 ? "observed" : undefined;
+decisions("daemonset", scripted(daemonSetRow, withGeneration), [
+  ["syncDaemonSet", "it is being deleted", [{ put: [...daemons, deleting(DS)] }], "nothing"],
+  [
+    "syncDaemonSet",
+    "it changes while its new pod is not cached",
+    [{ put: daemons }, { put: [DS_CHANGED] }, { put: [daemon] }],
+    "create Pod | nothing | observed",
+  ],
+  ["syncDaemonSet", "its new pod arrives during a pass", [{ put: daemons }, { put: [DS], during: [daemon] }], "create Pod | nothing"],
+  [
+    "resolveControllerRef",
+    "a pod of an earlier set of its name arrives",
+    [{ put: daemons }, { put: [owned(daemon, withMeta(DS, { uid: "earlier" }))] }],
+    "create Pod | nothing",
+  ],
+  ["updatePod", "another owner takes its pod", [{ put: [...daemons, daemon] }, { put: [A] }], "nothing | create Pod"],
+  [
+    "syncNodes",
+    "a pod is refused",
+    [{ put: daemons, refuse: { create: "Forbidden" } }, {}],
+    "create Pod; FailedCreate; retry | create Pod",
+  ],
+  [
+    "failedPodsBackoffKey",
+    "a change of the set ends the backoff",
+    [{ put: [...daemons, failedA] }, { put: [failedB, DS_CHANGED], remove: [failedA] }],
+    "FailedDaemonPod; delete a | FailedDaemonPod; delete b; observed",
+  ],
+  [
+    "Backoff.GC",
+    "a failure of an hour ago does not lengthen the backoff",
+    [
+      { put: [...daemons, failedA] },
+      { put: [failedB], remove: [failedA], waitMs: 3_600_000 },
+      { put: [failedA], remove: [failedB], waitMs: 1_000 },
+    ],
+    "FailedDaemonPod; delete a | FailedDaemonPod; delete b | FailedDaemonPod; delete a",
+  ],
+  ["constructHistory", "an old revision has the same number", [{ put: [DS, revision(DS), revision(DS, "r1", 2, {})] }], "update r2"],
+]);
+
+const statefulSet = (spec: object) => workload("StatefulSet", "db", spec);
+const DB = statefulSet({});
+const db = (replicas: number, spec: object = {}) => [statefulSet({ replicas, ...spec }), revision(DB)];
+const member = (n: number, given: PodGiven = {}) =>
+  owned(
+    pod(`db-${n}`, {
+      ...given,
+      labels: { ...labels, "statefulset.kubernetes.io/pod-name": `db-${n}`, "apps.kubernetes.io/pod-index": `${n}` },
+    }),
+    DB,
+  );
+const claim = (n: number) => object("PersistentVolumeClaim", `data-db-${n}`);
+const withClaims = (policy: object, metadata: object = {}) => ({
+  volumeClaimTemplates: [{ metadata: { name: "data", ...metadata }, spec: {} }],
+  persistentVolumeClaimRetentionPolicy: policy,
+});
+const SCALED = withClaims({ whenScaled: "Delete" });
+const withOwners: Describe = (verb, kind, { metadata: { name, ownerReferences = [], finalizers = [] } }) => {
+  const details = kind === "PersistentVolumeClaim" ? [...ownerReferences.map((owner) => `for ${owner.name}`), ...finalizers] : [];
+  return verb === "status" ? undefined : [verb, name, ...details].join(" ");
+};
+decisions("statefulset", scripted(statefulSetRow, withOwners), [
+  [
+    "EnsureReady",
+    "it is scaled down while its last pod is not cached",
+    [{ put: [...db(2), member(0)] }, { put: db(0) }, { put: [member(1)] }],
+    "create db-1 | nothing | delete db-1",
+  ],
+  ["EnsureReady", "its deletion of a pod is not cached", [{ put: [...db(0), member(0)] }, { put: db(2) }], "delete db-0 | nothing"],
+  [
+    "EnsureReady",
+    "a new claim is cached last",
+    [{ put: db(1, withClaims({ whenDeleted: "Delete" })) }, { put: [member(0)] }, { put: [claim(0)] }],
+    "create data-db-0; create db-0 | nothing | update data-db-0 for db",
+  ],
+  [
+    "DeleteStatefulPod",
+    "it is refused",
+    [{ put: [...db(0), member(0)], refuse: { delete: "Forbidden" } }, {}],
+    "delete db-0; FailedDelete; retry | delete db-0",
+  ],
+  [
+    "CreateStatefulPod",
+    "a claim is refused",
+    [{ put: db(1, SCALED), refuse: { create: "Forbidden" } }],
+    "create data-db-0; FailedCreate; retry",
+  ],
+  ["createPersistentVolumeClaims", "a claim is being deleted", [{ put: [...db(1, SCALED), deleting(claim(0))] }], "FailedCreate; retry"],
+  [
+    "getPersistentVolumeClaims",
+    "the template has an owner and a finalizer",
+    [{ put: db(1, withClaims({}, { finalizers: ["a.dev/keep"], ownerReferences: [ownerReference(WEB)] })) }],
+    "create data-db-0 for web a.dev/keep; create db-0",
+  ],
+  [
+    "PodClaimIsStale",
+    "a claim still belongs to the former pod",
+    [{ put: [...db(1, SCALED), owned(claim(0), member(0))] }, { remove: [claim(0)] }],
+    "nothing | create data-db-0; create db-0",
+  ],
+  [
+    "hasUnexpectedController",
+    "a claim has another controller",
+    [{ put: [...db(1, SCALED), owned(claim(0), WEB)] }],
+    "create db-0; ConflictingController",
+  ],
+  [
+    "updateStatefulSet",
+    "all condemned pods own their claims before one goes",
+    [{ put: [...db(0, SCALED), member(0), member(1), claim(0), claim(1)] }],
+    "update data-db-1 for db-1; update data-db-0 for db-0; delete db-1",
+  ],
+  [
+    "updateStatefulSet",
+    "a claim cannot be given to its pod",
+    [{ put: [...db(0, SCALED), member(0), claim(0)], refuse: { update: "Conflict" } }],
+    "update data-db-0 for db-0; retry",
+  ],
+  [
+    "processReplica",
+    "a failed pod is wanted again: its claim stays, unlike in Kubernetes",
+    [{ put: [...db(1, SCALED), member(0, { phase: "Failed" }), owned(claim(0), member(0))] }],
+    "update data-db-0; delete db-0",
+  ],
+  [
+    "processCondemned",
+    "a pending pod's claim is being deleted",
+    [{ put: [...db(0, withClaims({})), member(0, { phase: "Pending" }), deleting(claim(0))] }],
+    "delete db-0",
+  ],
+  [
+    "truncateHistory",
+    "it also runs after an error",
+    [{ put: [...db(1, { revisionHistoryLimit: 0 }), revision(DB, "r1", 1, {})], refuse: { create: "Forbidden" } }],
+    "create db-0; FailedCreate; delete r1; retry",
+  ],
+  ["truncateHistory", "the limit is negative", [{ put: [...db(0, { revisionHistoryLimit: -1 }), revision(DB, "r1", 1, {})] }], "nothing"],
+  [
+    "setMatchesLatestExistingRevision",
+    "the revision differs only in defaults and empty fields",
+    [{ put: [...db(0), revision(DB, "r2", 2, { metadata: { labels, creationTimestamp: null }, spec: { containers: [CONTAINER] } })] }],
+    "nothing",
+  ],
+  [
+    "kubectl's IsDeleted",
+    "a client deletes a pod: its name stays unused for a second",
+    [{ put: [...db(1), member(0), deleting(member(0))], remove: [member(0)] }, { waitMs: 1_000 }],
+    "nothing | create db-0",
+  ],
+  [
+    "kubectl's IsDeleted",
+    "the controller deletes a pod: its successor does not wait",
+    [{ put: [...db(0), member(0)] }, { put: [...db(1), deleting(member(0))], remove: [member(0)] }],
+    "delete db-0 | create db-0",
+  ],
+]);
