@@ -24,6 +24,7 @@ import { REVISION } from "./annotations.js";
 import { hasDeadline } from "./arithmetic.js";
 import { withCondition } from "./conditions.js";
 import { type Action, isSelectingAll, type NewSet, type Plan, plan, sameTemplate } from "./plan.js";
+import { planRollback } from "./rollback.js";
 
 export const deploymentRow: ControllerDefinition = {
   name: "deployment",
@@ -83,6 +84,13 @@ class DeploymentController implements RunningController {
       candidates: candidatesOf(this.#sets, deployment),
       matches: (set) => selects(deployment.spec.selector, set.metadata.labels),
     });
+    const rollback = planRollback(deployment, sets);
+    if (rollback !== undefined) {
+      await client.update(rollback.updated);
+      const { type, reason, message } = rollback.event;
+      this.#x.events.event(deployment, type, reason, message);
+      return undefined;
+    }
     const pods = new Map(sets.map((s) => [s.metadata.uid, this.#pods.lister.by("controller", s.metadata.uid)]));
     const planned = plan({ deployment, sets, pods, nowMs: this.#x.clock.wallMs() });
     const latest = new Map(sets.map((s) => [s.metadata.name, s]));
@@ -165,7 +173,8 @@ class DeploymentController implements RunningController {
    */
   async #collision(d: Deployment, set: NewSet, client: ResourceClient<ReplicaSet>, error: unknown): Promise<boolean> {
     const there = await client.get(set.metadata.name);
-    if (controllerOf(there)?.uid === d.metadata.uid && sameTemplate(there.spec.template, d.spec.template)) return true;
+    // The plan did not know this set, so its other steps are void. The watch event of the set starts the next reconcile.
+    if (controllerOf(there)?.uid === d.metadata.uid && sameTemplate(there.spec.template, d.spec.template)) return false;
     const status: DeploymentStatus = { ...d.status, collisionCount: (d.status?.collisionCount ?? 0) + 1 };
     await this.#deployment(d).updateStatus({ ...d, status });
     throw error;

@@ -1,8 +1,9 @@
 import { RESOURCES } from "../../../kube/api/index.js";
-import { type ApiObject, Informer, isNotFound, pause, type Resource, type ResourceClient } from "../../../kube/client/index.js";
+import { type ApiObject, Informer, isConflict, isNotFound, pause, type Resource, type ResourceClient } from "../../../kube/client/index.js";
 import { apiVersionOf, type OwnerReference, StatusError } from "../../../kube/meta/index.js";
 import type { ControllerContext, ControllerDefinition, Enqueue, RunningController } from "../framework/types.js";
 import { type Discovered, discover } from "../shared/discovery.js";
+import { isJsonEqual } from "../shared/same.js";
 import { blocks, FOREGROUND, isForeground, isOrphaning, type Node, nodeOf, ORPHAN, OwnerGraph, type Wanted } from "./graph.js";
 import { OwnerKinds } from "./kinds.js";
 import { type OwnerState, plan } from "./plan.js";
@@ -33,6 +34,8 @@ class GarbageCollector implements RunningController {
   readonly #x: ControllerContext;
   readonly #graph = new OwnerGraph();
   readonly #monitors = new Map<string, { readonly informer: Informer<ApiObject>; readonly resource: Discovered }>();
+  /** The UIDs that each stopped watch left in the graph. These objects may still exist, and block their owners. */
+  readonly #unwatched = new Map<Discovered, readonly string[]>();
   readonly #kinds = new OwnerKinds();
   #enqueue: Enqueue | undefined;
   #ready: Promise<void> | undefined;
@@ -90,12 +93,30 @@ class GarbageCollector implements RunningController {
         if (known.has(key) || failures.some((f) => f.startsWith(`${resource.group}/`))) continue;
         this.#monitors.delete(key);
         void informer.stop();
-        for (const object of informer.lister.list()) this.#gone(object.metadata.uid);
+        this.#unwatched.set(
+          resource,
+          informer.lister.list().map(({ metadata }) => metadata.uid),
+        );
       }
+      this.#forgetUnwatched();
       return true;
     } catch (error) {
       this.#x.log.warn("cannot discover resources", { why: (error as Error).message });
       return false;
+    }
+  }
+  /** Forgets the objects of a stopped watch once the list of another version has come without them, or their kind no longer exists. */
+  #forgetUnwatched(): void {
+    if (this.#stopped) return;
+    const definitions = this.#x.informers.of(RESOURCES.customResourceDefinitions).lister;
+    for (const [resource, uids] of this.#unwatched) {
+      const name = qualifiedName(resource);
+      const successor = [...this.#monitors.values()].find((monitor) => qualifiedName(monitor.resource) === name);
+      // A CRD that serves no version still keeps its objects.
+      const isKnown = successor?.informer.hasSynced ?? definitions.named("", name) === undefined;
+      if (!isKnown) continue;
+      this.#unwatched.delete(resource);
+      for (const uid of uids) if (this.#graph.get(uid)?.resource === resource) this.#gone(uid);
     }
   }
   #monitor(resource: Discovered): void {
@@ -110,6 +131,7 @@ class GarbageCollector implements RunningController {
     const take = (object: ApiObject): void => this.#wanted(this.#graph.set(nodeOf(resource, object)));
     informer.addHandlers({ add: take, update: (_, now) => take(now), delete: (last) => this.#deleted(last.metadata.uid) });
     informer.start();
+    void informer.synced().then(() => this.#forgetUnwatched());
     this.#monitors.set(monitorKey(resource), { informer, resource });
   }
   #wanted({ look, elsewhere }: Wanted): void {
@@ -180,13 +202,11 @@ class GarbageCollector implements RunningController {
       case "none":
         return undefined;
       case "setOwners":
-        await this.#patch(client, object, { ownerReferences: action.owners });
+        await this.#patch(client, object, "ownerReferences", action.owners);
         return undefined;
       case "delete": {
-        const current = action.unblock === undefined ? object : await this.#patch(client, object, { ownerReferences: action.unblock });
-        if (current === undefined) return undefined;
-        const preconditions = { uid: node.uid, resourceVersion: current.metadata.resourceVersion };
-        await client.delete(node.name, { propagationPolicy: action.policy, preconditions }).catch(ifObjectGone);
+        const current = action.unblock === undefined ? object : await this.#patch(client, object, "ownerReferences", action.unblock);
+        if (current !== undefined) await deleteDependent(client, current, action.policy).catch(ifObjectGone);
         return undefined;
       }
     }
@@ -228,7 +248,7 @@ class GarbageCollector implements RunningController {
         if (object === undefined || object.metadata.uid !== dependent.uid) return;
         const owners = object.metadata.ownerReferences ?? [];
         const kept = owners.filter((o) => o.uid !== node.uid);
-        if (kept.length < owners.length) await this.#patch(client, object, { ownerReferences: kept });
+        if (kept.length < owners.length) await this.#patch(client, object, "ownerReferences", kept);
       }),
     );
     const failed = results.find((r) => r.status === "rejected");
@@ -240,12 +260,45 @@ class GarbageCollector implements RunningController {
   }
   async #without(client: ResourceClient<ApiObject>, object: ApiObject, finalizer: string): Promise<void> {
     const finalizers = object.metadata.finalizers ?? [];
-    if (finalizers.includes(finalizer)) await this.#patch(client, object, { finalizers: finalizers.filter((f) => f !== finalizer) });
+    if (finalizers.includes(finalizer))
+      await this.#patch(
+        client,
+        object,
+        "finalizers",
+        finalizers.filter((f) => f !== finalizer),
+      );
   }
-  /** The patch only applies to the version that was checked. */
-  #patch(client: ResourceClient<ApiObject>, object: ApiObject, metadata: object): Promise<ApiObject | undefined> {
-    const { name, resourceVersion, uid } = object.metadata;
-    return client.patch(name, "merge", { metadata: { resourceVersion, uid, ...metadata } }).catch(ifObjectGone);
+  /** The patch only applies while the field is as it was checked. Other changes do not matter, so a busy object cannot starve it. */
+  #patch(
+    client: ResourceClient<ApiObject>,
+    { metadata }: ApiObject,
+    field: "ownerReferences" | "finalizers",
+    value: readonly unknown[],
+  ): Promise<ApiObject | undefined> {
+    const path = `/metadata/${field}`;
+    const operations = [
+      { op: "test", path: "/metadata/uid", value: metadata.uid },
+      { op: "test", path, value: metadata[field] },
+      { op: "replace", path, value },
+    ];
+    return client.patch(metadata.name, "json", operations).catch(ifObjectGone);
+  }
+}
+
+/** An object that is written all the time never matches a checked version. As in Kubernetes, it is deleted if its owners are still the same. */
+async function deleteDependent(
+  client: ResourceClient<ApiObject>,
+  checked: ApiObject,
+  propagationPolicy: "Foreground" | "Background" | "Orphan",
+): Promise<void> {
+  const { name, uid, resourceVersion, ownerReferences } = checked.metadata;
+  try {
+    await client.delete(name, { propagationPolicy, preconditions: { uid, resourceVersion } });
+  } catch (error) {
+    if (!isConflict(error)) throw error;
+    const { metadata } = await client.get(name);
+    if (metadata.deletionTimestamp !== undefined || !isJsonEqual(metadata.ownerReferences ?? [], ownerReferences)) throw error;
+    await client.delete(name, { propagationPolicy, preconditions: { uid } });
   }
 }
 
@@ -256,6 +309,7 @@ function ifObjectGone(error: unknown): undefined {
 }
 
 const monitorKey = (r: Resource): string => `${r.group}/${r.version}/${r.resource}`;
+const qualifiedName = (r: Resource): string => `${r.resource}.${r.group}`;
 const slim = ({ managedFields: _, annotations: __, labels: ___, ...metadata }: ApiObject["metadata"]): ApiObject["metadata"] => metadata;
 const referenceOf = (node: Node): { apiVersion: string; kind: string; name: string; uid: string } => ({
   apiVersion: apiVersionOf(node.resource),
