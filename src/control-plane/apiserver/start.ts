@@ -133,6 +133,8 @@ export interface RunningApiServer extends StepAsideControl {
   readonly listeners: readonly Listener[];
   /** Resolves when all kinds except events can be read, and the startup repairs are done. */
   readonly ready: Promise<void>;
+  /** @internal Sends a bookmark to the informers in this process, and returns its revision, or undefined if the store is silent. */
+  sendBookmarks(): Promise<number | undefined>;
   /** Serves more paths that are no resources, from now on. */
   serve(paths: PathHandler): void;
   /** Serves an API group as long as no APIService claims it. Pass undefined to stop serving it. */
@@ -491,6 +493,7 @@ export async function startApiServer(options: ApiServerOptions): Promise<Running
     ...exposed,
     resourceNamed: (name, object) => cacher.current().then(() => resolveResourceName(api.table, name, object)),
     storedResources: () => mapKeyPrefixesToResources(api.table),
+    sendBookmarks: () => cacher.announceProgress(),
     requestsElsewhere: elsewhere,
     serve: (paths) => void more.paths.push(paths),
     serveGroup: (group) => aggregator.serveGroup(group),

@@ -24,6 +24,8 @@ export interface SchedulerStart {
   readonly log: Log;
   /** Unique among the processes that compete for the Lease. */
   readonly identity: string;
+  /** @internal An apiserver in this process provides it. With it, a new leader waits until its caches are current. */
+  readonly sendBookmarks?: () => Promise<number | undefined>;
   readonly profiles?: Profiles;
   readonly election?: Pick<ElectionOptions, "leaseMs" | "renewDeadlineMs" | "retryPeriodMs" | "isGone">;
 }
@@ -76,6 +78,7 @@ export function startScheduler(options: SchedulerStart): RunningScheduler {
       const over = new Promise<void>((resolve) => signal.addEventListener("abort", () => resolve(), { once: true }));
       await informers.wake();
       await Promise.race([informers.synced(), over]);
+      if (options.sendBookmarks !== undefined) await Promise.race([informers.catchUp(options.sendBookmarks, signal), over]);
       if (!signal.aborted) scheduler.lead(signal);
       await over;
       informers.rest();

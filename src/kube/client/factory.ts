@@ -2,8 +2,9 @@ import { listKey, type Random } from "../../lib/base/index.js";
 import { type Clock, type Log, TimeSlicer } from "../../lib/host/index.js";
 import type { ApiObject, Resource, TypedResource } from "../api/index.js";
 import { Informer } from "./informer.js";
+import { CATCH_UP_CHECK_MS, CATCH_UP_MS_MAX } from "./limits.js";
 import type { Selection } from "./resource-client.js";
-import type { RestClient } from "./rest.js";
+import { pause, type RestClient } from "./rest.js";
 import type { Declared } from "./typed.js";
 
 export interface InformerFactoryOptions {
@@ -68,6 +69,25 @@ export class InformerFactory {
   }
   async synced(): Promise<void> {
     await Promise.all([...this.#informers.values()].map((i) => i.synced()));
+  }
+  /**
+   * @internal Waits until the caches show every write from before this call, so that a new leader knows what the former one did.
+   * `sendBookmarks` makes the server send its current revision on each watch, and returns that revision.
+   */
+  async catchUp(sendBookmarks: () => Promise<number | undefined>, signal: AbortSignal): Promise<void> {
+    const { clock, log } = this.#options;
+    const endMs = clock.monotonicMs() + CATCH_UP_MS_MAX;
+    let revision = Number.POSITIVE_INFINITY;
+    while (!signal.aborted) {
+      // A watch that is being reopened or is still replaying gets no bookmark, so each round sends them again.
+      revision = Math.min(revision, (await sendBookmarks()) ?? revision);
+      await new Promise<void>((resolve) => clock.soon(resolve));
+      const behind = [...this.#informers.values()].filter((informer) => Number(informer.revision) < revision);
+      if (behind.length === 0) return;
+      if (clock.monotonicMs() >= endMs)
+        return log.warn("taking over with caches that may be stale", { resources: behind.map(({ of }) => of.resource).join() });
+      await pause(clock, CATCH_UP_CHECK_MS, signal);
+    }
   }
   async stop(): Promise<void> {
     await Promise.all([...this.#informers.values()].map((i) => i.stop()));

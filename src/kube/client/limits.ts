@@ -127,3 +127,7 @@ export const CRD_WAIT_MS_MAX = 60_000;
 export const CRD_POLL_MS = 50;
 /** Maximum number of times that `changeOnce` rereads after a conflict. */
 export const CHANGE_CONFLICTS_MAX = 10;
+/** A new leader checks this often whether its caches have caught up. */
+export const CATCH_UP_CHECK_MS = 200;
+/** It waits no longer than this, because one kind that cannot be read, such as Secrets without their key, must not stop all controllers. */
+export const CATCH_UP_MS_MAX = 30_000;

@@ -21,7 +21,7 @@ import { readSchedulerConfig } from "./scheduler-config.js";
 
 export interface LoopsOptions {
   readonly loops: readonly Loop[];
-  readonly api: Pick<RunningApiServer, "server" | "ready" | "serve" | "measure" | "signToken">;
+  readonly api: Pick<RunningApiServer, "server" | "ready" | "serve" | "measure" | "signToken" | "sendBookmarks">;
   readonly host: Pick<Host, "clock" | "random" | "log">;
   /** This master's: the identity with which it stands for election. */
   readonly name: string;
@@ -58,6 +58,7 @@ interface LoopContext {
   readonly random: Host["random"];
   readonly identity: string;
   readonly metrics: LoopMetrics;
+  readonly sendBookmarks: RunningApiServer["sendBookmarks"];
   readonly election: LoopsOptions["election"] & Required<Pick<ElectionOptions, "isGone" | "isAlive" | "isUnfit">>;
   /** A client that enters this master's apiserver as the given user. */
   client(identity: LoopbackUser, userAgent: string): RestClient;
@@ -126,7 +127,7 @@ export function startLoops(options: LoopsOptions): RunningLoops {
   const isUnfit = (): boolean => isAside || links.isLearner?.() === true;
   const isAlive = (identity: string): boolean => links.connectedMajority?.().includes(identity) === true;
   const election = { ...options.election, isGone: (identity: string) => links.isDown(identity), isAlive, isUnfit };
-  const common = { clock: host.clock, log: host.log, identity: name, election, metrics };
+  const common = { clock: host.clock, log: host.log, identity: name, election, metrics, sendBookmarks: api.sendBookmarks };
   const running = loops.map((loop) => STARTS[loop]({ ...common, options, client, random: host.random.fork(loop) }));
   if (options.addons !== undefined) {
     const user = loopbackUser("system:trimast-addons", ["system:masters"]);

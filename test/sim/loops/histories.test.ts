@@ -1,7 +1,7 @@
 // Regression tests for controllers that got stuck or acted twice. Each forces a timing that random seeds would hit only by chance.
 import { expect, test } from "vitest";
 import type { ApiRequest, ApiResponse } from "../../../src/control-plane/apiserver/index.js";
-import { RESOURCES } from "../../../src/kube/api/index.js";
+import { type Pod, RESOURCES } from "../../../src/kube/api/index.js";
 import type { ApiObject, Lease, Resource, RestClient } from "../../../src/kube/client/index.js";
 import { seededRandom, utf8 } from "../../../src/lib/base/index.js";
 import { insist, THINGS_DEFINITION } from "../../chaos/loops/workload.js";
@@ -95,6 +95,27 @@ history("a new leader whose cache lacks the former leader's pods does not create
   await h.sleep(2_500);
   expect(await h.of(RESOURCES.leases, "kube-system").get(lease.metadata.name)).toMatchObject({ spec: { leaseTransitions: 1 } });
   expect(await h.names(RESOURCES.pods)).toEqual(before);
+});
+
+history("a new scheduler whose cache lacks the former one's binding does not give that place away again", 3, async (h) => {
+  const leader = (await h.client.resource<Lease>(RESOURCES.leases, "kube-system").get("kube-scheduler")).spec?.holderIdentity ?? "";
+  const withPort = [{ ...containers[0], ports: [{ containerPort: 80, hostPort: 80 }] }];
+  const create = (name: string, nodeSelector: object) =>
+    h.of(RESOURCES.pods).create({ metadata: { name }, spec: { containers: withPort, nodeSelector } });
+  await create("second", { open: "yes" });
+  await h.sleep(500);
+  const late = holding(() => h.sleep(4_000));
+  h.gateOf = ({ url }, master) => (master !== leader && url.includes("/pods?") ? late : undefined);
+  await create("first", { "kubernetes.io/hostname": "node-1" });
+  await h.sleep(200);
+  await h.of(RESOURCES.nodes).patch("node-1", "merge", { metadata: { labels: { open: "yes" } } });
+  await h.cluster.masters.kill(leader);
+  await h.sleep(5_000);
+  const nodes = async () => (await h.list(RESOURCES.pods)).map((pod) => (pod as Pod).spec.nodeName);
+  expect(await nodes()).toEqual(["node-1", undefined]);
+  await h.of(RESOURCES.pods).delete("first", { gracePeriodSeconds: 0 });
+  await h.sleep(10_000);
+  expect(await nodes()).toEqual(["node-1"]);
 });
 
 history("pods that came and went unseen are replaced when their expectations expire", 1, async (h) => {

@@ -215,6 +215,13 @@ export class Cacher {
     return this.#subscribers.add(prefix, subscriber, term);
   }
 
+  /** @internal Brings the cache up to date, tells the subscribers, and returns the revision, or undefined if the store is silent. */
+  async announceProgress(): Promise<number | undefined> {
+    if (!(await this.current().catch(() => false))) return undefined;
+    this.#subscribers.announceProgress();
+    return this.#revision;
+  }
+
   /** Resolves to false if the cache does not reach the revision in time. */
   waitFor(revision: number, waitMs = CACHE_WAIT_MS): Promise<boolean> {
     if (this.#revision >= revision) return Promise.resolve(true);

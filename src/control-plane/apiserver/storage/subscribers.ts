@@ -6,6 +6,8 @@ export interface Subscriber {
   change(change: CacheChange): void;
   /** Called when the subscription must end because changes were missed: the cache was reloaded, or a change could not be decrypted. */
   broken(): void;
+  /** @internal Called when a client in this process wants to know how far its watches have come. */
+  progress?(): void;
 }
 
 /** The subscribers that filter on one indexed field, grouped by the value that they want. */
@@ -68,9 +70,16 @@ export class Subscribers {
 
   /** Terminates the subscribers of the resource with this key prefix, or of all resources by default. */
   terminate(resourcePrefix = ""): void {
+    for (const subscriber of this.#below(resourcePrefix)) subscriber.broken();
+  }
+
+  announceProgress(): void {
+    for (const subscriber of this.#below("")) subscriber.progress?.();
+  }
+
+  #below(resourcePrefix: string): readonly Subscriber[] {
     const groups = [...this.#byPrefix].flatMap(([prefix, byField]) => (prefix.startsWith(resourcePrefix) ? [...byField.values()] : []));
-    const subscribers = groups.flatMap(({ byValue }) => [...byValue.values()]).flatMap((set) => [...set]);
-    for (const subscriber of subscribers) subscriber.broken();
+    return groups.flatMap(({ byValue }) => [...byValue.values()]).flatMap((set) => [...set]);
   }
 }
 

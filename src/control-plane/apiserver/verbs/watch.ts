@@ -254,6 +254,10 @@ class Watch {
     this.#behind.push(change);
     if (this.#behind.length - this.#behindAt > WATCH_BEHIND_MAX) this.#end();
   }
+  progress(): void {
+    const isInProcess = this.#sink.share !== undefined;
+    if (isInProcess && this.#plan.options.bookmarks && !this.#over) this.#bookmark({});
+  }
   broken(): void {
     this.#end();
   }

@@ -24,6 +24,8 @@ export interface ControllersOptions {
   readonly log: Log;
   /** This process' identity, unique among candidates: host and a random id. */
   readonly identity: string;
+  /** @internal An apiserver in this process provides it. With it, a new leader waits until its caches are current. */
+  readonly sendBookmarks?: () => Promise<number | undefined>;
   readonly controllers?: ControllerOptions;
   readonly metrics?: Pick<LoopMetrics, "queue"> | undefined;
   /** `name`: of another Lease than kube-controller-manager's, for another table. */
@@ -64,6 +66,7 @@ export function runControllers(table: readonly ControllerDefinition[], options: 
       try {
         await informers.wake();
         await Promise.race([informers.synced(), over]);
+        if (options.sendBookmarks !== undefined) await Promise.race([informers.catchUp(options.sendBookmarks, signal), over]);
         await reign.begin(fence, signal);
         await over;
       } finally {
