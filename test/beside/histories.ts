@@ -21,7 +21,7 @@ export async function historiesCommand(args: string[]): Promise<number> {
     .flatMap(historiesOf)
     .filter((seed) => values.only?.includes(storyOf(seed)) ?? true);
   if (peers === undefined || seeds.length === 0) return usage();
-  const plane = await startKubernetes(peers);
+  const plane = await startKubernetes(peers, { hasLateWatches: true });
   const theirs = await playOnProcesses(plane.client, seeds).finally(plane.stop);
   if (values.save !== undefined) saveRecording(values.save, theirs);
   const ours = await simulateHistories(first, seeds);

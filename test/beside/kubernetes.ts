@@ -11,6 +11,7 @@ import { createNodeClock, createNodeRandom } from "../../src/lib/host/node/index
 import { HollowNodes, hollowNode } from "../../src/node/kubelet/index.js";
 import { freePorts } from "../kit/ports.js";
 import { until } from "../kit/until.js";
+import { type Relay, relayWithLateWatches } from "./late-watches.js";
 import { NODES, type Plane, STAGES } from "./plane.js";
 
 const LOOPBACK = "127.0.0.1";
@@ -21,11 +22,11 @@ const WITH_PLAYER = '"$@" </dev/null & while read -r _; do :; done; kill -9 $!; 
 const SILENT: Log = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {}, with: () => SILENT };
 
 /** A control plane of Kubernetes' own programs, all on loopback, with hollow nodes. Its logs go with it. */
-export async function startKubernetes(programs: string): Promise<Plane> {
+export async function startKubernetes(programs: string, { hasLateWatches = false } = {}): Promise<Plane> {
   const directory = mkdtempSync(join(tmpdir(), "trimast-beside-"));
   const running = new Programs(programs, directory);
   try {
-    const client = await startApi(running, directory);
+    const client = await startApi(running, directory, { hasLateWatches });
     const nodes = hollowNodesOf(client);
     nodes.start();
     await nodes.registered();
@@ -45,6 +46,7 @@ export async function startKubernetes(programs: string): Promise<Plane> {
 }
 
 class Programs {
+  relay: Relay | undefined;
   readonly #folder: string;
   readonly #directory: string;
   readonly #running: ChildProcess[] = [];
@@ -52,16 +54,17 @@ class Programs {
     this.#folder = folder;
     this.#directory = directory;
   }
-  start(program: string, flags: Readonly<Record<string, string | number | boolean>>): void {
+  start(program: string, flags: Readonly<Record<string, string | number | boolean>>, moreEnv = {}): void {
     const log = openSync(join(this.#directory, `${program}.log`), "w");
     const args = Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`);
     // Without the machine's proxies: all that these programs ask is on loopback.
     const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !/proxy$/i.test(name)));
     const command = ["-c", WITH_PLAYER, "sh", join(this.#folder, program), ...args];
-    this.#running.push(spawn("sh", command, { cwd: this.#directory, env, stdio: ["pipe", log, log] }));
+    this.#running.push(spawn("sh", command, { cwd: this.#directory, env: { ...env, ...moreEnv }, stdio: ["pipe", log, log] }));
     closeSync(log);
   }
   async stop(): Promise<void> {
+    this.relay?.stop();
     const ends = this.#running.map((child) => new Promise((done) => child.once("exit", done)));
     for (const child of this.#running) child.stdin?.end();
     await Promise.all(ends);
@@ -69,8 +72,8 @@ class Programs {
   }
 }
 
-async function startApi(running: Programs, directory: string): Promise<RestClient> {
-  const [store = 0, peers = 0, api = 0, controllers = 0, scheduler = 0] = await freePorts(5);
+async function startApi(running: Programs, directory: string, { hasLateWatches = false }): Promise<RestClient> {
+  const [store = 0, peers = 0, api = 0] = await freePorts(3);
   const keys = temporaryPki();
   const file = (name: string, text: string): string => {
     writeFileSync(join(directory, name), text, { mode: 0o600 });
@@ -112,27 +115,43 @@ async function startApi(running: Programs, directory: string): Promise<RestClien
   });
   const client = new RestClient({ transport: httpsTransport(readKubeconfig(kubeconfig)), clock: createNodeClock(), userAgent: "beside" });
   await until("kube-apiserver is ready", async () => (await client.text({ method: "GET", path: "/readyz" })) === "ok");
+  running.relay = hasLateWatches ? await relayWithLateWatches(api, createNodeRandom()) : undefined;
+  const ofLoops = file("loops.kubeconfig", keys.kubeconfig(`https://${LOOPBACK}:${running.relay?.port ?? api}`));
+  await startLoops(running, { kubeconfig: ofLoops, ca, tokens, caKey: file("ca.key", keys.caKey ?? "") });
+  return client;
+}
+
+async function startLoops(
+  running: Programs,
+  { kubeconfig, ca, tokens, caKey }: Record<"kubeconfig" | "ca" | "tokens" | "caKey", string>,
+): Promise<void> {
+  const [controllers = 0, scheduler = 0] = await freePorts(2);
+  // Without HTTP/2, each watch has its own connection.
+  const env = running.relay === undefined ? {} : { DISABLE_HTTP2: "1" };
   const access = { kubeconfig, "authentication-kubeconfig": kubeconfig, "authorization-kubeconfig": kubeconfig, "bind-address": LOOPBACK };
   // On a busy machine, a program that renews its Lease too late would exit.
   const common = { ...access, "leader-elect": false };
-  running.start("kube-controller-manager", {
-    ...common,
-    "secure-port": controllers,
-    "service-account-private-key-file": tokens,
-    "root-ca-file": ca,
-    "cluster-signing-cert-file": ca,
-    "cluster-signing-key-file": file("ca.key", keys.caKey ?? ""),
-    "use-service-account-credentials": true,
-    "allocate-node-cidrs": true,
-    "cluster-cidr": "10.244.0.0/16",
-    "service-cluster-ip-range": "10.96.0.0/16",
-    controllers: "*,bootstrapsigner,tokencleaner",
-    // Many scenarios at a time ask more than one cluster's loops should.
-    "kube-api-qps": 1_000,
-    "kube-api-burst": 1_000,
-  });
-  running.start("kube-scheduler", { ...common, "secure-port": scheduler });
-  return client;
+  running.start(
+    "kube-controller-manager",
+    {
+      ...common,
+      "secure-port": controllers,
+      "service-account-private-key-file": tokens,
+      "root-ca-file": ca,
+      "cluster-signing-cert-file": ca,
+      "cluster-signing-key-file": caKey,
+      "use-service-account-credentials": true,
+      "allocate-node-cidrs": true,
+      "cluster-cidr": "10.244.0.0/16",
+      "service-cluster-ip-range": "10.96.0.0/16",
+      controllers: "*,bootstrapsigner,tokencleaner",
+      // Many scenarios at a time ask more than one cluster's loops should.
+      "kube-api-qps": 1_000,
+      "kube-api-burst": 1_000,
+    },
+    env,
+  );
+  running.start("kube-scheduler", { ...common, "secure-port": scheduler }, env);
 }
 
 function hollowNodesOf(client: RestClient): HollowNodes {

@@ -5,6 +5,8 @@ import { inOrder, judge } from "./checker/judge.js";
 import { disruptionOf, imageOf, isDeleting, isReady, isWorkload } from "./checker/objects.js";
 import { type Recording, scopeOfSeed } from "./play/play.js";
 
+/** Histories of Kubernetes, relative to the root of the project. */
+export const OF_KUBERNETES = "test/guarantees/kubernetes.json.br";
 /** The highest quality takes a minute for a hundred histories. */
 const QUALITY = { params: { [constants.BROTLI_PARAM_QUALITY]: 6 } };
 

@@ -7,6 +7,8 @@ import { runSeed, type SeedOptions } from "./scenario.js";
 import { runStartsSeed } from "./starts/run.js";
 import { runWritesSeed } from "./writes/run.js";
 
+export { simulateHistories } from "./loops/guarantees.js";
+
 export const SCENARIOS = {
   safety: runSeed,
   starts: runStartsSeed,

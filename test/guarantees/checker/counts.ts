@@ -1,11 +1,16 @@
 import type { ApiObject, Pod } from "../../../src/kube/api/index.js";
 import { isActive, isDeleting, outcomeOf } from "./objects.js";
-import { inView, isLiving, type Life, versionsOf } from "./past.js";
+import { inView, isLiving, type Life, type Past, versionsOf } from "./past.js";
 import { demand, on, type Rule } from "./rule.js";
 
 const isRunning = (pod: Life<Pod>): boolean => isLiving(pod) && isActive(pod.now);
 /** A pod that succeeds only after its deletion began may count as failed. */
 const hasCompleted = (pod: Life<Pod>): boolean => versionsOf(pod).some((each) => each.status?.phase === "Succeeded" && !isDeleting(each));
+/** A Job stops a pod by removing its finalizer and then deleting it. */
+const wasStopped = (pod: Life<Pod>, past: Past): boolean =>
+  hasCompleted(pod) &&
+  ((!isLiving(pod) && !past.isDeletedOnRequest(pod)) ||
+    versionsOf(pod).some((each) => isActive(each) && !each.metadata.finalizers?.length));
 const indexOf = ({ now }: Life<Pod>): string | undefined => now.metadata.annotations?.["batch.kubernetes.io/job-completion-index"];
 const scheduledTimeOf = (job: ApiObject): string | undefined =>
   job.metadata.annotations?.["batch.kubernetes.io/cronjob-scheduled-timestamp"];
@@ -34,9 +39,11 @@ export const COUNT_RULES = {
     const running = pods.filter(isRunning).length;
     const parallelism = Math.max(...past.recent(job).map(({ spec }) => spec.parallelism ?? 1));
     if (running > parallelism) return demand(false, `${running} pods run, and the parallelism is ${parallelism}`);
-    const peers = pods.filter((each) => (isRunning(each) || hasCompleted(each)) && indexOf(each) === indexOf(pod)).length;
+    const peers = pods.filter((each) => (isRunning(each) || hasCompleted(each)) && indexOf(each) === indexOf(pod));
     const wanted = indexOf(pod) === undefined ? (job.now.spec.completions ?? parallelism) : 1;
-    return demand(peers <= wanted, `${peers} pods run or have succeeded for ${wanted} completions`);
+    return demand(peers.length <= wanted, `${peers.length} pods run or have succeeded for ${wanted} completions`, {
+      succeededLate: peers.filter((each) => !wasStopped(each, past)).length <= wanted,
+    });
   }),
 
   "Job counts each pod once": on("write", "Job", (job, past) => {

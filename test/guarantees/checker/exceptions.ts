@@ -1,9 +1,10 @@
-/** The situations in which Kubernetes itself breaks a rule. Each has a history of Kubernetes in `../recorded` that shows it. */
+/** The situations in which Kubernetes itself breaks a rule. A history in `../kubernetes.json.br` shows each. */
 export const EXCEPTIONS = {
   scaledMidway: "Scaling during a rollout resizes the ReplicaSets in proportion, whichever of them has the available pods.",
   rolledMidway: "After a second change of the template, the status of a ReplicaSet that is still shrinking counts as available pods.",
   justAvailable: "A pod that was chosen for deletion while it was unavailable can become available before the deletion is stored.",
   recreatedMidway: "A ReplicaSet that is scaled to zero while it creates its first pods looks empty, so the next one starts.",
+  succeededLate: "A pod that succeeds while its Job is already stopping it is not counted, so its work runs again.",
   quotaRecounted: "The quota controller lowers the usage to what it sees, and so drops the charges of creations that are under way.",
   newDependent: "The collector releases an owner if its watch has not shown a new dependent yet.",
 } as const;

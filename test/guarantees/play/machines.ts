@@ -2,6 +2,7 @@ import type { ApiObject, Node, Pod } from "../../../src/kube/api/index.js";
 import { timeText } from "../../../src/kube/client/index.js";
 import type { Random } from "../../../src/lib/base/index.js";
 import { pick } from "../../sim/weather.js";
+import type { Kind } from "../checker/history.js";
 import { hasEnded, imageOf, isDeleting, isReady } from "../checker/objects.js";
 import type { User } from "./user.js";
 
@@ -88,7 +89,7 @@ export class Machines {
       .catch(() => isCurrent() && this.#answered.delete(uid));
   }
   #report({ kind, metadata: { name, resourceVersion } }: Node | Pod, status: object): Promise<unknown> {
-    return this.#user.api(kind).patch(name, "strategic", { metadata: { resourceVersion }, status }, { subresource: "status" });
+    return this.#user.api(kind as Kind).patch(name, "strategic", { metadata: { resourceVersion }, status }, { subresource: "status" });
   }
   #heartbeat(): object {
     return { conditions: [{ type: "Ready", status: "True", lastHeartbeatTime: this.#now() }] };

@@ -1,5 +1,5 @@
 import { pause } from "../../../src/kube/client/index.js";
-import type { JsonObject } from "../../../src/kube/meta/index.js";
+import type { Json, JsonObject } from "../../../src/kube/meta/index.js";
 import type { Random } from "../../../src/lib/base/index.js";
 import type { Clock } from "../../../src/lib/host/index.js";
 import { pick } from "../../sim/weather.js";
@@ -33,8 +33,8 @@ export const webhookConfiguration = (clientConfig: WebhookAddress) => ({
   })),
 });
 
-export async function allowSlowly(review: JsonObject, clock: Clock, random: Random): Promise<JsonObject> {
+export async function allowSlowly(review: Json, clock: Clock, random: Random): Promise<JsonObject> {
   await pause(clock, pick(random, DELAYS_MS));
-  const { uid = "" } = review["request"] as JsonObject;
+  const { uid = "" } = (review as JsonObject)["request"] as JsonObject;
   return { apiVersion: "admission.k8s.io/v1", kind: "AdmissionReview", response: { uid, allowed: true } };
 }

@@ -32,7 +32,7 @@ export async function runGuaranteesSeed(seed: number, options: SeedOptions = {})
   const seeds = historiesOf(seed).filter((each) => bug.story === undefined || storyOf(each) === bug.story);
   const counts = new Map([["histories", seeds.length]]);
   const timeline: string[] = [];
-  const world = await inWorld({ ...options, seed, members: 3 }, async (stage) => {
+  const world = await inWorld({ ...options, seed, members: bug.story === undefined ? 3 : 1 }, async (stage) => {
     const recording = await play(stage, seed, seeds, bug);
     const { alarms, counts: judged } = judge(recording);
     for (const [rule, count] of judged) counts.set(rule, count);
@@ -73,7 +73,7 @@ async function play(stage: Stage, seed: number, seeds: readonly number[], bug: B
   };
   const [recording] = await Promise.all([
     playHistories({ client: cluster.client(), webhook: { url: "https://webhook.example.com" }, seeds, lagMs: LAG_MS_MAX }),
-    // A planted bug shows without faults, which cost most of a short run.
+    // A planted bug shows on one master without faults, which is much cheaper.
     bug.story === undefined && attackWith(cluster.masters, attack, random.fork("attack"), []),
   ]);
   return recording;
