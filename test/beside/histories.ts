@@ -1,24 +1,28 @@
 import { parseArgs } from "node:util";
 import { judge } from "../guarantees/checker/judge.js";
-import { historiesOf, type Recording, storyOf } from "../guarantees/play/play.js";
+import { historiesOf, type Recording, racesOf, storyOf } from "../guarantees/play/play.js";
 import { playOnProcesses } from "../guarantees/play/real.js";
 import { differencesOf, faultsOf, loadRecording, partOf, saveRecording, timelineOf } from "../guarantees/recordings.js";
 import { RUN_SEED, seedsFrom } from "../kit/seeds.js";
 import { simulateHistories } from "../sim/loops/guarantees.js";
 import { startKubernetes } from "./kubernetes.js";
 
-const USAGE = `usage: npm run beside -- histories [--peers DIR] [--seed S] [--seeds N] [--only STORY]... [--save FILE]
+const USAGE = `usage: npm run beside -- histories [--peers DIR] [--seed S] [--seeds N] [--races N] [--only STORY]... [--save FILE]
        npm run beside -- judge FILE [NAMESPACE]... [--save FILE]
 "histories" plays the random histories of N seeds on Kubernetes' programs in DIR (or $PEERS), judges them, and compares their final states
 with Trimast's. "judge" judges a saved recording again. With namespaces, it prints, judges and saves only their changes.`;
 const TEXT = { type: "string" } as const;
 
 export async function historiesCommand(args: string[]): Promise<number> {
-  const { values } = parseArgs({ args, options: { peers: TEXT, seed: TEXT, seeds: TEXT, save: TEXT, only: { ...TEXT, multiple: true } } });
+  const { values } = parseArgs({
+    args,
+    options: { peers: TEXT, seed: TEXT, seeds: TEXT, races: TEXT, save: TEXT, only: { ...TEXT, multiple: true } },
+  });
   const peers = values.peers ?? process.env["PEERS"];
   const first = Number(values.seed ?? RUN_SEED);
   const seeds = seedsFrom(first, Number(values.seeds ?? 1))
     .flatMap(historiesOf)
+    .concat(racesOf(Number(values.races ?? 0)))
     .filter((seed) => values.only?.includes(storyOf(seed)) ?? true);
   if (peers === undefined || seeds.length === 0) return usage();
   const plane = await startKubernetes(peers, { hasLateWatches: true });

@@ -1,18 +1,21 @@
-import { readFileSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { brotliCompressSync, brotliDecompressSync, constants } from "node:zlib";
 import { type Change, type History, isKind, revisionOf, scopeOf } from "./checker/history.js";
 import { inOrder, judge } from "./checker/judge.js";
 import { disruptionOf, imageOf, isDeleting, isReady, isWorkload } from "./checker/objects.js";
 import { type Recording, scopeOfSeed } from "./play/play.js";
 
-/** Histories of Kubernetes, relative to the root of the project. */
-export const OF_KUBERNETES = "test/guarantees/kubernetes.json.br";
+const OF_KUBERNETES = "test/guarantees/kubernetes";
 /** The highest quality takes a minute for a hundred histories. */
 const QUALITY = { params: { [constants.BROTLI_PARAM_QUALITY]: 6 } };
 
 export const saveRecording = (file: string, recording: Recording): void =>
   writeFileSync(file, brotliCompressSync(JSON.stringify(recording), QUALITY));
 export const loadRecording = (file: string): Recording => JSON.parse(brotliDecompressSync(readFileSync(file)).toString());
+export const loadKubernetesRecordings = (): readonly Recording[] =>
+  readdirSync(OF_KUBERNETES)
+    .sort()
+    .map((name) => loadRecording(`${OF_KUBERNETES}/${name}`));
 
 /** Returns the alarms of the checker, and the histories that did not settle. */
 export const faultsOf = (recording: Recording): readonly string[] => [
@@ -21,7 +24,7 @@ export const faultsOf = (recording: Recording): readonly string[] => [
 ];
 
 /** Compares each final state of Kubernetes with Trimast's for the same seed. */
-export const differencesOf = (theirs: Recording, ours: Recording): readonly string[] =>
+export const differencesOf = (theirs: Pick<Recording, "finals">, ours: Pick<Recording, "finals">): readonly string[] =>
   Object.keys(theirs.finals)
     .map(Number)
     .flatMap((seed) => {

@@ -37,7 +37,8 @@ export const ALLOCATION_RULES = {
 
   quota: (life, past) => {
     const [quota] = ACTIONS.create(life) ? past.all("ResourceQuota", life) : [];
-    if (quota === undefined || quota.isGone) return undefined;
+    // A quota takes effect when its controller has written its status.
+    if (quota?.now.status?.hard === undefined || quota.isGone) return undefined;
     const verdicts = Object.entries(quota.now.spec?.hard ?? {}).flatMap(([resource, hard]) => {
       const charge = CHARGES[resource];
       if (charge === undefined) throw new Error(`the checker cannot count ${resource}`);

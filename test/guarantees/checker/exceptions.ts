@@ -1,7 +1,8 @@
-/** The situations in which Kubernetes itself breaks a rule. A history in `../kubernetes.json.br` shows each. */
+/** The situations in which Kubernetes itself breaks a rule. A history in `../kubernetes` shows each. */
 export const EXCEPTIONS = {
   scaledMidway: "Scaling during a rollout resizes the ReplicaSets in proportion, whichever of them has the available pods.",
   rolledMidway: "After a second change of the template, the status of a ReplicaSet that is still shrinking counts as available pods.",
+  unseenGrowth: "After a second change of the template, the cache may lack the last growth of the previous ReplicaSet.",
   justAvailable: "A pod that was chosen for deletion while it was unavailable can become available before the deletion is stored.",
   recreatedMidway: "A ReplicaSet that is scaled to zero while it creates its first pods looks empty, so the next one starts.",
   succeededLate: "A pod that succeeds while its Job is already stopping it is not counted, so its work runs again.",

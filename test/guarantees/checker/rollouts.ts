@@ -1,6 +1,7 @@
-import type { DaemonSet, Deployment, Pod } from "../../../src/kube/api/index.js";
+import type { DaemonSet, Deployment, Pod, ReplicaSet } from "../../../src/kube/api/index.js";
+import { revisionOf } from "./history.js";
 import { amountOf, hasEnded, hasLabels, imageOf, isActive, isAvailable, isWorkload, reportedAvailable, sum } from "./objects.js";
-import { existing, inView, isEstablished, isLiving, type Life, type Past, sinceRolledOut } from "./past.js";
+import { existing, inView, isEstablished, isLiving, type Life, type Past, sinceRolledOut, versionsOf } from "./past.js";
 import { demand, on, type Rule } from "./rule.js";
 
 const surgeOf = ({ spec }: Deployment): number => amountOf(spec.strategy.rollingUpdate?.maxSurge, spec.replicas, Math.ceil);
@@ -18,6 +19,15 @@ function editsOf(deployment: Life<Deployment>): { readonly rolls: number; readon
   const specs = sinceRolledOut(deployment).map(({ spec }) => spec);
   const changes = (values: readonly unknown[]): number => values.filter((value, i) => i > 0 && value !== values[i - 1]).length;
   return { rolls: changes(specs.map(({ template }) => imageOf(template))), scalings: changes(specs.map(({ replicas }) => replicas)) };
+}
+
+/** Returns by how much a set last grew, if that was since the last finished rollout. */
+function lastGrowthOf(set: Life<ReplicaSet>, deployment: Life<Deployment>): number {
+  const since = revisionOf(sinceRolledOut(deployment)[0] ?? deployment.now);
+  const steps = versionsOf(set).map((version, i, all) =>
+    revisionOf(version) > since ? version.spec.replicas - (all[i - 1]?.spec.replicas ?? 0) : 0,
+  );
+  return steps.findLast((step) => step > 0) ?? 0;
 }
 
 /** A daemon pod names its node in its affinity before it is bound. */
@@ -54,7 +64,13 @@ export const ROLLOUT_RULES = {
     if (deployment === undefined || set.now.spec.replicas <= (set.before?.spec.replicas ?? 0)) return undefined;
     const total = sum(existing(past.owned("ReplicaSet", deployment).filter(isLiving)).map(({ spec }) => spec.replicas));
     const maximum = Math.max(...inView(deployment).map((version) => version.spec.replicas + surgeOf(version)));
-    return demand(total <= maximum, `the ReplicaSets grow to ${total} replicas, and the maximum is ${maximum}`);
+    const unseen = past
+      .owned("ReplicaSet", deployment)
+      .filter((each) => each !== set)
+      .map((each) => lastGrowthOf(each, deployment));
+    return demand(total <= maximum, `the ReplicaSets grow to ${total} replicas, and the maximum is ${maximum}`, {
+      unseenGrowth: editsOf(deployment).rolls > 0 && total - sum(unseen) <= maximum,
+    });
   }),
 
   "Deployment Recreate": on("create", "Pod", (pod, past) => {
@@ -63,7 +79,7 @@ export const ROLLOUT_RULES = {
     if (deployment === undefined || !isRecreated(deployment)) return undefined;
     const others = podsOf(deployment, past).filter((each) => past.owner("ReplicaSet", each) !== set && !each.isGone && !hasEnded(each.now));
     return demand(others.length === 0, `it overlaps with ${others[0]?.now.metadata.name}`, {
-      recreatedMidway: editsOf(deployment).rolls > 1 && !others.some((other) => isEstablished(other, deployment)),
+      recreatedMidway: !others.some((other) => isEstablished(other, deployment)),
     });
   }),
 

@@ -2,7 +2,7 @@ import type { ApiObject, Node, Pod } from "../../../src/kube/api/index.js";
 import { timeText } from "../../../src/kube/client/index.js";
 import type { Random } from "../../../src/lib/base/index.js";
 import { pick } from "../../sim/weather.js";
-import type { Kind } from "../checker/history.js";
+import { isKind, type Kind } from "../checker/history.js";
 import { hasEnded, imageOf, isDeleting, isReady } from "../checker/objects.js";
 import type { User } from "./user.js";
 
@@ -14,6 +14,8 @@ const CAPACITY = { cpu: "1", memory: "4Gi", pods: "20" };
 const POLL_MS = 100;
 const HEARTBEAT_MS = 20_000;
 const DELAYS_MS = [0, 0, 200, 500, 1_500];
+/** A rollout that deletes too much shows it only if some new pods take longer than a slow deletion. */
+const START_DELAYS_MS = [0, 200, 500, 5_000];
 
 /** Plays the kubelets of one history. Unlike hollow nodes, they take a random time for each pod, and fail when the story says so. */
 export class Machines {
@@ -83,8 +85,9 @@ export class Machines {
     if (this.#answered.get(uid) === object) return;
     this.#answered.set(uid, object);
     const isCurrent = (): boolean => !this.#isStopped && this.#answered.get(uid) === object;
+    const isStart = isKind(object, "Pod") && object.status?.phase === "Pending";
     this.#user
-      .sleep(pick(this.#random, DELAYS_MS))
+      .sleep(pick(this.#random, isStart ? START_DELAYS_MS : DELAYS_MS))
       .then(() => isCurrent() && write())
       .catch(() => isCurrent() && this.#answered.delete(uid));
   }

@@ -9,7 +9,7 @@ import type { User } from "./user.js";
 const DISCOVERY_MS = 32_000;
 const HOLD = "example.com/hold";
 
-const ownedBy = (...owners: readonly ApiObject[]) => ({
+export const ownedBy = (...owners: readonly ApiObject[]) => ({
   ownerReferences: owners.map(({ apiVersion, kind, metadata: { name, uid } }) => ({
     apiVersion,
     kind,

@@ -7,6 +7,7 @@ import type { History } from "../checker/history.js";
 import { Machines } from "./machines.js";
 import { drain, lostNodes, placement } from "./node-stories.js";
 import { allocations, owners, quota, teardown } from "./object-stories.js";
+import { RACES } from "./races.js";
 import { BUILT_IN, Recorder, SCOPE_PREFIX } from "./recorder.js";
 import { numbers } from "./steps.js";
 import { User } from "./user.js";
@@ -14,12 +15,15 @@ import { SLOW, SLOW_WRITES, type WebhookAddress, webhookConfiguration } from "./
 import { cron, daemons, job, recreate, rolling, stateful } from "./workload-stories.js";
 
 const STORIES = { rolling, recreate, daemons, stateful, job, cron, drain, lostNodes, placement, owners, teardown, allocations, quota };
-export type StoryName = keyof typeof STORIES;
+export type StoryName = keyof typeof STORIES | keyof typeof RACES;
 const STORY_NAMES = Object.keys(STORIES) as readonly StoryName[];
-/** Consecutive seeds of histories go through the stories in turn. */
-export const storyOf = (seed: number): StoryName => assertDefined(STORY_NAMES[seed % STORY_NAMES.length], "a story");
+const RACE_NAMES = Object.keys(RACES) as readonly StoryName[];
+/** Consecutive seeds of histories go through the stories in turn, and negative ones through the races. */
+export const storyOf = (seed: number): StoryName =>
+  assertDefined(seed < 0 ? RACE_NAMES[-seed % RACE_NAMES.length] : STORY_NAMES[seed % STORY_NAMES.length], "a story");
 /** Returns the seeds of the histories that a run plays: one of each story. */
 export const historiesOf = (runSeed: number): readonly number[] => STORY_NAMES.map((_, i) => runSeed * STORY_NAMES.length + i);
+export const racesOf = (repeats: number): readonly number[] => numbers(repeats * RACE_NAMES.length).map((i) => -1 - i);
 export const scopeOfSeed = (seed: number): string => `${SCOPE_PREFIX}${seed}-${storyOf(seed).toLowerCase()}`;
 
 export interface PlayOptions {
@@ -82,7 +86,7 @@ async function playOne(story: StoryName, user: User, machines: Machines): Promis
   const accounts = client.resource(RESOURCES.serviceAccounts, scope);
   await user.insist("the service account", () => accounts.create({ metadata: { name: "default" } }).catch(unless(isAlreadyExists)));
   void machines.run();
-  await STORIES[story](user, machines);
+  await { ...STORIES, ...RACES }[story](user, machines);
   await user.settle();
   return finalState(recorder.objects(scope));
 }

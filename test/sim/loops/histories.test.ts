@@ -78,6 +78,31 @@ history("a Job does not run a pod again while the cache lacks the status that ha
   expect(await h.list(RESOURCES.jobs)).toMatchObject([{ status: { succeeded: 1 } }]);
 });
 
+const STATUS_FAULTS: Readonly<Record<string, (h: History) => void>> = {
+  "the cache lacks": (h) => {
+    h.gateOf = (request) => (isOfControllers(request, "cronjobs") ? dropping : undefined);
+  },
+  "the server refuses": (h) => {
+    h.answerOf = ({ url }) => (url.includes("/cronjobs/tick/status") ? refusal(500, "no quorum") : undefined);
+  },
+};
+for (const [fault, strike] of Object.entries(STATUS_FAULTS))
+  history(`a CronJob that keeps no Jobs runs once for a time, although ${fault} its new status`, 1, async (h) => {
+    const jobTemplate = { spec: { template: { spec: { containers, restartPolicy: "Never" } } } };
+    await h
+      .of(RESOURCES.cronJobs)
+      .create({ metadata: { name: "tick" }, spec: { schedule: "* * * * *", successfulJobsHistoryLimit: 0, jobTemplate } });
+    await h.sleep(500);
+    strike(h);
+    await h.sleep(60_000 - (h.client.clock.wallMs() % 60_000));
+    const uids = new Set<string>();
+    for (let looks = 0; looks < 20; looks++) {
+      await h.sleep(400);
+      for (const { metadata } of await h.list(RESOURCES.jobs)) uids.add(metadata.uid);
+    }
+    expect(uids.size).toBe(1);
+  });
+
 history("a new leader whose cache lacks the former leader's pods does not create them again", 3, async (h) => {
   const lease = await h.client.resource<Lease>(RESOURCES.leases, "kube-system").get("kube-controller-manager");
   const leader = lease.spec?.holderIdentity ?? "";

@@ -67,7 +67,9 @@ export function plan({ cron, jobs, nowMs, changedMs = 0 }: Observed): Plan {
   }
   const replaced = new Set(cron.spec.concurrencyPolicy === "Replace" ? active.map((a) => a.uid) : []);
   const create = { name, scheduledMs: due.ms, object: jobOf(cron, name, due.ms) };
-  return { ...waiting, create, replace: jobs.filter((j) => replaced.has(j.metadata.uid)) };
+  // Until the status has this time, only its job's name prevents a second run.
+  const expendable = forget.filter((job) => job.metadata.name !== name);
+  return { ...waiting, forget: expendable, create, replace: jobs.filter((j) => replaced.has(j.metadata.uid)) };
 }
 
 interface Times {

@@ -67,6 +67,11 @@ function create({ informers, client, clock, events }: ControllerContext): Runnin
     return [...seen, ...answers.filter((j): j is Job => j !== undefined && missing.some((a) => a.uid === j.metadata.uid))];
   };
 
+  const isCurrent = async ({ metadata: { namespace, name, resourceVersion } }: CronJob): Promise<boolean> => {
+    const stored = await client.metadata(RESOURCES.cronJobs, namespace).get(name).catch(ignoreNotFoundError);
+    return stored?.metadata.resourceVersion === resourceVersion;
+  };
+
   return {
     watches: [
       watching(crons, (cron, { old }) => {
@@ -85,6 +90,8 @@ function create({ informers, client, clock, events }: ControllerContext): Runnin
         return undefined;
       }
       const planned = plan({ cron, jobs: await jobsOf(cron), nowMs: clock.wallMs(), changedMs: changed.get(key) });
+      // A stale status may lack a run whose job is already gone. The event of the newer version enqueues the key again.
+      if (planned.create !== undefined && !(await isCurrent(cron))) return undefined;
       for (const { type, reason, message } of planned.events) events.event(cron, type, reason, message);
       for (const job of [...planned.replace, ...planned.forget]) await remove(cron, job);
       const job = planned.create === undefined ? undefined : await make(cron, planned.create);
