@@ -35,7 +35,7 @@ export const GUARANTEE_BUGS = {
   },
   parallelismIgnored: {
     says: "a Job starts all its pods at once",
-    seed: 0,
+    seed: 1,
     scenario: "guarantees",
     story: "job",
     caughtAs: /^Job creates no surplus: /,
@@ -59,7 +59,7 @@ export const GUARANTEE_BUGS = {
   },
   nodeOvercommitted: {
     says: "the scheduler overrates the nodes' CPUs",
-    seed: 0,
+    seed: 1,
     scenario: "guarantees",
     story: "placement",
     caughtAs: /^node capacity: /,

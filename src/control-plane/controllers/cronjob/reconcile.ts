@@ -19,6 +19,11 @@ const BACKGROUND = { propagationPolicy: "Background" } as const;
 
 const isSameSchedule = ({ spec: a }: CronJob, { spec: b }: CronJob): boolean => a.schedule === b.schedule && a.timeZone === b.timeZone;
 
+async function isCurrent(client: ControllerContext["client"], { metadata }: CronJob): Promise<boolean> {
+  const stored = await client.metadata(RESOURCES.cronJobs, metadata.namespace).get(metadata.name).catch(ignoreNotFoundError);
+  return stored?.metadata.resourceVersion === metadata.resourceVersion;
+}
+
 function create({ informers, client, clock, events }: ControllerContext): RunningController {
   const crons = informers.of<CronJob>(RESOURCES.cronJobs);
   const jobs = indexOwners(informers.of<Job>(RESOURCES.jobs));
@@ -67,11 +72,6 @@ function create({ informers, client, clock, events }: ControllerContext): Runnin
     return [...seen, ...answers.filter((j): j is Job => j !== undefined && missing.some((a) => a.uid === j.metadata.uid))];
   };
 
-  const isCurrent = async ({ metadata: { namespace, name, resourceVersion } }: CronJob): Promise<boolean> => {
-    const stored = await client.metadata(RESOURCES.cronJobs, namespace).get(name).catch(ignoreNotFoundError);
-    return stored?.metadata.resourceVersion === resourceVersion;
-  };
-
   return {
     watches: [
       watching(crons, (cron, { old }) => {
@@ -91,7 +91,7 @@ function create({ informers, client, clock, events }: ControllerContext): Runnin
       }
       const planned = plan({ cron, jobs: await jobsOf(cron), nowMs: clock.wallMs(), changedMs: changed.get(key) });
       // A stale status may lack a run whose job is already gone. The event of the newer version enqueues the key again.
-      if (planned.create !== undefined && !(await isCurrent(cron))) return undefined;
+      if (planned.create !== undefined && !(await isCurrent(client, cron))) return undefined;
       for (const { type, reason, message } of planned.events) events.event(cron, type, reason, message);
       for (const job of [...planned.replace, ...planned.forget]) await remove(cron, job);
       const job = planned.create === undefined ? undefined : await make(cron, planned.create);
