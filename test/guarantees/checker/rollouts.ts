@@ -74,10 +74,9 @@ export const ROLLOUT_RULES = {
   }),
 
   "Deployment Recreate": on("create", "Pod", (pod, past) => {
-    const set = past.owner("ReplicaSet", pod);
-    const deployment = past.owner("Deployment", set);
+    const deployment = past.owner("Deployment", past.owner("ReplicaSet", pod));
     if (deployment === undefined || !isRecreated(deployment)) return undefined;
-    const others = podsOf(deployment, past).filter((each) => past.owner("ReplicaSet", each) !== set && !each.isGone && !hasEnded(each.now));
+    const others = podsOf(deployment, past).filter((each) => imageOf(each.now) !== imageOf(pod.now) && !each.isGone && !hasEnded(each.now));
     return demand(others.length === 0, `it overlaps with ${others[0]?.now.metadata.name}`, {
       recreatedMidway: !others.some((other) => isEstablished(other, deployment)),
     });
