@@ -1,7 +1,7 @@
 // Regression tests for controllers that got stuck or acted twice. Each forces a timing that random seeds would hit only by chance.
 import { expect, test } from "vitest";
 import type { ApiRequest, ApiResponse } from "../../../src/control-plane/apiserver/index.js";
-import { RESOURCES } from "../../../src/kube/api/index.js";
+import { type Pod, RESOURCES } from "../../../src/kube/api/index.js";
 import type { ApiObject, Lease, Resource, RestClient } from "../../../src/kube/client/index.js";
 import { seededRandom, utf8 } from "../../../src/lib/base/index.js";
 import { insist, THINGS_DEFINITION } from "../../chaos/loops/workload.js";
@@ -78,6 +78,31 @@ history("a Job does not run a pod again while the cache lacks the status that ha
   expect(await h.list(RESOURCES.jobs)).toMatchObject([{ status: { succeeded: 1 } }]);
 });
 
+const STATUS_FAULTS: Readonly<Record<string, (h: History) => void>> = {
+  "the cache lacks": (h) => {
+    h.gateOf = (request) => (isOfControllers(request, "cronjobs") ? dropping : undefined);
+  },
+  "the server refuses": (h) => {
+    h.answerOf = ({ url }) => (url.includes("/cronjobs/tick/status") ? refusal(500, "no quorum") : undefined);
+  },
+};
+for (const [fault, strike] of Object.entries(STATUS_FAULTS))
+  history(`a CronJob that keeps no Jobs runs once for a time, although ${fault} its new status`, 1, async (h) => {
+    const jobTemplate = { spec: { template: { spec: { containers, restartPolicy: "Never" } } } };
+    await h
+      .of(RESOURCES.cronJobs)
+      .create({ metadata: { name: "tick" }, spec: { schedule: "* * * * *", successfulJobsHistoryLimit: 0, jobTemplate } });
+    await h.sleep(500);
+    strike(h);
+    await h.sleep(60_000 - (h.client.clock.wallMs() % 60_000));
+    const uids = new Set<string>();
+    for (let looks = 0; looks < 20; looks++) {
+      await h.sleep(400);
+      for (const { metadata } of await h.list(RESOURCES.jobs)) uids.add(metadata.uid);
+    }
+    expect(uids.size).toBe(1);
+  });
+
 history("a new leader whose cache lacks the former leader's pods does not create them again", 3, async (h) => {
   const lease = await h.client.resource<Lease>(RESOURCES.leases, "kube-system").get("kube-controller-manager");
   const leader = lease.spec?.holderIdentity ?? "";
@@ -95,6 +120,27 @@ history("a new leader whose cache lacks the former leader's pods does not create
   await h.sleep(2_500);
   expect(await h.of(RESOURCES.leases, "kube-system").get(lease.metadata.name)).toMatchObject({ spec: { leaseTransitions: 1 } });
   expect(await h.names(RESOURCES.pods)).toEqual(before);
+});
+
+history("a new scheduler whose cache lacks the former one's binding does not give that place away again", 3, async (h) => {
+  const leader = (await h.client.resource<Lease>(RESOURCES.leases, "kube-system").get("kube-scheduler")).spec?.holderIdentity ?? "";
+  const withPort = [{ ...containers[0], ports: [{ containerPort: 80, hostPort: 80 }] }];
+  const create = (name: string, nodeSelector: object) =>
+    h.of(RESOURCES.pods).create({ metadata: { name }, spec: { containers: withPort, nodeSelector } });
+  await create("second", { open: "yes" });
+  await h.sleep(500);
+  const late = holding(() => h.sleep(4_000));
+  h.gateOf = ({ url }, master) => (master !== leader && url.includes("/pods?") ? late : undefined);
+  await create("first", { "kubernetes.io/hostname": "node-1" });
+  await h.sleep(200);
+  await h.of(RESOURCES.nodes).patch("node-1", "merge", { metadata: { labels: { open: "yes" } } });
+  await h.cluster.masters.kill(leader);
+  await h.sleep(5_000);
+  const nodes = async () => (await h.list(RESOURCES.pods)).map((pod) => (pod as Pod).spec.nodeName);
+  expect(await nodes()).toEqual(["node-1", undefined]);
+  await h.of(RESOURCES.pods).delete("first", { gracePeriodSeconds: 0 });
+  await h.sleep(10_000);
+  expect(await nodes()).toEqual(["node-1"]);
 });
 
 history("pods that came and went unseen are replaced when their expectations expire", 1, async (h) => {
