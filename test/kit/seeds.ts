@@ -19,6 +19,11 @@ const PINNED: readonly { readonly campaign: Campaign; readonly seed: number; rea
   { campaign: "starts", seed: 240382280, found: "a peer that died between two replies counted as restored, and stopped a sound member" },
   { campaign: "liveness", seed: 88221491, found: "a probe that left just before a link became slow delayed the notice of it" },
   { campaign: "liveness", seed: 72890408, found: "the checker counted the last append of a deposed leader as catch-up traffic" },
+  {
+    campaign: "liveness",
+    seed: 700023,
+    found: "a leader with a slow disk never handed over, because each response came between two stalls",
+  },
   { campaign: "safety", seed: 119366925, found: "under a leader of 0.3.0, a torn log's floor stays until the next term" },
 ];
 

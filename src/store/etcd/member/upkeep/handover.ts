@@ -105,7 +105,8 @@ export class LeaderTransferMonitor {
     const considerVoter = async (id: MemberId): Promise<void> => {
       if (!(await (areOthersWorking ? this.#hasHealthyDisk(id) : this.#canWinWithoutLeader(id)))) return;
 
-      const isStillNeeded = !hasTransferred && member.isLeader && this.#health.isDiskStalled;
+      // On a slow link, each response may arrive between two stalls. This member then still lags behind its followers.
+      const isStillNeeded = !hasTransferred && member.isLeader && (this.#health.isDiskStalled || this.#areOtherDisksWorking());
       if (!isStillNeeded) return;
       hasTransferred = true;
       this.#transferTo(id, "the leader's disk is stalled");
