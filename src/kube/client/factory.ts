@@ -73,6 +73,7 @@ export class InformerFactory {
   /**
    * @internal Waits until the caches show every write from before this call, so that a new leader knows what the former one did.
    * `sendBookmarks` makes the server send its current revision on each watch, and returns that revision.
+   * It does not wait for a kind whose watch the server refuses, because that would delay the loops of all other kinds.
    */
   async catchUp(sendBookmarks: () => Promise<number | undefined>, signal: AbortSignal): Promise<void> {
     const { clock, log } = this.#options;
@@ -84,7 +85,7 @@ export class InformerFactory {
       await new Promise<void>((resolve) => clock.soon(resolve));
       const behind = [...this.#informers.values()].filter((informer) => Number(informer.revision) < revision);
       if (behind.length === 0) return;
-      if (clock.monotonicMs() >= endMs)
+      if (behind.every(({ isRefused }) => isRefused) || clock.monotonicMs() >= endMs)
         return log.warn("taking over with caches that may be stale", { resources: behind.map(({ of }) => of.resource).join() });
       await pause(clock, CATCH_UP_CHECK_MS, signal);
     }

@@ -67,6 +67,10 @@ export class Informer<T extends ApiObject> {
   get revision(): string {
     return this.#reflector.revision;
   }
+  /** @internal The server refuses the watch, so the copy cannot catch up. */
+  get isRefused(): boolean {
+    return this.#reflector.isRefused;
+  }
   addIndex(name: string, of: IndexFunction<T>): void {
     this.#indexer.addIndex(name, of);
   }

@@ -21,6 +21,8 @@ const LATER: ReadonlySet<StatusReason | undefined> = new Set([
   "Unauthorized",
   "Forbidden",
 ]);
+/** The kind is no longer served, or its objects cannot be read. A server that is busy or has no leader uses other codes. */
+const REFUSALS: ReadonlySet<number | undefined> = new Set([404, 500]);
 
 /** Where a reflector writes what the server has. */
 export interface ReflectorStore<T> {
@@ -52,6 +54,7 @@ export class Reflector<T extends ApiObject> {
   #revision = "";
   #watchList = true;
   #isResting = false;
+  #isRefused = false;
   #newest: T | undefined;
   readonly #backlog = new Backlog<T>(
     (event) => this.#apply(event),
@@ -66,6 +69,10 @@ export class Reflector<T extends ApiObject> {
   /** The version of the last change that the store has; "" before there is any. */
   get revision(): string {
     return this.#revision;
+  }
+  /** @internal The last attempt failed with an error that waiting does not cure, and no watch has been opened since. */
+  get isRefused(): boolean {
+    return this.#isRefused;
   }
   /** Standby: changes may wait until `wake`. */
   rest(): void {
@@ -117,6 +124,7 @@ export class Reflector<T extends ApiObject> {
 
   /** The state stays valid, unless the server no longer has the history after our revision. */
   #afterFailure(error: unknown, known: boolean): boolean {
+    this.#isRefused = error instanceof StatusError && REFUSALS.has(error.status.code);
     if (isExpired(error)) {
       this.#revision = "";
       return false;
@@ -165,9 +173,9 @@ export class Reflector<T extends ApiObject> {
   async #changes(): Promise<void> {
     for await (const events of await this.#watch(false)) for (const event of events) this.#take(event);
   }
-  #watch(sendInitialEvents: boolean): Promise<AsyncIterable<readonly WatchEvent<T>[]>> {
+  async #watch(sendInitialEvents: boolean): Promise<AsyncIterable<readonly WatchEvent<T>[]>> {
     const { client, selection, random } = this.#o;
-    return client.watchTogether({
+    const events = await client.watchTogether({
       ...selection,
       resourceVersion: this.#revision,
       timeoutSeconds: WATCH_SECONDS_MIN + random.below(WATCH_SECONDS_MIN),
@@ -176,6 +184,8 @@ export class Reflector<T extends ApiObject> {
       shared: true,
       isLate: () => this.#isResting,
     });
+    this.#isRefused = false;
+    return events;
   }
   #take(event: WatchEvent<T>): void {
     if (this.#isResting) this.#backlog.hold(event);

@@ -112,7 +112,7 @@ class GarbageCollector implements RunningController {
     for (const [resource, uids] of this.#unwatched) {
       const name = qualifiedName(resource);
       const successor = [...this.#monitors.values()].find((monitor) => qualifiedName(monitor.resource) === name);
-      // A CRD that serves no version still keeps its objects.
+      // A CRD that serves no version still keeps its objects. The next leader cannot list them, and releases their owners.
       const isKnown = successor?.informer.hasSynced ?? definitions.named("", name) === undefined;
       if (!isKnown) continue;
       this.#unwatched.delete(resource);

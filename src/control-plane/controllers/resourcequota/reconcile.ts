@@ -1,5 +1,5 @@
 import { type PersistentVolumeClaim, type Pod, RESOURCES, type ResourceQuota, type Service } from "../../../kube/api/index.js";
-import { type ApiObject, type Informer, keyOf, type Resource } from "../../../kube/client/index.js";
+import { type ApiObject, Informer, keyOf, type Resource } from "../../../kube/client/index.js";
 import {
   type ControllerContext,
   type ControllerDefinition,
@@ -54,8 +54,8 @@ class ResourceQuotas implements RunningController {
   readonly #quotas: Informer<ResourceQuota>;
   readonly #classes: Informer<ApiObject>;
   readonly #caches: ReadonlyMap<string, Informer<ApiObject>>;
-  /** Kinds beside those, because a quota counts them. */
-  readonly #others = new Map<string, () => void>();
+  /** Kinds beside those, because a quota counts them. They are not shared, because each takeover waits for the shared informers. */
+  readonly #others = new Map<string, Informer<ApiObject>>();
   #enqueue: Enqueue | undefined;
 
   constructor(context: ControllerContext) {
@@ -81,7 +81,7 @@ class ResourceQuotas implements RunningController {
   stop(): void {
     // A count that is under way must not add a watch after this.
     this.#enqueue = undefined;
-    for (const remove of this.#others.values()) remove();
+    for (const informer of this.#others.values()) void informer.stop();
   }
   #around(object: ApiObject): readonly string[] {
     return this.#quotas.lister.inNamespace(object.metadata.namespace ?? "").map(keyOf);
@@ -111,6 +111,7 @@ class ResourceQuotas implements RunningController {
     if (cache?.hasSynced) return { of, objects: cache.lister.inNamespace(namespace) };
     const { resources } = await discover(this.#x.client);
     const served = resources.find((r) => r.group === of.group && r.resource === of.resource && r.namespaced);
+    if (served?.version !== this.#others.get(nameOf(of))?.of.version) this.#unwatch(nameOf(of));
     if (served === undefined) return undefined;
     this.#watchToo(served);
     const list = await this.#x.client.metadata(served, namespace).listAll();
@@ -121,17 +122,23 @@ class ResourceQuotas implements RunningController {
     return nameOf(of) === nameOf(RESOURCES.configMaps) ? this.#watchToo(RESOURCES.configMaps) : undefined;
   }
   /** What is deleted frees its place at once. */
-  #watchToo(of: Resource): Informer<ApiObject> {
-    const informer = this.#x.informers.of<ApiObject>(of);
+  #watchToo(of: Resource): Informer<ApiObject> | undefined {
     const enqueue = this.#enqueue;
-    if (enqueue === undefined || this.#others.has(nameOf(of))) return informer;
-    const watch = watching(informer, (object, { kind }) => (kind === "delete" ? this.#around(object) : undefined));
-    this.#others.set(nameOf(of), watch.start(enqueue));
+    if (enqueue === undefined || this.#others.has(nameOf(of))) return this.#others.get(nameOf(of));
+    const { client, clock, random, log } = this.#x;
+    const informer = new Informer<ApiObject>({ client: client.metadata(of), clock, random: random.fork(nameOf(of)), log });
+    this.#others.set(nameOf(of), informer);
+    watching(informer, (object, { kind }) => (kind === "delete" ? this.#around(object) : undefined)).start(enqueue);
+    informer.start();
     // An object that is deleted between a count and the cache's initial sync causes no event.
     void informer.synced().then(() => {
       for (const quota of this.#quotas.lister.list()) if (this.#resourcesOf(quota).map(nameOf).includes(nameOf(of))) enqueue(keyOf(quota));
     });
     return informer;
+  }
+  #unwatch(name: string): void {
+    void this.#others.get(name)?.stop();
+    this.#others.delete(name);
   }
   async #write(quota: ResourceQuota, status: NonNullable<ResourceQuota["status"]>): Promise<void> {
     const of = this.#x.client.resource<ResourceQuota>(RESOURCES.resourceQuotas, quota.metadata.namespace);

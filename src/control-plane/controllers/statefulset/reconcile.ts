@@ -6,7 +6,7 @@ import {
   RESOURCES,
   type StatefulSet,
 } from "../../../kube/api/index.js";
-import { controllerOf, type Informer, isAlreadyExists, keyOf } from "../../../kube/client/index.js";
+import { controllerOf, type Informer, isAlreadyExists, isConflict, keyOf } from "../../../kube/client/index.js";
 import { type ControllerContext, type ControllerDefinition, type RunningController, type Watch, watching } from "../framework/types.js";
 import { claimSelected } from "../shared/claim-selected.js";
 import { createNamed, podFrom } from "../shared/create.js";
@@ -119,18 +119,20 @@ class StatefulSetController implements RunningController {
     };
     const planned = plan(observed);
     const created: { revision: string }[] = [];
-    let failed: unknown;
+    const errors: unknown[] = [];
+    // After a scale-down was undone, a claim must not go with its pod. So this does not wait for the pod's turn.
+    const wanted = isBeingDeleted(set) ? [] : pods.filter((pod) => isWanted(set, ordinalOf(set, pod.metadata.name)));
+    for (const pod of wanted) await this.#ownClaims(set, pod).catch((error: unknown) => errors.push(error));
+    // A claim with the wrong owners could be deleted with its pod. Creating pods is still safe.
+    const actions = planned.actions.filter(({ kind }) => kind !== "delete" || errors.length === 0);
     try {
-      // After a scale-down was undone, a claim must not go with its pod. So this does not wait for the pod's turn.
-      const wanted = isBeingDeleted(set) ? [] : pods.filter((pod) => isWanted(set, ordinalOf(set, pod.metadata.name)));
-      for (const pod of wanted) await this.#ownClaims(set, pod);
-      for (const action of planned.actions) await this.#act(set, action, revisions, created);
+      for (const action of actions) await this.#act(set, action, revisions, created);
     } catch (error) {
-      failed = error;
+      errors.push(error);
     }
     await this.#writeStatus(set, statusOf({ ...observed, created }));
     await this.#cleanUp(set, revisions, pods);
-    if (failed !== undefined) throw failed;
+    if (errors.length > 0) throw errors[0];
     return planned.requeueAfterMs;
   }
   /** Revisions that a set leaves behind when it alone is deleted. Without them it would make another one, and the next set replace all pods for it. */
@@ -263,7 +265,12 @@ class StatefulSetController implements RunningController {
       const written = await this.#x.client
         .resource<PersistentVolumeClaim>(RESOURCES.persistentVolumeClaims, set.metadata.namespace)
         .update(owned)
-        .catch(ignoreNotFoundError);
+        .catch(ignoreNotFoundError)
+        .catch((error: Error) => {
+          const text = `Update Pod ${pod.metadata.name} in StatefulSet ${set.metadata.name} failed error: ${error.message}`;
+          if (!isConflict(error)) this.#x.events.event(set, "Warning", "FailedUpdate", text);
+          throw error;
+        });
       if (written !== undefined) this.#writes.record(keyOf(set), this.#claims, written);
     }
   }
