@@ -1,7 +1,7 @@
 // Calibrates the checker with histories that Kubernetes' own controller manager and scheduler have played.
 import { expect, test } from "vitest";
 import { EXCEPTIONS } from "./checker/exceptions.js";
-import { judge, RULE_NAMES } from "./checker/judge.js";
+import { inOrder, judge, RULE_NAMES } from "./checker/judge.js";
 import { FORGERIES } from "./forgeries.js";
 import { differencesOf, loadKubernetesRecordings } from "./recordings.js";
 
@@ -34,4 +34,13 @@ test("a final state that differs or is missing is reported", () => {
     expect.stringMatching(/^history-1-.*b; b$/s),
     expect.stringMatching(/^history-2-.*unknown$/s),
   ]);
+});
+
+test.each(["scaledMidway", "rolledMidway", "recreatedMidway", "justAvailable"])("%s excuses nothing long after its cause", (name) => {
+  const exceptionsOf = (recording: (typeof recordings)[number]) => {
+    const changes = inOrder(recording.changes).map((change, i) => ({ ...change, atMs: change.atMs + i * 2 * recording.lagMs }));
+    return judge({ ...recording, changes }).excepted.map(({ exception }) => exception);
+  };
+  const showing = recordings.filter((_, i) => judgments[i]?.excepted.some(({ exception }) => exception === name));
+  expect(showing.flatMap(exceptionsOf)).not.toContain(name);
 });

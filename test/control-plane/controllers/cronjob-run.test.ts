@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { cronJobRow } from "../../../src/control-plane/controllers/cronjob/reconcile.js";
 import type { CronJob } from "../../../src/kube/api/index.js";
 import { RESOURCES, startCluster, type TestCluster } from "../../../src/testing/cluster/index.js";
@@ -32,4 +32,24 @@ test("a changed schedule starts no job for a time before the change, and one for
   loop.clock.advance(HOUR_MS / 6);
   expect(await jobs()).toBe(1);
   await loop.stop();
+});
+
+test("a time does not run again if its job is deleted while the cached status is stale", async () => {
+  const jobs = cluster.client.resource(RESOURCES.jobs, "kube-public");
+  const spec = { containers: [{ name: "c", image: "none" }], restartPolicy: "Never" };
+  await cluster.client.resource(RESOURCES.cronJobs, "kube-public").create({
+    metadata: { name: "once" },
+    spec: { schedule: "@every 1h", jobTemplate: { spec: { template: { spec } } } },
+  } as never);
+  const loop = await OneLoop.start(cluster.client, cronJobRow, [RESOURCES.jobs]);
+  onTestFinished(() => loop.stop());
+  await loop.freeze(RESOURCES.cronJobs);
+  loop.clock.advance(1.5 * HOUR_MS);
+  await loop.turn();
+  const { items } = await jobs.list();
+  expect(items).toHaveLength(1);
+  for (const { metadata } of items) await jobs.delete(metadata.name, { propagationPolicy: "Background" });
+  loop.lookAgain("kube-public/once");
+  await loop.turn();
+  expect((await jobs.list()).items).toEqual([]);
 });

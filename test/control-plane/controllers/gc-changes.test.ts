@@ -18,7 +18,7 @@ async function createOwner(name: string) {
   return [{ apiVersion: "v1", kind: "Secret", name, uid, blockOwnerDeletion: true }];
 }
 
-test("an owner waits for its blocking dependent while that one's CRD gains a version, or serves none", async () => {
+test("under one leader, an owner waits for its blocking dependent while that one's CRD gains a version, or serves none", async () => {
   const definitions = cluster.client.resource(RESOURCES.customResourceDefinitions);
   const versions = (...served: readonly string[]) =>
     ["v1", "v2"].map((name) => ({
@@ -67,4 +67,22 @@ test.each([
   await secrets().delete(`of-${name}`, { propagationPolicy: policy });
   await settle();
   expect([await exists(`of-${name}`), await exists(name)]).toEqual([false, stays]);
+});
+
+test("an owner that is added just before the collector's patch stays", async () => {
+  const [name, owner] = ["shared", "first"];
+  await secrets().create({ metadata: { name, ownerReferences: await createOwner(owner) } });
+  const [value] = await createOwner("second");
+  await settle();
+  const { patch } = ResourceClient.prototype;
+  const spy = vi.spyOn(ResourceClient.prototype, "patch").mockImplementation(async function (this: ResourceClient<ApiObject>, ...args) {
+    if (args[0] === name) {
+      spy.mockRestore();
+      await secrets().patch(name, "json", [{ op: "add", path: "/metadata/ownerReferences/-", value }]);
+    }
+    return patch.apply(this, args);
+  });
+  await secrets().delete(owner, { propagationPolicy: "Orphan" });
+  await settle();
+  expect((await secrets().get(name)).metadata.ownerReferences).toEqual([value]);
 });

@@ -56,6 +56,10 @@ export class OneLoop {
   sees(of: Resource, { namespace = "", name, resourceVersion }: ApiObject["metadata"]): boolean {
     return this.#informers.get(of)?.lister.named(namespace, name)?.metadata.resourceVersion === resourceVersion;
   }
+  /** The cache of this resource shows no further change. */
+  async freeze(of: Resource): Promise<void> {
+    await this.#informers.get(of)?.stop();
+  }
   lookAgain(...keys: readonly string[]): void {
     for (const key of keys) this.#keys.add(key);
   }

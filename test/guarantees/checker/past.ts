@@ -78,6 +78,13 @@ export class Past {
   isRecent(atMs: number | undefined): boolean {
     return atMs !== undefined && this.nowMs - atMs <= this.#lagMs;
   }
+  /** Returns whether a controller that acts at one of these times may not know what happened at the other. */
+  areClose(a: Change, b: Change): boolean {
+    return Math.abs(a.atMs - b.atMs) <= this.#lagMs;
+  }
+  mayLookUnavailable(pod: Life<Pod>, minReadySeconds: number | undefined): boolean {
+    return this.recent(pod).some((version) => !isDeleting(version) && !isAvailable(version, minReadySeconds, this.nowMs - this.#lagMs));
+  }
   /** Returns the versions that a cache may show now. */
   recent<T extends ApiObject>({ changes }: Life<T>): readonly T[] {
     return changes

@@ -1,5 +1,5 @@
 import type { DaemonSet, Deployment, Pod, ReplicaSet } from "../../../src/kube/api/index.js";
-import { revisionOf } from "./history.js";
+import { type Change, revisionOf } from "./history.js";
 import { amountOf, hasEnded, hasLabels, imageOf, isActive, isAvailable, isWorkload, reportedAvailable, sum } from "./objects.js";
 import { existing, inView, isEstablished, isLiving, type Life, type Past, sinceRolledOut, versionsOf } from "./past.js";
 import { demand, on, type Rule } from "./rule.js";
@@ -30,6 +30,24 @@ function lastGrowthOf(set: Life<ReplicaSet>, deployment: Life<Deployment>): numb
   return steps.findLast((step) => step > 0) ?? 0;
 }
 
+/** Returns the changes whose step from the version before satisfies `matches`. */
+const stepsOf = <T extends Deployment | ReplicaSet>(
+  life: Life<T> | undefined,
+  matches: (from: T["spec"], to: T["spec"]) => boolean,
+): readonly Change[] => (life?.changes ?? []).filter(({ object }, i, all) => matches((all[i - 1]?.object ?? object).spec, object.spec));
+
+/** Returns whether the pod's set shrank close to one of the edits, and may still be deleting pods for that. */
+function isShrunkNear(edits: readonly Change[], pod: Life<Pod>, past: Past): boolean {
+  return stepsOf(past.owner("ReplicaSet", pod), (from, to) => to.replicas < from.replicas)
+    .filter((shrink, i, all) => i === all.length - 1 || past.isRecent(shrink.atMs))
+    .some((shrink) => edits.some((edit) => past.areClose(edit, shrink)));
+}
+/** Returns whether the pod was created at about the time at which its set was scaled to zero. */
+const isStraggler = (pod: Life<Pod>, past: Past): boolean =>
+  stepsOf(past.owner("ReplicaSet", pod), (from, to) => from.replicas > 0 && to.replicas === 0).some((stop) =>
+    past.areClose(stop, pod.first),
+  );
+
 /** A daemon pod names its node in its affinity before it is bound. */
 const targetOf = ({ spec }: Pod): string | undefined =>
   spec.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms?.[0]?.matchFields?.[0]?.values?.[0];
@@ -53,9 +71,12 @@ export const ROLLOUT_RULES = {
     const left = podsOf(deployment, past).filter((each) => past.seemsAvailable(each, minReadySeconds)).length;
     const minimum = Math.min(...sinceRolledOut(deployment).map(minimumOf));
     const { rolls, scalings } = editsOf(deployment);
+    const resizes = stepsOf(deployment, (from, to) => from.replicas !== to.replicas);
+    // A template that changes during a pause takes effect when the pause ends.
+    const starts = stepsOf(deployment, (from, to) => imageOf(from.template) !== imageOf(to.template) || from.paused !== to.paused);
     return demand(left >= minimum, `its deletion leaves ${left} available pods, and the minimum is ${minimum}`, {
-      scaledMidway: rolls > 0 && scalings > 0,
-      rolledMidway: rolls > 1,
+      scaledMidway: rolls > 0 && scalings > 0 && isShrunkNear(resizes, pod, past),
+      rolledMidway: rolls > 1 && isShrunkNear(starts, pod, past),
     });
   }),
 
@@ -78,7 +99,7 @@ export const ROLLOUT_RULES = {
     if (deployment === undefined || !isRecreated(deployment)) return undefined;
     const others = podsOf(deployment, past).filter((each) => imageOf(each.now) !== imageOf(pod.now) && !each.isGone && !hasEnded(each.now));
     return demand(others.length === 0, `it overlaps with ${others[0]?.now.metadata.name}`, {
-      recreatedMidway: !others.some((other) => isEstablished(other, deployment)),
+      recreatedMidway: others.every((other) => !isEstablished(other, deployment) && (isStraggler(other, past) || isStraggler(pod, past))),
     });
   }),
 
@@ -111,7 +132,7 @@ export const ROLLOUT_RULES = {
     const down = byNode.filter((pods) => !pods.some((each) => past.seemsAvailable(each, set.now.spec.minReadySeconds)));
     const holds = down.length <= unavailable || !down.some((pods) => pods.includes(pod));
     return demand(holds, `its deletion leaves ${down.length} nodes without an available pod, and the maximum is ${unavailable}`, {
-      justAvailable: !isEstablished(pod, set),
+      justAvailable: !isEstablished(pod, set) && past.mayLookUnavailable(pod, set.now.spec.minReadySeconds),
     });
   }),
 

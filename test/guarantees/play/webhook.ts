@@ -15,7 +15,7 @@ export const SLOW_WRITES = {
     resources: ["replicasets", "daemonsets", "statefulsets", "jobs", "cronjobs", "persistentvolumeclaims"].map((name) => `${name}/status`),
   },
 };
-const DELAYS_MS = [0, 300, 1_000, 2_000];
+export const DELAYS_MS = [0, 300, 1_000, 2_000];
 
 export interface WebhookAddress {
   readonly url: string;

@@ -4,7 +4,7 @@ import { assertDefined, crc32c, seededRandom } from "../../../src/lib/base/index
 import { API_FAULTS, attackWith } from "../../chaos/attack.js";
 import { judge } from "../../guarantees/checker/judge.js";
 import { historiesOf, playHistories, type Recording, storyOf } from "../../guarantees/play/play.js";
-import { allowSlowly } from "../../guarantees/play/webhook.js";
+import { allowSlowly, DELAYS_MS } from "../../guarantees/play/webhook.js";
 import { timelineOf } from "../../guarantees/recordings.js";
 import type { BugHooks } from "../bug-hooks.js";
 import { BUGS } from "../bugs.js";
@@ -20,7 +20,10 @@ import { lagging } from "./streams.js";
 
 /** Each seed picks one of these as the longest delay of a controller's requests and watch events. */
 const LAGS_MS = [10, 100, 400, 1_500];
-/** This covers those delays, the webhook's and a failover, along a chain of two controllers. */
+/** A controller's view is as old as its watch event and the writes of its pass, of which this many may be slow in a row. */
+const SLOW_WRITES_MAX = 3;
+const TAKEOVER_MS = 2_000;
+/** The longest delays are too rare to add up beyond this. */
 const LAG_MS_MAX = 15_000;
 /** The faults strike while most histories are busy. */
 const ATTACK = { durationMs: 14_000, calmMs: 5_000 };
@@ -54,6 +57,12 @@ export async function simulateHistories(seed: number, seeds: readonly number[]):
   return assertDefined(recording, "a recording");
 }
 
+/** Returns how old a controller's view may be. A request and its response are both late, and a fault lasts up to 1.5 times `harmMs`. */
+function stalenessOf(lagMs: number, harmMs: number): number {
+  const writeMs = 2 * lagMs + Math.max(...DELAYS_MS);
+  return Math.min(LAG_MS_MAX, lagMs + SLOW_WRITES_MAX * writeMs + 1.5 * harmMs + TAKEOVER_MS);
+}
+
 async function play(stage: Stage, seed: number, seeds: readonly number[], bug: BugHooks): Promise<Recording> {
   const random = seededRandom(seed).fork("guarantees");
   const lagMs = pick(random, LAGS_MS);
@@ -72,7 +81,12 @@ async function play(stage: Stage, seed: number, seeds: readonly number[], bug: B
     progress: (line: string) => stage.world.note(line),
   };
   const [recording] = await Promise.all([
-    playHistories({ client: cluster.client(), webhook: { url: "https://webhook.example.com" }, seeds, lagMs: LAG_MS_MAX }),
+    playHistories({
+      client: cluster.client(),
+      webhook: { url: "https://webhook.example.com" },
+      seeds,
+      lagMs: stalenessOf(lagMs, attack.harmMs),
+    }),
     // A planted bug shows on one master without faults, which is much cheaper.
     bug.story === undefined && attackWith(cluster.masters, attack, random.fork("attack"), []),
   ]);

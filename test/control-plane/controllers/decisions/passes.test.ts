@@ -208,6 +208,18 @@ decisions("statefulset", scripted(statefulSetRow, withOwners), [
     "create data-db-0; create db-0 | nothing | update data-db-0 for db",
   ],
   [
+    "UpdateStatefulPod",
+    "a claim's update is refused while a pod is missing",
+    [{ put: [...db(2, withClaims({ whenDeleted: "Delete" })), member(1), claim(1)], refuse: { update: "Forbidden" } }],
+    "update data-db-1 for db; FailedUpdate; create data-db-0; create db-0; retry",
+  ],
+  [
+    "UpdateStatefulPod",
+    "a claim's update is refused while a pod is to be deleted",
+    [{ put: [...db(1, withClaims({ whenDeleted: "Delete" })), member(0), member(1), claim(0)], refuse: { update: "Forbidden" } }, {}],
+    "update data-db-0 for db; FailedUpdate; retry | update data-db-0 for db; delete db-1",
+  ],
+  [
     "DeleteStatefulPod",
     "it is refused",
     [{ put: [...db(0), member(0)], refuse: { delete: "Forbidden" } }, {}],
