@@ -52,6 +52,7 @@ jobs:
           - npm run chaos -- disks --faults 1000
           - npm run chaos -- accidents
           - npm run chaos -- sick
+          - npm run chaos -- links
           - npm run chaos -- loops
           - npm run chaos -- definitions
           - npm run chaos -- watches
