@@ -19,9 +19,13 @@ import { watchLeaseReleases } from "./handover.js";
 import { type RegistryPlace, startRegistry } from "./registry.js";
 import { readSchedulerConfig } from "./scheduler-config.js";
 
+/** The shipped declaration of `RunningApiServer` leaves this member out, so it cannot be picked from there. */
+interface BookmarkSource {
+  sendBookmarks(): Promise<number | undefined>;
+}
 export interface LoopsOptions {
   readonly loops: readonly Loop[];
-  readonly api: Pick<RunningApiServer, "server" | "ready" | "serve" | "measure" | "signToken" | "sendBookmarks">;
+  readonly api: Pick<RunningApiServer, "server" | "ready" | "serve" | "measure" | "signToken"> & BookmarkSource;
   readonly host: Pick<Host, "clock" | "random" | "log">;
   /** This master's: the identity with which it stands for election. */
   readonly name: string;
@@ -58,7 +62,7 @@ interface LoopContext {
   readonly random: Host["random"];
   readonly identity: string;
   readonly metrics: LoopMetrics;
-  readonly sendBookmarks: RunningApiServer["sendBookmarks"];
+  readonly sendBookmarks: BookmarkSource["sendBookmarks"];
   readonly election: LoopsOptions["election"] & Required<Pick<ElectionOptions, "isGone" | "isAlive" | "isUnfit">>;
   /** A client that enters this master's apiserver as the given user. */
   client(identity: LoopbackUser, userAgent: string): RestClient;
