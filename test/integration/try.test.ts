@@ -31,7 +31,7 @@ describe.skipIf(lacks(missingProgram("kubectl"), missingProgram("etcdctl")))("tr
     const { code, stdout } = await tryWith("invariant", PLANTED.issuer.steps, args);
     expect(code).toBe(1);
     expect(stdout).toMatch(
-      /3 runs without faults agree: 2 writes, 1 watch\n.*plan 1 of 2: its write 1, "create secrets.*\n +secrets.size\(\) <= 1 is false/,
+      /3 runs without faults agree: 2 writes, 1 watch\n +at its start it created nothing\n +in step 1 it created secrets\/default\/\S+\n.*plan 1 of 2: its write 1, "create secrets.*\n +secrets.size\(\) <= 1 is false/,
     );
     expect(stdout).toMatch(
       /rerun: trimast try --plan try\/1.json -- .*\n.*trimast replay try\/1.recording.gz.*\n.*partial run: 1 of \d+ plans played.*\n.*1 of 2 plans failed \(1 not played\)/,

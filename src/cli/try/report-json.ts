@@ -1,5 +1,5 @@
 import type { PlanResult } from "../../testing/try/types.js";
-import { collectRaces, countVerdict, estimateMs, hasRecovered, isPartial, summarizeBaseline, type TryReport } from "./report.js";
+import { collectRaces, countVerdict, hasRecovered, isPartial, summarizeBaseline, type TryReport } from "./report.js";
 
 /**
  * Builds the output of `trimast try -o json`. That command runs a controller first without faults (the baseline), and then once for each
@@ -26,7 +26,7 @@ export function reportJson(report: TryReport) {
     denied: report.deniedRequests,
     tookMs: Math.round(tookMs),
     medianPlanMs: medianMs(results) ?? null,
-    allPlansMs: estimateMs(report, report.totalPlanCount) ?? null,
+    allPlansMs: report.allPlansMs ?? null,
     results: results.map(resultJson),
   };
 }

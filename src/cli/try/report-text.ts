@@ -1,14 +1,14 @@
-import type { Baseline, Race } from "../../faults/search/index.js";
+import { type Baseline, type Race, STARTUP_STEP } from "../../faults/search/index.js";
 import { formatShortDuration } from "../../faults/table/index.js";
 import { EXTENDED_WAIT_MS } from "../../testing/try/index.js";
 import type { PlanResult } from "../../testing/try/types.js";
 import { shellQuote } from "../hints.js";
 import { formatAge } from "../printers.js";
 import { bad, ok, paint, type Style, warn } from "../style.js";
+import { estimateMs, type Pace } from "./estimate.js";
 import {
   collectRaces,
   countVerdict,
-  estimateMs,
   findingLines,
   isPartial,
   partialRunText,
@@ -25,6 +25,7 @@ import {
 /** The screen shows this many differences of a failed plan. `-o json` has more. */
 const DIFFERENCES_SHOWN = 3;
 const FIELDS_SHOWN = 10;
+const CREATIONS_SHOWN = 5;
 
 export const SAVED_BASELINE_LINE = '  compared with the baseline in the plan file; remove its "reference" field to record a new one';
 
@@ -38,8 +39,18 @@ export function baselineLine(style: Style, baseline: Baseline): string {
   return [head, ...names.map((name) => `    ${paint(style, "dim", name)}`)].join("\n");
 }
 
-export function progressText(report: Pick<TryReport, "results" | "selectedPlanCount" | "jobs">, limitLeftMs: number): string {
-  const leftMs = estimateMs(report, report.selectedPlanCount - report.results.length);
+/** Shows what the controller created without faults, so that the user notices steps that do not make it work. */
+export function creationLines(style: Style, idsByStep: readonly (readonly string[])[]): string {
+  const lines = idsByStep.map((ids, step) => {
+    const more = ids.length > CREATIONS_SHOWN ? ` and ${ids.length - CREATIONS_SHOWN} more` : "";
+    const created = ids.slice(0, CREATIONS_SHOWN).map(truncate).join(", ") || "nothing";
+    return `${step === STARTUP_STEP ? "at its start" : `in step ${step}`} it created ${created}${more}`;
+  });
+  return lines.map((line) => `    ${paint(style, "dim", line)}`).join("\n");
+}
+
+export function progressText(report: Pick<TryReport, "results" | "selectedPlanCount">, pace: Pace, limitLeftMs: number): string {
+  const leftMs = estimateMs(pace, pace.selectedPlanCount - pace.finishedCount - pace.longWaitsLeftMs.length);
   const limit =
     leftMs !== undefined && limitLeftMs < leftMs ? `, but the time limit expires in ${formatAge(Math.max(0, limitLeftMs))}` : "";
   const left = leftMs === undefined ? "" : `, about ${formatAge(leftMs)} left${limit}`;
@@ -149,7 +160,7 @@ function listOtherCounts(report: TryReport): readonly string[] {
 
 function partialLines(style: Style, report: TryReport): readonly string[] {
   const stopped = report.stoppedPlans.map(({ number, plan, log }) => `      plan ${number} was stopped: ${plan.text}      output: ${log}`);
-  const allMs = estimateMs(report, report.totalPlanCount);
+  const allMs = report.allPlansMs;
   const estimate = allMs === undefined ? "" : `; all would take about ${formatAge(allMs)} with ${pluralize(report.jobs, "job")}`;
   return isPartial(report) ? [warn(style, `${partialRunText(report)}${estimate}`), ...stopped] : [];
 }

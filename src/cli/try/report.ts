@@ -30,6 +30,8 @@ export interface TryReport {
   readonly stoppedPlans: readonly StoppedPlan[];
   readonly results: readonly PlanResult[];
   readonly tookMs: number;
+  /** The estimated time for all plans. It is undefined if none has ended. */
+  readonly allPlansMs: number | undefined;
 }
 
 const VALUE_CHARS_MAX = 100;
@@ -81,12 +83,6 @@ export function partialRunText(report: TryReport): string {
   const completed = countCompletedPlans(report);
   const percent = Math.floor((100 * completed) / report.totalPlanCount);
   return `partial run: ${completed} of ${pluralize(report.totalPlanCount, "plan")} played (${percent} %)`;
-}
-
-/** Estimates the time for this many plans from those run so far. Returns undefined before the first has ended. */
-export function estimateMs({ results, jobs }: Pick<TryReport, "results" | "jobs">, plans: number): number | undefined {
-  const totalMs = results.reduce((sum, { tookMs }) => sum + tookMs, 0);
-  return results.length === 0 ? undefined : Math.round(((totalMs / results.length) * plans) / jobs);
 }
 
 /** Returns the fields whose final value depends on a race in the controller. Each field is listed once. */

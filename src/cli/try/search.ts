@@ -1,12 +1,20 @@
-import { generatePlans, type Plan } from "../../faults/search/index.js";
-import { BASELINE_RUNS, prepareSearch, runPlans, runWithCachedBaseline, type SearchOptions } from "../../testing/try/index.js";
+import { generatePlans, listCreations, type Plan } from "../../faults/search/index.js";
+import {
+  BASELINE_RUNS,
+  EXTENDED_WAIT_MS,
+  prepareSearch,
+  runPlans,
+  runWithCachedBaseline,
+  type SearchOptions,
+} from "../../testing/try/index.js";
 import { type PlanResult, SearchAbortedError, type StoppedPlan } from "../../testing/try/types.js";
 import { warn } from "../style.js";
 import type { Cleanup } from "./cleanup.js";
+import { estimateMs, type Pace } from "./estimate.js";
 import type { TryFlags, TrySettings } from "./flags.js";
 import type { ProgressPrinter } from "./progress-printer.js";
 import type { TryReport } from "./report.js";
-import { baselineLine, progressText, resultText, SAVED_BASELINE_LINE } from "./report-text.js";
+import { baselineLine, creationLines, progressText, resultText, SAVED_BASELINE_LINE } from "./report-text.js";
 import { TimeLimit } from "./time-limit.js";
 
 // `trimast try` searches for bugs in the user's program, such as a Kubernetes controller, by injecting faults. The user supplies the
@@ -35,6 +43,15 @@ interface Progress extends Pick<TryReport, "command" | "jobs" | "hasDeadline"> {
   totalPlanCount: number;
   readonly results: PlanResult[];
   readonly stoppedPlans: StoppedPlan[];
+  plansStartMs: number;
+  /** When the extended wait of each unfinished plan ends, by the plan's number. */
+  readonly waitEndsMs: Map<number, number>;
+}
+
+function measurePace({ jobs, selectedPlanCount, results, plansStartMs, waitEndsMs }: Progress): Pace {
+  const nowMs = performance.now();
+  const longWaitsLeftMs = [...waitEndsMs.values()].map((endMs) => Math.max(0, endMs - nowMs));
+  return { jobs, selectedPlanCount, finishedCount: results.length, elapsedMs: nowMs - plansStartMs, longWaitsLeftMs };
 }
 
 export async function search(context: SearchContext): Promise<TryReport> {
@@ -48,7 +65,17 @@ export async function search(context: SearchContext): Promise<TryReport> {
   const prepared = await setUpSearch(context, limit, deniedRequests);
 
   // The initial counts are right for `--plan`. Otherwise they are replaced once the plans are known.
-  const progress: Progress = { command, jobs, hasDeadline, selectedPlanCount: 1, totalPlanCount: 1, results: [], stoppedPlans: [] };
+  const progress: Progress = {
+    command,
+    jobs,
+    hasDeadline,
+    selectedPlanCount: 1,
+    totalPlanCount: 1,
+    results: [],
+    stoppedPlans: [],
+    plansStartMs: performance.now(),
+    waitEndsMs: new Map(),
+  };
   const options = createSearchOptions(context, limit, progress);
   const buildReport = (outcome: Pick<TryReport, "baseline" | "results" | "isBaselineCached">): TryReport => ({
     ...progress,
@@ -59,6 +86,7 @@ export async function search(context: SearchContext): Promise<TryReport> {
     // A single replayed plan cannot show that a known failure in the `--accept` file no longer occurs.
     unusedAcceptLines: planFile === undefined ? settings.acceptedFindings.unusedLines : [],
     tookMs: performance.now() - startMs,
+    allPlansMs: estimateMs({ ...measurePace(progress), longWaitsLeftMs: [] }, progress.totalPlanCount),
   });
 
   // If the plan file contains a usable baseline, the baseline runs are skipped.
@@ -74,13 +102,15 @@ export async function search(context: SearchContext): Promise<TryReport> {
   await limit.enforceDuringBaseline(() => prepared.recordBaseline(onBaselineRunFinished));
   const { baseline } = prepared;
   printer.print(baselineLine(printer.style, baseline));
+  printer.print(creationLines(printer.style, listCreations(baseline, prepared.setupState.initialState)));
 
   // Some faults are opt-in: their plans are dropped unless `--only` lists them.
   const all = planFile === undefined ? settings.dropOptInPlans(generatePlans(baseline, scenario.endpoints)) : [planFile.plan];
   const plans = choosePlans(all, context);
   progress.selectedPlanCount = plans.length;
   progress.totalPlanCount = all.length;
-  printer.progress(progressText(progress, limit.leftMs));
+  progress.plansStartMs = performance.now();
+  printer.progress(progressText(progress, measurePace(progress), limit.leftMs));
 
   const results = await limit.enforceDuringPlans(() => runPlans(prepared, plans, options));
   // Read the baseline again, because more baseline runs may have been made to confirm that a failure was real.
@@ -109,6 +139,7 @@ function setUpSearch({ command, settings, cleanup, printer, signal }: SearchCont
 
 function createSearchOptions({ settings, flags, printer }: SearchContext, limit: TimeLimit, progress: Progress): SearchOptions {
   const { jobs, hasDeadline, basePathFor, acceptedFindings } = settings;
+  const showProgress = (): void => printer.progress(progressText(progress, measurePace(progress), limit.leftMs));
   return {
     jobs,
     failuresMax: flags.failFast ? 1 : Number.POSITIVE_INFINITY,
@@ -118,9 +149,14 @@ function createSearchOptions({ settings, flags, printer }: SearchContext, limit:
     acceptedFindings,
     onFinished: (result) => {
       progress.results.push(result);
+      progress.waitEndsMs.delete(result.number);
       const text = resultText(printer.style, result, progress);
       if (text !== undefined) printer.print(text);
-      printer.progress(progressText(progress, limit.leftMs));
+      showProgress();
+    },
+    onExtendedWait: (number) => {
+      progress.waitEndsMs.set(number, performance.now() + EXTENDED_WAIT_MS);
+      showProgress();
     },
     onStopped: (plan) => void progress.stoppedPlans.push(plan),
   };

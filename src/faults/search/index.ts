@@ -10,6 +10,7 @@ export {
 export { isUnrepaired } from "./child-plans.js";
 export { findRunningPods, parseBody } from "./children.js";
 export { ABSENT, type ComparisonRules, findAllDifferences, findDifferences, formatLeasedKeysLabel, isExtraLeasedKey } from "./compare.js";
+export { listCreations } from "./creations.js";
 export { findExtraDeletions } from "./deletions.js";
 export { createOmissionCheck, requiredWatches } from "./expectations.js";
 export { findExpectedFailures, UnresolvedFailures } from "./failures.js";

@@ -132,7 +132,8 @@ function failAfterRestart(fault: PlannedFault, description: string, baseline: Ba
     injectBeforeStep(step + 1, { ...fault, times: 1 }),
     { before: step + 1, do: "start" },
   ];
-  return [{ kind: fault.kind, text: `it restarts after step ${step}, and ${description}`, actions, ...STARTUP_ALLOWANCES }];
+  const firstFaultText = `it restarts after step ${step}`;
+  return [{ kind: fault.kind, text: `${firstFaultText}, and ${description}`, firstFaultText, actions, ...STARTUP_ALLOWANCES }];
 }
 
 /** Returns one plan for each server (the Kubernetes API or the etcd store) that the controller reads or watches during startup. */

@@ -26,9 +26,11 @@ export function recoveryPlans(baseline: Baseline): readonly Plan[] {
 /** Holds back the watch's events during the step, and then ends the watch without them. The reopened watch is ended again. */
 function breakWatchTwice(watch: WatchTarget, step: number, firstFault: "watch-end" | "watch-expire"): Plan {
   const ending = firstFault === "watch-end" ? "ends" : "expires";
+  const firstFaultText = `its watch of ${watch.resource} misses step ${step} and ${ending}`;
   return {
     kind: "second-fault",
-    text: `its watch of ${watch.resource} misses step ${step} and ${ending}; the next one ends before its first event`,
+    text: `${firstFaultText}; the next one ends before its first event`,
+    firstFaultText,
     actions: [
       { before: step, do: "hold", watch },
       { after: step, do: "release", fault: createWatchFault(firstFault, watch), again: createWatchFault("watch-end", watch) },
@@ -44,6 +46,7 @@ function disruptWriteAfterDowntime({ step, filter, label }: FirstWrite, kind: "w
   return {
     kind: "second-fault",
     text: `${downtime.text}; then ${secondFaultText}`,
+    firstFaultText: downtime.text,
     actions: [...downtime.actions, injectBeforeStep(step, { kind, ...filter, skip: 0, times: 1 })],
   };
 }

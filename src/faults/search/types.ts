@@ -145,6 +145,8 @@ export interface Plan {
   readonly kind: PlanKind;
   /** Describes the plan in a report about the controller, as in "it is down during step 2". */
   readonly text: string;
+  /** In a plan with two faults, this replaces `text` if the run found a problem before the second fault hit. */
+  readonly firstFaultText?: string;
   readonly actions: readonly (ActionTiming & Action)[];
   /** Extra time that the controller gets to converge, because even a correct client has to wait for its timeouts and backoff. */
   readonly graceMs?: number;

@@ -44,10 +44,12 @@ export async function runFirstAttempt(
   // These are set in `onEnded`, because the run's cluster is gone by the time that `runPlanOnce` returns.
   let failureVerdict: FailureVerdict | undefined;
   let clues: CauseClues = { failedCall: undefined, log: "" };
+  const { firstFaultText, ...playedPlan } = plan;
   const outcome = await runPlanOnce(inputs, plan, {
     ...runOptions,
     onEnded: async (testbed, ended) => {
       clues = { failedCall: testbed.failedCall, log: testbed.log.text, persistentFinding: testbed.persistentFinding };
+      if (firstFaultText !== undefined && "finding" in ended && !testbed.hasLastFaultHit) playedPlan.text = firstFaultText;
       if (ended.kind === "failed" || ended.kind === "late") failureVerdict = await handleFailure(testbed, ended.kind, ended);
     },
     onStopped: (testbed) => {
@@ -56,7 +58,14 @@ export async function runFirstAttempt(
     },
   });
   return {
-    result: { number, plan, outcome, verdict: outcome.kind, tookMs: Math.round(performance.now() - startMs), ...failureVerdict },
+    result: {
+      number,
+      plan: playedPlan,
+      outcome,
+      verdict: outcome.kind,
+      tookMs: Math.round(performance.now() - startMs),
+      ...failureVerdict,
+    },
     clues,
   };
 }

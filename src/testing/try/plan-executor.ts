@@ -46,6 +46,11 @@ function isScheduledAt(action: ActionTiming, timing: ActionTiming): boolean {
   return "after" in action && action.after === timing.after;
 }
 
+function findLastFault(plan: Plan | undefined): PlannedFault | undefined {
+  const action = plan?.actions.findLast((candidate) => "fault" in candidate);
+  return action?.do === "release" ? (action.again ?? action.fault) : action?.fault;
+}
+
 /** The log prints this after the replica's name, as in "NAME is killed, and starts again". */
 const KILLED_LOG_TEXT = "is killed";
 /** Replaces `KILLED_LOG_TEXT` when a replica that an earlier action stopped is started: "NAME was down, and starts again". */
@@ -70,6 +75,8 @@ export class PlanExecutor {
   readonly #firstReplica: ControllerReplica;
   readonly #plan: Plan | undefined;
   readonly #injectedFaults: ActiveFault[] = [];
+  /** The last fault of the plan, once it has been injected. */
+  #lastFault: ActiveFault | undefined;
   readonly #timers: FaultTimers;
   readonly #pendingTasks = new Set<Promise<unknown>>();
   readonly #silencedWatch: SilencedWatch;
@@ -184,6 +191,7 @@ export class PlanExecutor {
   }
 
   async finish(): Promise<void> {
+    this.#testbed.hasLastFaultHit = (this.#lastFault?.hits ?? 0) > 0;
     this.#testbed.injector.heal();
     await Promise.allSettled(this.#pendingTasks);
   }
@@ -279,6 +287,7 @@ export class PlanExecutor {
       ...(getFaultDefinition(fault.kind).extraParameter === "revision" && { revision }),
     });
     this.#injectedFaults.push(activeFault);
+    if (fault === findLastFault(this.#plan)) this.#lastFault = activeFault;
     // `forMs` is a duration that counts from now. The injector itself ends the fault after that time.
     if (fault.forMs !== undefined) this.#timers.register(activeFault);
     if (fault.kind === "endpoint-down" && this.#testbed.config.scenario.endpoints !== 3)

@@ -88,7 +88,7 @@ const SCENARIO_FIELDS: Readonly<Record<keyof Scenario, Validator>> = {
   asPod: optional(isBoolean),
 };
 
-const PLAN_FIELDS: Readonly<Record<keyof Plan, Validator>> = {
+const PLAN_FIELDS: Readonly<Record<Exclude<keyof Plan, "firstFaultText">, Validator>> = {
   kind: (value) => isPlanKind(String(value)),
   // The plan's description for the user.
   text: isString,

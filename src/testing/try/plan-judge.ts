@@ -3,8 +3,9 @@ import { type Difference, type Finding, hasOnlyFieldDifferences, mayBeRace, type
 import { type CachedBaseline, fingerprintFinding, packBaseline } from "./ci/cached-baseline.js";
 import { describeFailedCall, listGroupingKeys } from "./ci/causes.js";
 import { listSymptoms, toCauseKey } from "./ci/symptoms.js";
+import { isExplainedByDrift, measureDrift } from "./drift.js";
 import { type Failure, type NumberedPlan, runFirstAttempt } from "./first-attempt.js";
-import { CONFIRMATIONS_MAX } from "./limits.js";
+import { CONFIRMATIONS_MAX, EXTENDED_WAIT_MS } from "./limits.js";
 import { serializePlanFile } from "./plan-file.js";
 import { runPlanOnce } from "./play.js";
 import type { PreparedSearch } from "./prepare.js";
@@ -19,10 +20,15 @@ import type { PlanResult } from "./types.js";
 // 1. Run the plan, which gives a provisional verdict. A controller that misses the recovery timeout may get extra time, and is only
 //    "late" if it then recovers.
 // 2. If the run failed, replay the plan. The verdict stays "failed" if the failure is reproduced, and otherwise becomes "unconfirmed".
-//    It becomes "race" if the same differences also occur without faults.
+//    It becomes "race" if the same differences also occur without faults, and "inconclusive" if they come from waiting alone.
 // 3. Mark the plan as a duplicate if an earlier plan seems to have hit the same bug.
 
 const formatFieldValue = ({ object, path, actual }: Difference): string => `${object} ${path} ${actual}`;
+
+function describeDrift({ differences }: Finding): string {
+  const fields = differences.map(({ object, path }) => `${object} ${path}`).join(", ");
+  return `what differs also changes in an equally long wait without faults: ${fields}. Look for a handler that keeps failing, or use --ignore`;
+}
 
 /** Assigns verdicts to the plans of one search, using the results of earlier plans. */
 export class PlanJudge {
@@ -35,6 +41,8 @@ export class PlanJudge {
   readonly #confirmationsByCause = new Map<string, Promise<boolean>>();
   /** The unexpected field values that appeared before any fault was injected, and so come from a race in the controller. */
   readonly #racingValues = new Set<string>();
+  /** For step 2: what changes without faults, by the step and the length of the wait after it. */
+  readonly #drifts = new Map<string, Promise<readonly Difference[]>>();
   /** For step 3: the number of the plan under which each group of similar results is reported. */
   readonly #reportedPlanByKey = new Map<string, number>();
 
@@ -53,7 +61,11 @@ export class PlanJudge {
     // Step 1: run the plan. `clues` has details of the run, such as its log and the request that the fault hit (`failedCall`).
     const { result: provisional, clues } = await runFirstAttempt(this.#prepared, numbered, this.#options, {
       timeLimitSignal: this.#options.timeLimitSignal,
-      isWorthWaiting: ({ failedCall }, finding) => this.#getsExtraTime(plan, finding, failedCall),
+      isWorthWaiting: ({ failedCall }, finding) => {
+        const getsExtraTime = this.#getsExtraTime(plan, finding, failedCall);
+        if (getsExtraTime) this.#options.onExtendedWait?.(numbered.number);
+        return getsExtraTime;
+      },
     });
     const { outcome } = provisional;
     // There is nothing to confirm if the run found no problem, or one that the user has listed in the --accept file.
@@ -63,7 +75,8 @@ export class PlanJudge {
     if (outcome.kind === "race") for (const difference of outcome.finding.differences) this.#racingValues.add(formatFieldValue(difference));
 
     // Step 2: replay a failure.
-    const result = outcome.kind === "failed" ? await this.#confirm(provisional, outcome.finding) : provisional;
+    const hasWaitedLong = clues.persistentFinding !== undefined;
+    const result = outcome.kind === "failed" ? await this.#confirm(provisional, outcome, hasWaitedLong) : provisional;
     // `persistentFinding` is set only if the controller got extra time, and still did not recover.
     if (result.verdict === "failed" && clues.persistentFinding)
       this.#persistentFailureKeys.add(toPersistentFailureKey(plan, clues.persistentFinding, clues.failedCall));
@@ -95,7 +108,7 @@ export class PlanJudge {
   }
 
   /** Decides the verdict of a failed run. One successful reproduction confirms all failures with the same likely cause. */
-  async #confirm(result: PlanResult, finding: Finding): Promise<PlanResult> {
+  async #confirm(result: PlanResult, { finding, step }: Failure, hasWaitedLong: boolean): Promise<PlanResult> {
     // Failures are assumed to share a cause if they have the same symptoms and quote the same process output.
     const cause = toCauseKey(finding);
     // Wait for any earlier replays for this cause, and replay this plan only if they did not reproduce it.
@@ -105,11 +118,22 @@ export class PlanJudge {
     try {
       const isConfirmed = await confirmation;
       if (this.#isRace(finding)) return { ...result, verdict: "race" };
+      if (hasWaitedLong && mayBeRace(finding) && isExplainedByDrift(finding.differences, await this.#findDrift(result.plan, step)))
+        return { ...result, verdict: "inconclusive", outcome: { kind: "inconclusive", why: describeDrift(finding) } };
       return { ...result, verdict: isConfirmed ? "failed" : "unconfirmed" };
     } catch (error) {
       if (!this.#prepared.config.signal.aborted) throw error;
       return { ...result, verdict: "unconfirmed", isConfirmationInterrupted: true };
     }
+  }
+
+  /** Returns what changes in a run without faults that waits after the step for as long as the plan's run did. */
+  #findDrift({ graceMs = 0 }: Plan, step: number): Promise<readonly Difference[]> {
+    const waitMs = this.#prepared.config.scenario.patienceMs + graceMs + EXTENDED_WAIT_MS;
+    const key = `${step} ${waitMs}`;
+    const drift = this.#drifts.get(key) ?? measureDrift(this.#prepared, { step, waitMs });
+    this.#drifts.set(key, drift);
+    return drift;
   }
 
   async #failsAgain(plan: Plan, finding: Finding): Promise<boolean> {

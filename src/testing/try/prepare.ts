@@ -14,11 +14,12 @@ import {
 import { assertDefined } from "../../lib/base/index.js";
 import type { SetupState } from "./ci/cached-baseline.js";
 import { isIgnoredBy, ruleMatchesObject } from "./ci/ignore.js";
-import { evidenceFilePaths, saveEvidence, saveLogIfAborted } from "./evidence.js";
+import { evidenceFilePaths, saveEvidence, saveLog, saveLogIfAborted } from "./evidence.js";
 import { BASELINE_RUNS, DIFFERENCES_MAX, FIRST_RUN_IDLE_FACTOR, PAUSE_FACTOR } from "./limits.js";
 import { Run } from "./run.js";
 import type { SearchConfig } from "./search-config.js";
 import { setUpCluster } from "./setup.js";
+import { hasStackTrace } from "./stack-traces.js";
 import { Testbed } from "./testbed.js";
 import { type RunEnvironment, type Scenario, SearchAbortedError } from "./types.js";
 
@@ -111,6 +112,7 @@ export class PreparedSearch {
     const testbed = await Testbed.open(this.config, this.invariants);
     try {
       const { stepRecords, writesPeriodically } = await runWithoutFaults(testbed, this.#idleThresholdMs);
+      if (this.#stepsByRun.length === 0) warnOfStackTrace(testbed);
       this.#stepsByRun.push(stepRecords);
       this.containerEnvs.push(testbed.processes.containerEnv);
       if (writesPeriodically) this.#writesPeriodically = true;
@@ -127,6 +129,15 @@ export class PreparedSearch {
       await testbed.close();
     }
   }
+}
+
+/** A handler that always throws gives runs that agree, but they do not show the behavior that the user wants to test. */
+function warnOfStackTrace(testbed: Testbed): void {
+  const { baselineBasePath, warn } = testbed.config;
+  if (baselineBasePath === undefined || !hasStackTrace(testbed.log.text)) return;
+  const text = "the program printed a stack trace without any fault, so the setup or the steps may lack something that it needs";
+  saveLog(testbed, baselineBasePath, text);
+  warn?.(`${text}; output: ${evidenceFilePaths(baselineBasePath).log}`);
 }
 
 const PARALLEL_HINT =

@@ -2,7 +2,7 @@ import { isSameWatch, requiredWatches, STARTUP_STEP, type StepRecord, type Watch
 import { runBeforeEach, runCheck } from "./hooks.js";
 import { waitUntilIdle } from "./run/idle.js";
 import { createFinding, endRunOrKeepWaiting, getPassingOutcome, RunEnded, recordRecovery } from "./run/outcome.js";
-import { type RunMode, RunState } from "./run/state.js";
+import { type FinalWait, type RunMode, RunState } from "./run/state.js";
 import { runStep } from "./run/step.js";
 import { waitUntil } from "./run/wait.js";
 import type { Testbed } from "./testbed.js";
@@ -27,9 +27,11 @@ export class Run {
   /** A baseline run adds one record for the controller's startup, and one for each step. */
   readonly stepRecords: StepRecord[] = [];
   readonly #state: RunState;
+  readonly #finalWait: FinalWait | undefined;
 
   constructor(testbed: Testbed, mode: RunMode) {
     this.#state = new RunState(testbed, mode);
+    this.#finalWait = "plan" in mode ? undefined : mode.finalWait;
   }
 
   get hasControllerStarted(): boolean {
@@ -115,8 +117,17 @@ export class Run {
 
   async #finishStep(): Promise<void> {
     await waitUntilIdle(this.#state);
+    if (this.#finalWait?.step === this.#state.step) await this.#waitAndEnd(this.#finalWait);
     const isBaselineRun = this.#state.plan === undefined;
     if (isBaselineRun) this.stepRecords.push(createStepRecord(this.#state));
+  }
+
+  async #waitAndEnd({ waitMs }: FinalWait): Promise<never> {
+    const { testbed } = this.#state;
+    const endMs = testbed.nowMs + waitMs;
+    await waitUntil(this.#state, () => testbed.nowMs >= endMs);
+    this.stepRecords.push(createStepRecord(this.#state));
+    throw new RunEnded({ kind: "passed" });
   }
 
   /**

@@ -32,5 +32,7 @@ export interface SearchOptions {
   /** The user's list of known failures, which do not fail the test. */
   readonly acceptedFindings: AcceptedFindings;
   readonly onStopped: (plan: StoppedPlan) => void;
+  /** Called when the plan with this number begins an extended wait. */
+  readonly onExtendedWait?: (number: number) => void;
   readonly onFinished: (result: PlanResult) => void;
 }

@@ -112,6 +112,8 @@ export class Testbed {
   readonly failedWrites = new UnresolvedFailures();
   /** The verb and resource of the first request that a fault hit, such as "update pods status". */
   failedCall: string | undefined;
+  /** Set at the end of the run if the fault that the plan injects last has affected a request. */
+  hasLastFaultHit = false;
   /** Counts all requests on the API server's socket, from any user. */
   apiRequestCount = 0;
   /** The watches that a fault keeps failing, and that the controller has yet to retry. Those retries do not count as activity. */

@@ -103,6 +103,13 @@ describe("alarms", () => {
     const others = [clues("y", "list pods", "other"), clues("y", "list secrets", "cannot list"), clues("y", "list secrets", "other")];
     expect(others.map((other) => other.some((clue) => first.includes(clue)))).toEqual([true, true, false]);
   });
+  test("of one check have one cause only within a family of faults", () => {
+    const outcome = { kind: "failed", finding: { kind: "check", text: "--check exited with 1", differences: [] }, step: 1 } as const;
+    const [ended, expired, down] = (["watch-end", "watch-expire", "down"] as const).map((kind) =>
+      listGroupingKeys({ kind, text: "", actions: [] }, outcome, { failedCall: undefined, log: "" }).join(),
+    );
+    expect([expired === ended, down === ended]).toEqual([true, false]);
+  });
   test("of one crash do not hide another", () => {
     const crash = (output: string): Finding => ({ kind: "died", text: `it exited with 1\n| ${output}`, differences: [] });
     expect(new Set(["10:01 refused", "10:02 refused", "10:02 nil pointer"].map(crash).map(toCauseKey)).size).toBe(2);

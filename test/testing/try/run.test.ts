@@ -5,11 +5,15 @@ import { temporaryPki } from "../../../src/cluster/pki/index.js";
 import { type Baseline, buildBaseline, generatePlans, type Plan } from "../../../src/faults/search/index.js";
 import { type EventDetails, LEASES, type Outcome, type RequestAttributes } from "../../../src/faults/table/index.js";
 import { RESOURCES } from "../../../src/kube/api/index.js";
+import { measureDrift } from "../../../src/testing/try/drift.js";
+import { runFirstAttempt } from "../../../src/testing/try/first-attempt.js";
 import { EXTENDED_WAIT_MS, POLL_MS, STEP_LIMIT_MS } from "../../../src/testing/try/limits.js";
 import { prepareSearch } from "../../../src/testing/try/prepare.js";
 import type { GroupProcess } from "../../../src/testing/try/process.js";
+import { RunLog } from "../../../src/testing/try/process.js";
 import { Run } from "../../../src/testing/try/run.js";
-import type { SearchConfig } from "../../../src/testing/try/search-config.js";
+import type { SearchConfig, SearchOptions } from "../../../src/testing/try/search-config.js";
+import { hasStackTrace } from "../../../src/testing/try/stack-traces.js";
 import { Testbed } from "../../../src/testing/try/testbed.js";
 import type { RunEnvironment, Scenario } from "../../../src/testing/try/types.js";
 import { createUserAttributes, FIRST_REPLICA_USER, SECOND_REPLICA_USER } from "../../../src/testing/try/users.js";
@@ -415,4 +419,53 @@ test("a member has no leader from the program's first call on, however late that
   const start = (stage: Testbed): void => record(stage, { side: "store", verb: "range" }, { kind: "read", shown: [] });
   const [plan] = generatePlans(await referenceOf({ start })).filter(({ kind }) => kind === "no-leader");
   expect(plan?.actions).toEqual([{ before: 0, do: "set", fault: { kind: "no-leader", side: "store" }, lastsMs: 1_500 }]);
+});
+
+const inputsWith = (baseline: Baseline) => ({
+  config: { ...surroundings, scenario: SCENARIO, keys, setupSnapshot: image },
+  baseline,
+  invariants: undefined,
+});
+
+test("a run without faults that waits finds what changes with time alone", async () => {
+  const step = ({ stage, at, endStep }: Scene): void => {
+    const item = { resource: "", name: "retries", text: "2", isLeased: false };
+    at(2 * PATIENCE_MS, () => (stage.history.currentState as Map<string, typeof item>).set(item.name, item));
+    endStep();
+  };
+  follow({ step });
+  expect(await measureDrift(inputsWith(idle), { step: 1, waitMs: 0 })).toEqual([]);
+  expect(await measureDrift(inputsWith(idle), { step: 1, waitMs: 2 * PATIENCE_MS })).toMatchObject([{ object: "retries" }]);
+});
+
+test.each([
+  ["configmaps", "first; then second"],
+  ["secrets", "first"],
+])("a failed plan whose second fault aims at %s is called %j", async (target, text) => {
+  const step = ({ stage, endStep }: Scene): void => {
+    const maps = stage.cluster.as(FIRST_REPLICA_USER, ["system:masters"]).resource(RESOURCES.configMaps, "default");
+    void Promise.allSettled([maps.create({ metadata: { name: "a" } })]).then(() => endStep("wrong"));
+  };
+  follow({ step });
+  const actions: Plan["actions"] = [
+    { before: 1, do: "restart" },
+    { before: 1, do: "set", fault: { kind: "write-error", side: "api", target, times: 1 } },
+  ];
+  const plan: Plan = { kind: "second-fault", text: "first; then second", firstFaultText: "first", actions };
+  const options = { basePathFor: () => "" } as unknown as SearchOptions;
+  const { result } = await runFirstAttempt(inputsWith(idle), { number: 1, plan }, options, { isReportable: () => false });
+  expect([result.outcome.kind, result.plan.text]).toEqual(["failed", text]);
+});
+
+test.each([
+  ["program", "Traceback (most recent call last):", true],
+  ["program", "panic: nil map\n\ngoroutine 17 [running]:", true],
+  ["program", "java.lang.Error\n\tat Main.run(Main.java:3)", true],
+  ["program", "TypeError: x\n    at run (file:///a.mjs:3:1)", true],
+  ["program", "started at 12:00", false],
+  ["step 1", "Traceback (most recent call last):", false],
+])("the output of %s, %j, is a stack trace of the program: %s", (source, text, expected) => {
+  const log = new RunLog();
+  log.add(source, text);
+  expect(hasStackTrace(log.text)).toBe(expected);
 });

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import type { Finding } from "../../../src/faults/search/index.js";
+import { measureDrift } from "../../../src/testing/try/drift.js";
 import { AcceptedFindings, type PreparedSearch, prepareSearch, runPlans } from "../../../src/testing/try/index.js";
 import { runPlanOnce } from "../../../src/testing/try/play.js";
 import { Run } from "../../../src/testing/try/run.js";
@@ -11,6 +12,7 @@ import type { Testbed } from "../../../src/testing/try/testbed.js";
 import type { Outcome } from "../../../src/testing/try/types.js";
 
 vi.mock("../../../src/testing/try/play.js");
+vi.mock("../../../src/testing/try/drift.js", { spy: true });
 
 const temporary = mkdtempSync(join(tmpdir(), "trimast-search-"));
 let prepared: PreparedSearch;
@@ -101,4 +103,9 @@ test("a bug that follows a slow retry is confirmed, and does not make that retry
 test("a race excuses only the value that was seen without a fault", async () => {
   const scripts = [{ beforeFault: phase("Pending") }, { lasts: phase("Pending") }, { lasts: phase("Failed") }];
   expect((await search(scripts)).verdicts).toEqual(["race", "race as 1", "failed"]);
+});
+
+test("a value that an equally long wait gives without faults is not blamed on the fault", async () => {
+  vi.mocked(measureDrift).mockResolvedValueOnce(phase("retry 2").differences);
+  expect((await search([{ lasts: phase("retry 3") }, { lasts: phase("Failed") }])).verdicts).toEqual(["inconclusive", "failed"]);
 });

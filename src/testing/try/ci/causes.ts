@@ -46,6 +46,8 @@ export function listGroupingKeys(
   if (outcome.kind !== "failed") return finding.differences.map(({ object, path }) => `${object} ${path}`);
 
   const clues = [describeFailedCall(plan, failedCall), findLoggedError(log)].filter(Boolean);
+  // A check fails with the same words for any bug, so only faults of one family are assumed to have met the same bug.
+  const family = finding.kind === "check" ? PLAN_KINDS[plan.kind].family : "";
   // A different kind of failure indicates a different bug, even after the same failed request.
-  return [toCauseKey(finding), ...clues.map((clue) => `${normalizeFindingKind(finding.kind)} ${clue}`)];
+  return [family + toCauseKey(finding), ...clues.map((clue) => `${normalizeFindingKind(finding.kind)} ${clue}`)];
 }

@@ -31,6 +31,13 @@ export type RunMode = BaselineRun | PlanRun;
 interface BaselineRun {
   /** The caller chooses a generous threshold, because the controller's pauses are still being measured. */
   readonly idleThresholdMs: number;
+  readonly finalWait?: FinalWait;
+}
+
+/** Ends a run without faults after this step, whose state is recorded only after the wait. */
+export interface FinalWait {
+  readonly step: number;
+  readonly waitMs: number;
 }
 
 /** A run that injects the faults of a plan, and must reach the same states as the baseline runs. */
