@@ -24,3 +24,5 @@ export const TRY_CONFIRMATION_GRACE_MS = 900_000;
 export const TRY_NODES_MAX = 100;
 /** If the output is a pipe, a line of progress is printed this often. */
 export const TRY_PROGRESS_MS = 15_000;
+/** `kv watch --resync` pauses this long before it repeats a read that failed. */
+export const KV_RESYNC_RETRY_MS = 500;

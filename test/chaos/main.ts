@@ -2,6 +2,7 @@ import "../kit/home.js";
 
 import { parseArgs } from "node:util";
 import { RUN_SEED } from "../kit/seeds.js";
+import { runBugs } from "../libraries/bugs/run.js";
 import { runLibraries } from "../libraries/run.js";
 import { runPlanted } from "../planted/run.js";
 import { upgradeEach } from "../promises/upgrade/releases.js";
@@ -34,10 +35,10 @@ import { runWritesChaos, writesReportText } from "./writes/run.js";
 import { runYear, yearText } from "./year/run.js";
 
 /**
- * `npm run chaos -- [loops|definitions|watches|webhooks|writes|nodes|traffic|lost-node|volumes|upgrade|disks|accidents|sick|links|clients|planted|libraries|year|pairs] --minutes M [--masters 3|5] [--seed S]
+ * `npm run chaos -- [loops|definitions|watches|webhooks|writes|nodes|traffic|lost-node|volumes|upgrade|disks|accidents|sick|links|clients|planted|libraries|bugs|year|pairs] --minutes M [--masters 3|5] [--seed S]
  * [--workers W]`: real masters under load and under attack. `disks` also takes `--faults N` and `--only SCENARIO,...`;
  * `clients` takes `--only operator,loops`; `sick` takes `--only SICKNESS,...`, and with `--peers FOLDER` runs on the etcd and kube-apiserver there;
- * `accidents` and `links` take both too. test/planted/README.md has the options of `planted`, and test/libraries/README.md those of `libraries`.
+ * `accidents` and `links` take both too. test/planted/README.md has the options of `planted`, and test/libraries/README.md those of `libraries` and `bugs`.
  */
 const TEXT = { type: "string" } as const;
 const FLAG = { type: "boolean", default: false } as const;
@@ -47,6 +48,7 @@ const { values, positionals } = parseArgs({
     minutes: TEXT,
     masters: TEXT,
     seed: TEXT,
+    seeds: TEXT,
     workers: TEXT,
     faults: TEXT,
     only: TEXT,
@@ -186,8 +188,23 @@ async function planted(): Promise<void> {
   process.exitCode = wrong.length === 0 ? 0 : 1;
 }
 async function libraries(): Promise<void> {
-  const { text, wrong } = await runLibraries({ ...common, names: positionals.slice(1), faults: Number(values.faults ?? 50) });
+  const { text, wrong } = await runLibraries({
+    ...common,
+    names: positionals.slice(1),
+    only: values.only?.split(","),
+    faults: Number(values.faults ?? 50),
+  });
   process.stdout.write(`${text}\n${wrong.join("\n") || "the report agrees with each client's own list"}\n`);
+  process.exitCode = wrong.length === 0 ? 0 : 1;
+}
+async function bugs(): Promise<void> {
+  const { text, wrong } = await runBugs({
+    ...common,
+    names: positionals.slice(1),
+    faults: values.only ?? "all",
+    seeds: Number(values.seeds ?? 1),
+  });
+  process.stdout.write(`${text}\n${wrong.join("\n") || "enough bugs are named, and no correct client fails"}\n`);
   process.exitCode = wrong.length === 0 ? 0 : 1;
 }
 async function year(): Promise<void> {
@@ -223,6 +240,7 @@ const CAMPAIGNS: Readonly<Record<string, () => Promise<void>>> = {
   clients,
   planted,
   libraries,
+  bugs,
   year,
   pairs,
 };

@@ -36,18 +36,22 @@ interface CalibrationOptions {
   readonly signal: AbortSignal;
 }
 
-/** Runs store clients or API clients together in one `run --chaos`, each on its own keys. */
-export async function calibrate({ side, subjects, seed, kills, signal }: CalibrationOptions): Promise<Calibration> {
-  const clients = subjects.map((subject) => ({ name: subject.name, command: installClient(subject), isDeaf: subject.bug === "deaf" }));
-  const plan: Plan = { side, clients, kills, afterFirstKillMs: clients.some(({ isDeaf }) => isDeaf) ? DEAF_MS : 0 };
-  const flags = ["--no-recording", ...(side === "store" ? ["--roles", "store"] : ["--nodes", "0"]), "--chaos", `${seed}`];
-  const driver = [process.execPath, bundleOf("test/libraries/driver.ts"), JSON.stringify(plan)];
-  const running = promisify(execFile)(process.execPath, [PROGRAM, "run", ...flags, "--", ...HOLD_PARENT, ...driver], {
+/** Starts a driver under `trimast run`, with its plan as JSON. */
+export function runDriver(entry: string, plan: unknown, flags: readonly string[], signal: AbortSignal) {
+  const driver = [process.execPath, bundleOf(entry), JSON.stringify(plan)];
+  return promisify(execFile)(process.execPath, [PROGRAM, "run", "--no-recording", ...flags, "--", ...HOLD_PARENT, ...driver], {
     env: { ...process.env, NO_COLOR: "1" },
     maxBuffer: OUTPUT_BYTES_MAX,
     signal,
   });
-  const { stdout, stderr: report } = await running;
+}
+
+/** Runs store clients or API clients together in one `run --chaos`, each on its own keys. */
+export async function calibrate({ side, subjects, seed, kills, signal }: CalibrationOptions): Promise<Calibration> {
+  const clients = subjects.map((subject) => ({ name: subject.name, command: installClient(subject), isDeaf: subject.bug === "deaf" }));
+  const plan: Plan = { side, clients, kills, afterFirstKillMs: clients.some(({ isDeaf }) => isDeaf) ? DEAF_MS : 0 };
+  const flags = [...(side === "store" ? ["--roles", "store"] : ["--nodes", "0"]), "--chaos", `${seed}`];
+  const { stdout, stderr: report } = await runDriver("test/libraries/driver.ts", plan, flags, signal);
   const [allRecords, allFindings] = [JSON.parse(stdout) as readonly WatcherRecord[], parseFindings(report)];
   const outcomes = subjects.map((subject) => {
     const records = allRecords.filter(({ client }) => client === subject.name);

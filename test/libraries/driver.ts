@@ -1,10 +1,6 @@
-import { spawn } from "node:child_process";
-import { once } from "node:events";
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
-import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { ClusterFile } from "../../src/cluster/directory/index.js";
+import { startClientProcess } from "./client-process.js";
+import { readCluster, resumeFaults } from "./held-run.js";
 import { compareWithHistory, lastRevision, parseReceipt, type Receipt, type Side, type WatcherRecord } from "./record.js";
 import { ApiWriter, storeWriter, type Writer } from "./writers.js";
 
@@ -14,7 +10,6 @@ const STEP_MS = { store: 150, api: 500 } as const;
 /** A watcher that is still behind after this time counts as deaf. It is longer than the libraries' usual backoffs. */
 const CATCH_UP_MS_MAX = 120_000;
 const START_MS_MAX = 90_000;
-const ERROR_TAIL_LENGTH = 2_000;
 
 export interface ClientPlan {
   readonly name: string;
@@ -39,14 +34,7 @@ interface Watcher {
   readonly receipts: Receipt[];
 }
 
-// The parent is `run`, which `calibrate` has suspended. It is resumed once every watch is open, so that no fault is wasted on startup.
-const resumeFaults = (): boolean => process.kill(process.ppid, "SIGCONT");
-process.on("exit", resumeFaults);
-for (const name of ["SIGINT", "SIGTERM"]) process.on(name, () => process.exit(1));
-
 const plan = JSON.parse(process.argv[2] as string) as Plan;
-const dataDir = process.env["TRIMAST_DATA_DIR"] as string;
-const readCluster = (): ClusterFile => JSON.parse(readFileSync(join(dataDir, "cluster.json"), "utf8")) as ClusterFile;
 const { spec } = readCluster();
 const endpoints = spec.masters.map((master) => (plan.side === "api" ? master.apiUrl : master.clientUrls[0]) as string);
 
@@ -60,23 +48,11 @@ function planWatchers(client: ClientPlan): Watcher[] {
   return [...endpoints.map((endpoint, index) => watcherAt(`m${index + 1}`, [endpoint])), ...shared];
 }
 
-/** Returns the function that stops the client. A client also ends with the driver, because its input closes. */
-function startClient(client: ClientPlan, watchers: readonly Watcher[]): () => Promise<unknown> {
-  const [program = "", ...args] = client.command;
-  const child = spawn(program, [...args, ...watchers.map(({ scope, endpoints: at }) => `${scope}=${at.join(",")}`)]);
-  let errors = "";
-  child.stderr.on("data", (chunk: Buffer) => (errors = (errors + chunk).slice(-ERROR_TAIL_LENGTH)));
-  createInterface(child.stdout).on("line", (line) => {
+function startClient({ name, command }: ClientPlan, watchers: readonly Watcher[]): () => Promise<unknown> {
+  return startClientProcess(name, [...command, ...watchers.map(({ scope, endpoints: at }) => `${scope}=${at.join(",")}`)], (line) => {
     const receipt = parseReceipt(line);
     watchers[receipt.watcher]?.receipts.push(receipt);
   });
-  const closed = once(child, "close").then(() => {
-    if (!child.stdin.writableEnded) throw new Error(`${client.name} ended by itself:\n${errors}`);
-  });
-  return () => {
-    child.stdin.end();
-    return closed;
-  };
 }
 
 const seenPids = new Set<number>();

@@ -2,6 +2,7 @@ import { table } from "../../src/cli/style.js";
 import { formatShortDuration } from "../../src/faults/table/index.js";
 import { type Calibration, calibrate, conductFindings, type Outcome } from "./calibrate.js";
 import { installClient } from "./install.js";
+import { LONG_RUNS, playLongFaults } from "./long-faults.js";
 import type { Side, WatcherRecord } from "./record.js";
 import { lostChanges } from "./report.js";
 import { LIBRARIES, SUBJECTS, type Subject } from "./subjects.js";
@@ -12,6 +13,9 @@ const HEADER = ["CLIENT", "RECEIVED", "SKIPPED", "REPEATED", "DEAF", "GAP, ONE M
 
 interface LibrariesOptions {
   readonly names: readonly string[];
+  /** The runs to play: "short" and the keys of LONG_RUNS. By default all are played. */
+  readonly only: readonly string[] | undefined;
+  /** The number of short faults. */
   readonly faults: number;
   readonly seed: number;
   progress(line: string): void;
@@ -61,12 +65,7 @@ async function playFaults(side: Side, all: readonly Subject[], faults: number, s
 }
 
 /** The clients of the store share one cluster, and those of the API another. */
-export async function runLibraries({ names, faults, seed, progress }: LibrariesOptions) {
-  const all = names.length === 0 ? LIBRARIES : names.map(findSubject);
-  for (const subject of all) {
-    progress(`preparing ${subject.name}`);
-    installClient(subject);
-  }
+async function playShortFaults(all: readonly Subject[], { faults, seed, progress }: LibrariesOptions) {
   progress(`playing at least ${faults} faults`);
   const sides = [...new Set(all.map(({ side }) => side))];
   const calibrations = (await Promise.all(sides.map((side) => playFaults(side, all, faults, seed)))).flat();
@@ -76,4 +75,28 @@ export async function runLibraries({ names, faults, seed, progress }: LibrariesO
     text: [...reports, table([HEADER, ...all.map((subject) => toRow(subject, outcomes))], "")].join("\n"),
     wrong: [...outcomes.flatMap(({ disagreements }) => disagreements), ...reports.flatMap(conductFindings)],
   };
+}
+
+const RUNS = ["short", ...(Object.keys(LONG_RUNS) as (keyof typeof LONG_RUNS)[])] as const;
+
+export async function runLibraries(options: LibrariesOptions) {
+  const { names, only = RUNS, progress } = options;
+  const runs = only.map((name) => {
+    const run = RUNS.find((known) => known === name);
+    if (run === undefined) throw new Error(`no run ${name}; there are: ${RUNS.join(", ")}`);
+    return run;
+  });
+  const all = names.length === 0 ? LIBRARIES : names.map(findSubject);
+  for (const subject of all) {
+    progress(`preparing ${subject.name}`);
+    installClient(subject);
+  }
+  const libraries = all.filter((subject) => LIBRARIES.includes(subject));
+  const played = [];
+  for (const run of runs) {
+    if (run === "short") played.push(await playShortFaults(all, options));
+    else if (libraries.length > 0) played.push(await playLongFaults(run, libraries, options));
+    else progress(`the run "${run}" is left out, because it is for libraries only`);
+  }
+  return { text: played.map(({ text }) => text).join("\n"), wrong: played.flatMap(({ wrong }) => wrong) };
 }

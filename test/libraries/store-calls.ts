@@ -10,21 +10,26 @@ interface Method<Request, Response> {
 }
 
 /** Without its own subchannels, a new client would inherit the reconnection backoff of the last one. */
-export const connect = (endpoint: string): grpc.Client =>
-  new grpc.Client(new URL(endpoint).host, grpc.credentials.createInsecure(), { "grpc.use_local_subchannel_pool": 1 });
+export const connect = (endpoint: string, options: grpc.ChannelOptions = {}): grpc.Client =>
+  new grpc.Client(new URL(endpoint).host, grpc.credentials.createInsecure(), { ...options, "grpc.use_local_subchannel_pool": 1 });
 
 export const prefixRange = (prefix: string) => ({ key: Buffer.from(prefix), rangeEnd: Buffer.from(`${prefix}\x7f`) });
 
 const codecsOf = <Request, Response>({ path, request, response }: Method<Request, Response>) =>
   [path, (value: Request) => Buffer.from(request.bytes(value)), (bytes: Buffer) => response.decode(Reader.create(bytes))] as const;
 
-export function callUnary<Request, Response>(client: grpc.Client, method: Method<Request, Response>, request: Request): Promise<Response> {
+export function callUnary<Request, Response>(
+  client: grpc.Client,
+  method: Method<Request, Response>,
+  request: Request,
+  timeoutMs = CALL_MS_MAX,
+): Promise<Response> {
   return new Promise((resolve, reject) => {
-    client.makeUnaryRequest(...codecsOf(method), request, { deadline: Date.now() + CALL_MS_MAX }, (error, response) =>
+    client.makeUnaryRequest(...codecsOf(method), request, { deadline: Date.now() + timeoutMs }, (error, response) =>
       response === undefined ? reject(error) : resolve(response),
     );
   });
 }
 
-export const openStream = <Request, Response>(client: grpc.Client, method: Method<Request, Response>) =>
-  client.makeBidiStreamRequest(...codecsOf(method));
+export const openStream = <Request, Response>(client: grpc.Client, method: Method<Request, Response>, metadata = new grpc.Metadata()) =>
+  client.makeBidiStreamRequest(...codecsOf(method), metadata);

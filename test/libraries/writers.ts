@@ -1,14 +1,17 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import type { Client } from "@grpc/grpc-js";
 import { KVService, type TxnRequestInit } from "../../src/lib/wire/gen/etcd-rpc.js";
 import { until } from "../kit/until.js";
 import { ApiCalls, configMapsPath, revisionOf } from "./api-calls.js";
 import type { Change } from "./record.js";
 import { callUnary, connect } from "./store-calls.js";
 
-const RETRY_MS = 50;
-const TRIES_MAX = 1_000;
+const RETRY_MS = 150;
+/** The witness leaves a master that is silent for this long. */
+const SILENCE_MS_MAX = 5_000;
+const TRIES_MAX = 2_000;
 /** Deletions lag by this many objects, so that a watch without a resourceVersion always gets initial events. */
-const LIVE_OBJECTS = 3;
+export const LIVE_OBJECTS = 3;
 const VERBS = ["create", "update", "delete"] as const;
 
 export interface Writer {
@@ -47,10 +50,15 @@ function retryAcross(endpoints: readonly string[]) {
 export function storeWriter(endpoints: readonly string[], scopes: readonly string[]): Writer {
   const history: Change[] = [];
   const retry = retryAcross(endpoints);
+  let client: Client | undefined;
   const commit = (request: TxnRequestInit) =>
     retry((endpoint) => {
-      const client = connect(endpoint);
-      return callUnary(client, KVService.txn, request).finally(() => client.close());
+      client ??= connect(endpoint, { "grpc.primary_user_agent": "driver" });
+      return callUnary(client, KVService.txn, request).catch(async (error) => {
+        client?.close();
+        client = undefined;
+        throw error;
+      });
     });
   const write = async (step: number): Promise<void> => {
     const plan = planStep(step);
@@ -68,20 +76,21 @@ export function storeWriter(endpoints: readonly string[], scopes: readonly strin
     const acknowledgedMs = succeeded ? Date.now() : undefined;
     for (const scope of scopes) history.push({ scope, key: scope + plan.name, kind, revision, acknowledgedMs });
   };
-  return { history, write, close: async () => {} };
+  return { history, write, close: async () => client?.close() };
 }
 
 /** The response to a deletion has no resourceVersion, so this writer takes its history from a watch of its own (`#witness`). */
 export class ApiWriter implements Writer {
   readonly #scopes: readonly string[];
   readonly #servers: readonly string[];
-  readonly #calls = new ApiCalls("client");
+  readonly #calls: ApiCalls;
   readonly #witness = new ApiCalls("witness");
   readonly #retry: ReturnType<typeof retryAcross>;
   readonly #changes: (Change & { readonly id: string })[] = [];
   readonly #acknowledged = new Map<string, number | undefined>();
 
-  constructor(servers: readonly string[], scopes: readonly string[]) {
+  constructor(servers: readonly string[], scopes: readonly string[], role: "client" | "witness" = "client") {
+    this.#calls = new ApiCalls(role);
     this.#scopes = scopes;
     this.#servers = servers;
     this.#retry = retryAcross(servers);
@@ -91,8 +100,11 @@ export class ApiWriter implements Writer {
     return this.#changes.map(({ id, ...change }) => ({ ...change, acknowledgedMs: this.#acknowledged.get(id) }));
   }
 
-  async start(): Promise<this> {
-    await Promise.all(this.#scopes.map((name) => this.#send("POST", "/api/v1/namespaces", { metadata: { name } })));
+  /** Creates the namespaces of the scopes, and these other ones. */
+  async start(otherNamespaces: readonly string[] = []): Promise<this> {
+    await Promise.all(
+      [...this.#scopes, ...otherNamespaces].map((name) => this.#send("POST", "/api/v1/namespaces", { metadata: { name } })),
+    );
     void this.#followChanges(await this.#retry((server) => this.#witness.list(`${server}/api/v1/configmaps`)));
     return this;
   }
@@ -134,7 +146,11 @@ export class ApiWriter implements Writer {
   #followChanges(fromRevision: number): Promise<never> {
     let revision = fromRevision;
     return retryAcross(this.#servers)(async (server) => {
-      for await (const { type, object } of this.#witness.watch(`${server}/api/v1/configmaps`, `resourceVersion=${revision}`)) {
+      for await (const { type, object } of this.#witness.watch(
+        `${server}/api/v1/configmaps`,
+        `resourceVersion=${revision}`,
+        SILENCE_MS_MAX,
+      )) {
         revision = revisionOf(object);
         const { name: key, namespace: scope } = object.metadata;
         const verb = type === "ADDED" ? "create" : type === "DELETED" ? "delete" : "update";

@@ -9,15 +9,19 @@ import { isQuorumLost, toStoreOperationError } from "../../operations/observe/re
 import { type TlsFlags, tlsFor } from "../../operations/store-tls/index.js";
 import {
   type Credentials,
+  GRPC,
+  isUnavailable,
+  type KeyRange,
   type OpResult,
   putRequest,
+  RemoteError,
   rangeRequest,
   type TxnRequest,
   type WatchResponse,
 } from "../../store/etcd/api/index.js";
 import { RemoteEtcd, type RemoteOptions } from "../../store/etcd/rpc/client/index.js";
 import { CliError, ERRORS, EXIT, type ExitCode } from "../errors.js";
-import { KV_TIMEOUT_MS } from "../limits.js";
+import { KV_RESYNC_RETRY_MS, KV_TIMEOUT_MS } from "../limits.js";
 import type { Out } from "../out.js";
 import { dataDirOf } from "../resolve.js";
 import { readSecretFlag } from "../secrets.js";
@@ -51,6 +55,7 @@ export interface KvFlags extends RangeFlags, TlsFlags {
   readonly serializable?: boolean;
   readonly prevKv?: boolean;
   readonly lease?: string;
+  readonly resync?: boolean;
   readonly once?: boolean;
   readonly keys?: boolean;
   readonly if?: readonly string[];
@@ -237,41 +242,70 @@ function opJson(result: OpResult): object {
   }
 }
 
-/** Prints events until Ctrl-C, or until the store ends the watch. */
+/** Prints events until Ctrl-C, or until the store ends the watch. With `--resync`, a compaction does not end it. */
 export async function watch(key: string, end: string | undefined, flags: KvFlags, out: Out): Promise<ExitCode> {
+  const range = keyRange(key, end, flags);
   const api = new RemoteEtcd(createClientOptionsFactory(flags)(resolveStoreEndpoints(flags)));
   api.keepsCreatedWatches = true;
+  const ended = new AbortController();
   try {
     return await new Promise<ExitCode>((resolve, reject) => {
       process.once("SIGINT", () => resolve(EXIT.interrupted));
+      const resync = async (): Promise<void> => {
+        const state = await readUntilAvailable(api, range, flags, ended.signal);
+        printReset(state, flags, out);
+        watchFrom(state.header.revision + 1);
+      };
       const stream = api.watch(
         {},
         {
           deliver: (response) => {
-            if (response.canceled)
-              reject(new CliError("TE0502", response.cancelReason || `compacted at revision ${response.compactRevision}`));
+            if (response.compactRevision > 0 && flags.resync) resync().catch(reject);
+            else if (response.canceled) reject(toCancelError(response));
             printEvents(response, flags, out);
           },
           closed: (error) => reject(new CliError("TE0501", error?.message ?? "the watch ended")),
         },
       );
-      const startRevision = wholeNumber(flags.rev, "--rev");
-      stream.create({
-        ...keyRange(key, end, flags),
-        startRevision,
-        progressNotify: false,
-        filters: [],
-        prevKv: flags.prevKv === true,
-        watchId: 0n,
-        fragment: false,
-      });
+      const options = { progressNotify: false, filters: [], prevKv: flags.prevKv === true, watchId: 0n, fragment: false };
+      const watchFrom = (startRevision: number): void => stream.create({ ...range, ...options, startRevision });
+      watchFrom(wholeNumber(flags.rev, "--rev"));
     });
   } finally {
+    ended.abort();
     api.close();
   }
 }
 
-function printEvents(response: WatchResponse, flags: KvFlags, out: Out): void {
+function toCancelError({ cancelReason, compactRevision }: WatchResponse): CliError {
+  const advice = compactRevision > 0 ? { fix: "add --resync to print the current keys and go on from there" } : {};
+  return new CliError("TE0502", cancelReason || `compacted at revision ${compactRevision}`, advice);
+}
+
+type RangeResult = Awaited<ReturnType<RemoteEtcd["range"]>>;
+
+/** Waits through an outage, as the watch does. */
+async function readUntilAvailable(api: RemoteEtcd, range: KeyRange, flags: KvFlags, signal: AbortSignal): Promise<RangeResult> {
+  const timeoutMs = parseDurationFlag(flags.timeout, "--timeout") ?? KV_TIMEOUT_MS;
+  for (; ; await pause(KV_RESYNC_RETRY_MS)) {
+    signal.throwIfAborted();
+    try {
+      return await api.range({ deadlineMonotonicMs: performance.now() + timeoutMs }, rangeRequest(range));
+    } catch (error) {
+      const isLate = error instanceof RemoteError && error.code === GRPC.deadlineExceeded;
+      if (!isUnavailable(error) && !isLate) throw toStoreOperationError(error, resolveStoreEndpoints(flags), timeoutMs);
+    }
+  }
+}
+
+/** A reader must replace its state with these keys, because the deletions that it has missed are unknown. */
+function printReset({ header, kvs }: RangeResult, flags: KvFlags, out: Out): void {
+  if (flags.output === "json") return out.print(json({ type: "reset", revision: header.revision, kvs: kvs.map(kvJson) }));
+  if (flags.output !== "value") out.print("RESET");
+  printEvents({ events: kvs.map((kv) => ({ type: "put", kv, prevKv: undefined })) }, flags, out);
+}
+
+function printEvents(response: Pick<WatchResponse, "events">, flags: KvFlags, out: Out): void {
   for (const e of response.events) {
     if (flags.output === "json") out.print(json(eventJson(e)));
     else if (flags.output === "value") out.printData(raw(e.kv.value));

@@ -69,6 +69,7 @@ function addKeys(store: Command, out: Out, done: Done): void {
   ranged(store.command("watch <key> [rangeEnd]"))
     .option("--rev <revision>", "from this revision on")
     .option("--prev-kv", "print previous values too")
+    .option("--resync", "after a compaction, print RESET and the current keys and go on, instead of failing")
     .action(async (key, end, flags) => done(await (await kv()).watch(key, end, flags, out)));
   connected(store.command("txn"))
     .option("--if <compare>", 'such as version(a)=0, mod(a)>5, value(a)="x"', many)

@@ -9,6 +9,8 @@ from kubernetes import client, config, watch
 
 RETRY_SECONDS = 0.5
 GONE = 410
+# These are the seconds for connecting and for each read.
+OPTIONS = {"_request_timeout": (3, 20)} if "HARDENED" in os.environ else {}
 
 
 def record(watcher, *fields):
@@ -25,9 +27,9 @@ def follow(watcher, namespace, server):
     while True:
         try:
             if version is None:
-                version = list_config_maps(namespace).metadata.resource_version
+                version = list_config_maps(namespace, **OPTIONS).metadata.resource_version
                 record(watcher, "list", version)
-            for event in watch.Watch().stream(list_config_maps, namespace, resource_version=version):
+            for event in watch.Watch().stream(list_config_maps, namespace, resource_version=version, **OPTIONS):
                 metadata = event["object"].metadata
                 version = metadata.resource_version
                 record(watcher, "delete" if event["type"] == "DELETED" else "put", version, metadata.name)

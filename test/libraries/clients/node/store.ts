@@ -3,11 +3,13 @@ import type { Client } from "@grpc/grpc-js";
 import { Etcd3 } from "etcd3";
 import { EventEventType } from "../../../../src/lib/wire/gen/etcd-kv.js";
 import { KVService, type WatchResponse, WatchService } from "../../../../src/lib/wire/gen/etcd-rpc.js";
+import { watchKeys } from "../../bugs/store-clients.js";
 import { callUnary, connect, openStream, prefixRange } from "../../store-calls.js";
-import { type Follow, PROCESSING_MS, reconnect, type Watcher } from "./watcher.js";
+import { type Follow, IS_HARDENED, PROCESSING_MS, reconnect, type Watcher } from "./watcher.js";
 
 /** As a start revision, 0 means "from now on". */
 const NO_REVISION = 0;
+const PROBE_MS = 2_000;
 
 interface Session {
   /** The revision up to which the watcher has everything. It is 0 before the first watch. */
@@ -58,16 +60,50 @@ const overGrpc =
 
 const resumeAfter = (step: number): Follow => overGrpc(({ revision, watch }) => watch(revision === 0 ? NO_REVISION : revision + step));
 
+/** The library uses grpc-js, so the report could not tell the two apart by default. */
+const ETCD3_AGENT = { "grpc.primary_user_agent": "etcd3" };
+
 async function followWithEtcd3({ scope, endpoints, record }: Watcher): Promise<void> {
-  const watcher = await new Etcd3({ hosts: [...endpoints] }).watch().prefix(scope).create();
+  const watcher = await new Etcd3({ hosts: [...endpoints], grpcOptions: ETCD3_AGENT }).watch().prefix(scope).create();
   watcher.on("put", (kv) => record("put", Number(kv.mod_revision), kv.key.toString()));
   watcher.on("delete", (kv) => record("delete", Number(kv.mod_revision), kv.key.toString()));
   watcher.on("error", (error) => console.error(scope, error.message));
 }
 
+/** The library cannot require a leader. A linearizable read at the watch's master reveals that it is frozen or cut off. */
+const followWithHardenedEtcd3: Follow = (watcher) =>
+  reconnect(watcher, async (endpoint) => {
+    const { scope, record } = watcher;
+    const client = new Etcd3({
+      hosts: endpoint,
+      grpcOptions: { ...ETCD3_AGENT, "grpc.use_local_subchannel_pool": 1 },
+      defaultCallOptions: ({ isStream }) => (isStream ? {} : { deadline: Date.now() + PROBE_MS }),
+    });
+    try {
+      const revision = Number((await client.getAll().prefix(scope).exec()).header.revision);
+      record("list", revision);
+      let isOpen = true;
+      const watching = client
+        .watch()
+        .prefix(scope)
+        .startRevision(`${revision + 1}`)
+        .watcher();
+      watching.on("put", (kv) => record("put", Number(kv.mod_revision), kv.key.toString()));
+      watching.on("delete", (kv) => record("delete", Number(kv.mod_revision), kv.key.toString()));
+      watching.on("error", () => (isOpen = false));
+      try {
+        for (; isOpen; await sleep(PROBE_MS)) await client.get("health");
+      } finally {
+        void watching.cancel().catch(() => {});
+      }
+    } finally {
+      client.close();
+    }
+  });
+
 export const STORE_WAYS = {
-  "grpc-js": resumeAfter(1),
-  etcd3: followWithEtcd3,
+  "grpc-js": IS_HARDENED ? (watcher) => watchKeys({ ...watcher, name: "grpc-node-js" }) : resumeAfter(1),
+  etcd3: IS_HARDENED ? followWithHardenedEtcd3 : followWithEtcd3,
   "store-read-then-watch": overGrpc(async ({ read, watch }) => watch((await read()) + 1)),
   "store-watch-then-read": overGrpc(({ read, watch }) => watch(NO_REVISION, read)),
   "store-no-revision": overGrpc(({ watch }) => watch(NO_REVISION)),

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
+export const IS_HARDENED = "HARDENED" in process.env;
 export const RETRY_MS = 500;
 /** A deliberately buggy client waits this long between its read and its watch, so that some writes fall between them. */
 export const PROCESSING_MS = 1_500;

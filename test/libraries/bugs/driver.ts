@@ -1,0 +1,117 @@
+// This is the command under `run --chaos --faults`. It takes its Participants as JSON, and prints a Truth for each once its input closes.
+import { once } from "node:events";
+import { setTimeout as sleep } from "node:timers/promises";
+import { startClientProcess } from "../client-process.js";
+import { readCluster, resumeFaults } from "../held-run.js";
+import { compareWithHistory, parseReceipt, type Receipt, type Side } from "../record.js";
+import { ApiWriter, storeWriter, type Writer } from "../writers.js";
+import type { Context, Harm } from "./context.js";
+import { findRow, type Participant, scopeOf } from "./table.js";
+
+const FEED_EVERY_MS = 600;
+/** A longer interval between two of the driver's own writes is an outage, which does not count against a client. */
+const FEED_GAP_MS_MAX = 2_000;
+const WAIT_MS_MAX = 120_000;
+
+/** A client's own record of a run. */
+export interface Truth {
+  readonly harms: readonly Harm[];
+  /** The longest time in which the cluster took writes, and the client made no progress. */
+  readonly longestStallMs: number;
+  /** Whether the client still made progress at the end. */
+  readonly hasCaughtUp: boolean;
+}
+
+const participants = JSON.parse(process.argv[2] as string) as readonly Participant[];
+const { spec } = readCluster();
+const storeUrls = spec.masters.map(({ clientUrls }) => clientUrls[0] as string);
+const scopesOf = (side: Side, watches: boolean): string[] =>
+  participants.filter((one) => one.side === side && one.watches === watches).map(scopeOf);
+
+const storeFeeder = storeWriter(storeUrls, scopesOf("store", true));
+const feeders: Writer[] = [storeFeeder];
+if (participants.some(({ side }) => side === "api")) {
+  const apiUrls = spec.masters.map(({ apiUrl }) => apiUrl as string);
+  feeders.push(await new ApiWriter(apiUrls, scopesOf("api", true), "witness").start(scopesOf("api", false)));
+}
+/** The time for which the cluster has taken writes. */
+let servedMs = 0;
+let isFeeding = true;
+
+async function feed(feeder: Writer): Promise<void> {
+  for (let step = 0; isFeeding; step++) {
+    const startMs = Date.now();
+    await Promise.all([feeder.write(step), sleep(FEED_EVERY_MS)]);
+    if (feeder === storeFeeder) servedMs += Math.min(Date.now() - startMs, FEED_GAP_MS_MAX);
+  }
+  await feeder.close();
+}
+
+class ClientRecord {
+  readonly participant: Participant;
+  lastProgressMs = Number.NEGATIVE_INFINITY;
+  #longestStallMs = 0;
+  readonly #receipts: Receipt[] = [];
+  readonly #harms = new Set<Harm>();
+
+  constructor(participant: Participant) {
+    this.participant = participant;
+  }
+
+  start(): this {
+    const { name, side, command } = this.participant;
+    const context: Context = {
+      name,
+      scope: scopeOf(this.participant),
+      endpoints: side === "api" ? [spec.front as string] : storeUrls,
+      record: (kind, revision, key = "") => this.#receive({ kind, revision, key, atMs: Date.now() }),
+      progress: () => this.#noteProgress(),
+      harm: (kind) => this.#harms.add(kind),
+      knownRevision: () => storeFeeder.history.at(-1)?.revision ?? 0,
+    };
+    if (command === undefined) void findRow(name).run(context);
+    else
+      startClientProcess(name, [...command, `${context.scope}=${context.endpoints.join()}`], (line) => this.#receive(parseReceipt(line)));
+    return this;
+  }
+
+  conclude(lastFaultMs: number): Truth {
+    const [scope, firstRevision] = [scopeOf(this.participant), this.#receipts[0]?.revision ?? 0];
+    const changes = feeders.flatMap(({ history }) => history).filter((change) => change.scope === scope && change.revision > firstRevision);
+    const { skipped, repeated } = compareWithHistory(this.#receipts, changes);
+    if (skipped.length > 0) this.#harms.add("skipped");
+    if (repeated > 0) this.#harms.add("repeated");
+    const longestStallMs = Math.max(this.#longestStallMs, servedMs - this.lastProgressMs);
+    return { harms: [...this.#harms], longestStallMs, hasCaughtUp: this.lastProgressMs > lastFaultMs };
+  }
+
+  #receive(receipt: Receipt): void {
+    this.#receipts.push(receipt);
+    if (receipt.kind !== "list") this.#noteProgress();
+  }
+
+  #noteProgress(): void {
+    if (this.lastProgressMs >= 0) this.#longestStallMs = Math.max(this.#longestStallMs, servedMs - this.lastProgressMs);
+    this.lastProgressMs = servedMs;
+  }
+}
+
+/** Returns the names of the clients that made no progress in time. */
+async function waitForProgress(awaited: readonly ClientRecord[]): Promise<readonly string[]> {
+  const sinceMs = servedMs;
+  const listSilent = () => awaited.filter(({ lastProgressMs }) => lastProgressMs <= sinceMs).map(({ participant }) => participant.name);
+  while (listSilent().length > 0 && servedMs < sinceMs + WAIT_MS_MAX) await sleep(FEED_EVERY_MS);
+  return listSilent();
+}
+
+const feeding = Promise.all(feeders.map(feed));
+const records = participants.map((participant) => new ClientRecord(participant).start());
+const silent = await waitForProgress(records);
+if (silent.length > 0) throw new Error(`no progress before the first fault: ${silent.join(", ")}`);
+resumeFaults();
+await once(process.stdin.resume(), "end");
+const lastFaultMs = servedMs;
+await waitForProgress(records.filter(({ participant }) => !participant.mayStall));
+isFeeding = false;
+await feeding;
+process.stdout.write(JSON.stringify(records.map((record) => record.conclude(lastFaultMs))), () => process.exit());

@@ -1,0 +1,38 @@
+import { playUntilAllMet } from "./play.js";
+import { findRow, ROWS, type Row } from "./table.js";
+import { formatResults, isNamed, listFalseFailures, listProblems } from "./verdicts.js";
+
+/** Each seed must name 17 of 20 bugs. */
+const NAMED_PERCENT_MIN = 85;
+
+interface BugsOptions {
+  /** By default all clients run. A bug brings its twin. */
+  readonly names: readonly string[];
+  readonly faults: string;
+  readonly seed: number;
+  /** This many consecutive seeds run side by side. */
+  readonly seeds: number;
+  progress(line: string): void;
+}
+
+async function playSeed(rows: readonly Row[], options: BugsOptions, signal: AbortSignal) {
+  const { report, results } = await playUntilAllMet(rows, { ...options, signal });
+  const bugs = rows.filter(({ bug }) => bug !== undefined);
+  const missed = bugs.filter((row) => !isNamed(row, results)).map(({ name }) => name);
+  const namedCount = bugs.length - missed.length;
+  const score = `${namedCount} of ${bugs.length} bugs named${missed.length > 0 ? `, but not ${missed.join(", ")}` : ""}`;
+  const wrong = results.flatMap((result) => (findRow(result.name).bug ? listFalseFailures(result) : listProblems(result)));
+  if (100 * namedCount < NAMED_PERCENT_MIN * bugs.length) wrong.push(`only ${score}`);
+  const label = (line: string): string => `seed ${options.seed}: ${line}`;
+  return { text: [report, formatResults(results), label(score)].join("\n"), wrong: wrong.map(label) };
+}
+
+export async function runBugs(options: BugsOptions) {
+  const names = options.names.flatMap((name) => [name, findRow(name).bug?.twin]);
+  const rows = ROWS.filter(({ name }) => names.length === 0 || names.includes(name));
+  const stopping = new AbortController();
+  process.once("exit", () => stopping.abort());
+  const seeds = Array.from({ length: options.seeds }, (_, i) => options.seed + i);
+  const played = await Promise.all(seeds.map((seed) => playSeed(rows, { ...options, seed }, stopping.signal)));
+  return { text: played.map(({ text }) => text).join("\n"), wrong: played.flatMap(({ wrong }) => wrong) };
+}

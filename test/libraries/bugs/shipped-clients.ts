@@ -1,0 +1,104 @@
+// The clients that the package ships, used as their documentation shows.
+import { resolve } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { pathToFileURL } from "node:url";
+import {
+  connectCluster,
+  createNodeClock,
+  createNodeLog,
+  createNodeRandom,
+  InformerFactory,
+  RESOURCES,
+} from "../../../src/library/entries/client.js";
+import { connect, type Hold } from "../../../src/library/entries/kv.js";
+import { startClientProcess } from "../client-process.js";
+import { LIVE_OBJECTS } from "../writers.js";
+import { type Context, RETRY_MS, WORK_EVERY_MS } from "./context.js";
+
+interface ModelLock {
+  readonly signal: AbortSignal;
+}
+interface ModelHandlers {
+  onReset(kvs: unknown, revision: string): void;
+  onEvent(event: { readonly type: string; readonly kv: { readonly key: Buffer; readonly modRevision: string } }): void;
+}
+interface ModelClient {
+  get(key: string): Promise<{ readonly version: string } | undefined>;
+  put(key: string, value: string, lock: ModelLock): Promise<boolean>;
+  watch(folder: string, handlers: ModelHandlers): Promise<void>;
+  withLock(key: string, work: (lock: ModelLock) => Promise<void>): Promise<void>;
+}
+const importModel = (): Promise<ModelClient> => import(pathToFileURL(resolve("examples/model-client.mjs")).href);
+
+export async function watchWithModel({ scope, record }: Pick<Context, "scope" | "record">): Promise<void> {
+  await (await importModel()).watch(scope.slice(0, -1), {
+    onReset: (_, revision) => record("list", Number(revision)),
+    onEvent: ({ type, kv }) => record(type === "DELETE" ? "delete" : "put", Number(kv.modRevision), kv.key.toString()),
+  });
+}
+
+export async function lockWithModel({ scope, progress, harm }: Context): Promise<void> {
+  const { get, put, withLock } = await importModel();
+  let count = 0;
+  const work = async (lock: ModelLock): Promise<void> => {
+    for (; !lock.signal.aborted; await sleep(WORK_EVERY_MS)) {
+      if (await put(`${scope}${++count}`, `${count}`, lock)) progress();
+      if (Number((await get(`${scope}${count}`))?.version) > 1) harm("stored twice");
+    }
+  };
+  for (; ; await sleep(RETRY_MS)) await withLock(`${scope}lock`, work).catch(() => {});
+}
+
+export async function watchWithKv({ scope, endpoints, record }: Context): Promise<void> {
+  for await (const change of connect({ endpoints }).kv.watch(scope, { prefix: true, initial: true }))
+    if (change.type === "reset") record("list", change.revision);
+    else record(change.type, change.revision, change.key);
+}
+
+export async function lockWithKv({ scope, endpoints, progress, harm }: Context): Promise<void> {
+  const { kv } = connect({ endpoints });
+  let count = 0;
+  const work = async (hold: Hold): Promise<void> => {
+    for (; !hold.signal.aborted; await sleep(WORK_EVERY_MS)) {
+      await kv.put(`${scope}${++count}`, `${count}`, { ifHeld: hold });
+      progress();
+      const entry = await kv.get(`${scope}${count}`);
+      if (entry?.revision !== entry?.createRevision) harm("stored twice");
+    }
+  };
+  for (; ; await sleep(RETRY_MS)) await kv.lock(`${scope}lock`, work).catch(() => {});
+}
+
+type PrintedChange =
+  | { readonly type: "reset"; readonly revision: number }
+  | { readonly type: "put" | "delete"; readonly kv: { readonly key: string; readonly modRevision: number } };
+
+export async function watchWithCommand({ name, scope, endpoints, record }: Context): Promise<void> {
+  const flags = ["--prefix", "--resync", "-o", "json", "--endpoints", endpoints.join()];
+  startClientProcess(name, [process.execPath, resolve("dist/trimast.js"), "kv", "watch", scope, ...flags], (line) => {
+    const change = JSON.parse(line) as PrintedChange;
+    if (change.type === "reset") record("list", change.revision);
+    else record(change.type, change.kv.modRevision, change.kv.key);
+  });
+}
+
+/** An informer does not show its lists. If it had skipped a deletion, its cache would have more objects than the namespace ever has. */
+export async function watchWithInformer({ name, scope, progress, harm }: Context): Promise<void> {
+  const client = await connectCluster({ userAgent: name });
+  const informers = new InformerFactory({
+    client,
+    clock: createNodeClock(),
+    random: createNodeRandom(),
+    log: createNodeLog({ level: "error" }),
+  });
+  const informer = informers.of(RESOURCES.configMaps, { namespace: scope });
+  informer.addHandlers({ add: progress, update: progress, delete: progress });
+  informers.start();
+  for (; ; await sleep(WORK_EVERY_MS)) if (informer.lister.size > LIVE_OBJECTS + 1) harm("skipped");
+}
+
+export async function createWithClient({ name, scope, progress }: Context): Promise<void> {
+  const configMaps = (await connectCluster({ userAgent: name })).resource(RESOURCES.configMaps, scope);
+  for (let job = 0; ; job++, await sleep(WORK_EVERY_MS))
+    await configMaps.create({ metadata: { generateName: `job-${job}-` } }).then(progress, () => {});
+}

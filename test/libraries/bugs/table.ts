@@ -1,0 +1,103 @@
+import type { Side } from "../record.js";
+import { createJobs, watchConfigMaps, writeAsLeader } from "./api-clients.js";
+import type { Context, Harm } from "./context.js";
+import * as shipped from "./shipped-clients.js";
+import { enqueueJobs, pollKey, watchKeys, writeUnderLock } from "./store-clients.js";
+
+/** A client in a run with long faults. */
+export interface Participant {
+  readonly name: string;
+  readonly side: Side;
+  /** If true, the driver keeps changing the client's scope. */
+  readonly watches: boolean;
+  /** The start of its User-Agent, if that is not its name. */
+  readonly agent?: string | undefined;
+  /** The command of a library's client. Those of this table run in the driver's process. */
+  readonly command?: readonly string[];
+  /** The driver does not wait for such a client to catch up. */
+  readonly mayStall?: boolean;
+}
+
+interface Bug {
+  /** The cheapest fault that provokes the bug. */
+  readonly fault: string;
+  /** What the client's own record then shows. */
+  readonly harm: Harm;
+  /** The findings that name the bug. */
+  readonly findings: readonly string[];
+}
+
+export interface Row extends Participant {
+  readonly run: (context: Context) => Promise<void>;
+  readonly bug?: Bug & { readonly twin: string };
+}
+
+const bug = (fault: string, harm: Harm, ...findings: readonly string[]): Bug => ({ fault, harm, findings });
+
+/** Returns a correct client, and a copy of it for each bug. */
+function withBugs<Name extends string>(twin: Participant, run: (context: Context<Name>) => Promise<void>, bugs: Record<Name, Bug>): Row[] {
+  const copies = (Object.keys(bugs) as Name[]).map((name) => ({
+    ...twin,
+    name,
+    mayStall: true,
+    run: (context: Context) => run({ ...context, bug: name }),
+    bug: { ...bugs[name], twin: twin.name },
+  }));
+  return [{ ...twin, run }, ...copies];
+}
+
+const SKIPS = bug("watch-drop", "skipped", "skipped");
+/** `trimast/kv` and the command line send the default of grpc-js. */
+const GRPC_JS = "grpc-node-js";
+
+export const ROWS: readonly Row[] = [
+  ...withBugs({ name: "watcher", side: "store", watches: true }, watchKeys, {
+    "no-revision": SKIPS,
+    "other-header": SKIPS,
+    "count-header": SKIPS,
+    "created-header": SKIPS,
+    "one-early": bug("kill", "repeated", "resumes early"),
+    "never-reconnects": bug("kill", "stalled", "deaf"),
+    "ignores-compaction": bug("compaction", "stalled", "ignored compaction"),
+    "one-endpoint": bug("long-kill", "stalled", "one endpoint"),
+    "no-leader": bug("long-cut", "stalled", "no leader required"),
+  }),
+  ...withBugs({ name: "reader", side: "store", watches: false }, pollKey, {
+    "no-deadline": bug("long-pause", "stalled", "no deadline"),
+    serializable: bug("long-cut", "stale read", "stale reads"),
+  }),
+  ...withBugs({ name: "producer", side: "store", watches: false }, enqueueJobs, {
+    "repeats-write": bug("lost-response", "stored twice", "duplicate write"),
+    "no-backoff": bug("overload", "flooded", "no backoff", "conduct"),
+  }),
+  ...withBugs({ name: "holder", side: "store", watches: false }, writeUnderLock, {
+    "lost-keep-alive": bug("kill", "wrote without its lock", "keep-alive not reopened"),
+    "no-fence": bug("lease-loss", "wrote without its lock", "unfenced write"),
+  }),
+  ...withBugs({ name: "api-watcher", side: "api", watches: true }, watchConfigMaps, {
+    "no-version": SKIPS,
+    "ignores-410": bug("compaction", "stalled", "ignored compaction"),
+    "no-timeout": bug("long-pause", "stalled", "no pings"),
+  }),
+  ...withBugs({ name: "api-producer", side: "api", watches: false }, createJobs, {
+    "generate-name": bug("lost-response", "stored twice", "duplicate write"),
+  }),
+  ...withBugs({ name: "api-leader", side: "api", watches: false }, writeAsLeader, {
+    "leads-on": bug("lease-loss", "wrote without its lock", "unfenced write"),
+  }),
+  { name: "model-watch", side: "store", watches: true, agent: "model-client", run: shipped.watchWithModel },
+  { name: "model-lock", side: "store", watches: false, agent: "model-client", run: shipped.lockWithModel },
+  { name: "kv-watch", side: "store", watches: true, agent: GRPC_JS, run: shipped.watchWithKv },
+  { name: "kv-lock", side: "store", watches: false, agent: GRPC_JS, run: shipped.lockWithKv },
+  { name: "command-watch", side: "store", watches: true, agent: GRPC_JS, run: shipped.watchWithCommand },
+  { name: "client-informer", side: "api", watches: true, run: shipped.watchWithInformer },
+  { name: "client-create", side: "api", watches: false, run: shipped.createWithClient },
+];
+
+export function findRow(name: string): Row {
+  const row = ROWS.find((known) => known.name === name);
+  if (row === undefined) throw new Error(`no client ${name}; there are: ${ROWS.map((known) => known.name).join(", ")}`);
+  return row;
+}
+
+export const scopeOf = ({ name, side }: Participant): string => (side === "api" ? name : `${name}/`);

@@ -1,0 +1,32 @@
+import { table } from "../../../src/cli/style.js";
+import { formatShortDuration } from "../../../src/faults/table/index.js";
+import type { Result } from "./play.js";
+import type { Row } from "./table.js";
+
+/** Returns whether the bug did harm by the client's own record, and the report gave it a fitting finding that the twin did not get. */
+export function isNamed({ name, bug }: Row, results: readonly Result[]): boolean {
+  const [own, twin] = [name, bug?.twin].map((wanted) => results.find((result) => result.name === wanted));
+  if (bug === undefined || own === undefined || twin === undefined) return false;
+  const has = ({ failures, warnings }: Result, kind: string): boolean => failures.includes(kind) || warnings.includes(kind);
+  return own.harms.includes(bug.harm) && bug.findings.some((kind) => has(own, kind) && !has(twin, kind));
+}
+
+/** Returns what is wrong with a client that should pass. The length of a stall depends on the machine, so only its end is required. */
+export function listProblems({ name, failures, harms, hasCaughtUp }: Result): readonly string[] {
+  return [
+    ...failures.map((kind) => `${name} is blamed: ${kind}`),
+    ...harms.filter((harm) => harm !== "stalled" || !hasCaughtUp).map((harm) => `${name} has in its own record: ${harm}`),
+  ];
+}
+
+export const listFalseFailures = ({ name, failures, harms }: Result): readonly string[] =>
+  harms.length > 0 ? [] : failures.map((kind) => `${name} is blamed, although its own record shows no harm: ${kind}`);
+
+export function formatResults(results: readonly Result[]): string {
+  const rows = results.map(({ name, harms, longestStallMs, failures, warnings }) => [
+    name,
+    formatShortDuration(longestStallMs),
+    ...[harms, failures, warnings].map((kinds) => kinds.join(", ") || "-"),
+  ]);
+  return table([["CLIENT", "LONGEST STALL", "OWN RECORD", "FAILURES", "WARNINGS"], ...rows], "");
+}

@@ -1,0 +1,35 @@
+// Plays the long faults on each library, as it is commonly used and with the settings that the manual says it needs.
+import { playUntilAllMet, type Result } from "./bugs/play.js";
+import { formatResults, listFalseFailures, listProblems } from "./bugs/verdicts.js";
+import { installClient } from "./install.js";
+import type { Subject } from "./subjects.js";
+
+/** A plain client that is deaf after a compaction meets no further fault, so compaction has a run of its own. */
+export const LONG_RUNS = {
+  plain: { isHardened: false, faults: "long-kill,long-pause,long-cut,majority-down,all-down,watch-drop,overload" },
+  compaction: { isHardened: false, faults: "compaction" },
+  hardened: { isHardened: true, faults: "all" },
+} as const;
+
+function listDisagreements(result: Result): readonly string[] {
+  const { name, harms, failures, warnings } = result;
+  const isUnreported = harms.some((harm) => harm !== "repeated") && failures.length + warnings.length === 0;
+  return isUnreported ? [`${name} is not reported: ${harms.join(", ")}`] : listFalseFailures(result);
+}
+
+export async function playLongFaults(
+  run: keyof typeof LONG_RUNS,
+  subjects: readonly Subject[],
+  options: { readonly seed: number; progress(line: string): void },
+) {
+  const { isHardened, faults } = LONG_RUNS[run];
+  const participants = subjects.map((subject) => {
+    const command = [...(isHardened ? ["env", "HARDENED=1"] : []), ...installClient(subject)];
+    return { name: subject.name, side: subject.side, agent: subject.agent, watches: true, command };
+  });
+  const stopping = new AbortController();
+  process.once("exit", () => stopping.abort());
+  const { report, results } = await playUntilAllMet(participants, { ...options, faults, signal: stopping.signal });
+  const wrong = results.flatMap(isHardened ? listProblems : listDisagreements);
+  return { text: [report, `${run}:`, formatResults(results)].join("\n"), wrong: wrong.map((line) => `${run}: ${line}`) };
+}
