@@ -228,7 +228,8 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   "faults/table": { may: [], pure: true },
   "faults/injector": { may: ["lib/base", "lib/host", "faults/table"] },
   "faults/store": { may: ["lib/base", "lib/host", "store/etcd/api", "faults/table", "faults/injector"] },
-  "faults/chaos": { may: ["faults/table", "lib/base", "store/etcd/api"] },
+  "faults/findings": { may: ["faults/table", "faults/injector"], pure: true },
+  "faults/chaos": { may: ["faults/findings", "faults/table", "lib/base", "store/etcd/api"] },
   "faults/conduct": { may: ["faults/table"], pure: true },
   "faults/resumption": { may: ["faults/table", "kube/meta", "lib/base"], pure: true },
   "faults/search": { may: ["faults/table", "kube/cel", "kube/meta", "lib/base"], pure: true },
@@ -756,6 +757,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   "master/routes": { may: ["master/access", "control-plane/apiserver", "kube/meta"] },
   "master/faults": {
     may: [
+      "faults/findings",
       "lib/base",
       "lib/host",
       "store/backend",
@@ -1068,6 +1070,8 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   // Plays faults against a program.
   "testing/chaos": {
     may: [
+      "faults/injector",
+      "faults/findings",
       "faults/journal",
       "cluster/members",
       "faults/chaos",
@@ -1141,6 +1145,8 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "master/rotation",
       "operations/rotate",
       "testing/chaos",
+      "faults/chaos",
+      "faults/findings",
       "cluster/control",
       "cluster/directory",
       "cluster/limits",

@@ -17,6 +17,7 @@ const SUBJECT = { side: "store", user: "app", verb: "put", resource: "a", subres
 const READ = { kind: "read", shown: [] } as const;
 const REPORT = {
   seed: 1,
+  faultNames: ["cut"],
   startMs: 0,
   endMs: 5_000,
   faults: [],

@@ -6,7 +6,14 @@ import { utf8 } from "../../src/lib/base/index.js";
 const SCOPE: Scope = { start: "k/", end: "k0" };
 const SUBJECT = { side: "store", user: "app", verb: "watch", resource: "k/*", subresource: "", name: "" };
 /** The fault lasts from second 10 to second 15. */
-const FAULT: FaultSpan = { startMs: 10_000, healedMs: 15_000, isPause: false };
+const FAULT: FaultSpan = {
+  startMs: 10_000,
+  healedMs: 15_000,
+  endMs: 14_000,
+  isPause: false,
+  isOutage: false,
+  stalls: (journal) => journal === "m1",
+};
 /** The store's history: `k/` changes at these revisions, and 14 is a deletion. Other revisions are of other keys. */
 const REVISIONS = [5, 9, 10, 13, 14, 15];
 
@@ -47,7 +54,7 @@ function judge(steps: readonly Step[], { endSecond = 60, faults = [FAULT], unkno
         kv: { key: utf8("k/a"), value: utf8(""), modRevision, version: 2 },
         prevKv: undefined,
       });
-    return conclude({ ...counter.result, ...(unknown && { unknown }) });
+    return ledger.review(conclude({ ...counter.result, ...(unknown && { unknown }) }));
   });
   const verdicts = resumptions.map(({ verdict }) =>
     "count" in verdict ? `${verdict.kind} ${verdict.count} from ${verdict.first?.revision}` : verdict.kind,

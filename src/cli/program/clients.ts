@@ -19,7 +19,9 @@ export function addTestingCommands(
 ): void {
   addClusterFlags(program.command("run <command...>").usage("[options] -- COMMAND [ARGS...]"))
     .option("--chaos [seed]", "kill, pause, partition and slow a minority of the masters during the run; exit code 1 if a write is lost")
-    .option("--strict", "with --chaos: also exit with 1 if a watch skips events or is never reopened, or a client misuses the API")
+    .option("--faults <list>", "with --chaos: short (default), long (they outlast a client's timers), all, or names separated by commas")
+    .option("--strict", "with --chaos: also exit with 1 if a client misses events, stays with a failed master or misuses the API")
+    .option("--require-verdict", "with --chaos: exit with 3 if no reaction of the command to a fault could be judged")
     .option("--recording <file>", "where to save the recording of the run if the command fails (default: trimast-TIME.recording.gz)")
     .option("--no-recording", "do not write a recording")
     .passThroughOptions()

@@ -1,3 +1,5 @@
+import { effectOf, FAULT_NAMES, SHORT_FAULT_NAMES, toFlagName } from "../../faults/chaos/index.js";
+import { adviceFor, type ClientId } from "../../faults/findings/index.js";
 import { formatShortDuration } from "../../faults/table/index.js";
 import { type ChaosReport, gapDurationMs, type WatchFinding } from "../../testing/chaos/index.js";
 import { bad, ok, type Style, table, warn } from "../style.js";
@@ -7,11 +9,31 @@ import { bad, ok, type Style, table, warn } from "../style.js";
 // - the faults, and the outages that the command saw;
 // - how the command resumed the watches that the faults terminated;
 // - violations of good client conduct, such as repeating a failed write without a backoff;
-// - acknowledged writes that were lost.
+// - other findings about its clients;
+// - acknowledged writes that were lost;
+// - the faults that were not tried.
 
 const MAX_FINDINGS_SHOWN = 30;
 const EMPTY_CELL = "-";
 
+const RESUME_ADVICE = "resume after the last event received; after a compaction or a 410, read again and watch from that read's revision";
+const WATCH_ADVICE: Partial<Record<WatchFinding["example"]["verdict"]["kind"], string>> = {
+  skipped: RESUME_ADVICE,
+  "would skip": RESUME_ADVICE,
+  repeated: RESUME_ADVICE,
+  deaf: "reopen a watch whenever it ends, and read again first if it ended with a compaction or a 410",
+};
+const CONDUCT_ADVICE: Record<ChaosReport["client"]["misconduct"][number]["rule"], string> = {
+  "deleted unseen": "delete with the object's UID as a precondition",
+  "overwrote unseen": "update with the resourceVersion that was read",
+  "wrote without its Lease": "stop writing when the Lease cannot be renewed",
+  "resumed too early": RESUME_ADVICE,
+  "resumed too late": RESUME_ADVICE,
+  "retried without waiting": "wait between retries, with exponential backoff",
+};
+
+const formatClient = ({ user, agent }: ClientId): string => (agent ? `${user} (${agent.split(" ")[0]})` : user);
+const formatTimes = (count: number): string => (count > 1 ? ` (${count} times)` : "");
 const pluralize = (count: number, one: string, many = `${one}s`): string => `${count} ${count === 1 ? one : many}`;
 const formatSpan = (fromMs: number, toMs: number): string =>
   Number.isFinite(toMs) ? formatShortDuration(Math.max(0, toMs - fromMs)) : "unknown";
@@ -25,13 +47,39 @@ const countWatchesThatMissedEvents = ({ verdicts }: ChaosReport["client"]["watch
  */
 export function hasClientViolation({ client, journalProblem }: ChaosReport): boolean {
   if (journalProblem !== undefined) return false;
-  return client.misconduct.length > 0 || countWatchesThatMissedEvents(client.watches) > 0;
+  const hasFailure = client.findings.some(({ level }) => level === "failure");
+  return hasFailure || client.misconduct.length > 0 || countWatchesThatMissedEvents(client.watches) > 0;
+}
+
+/** Returns whether any reaction to a fault was judged. If faults ended watches, at least one of those must have been. */
+export function hasVerdict(report: ChaosReport): boolean {
+  if (report.journalProblem !== undefined) return false;
+  const { watches, reactionCount, findings } = report.client;
+  const { "not judged": unjudgedCount, ...judged } = watches.verdicts;
+  if (hasClientViolation(report) || Object.values(judged).some((count) => count > 0)) return true;
+  return unjudgedCount === 0 && (reactionCount > 0 || findings.some(({ kind }) => kind !== "not judged"));
 }
 
 export function formatChaosReport(style: Style, report: ChaosReport): string {
   // These are failures of masters that were not injected.
   const masterProblems = report.masterProblems.map((text) => warn(style, text));
-  return [...faultLines(style, report), ...masterProblems, ...clientLines(style, report), ...lossLines(style, report)].join("\n");
+  return [
+    ...faultLines(style, report),
+    ...masterProblems,
+    ...clientLines(style, report),
+    ...lossLines(style, report),
+    ...untriedLines(style, report),
+  ].join("\n");
+}
+
+function untriedLines(style: Style, { faults, faultNames }: ChaosReport): readonly string[] {
+  const untried = FAULT_NAMES.filter((name) => !faults.some((fault) => toFlagName(fault.name) === name));
+  const groups = [
+    [untried.filter((name) => faultNames.includes(name)), "the command ended first, or gave them no target"],
+    [untried.filter((name) => !faultNames.includes(name)), "--faults all adds them"],
+  ] as const;
+  const parts = groups.filter(([names]) => names.length > 0).map(([names, why]) => `${names.join(", ")} (${why})`);
+  return parts.length === 0 ? [] : [warn(style, `not tried: ${parts.join("; ")}`)];
 }
 
 /**
@@ -41,21 +89,21 @@ export function formatChaosReport(style: Style, report: ChaosReport): string {
 function faultLines(style: Style, report: ChaosReport): readonly string[] {
   const { faults, seed, startMs, endMs } = report;
   if (faults.length === 0) return [warn(style, `no fault was injected: the command exited after ${formatSpan(startMs, endMs)}`)];
+  const repetition = report.faultNames.every((name) => SHORT_FAULT_NAMES.includes(name))
+    ? "injects the same faults again, but their timing relative to requests may differ"
+    : "repeats their order, as far as the clients behave the same";
   const rows = faults.map((fault, i) => [
     new Date(fault.startMs).toISOString().slice(11, -1),
     `+${formatSpan(startMs, fault.startMs)}`,
     fault.name,
-    fault.victims.join(",") || "unknown",
+    fault.victims.join(",") || (["watches", "renewals", "calls"].includes(effectOf(fault)) ? EMPTY_CELL : "unknown"),
     formatSpan(fault.startMs, fault.endMs),
     formatSpan(fault.endMs, fault.healedMs),
     ...clientCells(report, i),
   ]);
   return [
     table([["UTC", "AT", "FAULT", "MASTERS", "FOR", "RECOVERY", "REQUEST GAP", "WATCH GAP", "WATCHES RESUMED"], ...rows], "    "),
-    ok(
-      style,
-      `${pluralize(faults.length, "fault")} in ${formatSpan(startMs, endMs)}; --chaos ${seed} injects the same faults again, but their timing relative to requests may differ`,
-    ),
+    ok(style, `${pluralize(faults.length, "fault")} in ${formatSpan(startMs, endMs)}; --chaos ${seed} ${repetition}`),
   ];
 }
 
@@ -75,7 +123,7 @@ function clientCells({ client: { requestGaps, watches }, faults, journalProblem 
 }
 
 function clientLines(style: Style, report: ChaosReport): readonly string[] {
-  const { requests, serverErrors, failedWrites, misconduct, watches } = report.client;
+  const { requests, serverErrors, failedWrites, misconduct, watches, findings } = report.client;
   if (report.journalProblem !== undefined)
     return [warn(style, "the request logs are incomplete, so the command's requests and watches could not be checked")];
   if (requests === 0)
@@ -87,14 +135,25 @@ function clientLines(style: Style, report: ChaosReport): readonly string[] {
     ];
 
   const errors = `${serverErrors} answered with a server error${serverErrors > 0 ? ` (${pluralize(failedWrites, "write")})` : ""}`;
-  const isClean = !hasClientViolation(report) && watches.isComplete && watches.verdicts["not judged"] === 0;
+  const isClean = !hasClientViolation(report) && findings.length === 0 && watches.isComplete && watches.verdicts["not judged"] === 0;
   return [
     (serverErrors < requests ? ok : warn)(style, `${pluralize(requests, "request")}, ${errors}`),
     ...possibleHangLines(style, report),
     ...watchLines(style, report),
-    ...misconduct.map(({ user, text, count }) => bad(style, `conduct: ${user} ${text}${count > 1 ? ` (${count} times)` : ""}`)),
+    ...misconduct.map(({ client, rule, text, count }) =>
+      bad(style, `conduct: ${formatClient(client)} ${text}${formatTimes(count)}; fix: ${CONDUCT_ADVICE[rule]}`),
+    ),
+    ...findings.toSorted((a, b) => a.level.localeCompare(b.level)).map((finding) => findingLine(style, finding)),
     ...(isClean ? [ok(style, "conduct: no broken rule was seen")] : []),
   ];
+}
+
+function findingLine(style: Style, finding: ChaosReport["client"]["findings"][number]): string {
+  const { kind, level, client, text, count } = finding;
+  return (level === "failure" ? bad : warn)(
+    style,
+    `${kind}: ${formatClient(client)} ${text}${formatTimes(count)}; fix: ${adviceFor(finding)}`,
+  );
 }
 
 /**
@@ -119,10 +178,12 @@ function watchLines(style: Style, report: ChaosReport): readonly string[] {
   if (terminatedCount === 0) return [warn(style, "watches: no watch was terminated by a fault, so there was no resumption to check")];
 
   const shown = findings.toSorted((a, b) => rankFinding(a) - rankFinding(b)).slice(0, MAX_FINDINGS_SHOWN);
+  const advice = new Set(shown.flatMap(({ example }) => WATCH_ADVICE[example.verdict.kind] ?? []));
   return [
     watchHeadline(style, report, terminatedCount),
     ...shown.map((finding) => `      ${formatFinding(finding, report)}`),
     ...(findings.length > shown.length ? [`      and ${findings.length - shown.length} more`] : []),
+    ...[...advice].map((text) => `      fix: ${text}`),
     ...(isComplete ? [] : [interruptionWarning]),
   ];
 }

@@ -2,11 +2,12 @@ import { randomInt } from "node:crypto";
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ClusterSpec } from "../../cluster/settings/index.js";
+import { expandFaultName, FAULT_NAMES, SHORT_FAULT_NAMES } from "../../faults/chaos/index.js";
 import { journalsPath, prepareJournals, runChaos, writeCommandKubeconfig } from "../../testing/chaos/index.js";
 import { CliError } from "../errors.js";
 import type { Out } from "../out.js";
 import { ok, warn } from "../style.js";
-import { formatChaosReport, hasClientViolation } from "./chaos-report.js";
+import { formatChaosReport, hasClientViolation, hasVerdict } from "./chaos-report.js";
 
 const SEED_MAX = 2 ** 32 - 1;
 /** Random seeds stay below this, so that they are short enough to type. */
@@ -24,6 +25,18 @@ export interface ChaosFindings {
   readonly hasLostWrite: boolean;
   /** True if the user's command misbehaved as a client, for example by not reopening a watch. With --strict, this fails the run. */
   readonly hasClientViolation: boolean;
+  /** True if at least one reaction of the command to a fault was judged. */
+  readonly hasVerdict: boolean;
+}
+
+function parseFaults(list: string): readonly string[] {
+  return list.split(",").flatMap((name) => {
+    const names = expandFaultName(name.trim());
+    if (names.length > 0) return names;
+    throw new CliError("TE0002", `--faults: unknown fault ${JSON.stringify(name)}`, {
+      fix: `use all, short, long or any of ${FAULT_NAMES.join(",")}`,
+    });
+  });
 }
 
 /**
@@ -32,10 +45,13 @@ export interface ChaosFindings {
  */
 export class ChaosRun {
   readonly #seed: number;
+  /** This is undefined without --faults. */
+  readonly #faultNames: readonly string[] | undefined;
   readonly #out: Out;
 
   /** `seed` is the value of --chaos, or true if the flag has no value, in which case a random seed is used. */
-  constructor(seed: string | true, out: Out) {
+  constructor({ seed, faults }: { readonly seed: string | true; readonly faults: string | undefined }, out: Out) {
+    this.#faultNames = faults === undefined ? undefined : parseFaults(faults);
     this.#seed = seed === true ? randomInt(RANDOM_SEED_LIMIT) : Number(seed);
     this.#out = out;
     if (seed === "" || !Number.isInteger(this.#seed) || this.#seed < 0 || this.#seed > SEED_MAX)
@@ -66,16 +82,22 @@ export class ChaosRun {
   async injectFaultsUntil(commandEnded: Promise<unknown>, dataDir: string, tempDir: string): Promise<ChaosFindings> {
     const finished = new AbortController();
     const interrupted = commandEnded.then(() => this.#waitForUserInterrupt(finished.signal)).catch(() => {});
+    // Long faults stall the command for minutes, so the user needs to see why.
+    const announce = (text: string): void => {
+      if (this.#faultNames !== undefined) this.#printToStderr(`    chaos: ${text}`);
+    };
     const report = await runChaos({
       dataDir,
       journalDir: journalsPath(tempDir),
       seed: this.#seed,
+      faultNames: this.#faultNames ?? SHORT_FAULT_NAMES,
+      progress: { onFault: announce, onCovered: () => announce("each fault has met every client that it applies to") },
       commandExited: commandEnded,
       interrupted,
     });
     finished.abort();
     this.#printToStderr(formatChaosReport(this.#out.errorStyle, report));
-    return { hasLostWrite: report.audit.lost > 0, hasClientViolation: hasClientViolation(report) };
+    return { hasLostWrite: report.audit.lost > 0, hasClientViolation: hasClientViolation(report), hasVerdict: hasVerdict(report) };
   }
 
   #printToStderr(text: string): void {

@@ -24,19 +24,25 @@ export interface RunFlags extends UpFlags {
   readonly chaos?: string | true;
   /** With `chaos`, also fails the run if the command misuses the API or misses watch events. */
   readonly strict?: boolean;
+  /** With `chaos`, the names of the faults or of their groups, separated by commas. */
+  readonly faults?: string;
+  /** With `chaos`, fails a run in which nothing could be judged. */
+  readonly requireVerdict?: boolean;
 }
 
 /** Returns the command's exit code, or 1 if `--chaos` finds a lost write or, with `--strict`, a client that misused the API. */
 export async function run(
   command: readonly string[],
-  { recording, chaos: seed, strict = false, ...flags }: RunFlags,
+  { recording, chaos: seed, strict = false, faults, requireVerdict = false, ...flags }: RunFlags,
   out: Out,
 ): Promise<ExitCode> {
   checkFlags(flags);
-  if (strict && seed === undefined)
-    throw new CliError("TE0001", "--strict requires --chaos", { fix: "trimast run --chaos --strict -- ./e2e.sh" });
+  const chaosFlags = { "--strict": strict, "--faults": faults !== undefined, "--require-verdict": requireVerdict };
+  for (const [flag, isSet] of Object.entries(chaosFlags))
+    if (isSet && seed === undefined)
+      throw new CliError("TE0001", `${flag} requires --chaos`, { fix: "trimast run --chaos --faults all --strict -- ./e2e.sh" });
   if (typeof recording === "string") assertFileDoesNotExist(recording);
-  const chaos = seed === undefined ? undefined : new (await import("./chaos.js")).ChaosRun(seed, out);
+  const chaos = seed === undefined ? undefined : new (await import("./chaos.js")).ChaosRun({ seed, faults }, out);
 
   const cleanup = await startCleanup(out);
   try {
@@ -56,7 +62,10 @@ export async function run(
     const failureReason = code === 0 ? chaosFailure : `the command exited with code ${code}`;
     if (failureReason !== undefined && !wasInterrupted && recording !== false)
       await saveRecording({ dataDir, file: recording ?? recordingName(new Date()), failureReason }, out);
-    return chaosFailure === undefined ? (code as ExitCode) : EXIT.failed;
+    if (chaosFailure !== undefined) return EXIT.failed;
+    if (code !== 0 || !requireVerdict || chaosFindings?.hasVerdict) return code as ExitCode;
+    out.complain(bad(out.errorStyle, "no reaction to a fault could be judged; fix: let the command run longer, with --faults all"));
+    return EXIT.notReady;
   } finally {
     await cleanup.end();
   }
@@ -66,7 +75,7 @@ function describeChaosFailure(findings: ChaosFindings, isStrict: boolean, comman
   if (findings.hasLostWrite) return "a write was lost";
   // A command that has failed by itself keeps its own exit code.
   if (commandExitCode !== 0) return undefined;
-  return isStrict && findings.hasClientViolation ? "the command misused the API or missed watch events" : undefined;
+  return isStrict && findings.hasClientViolation ? "the command misused the API, missed watch events or mishandled a fault" : undefined;
 }
 
 function readyText({ masters, nodes = 0, runtime }: ClusterSpec): string {

@@ -17,12 +17,14 @@ export interface Masters {
   heal(): Promise<void>;
 }
 
-interface AttackContext {
+export interface AttackContext {
   readonly masters: Masters;
   readonly random: Random;
   /** The fault lasts this long. */
   readonly durationMs: number;
   readonly wait: (ms: number) => Promise<void>;
+  /** Records the victims before the fault is injected. */
+  readonly aimAt: (victims: readonly string[]) => void;
 }
 
 export interface Attack {
@@ -33,6 +35,10 @@ export interface Attack {
   readonly durationFactor: number;
   /** Resolves to the victims once the fault has lasted long enough. The nemesis then heals it. */
   perform(context: AttackContext): Promise<readonly string[]>;
+  /** An attack that aims at clients says whether it has any, and whether some of them have not met it yet. */
+  findTargets?(): "none" | "new" | "met";
+  /** This is awaited after the fault has been healed, so that the attack can observe how the clients return. */
+  conclude?(): Promise<void>;
 }
 
 const SLOW_MS_MIN = 10;
@@ -72,6 +78,7 @@ const defineAttack =
     durationFactor,
     perform: async (context) => {
       const victims = await choose(context);
+      context.aimAt(victims);
       await inject(context, victims);
       await context.wait(context.durationMs);
       return victims;
@@ -81,10 +88,10 @@ const defineAttack =
 export const killAttack = defineAttack(KILL_DURATION_FACTOR, ({ masters }, victims) =>
   Promise.all(victims.map((name) => masters.kill(name))),
 );
-const pauseAttack = defineAttack(SILENT_FAULT_DURATION_FACTOR, ({ masters }, victims) => {
+export const pauseAttack = defineAttack(SILENT_FAULT_DURATION_FACTOR, ({ masters }, victims) => {
   for (const name of victims) masters.pause(name);
 });
-const partitionAttack = defineAttack(SILENT_FAULT_DURATION_FACTOR, ({ masters }, victims) => masters.partition(victims));
+export const partitionAttack = defineAttack(SILENT_FAULT_DURATION_FACTOR, ({ masters }, victims) => masters.partition(victims));
 const slowAttack = defineAttack(SILENT_FAULT_DURATION_FACTOR, ({ masters, random }, victims) =>
   Promise.all(victims.map((name) => masters.slow(name, SLOW_MS_MIN + random.below(SLOW_MS_MAX - SLOW_MS_MIN)))),
 );

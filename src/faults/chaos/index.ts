@@ -1,5 +1,6 @@
 export { type Attack, killAttack, type Masters, MINORITY_ATTACKS, shuffle } from "./attacks.js";
 export { type AuditResult, WriteAudit } from "./audit.js";
+export { createAttacks, effectOf, expandFaultName, FAULT_NAMES, SHORT_FAULT_NAMES, toFlagName } from "./catalog.js";
 export { type ChangesPage, type RevisionRange, readChanges, visitHistory } from "./changes.js";
 export { CommittedLog, checkHistory, checkMembersAgree, type Finding } from "./checker.js";
 export {
@@ -16,4 +17,5 @@ export {
   type Write,
   type WriteOutcome,
 } from "./history.js";
-export { type FaultRecord, faultsDuring, type Gap, Nemesis } from "./nemesis.js";
+export { type FaultRecord, faultsDuring, type Gap, Nemesis, type NemesisOptions } from "./nemesis.js";
+export type { Stage } from "./stage.js";

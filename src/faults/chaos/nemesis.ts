@@ -21,6 +21,8 @@ export interface NemesisOptions {
   readonly masters: Masters;
   /** The kinds of fault to choose from. An `Attack` selects the affected masters and injects one fault each time it is performed. */
   readonly attacks: readonly Attack[];
+  /** The list to which the faults are appended, if others need it before the nemesis exists. */
+  readonly faults?: FaultRecord[];
   readonly random: Random;
   /** The base duration of a fault. A fault lasts between 50% and 100% of this value multiplied by the attack's `durationFactor`. */
   readonly baseFaultMs: number;
@@ -30,17 +32,22 @@ export interface NemesisOptions {
   readonly wait: (ms: number) => Promise<void>;
   /** This is awaited before each fault. */
   readonly beforeFault?: () => Promise<void>;
+  readonly onFault?: (name: string) => void;
+  /** This is called once, when each attack has been performed and has met all of its clients. */
+  readonly onCovered?: () => void;
 }
 
 /** Injects faults one at a time and heals each before the next, so that every effect has a single cause. */
 export class Nemesis {
   /** Lists all faults so far, including the current one. */
-  readonly faults: FaultRecord[] = [];
+  readonly faults: FaultRecord[];
   readonly #options: NemesisOptions;
   #isStopped = false;
+  #isCovered = false;
 
   constructor(options: NemesisOptions) {
     this.#options = options;
+    this.faults = options.faults ?? [];
   }
 
   /** Performs each attack once in random order, and then picks further attacks at random according to their weights. */
@@ -50,12 +57,28 @@ export class Nemesis {
     while (!this.#isStopped) {
       await wait(meanIntervalMs / 2 + random.below(meanIntervalMs));
       if (!this.#isStopped) await beforeFault?.();
-      if (!this.#isStopped) await this.#attack(untried.pop() ?? pickWeightedAttack(random, attacks));
+      const attack = this.#isStopped ? undefined : this.#chooseAttack(untried);
+      if (attack !== undefined) await this.#attack(attack);
     }
   }
   /** Makes `run` return once the current fault is healed. */
   stop(): void {
     this.#isStopped = true;
+  }
+
+  /** An attack without clients is put off, and one with new clients is preferred to a mere repetition. */
+  #chooseAttack(untried: Attack[]): Attack | undefined {
+    const { attacks, random, onCovered } = this.#options;
+    const possible = attacks.filter((attack) => attack.findTargets?.() !== "none");
+    const untriedIndex = untried.findLastIndex((attack) => possible.includes(attack));
+    if (untriedIndex >= 0) return untried.splice(untriedIndex, 1)[0];
+
+    const withNewTargets = possible.filter((attack) => attack.findTargets?.() === "new");
+    if (withNewTargets.length > 0) return pickWeightedAttack(random, withNewTargets);
+    if (this.faults.length === 0) return undefined;
+    if (!this.#isCovered) onCovered?.();
+    this.#isCovered = true;
+    return possible.length > 0 ? pickWeightedAttack(random, possible) : undefined;
   }
 
   async #attack(attack: Attack): Promise<void> {
@@ -68,15 +91,20 @@ export class Nemesis {
       healedMs: Number.POSITIVE_INFINITY,
     };
     this.faults.push(record);
+    this.#options.onFault?.(attack.name);
+    const aimAt = (victims: readonly string[]): void => {
+      record.victims = victims;
+    };
     const minDurationMs = (baseFaultMs * attack.durationFactor) / 2;
     try {
       // `perform` injects the fault, and resolves with the names of the affected masters when it is time to heal them.
-      record.victims = await attack.perform({ masters, random, wait, durationMs: minDurationMs + random.below(minDurationMs) });
+      record.victims = await attack.perform({ masters, random, wait, aimAt, durationMs: minDurationMs + random.below(minDurationMs) });
       record.endMs = nowMs();
     } finally {
       await masters.heal();
     }
     record.healedMs = nowMs();
+    await attack.conclude?.();
   }
 }
 

@@ -21,6 +21,7 @@ import { type FaultCounters, LocalFaultCounters } from "./counters.js";
 import { type GateHost, type WatchControls, WatchGate } from "./gate.js";
 import { Journal } from "./journal.js";
 import { FAULTS_MAX, REPORTED_WATCHES_MAX, SHARED_COUNTERS_POLL_MS } from "./limits.js";
+import type { NoteDetails } from "./notes.js";
 
 // Injects faults into the requests of chosen clients, to test how controllers cope with them. Each master (control-plane process) has
 // two servers: the Kubernetes API and the etcd-compatible store. Each server has one injector.
@@ -61,6 +62,8 @@ export class Injector {
   onDenied: ((user: string, request: string) => void) | undefined;
   /** A test may set this to count the responses to clients. Responses to masters and nodes are omitted. */
   onResponse: ((response: ResponseEvent) => void) | undefined;
+  /** @internal This is set while a journal file is written. */
+  onNote: ((attributes: RequestAttributes, details: NoteDetails) => void) | undefined;
   readonly #clock: Clock;
   readonly #activeFaults = new Map<string, ActiveFault>();
   /** The gates of all open watches. */
@@ -169,9 +172,10 @@ export class Injector {
     );
   }
   /** Reports a client's activity to the journal and the listeners. `side` names the server, and `isOwn` marks cluster-internal requests. */
-  record({ side, user, verb, resource, subresource, name, isOwn }: RequestAttributes, details: EventDetails): void {
+  record({ side, user, verb, resource, subresource, name, isOwn, agent }: RequestAttributes, details: EventDetails): void {
     if (!this.isActive) return;
-    const event = { side, user, verb, resource, subresource, name, ...(isOwn && { isOwn }), ...details, atMs: this.#clock.wallMs() };
+    const origin = { ...(isOwn && { isOwn }), ...(agent && this.onNote && { agent }) };
+    const event = { side, user, verb, resource, subresource, name, ...origin, ...details, atMs: this.#clock.wallMs() };
     if (this.#journal.observes(user)) this.#journal.add(event);
     for (const listener of this.#listeners) listener(event);
   }

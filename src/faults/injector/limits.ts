@@ -26,3 +26,5 @@ export const OBSERVE_MS = 600_000;
  * count and to end a fault that has reached its limit.
  */
 export const SHARED_COUNTERS_POLL_MS = 50;
+/** A User-Agent is truncated to this length. */
+export const AGENT_CHARS_MAX = 200;

@@ -1,3 +1,4 @@
+import type { ClientNote } from "../injector/index.js";
 import type { ClientEvent, ResponseEvent } from "../table/index.js";
 
 // Defines the format of journal files. During `trimast run --chaos`, each master appends its clients' requests to such
@@ -7,7 +8,7 @@ import type { ClientEvent, ResponseEvent } from "../table/index.js";
  * One line of a journal file: either something that a client did or experienced, such as a read or a write, or a note that
  * a response reached a client. `atMs` is the wall-clock time.
  */
-export type JournalLine = ClientEvent | (ResponseEvent & { readonly atMs: number });
+export type JournalLine = ClientEvent | ClientNote | (ResponseEvent & { readonly atMs: number });
 
 /** A marker that the reader adds after the last line of a dead master's file. The master died between `atMs` and `noticedMs`. */
 interface JournalEnd {

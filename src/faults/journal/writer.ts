@@ -42,6 +42,7 @@ export function startJournalFile(injector: Injector, side: Side, folder = proces
     // The journal is now incomplete, so stop recording and mark the file.
     subscription.stop();
     injector.onResponse = undefined;
+    injector.onNote = undefined;
     try {
       renameSync(path, `${path}${BROKEN_SUFFIX}`);
       closeSync(file);
@@ -54,5 +55,8 @@ export function startJournalFile(injector: Injector, side: Side, folder = proces
     // verify that no acknowledged write was lost.
     if (!event.isOwn || (event.kind === "write" && event.changed.length > 0)) write(event);
   });
+  injector.onNote = (attributes, details) => {
+    if (!attributes.isOwn) write({ ...attributes, ...details, atMs: Date.now() });
+  };
   injector.onResponse = (response) => write({ ...response, atMs: Date.now() });
 }

@@ -1,7 +1,15 @@
-import { REOPEN_WITHOUT_FAULT_MS, SUCCESSOR_AMBIGUITY_MS } from "./limits.js";
+import { REFUSAL_MS, REOPEN_WITHOUT_FAULT_MS, SUCCESSOR_AMBIGUITY_MS } from "./limits.js";
 import { findBestPredecessor, isExactMatch } from "./ranking.js";
 import { type Read, ReadHistory } from "./read-history.js";
-import { type EndedWatch, isEndedByFault, type Watch, type WatchOpening } from "./watch.js";
+import {
+  type EndedWatch,
+  type FaultSpan,
+  findReopenDeadlineMs,
+  isEndedByFault,
+  isRefused,
+  type Watch,
+  type WatchOpening,
+} from "./watch.js";
 
 // A chaos run injects faults into the servers, and checks in their logs that clients resume their watches correctly. A client resumes an
 // ended watch (the predecessor) by opening a new one (the successor). Neither the etcd nor the Kubernetes protocol links the two, so
@@ -34,18 +42,15 @@ export class WatchGroup {
    * The caller uses it to recognize resumptions across groups, as when a client that watched "/a/b" comes back with a watch of "/a/".
    */
   lastUnpairedOpeningMs = Number.NEGATIVE_INFINITY;
-  /**
-   * True if the client has closed and reopened a watch while no fault was active. If such a client reopens a watch during a fault, the
-   * fault is not necessarily the cause.
-   */
-  reopensWatchesRoutinely = false;
+  readonly #faults: () => readonly FaultSpan[];
   /** The watches that were opened since the last call of `matchPending`. */
   #newWatches: Watch[] = [];
   /** The pairs that are not final yet, oldest first. */
   #pairs: ResumptionPair[] = [];
   #openCount = 0;
 
-  constructor(opening: WatchOpening) {
+  constructor(opening: WatchOpening, faults: () => readonly FaultSpan[]) {
+    this.#faults = faults;
     this.firstOpening = opening;
   }
 
@@ -60,7 +65,9 @@ export class WatchGroup {
   }
   close(watch: EndedWatch): void {
     this.#openCount--;
-    this.awaitingSuccessor.push(watch);
+    // A refused watch resumes nothing, so its predecessor still waits for a successor.
+    if (isRefused(watch)) this.#newWatches = this.#newWatches.filter((other) => other !== watch);
+    else this.awaitingSuccessor.push(watch);
   }
   recordRead(read: Read): void {
     const hasOpenWatch = this.#openCount > 0;
@@ -72,8 +79,10 @@ export class WatchGroup {
    * active, because during a fault a server may report late that a watch has ended.
    */
   matchPending(nowMs: number): readonly ResumptionPair[] {
-    for (const watch of this.#newWatches.splice(0)) this.#pairWithPredecessor(watch);
-    this.#dropAbandoned(nowMs);
+    // The newest watches may still be refused.
+    const acceptedCount = this.#newWatches.filter(({ opening }) => opening.atMs + REFUSAL_MS <= nowMs).length;
+    for (const watch of this.#newWatches.splice(0, acceptedCount)) this.#pairWithPredecessor(watch);
+    this.#dropAbandoned(nowMs - REFUSAL_MS);
     const finalPairs = this.#pairs.filter((pair) => !isRecent(pair, nowMs));
     this.#pairs = this.#pairs.slice(finalPairs.length);
     return finalPairs;
@@ -103,7 +112,7 @@ export class WatchGroup {
     if (hasMixedCauses) this.lastUnpairedOpeningMs = openedMs;
     this.#link(ended, newWatch);
 
-    const isReopenedLate = openedMs - ended.end.atMs > ended.reopenTimeoutMs;
+    const isReopenedLate = openedMs > findReopenDeadlineMs(ended, this.#faults());
     // `opening.client` identifies the client's software by its request headers.
     const isOtherSoftware = ended.opening.client !== newWatch.opening.client;
     const mayBeWrongPair = hasMixedCauses || isReopenedLate || isOtherSoftware;
@@ -111,8 +120,6 @@ export class WatchGroup {
   }
 
   #link(ended: EndedWatch, successor: Watch): void {
-    const wasClosedWithoutFault = ended.end.how === "by the client" && ended.end.faultIndex === undefined;
-    if (wasClosedWithoutFault) this.reopensWatchesRoutinely = true;
     ended.successor = successor;
     successor.isResumedAfterFault = isEndedByFault(ended);
     this.awaitingSuccessor.splice(this.awaitingSuccessor.indexOf(ended), 1);

@@ -44,3 +44,7 @@ export const RECENT_READS_MAX = 2_000;
 export const SCOPES_PER_USER_MAX = 100_000;
 /** The commit times of this many revisions are remembered. Beyond that, the older half is dropped. */
 export const COMMIT_TIMES_MAX = 1_000_000;
+/** A watch that expires within this time, without having sent an event, was refused. */
+export const REFUSAL_MS = 1_000;
+/** A client that closed its watch is blamed for a gap only if an event had been overdue for this long when it opened the next. */
+export const OVERDUE_MS = 1_000;

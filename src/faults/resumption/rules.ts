@@ -1,8 +1,9 @@
+import type { CommitTimes } from "./commit-times.js";
 import type { ResumptionPair, WatchGroup } from "./group.js";
-import { READ_AFTER_OPEN_MS } from "./limits.js";
+import { OVERDUE_MS, READ_AFTER_OPEN_MS } from "./limits.js";
 import type { EventCount, MatchingEvents } from "./matching.js";
 import type { Read } from "./read-history.js";
-import type { EndedWatch } from "./watch.js";
+import { type EndedWatch, type FaultSpan, findReopenDeadlineMs } from "./watch.js";
 
 // `trimast run --chaos` runs the user's command against a cluster while it injects faults, such as killing or pausing a master
 // (control-plane process). This module decides whether the command's clients resumed their watches correctly after a fault had
@@ -37,6 +38,7 @@ export interface PendingVerdict {
 
 const FINE: Verdict = { kind: "fine" };
 export const notJudged = (why: string): Verdict => ({ kind: "not judged", why });
+export const MAY_HAVE_FINISHED = notJudged("it may have been finished with the watch, as at the end of a test");
 export const AMBIGUOUS_CLIENT = notJudged("it cannot be distinguished from another client of that user");
 
 /** Returns a `decide` function that gives the verdict `ifAny` if the history has events of that type, and otherwise `ifNone`. */
@@ -55,7 +57,7 @@ function decideByCount(eventType: "all" | "deletions", ifAny: "repeated" | "skip
  * - One that starts after 7 overlaps, and repeats the events 8 to 10.
  * - One that starts after 15 leaves a gap. It skips the events 11 to 15, unless the client also reads the keys again.
  */
-export function evaluateResumption(group: WatchGroup, pair: ResumptionPair): PendingVerdict {
+export function evaluateResumption(group: WatchGroup, pair: ResumptionPair, commits: CommitTimes): PendingVerdict {
   const { ended, successor } = pair;
   // The successor delivers the events after `startRevision`. That is the requested revision, or by default the store's current one.
   const { requestedRevision, startRevision, opening } = successor;
@@ -100,11 +102,19 @@ export function evaluateResumption(group: WatchGroup, pair: ResumptionPair): Pen
   const missedEventType = hasInitialEvents ? "deletions" : "all";
   // A client that requests no revision starts wherever the store happens to be, so an empty gap is mere luck.
   const emptyGapVerdict: Verdict = requestedRevision === undefined ? { kind: "would skip" } : FINE;
+  const decide = decideByCount(missedEventType, /* ifAny */ "skipped", /* ifNone */ emptyGapVerdict);
   return {
     afterRevision: lastSeenRevision,
     throughRevision: startRevision,
-    decide: decideByCount(missedEventType, /* ifAny */ "skipped", /* ifNone */ emptyGapVerdict),
+    decide: (events) => (mayHaveFinished(pair, events, commits) ? MAY_HAVE_FINISHED : decide(events)),
   };
+}
+
+/** A test that has all its events closes its watch even at a faulty master. Its cleanup and the next test's setup then fill the gap. */
+function mayHaveFinished({ ended, successor }: ResumptionPair, { all, deletions }: MatchingEvents, commits: CommitTimes): boolean {
+  if (ended.end.how !== "by the client" || all.first === undefined) return false;
+  const isOverdue = commits.estimateCommitMs(all.first.revision) + OVERDUE_MS <= successor.opening.atMs;
+  return !isOverdue || all.count === deletions.count;
 }
 
 /**
@@ -138,8 +148,6 @@ function judgeGapByReads(group: WatchGroup, { ended, successor }: ResumptionPair
   if (reads.some(coversGap)) return FINE;
 
   if (reads.some(({ isPartial }) => isPartial)) return notJudged("it reread only some of the watched keys");
-  if (ended.end.how === "by the client" && group.reopensWatchesRoutinely)
-    return notJudged("it also closes and reopens its watches when there is no fault");
   return undefined;
 }
 
@@ -147,6 +155,7 @@ interface RunEnd {
   /** The time at which the command exited, and the store's revision at that time. */
   readonly endMs: number;
   readonly revision: number;
+  readonly faults: readonly FaultSpan[];
 }
 
 /** Evaluates a watch that the server ended and that the client had not reopened when the user's command exited. */
@@ -162,10 +171,9 @@ export function evaluateUnresumed(group: WatchGroup, ended: EndedWatch, runEnd: 
 
   // The user has since opened another watch with overlapping keys, which may have replaced this one.
   if (ended.mayHaveBeenReplaced) return fixedVerdict(AMBIGUOUS_CLIENT);
-  if (runEnd.endMs - watchEndMs < ended.reopenTimeoutMs)
-    return fixedVerdict(notJudged("the command ended before the client had time to reopen the watch"));
+  const reopenDeadlineMs = findReopenDeadlineMs(ended, runEnd.faults);
+  if (runEnd.endMs < reopenDeadlineMs) return fixedVerdict(notJudged("the command ended before the client had time to reopen the watch"));
 
-  const reopenDeadlineMs = watchEndMs + ended.reopenTimeoutMs;
   const hasReadInstead = group.reads.recent.some((read) => read.atMs >= earliestReopenMs && read.atMs < reopenDeadlineMs);
   const mayHaveLostReads = group.reads.droppedUntilMs >= earliestReopenMs;
   if (hasReadInstead || mayHaveLostReads) return fixedVerdict(notJudged("it reread the keys, but opened no new watch"));

@@ -14,11 +14,13 @@ export interface ObservedEnd extends Pick<WatchTermination, "how" | "atMs"> {
 }
 
 export function describeTermination(watch: Watch, end: ObservedEnd, faults: readonly FaultSpan[]): WatchTermination {
-  const faultIndex = findCause(watch, end, faults);
+  const isVoluntary =
+    end.how === "by the client" && !faultIndexesDuring(faults, end.atMs, end.atMs).some((i) => faults[i]?.stalls(watch.journal));
+  const faultIndex = isVoluntary ? undefined : findCause(watch, end, faults);
   const faultSpan = faultIndex === undefined ? undefined : faults[faultIndex];
   // If the master died, `end.atMs` is only a lower bound. The watch cannot have ended before the fault that ended it began.
   const atMs = Math.max(end.atMs, faultSpan?.startMs ?? 0);
-  return { how: end.how, faultIndex, faultSpan, earliestReopenMs: findEarliestReopenMs(end.how, atMs, faultSpan), atMs };
+  return { how: end.how, faultIndex, faultSpan, earliestReopenMs: findEarliestReopenMs(end.how, atMs, faultSpan), atMs, isVoluntary };
 }
 
 /** Returns the index of the latest fault that may have ended the watch, or undefined if the end is unrelated to any fault. */

@@ -2,9 +2,18 @@ import type { ClientEvent, ObjectVersion } from "../table/index.js";
 import { CommitTimes } from "./commit-times.js";
 import { DeliveryDelays } from "./delivery-delays.js";
 import type { ResumptionPair, WatchGroup } from "./group.js";
+import { WatchHabits } from "./habits.js";
 import { SCOPES_PER_USER_MAX } from "./limits.js";
 import type { EventsQuery, MatchingEvents } from "./matching.js";
-import { evaluateResumption, evaluateUnresumed, findRelatedReads, notJudged, type PendingVerdict, type Verdict } from "./rules.js";
+import {
+  evaluateResumption,
+  evaluateUnresumed,
+  findRelatedReads,
+  MAY_HAVE_FINISHED,
+  notJudged,
+  type PendingVerdict,
+  type Verdict,
+} from "./rules.js";
 import { describeTermination, type ObservedEnd } from "./termination.js";
 import { UserGroups } from "./user-groups.js";
 import { type EndedWatch, type FaultSpan, isEndedByFault, Watch, type WatchOpening } from "./watch.js";
@@ -31,6 +40,8 @@ export interface Resumption {
   /** When the watch's successor was opened. */
   readonly resumedMs: number | undefined;
   readonly verdict: Verdict;
+  /** The events on which the verdict rests. */
+  readonly events: MatchingEvents;
 }
 
 /**
@@ -56,6 +67,8 @@ interface MasterDeath {
   readonly noticedMs: number;
 }
 
+export const hasMissedEvents = ({ verdict }: Resumption): boolean => verdict.kind === "skipped" || verdict.kind === "deaf";
+
 const NO_EVENTS: MatchingEvents = { all: { count: 0 }, deletions: { count: 0 } };
 
 /** This verdict does not depend on the store's history, so its range of revisions is empty. */
@@ -74,6 +87,7 @@ export class WatchResumptionTracker {
   openedCount = 0;
   readonly #faults: () => readonly FaultSpan[];
   readonly #commits = new CommitTimes();
+  readonly #habits = new WatchHabits();
   readonly #delays: DeliveryDelays;
   readonly #groupsByUser = new Map<string, UserGroups>();
   /** The inner maps are keyed by watch ID, which is unique only within one journal. */
@@ -95,6 +109,14 @@ export class WatchResumptionTracker {
   /** Call this for the writes of all users, including the cluster's own components. */
   recordCommit(revision: number, atMs: number): void {
     this.#commits.record(revision, atMs);
+  }
+  estimateCommitMs(revision: number): number {
+    return this.#commits.estimateCommitMs(revision);
+  }
+  /** Withdraws the blame for missed events if the client's habits explain them. Call it at the end of the run, when those are known. */
+  review(resumption: Resumption): Resumption {
+    const isExplained = hasMissedEvents(resumption) && this.#habits.mayExplain(resumption.watch, resumption.events);
+    return isExplained ? { ...resumption, verdict: MAY_HAVE_FINISHED } : resumption;
   }
   /** Adds one journal entry. `journal` is the name of the journal, which identifies the master process that wrote it. */
   add(event: ClientEvent, journal: string): void {
@@ -145,7 +167,7 @@ export class WatchResumptionTracker {
     const resumptions = this.takeFinalResumptions(Number.POSITIVE_INFINITY);
     for (const openWatches of this.#openByJournal.values()) for (const { watch } of openWatches.values()) this.#delays.addToTotals(watch);
 
-    const runEnd = { endMs, revision: this.#commits.newestRevision };
+    const runEnd = { endMs, revision: this.#commits.newestRevision, faults: this.#faults() };
     const unresumed = this.#groups.flatMap((group) =>
       group.awaitingSuccessor.map((watch) => createPendingResumption(watch, evaluateUnresumed(group, watch, runEnd))),
     );
@@ -159,8 +181,9 @@ export class WatchResumptionTracker {
   #addWatch(opening: WatchOpening, journal: string, id: number): void {
     const groups = this.#groupsByUser.get(toUserKey(opening)) ?? new UserGroups();
     this.#groupsByUser.set(toUserKey(opening), groups);
-    const group = groups.getOrCreate(opening);
-    const watch = new Watch(opening);
+    const group = groups.getOrCreate(opening, this.#faults);
+    const watch = new Watch(opening, journal);
+    this.#habits.addOpening(opening);
     group?.open(watch);
 
     const openWatches = this.#openByJournal.get(journal) ?? new Map<number, OpenWatch>();
@@ -180,6 +203,7 @@ export class WatchResumptionTracker {
 
   #close({ watch, group }: OpenWatch, observedEnd: ObservedEnd): void {
     const ended = Object.assign(watch, { end: describeTermination(watch, observedEnd, this.#faults()) });
+    if (ended.end.isVoluntary) this.#habits.addVoluntaryClose(ended);
     this.#recentlyEnded.push(ended);
     if (group !== undefined) group.close(ended);
     else if (isEndedByFault(ended)) this.#endedWithoutGroup.push(ended);
@@ -189,15 +213,16 @@ export class WatchResumptionTracker {
   #evaluatePair(group: WatchGroup, pair: ResumptionPair): PendingResumption | undefined {
     const { ended, successor } = pair;
     const { caughtUpRevision } = ended.progressAt(successor.opening.atMs);
-    const verdict = evaluateResumption(group, pair);
+    const verdict = evaluateResumption(group, pair, this.#commits);
 
     // The successor inherits the client's progress, in case it ends too. That progress came from the ended watch, or from a read of all
     // watched keys around the time of the reconnection.
     const completeReads = findRelatedReads(group, pair).filter(({ isPartial }) => !isPartial);
     if (!pair.isAmbiguous) successor.priorCaughtUpRevision = Math.max(caughtUpRevision, ...completeReads.map(({ revision }) => revision));
 
-    const mayBeCausedByFault = ended.end.faultIndex !== undefined || ended.end.how === "killed";
-    if (!mayBeCausedByFault) return undefined;
+    // A client that closed its watch was reacting to the fault only if it opened the next one while the fault lasted.
+    const isReaction = successor.opening.atMs < (ended.end.faultSpan?.endMs ?? 0);
+    if (!isEndedByFault(ended) && !isReaction) return undefined;
 
     // The time that the client took to reconnect counts as the delivery delay of the first event that it missed.
     const recordReconnectionDelay = (events: MatchingEvents): void => {
@@ -219,7 +244,7 @@ function createPendingResumption(
     conclude: (events = NO_EVENTS) => {
       onEventsCounted?.(events);
       const verdict = scope === undefined ? notJudged("its keys are too long for the journal") : decide(events);
-      return { watch: opening, endedMs: end.atMs, fault: end.faultIndex, resumedMs: successor?.opening.atMs, verdict };
+      return { watch: opening, endedMs: end.atMs, fault: end.faultIndex, resumedMs: successor?.opening.atMs, verdict, events };
     },
   };
 }

@@ -2,7 +2,7 @@ import type { ClientEvent, ReadCoverage, Scope } from "../table/index.js";
 import { WatchGroup } from "./group.js";
 import { SCOPES_PER_USER_MAX } from "./limits.js";
 import { covers, isSingleKey, overlaps } from "./scope.js";
-import type { EndedWatch, WatchOpening } from "./watch.js";
+import type { EndedWatch, FaultSpan, WatchOpening } from "./watch.js";
 
 // A chaos test checks in the servers' request logs that clients resume their watches correctly after a fault. A client resumes an ended
 // watch by opening a new one, the successor. The protocols do not link the two watches, so the check has to infer the pairs.
@@ -24,10 +24,10 @@ export class UserGroups {
   }
 
   /** Returns the group for a new watch, or undefined if the watch needs a new group and the user has too many already. */
-  getOrCreate(opening: WatchOpening): WatchGroup | undefined {
+  getOrCreate(opening: WatchOpening, faults: () => readonly FaultSpan[]): WatchGroup | undefined {
     // The log omits a scope whose keys are too long. Such watches are grouped by resource and `selection` (namespace and filters).
     const key = JSON.stringify(opening.scope ?? [opening.resource, opening.selection]);
-    if (!this.#byScope.has(key) && this.#byScope.size < SCOPES_PER_USER_MAX) this.#add(key, new WatchGroup(opening));
+    if (!this.#byScope.has(key) && this.#byScope.size < SCOPES_PER_USER_MAX) this.#add(key, new WatchGroup(opening, faults));
     return this.#byScope.get(key);
   }
 

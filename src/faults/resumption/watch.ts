@@ -1,5 +1,5 @@
 import type { ClientEvent, WatchEnd } from "../table/index.js";
-import { IDLE_PERIOD_MS_MIN, IDLE_PERIODS_MAX, REOPEN_TIMEOUT_AFTER_BACKOFF_MS, REOPEN_TIMEOUT_MS } from "./limits.js";
+import { IDLE_PERIOD_MS_MIN, IDLE_PERIODS_MAX, REFUSAL_MS, REOPEN_TIMEOUT_AFTER_BACKOFF_MS, REOPEN_TIMEOUT_MS } from "./limits.js";
 
 // `trimast run --chaos` kills, pauses and partitions masters (control-plane processes) while the user's program runs. If such a fault
 // ends a watch, the program must resume it by opening a new watch, the successor. A checker verifies that the successor starts at the
@@ -27,6 +27,12 @@ export interface FaultSpan {
    * client gave up a watch.
    */
   readonly isPause: boolean;
+  /** True if the fault left no majority, so that no client could resume a watch. */
+  readonly isOutage: boolean;
+  /** The time at which the healing began. It is Infinity until then. */
+  readonly endMs: number;
+  /** Returns whether the fault holds back the events of the watches in this journal. */
+  stalls(journal: string): boolean;
 }
 
 /** Describes when and why a watch ended. */
@@ -44,6 +50,8 @@ export interface WatchTermination {
    * only later that its client has disconnected.
    */
   readonly earliestReopenMs: number;
+  /** True if the client closed the watch while no fault held back its events. */
+  readonly isVoluntary: boolean;
 }
 
 /** Describes how much of the store's history a watch has sent to its client. */
@@ -60,6 +68,8 @@ type IdlePeriod = Progress & { readonly untilMs: number; readonly fromMs: number
 /** One watch at one master. */
 export class Watch {
   readonly opening: WatchOpening;
+  /** The name of the journal, which identifies the master process. */
+  readonly journal: string;
   end: WatchTermination | undefined;
   successor: Watch | undefined;
   /** True if this watch is the successor of a watch that a fault ended. The client's reconnect backoff may then have grown. */
@@ -81,7 +91,8 @@ export class Watch {
   #lastDeliveryMs: number;
   readonly #idlePeriods: IdlePeriod[] = [];
 
-  constructor(opening: WatchOpening) {
+  constructor(opening: WatchOpening, journal: string) {
+    this.journal = journal;
     this.opening = opening;
     this.#progress = { lastEventRevision: 0, caughtUpRevision: this.startRevision };
     this.#lastDeliveryMs = opening.atMs;
@@ -96,11 +107,6 @@ export class Watch {
   get startRevision(): number {
     const storeRevisionAtOpening = this.opening.present;
     return this.requestedRevision ?? storeRevisionAtOpening ?? 0;
-  }
-
-  /** Returns how long the client may take to reopen this watch after it ends. */
-  get reopenTimeoutMs(): number {
-    return this.isResumedAfterFault ? REOPEN_TIMEOUT_AFTER_BACKOFF_MS : REOPEN_TIMEOUT_MS;
   }
 
   recordEvent(revision: number, atMs: number): void {
@@ -136,3 +142,19 @@ export type EndedWatch = Watch & { readonly end: WatchTermination };
 /** Returns whether the server ended the watch because of a fault, so that the client has to reopen it. */
 export const isEndedByFault = ({ end }: EndedWatch): boolean =>
   end.how === "killed" || (end.faultIndex !== undefined && end.how !== "by the client");
+
+/** Returns whether the server refused the watch, because the history at its start is gone. */
+export const isRefused = ({ end, opening, firstEvent }: EndedWatch): boolean =>
+  end.how === "expired" && opening.after !== undefined && firstEvent === undefined && end.atMs - opening.atMs < REFUSAL_MS;
+
+/** Returns the time by which the client must have reopened the watch. An outage does not count, and lets the client's backoff grow. */
+export function findReopenDeadlineMs({ end, isResumedAfterFault }: EndedWatch, faults: readonly FaultSpan[]): number {
+  let timeoutMs = isResumedAfterFault ? REOPEN_TIMEOUT_AFTER_BACKOFF_MS : REOPEN_TIMEOUT_MS;
+  let outageMs = 0;
+  for (const { isOutage, startMs, healedMs } of faults) {
+    if (!isOutage || healedMs < end.atMs || startMs > end.atMs + outageMs + timeoutMs) continue;
+    outageMs += healedMs - Math.max(startMs, end.atMs);
+    timeoutMs = REOPEN_TIMEOUT_AFTER_BACKOFF_MS;
+  }
+  return end.atMs + outageMs + timeoutMs;
+}

@@ -11,15 +11,17 @@ import {
   type PutRequest,
   putRequest,
   type RangeRequest,
+  type RangeResult,
   type Soon,
   type TxnRequest,
   type WithHeader,
 } from "../../store/etcd/api/index.js";
 import { type ActiveFault, type Injector, OBJECTS_PER_EVENT_MAX } from "../injector/index.js";
-import { ANONYMOUS_USER, type FaultKind, type RequestAttributes } from "../table/index.js";
+import { ANONYMOUS_USER, type FaultKind, type ObjectVersion, type RequestAttributes } from "../table/index.js";
 import {
   describeReadRange,
   describeStoreCall,
+  describeStoredWrite,
   findFirstWrittenRange,
   formatRange,
   listChanges,
@@ -86,6 +88,9 @@ const WRITE_ERROR_CODES: Partial<Record<FaultKind, EtcdCode>> = {
 export const isServerError = (error: unknown): boolean =>
   isUnavailable(error) || (error instanceof EtcdError && error.code === "tooManyRequests");
 
+/** Clients request the later pages of a list with a limit and the first page's revision. */
+const isLaterPage = ({ limit, revision }: RangeRequest): boolean => limit > 0 && revision > 0;
+
 type Write = PutRequest | DeleteRangeRequest | TxnRequest;
 
 /** Forwards calls to the store, and injects faults into them. It is used only for users whose calls are recorded or targeted by a fault. */
@@ -98,27 +103,49 @@ export class FaultInjectingCalls {
   }
 
   async range(user: string, context: CallContext, request: RangeRequest): ReturnType<EtcdApi["range"]> {
-    const attributes = describeStoreCall(user, "range", formatRange(request));
+    const attributes = describeStoreCall({ user, context }, "range", formatRange(request));
+    await this.#injectBeforeRead(attributes, context, request);
+    const result = await this.#deps.api.range(context, request);
+    this.#recordRead(attributes, request, result, result.kvs.slice(0, OBJECTS_PER_EVENT_MAX).map(toObjectVersion));
+    return result;
+  }
+
+  /** A streamed range counts as one read, which is complete when the last chunk brings the header. */
+  async *rangeStream(user: string, context: CallContext, request: RangeRequest): ReturnType<EtcdApi["rangeStream"]> {
+    const attributes = describeStoreCall({ user, context }, "range", formatRange(request));
+    await this.#injectBeforeRead(attributes, context, request);
+    const shown: ObjectVersion[] = [];
+    for await (const chunk of this.#deps.api.rangeStream(context, request)) {
+      shown.push(...chunk.kvs.slice(0, OBJECTS_PER_EVENT_MAX - shown.length).map(toObjectVersion));
+      if ("header" in chunk) this.#recordRead(attributes, request, chunk, shown);
+      yield chunk;
+    }
+  }
+
+  async #injectBeforeRead(attributes: RequestAttributes, context: CallContext, request: RangeRequest): Promise<void> {
     const { injector } = this.#deps;
     this.#checkToken(attributes, context);
     if (!request.serializable) await this.#injectNoLeader(attributes, context);
-
-    // Clients request the later pages of a list with a limit and the first page's revision.
-    const isPaged = request.limit > 0 && request.revision > 0;
-    const activeFault = injector.take("read", attributes) ?? (isPaged ? injector.take("page", attributes) : undefined);
+    const activeFault = injector.take("read", attributes) ?? (isLaterPage(request) ? injector.take("page", attributes) : undefined);
     if (activeFault !== undefined) throw new EtcdError(activeFault.fault.kind === "page-expire" ? "compacted" : "timeout");
+  }
 
-    const result = await this.#deps.api.range(context, request);
-    const returnedVersions = result.kvs.slice(0, OBJECTS_PER_EVENT_MAX).map(toObjectVersion);
+  #recordRead(
+    attributes: RequestAttributes,
+    request: RangeRequest,
+    result: WithHeader<RangeResult>,
+    shown: readonly ObjectVersion[],
+  ): void {
+    const { injector } = this.#deps;
     const { revision } = result.header;
     injector.record(attributes, {
       kind: "read",
-      shown: returnedVersions,
+      shown,
       revision,
-      ...(isPaged && { isPaged }),
+      ...(isLaterPage(request) && { isPaged: true }),
       ...describeReadRange(request, result, revision),
     });
-    return result;
+    if (request.serializable && request.revision <= 0) injector.onNote?.(attributes, { kind: "serializable read", revision });
   }
 
   /** Handles a put, a delete or a transaction, even a read-only one. `execute` passes the request to the store. */
@@ -135,7 +162,7 @@ export class FaultInjectingCalls {
     const writtenRange = findFirstWrittenRange(request);
     const isReadOnly = writtenRange === undefined;
     const verb = request.kind === "deleteRange" ? "delete" : request.kind;
-    const attributes = describeStoreCall(user, verb, writtenRange && formatRange(writtenRange));
+    const attributes = describeStoreCall({ user, context }, verb, writtenRange && formatRange(writtenRange));
 
     const result = await this.#injectBeforeWrite(attributes, context, request, isReadOnly)
       .then(execute)
@@ -143,7 +170,7 @@ export class FaultInjectingCalls {
         injector.record(attributes, { kind: "write", outcome: isServerError(error) ? "failed" : "refused", changed: [], ...elapsed() });
         throw error;
       });
-    this.#recordTransactionReads(user, request, result);
+    this.#recordTransactionReads(user, context, request, result);
     if (isReadOnly) return result;
 
     const changed = listChanges(request, result, result.header.revision);
@@ -155,6 +182,7 @@ export class FaultInjectingCalls {
       ...(findVersionComparison(request) && { comparesVersion: true }),
     });
     if (changed.length === 0) return result;
+    injector.onNote?.(attributes, describeStoredWrite(request, result, result.header.revision));
 
     // This is the injection point "stored write".
     const activeFault = injector.takeStored(attributes);
@@ -165,17 +193,22 @@ export class FaultInjectingCalls {
   }
 
   /** Records each range request in a transaction as a read, without the returned keys. Only the executed branch has results. */
-  #recordTransactionReads(user: string, request: Write, result: WithHeader<OpResult>): void {
+  #recordTransactionReads(user: string, context: CallContext, request: Write, result: WithHeader<OpResult>): void {
     const { revision } = result.header;
     for (const [range, rangeResult] of listReadRanges(request, result)) {
       const coverage = rangeResult && describeReadRange(range, rangeResult, revision);
-      this.#deps.injector.record(describeStoreCall(user, "txn", formatRange(range)), { kind: "read", shown: [], revision, ...coverage });
+      this.#deps.injector.record(describeStoreCall({ user, context }, "txn", formatRange(range)), {
+        kind: "read",
+        shown: [],
+        revision,
+        ...coverage,
+      });
     }
   }
 
   async grant(user: string, context: CallContext, request: Parameters<EtcdApi["leaseGrant"]>[1]): ReturnType<EtcdApi["leaseGrant"]> {
-    const attributes = describeStoreCall(user, "grant");
-    await this.injectTokenAndLeaderFaults(attributes, context);
+    const attributes = describeStoreCall({ user, context }, "grant");
+    await this.#injectTokenAndLeaderFaults(attributes, context);
     const result = await this.#deps.api.leaseGrant(context, request);
     this.#deps.injector.record(attributes, { kind: "lease granted", lease: hexId(result.id), ttlSeconds: result.ttl });
     return result;
@@ -183,7 +216,7 @@ export class FaultInjectingCalls {
 
   async renew(user: string, context: CallContext, id: LeaseId): ReturnType<EtcdApi["leaseKeepAlive"]> {
     const { api, injector } = this.#deps;
-    const attributes = describeStoreCall(user, "renew");
+    const attributes = describeStoreCall({ user, context }, "renew");
     injector.record(attributes, { kind: "lease renewal", lease: hexId(id) });
     await this.#injectNoLeader(attributes, context);
     const activeFault = injector.take("renewal", attributes);
@@ -194,8 +227,15 @@ export class FaultInjectingCalls {
     return api.leaseKeepAlive(context, id);
   }
 
+  async revoke(user: string, context: CallContext, id: LeaseId): ReturnType<EtcdApi["leaseRevoke"]> {
+    const attributes = describeStoreCall({ user, context }, "revoke");
+    this.#deps.injector.onNote?.(attributes, { kind: "lease revocation", lease: hexId(id) });
+    await this.#injectTokenAndLeaderFaults(attributes, context);
+    return this.#deps.api.leaseRevoke(context, id);
+  }
+
   /** Applies the faults that precede any call: an expired token and a missing leader. */
-  async injectTokenAndLeaderFaults(attributes: RequestAttributes, context: CallContext): Promise<void> {
+  async #injectTokenAndLeaderFaults(attributes: RequestAttributes, context: CallContext): Promise<void> {
     this.#checkToken(attributes, context);
     await this.#injectNoLeader(attributes, context);
   }
@@ -211,7 +251,7 @@ export class FaultInjectingCalls {
   }
 
   async #injectBeforeWrite(attributes: RequestAttributes, context: CallContext, write: Write, isReadOnly: boolean): Promise<void> {
-    await this.injectTokenAndLeaderFaults(attributes, context);
+    await this.#injectTokenAndLeaderFaults(attributes, context);
     if (isReadOnly) return;
 
     const comparison = findVersionComparison(write);

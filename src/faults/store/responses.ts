@@ -1,6 +1,9 @@
-import type { CallContext } from "../../store/etcd/api/index.js";
+import type { Clock } from "../../lib/host/index.js";
 import type { Injector } from "../injector/index.js";
 import { isServerError } from "./calls.js";
+import { describeStoreCall, type StoreCaller } from "./subjects.js";
+
+type CallType = "read" | "write" | "renew";
 
 /**
  * Reports the outcome of each etcd call to the fault injector's `onResponse` callback. `trimast run --chaos` uses these
@@ -8,29 +11,53 @@ import { isServerError } from "./calls.js";
  */
 export class ResponseReporter {
   readonly #injector: Injector;
-  constructor(injector: Injector) {
+  readonly #clock: Clock;
+  constructor(injector: Injector, clock: Clock) {
     this.#injector = injector;
+    this.#clock = clock;
   }
 
-  /** Reports the call's outcome when it settles, unless the client has canceled it. Returns the same promise. */
-  track<T>(context: CallContext, isWrite: boolean, call: Promise<T>): Promise<T> {
+  /** Reports the call's outcome when it settles. Returns the same promise. */
+  track<T>(caller: StoreCaller, type: CallType, call: Promise<T>): Promise<T> {
     if (this.#injector.onResponse === undefined) return call;
-    const report = (isError: boolean): void => {
-      if (!context.signal?.aborted) this.#injector.onResponse?.({ kind: "response", isWrite, isError });
-    };
-    call.then(
-      () => report(false),
-      (error: unknown) => report(isServerError(error)),
-    );
+    const report = this.#begin(caller, type);
+    call.then(() => report(), report);
     return call;
   }
+  async *trackChunks<T>(caller: StoreCaller, chunks: AsyncIterable<T>): AsyncIterable<T> {
+    const report = this.#begin(caller, "read");
+    try {
+      yield* chunks;
+    } catch (error) {
+      report(error);
+      throw error;
+    }
+    report();
+  }
   /** Opening a stream counts as a response only if it is rejected. The calls on the stream are counted separately. */
-  trackStreamOpening<T>(open: () => T): T {
+  trackStreamOpening<T>(identifyCaller: () => StoreCaller, open: () => T): T {
     try {
       return open();
     } catch (error) {
-      this.#injector.onResponse?.({ kind: "response", isWrite: false, isError: isServerError(error) });
+      this.#begin(identifyCaller(), "read")(error);
       throw error;
     }
+  }
+
+  /** Returns the function that reports the call's end. A call that the client has canceled has no response. */
+  #begin(caller: StoreCaller, type: CallType): (error?: unknown) => void {
+    const startMs = this.#clock.monotonicMs();
+    const { signal, deadlineMonotonicMs } = caller.context;
+    return (error) => {
+      const isError = error !== undefined && isServerError(error);
+      const tookMs = Math.round(this.#clock.monotonicMs() - startMs);
+      this.#injector.onNote?.(describeStoreCall(caller, type), {
+        kind: "call",
+        isError,
+        tookMs,
+        hasDeadline: deadlineMonotonicMs !== undefined,
+      });
+      if (!signal?.aborted) this.#injector.onResponse?.({ kind: "response", isWrite: type === "write", isError });
+    };
   }
 }

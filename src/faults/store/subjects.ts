@@ -1,5 +1,15 @@
-import { type Bytes, latin1, utf8Text } from "../../lib/base/index.js";
-import type { KeyRange, KeyValue, OpResult, RangeRequest, RangeResult, RequestOp } from "../../store/etcd/api/index.js";
+import { type Bytes, hexId, latin1, utf8Text } from "../../lib/base/index.js";
+import type {
+  CallContext,
+  KeyRange,
+  KeyValue,
+  OpResult,
+  PutRequest,
+  RangeRequest,
+  RangeResult,
+  RequestOp,
+} from "../../store/etcd/api/index.js";
+import { AGENT_CHARS_MAX, digestValue, type NoteDetails } from "../injector/index.js";
 import {
   KEY_BYTES_MAX,
   type ObjectVersion,
@@ -52,14 +62,20 @@ export function describeReadRange(
   return scope === undefined ? {} : { covers: { scope, revision, ...(isPartial && { isPartial }) } };
 }
 
+export interface StoreCaller {
+  readonly user: string;
+  readonly context: CallContext;
+}
+
 /** Describes an etcd call. `side` distinguishes it from a request to the Kubernetes API. `resource` is the formatted key or range. */
-export const describeStoreCall = (user: string, verb: string, resource = ""): RequestAttributes => ({
+export const describeStoreCall = ({ user, context }: StoreCaller, verb: string, resource = ""): RequestAttributes => ({
   side: "store",
   user,
   verb,
   resource,
   subresource: "",
   name: "",
+  ...(context.userAgent && { agent: context.userAgent.slice(0, AGENT_CHARS_MAX) }),
 });
 
 export const toObjectVersion = ({ key, modRevision }: KeyValue): ObjectVersion => ({ name: formatKey(key), revision: modRevision });
@@ -89,4 +105,22 @@ export function listReadRanges(op: RequestOp, result?: OpResult): readonly (read
     ...op.success.flatMap((inner, i) => listReadRanges(inner, succeeded ? responses[i] : undefined)),
     ...op.failure.flatMap((inner, i) => listReadRanges(inner, succeeded ? undefined : responses[i])),
   ];
+}
+
+function listExecutedPuts(op: RequestOp, result: OpResult | undefined): readonly PutRequest[] {
+  if (op.kind === "put") return [op];
+  if (op.kind !== "txn" || result?.kind !== "txn") return [];
+  return (result.succeeded ? op.success : op.failure).flatMap((inner, i) => listExecutedPuts(inner, result.responses[i]));
+}
+
+/** Describes a stored write by its first put. */
+export function describeStoredWrite(op: RequestOp, result: OpResult, revision: number): NoteDetails {
+  const [put] = listExecutedPuts(op, result);
+  return {
+    kind: "stored",
+    revision,
+    isGuarded: op.kind === "txn" && op.compare.length > 0,
+    ...(put && { digest: digestValue(put.value) }),
+    ...(put && put.lease !== 0n && { lease: hexId(put.lease) }),
+  };
 }

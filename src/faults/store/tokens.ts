@@ -20,10 +20,11 @@ export class ExpiredTokens {
    * Returns whether the call's token must be rejected, either because it has already expired or because a fault expires
    * it now.
    */
-  shouldReject(user: string, { token }: CallContext): boolean {
+  shouldReject(user: string, context: CallContext): boolean {
+    const { token } = context;
     if (token === undefined) return false;
     if (this.#expired.has(token)) return true;
-    const requestAttributes = describeStoreCall(user, "authenticate");
+    const requestAttributes = describeStoreCall({ user, context }, "authenticate");
     if (token !== this.#lastToken) this.#injector.record(requestAttributes, { kind: "new token" });
     this.#lastToken = token;
     // `take` returns the matching fault, if any, and counts it as used.

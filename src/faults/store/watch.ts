@@ -9,9 +9,9 @@ import {
   type WatchStream,
 } from "../../store/etcd/api/index.js";
 import type { WatchGate } from "../injector/index.js";
-import type { ObjectVersion, WatchEnd, WatchStart, WatchSubject } from "../table/index.js";
+import type { ObjectVersion, RequestAttributes, WatchEnd, WatchStart, WatchSubject } from "../table/index.js";
 import { identifyUser, type StoreFaultDependencies, takeNoLeaderFault } from "./calls.js";
-import { describeStoreCall, formatRange, toObjectVersion, toScope } from "./subjects.js";
+import { describeStoreCall, formatRange, type StoreCaller, toObjectVersion, toScope } from "./subjects.js";
 
 // Injects faults into the store's etcd watch streams, to test how clients cope with them. As in etcd, one stream carries many watchers.
 //
@@ -43,11 +43,12 @@ const toEventVersion = (event: WatchEvent): ObjectVersion => ({
 const estimateBytes = ({ kv, prevKv }: WatchEvent): number => EVENT_BYTES + kv.key.length + kv.value.length + (prevKv?.value.length ?? 0);
 
 /** Describes a new watch for the journal: the store's present revision, the watched keys, and the event types that the watch omits. */
-function describeWatchStart(request: WatchCreateRequest, presentRevision: number): WatchStart {
+function describeWatchStart({ request, subject }: PendingCreate, presentRevision: number): WatchStart {
   const keyRange = toScope(request);
   const omits = request.filters.map((filter) => (filter === "noPut" ? "put" : "delete"));
   return {
     present: presentRevision,
+    ...(subject.agent && { client: subject.agent }),
     ...(keyRange && { scope: omits.length > 0 ? { ...keyRange, omits } : keyRange }),
     ...(request.fragment && { acceptsFragments: true }),
   };
@@ -56,7 +57,7 @@ function describeWatchStart(request: WatchCreateRequest, presentRevision: number
 /** A watch stream in which each watcher has its own gate. As in etcd, one watcher may lag while the others are up to date. */
 export class FaultInjectingWatchStream implements WatchStream {
   readonly #deps: StoreFaultDependencies;
-  readonly #user: string;
+  readonly #caller: StoreCaller;
   /** Sends responses to the client. */
   readonly #sink: WatchSink;
   /** The store's real watch stream, which this class wraps. */
@@ -72,11 +73,11 @@ export class FaultInjectingWatchStream implements WatchStream {
   constructor(deps: StoreFaultDependencies, context: CallContext, sink: WatchSink) {
     const { api, injector } = deps;
     this.#deps = deps;
-    this.#user = identifyUser(deps, context);
+    this.#caller = { user: identifyUser(deps, context), context };
     this.#sink = sink;
 
     // The `no-leader` fault imitates an etcd member without a leader, which rejects streams that require one.
-    if (context.requireLeader && takeNoLeaderFault(injector, describeStoreCall(this.#user, "watch"))) throw new EtcdError("noLeader");
+    if (context.requireLeader && takeNoLeaderFault(injector, describeStoreCall(this.#caller, "watch"))) throw new EtcdError("noLeader");
 
     this.#source = api.watch(context, {
       deliver: (response) => this.#deliver(response),
@@ -88,12 +89,14 @@ export class FaultInjectingWatchStream implements WatchStream {
       },
     });
     if (context.requireLeader && !this.#isClosed)
-      this.#unsubscribeFromNoLeader = onNoLeader(deps, this.#user, () => this.#closeWithError("noLeader", "reset"));
+      this.#unsubscribeFromNoLeader = onNoLeader(deps, describeStoreCall(this.#caller, "watch"), () =>
+        this.#closeWithError("noLeader", "reset"),
+      );
   }
 
   create(request: WatchCreateRequest): void {
     const subject = {
-      ...describeStoreCall(this.#user, "watch", formatRange(request)),
+      ...describeStoreCall(this.#caller, "watch", formatRange(request)),
       // The filters let the journal tell apart watches of the same keys.
       selection: request.filters.join(),
       ...(request.startRevision > 0 && { after: request.startRevision - 1 }),
@@ -162,7 +165,7 @@ export class FaultInjectingWatchStream implements WatchStream {
     });
     this.#watchers.set(response.watchId, { gate, acceptsFragments: pending.request.fragment });
     // `begin` records the watch in the journal, and applies any matching faults that were set before the watch was opened.
-    if (injector.isActive) injector.begin(gate, describeWatchStart(pending.request, response.header.revision));
+    if (injector.isActive) injector.begin(gate, describeWatchStart(pending, response.header.revision));
   }
   #onCanceled(response: WatchResponse): void {
     if (this.#expired.delete(response.watchId)) return;
@@ -218,9 +221,9 @@ export class FaultInjectingWatchStream implements WatchStream {
 }
 
 /** Calls `closeStream` whenever a `no-leader` fault is set for this user. Returns a function that unsubscribes. */
-export const onNoLeader = ({ injector }: StoreFaultDependencies, user: string, closeStream: () => void): (() => void) =>
+export const onNoLeader = ({ injector }: StoreFaultDependencies, stream: RequestAttributes, closeStream: () => void): (() => void) =>
   injector.onSet((activeFault) => {
-    const subject = describeStoreCall(user, "stream");
+    const subject = { ...stream, verb: "stream" };
     const appliesToStream = activeFault.fault.kind === "no-leader" && activeFault.isDue(subject);
     if (!appliesToStream) return;
     // Count this use of the fault, and record it in the journal.

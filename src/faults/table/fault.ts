@@ -31,6 +31,8 @@ export interface RequestAttributes {
   readonly name: string;
   /** True if the cluster itself made the call (a control-plane process or a node, acting as any user), rather than an outside client. */
   readonly isOwn?: true;
+  /** @internal The User-Agent, by which `run --chaos` tells apart the clients of one user. */
+  readonly agent?: string;
 }
 
 /** A fault that targets the calls of one user. `target`, `verb`, `subresource` and `name` narrow down which calls it hits. */
@@ -38,6 +40,8 @@ export interface ClientFault {
   readonly kind: FaultKind;
   readonly side: Side;
   readonly user: string;
+  /** @internal Only calls with this User-Agent are hit. */
+  readonly agent?: string;
   /** A resource or, in the store, a key prefix. */
   readonly target?: string;
   readonly verb?: string;
@@ -73,6 +77,7 @@ export function matchesRequest(fault: Omit<ClientFault, "kind">, request: Reques
   if (side !== request.side || user !== request.user) return false;
   return (
     (target === undefined || matchesTarget(side, target, request.resource)) &&
+    matchesIfSet(fault.agent, request.agent ?? "") &&
     matchesIfSet(verb, request.verb) &&
     matchesIfSet(subresource, request.subresource) &&
     matchesIfSet(name, request.name)

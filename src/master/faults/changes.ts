@@ -1,12 +1,15 @@
 import { type ChangesPage, type RevisionRange, readChanges, visitHistory } from "../../faults/chaos/index.js";
+import type { StoreState } from "../../faults/findings/index.js";
 import { EventCounters, type EventsQuery, type MatchingEvents } from "../../faults/resumption/index.js";
-import { type Bytes, utf8Text } from "../../lib/base/index.js";
+import { type Bytes, hexId, utf8Text } from "../../lib/base/index.js";
 import type { StoreMember } from "../../store/etcd/member/index.js";
 
 // The fault-injection tools record what each client did in a journal. To judge whether a client missed events, they
 // compare that journal with the store's MVCC history, which these functions read.
 
 const READ_MS_MAX = 20_000;
+/** The state is polled, so a master without a leader must not collect waiting reads. */
+const STATE_MS_MAX = 2_000;
 /** Keys are truncated to this length, which is longer than any key recorded in a journal. */
 const KEY_BYTES_MAX = 4_096;
 /** `countMatchingEvents` reads at most this many revisions. If the queries span more, it reads only the newest ones. */
@@ -54,4 +57,10 @@ export async function countMatchingEvents(member: StoreMember, queries: readonly
     const mayBeIncomplete = missesFirstRevisions || interruptingCompaction !== undefined;
     return mayBeIncomplete ? { ...result, unknown: "the history was compacted, or is too long" } : result;
   });
+}
+
+/** Returns the store's revision and its leases, after a linearizable read barrier. */
+export async function readStoreState(member: StoreMember): Promise<StoreState> {
+  await member.readable({ deadlineMonotonicMs: member.nowMs() + STATE_MS_MAX });
+  return { revision: member.mvcc.revision(), leases: member.mvcc.leases().map(({ id }) => hexId(id)) };
 }

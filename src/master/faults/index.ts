@@ -1,4 +1,4 @@
-export { countMatchingEvents, readChangedKeys } from "./changes.js";
+export { countMatchingEvents, readChangedKeys, readStoreState } from "./changes.js";
 export type { ApiInjector } from "./clients.js";
 export { offsetClock } from "./clock.js";
 export { MasterFaults } from "./faults.js";

@@ -22,7 +22,7 @@ import type { InjectorRequest } from "../../faults/injector/index.js";
 import { check, hexId, index, type MemberId, memberId, omitUndefined, utf8 } from "../../lib/base/index.js";
 import { rangeRequest } from "../../store/etcd/api/index.js";
 import { describeDeadlock, PUBLISHED_CLUSTER_VERSION, type StoreMember } from "../../store/etcd/member/index.js";
-import { countMatchingEvents, type MasterFaults, readChangedKeys } from "../faults/index.js";
+import { countMatchingEvents, type MasterFaults, readChangedKeys, readStoreState } from "../faults/index.js";
 import { peekRotation } from "../rotation/index.js";
 import type { Metrics } from "./metrics.js";
 import type { PeerProber } from "./peer-prober.js";
@@ -69,6 +69,7 @@ export async function openControl(options: ControlOptions): Promise<ControlServe
     },
     "POST /clients": (body) => options.faults.clients.answer(body as InjectorRequest),
     "POST /changes": (body) => readChangedKeys(options.member, body as RevisionRange),
+    "POST /store-state": () => readStoreState(options.member),
     "POST /matching-events": (body) =>
       countMatchingEvents(options.member, (body as { readonly queries: Parameters<typeof countMatchingEvents>[1] }).queries),
     "POST /peer-address": (body) => {

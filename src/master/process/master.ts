@@ -334,6 +334,7 @@ function buildRpcOptions(spec: MasterSpec, { member, storeApi, metrics, faults, 
     ...withRequestMetrics(methods, { metrics, log, slowMs: spec.serving?.slowRequestMs }),
     receiveBytesMax: member.parts.config.requestBytesMax + GRPC_OVERHEAD_BYTES,
     nowMs: () => clock.monotonicMs(),
+    keepsUserAgent: faults.clients.store.onNote !== undefined,
     ...toServerOptions(spec.serving),
   };
 }

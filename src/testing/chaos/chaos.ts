@@ -1,9 +1,11 @@
+import { setMaxListeners } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
-import { type AuditResult, type FaultRecord, MINORITY_ATTACKS, Nemesis, WriteAudit } from "../../faults/chaos/index.js";
+import { type AuditResult, createAttacks, type FaultRecord, Nemesis, type NemesisOptions, WriteAudit } from "../../faults/chaos/index.js";
 import { JournalReader } from "../../faults/journal/index.js";
 import { seededRandom } from "../../lib/base/index.js";
 import { ClientStats, type ClientSummary } from "./client.js";
 import { ClusterMasters } from "./masters.js";
+import { createStage, pollLeases } from "./stage.js";
 
 // Implements `trimast run --chaos`, which kills, pauses and partitions a minority of the masters (control-plane processes) while the
 // user's command runs. The masters record client activity in journal files. From these, the run checks that no
@@ -23,6 +25,9 @@ export interface ChaosOptions {
   /** The directory into which the masters write their journals. */
   readonly journalDir: string;
   readonly seed: number;
+  /** The faults to play, by their names on the command line. */
+  readonly faultNames: readonly string[];
+  readonly progress: Pick<NemesisOptions, "onFault" | "onCovered">;
   /** Resolves when the command under test has exited. */
   readonly commandExited: Promise<unknown>;
   /** Resolves if the user interrupts the final check. */
@@ -32,6 +37,7 @@ export interface ChaosOptions {
 /** All times are wall-clock times, as in the journals. */
 export interface ChaosReport {
   readonly seed: number;
+  readonly faultNames: readonly string[];
   readonly startMs: number;
   readonly endMs: number;
   readonly faults: readonly FaultRecord[];
@@ -44,23 +50,32 @@ export interface ChaosReport {
 }
 
 /** Injects faults into the masters until the command has exited, then heals them and checks the last writes. */
-export async function runChaos({ dataDir, journalDir, seed, commandExited, interrupted }: ChaosOptions): Promise<ChaosReport> {
+export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
+  const { dataDir, journalDir, seed, faultNames, commandExited, interrupted } = options;
   const startMs = Date.now();
   const masters = new ClusterMasters(dataDir);
   const audit = new WriteAudit(masters.names, (name, range) => masters.history(name, range));
   const reader = new JournalReader(journalDir);
   const stopping = new AbortController();
+  // Each client under attack has a wait of its own.
+  setMaxListeners(0, stopping.signal);
   let readUntilMs = startMs;
+  const wait = (ms: number): Promise<void> => sleep(ms, undefined, { signal: stopping.signal }).catch(() => {});
+  const faults: FaultRecord[] = [];
+  const clientStats = new ClientStats(faults, masters.matchingEvents.bind(masters), masters.findWriter.bind(masters));
+  const stageOptions = { masters, observer: clientStats.observer, signal: stopping.signal, wait, readUntilMs: () => readUntilMs };
 
   // As in Jepsen, the nemesis injects the faults, one at a time.
   const nemesis = new Nemesis({
     masters,
-    attacks: MINORITY_ATTACKS,
+    faults,
+    ...options.progress,
+    attacks: createAttacks(faultNames, createStage(stageOptions)),
     random: seededRandom(seed),
     baseFaultMs: BASE_FAULT_MS,
     meanIntervalMs: MEAN_INTERVAL_MS,
     nowMs: Date.now,
-    wait: (ms) => sleep(ms, undefined, { signal: stopping.signal }).catch(() => {}),
+    wait,
     // Restore all masters first: the user's command may have killed one, and the cluster would lose its quorum if another failed.
     beforeFault: async () => {
       await masters.heal();
@@ -68,7 +83,6 @@ export async function runChaos({ dataDir, journalDir, seed, commandExited, inter
       if (!stopping.signal.aborted) await clientStats.evaluateWatches(readUntilMs);
     },
   });
-  const clientStats: ClientStats = new ClientStats(nemesis.faults, (queries) => masters.matchingEvents(queries));
 
   const readJournals = (beforeMs: number): void => {
     readUntilMs = beforeMs;
@@ -84,6 +98,7 @@ export async function runChaos({ dataDir, journalDir, seed, commandExited, inter
 
   const masterProblems: string[] = [];
   const nemesisRun = nemesis.run().catch((error: Error) => masterProblems.push(`fault injection stopped early: ${error.message}`));
+  void pollLeases(stageOptions);
   await commandExited;
 
   const endMs = Date.now();
@@ -91,6 +106,7 @@ export async function runChaos({ dataDir, journalDir, seed, commandExited, inter
   nemesis.stop();
   stopping.abort();
   readJournals(Number.POSITIVE_INFINITY);
+  clientStats.finish(endMs);
 
   const runFinalCheck = async (): Promise<void> => {
     await nemesisRun;
@@ -104,14 +120,7 @@ export async function runChaos({ dataDir, journalDir, seed, commandExited, inter
   if (masters.exitedUnexpectedly.size > 0)
     masterProblems.push(`${[...masters.exitedUnexpectedly].join(",")} exited, although --chaos did not cause that`);
 
-  return {
-    seed,
-    startMs,
-    endMs,
-    faults: nemesis.faults,
-    masterProblems,
-    journalProblem: reader.problem,
-    client: clientStats.summary,
-    audit: { ...audit.result, uncheckedReasons: [...audit.result.uncheckedReasons, ...skippedChecks] },
-  };
+  const auditResult = { ...audit.result, uncheckedReasons: [...audit.result.uncheckedReasons, ...skippedChecks] };
+  const results = { masterProblems, journalProblem: reader.problem, client: clientStats.summary, audit: auditResult };
+  return { seed, faultNames, startMs, endMs, faults, ...results };
 }

@@ -1,8 +1,10 @@
-import { type FaultRecord, faultsDuring, type Gap } from "../../faults/chaos/index.js";
+import { effectOf, type FaultRecord, faultsDuring, type Gap } from "../../faults/chaos/index.js";
 import { type Misconduct, MisconductDetector, summarizeMisconduct } from "../../faults/conduct/index.js";
+import { type ClientId, ClientObserver, type CountedFinding, toClientKey } from "../../faults/findings/index.js";
+import { isNote } from "../../faults/injector/index.js";
 import type { JournalEntry } from "../../faults/journal/index.js";
 import type { ClientEvent, ResponseEvent } from "../../faults/table/index.js";
-import { type CountEvents, WatchStats, type WatchSummary } from "./watches.js";
+import { type CountEvents, type FindMaster, WatchStats, type WatchSummary } from "./watches.js";
 
 // `trimast run --chaos` runs a user's command against a cluster while it kills, pauses and partitions the masters (control-plane
 // processes). This module summarizes what the command experienced: its errors and its longest wait during each fault. It also collects
@@ -26,18 +28,23 @@ export interface ClientSummary {
   /** The time at which the command last received a response or an event. */
   readonly lastServedMs: number;
   readonly watches: WatchSummary;
-  /** The latest misconduct for each rule and resource, with a count. */
-  readonly misconduct: ReturnType<typeof summarizeMisconduct>;
+  /** The latest misconduct for each client, rule and resource, with a count. */
+  readonly misconduct: readonly (Misconduct & { readonly count: number; readonly client: ClientId })[];
+  readonly findings: readonly CountedFinding[];
+  /** Counts the judged reactions to faults, apart from resumed watches. */
+  readonly reactionCount: number;
 }
 
 export const gapDurationMs = ({ startMs, endMs }: Gap): number => endMs - startMs;
 
 /** Summarizes the command's requests, which are all requests except those of masters and nodes. */
 export class ClientStats {
+  readonly observer = new ClientObserver((revision) => this.#watches.tracker.estimateCommitMs(revision));
+  readonly #findMaster: FindMaster;
   readonly #faults: readonly FaultRecord[];
   readonly #misconductDetector = new MisconductDetector();
   readonly #watches: WatchStats;
-  readonly #misconduct: Misconduct[] = [];
+  readonly #misconductByClient = new Map<string, { readonly client: ClientId; readonly items: Misconduct[] }>();
   readonly #counts = { requests: 0, serverErrors: 0, failedWrites: 0, writes: 0, lastServedMs: 0 };
   readonly #requestGaps = new Map<FaultRecord, Gap>();
   /** The time of the last response that was not a server error. */
@@ -47,9 +54,10 @@ export class ClientStats {
    * The caller appends each fault to `faults` as it is injected. `countEvents` queries the store's history, to determine whether a
    * reopened watch skipped events.
    */
-  constructor(faults: readonly FaultRecord[], countEvents: CountEvents) {
+  constructor(faults: readonly FaultRecord[], countEvents: CountEvents, findMaster: FindMaster = (journal) => journal) {
+    this.#findMaster = findMaster;
     this.#faults = faults;
-    this.#watches = new WatchStats(faults, countEvents);
+    this.#watches = new WatchStats(faults, countEvents, findMaster);
   }
 
   get summary(): ClientSummary {
@@ -57,7 +65,11 @@ export class ClientStats {
       ...this.#counts,
       requestGaps: this.#requestGaps,
       watches: this.#watches.summary,
-      misconduct: summarizeMisconduct(this.#misconduct),
+      misconduct: [...this.#misconductByClient.values()].flatMap(({ client, items }) =>
+        summarizeMisconduct(items).map((item) => ({ ...item, client })),
+      ),
+      findings: this.observer.findings,
+      reactionCount: this.observer.reactionCount,
     };
   }
 
@@ -72,6 +84,8 @@ export class ClientStats {
 
     // Everything else ignores the cluster's own masters and nodes.
     if (entry.isOwn) return;
+    this.observer.add({ ...entry, master: this.#findMaster(entry.source) });
+    if (isNote(entry)) return;
     if (entry.kind === "write") this.#counts.writes += entry.changed.length;
     const isWatchDelivery = entry.kind === "sent";
     if (isWatchDelivery) this.#counts.lastServedMs = entry.atMs;
@@ -87,20 +101,39 @@ export class ClientStats {
     return this.#watches.evaluateUntil(nowMs);
   }
 
+  /** Reaches the verdicts that need no master, after the command has exited at `endMs`. */
+  finish(endMs: number): void {
+    this.#watches.countSuspects();
+    this.observer.finish(endMs, (fromMs, toMs) =>
+      faultsDuring(this.#faults, { startMs: fromMs, endMs: toMs }).map((fault) => ({
+        name: fault.name,
+        preventsRenewal: ["outage", "renewals"].includes(effectOf(fault)),
+      })),
+    );
+  }
+
   /** Checks all remaining watches, after the command has exited at `endMs`. */
   evaluateRemainingWatches(endMs: number): Promise<void> {
     return this.#watches.finish(endMs);
   }
 
   #endWatchesOfDeadMaster(entry: Extract<JournalEntry, { readonly kind: "journal ended" }>): void {
+    this.observer.endJournal(entry.source, entry.atMs);
     const closedWatches = this.#watches.tracker.endWatchesOfDeadMaster(entry);
     // A dead master cannot log that its watches ended. The detector needs those events to match each reopened watch with the right one.
     for (const watch of closedWatches) this.#checkForMisconduct({ ...watch, kind: "watch ended", how: "reset" });
   }
 
   #checkForMisconduct(event: ClientEvent): void {
-    const misconduct = this.#misconductDetector.check(event);
-    if (misconduct !== undefined && this.#misconduct.length < MISCONDUCT_MAX) this.#misconduct.push(misconduct);
+    // The tracker judges the watches that a long fault ends. Unlike the detector, it tells clients and their tests apart.
+    const isEndedByAttack =
+      event.kind === "watch ended" &&
+      faultsDuring(this.#faults, { startMs: event.atMs, endMs: event.atMs }).some((fault) => effectOf(fault) === "watches");
+    const misconduct = isEndedByAttack ? undefined : this.#misconductDetector.check(event);
+    if (misconduct === undefined) return;
+    const ofClient = this.#misconductByClient.get(toClientKey(event)) ?? { client: event, items: [] as Misconduct[] };
+    this.#misconductByClient.set(toClientKey(event), ofClient);
+    if (ofClient.items.length < MISCONDUCT_MAX) ofClient.items.push(misconduct);
   }
 
   #addResponse({ isError, isWrite, atMs }: ResponseEvent & { readonly atMs: number }): void {

@@ -3,10 +3,13 @@ import { type ClusterFile, isAlive, listLiveMasters, type MasterProcess, readClu
 import { EXIT_TIMEOUT_MS, observeMembers, pollUntil, startMasters } from "../../cluster/members/index.js";
 import { adminAccess } from "../../cluster/pki/index.js";
 import type { ChangesPage, Masters, RevisionRange } from "../../faults/chaos/index.js";
+import type { StoreState } from "../../faults/findings/index.js";
+import type { InjectorRequest } from "../../faults/injector/index.js";
 import type { EventsQuery, MatchingEvents } from "../../faults/resumption/index.js";
 import { requireApiReady } from "./api-ready.js";
 
 const RESPONSE_MS_MAX = 30_000;
+const STATE_MS_MAX = 2_000;
 const HEAL_MS_MAX = 60_000;
 const HEAL_RETRY_MS = 200;
 /** Clears only the network faults between masters. Clearing all faults would also remove those that the user's command injected. */
@@ -22,6 +25,8 @@ export class ClusterMasters implements Masters {
   readonly exitedUnexpectedly = new Set<string>();
   readonly #dataDir: string;
   readonly #killed = new Set<string>();
+  readonly #namesByPid = new Map<number, string>();
+  readonly #paused = new Set<string>();
   #isHealingStopped = false;
 
   constructor(dataDir: string) {
@@ -43,6 +48,7 @@ export class ClusterMasters implements Masters {
 
   pause(name: string): void {
     signal(this.#findProcess(name), "SIGSTOP");
+    this.#paused.add(name);
   }
 
   /** Partitions the masters in `side` from the others. */
@@ -69,6 +75,35 @@ export class ClusterMasters implements Masters {
     const [master] = listLiveMasters(this.#readClusterFile());
     if (master === undefined) throw new Error("every master is down");
     return this.#post(master.name, "/matching-events", { queries });
+  }
+
+  /** Returns the name of the master that writes a journal. A journal's name begins with the writer's PID. */
+  findWriter(journal: string): string {
+    const pid = Number.parseInt(journal, 10);
+    if (!this.#namesByPid.has(pid))
+      for (const master of readClusterFile(this.#dataDir)?.masters ?? []) this.#namesByPid.set(master.pid, master.name);
+    return this.#namesByPid.get(pid) ?? "an unknown master";
+  }
+
+  /** Returns the first response of any master, or undefined if no majority serves. */
+  readStoreState(): Promise<StoreState | undefined> {
+    const awake = this.names.filter((name) => !this.#paused.has(name));
+    return Promise.any(awake.map((name) => this.#post<StoreState>(name, "/store-state", {}, STATE_MS_MAX))).catch(() => undefined);
+  }
+
+  async readRevision(): Promise<number> {
+    const state = await pollUntil(RESPONSE_MS_MAX, () => this.readStoreState(), HEAL_RETRY_MS);
+    if (state === undefined) throw new Error("no master could read the store's revision");
+    return state.revision;
+  }
+
+  /** Sends a request to each running master that serves the side concerned. */
+  async sendToInjectors(request: InjectorRequest): Promise<void> {
+    const file = this.#readClusterFile();
+    const needsApi = request.kind === "set" && request.fault.side === "api";
+    const hasApi = (name: string): boolean => file.spec.masters.some((master) => master.name === name && master.apiUrl !== undefined);
+    const receivers = listLiveMasters(file).filter(({ name }) => !needsApi || hasApi(name));
+    await Promise.all(receivers.map(({ socket }) => controlPost(socket, "/clients", request, { timeoutMs: RESPONSE_MS_MAX })));
   }
 
   /** Resumes, reconnects and restarts all masters, and retries until each of them serves. */
@@ -108,6 +143,7 @@ export class ClusterMasters implements Masters {
   async #healOnce(file: ClusterFile): Promise<void> {
     const running = listLiveMasters(file);
     for (const master of running) signal(master, "SIGCONT");
+    this.#paused.clear();
     await Promise.all(running.map(({ name }) => this.#setNetworkFaults(name, CLEAR_NETWORK_FAULTS)));
 
     const down = this.names.filter((name) => !running.some((master) => master.name === name));
@@ -135,8 +171,8 @@ export class ClusterMasters implements Masters {
     return master;
   }
 
-  async #post<T>(name: string, path: string, body: object): Promise<T> {
-    return controlPost<T>(this.#findProcess(name).socket, path, body, { timeoutMs: RESPONSE_MS_MAX });
+  async #post<T>(name: string, path: string, body: object, timeoutMs = RESPONSE_MS_MAX): Promise<T> {
+    return controlPost<T>(this.#findProcess(name).socket, path, body, { timeoutMs });
   }
 
   #setNetworkFaults(name: string, request: FaultRequest): Promise<void> {

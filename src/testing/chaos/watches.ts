@@ -1,7 +1,8 @@
-import type { FaultRecord } from "../../faults/chaos/index.js";
+import { effectOf, type FaultRecord } from "../../faults/chaos/index.js";
 import {
   type EventsQuery,
   type FaultSpan,
+  hasMissedEvents,
   type MatchingEvents,
   type PendingResumption,
   type Resumption,
@@ -20,6 +21,9 @@ import {
 
 /** Asks a master how many events in the store's history match each query. The results are in the order of the queries. */
 export type CountEvents = (queries: readonly EventsQuery[]) => Promise<readonly MatchingEvents[]>;
+
+/** Returns the name of the master that writes a journal. */
+export type FindMaster = (journal: string) => string;
 
 /** A group of resumptions with the same verdict, whose watches had the same user, resource and selectors. */
 export interface WatchFinding {
@@ -66,10 +70,19 @@ function toFindingKey({ watch, verdict }: Resumption): string {
 }
 
 /** Converts a fault to the time span that the tracker needs in order to attribute terminated watches to it. */
-const toFaultSpan = (fault: FaultRecord): FaultSpan => ({
+const toFaultSpan = (fault: FaultRecord, findMaster: FindMaster): FaultSpan => ({
   startMs: fault.startMs,
   // A pause fault stops a master's process with SIGSTOP.
-  isPause: fault.name.startsWith("pause"),
+  isPause: effectOf(fault) === "pause",
+  isOutage: effectOf(fault) === "outage",
+  stalls: (journal) => {
+    const effect = effectOf(fault);
+    if (effect === "pause" || effect === "cut") return fault.victims.includes(findMaster(journal));
+    return effect === "outage" || effect === "watches";
+  },
+  get endMs() {
+    return fault.endMs;
+  },
   // This is a getter because the record is updated later, when the cluster has recovered from the fault.
   get healedMs() {
     return fault.healedMs;
@@ -90,14 +103,16 @@ export class WatchStats {
   };
   readonly #findings = new Map<string, WatchFinding>();
   readonly #byFault = new Map<number, FaultWatchStats>();
+  /** These resumptions missed events. They are counted last, because what their clients do later may explain that. */
+  readonly #suspects: Resumption[] = [];
   #isComplete = false;
 
-  constructor(faults: readonly FaultRecord[], countEvents: CountEvents) {
+  constructor(faults: readonly FaultRecord[], countEvents: CountEvents, findMaster: FindMaster) {
     const spans: FaultSpan[] = [];
     this.#countEvents = countEvents;
     this.tracker = new WatchResumptionTracker(() => {
       // `faults` grows during the run, so convert the records that were added since the last call.
-      spans.push(...faults.slice(spans.length).map(toFaultSpan));
+      spans.push(...faults.slice(spans.length).map((fault) => toFaultSpan(fault, findMaster)));
       return spans;
     });
   }
@@ -124,7 +139,19 @@ export class WatchStats {
   /** Evaluates all remaining resumptions. `endMs` is the time at which the run ended. */
   async finish(endMs: number): Promise<void> {
     await this.#evaluate(this.tracker.finish(endMs));
+    this.countSuspects();
     this.#isComplete = true;
+  }
+
+  /** Call this when the command has exited, so that an interrupted `finish` loses no earlier verdict. */
+  countSuspects(): void {
+    for (const resumption of this.#suspects.splice(0)) this.#count(this.tracker.review(resumption));
+  }
+
+  #count(resumption: Resumption): void {
+    this.#verdicts[resumption.verdict.kind]++;
+    this.#addToFaultStats(resumption);
+    if (resumption.verdict.kind !== "fine") this.#addToFindings(resumption);
   }
 
   async #evaluate(pending: readonly PendingResumption[]): Promise<void> {
@@ -135,9 +162,8 @@ export class WatchStats {
 
     for (const { query, conclude } of pending) {
       const resumption = conclude(query && getResult(query));
-      this.#verdicts[resumption.verdict.kind]++;
-      this.#addToFaultStats(resumption);
-      if (resumption.verdict.kind !== "fine") this.#addToFindings(resumption);
+      if (hasMissedEvents(resumption)) this.#suspects.push(resumption);
+      else this.#count(resumption);
     }
   }
 

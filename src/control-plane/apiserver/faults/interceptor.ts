@@ -1,9 +1,9 @@
 import type { Injector } from "../../../faults/injector/index.js";
-import { isDiscoveryPath } from "../../../faults/table/index.js";
+import { isDiscoveryPath, type RequestAttributes } from "../../../faults/table/index.js";
 import { failure } from "../../../kube/meta/index.js";
 import { type ApiRequest, type ApiResponse, isLongRunning, requestInfo } from "../chain/index.js";
 import type { Exchange, Interceptor } from "../verbs/index.js";
-import { isTransientStatus } from "./errors.js";
+import { isTransientError, isTransientStatus } from "./errors.js";
 import { injectDiscoveryFaults, injectReadFaults, serveGet, serveList } from "./reads.js";
 import {
   describeRequiredRule,
@@ -62,6 +62,25 @@ export class FaultInterceptor implements Interceptor {
     const { verb } = attributes;
     if (verb === "watch") return this.#beginWatch(exchange, serve);
     if (isLongRunning(exchange.info)) return serve(exchange);
+
+    const { clock } = exchange.api;
+    const startMs = clock.monotonicMs();
+    let isError = false;
+    try {
+      return await this.#serveCall(exchange, attributes, serve);
+    } catch (error) {
+      isError = isTransientError(error);
+      throw error;
+    } finally {
+      // Most HTTP clients do not send their deadline, so it shows only when they hang up.
+      const hasDeadline = exchange.request.isGone === true;
+      injector.onNote?.(attributes, { kind: "call", isError, tookMs: Math.round(clock.monotonicMs() - startMs), hasDeadline });
+    }
+  }
+
+  #serveCall(exchange: Exchange, attributes: RequestAttributes, serve: Serve): Promise<ApiResponse> {
+    const injector = this.#injector;
+    const { verb } = attributes;
     if (verb !== "list" && verb !== "get") return serveWrite(injector, exchange, attributes, serve);
 
     injectReadFaults(injector, attributes, exchange.info);

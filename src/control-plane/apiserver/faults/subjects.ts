@@ -1,3 +1,4 @@
+import { AGENT_CHARS_MAX } from "../../../faults/injector/index.js";
 import { type RequestAttributes, type Scope, singleKeyScope, type WatchStart, type WatchSubject } from "../../../faults/table/index.js";
 import { COMPONENT_HEADER, groupResourceText } from "../../../kube/meta/index.js";
 import { latin1, nearest, utf8 } from "../../../lib/base/index.js";
@@ -45,6 +46,7 @@ export function toRequestAttributes({ api, info, found: { row }, user, request }
     resource: groupResourceText(row),
     subresource,
     name: objectName,
+    agent: request.header("user-agent")?.slice(0, AGENT_CHARS_MAX) ?? "",
     // This distinguishes the cluster's own requests from those of outside clients.
     ...(isFromCluster(request) && { isOwn: true }),
   };
@@ -85,10 +87,9 @@ const toByteString = (key: string): string => latin1(utf8(key));
 /** The range ends at the prefix with its final "/" replaced by the next ASCII character, "0". */
 const toPrefixScope = (prefix: string): Scope => ({ start: prefix, end: `${prefix.slice(0, -1)}0` });
 
-const CLIENT_ID_CHARS_MAX = 200;
 /** Returns a string that tells apart the clients of one user. The `kubectl-session` header is unique to each kubectl process. */
 const identifyClient = ({ request }: Exchange): string =>
-  [request.header("kubectl-session"), request.header("user-agent")].filter(Boolean).join(" ").slice(0, CLIENT_ID_CHARS_MAX);
+  [request.header("kubectl-session"), request.header("user-agent")].filter(Boolean).join(" ").slice(0, AGENT_CHARS_MAX);
 
 /** Describes a newly opened watch: its client, the server's current revision, its keys, and whether it sends initial events. */
 export function describeWatchStart(exchange: Exchange): WatchStart {

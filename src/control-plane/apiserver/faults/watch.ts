@@ -36,6 +36,7 @@ export class FaultInjectingSink implements InterceptedWatchSink {
   #hasInitialEvents = false;
   /** True if the watch is ending because the timeout that the client requested has expired. */
   #hasTimedOut = false;
+  #hasExpired = false;
   /** The revision of the bookmark that the next write will contain, if any. */
   #bookmarkRevision: number | undefined;
 
@@ -83,12 +84,15 @@ export class FaultInjectingSink implements InterceptedWatchSink {
   announceTimeout(): void {
     this.#hasTimedOut = true;
   }
+  announceExpiry(): void {
+    this.#hasExpired = true;
+  }
   write(bytes: Bytes): boolean {
     return this.#injector.isActive ? this.#sendThroughGate(bytes.length, () => this.#sink.write(bytes)) : this.#sink.write(bytes);
   }
   end(): void {
     const send = (): void => {
-      this.#gate.close("cleanly", { isTimeout: this.#hasTimedOut });
+      this.#gate.close(this.#hasExpired ? "expired" : "cleanly", { isTimeout: this.#hasTimedOut });
       this.#sink.end();
     };
     // Queue the end as an empty batch, in which no objects are shown to the client, so that it does not overtake delayed events.

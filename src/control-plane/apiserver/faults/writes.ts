@@ -1,7 +1,7 @@
-import { type ActiveFault, type Injector, OBJECTS_PER_EVENT_MAX } from "../../../faults/injector/index.js";
+import { type ActiveFault, digestValue, type Injector, OBJECTS_PER_EVENT_MAX } from "../../../faults/injector/index.js";
 import { type FaultKind, LEASES, type ObjectVersion, type RequestAttributes } from "../../../faults/table/index.js";
 import { internalError, type KubeObject, timeout, tooManyRequests } from "../../../kube/meta/index.js";
-import { omitUndefined } from "../../../lib/base/index.js";
+import { omitUndefined, utf8 } from "../../../lib/base/index.js";
 import { type ApiResponse, requestWith } from "../chain/index.js";
 import { getStorageCodec, prefixOf } from "../registry/index.js";
 import type { StoredWrite } from "../storage/index.js";
@@ -32,6 +32,8 @@ interface Observations {
   /** True for a deletion, or an update without a resourceVersion. Those can overwrite a version that the client has never seen. */
   isUnconditional: boolean;
   isDryRun: boolean;
+  /** A hash of the object in the request. */
+  digest?: number;
   /** Whether the client's update is based on a version that includes the concurrent write of "write-rival". Undefined if unknown. */
   knowsRival?: boolean | undefined;
 }
@@ -57,7 +59,7 @@ export async function serveWrite(
   let response: ApiResponse;
   try {
     faultBeforeWrite = await injectBeforeWrite(injector, exchange, attributes);
-    response = await serve(withObservingHooks(exchange, attributes, observed));
+    response = await serve(withObservingHooks(injector, exchange, attributes, observed));
   } catch (error) {
     // The journal distinguishes a failure of the server (429 or 5xx) from its refusal of the request itself.
     const outcome = isTransientError(error) ? "failed" : "refused";
@@ -80,9 +82,14 @@ export async function serveWrite(
 
   const changed = storedWrites.slice(-OBJECTS_PER_EVENT_MAX).map((write) => toObjectVersion(exchange, write));
   const lastValue = storedWrites.at(-1)?.value;
-  const holder = attributes.resource === LEASES && lastValue !== undefined ? readLeaseHolder(exchange, lastValue) : undefined;
+  const lease = attributes.resource === LEASES && lastValue !== undefined ? readLease(exchange, lastValue) : undefined;
+  const { holder, leaseSeconds } = lease ?? {};
   const replaced = isUnconditional ? await findOverwrittenVersion(exchange, firstWrite) : undefined;
   injector.record(attributes, { kind: "write", outcome: "stored", changed, ...omitUndefined({ holder, knowsRival, replaced }) });
+  injector.onNote?.(
+    { ...attributes, name: objectNameFromKey(exchange, firstWrite.key) },
+    { kind: "stored", revision: firstWrite.revision, ...omitUndefined({ digest: observed.digest, leaseSeconds }) },
+  );
 
   // Trigger a reconcile of the owner while the watch event for this write is still delayed.
   if (faultBeforeWrite?.fault.kind === "echo-late" && lastValue !== undefined) await touchOwner(exchange, lastValue);
@@ -91,10 +98,16 @@ export async function serveWrite(
 }
 
 /** Returns a copy of the exchange whose hooks fill in `observed`. */
-function withObservingHooks(exchange: Exchange, { verb, subresource }: RequestAttributes, observed: Observations): Exchange {
+function withObservingHooks(
+  injector: Injector,
+  exchange: Exchange,
+  { verb, subresource, isOwn }: RequestAttributes,
+  observed: Observations,
+): Exchange {
   const resourceKeyPrefix = prefixOf({ row: resourceTypeOf(exchange), namespace: "" });
   // The handler calls this hook when it has decoded the request body.
   const noteObject = (requestBody: KubeObject): void => {
+    if (injector.onNote !== undefined && !isOwn) observed.digest = digestValue(utf8(JSON.stringify(requestBody)));
     if (verb === "update") observed.knowsRival = includesConcurrentWrite(requestBody);
     observed.isUnconditional = verb === "update" && subresource === "" && !requestBody.metadata?.resourceVersion;
     exchange.request.noteObject?.(requestBody);
@@ -181,7 +194,10 @@ const toObjectVersion = (exchange: Exchange, { key, revision, value }: StoredWri
   ...(value === undefined && { isGone: true }),
 });
 
-function readLeaseHolder(exchange: Exchange, value: Uint8Array): string {
-  const { spec } = getStorageCodec(resourceTypeOf(exchange)).decode(value) as { readonly spec?: { readonly holderIdentity?: string } };
-  return spec?.holderIdentity ?? "";
+function readLease(exchange: Exchange, value: Uint8Array): { readonly holder: string; readonly leaseSeconds: number } {
+  const { spec } = getStorageCodec(resourceTypeOf(exchange)).decode(value) as {
+    readonly spec?: { readonly holderIdentity?: string; readonly leaseDurationSeconds?: number };
+  };
+  const { holderIdentity: holder = "", leaseDurationSeconds = 0 } = spec ?? {};
+  return { holder, leaseSeconds: holder === "" ? 0 : leaseDurationSeconds };
 }

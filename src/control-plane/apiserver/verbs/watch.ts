@@ -135,6 +135,7 @@ class Watch {
     const missed = begin.kind === "state" ? [] : begin.revision < since ? undefined : cacher.changesAfter(begin.revision, prefix);
     if (missed === undefined) {
       const revision = begin.kind === "after" ? begin.revision : 0;
+      this.#outlet?.announceExpiry();
       this.#error(expired(`too old resource version: ${revision} (${Math.max(since, cacher.oldest(prefix))})`));
       return handlers;
     }

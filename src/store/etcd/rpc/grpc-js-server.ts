@@ -86,10 +86,12 @@ function contextOf(call: AnyCall, serving: Serving): CallContext {
   const token = text("token") ?? text("authorization");
   const name = serving.named ? call.getAuthContext().sslPeerCertificate?.subject.CN : undefined;
   const commonName = typeof name === "string" ? name : name?.at(-1);
+  const userAgent = serving.options.keepsUserAgent ? text("user-agent") : undefined;
   const deadline = call.getDeadline();
   const at = deadline instanceof Date ? deadline.getTime() : deadline;
   return {
     ...(text("hasleader") === "true" ? { requireLeader: true } : {}),
+    ...(userAgent === undefined ? {} : { userAgent }),
     ...(token === undefined ? {} : { token }),
     ...(commonName === undefined ? {} : { commonName }),
     ...(Number.isFinite(at) ? { deadlineMonotonicMs: serving.options.nowMs() + (at - Date.now()) } : {}),

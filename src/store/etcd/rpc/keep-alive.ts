@@ -13,7 +13,9 @@ export function keepAliveMethod(api: EtcdApi): RpcMethod {
   return {
     kind: "bidi",
     path,
-    open: (context, stream) => {
+    open: (sharedContext, stream) => {
+      // Streams with equal headers share a context. The copy lets the API tell which stream a renewal belongs to.
+      const context = { ...sharedContext };
       const monitor = openMonitor(api, context, stream);
       return answerInOrder(stream, {
         pendingMax: KEEP_ALIVES_PENDING_MAX,

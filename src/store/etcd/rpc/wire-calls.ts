@@ -13,11 +13,16 @@ export interface Drain {
   forget(handler: CallHandler): void;
 }
 
+interface ContextOptions {
+  readonly nowMs: () => number;
+  readonly keepsUserAgent?: boolean;
+}
+
 const NO_CONTEXT: CallContext = {};
 const CONTEXTS = new WeakMap<RequestHead, CallContext>();
 
 /** Heads that repeat (they are their connection's own) give the same context, unless a deadline makes each call its own. */
-export function contextOf(head: RequestHead, nowMs: () => number, commonName: string | undefined): CallContext {
+export function contextOf(head: RequestHead, options: ContextOptions, commonName: string | undefined): CallContext {
   let context = CONTEXTS.get(head);
   if (context === undefined) {
     const requireLeader = head.headers.find(([name]) => name === "hasleader")?.[1] === "true";
@@ -30,9 +35,11 @@ export function contextOf(head: RequestHead, nowMs: () => number, commonName: st
             ...(commonName !== undefined ? { commonName } : {}),
           }
         : NO_CONTEXT;
+    const userAgent = options.keepsUserAgent ? head.headers.find(([name]) => name === "user-agent")?.[1] : undefined;
+    if (userAgent !== undefined) context = { ...context, userAgent };
     CONTEXTS.set(head, context);
   }
-  return head.timeoutMs === undefined ? context : { ...context, deadlineMonotonicMs: nowMs() + head.timeoutMs };
+  return head.timeoutMs === undefined ? context : { ...context, deadlineMonotonicMs: options.nowMs() + head.timeoutMs };
 }
 
 /** Uses an object literal in the common case, because spreading costs as much as decoding a put. */

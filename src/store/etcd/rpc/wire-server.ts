@@ -141,7 +141,7 @@ class WireConnection {
     if (known === undefined || known.method.kind !== "unary" || known.method.cancellable || head.timeoutMs !== undefined) return false;
     const { method } = known;
     const observe = timing(known, this.#shared.clock);
-    const context = contextOf(head, this.#shared.options.nowMs, this.#shared.commonName);
+    const context = contextOf(head, this.#shared.options, this.#shared.commonName);
     const line = this.#line;
     if (method.rereadable && line.isFull) {
       new ReadCall(session.adopt(streamId, head), { method, context, observe, line }, request).start();
@@ -181,7 +181,7 @@ class WireConnection {
     if (known === undefined) return unknownMethod(call.head.path, this.#shared.services);
     const { method } = known;
     const observe = timing(known, this.#shared.clock);
-    const context = contextOf(call.head, this.#shared.options.nowMs, this.#shared.commonName);
+    const context = contextOf(call.head, this.#shared.options, this.#shared.commonName);
     if (context.deadlineMonotonicMs === undefined) return this.#handler(call, method, { context, observe });
     const timed = new TimedCall(call, observe);
     timed.handler = this.#handler(call, method, { context, observe: timed.observe });

@@ -1,0 +1,45 @@
+import { type Attack, MINORITY_ATTACKS } from "./attacks.js";
+import { COMPACTION, createClientAttack, LEASE_LOSS, LOST_RESPONSE, OVERLOAD, WATCH_DROP } from "./client-attacks.js";
+import { createFailoverAttack, createOutageAttack, type LongAttack } from "./long-attacks.js";
+import type { Stage } from "./stage.js";
+
+// Lists the faults that `trimast run --chaos --faults` can choose from.
+
+/** Says what a fault does to its masters or, for the last three, which of a client's traffic it disturbs. */
+type Effect = "kill" | "pause" | "cut" | "slow" | "outage" | "watches" | "renewals" | "calls";
+
+const LONG_FAULTS: Readonly<Record<string, { readonly effect: Effect; create(stage: Stage): LongAttack }>> = {
+  "long-kill": { effect: "kill", create: (stage) => createFailoverAttack(stage, "down") },
+  "long-pause": { effect: "pause", create: (stage) => createFailoverAttack(stage, "paused") },
+  "long-cut": { effect: "cut", create: (stage) => createFailoverAttack(stage, "cut off") },
+  "majority-down": { effect: "outage", create: (stage) => createOutageAttack(stage, "majority") },
+  "all-down": { effect: "outage", create: (stage) => createOutageAttack(stage, "all") },
+  compaction: { effect: "watches", create: (stage) => createClientAttack(stage, COMPACTION) },
+  "watch-drop": { effect: "watches", create: (stage) => createClientAttack(stage, WATCH_DROP) },
+  "lease-loss": { effect: "renewals", create: (stage) => createClientAttack(stage, LEASE_LOSS) },
+  "lost-response": { effect: "calls", create: (stage) => createClientAttack(stage, LOST_RESPONSE) },
+  overload: { effect: "calls", create: (stage) => createClientAttack(stage, OVERLOAD) },
+};
+
+/** The report's "kill leader" is "kill-leader" on the command line. */
+export const toFlagName = (name: string): string => name.replace(" ", "-");
+
+export const SHORT_FAULT_NAMES: readonly string[] = MINORITY_ATTACKS.map(({ name }) => toFlagName(name));
+export const FAULT_NAMES: readonly string[] = [...SHORT_FAULT_NAMES, ...Object.keys(LONG_FAULTS)];
+
+/** Returns the faults that a name or a group stands for, which are none if it is unknown. */
+export function expandFaultName(name: string): readonly string[] {
+  if (name === "all") return FAULT_NAMES;
+  if (name === "short") return SHORT_FAULT_NAMES;
+  if (name === "long") return Object.keys(LONG_FAULTS);
+  return FAULT_NAMES.filter((candidate) => candidate === toFlagName(name));
+}
+
+/** A short fault's name begins with its effect. */
+export const effectOf = ({ name }: { readonly name: string }): Effect => LONG_FAULTS[name]?.effect ?? (name.split(" ")[0] as Effect);
+
+/** Returns the attacks in a fixed order, so that a seed does not depend on the order of the names. */
+export function createAttacks(names: readonly string[], stage: Stage): readonly Attack[] {
+  const longAttacks = Object.entries(LONG_FAULTS).map(([name, { create }]) => ({ name, weight: 1, durationFactor: 2, ...create(stage) }));
+  return [...MINORITY_ATTACKS, ...longAttacks].filter(({ name }) => names.includes(toFlagName(name)));
+}

@@ -1,0 +1,146 @@
+import { type ClientId, RETURN_MS, toClientKey, toFaultId } from "../findings/index.js";
+import type { ClientFault } from "../table/index.js";
+import type { LongAttack } from "./long-attacks.js";
+import { type Stage, Targets, waitFor } from "./stage.js";
+
+// Defines the attacks that leave the masters running. Each is a script of faults from the table of client faults, and is played for
+// all of its clients at the same time.
+
+/** An injector holds 100 faults, and a script sets two at a time. Further clients meet the next attack. */
+const CLIENTS_MAX = 40;
+/** A watch lags for this long before it ends, so that there are events to miss. */
+const LAG_MS = 2_000;
+/** A new watch that is still open after this time was not refused. */
+const ACCEPTED_MS = 1_500;
+/** A client's reaction is observed for this long before the next fault can confuse it. */
+const REACTION_MS = 3_000;
+const NEXT_WRITE_MS_MAX = 10_000;
+const OVERLOAD_MS = 4_000;
+/** Longer leases are left alone. Revoking them would be quicker, but a client's own timer could not protect it against that. */
+const LEASE_SECONDS_MAX = 60;
+const LEASE_END_MS_MAX = 90_000;
+
+/** One client during one attack. */
+interface Scene {
+  readonly stage: Stage;
+  readonly client: ClientId;
+  readonly startMs: number;
+}
+
+export interface ClientScript {
+  findClients(stage: Stage): readonly ClientId[];
+  play(scene: Scene): Promise<void>;
+}
+
+export function createClientAttack(stage: Stage, { findClients, play }: ClientScript): LongAttack {
+  // A caller whose authentication has failed has no user name, so no fault can aim at it.
+  const listClients = () =>
+    [...new Map(findClients(stage).map((client) => [toClientKey(client), client])).values()].filter(({ user }) => user !== "");
+  const targets = new Targets(listClients, toClientKey);
+  return {
+    findTargets: () => targets.state,
+    perform: async () => {
+      const clients = targets.take((candidates) => candidates.slice(0, CLIENTS_MAX));
+      await Promise.all(clients.map((client) => play({ stage, client, startMs: stage.nowMs() })));
+      return [];
+    },
+  };
+}
+
+async function withFault({ stage, client }: Scene, fault: Omit<ClientFault, keyof ClientId>, during?: () => Promise<void>): Promise<void> {
+  const id = toFaultId(fault.kind, client);
+  try {
+    await stage.setFault(id, { ...fault, ...client });
+    await during?.();
+  } finally {
+    await stage.endFault(id);
+  }
+}
+
+const findUses = (stage: Stage, kind: "watch" | "calls") => stage.observer.activity.uses(stage.nowMs()).filter((use) => use.kind === kind);
+const findWatchers = (stage: Stage): readonly ClientId[] => findUses(stage, "watch").map(({ client }) => client);
+const findShortLeases = (stage: Stage) =>
+  stage.observer.heldLeases(stage.nowMs()).filter(({ ttlSeconds }) => ttlSeconds <= LEASE_SECONDS_MAX);
+
+/** Call this before the client's watches are ended. The function that it returns waits until as many have been accepted again. */
+function expectNewWatches({ stage, client }: Scene): () => Promise<void> {
+  const listWatches = () => stage.observer.activity.watchesOf(client);
+  const oldWatches = new Set(listWatches());
+  const countNew = (): number =>
+    listWatches().filter((watch) => !oldWatches.has(watch) && stage.nowMs() - watch.atMs >= ACCEPTED_MS).length;
+  return () => stage.waitUntil(() => countNew() >= oldWatches.size, RETURN_MS);
+}
+
+/** Nothing is really deleted, so the history still shows what the client missed. */
+export const COMPACTION: ClientScript = {
+  findClients: findWatchers,
+  play: (scene) =>
+    withFault(scene, { kind: "watch-silent" }, async () => {
+      const { stage, client } = scene;
+      await waitFor(stage, LAG_MS);
+      const waitForWatches = expectNewWatches(scene);
+      await withFault(scene, { kind: "watch-expire", revision: await stage.readRevision() }, async () => {
+        await stage.endFault(toFaultId("watch-silent", client));
+        await waitForWatches();
+      });
+    }),
+};
+
+/** The second watch ends after its creation was confirmed, but before it has caught up. */
+export const WATCH_DROP: ClientScript = {
+  findClients: findWatchers,
+  play: async (scene) => {
+    let waitForWatches = expectNewWatches(scene);
+    const dropWatches = (): Promise<void> => {
+      waitForWatches = expectNewWatches(scene);
+      return withFault(scene, { kind: scene.client.side === "api" ? "watch-reset" : "watch-end" });
+    };
+    await withFault(scene, { kind: "watch-silent" }, async () => {
+      await waitFor(scene.stage, LAG_MS);
+      await dropWatches();
+      await waitForWatches();
+      await dropWatches();
+    });
+    await waitForWatches();
+  },
+};
+
+export const LEASE_LOSS: ClientScript = {
+  findClients: (stage) => findShortLeases(stage).map(({ client }) => client),
+  play: (scene) =>
+    withFault(scene, { kind: "renewals-withheld" }, async () => {
+      const { stage, client } = scene;
+      const listIds = () =>
+        findShortLeases(stage)
+          .filter((lease) => toClientKey(lease.client) === toClientKey(client))
+          .map(({ id }) => id);
+      const ids = new Set(listIds());
+      await stage.waitUntil(() => !listIds().some((id) => ids.has(id)), LEASE_END_MS_MAX);
+      await observeReaction(scene, "renewals-withheld");
+    }),
+};
+
+export const LOST_RESPONSE: ClientScript = {
+  findClients: (stage) => stage.observer.activity.writers(stage.nowMs()),
+  play: async (scene) => {
+    const { stage, client, startMs } = scene;
+    const isHit = (): boolean => stage.observer.wasHit("write-timeout", client, startMs);
+    await withFault(scene, { kind: "write-timeout", times: 1 }, () => stage.waitUntil(isHit, NEXT_WRITE_MS_MAX));
+    await observeReaction(scene, "write-timeout");
+  },
+};
+
+export const OVERLOAD: ClientScript = {
+  findClients: (stage) => findUses(stage, "calls").map(({ client }) => client),
+  play: async (scene) => {
+    const { stage, client } = scene;
+    const uses = findUses(stage, "calls").filter((use) => toClientKey(use.client) === toClientKey(client));
+    await withFault(scene, { kind: "write-throttle" }, () => withFault(scene, { kind: "read-error" }, () => waitFor(stage, OVERLOAD_MS)));
+    stage.observer.expectReturn(uses, stage.nowMs());
+  },
+};
+
+async function observeReaction({ stage, client, startMs }: Scene, kind: ClientFault["kind"]): Promise<void> {
+  await waitFor(stage, REACTION_MS);
+  if (!stage.isOver() && stage.observer.wasHit(kind, client, startMs)) stage.observer.countReaction();
+}

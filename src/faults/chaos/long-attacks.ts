@@ -1,0 +1,88 @@
+import { type FailoverCheck, type MasterState, RETURN_MS, toClientKey, toUseKey, type Use, WAKE_MS } from "../findings/index.js";
+import type { Side } from "../table/index.js";
+import { type Attack, killAttack, partitionAttack, pauseAttack } from "./attacks.js";
+import { type Stage, Targets, waitFor } from "./stage.js";
+
+// Makes the attacks on masters outlast a client's timers. Each is a short attack whose wait is replaced.
+
+/**
+ * A client has this long to leave a faulty master. Only pings reveal a paused one: kube-apiserver's etcd client needs 40 s for that.
+ * client-go needs 45 s, and backs off for up to 60 s after repeated failures.
+ */
+const FAILOVER_MS_MAX: Readonly<Record<MasterState, Record<Side, number>>> = {
+  down: { store: 30_000, api: 90_000 },
+  paused: { store: 60_000, api: 90_000 },
+  "cut off": { store: 30_000, api: 90_000 },
+};
+const SHORT_ATTACKS = { down: killAttack, paused: pauseAttack, "cut off": partitionAttack } as const;
+/** After 30 s of refused connections, gRPC's default backoff has grown to about this. */
+const COMEBACK_MS_MAX = 20_000;
+const OUTAGE_MS = 30_000;
+
+export type LongAttack = Required<Pick<Attack, "perform" | "findTargets">> & Pick<Attack, "conclude">;
+
+/** Sorts the masters by their number of uses, the busiest first. */
+function sortByUse(names: readonly string[], uses: readonly Use[]): readonly string[] {
+  const countUses = (name: string): number => uses.filter(({ master }) => master === name).length;
+  return names.toSorted((a, b) => countUses(b) - countUses(a));
+}
+
+/** Keeps the busiest master in this state until its clients have left it. */
+export function createFailoverAttack(stage: Stage, state: MasterState): LongAttack {
+  const { observer } = stage;
+  const targets = new Targets(() => observer.activity.uses(stage.nowMs()), toUseKey);
+  let check: FailoverCheck;
+  return {
+    findTargets: () => targets.state,
+    perform: (context) => {
+      const uses = targets.take((candidates) => {
+        const [busiest] = sortByUse(context.masters.names, candidates);
+        return candidates.filter(({ master }) => master === busiest);
+      });
+      const startMs = stage.nowMs();
+      check = observer.beginFailover({ state, uses, startMs });
+      const isOverdue = ({ client }: Use): boolean => stage.nowMs() - startMs >= FAILOVER_MS_MAX[state][client.side];
+      const wait = async (shortMs: number): Promise<void> => {
+        await waitFor(stage, shortMs);
+        await stage.waitUntil(() => check.waitingUses.every(isOverdue), Number.POSITIVE_INFINITY);
+        const revision = check.waitingUses.length > 0 && !stage.isOver() ? await stage.readRevision() : 0;
+        check.end(stage.nowMs(), revision);
+        observer.expectReturn(check.waitingUses, stage.nowMs());
+      };
+      return SHORT_ATTACKS[state](state, 1, async ({ masters }) => sortByUse(masters.names, uses).slice(0, 1)).perform({
+        ...context,
+        wait,
+      });
+    },
+    conclude: async () => {
+      if (check.waitingUses.length > 0) {
+        await stage.waitUntil(() => check.hasAllEvidence, COMEBACK_MS_MAX);
+        await waitFor(stage, WAKE_MS);
+      }
+      observer.concludeFailover({ isCutShort: stage.isOver() });
+    },
+  };
+}
+
+/** Kills a majority or all of the masters. The busiest survive, because only a running master can see how its clients retry. */
+export function createOutageAttack(stage: Stage, extent: "majority" | "all"): LongAttack {
+  const { observer } = stage;
+  const listUses = (): readonly Use[] => observer.activity.uses(stage.nowMs());
+  const targets = new Targets(listUses, ({ client }) => toClientKey(client));
+  let uses: readonly Use[] = [];
+  return {
+    findTargets: () => targets.state,
+    perform: (context) => {
+      const { names } = context.masters;
+      targets.take();
+      uses = listUses();
+      const survivorCount = extent === "all" ? 0 : Math.floor((names.length - 1) / 2);
+      return killAttack(extent, 1, async () => sortByUse(names, uses).slice(survivorCount)).perform({ ...context, durationMs: OUTAGE_MS });
+    },
+    conclude: async () => {
+      const healedMs = stage.nowMs();
+      observer.expectReturn(uses, healedMs);
+      await stage.waitUntil(() => uses.every((use) => observer.activity.hasReturned(use, healedMs)), RETURN_MS);
+    },
+  };
+}

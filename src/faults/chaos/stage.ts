@@ -1,0 +1,44 @@
+import type { ClientObserver } from "../findings/index.js";
+import type { ClientFault } from "../table/index.js";
+
+/** Gives the long faults access to the clients under test. */
+export interface Stage {
+  readonly observer: ClientObserver;
+  nowMs(): number;
+  /** Returns whether the command under test has exited. */
+  isOver(): boolean;
+  /** Waits until the observer has the journals up to the present, and then until the condition holds, the time is up or the command exits. */
+  waitUntil(condition: () => boolean, limitMs: number): Promise<void>;
+  readRevision(): Promise<number>;
+  /** These two act on the injectors of all masters. */
+  setFault(id: string, fault: ClientFault): Promise<void>;
+  endFault(id: string): Promise<void>;
+}
+
+export const waitFor = (stage: Stage, ms: number): Promise<void> => stage.waitUntil(() => false, ms);
+
+/** Remembers which targets an attack has met, so that it aims at the others first. */
+export class Targets<T> {
+  readonly #list: () => readonly T[];
+  readonly #toKey: (target: T) => string;
+  readonly #met = new Set<string>();
+
+  constructor(list: () => readonly T[], toKey: (target: T) => string) {
+    this.#list = list;
+    this.#toKey = toKey;
+  }
+
+  get state(): "none" | "new" | "met" {
+    if (this.#list().length === 0) return "none";
+    return this.#unmet.length > 0 ? "new" : "met";
+  }
+  /** Lets `choose` select from the new targets, or from all if none is new, and marks the selection as met. */
+  take(choose: (candidates: readonly T[]) => readonly T[] = (all) => all): readonly T[] {
+    const chosen = choose(this.state === "new" ? this.#unmet : this.#list());
+    for (const target of chosen) this.#met.add(this.#toKey(target));
+    return chosen;
+  }
+  get #unmet(): readonly T[] {
+    return this.#list().filter((target) => !this.#met.has(this.#toKey(target)));
+  }
+}

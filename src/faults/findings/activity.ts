@@ -1,0 +1,81 @@
+import { type Entry, type EntryOf, toClientId, toClientKey, toWatchKey } from "./entries.js";
+import type { ClientId } from "./kinds.js";
+import { ACTIVE_MS, REGULAR_SECONDS_MIN } from "./limits.js";
+
+/** One way in which a client depends on a master. Its calls, renewals and watches may each have their own connection. */
+export type Use = { readonly client: ClientId; readonly master: string } & (
+  | { readonly kind: "calls" | "renewals"; readonly isRegular: boolean }
+  | { readonly kind: "watch"; readonly opening: EntryOf<"watch opened"> }
+);
+
+export const toUseKind = ({ verb }: EntryOf<"call">): "calls" | "renewals" => (verb === "renew" ? "renewals" : "calls");
+export const toUseKey = ({ client, kind }: Pick<Use, "client" | "kind">): string => `${toClientKey(client)}\n${kind}`;
+
+interface ServedCalls {
+  readonly last: EntryOf<"call">;
+  /** The latest seconds in which a call was served. */
+  readonly seconds: readonly number[];
+}
+
+/** Tracks what each client is doing, and at which master, so that faults can aim at it. */
+export class ClientActivity {
+  readonly #watches = new Map<string, EntryOf<"watch opened">>();
+  readonly #calls = new Map<string, ServedCalls>();
+  readonly #lastWrites = new Map<string, Entry>();
+  readonly #mastersByUse = new Map<string, Set<string>>();
+
+  add(entry: Entry): void {
+    if (entry.kind === "watch opened") {
+      this.#watches.set(toWatchKey(entry), entry);
+      this.#addMaster(toUseKey({ client: entry, kind: "watch" }), entry.master);
+    }
+    if (entry.kind === "watch ended") this.#watches.delete(toWatchKey(entry));
+    if (entry.kind === "stored") this.#lastWrites.set(toClientKey(entry), entry);
+    if (entry.kind === "call" && !entry.isError) this.#addCall(entry);
+  }
+  endJournal(source: string): void {
+    for (const [key, watch] of this.#watches) if (watch.source === source) this.#watches.delete(key);
+  }
+
+  uses(nowMs: number): readonly Use[] {
+    const sinceMs = nowMs - ACTIVE_MS;
+    const watches = [...this.#watches.values()].map(
+      (opening): Use => ({ kind: "watch", client: toClientId(opening), master: opening.master, opening }),
+    );
+    const calls = [...this.#calls.values()]
+      .filter(({ last }) => last.atMs >= sinceMs)
+      .map(({ last, seconds }): Use => {
+        const isRegular = seconds.filter((second) => second * 1_000 >= sinceMs).length >= REGULAR_SECONDS_MIN;
+        return { kind: toUseKind(last), client: toClientId(last), master: last.master, isRegular };
+      });
+    return [...watches, ...calls];
+  }
+  writers(nowMs: number): readonly ClientId[] {
+    return [...this.#lastWrites.values()].filter(({ atMs }) => atMs >= nowMs - ACTIVE_MS).map(toClientId);
+  }
+  watchesOf(client: ClientId): readonly EntryOf<"watch opened">[] {
+    const key = toClientKey(client);
+    return [...this.#watches.values()].filter((watch) => toClientKey(watch) === key);
+  }
+  findOpening(entry: EntryOf<"watch ended" | "sent">): EntryOf<"watch opened"> | undefined {
+    return this.#watches.get(toWatchKey(entry));
+  }
+  /** Returns whether the client has a watch of that resource again, or was served such a call after `sinceMs`. */
+  hasReturned(use: Use, sinceMs: number): boolean {
+    if (use.kind === "watch") return this.watchesOf(use.client).some(({ resource }) => resource === use.opening.resource);
+    return (this.#calls.get(toUseKey(use))?.last.atMs ?? 0) > sinceMs;
+  }
+  hasUsedOneMaster(use: Use): boolean {
+    return this.#mastersByUse.get(toUseKey(use))?.size === 1;
+  }
+
+  #addCall(call: EntryOf<"call">): void {
+    const key = toUseKey({ client: call, kind: toUseKind(call) });
+    const seconds = new Set(this.#calls.get(key)?.seconds).add(Math.floor(call.atMs / 1_000));
+    this.#calls.set(key, { last: call, seconds: [...seconds].slice(-REGULAR_SECONDS_MIN) });
+    this.#addMaster(key, call.master);
+  }
+  #addMaster(key: string, master: string): void {
+    this.#mastersByUse.set(key, (this.#mastersByUse.get(key) ?? new Set<string>()).add(master));
+  }
+}

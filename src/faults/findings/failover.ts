@@ -1,0 +1,126 @@
+import { formatShortDuration } from "../table/index.js";
+import { type ClientActivity, toUseKey, toUseKind, type Use } from "./activity.js";
+import { type Entry, type EntryOf, toScopeKey, toWatchKey } from "./entries.js";
+import type { ClientFinding } from "./kinds.js";
+import { FAILOVER_PROOF_MS, WAKE_MS } from "./limits.js";
+
+// Judges whether clients leave a master that stays down, paused or cut off while a majority serves. A silent client may be idle, so a
+// failure needs evidence from the master's return: a watch that then gets its overdue events, or a call that was waiting.
+
+export type MasterState = "down" | "paused" | "cut off";
+
+interface Observation {
+  readonly use: Use;
+  /** The client was served by another master, or closed its watch, before the fault ended. */
+  answer?: "moved" | "closed";
+  /** The client's first call or new watch after the fault. */
+  comeback?: EntryOf<"call" | "watch opened">;
+  watchEnd?: EntryOf<"watch ended">;
+  hadOverdueEvents?: true;
+}
+
+export interface FailoverOptions {
+  readonly state: MasterState;
+  /** The uses of the faulty master when the fault begins. */
+  readonly uses: readonly Use[];
+  readonly startMs: number;
+  readonly activity: ClientActivity;
+}
+
+type Diagnosis = readonly [kind: ClientFinding["kind"], isProven: boolean];
+
+/** Follows the clients of one master through one fault and its aftermath. */
+export class FailoverCheck {
+  readonly #options: FailoverOptions;
+  /** The key is that of a watch's scope, or of a use. Equal watches share a list, and are matched by count. */
+  readonly #observations = new Map<string, Observation[]>();
+  #end = { atMs: Number.POSITIVE_INFINITY, revision: 0 };
+
+  constructor(options: FailoverOptions) {
+    this.#options = options;
+    for (const use of options.uses) {
+      const key = use.kind === "watch" ? toScopeKey(use.opening) : toUseKey(use);
+      this.#observations.set(key, [...(this.#observations.get(key) ?? []), { use }]);
+    }
+  }
+
+  get waitingUses(): readonly Use[] {
+    return this.#unanswered.map(({ use }) => use);
+  }
+  get movedCount(): number {
+    return [...this.#observations.values()].flat().filter(({ answer }) => answer === "moved").length;
+  }
+  get hasAllEvidence(): boolean {
+    return this.#unanswered.every((observation) => observation.comeback !== undefined || this.#hasKeptWatch(observation));
+  }
+
+  /** Call this just before the master is healed, with the store's revision. */
+  end(atMs: number, revision: number): void {
+    this.#end = { atMs, revision };
+  }
+
+  /** Call this before the entry is added to the activity. */
+  add(entry: Entry): void {
+    if (entry.kind === "call") this.#addRequest(toUseKey({ client: entry, kind: toUseKind(entry) }), entry);
+    if (entry.kind === "watch opened") this.#addRequest(toScopeKey(entry), entry);
+    if (entry.kind === "watch ended" || entry.kind === "sent") this.#addWatchEvent(entry);
+  }
+
+  /** If the command ended before the fault's limit or in its aftermath, nothing is proven. */
+  conclude({ isCutShort }: { readonly isCutShort: boolean }): readonly ClientFinding[] {
+    const { state, startMs } = this.#options;
+    return this.#unanswered.map((observation) => {
+      const { use } = observation;
+      const [kind, isProven]: Diagnosis = isCutShort ? ["not judged", false] : this.#diagnose(observation);
+      const subject = use.kind === "watch" ? `watch of ${use.opening.resource}` : use.kind;
+      const text = `did not move its ${subject} to another master while ${use.master} was ${state} for ${formatShortDuration(this.#end.atMs - startMs)}`;
+      return { kind, client: use.client, level: isProven ? "failure" : "warning", text };
+    });
+  }
+
+  get #unanswered(): readonly Observation[] {
+    return [...this.#observations.values()].flat().filter(({ answer }) => answer === undefined);
+  }
+
+  #addRequest(key: string, request: EntryOf<"call" | "watch opened">): void {
+    const observation = this.#observations.get(key)?.find(({ answer, comeback }) => answer !== "moved" && comeback === undefined);
+    if (observation === undefined) return;
+    const isServed = request.kind === "watch opened" || (!request.isError && request.atMs >= this.#options.startMs + FAILOVER_PROOF_MS);
+    if (request.atMs >= this.#end.atMs) observation.comeback = request;
+    else if (isServed && request.master !== observation.use.master) observation.answer = "moved";
+  }
+
+  #addWatchEvent(entry: EntryOf<"watch ended" | "sent">): void {
+    const opening = this.#options.activity.findOpening(entry);
+    const isAfterFault = entry.atMs >= this.#end.atMs;
+    for (const observation of (opening && this.#observations.get(toScopeKey(opening))) ?? []) {
+      const { use } = observation;
+      if (entry.kind === "sent") {
+        if (isAfterFault && !entry.isInitial && entry.shown.some(({ revision }) => revision <= this.#end.revision))
+          observation.hadOverdueEvents = true;
+      } else if (use.kind === "watch" && toWatchKey(use.opening) === toWatchKey(entry)) {
+        observation.watchEnd = entry;
+        if (!isAfterFault && (entry.how === "by the client" || entry.isTimeout)) observation.answer ??= "closed";
+      }
+    }
+  }
+
+  /** A master that returns may end its watches before it notices that their clients have left. Only a new watch then shows that one waited. */
+  #hasKeptWatch({ use, watchEnd, comeback }: Observation): boolean {
+    if (use.kind !== "watch" || this.#options.state === "down") return false;
+    return watchEnd === undefined || (watchEnd.atMs >= this.#end.atMs && watchEnd.how !== "by the client" && comeback !== undefined);
+  }
+
+  #diagnose(observation: Observation): Diagnosis {
+    const { state, activity } = this.#options;
+    const { use, comeback, hadOverdueEvents = false } = observation;
+    if (this.#hasKeptWatch(observation)) return [state === "paused" ? "no pings" : "no leader required", hadOverdueEvents];
+    if (comeback?.master !== use.master) return ["not judged", false];
+    if (state === "down" && activity.hasUsedOneMaster(use)) return ["one endpoint", use.kind === "watch"];
+
+    const wasWaiting =
+      state === "paused" && comeback.kind === "call" && !comeback.hasDeadline && comeback.atMs - comeback.tookMs < this.#end.atMs + WAKE_MS;
+    if (!wasWaiting) return ["no failover", false];
+    return use.kind === "calls" ? ["no deadline", use.isRegular] : ["no pings", false];
+  }
+}

@@ -1,0 +1,107 @@
+import { type Entry, type EntryOf, type Report, toClientId, toClientKey } from "./entries.js";
+import type { ClientId } from "./kinds.js";
+import { RETURN_MS } from "./limits.js";
+
+// Follows the etcd leases that clients renew. The journals do not show when a lease expires, so the caller polls the store for that.
+
+export interface StoreState {
+  readonly revision: number;
+  readonly leases: readonly string[];
+}
+
+export interface LeaseFault {
+  readonly name: string;
+  /** The fault leaves the client no way to renew its lease, so that it may rightly give the lease up. */
+  readonly preventsRenewal: boolean;
+}
+
+export interface HeldLease {
+  readonly id: string;
+  readonly client: ClientId;
+  readonly ttlSeconds: number;
+}
+
+interface Lease extends HeldLease {
+  readonly grantedMs: number;
+  renewal?: EntryOf<"lease renewal">;
+  /** Says how the stream of the last renewal ended. */
+  streamEnd?: { readonly atMs: number; readonly isByClient: boolean } | undefined;
+  /** The time of the poll that first missed the lease. */
+  goneMs?: number;
+}
+
+export class LeaseCheck {
+  /** Counts the keep-alive streams that were opened again after a master had ended them. */
+  reopenedCount = 0;
+  readonly #leases = new Map<string, Lease>();
+  readonly #lastGrantMs = new Map<string, number>();
+  readonly #lastWriteMs = new Map<string, number>();
+
+  get hasLiveLeases(): boolean {
+    return [...this.#leases.values()].some(({ goneMs }) => goneMs === undefined);
+  }
+  /** Lists the leases that were renewed, and that have neither expired nor been revoked. */
+  get held(): readonly HeldLease[] {
+    return [...this.#leases.values()].filter(({ renewal, goneMs }) => renewal !== undefined && goneMs === undefined);
+  }
+
+  add(entry: Entry): void {
+    const { atMs } = entry;
+    if (entry.kind === "stored") this.#lastWriteMs.set(toClientKey(entry), atMs);
+    if (entry.kind === "lease revocation") this.#leases.delete(entry.lease);
+    if (entry.kind === "lease granted") {
+      this.#leases.set(entry.lease, { id: entry.lease, client: toClientId(entry), ttlSeconds: entry.ttlSeconds ?? 0, grantedMs: atMs });
+      this.#lastGrantMs.set(toClientKey(entry), atMs);
+    }
+    if (entry.kind === "lease renewal" || entry.kind === "keep-alive ended") this.#addStreamEvent(entry);
+  }
+  endJournal(source: string, atMs: number): void {
+    for (const lease of this.#leases.values()) if (lease.renewal?.source === source) lease.streamEnd ??= { atMs, isByClient: false };
+  }
+
+  /** Returns the leases that have ended since the last call. `requestedMs` is the time at which the state was requested. */
+  addState(state: StoreState, requestedMs: number): readonly string[] {
+    const live = new Set(state.leases);
+    const ended = [...this.#leases.values()].filter(
+      ({ id, grantedMs, goneMs }) => goneMs === undefined && grantedMs < requestedMs && !live.has(id),
+    );
+    for (const lease of ended) {
+      lease.goneMs = requestedMs;
+      if (lease.renewal === undefined) this.#leases.delete(lease.id);
+    }
+    return ended.map(({ id }) => id);
+  }
+
+  conclude(endMs: number, findFaults: (fromMs: number, toMs: number) => readonly LeaseFault[], report: Report): void {
+    for (const { id, client, renewal, streamEnd, goneMs, ttlSeconds } of this.#leases.values()) {
+      if (renewal === undefined || goneMs === undefined) continue;
+      const faults = findFaults(Math.min(renewal.atMs, goneMs - ttlSeconds * 1_000), goneMs);
+      const key = toClientKey(client);
+      const isReplaced = (this.#lastGrantMs.get(key) ?? 0) > renewal.atMs;
+      const wasLetGo = streamEnd?.isByClient === true && renewal.atMs < goneMs;
+      if (faults[0] === undefined || wasLetGo) continue;
+
+      const couldRenew = !faults.some(({ preventsRenewal }) => preventsRenewal);
+      const text = `lost its lease ${id} with a TTL of ${ttlSeconds} s after "${faults[0].name}"`;
+      if (streamEnd !== undefined && !isReplaced && renewal.atMs < goneMs && streamEnd.atMs < goneMs) {
+        const isProven = couldRenew && (this.#lastWriteMs.get(key) ?? 0) > goneMs && endMs - streamEnd.atMs >= RETURN_MS;
+        report({
+          kind: "keep-alive not reopened",
+          level: isProven ? "failure" : "warning",
+          client,
+          text: isProven ? `${text}, and went on writing` : text,
+        });
+      } else if (couldRenew) report({ kind: "lease expired", level: "warning", client, text });
+    }
+  }
+
+  #addStreamEvent(entry: EntryOf<"lease renewal" | "keep-alive ended">): void {
+    const lease = this.#leases.get(entry.lease);
+    if (lease === undefined) return;
+    if (entry.kind === "lease renewal") {
+      if (lease.streamEnd?.isByClient === false) this.reopenedCount++;
+      lease.renewal = entry;
+      lease.streamEnd = undefined;
+    } else if (entry.source === lease.renewal?.source) lease.streamEnd = entry;
+  }
+}

@@ -1,0 +1,122 @@
+import { type FaultKind, formatShortDuration } from "../table/index.js";
+import { ClientActivity, toUseKey, type Use } from "./activity.js";
+import { type Entry, type EntryOf, type Report, toClientId, toClientKey } from "./entries.js";
+import { FailoverCheck, type FailoverOptions } from "./failover.js";
+import { FencingCheck } from "./fencing.js";
+import type { ClientFinding, ClientId } from "./kinds.js";
+import { type HeldLease, LeaseCheck, type LeaseFault, type StoreState } from "./leases.js";
+import { RETURN_MS, STALE_MS } from "./limits.js";
+import { RetryChecks } from "./retries.js";
+
+/** The first of a client's most serious findings of one kind, and how often that kind was found. */
+export type CountedFinding = ClientFinding & { readonly count: number };
+
+/** Returns the ID under which a chaos run sets a fault for a client. The journals name it at each hit. */
+export const toFaultId = (kind: FaultKind, { side, user, agent = "" }: ClientId): string => `chaos ${kind} ${side} ${user} ${agent}`;
+
+/** Passes the journals' entries, in chronological order, to all checks, and collects their findings. */
+export class ClientObserver {
+  readonly activity = new ClientActivity();
+  readonly #findings = new Map<string, CountedFinding>();
+  readonly #report: Report = (finding) => this.#addFinding(finding);
+  readonly #leases = new LeaseCheck();
+  readonly #fencing = new FencingCheck(this.#report);
+  readonly #retries = new RetryChecks(this.#report);
+  readonly #lastHitMs = new Map<string, number>();
+  readonly #expectedCallers = new Map<string, { readonly use: Use; readonly sinceMs: number }>();
+  readonly #estimateCommitMs: (revision: number) => number;
+  #failover: FailoverCheck | undefined;
+  #reactionCount = 0;
+
+  constructor(estimateCommitMs: (revision: number) => number) {
+    this.#estimateCommitMs = estimateCommitMs;
+  }
+
+  get findings(): readonly CountedFinding[] {
+    return [...this.#findings.values()];
+  }
+  /** Counts the occasions on which a client was seen to react to a fault, apart from resumed watches. */
+  get reactionCount(): number {
+    return this.#reactionCount + this.#leases.reopenedCount;
+  }
+  get needsStoreState(): boolean {
+    return this.#leases.hasLiveLeases;
+  }
+  heldLeases(nowMs: number): readonly HeldLease[] {
+    return [...this.#leases.held, ...this.#fencing.heldLeases(nowMs)];
+  }
+  wasHit(kind: FaultKind, client: ClientId, sinceMs: number): boolean {
+    return (this.#lastHitMs.get(toFaultId(kind, client)) ?? 0) >= sinceMs;
+  }
+
+  add(entry: Entry): void {
+    this.#failover?.add(entry);
+    this.#checkRetries(entry);
+    if (entry.kind === "serializable read") this.#checkStaleness(entry);
+    if (entry.kind === "fault") this.#lastHitMs.set(entry.fault, entry.atMs);
+    this.#leases.add(entry);
+    this.#fencing.add(entry);
+    this.activity.add(entry);
+  }
+  endJournal(source: string, atMs: number): void {
+    this.activity.endJournal(source);
+    this.#leases.endJournal(source, atMs);
+  }
+  addStoreState(state: StoreState, requestedMs: number): void {
+    this.#fencing.endLeases(this.#leases.addState(state, requestedMs), state.revision);
+  }
+  countReaction(): void {
+    this.#reactionCount++;
+  }
+
+  beginFailover(options: Omit<FailoverOptions, "activity">): FailoverCheck {
+    this.#failover = new FailoverCheck({ ...options, activity: this.activity });
+    return this.#failover;
+  }
+  concludeFailover(options: { readonly isCutShort: boolean }): void {
+    for (const finding of this.#failover?.conclude(options) ?? []) this.#report(finding);
+    this.#reactionCount += this.#failover?.movedCount ?? 0;
+    this.#failover = undefined;
+  }
+  /** Expects the clients that called regularly before a fault to call again after its end at `sinceMs`. */
+  expectReturn(uses: readonly Use[], sinceMs: number): void {
+    for (const use of uses) if (use.kind === "calls" && use.isRegular) this.#expectedCallers.set(toUseKey(use), { use, sinceMs });
+  }
+
+  /** Adds the findings that depend on what never happened. Call it once, after the command has exited at `endMs`. */
+  finish(endMs: number, findFaults: (fromMs: number, toMs: number) => readonly LeaseFault[]): void {
+    this.#leases.conclude(endMs, findFaults, this.#report);
+    for (const { use, sinceMs } of this.#expectedCallers.values()) {
+      const text = `called regularly before a fault, but not in the ${formatShortDuration(endMs - sinceMs)} after it`;
+      if (this.activity.hasReturned(use, sinceMs)) this.countReaction();
+      else if (endMs - sinceMs >= RETURN_MS) this.#report({ kind: "gave up", level: "warning", client: use.client, text });
+    }
+  }
+
+  #checkRetries(entry: Entry): void {
+    if (entry.kind === "call" && entry.isError) this.#retries.addError(entry);
+    if (entry.kind === "read") this.#retries.addRead(entry);
+    if (entry.kind === "stored") this.#retries.addStoredWrite(entry);
+    if (entry.kind === "fault" && entry.fault === toFaultId("write-timeout", entry)) this.#retries.addLostResponse(entry);
+    const expiredWatch = entry.kind === "watch ended" && entry.how === "expired" ? this.activity.findOpening(entry) : undefined;
+    if (expiredWatch !== undefined) this.#retries.addExpiredWatch(expiredWatch, entry.atMs);
+  }
+
+  #checkStaleness(read: EntryOf<"serializable read">): void {
+    const lagMs = read.atMs - this.#estimateCommitMs(read.revision + 1);
+    if (lagMs < STALE_MS) return;
+    this.#report({
+      kind: "stale reads",
+      level: "warning",
+      client: read,
+      text: `read ${read.resource} from ${read.master}, which was ${formatShortDuration(lagMs)} behind`,
+    });
+  }
+
+  #addFinding(finding: ClientFinding): void {
+    const key = `${toClientKey(finding.client)}\n${finding.kind}`;
+    const existing = this.#findings.get(key);
+    const example = existing === undefined || (existing.level === "warning" && finding.level === "failure") ? finding : existing;
+    this.#findings.set(key, { ...example, client: toClientId(finding.client), count: (existing?.count ?? 0) + 1 });
+  }
+}

@@ -1,0 +1,76 @@
+import { formatShortDuration } from "../table/index.js";
+import { type EntryOf, type Report, toClientKey, toScopeKey } from "./entries.js";
+import { ERROR_SPACING_MS, ERROR_WINDOW_MS, ERRORS_MAX, REFUSALS_MAX, REFUSALS_MS, RETRY_MS } from "./limits.js";
+
+interface StoredWrite extends Pick<EntryOf<"stored">, "atMs"> {
+  readonly path: string;
+  readonly digest: number | undefined;
+  /** The client's previous write had the same value, so an equal value under another key is no sign of a retry. */
+  readonly hasUsualValue: boolean;
+}
+
+/** Detects retries that come too fast, that cannot succeed, or that store a write twice. */
+export class RetryChecks {
+  readonly #report: Report;
+  readonly #errorTimes = new Map<string, readonly number[]>();
+  readonly #refusals = new Map<string, { readonly after: number; readonly firstMs: number; count: number }>();
+  readonly #lastWrites = new Map<string, StoredWrite>();
+  readonly #unansweredWrites = new Map<string, StoredWrite>();
+
+  constructor(report: Report) {
+    this.#report = report;
+  }
+
+  addError(client: EntryOf<"call" | "watch opened">): void {
+    const key = toClientKey(client);
+    const times = this.#errorTimes.get(key)?.filter((atMs) => atMs > client.atMs - ERROR_WINDOW_MS) ?? [];
+    if (client.atMs - (times.at(-1) ?? 0) >= ERROR_SPACING_MS) times.push(client.atMs);
+    this.#errorTimes.set(key, times.length < ERRORS_MAX ? times : []);
+    if (times.length < ERRORS_MAX) return;
+    this.#report({
+      kind: "no backoff",
+      level: "warning",
+      client,
+      text: `sent ${ERRORS_MAX} failing requests within ${formatShortDuration(ERROR_WINDOW_MS)}`,
+    });
+  }
+
+  /** Adds a watch that was ended because its history is gone. */
+  addExpiredWatch(watch: EntryOf<"watch opened">, atMs: number): void {
+    const { after, resource } = watch;
+    if (after === undefined) return;
+    this.addError({ ...watch, atMs });
+    const key = toScopeKey(watch);
+    const existing = this.#refusals.get(key);
+    const refusals = existing?.after === after ? existing : { after, firstMs: atMs, count: 0 };
+    this.#refusals.set(key, refusals);
+    if (++refusals.count < REFUSALS_MAX || atMs - refusals.firstMs < REFUSALS_MS) return;
+    this.#refusals.delete(key);
+    const text = `tried ${refusals.count} times to watch ${resource} after revision ${after}, which was refused as too old`;
+    this.#report({ kind: "ignored compaction", level: "failure", client: watch, text });
+  }
+  /** In a quiet store, a client that reads again gets the same revision as before. */
+  addRead(read: EntryOf<"read">): void {
+    const prefix = `${toClientKey(read)}\n${read.resource}\n`;
+    for (const key of this.#refusals.keys()) if (key.startsWith(prefix)) this.#refusals.delete(key);
+  }
+
+  addStoredWrite(write: EntryOf<"stored">): void {
+    const { digest, atMs, side } = write;
+    const key = toClientKey(write);
+    const path = [write.resource, write.name].filter(Boolean).join("/");
+    this.#lastWrites.set(key, { path, digest, atMs, hasUsualValue: side === "store" && this.#lastWrites.get(key)?.digest === digest });
+
+    const first = this.#unansweredWrites.get(key);
+    if (digest === undefined || first?.digest !== digest || atMs - first.atMs > RETRY_MS) return;
+    if (first.path !== path && (first.hasUsualValue || write.lease !== undefined)) return;
+    this.#unansweredWrites.delete(key);
+    const text = `stored ${first.path} again${first.path === path ? "" : ` as ${path}`} after the response was lost`;
+    this.#report({ kind: "duplicate write", level: "warning", client: write, text });
+  }
+  /** Marks the client's last stored write as one whose response was lost. */
+  addLostResponse(hit: EntryOf<"fault">): void {
+    const write = this.#lastWrites.get(toClientKey(hit));
+    if (write !== undefined) this.#unansweredWrites.set(toClientKey(hit), write);
+  }
+}

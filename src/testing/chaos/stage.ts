@@ -1,0 +1,41 @@
+import type { Stage } from "../../faults/chaos/index.js";
+import type { ClientObserver } from "../../faults/findings/index.js";
+import type { ClusterMasters } from "./masters.js";
+
+const CONDITION_POLL_MS = 100;
+const LEASE_POLL_MS = 500;
+
+export interface StageOptions {
+  readonly masters: ClusterMasters;
+  readonly observer: ClientObserver;
+  /** This is aborted when the command has exited, which also ends each `wait`. */
+  readonly signal: AbortSignal;
+  readonly wait: (ms: number) => Promise<void>;
+  /** Returns the time up to which the observer has the journals. */
+  readonly readUntilMs: () => number;
+}
+
+/** Connects the long faults to real masters and their journals. */
+export const createStage = ({ masters, observer, signal, wait, readUntilMs }: StageOptions): Stage => ({
+  observer,
+  nowMs: Date.now,
+  isOver: () => signal.aborted,
+  waitUntil: async (condition, limitMs) => {
+    const startMs = Date.now();
+    const isDone = (): boolean => readUntilMs() >= startMs && (condition() || Date.now() - startMs >= limitMs);
+    while (!signal.aborted && !isDone()) await wait(CONDITION_POLL_MS);
+  },
+  readRevision: () => masters.readRevision(),
+  setFault: (id, fault) => masters.sendToInjectors({ kind: "set", id, fault }),
+  endFault: (id) => masters.sendToInjectors({ kind: "end", id }),
+});
+
+/** Shows the observer which leases still exist, until the command has exited. */
+export async function pollLeases({ masters, observer, signal, wait }: StageOptions): Promise<void> {
+  while (!signal.aborted) {
+    const requestedMs = Date.now();
+    const state = observer.needsStoreState ? await masters.readStoreState() : undefined;
+    if (state !== undefined) observer.addStoreState(state, requestedMs);
+    await wait(LEASE_POLL_MS);
+  }
+}
