@@ -65,6 +65,7 @@ jobs:
           - npm run chaos -- clients
           - npm run chaos -- planted
           - npm run chaos -- libraries
+          - npm run chaos -- bugs
           - npm run chaos -- upgrade
           - npm run chaos -- year
           - npm run chaos -- pairs

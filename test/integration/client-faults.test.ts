@@ -4,6 +4,7 @@ import { promisify } from "node:util";
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import type { ClientsView } from "../../src/faults/conduct/index.js";
 import { FAULT_KINDS, type FaultView, getFaultDefinition } from "../../src/faults/table/index.js";
+import { PROGRAM } from "../kit/api.js";
 import { clientProgram } from "../kit/clients.js";
 import { Workshop } from "../kit/command-line.js";
 import { doneInProcess, runInProcess } from "../kit/in-process.js";
@@ -68,6 +69,28 @@ describe.skipIf(lacks(missingUnless(KUBECTL, "kubectl"), missingProgram("etcdctl
     await until("the write was stored", () => watch.text.includes("k/a"));
     await trimast("fault --user system:anonymous --store watch-expire k/");
     await until("the compaction", () => watch.text.includes("compacted"));
+  });
+
+  test("after a compaction, kv watch fails, and with --resync it prints the keys and goes on", async () => {
+    await etcdctl("put r/a 1");
+    await trimast("fault --user system:anonymous --store watch-expire r/");
+    await expect(trimast("kv watch r/ --prefix --rev 1")).rejects.toThrow("--resync");
+    const watch = background(process.execPath, [
+      PROGRAM,
+      "kv",
+      "watch",
+      "r/",
+      "--prefix",
+      "--rev",
+      "1",
+      "--resync",
+      "--endpoints",
+      storeUrl(),
+    ]);
+    await until("the reset", () => watch.text.includes("RESET"));
+    await etcdctl("put r/b 2");
+    await until("the next event", () => watch.text.endsWith("2\n"));
+    expect(watch.text).toBe("RESET\nPUT\nr/a\n1\nPUT\nr/b\n2\n");
   });
 
   test("the masters count --skip, --times and hits together", async () => {

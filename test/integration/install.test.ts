@@ -158,10 +158,12 @@ describe("the packed package", () => {
   });
 
   describe("the commands of examples/README.md", () => {
-    const commands = readFileSync(join(ROOT, "examples/README.md"), "utf8").match(/^npx trimast .*/gm) ?? [];
+    const all = readFileSync(join(ROOT, "examples/README.md"), "utf8").match(/^npx trimast .*/gm) ?? [];
+    const commands = all.filter((command) => !command.includes("counter.mjs"));
     // Where it can run, outgoing.test.ts has the two that find the bugs, with the README's other commands.
     const fixed = commands.filter((command) => command.endsWith("--fixed"));
-    const OUTPUTS = [/watches: \d+ terminated by faults; \d+ resumed without skipping events\n.*no broken rule/, /2 of 2 plans passed/];
+    // Notes can stand between the report's lines, for example on an event that was lost with its connection and sent again.
+    const OUTPUTS = [/watches: \d+ terminated by faults; \d+ resumed without skipping events\n.*no broken rule/s, /2 of 2 plans passed/];
 
     test("are those of the README", () => {
       const shown = readFileSync(join(ROOT, "README.md"), "utf8").match(/npx trimast .*examples\/.*/g);
@@ -172,6 +174,8 @@ describe("the packed package", () => {
     const cases = [
       ...OUTPUTS.map((words, i) => ({ command: fixed[i], exit: 0, words })),
       ...(isFoundElsewhere ? [] : FINDINGS.map((words, i) => ({ command: commands[2 * i], exit: 1, words }))),
+      // client-bugs.test.ts has the model client under faults.
+      { command: all.find((command) => command.includes("counter.mjs")), exit: 0, words: /counted to 3/ },
     ];
     test.for(cases)("command %# exits with $exit", async ({ command, exit, words }, { skip }) => {
       if (!isThere) skip("no registry can be reached");

@@ -90,11 +90,17 @@ const followWithHardenedEtcd3: Follow = (watcher) =>
         .watcher();
       watching.on("put", (kv) => record("put", Number(kv.mod_revision), kv.key.toString()));
       watching.on("delete", (kv) => record("delete", Number(kv.mod_revision), kv.key.toString()));
+      const stop = (): void => {
+        isOpen = false;
+        void watching.cancel().catch(() => {});
+      };
       watching.on("error", () => (isOpen = false));
+      // The library would resume after the revision in the header of "created", which can be ahead of the events.
+      watching.on("disconnected", stop);
       try {
         for (; isOpen; await sleep(PROBE_MS)) await client.get("health");
       } finally {
-        void watching.cancel().catch(() => {});
+        stop();
       }
     } finally {
       client.close();

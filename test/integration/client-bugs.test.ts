@@ -1,0 +1,30 @@
+// The short form of `npm run chaos -- bugs`. It plays only faults whose verdicts do not depend on the speed of the machine.
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { missingLinux } from "../kit/missing.js";
+import { lacks } from "../kit/needs.js";
+import { RUN_SEED } from "../kit/seeds.js";
+import { type Played, playUntilAllMet } from "../libraries/bugs/play.js";
+import { ROWS } from "../libraries/bugs/table.js";
+import { formatResults, isNamed, listProblems } from "../libraries/bugs/verdicts.js";
+
+const FAULTS = ["watch-drop", "compaction", "lease-loss", "lost-response"];
+const RUN_MS_MAX = 400_000;
+
+describe.skipIf(lacks(missingLinux()))("run --chaos --faults", () => {
+  const rows = ROWS.filter(({ side, bug }) => side === "store" && (bug === undefined || FAULTS.includes(bug.fault)));
+  const stopping = new AbortController();
+  let played: Played;
+  const describeRun = (): string => `${played.report}\n${formatResults(played.results)}`;
+  beforeAll(async () => {
+    played = await playUntilAllMet(rows, { seed: RUN_SEED, faults: FAULTS.join(), signal: stopping.signal });
+  }, RUN_MS_MAX);
+  afterAll(() => stopping.abort());
+
+  test.each(rows.filter(({ bug }) => bug !== undefined))("names the bug $name", (row) => {
+    expect(isNamed(row, played.results), describeRun()).toBe(true);
+  });
+
+  test.each(rows.filter(({ bug }) => bug === undefined))("passes the correct client $name", ({ name }) => {
+    expect(played.results.filter((result) => result.name === name).map(listProblems), describeRun()).toEqual([[]]);
+  });
+});
