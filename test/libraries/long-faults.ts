@@ -12,8 +12,8 @@ export const LONG_RUNS = {
 } as const;
 
 function listDisagreements(result: Result): readonly string[] {
-  const { name, harms, failures, warnings } = result;
-  const isUnreported = harms.some((harm) => harm !== "repeated") && failures.length + warnings.length === 0;
+  const { name, harms, hasCaughtUp, failures, warnings } = result;
+  const isUnreported = (harms.includes("skipped") || !hasCaughtUp) && failures.length + warnings.length === 0;
   return isUnreported ? [`${name} is not reported: ${harms.join(", ")}`] : listFalseFailures(result);
 }
 

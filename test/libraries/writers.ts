@@ -47,14 +47,14 @@ function retryAcross(endpoints: readonly string[]) {
 }
 
 /** Each transaction also creates a marker key that no client watches. It makes retries idempotent, and records the commit's revision. */
-export function storeWriter(endpoints: readonly string[], scopes: readonly string[]): Writer {
+export function storeWriter(endpoints: readonly string[], scopes: readonly string[], callMsMax?: number): Writer {
   const history: Change[] = [];
   const retry = retryAcross(endpoints);
   let client: Client | undefined;
   const commit = (request: TxnRequestInit) =>
     retry((endpoint) => {
       client ??= connect(endpoint, { "grpc.primary_user_agent": "driver" });
-      return callUnary(client, KVService.txn, request).catch(async (error) => {
+      return callUnary(client, KVService.txn, request, callMsMax).catch(async (error) => {
         client?.close();
         client = undefined;
         throw error;

@@ -69,7 +69,8 @@ export async function writeAsLeader(context: Context<"leads-on">): Promise<void>
   const calls = connect(context);
   const leases = `${endpoints[0]}/apis/coordination.k8s.io/v1/namespaces/${scope}/leases`;
   const configMaps = endpoints[0] + configMapsPath(scope);
-  for (const url of [leases, configMaps]) await retry(() => requireStatus(calls.send("POST", url, { metadata: { name } }), CONFLICT));
+  const create = (url: string) => retry(() => requireStatus(calls.send("POST", url, { metadata: { name } }), CONFLICT));
+  await create(leases);
 
   let expiryMs = 0;
   const renew = async (): Promise<void> => {
@@ -84,6 +85,7 @@ export async function writeAsLeader(context: Context<"leads-on">): Promise<void>
   };
   await retry(renew);
   void keepRenewing();
+  await create(configMaps);
   for (let count = 0; ; count++, await sleep(WORK_EVERY_MS)) {
     const leftMs = expiryMs - Date.now();
     if (leftMs < CALL_MS_MAX && context.bug !== "leads-on") continue;

@@ -10,7 +10,8 @@ import { findRow, type Participant, scopeOf } from "./table.js";
 
 const FEED_EVERY_MS = 600;
 /** A longer interval between two of the driver's own writes is an outage, which does not count against a client. */
-const FEED_GAP_MS_MAX = 2_000;
+const FEED_GAP_MS_MAX = 4_000;
+const FEED_CALL_MS_MAX = 2_500;
 const WAIT_MS_MAX = 120_000;
 
 /** A client's own record of a run. */
@@ -28,7 +29,7 @@ const storeUrls = spec.masters.map(({ clientUrls }) => clientUrls[0] as string);
 const scopesOf = (side: Side, watches: boolean): string[] =>
   participants.filter((one) => one.side === side && one.watches === watches).map(scopeOf);
 
-const storeFeeder = storeWriter(storeUrls, scopesOf("store", true));
+const storeFeeder = storeWriter(storeUrls, scopesOf("store", true), FEED_CALL_MS_MAX);
 const feeders: Writer[] = [storeFeeder];
 if (participants.some(({ side }) => side === "api")) {
   const apiUrls = spec.masters.map(({ apiUrl }) => apiUrl as string);

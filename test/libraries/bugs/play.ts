@@ -6,8 +6,8 @@ import type { Truth } from "./driver.js";
 import { type Participant, scopeOf } from "./table.js";
 
 const ALL_MET = "chaos: each fault has met every client";
-/** A stall of this length has lasted for most of a long fault. Pings and leases that work end one sooner. */
-const STALL_MS_MIN = { store: 22_000, api: 60_000 } as const;
+/** A stall of this length has lasted for most of the shortest long fault. */
+const STALL_MS_MIN = 20_000;
 
 /** What the report says of a client, beside the client's own record. */
 export interface Result extends Truth {
@@ -61,7 +61,7 @@ export async function playUntilAllMet(
   const truths = JSON.parse(stdout) as readonly Truth[];
   const results = participants.map((participant, i): Result => {
     const truth = truths[i] as Truth;
-    const stalls = truth.longestStallMs >= STALL_MS_MIN[participant.side] || !truth.hasCaughtUp ? (["stalled"] as const) : [];
+    const stalls = truth.longestStallMs >= STALL_MS_MIN || !truth.hasCaughtUp ? (["stalled"] as const) : [];
     return { name: participant.name, ...truth, harms: [...truth.harms, ...stalls], ...findVerdicts(report, participant) };
   });
   return { report, results };

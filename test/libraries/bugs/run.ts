@@ -6,7 +6,7 @@ import { formatResults, isNamed, listFalseFailures, listProblems } from "./verdi
 const NAMED_PERCENT_MIN = 85;
 
 interface BugsOptions {
-  /** By default all clients run. A bug brings its twin. */
+  /** By default all clients run. A bug brings its twin, and "correct" stands for all clients without a bug. */
   readonly names: readonly string[];
   readonly faults: string;
   readonly seed: number;
@@ -16,19 +16,24 @@ interface BugsOptions {
 }
 
 async function playSeed(rows: readonly Row[], options: BugsOptions, signal: AbortSignal) {
-  const { report, results } = await playUntilAllMet(rows, { ...options, signal });
   const bugs = rows.filter(({ bug }) => bug !== undefined);
+  // A bug makes a fault last to its limit. With a cluster for each side, the limits of the two sides do not add up.
+  const sides = [...new Set(rows.map(({ side }) => side))];
+  const groups = bugs.length === 0 ? [rows] : sides.map((side) => rows.filter((row) => row.side === side));
+  const played = await Promise.all(groups.map((group) => playUntilAllMet(group, { ...options, signal })));
+  const results = played.flatMap((run) => run.results);
   const missed = bugs.filter((row) => !isNamed(row, results)).map(({ name }) => name);
   const namedCount = bugs.length - missed.length;
   const score = `${namedCount} of ${bugs.length} bugs named${missed.length > 0 ? `, but not ${missed.join(", ")}` : ""}`;
   const wrong = results.flatMap((result) => (findRow(result.name).bug ? listFalseFailures(result) : listProblems(result)));
   if (100 * namedCount < NAMED_PERCENT_MIN * bugs.length) wrong.push(`only ${score}`);
   const label = (line: string): string => `seed ${options.seed}: ${line}`;
-  return { text: [report, formatResults(results), label(score)].join("\n"), wrong: wrong.map(label) };
+  return { text: [...played.map(({ report }) => report), formatResults(results), label(score)].join("\n"), wrong: wrong.map(label) };
 }
 
 export async function runBugs(options: BugsOptions) {
-  const names = options.names.flatMap((name) => [name, findRow(name).bug?.twin]);
+  const correct = ROWS.filter(({ bug }) => bug === undefined).map(({ name }) => name);
+  const names = options.names.flatMap((name) => (name === "correct" ? correct : [name, findRow(name).bug?.twin]));
   const rows = ROWS.filter(({ name }) => names.length === 0 || names.includes(name));
   const stopping = new AbortController();
   process.once("exit", () => stopping.abort());
