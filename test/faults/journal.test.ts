@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { PLAIN } from "../../src/cli/style.js";
-import { formatChaosReport, hasClientViolation } from "../../src/cli/try/chaos-report.js";
+import { formatChaosReport, hasClientViolation, hasVerdict } from "../../src/cli/try/chaos-report.js";
 import type { FaultRecord } from "../../src/faults/chaos/index.js";
 import { Injector } from "../../src/faults/injector/index.js";
 import { JournalReader, startJournalFile } from "../../src/faults/journal/index.js";
@@ -92,6 +92,8 @@ test("a resumption whose history cannot be read is counted, and gets no tick", a
   const text = await reportOf(tally, [CUT]);
   expect(text).toMatch(/1 of 1 after 800 ms.*! watches: 1 terminated by faults; 1 not judged\n.*could not be read: no master/s);
   expect(text).not.toContain("no broken rule");
+  expect(text).toMatch(/not tried: kill-leader, .* cut-leader, slow, long-kill, .*--faults all adds them\)$/);
+  expect(hasVerdict({ ...REPORT, journalProblem: undefined, client: tally.summary })).toBe(false);
 });
 
 test("a watch that never comes back is a broken rule", async () => {
@@ -102,6 +104,7 @@ test("a watch that never comes back is a broken rule", async () => {
   tally.add({ ...SUBJECT, kind: "write", outcome: "stored", changed: [{ name: "a", revision: 4 }], atMs: 2_000, source: "m2" });
   await tally.evaluateRemainingWatches(60_000);
   expect(hasClientViolation({ ...REPORT, journalProblem: undefined, client: tally.summary })).toBe(true);
+  expect(hasVerdict({ ...REPORT, journalProblem: undefined, client: tally.summary })).toBe(true);
 });
 
 test("the cluster's own writes reach the audit but are not the command's, and an account in kube-system is", async () => {

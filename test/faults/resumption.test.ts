@@ -41,6 +41,8 @@ const commit =
 /** A watch at m1 that was sent everything up to revision 10. */
 const BEFORE = [open(1, "m1", { present: 4 }), send(2, "m1", 5), send(9, "m1", 10)];
 const KILLED = [...BEFORE, kill(10, "m1"), commit(11, 13), commit(11.5, 15)];
+const REFUSED = [open(12, "m2", { after: 10 }), end(12.1, "m2", "expired")];
+const OTHER_KEY = { resource: "x", scope: singleKeyScope("x") };
 
 function judge(steps: readonly Step[], { endSecond = 60, faults = [FAULT], unknown = undefined as string | undefined } = {}) {
   const ledger = new WatchResumptionTracker(() => faults);
@@ -86,6 +88,20 @@ describe("after its master was killed, a client", () => {
     ["gets initial events with their bookmark", [open(12, "m2", { initial: "marked" })], "fine"],
     ["gets the state without an end mark", [open(12, "m2", { initial: "unmarked" })], "skipped 1 from 14"],
     ["gets that state, and nothing was deleted", [open(12, "m2", { initial: "unmarked", present: 13 })], "would skip"],
+    ["is refused, and stays away", REFUSED, "deaf 3 from 13"],
+    ["is refused, and jumps to the present", [...REFUSED, open(13, "m2", {})], "skipped 3 from 13"],
+    ["is refused, and reads again", [...REFUSED, read(13, 15), open(13, "m2", { after: 15 })], "fine"],
+    ["is refused, and outlasts a simulated compaction", [...REFUSED, open(20, "m2", { after: 10 })], "not judged"],
+    [
+      "starts its next test, as it later does without a fault",
+      [open(12, "m2", {}), end(40, "m2", "by the client"), open(41, "m2", {})],
+      "not judged",
+    ],
+    [
+      "skips, and has short watches of other keys",
+      [open(12, "m2", {}), open(30, "m3", OTHER_KEY), end(31, "m3", "by the client"), open(32, "m3", OTHER_KEY)],
+      "skipped 3 from 13",
+    ],
     ["never comes back", [], "deaf 3 from 13"],
     ["reads again, but never watches", [read(12, 15)], "not judged"],
     ["comes back with other keys", [open(12, "m2", { scope: { start: "k" } })], "not judged"],
@@ -101,6 +117,10 @@ describe("after its master was killed, a client", () => {
   test("is not called deaf if the command ends soon, or if nothing happens", () => {
     expect(judge(KILLED, { endSecond: 20 }).verdicts).toEqual(["not judged"]);
     expect(judge([...BEFORE, kill(10, "m1")]).verdicts).toEqual(["not judged"]);
+  });
+  test("is not called deaf for the time of an outage", () => {
+    const faults = [{ ...FAULT, isOutage: true, healedMs: 40_000 }];
+    expect([120, 140].flatMap((endSecond) => judge(KILLED, { faults, endSecond }).verdicts)).toEqual(["not judged", "deaf 3 from 13"]);
   });
   test("gets more time after a second kill, because its backoff may have grown", () => {
     const faults = [FAULT, { ...FAULT, startMs: 20_000, healedMs: 25_000 }];
@@ -124,7 +144,7 @@ describe("after its master was killed, a client", () => {
   });
   test("is not judged if its user has also ended an equal watch, which the new one may continue", () => {
     const steps = [open(1, "m3", { present: 4 }), ...KILLED, end(11.8, "m3", "by the client"), open(12, "m2", {})];
-    expect(judge(steps).verdicts).toEqual(["not judged", "not judged"]);
+    expect(judge(steps).verdicts).toEqual(["not judged"]);
   });
   test("has its equal watches matched by count", () => {
     const second = [open(1, "m1", { present: 4 }, 2), send(2, "m1", 10, 2)];
@@ -164,8 +184,14 @@ describe("a watch that its client ends", () => {
     const steps = [...BEFORE, end(11, "m1", "by the client"), open(12, "m2", {}), end(13, "m2", "by the client"), open(13.5, "m3", {})];
     expect(judge(steps).verdicts).toEqual(["not judged"]);
   });
-  test("is judged if it is opened again during a fault", () => {
-    expect(judge([...BEFORE, end(11, "m1", "by the client"), open(12, "m2", {})]).verdicts).toEqual(["skipped 3 from 13"]);
+  test.each([
+    ["is judged if an event was overdue", FAULT, 10.5, ["skipped 3 from 13"]],
+    ["is not judged if the events may be a test's cleanup", FAULT, 11.5, ["not judged"]],
+    ["is no resumption if the fault hit another master", { ...FAULT, stalls: () => false }, 10.5, []],
+    ["is no resumption if the fault was over", { ...FAULT, endMs: 10_800 }, 10.5, []],
+  ])("%s", (_, fault, commitSecond, verdicts) => {
+    const steps = [...BEFORE, commit(commitSecond, 13), end(11, "m1", "by the client"), open(12, "m2", {})];
+    expect(judge(steps, { faults: [fault] }).verdicts).toEqual(verdicts);
   });
   test("does not get what a paused master sends after the client has left", () => {
     const steps = [...BEFORE, commit(11, 13), open(12, "m2", {}), send(14, "m1", 15), end(14.1, "m1", "by the client")];

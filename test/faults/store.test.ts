@@ -267,3 +267,16 @@ test("with authentication, a fault is aimed at the user of the token, whatever t
   await (await login("root")).put({}, putOf("b"));
   await expect((await login("eve")).put({}, putOf("c"))).rejects.toThrow("too many requests");
 });
+
+test("a streamed range meets faults, and counts as a read", async () => {
+  const { cluster, mine, fault } = await scene();
+  const read = async (): Promise<number> => {
+    let count = 0;
+    for await (const { kvs } of mine.rangeStream({}, rangeRequest(KEYS))) count += kvs.length;
+    return count;
+  };
+  await fault("read-error", { times: 1 });
+  await expect(read()).rejects.toThrow("timed out");
+  expect(await read()).toBe(1);
+  expect(cluster.clients().clients.find((client) => client.user === user)?.reads).toBe(1);
+});

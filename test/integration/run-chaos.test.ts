@@ -54,6 +54,11 @@ describe.skipIf(lacks(missingLinux(), missingUnless(KUBECTL, "kubectl")))("run -
     expect(stderr).not.toContain("no broken rule");
   });
 
+  test("exits with 3 if a verdict is required and nothing was judged", async () => {
+    const { code, stderr } = await runScript(["--roles", "store", "--faults", "compaction", "--require-verdict"], "true");
+    expect([code, stderr]).toEqual([3, expect.stringMatching(/not tried: compaction \(the command ended.*no reaction to a fault/s)]);
+  });
+
   test("reports a write that all disks have lost, with exit code 1", async () => {
     // `run` is held meanwhile, because it would start the masters again while their files are copied.
     const script = `kill -STOP $PPID; trap 'kill -CONT $PPID' EXIT
@@ -86,6 +91,8 @@ describe.skipIf(lacks(missingLinux(), missingUnless(KUBECTL, "kubectl")))("run -
 
   test.each([
     [["--chaos", "sh", "e2e.sh"], /sh is not a seed.*put -- before the command/s],
+    [["--faults", "all", "--", "echo", "ran"], /--faults requires --chaos/],
+    [["--chaos", "--faults", "kill,fire", "--", "echo", "ran"], /unknown fault "fire".*long-kill/s],
     [["--strict", "--", "echo", "ran"], /--strict requires --chaos/],
     [["--masters", "1", "--roles", "store", "--chaos", "--", "echo", "ran"], /needs at least 3/],
   ])("refuses %j", async (args, words) => {

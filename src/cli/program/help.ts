@@ -131,7 +131,7 @@ export const HELP: Readonly<Record<string, Readonly<Record<string, Entry>>>> = {
     run: [
       "run a command with a temporary cluster in KUBECONFIG and ETCD_ENDPOINTS",
       "run -- ./e2e.sh",
-      "run --chaos -- ./e2e.sh",
+      "run --chaos --faults all -- ./e2e.sh",
       "run --masters 1 -- helm install shop ./chart",
     ],
     fault: [

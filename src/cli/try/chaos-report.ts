@@ -139,6 +139,9 @@ function clientLines(style: Style, report: ChaosReport): readonly string[] {
   return [
     (serverErrors < requests ? ok : warn)(style, `${pluralize(requests, "request")}, ${errors}`),
     ...possibleHangLines(style, report),
+    ...(report.faults.some((fault) => effectOf(fault) === "outage")
+      ? ["      refused connections are not seen, so retries at a master that was down were not judged"]
+      : []),
     ...watchLines(style, report),
     ...misconduct.map(({ client, rule, text, count }) =>
       bad(style, `conduct: ${formatClient(client)} ${text}${formatTimes(count)}; fix: ${CONDUCT_ADVICE[rule]}`),

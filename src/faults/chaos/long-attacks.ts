@@ -32,6 +32,7 @@ export function createFailoverAttack(stage: Stage, state: MasterState): LongAtta
   const { observer } = stage;
   const targets = new Targets(() => observer.activity.uses(stage.nowMs()), toUseKey);
   let check: FailoverCheck;
+  let isCutShort = false;
   return {
     findTargets: () => targets.state,
     perform: (context) => {
@@ -45,7 +46,8 @@ export function createFailoverAttack(stage: Stage, state: MasterState): LongAtta
       const wait = async (shortMs: number): Promise<void> => {
         await waitFor(stage, shortMs);
         await stage.waitUntil(() => check.waitingUses.every(isOverdue), Number.POSITIVE_INFINITY);
-        const revision = check.waitingUses.length > 0 && !stage.isOver() ? await stage.readRevision() : 0;
+        isCutShort = stage.isOver();
+        const revision = check.waitingUses.length > 0 && !isCutShort ? await stage.readRevision() : 0;
         check.end(stage.nowMs(), revision);
         observer.expectReturn(check.waitingUses, stage.nowMs());
       };
@@ -59,7 +61,7 @@ export function createFailoverAttack(stage: Stage, state: MasterState): LongAtta
         await stage.waitUntil(() => check.hasAllEvidence, COMEBACK_MS_MAX);
         await waitFor(stage, WAKE_MS);
       }
-      observer.concludeFailover({ isCutShort: stage.isOver() });
+      observer.concludeFailover({ isCutShort });
     },
   };
 }

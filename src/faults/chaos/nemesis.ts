@@ -58,7 +58,7 @@ export class Nemesis {
       await wait(meanIntervalMs / 2 + random.below(meanIntervalMs));
       if (!this.#isStopped) await beforeFault?.();
       const attack = this.#isStopped ? undefined : this.#chooseAttack(untried);
-      if (attack !== undefined) await this.#attack(attack);
+      if (attack !== undefined && !this.#isStopped) await this.#attack(attack);
     }
   }
   /** Makes `run` return once the current fault is healed. */

@@ -66,7 +66,7 @@ export class FailoverCheck {
     if (entry.kind === "watch ended" || entry.kind === "sent") this.#addWatchEvent(entry);
   }
 
-  /** If the command ended before the fault's limit or in its aftermath, nothing is proven. */
+  /** If the command ended before the fault's limit, nothing is proven. */
   conclude({ isCutShort }: { readonly isCutShort: boolean }): readonly ClientFinding[] {
     const { state, startMs } = this.#options;
     return this.#unanswered.map((observation) => {

@@ -28,6 +28,8 @@ interface Lease extends HeldLease {
   streamEnd?: { readonly atMs: number; readonly isByClient: boolean } | undefined;
   /** The time of the poll that first missed the lease. */
   goneMs?: number;
+  /** The time of the last renewal that came before that poll. */
+  lastChanceMs?: number;
 }
 
 export class LeaseCheck {
@@ -68,14 +70,15 @@ export class LeaseCheck {
     for (const lease of ended) {
       lease.goneMs = requestedMs;
       if (lease.renewal === undefined) this.#leases.delete(lease.id);
+      else lease.lastChanceMs = lease.renewal.atMs;
     }
     return ended.map(({ id }) => id);
   }
 
   conclude(endMs: number, findFaults: (fromMs: number, toMs: number) => readonly LeaseFault[], report: Report): void {
-    for (const { id, client, renewal, streamEnd, goneMs, ttlSeconds } of this.#leases.values()) {
+    for (const { id, client, renewal, streamEnd, goneMs, lastChanceMs = 0, ttlSeconds } of this.#leases.values()) {
       if (renewal === undefined || goneMs === undefined) continue;
-      const faults = findFaults(Math.min(renewal.atMs, goneMs - ttlSeconds * 1_000), goneMs);
+      const faults = findFaults(Math.min(lastChanceMs, goneMs - ttlSeconds * 1_000), goneMs);
       const key = toClientKey(client);
       const isReplaced = (this.#lastGrantMs.get(key) ?? 0) > renewal.atMs;
       const wasLetGo = streamEnd?.isByClient === true && renewal.atMs < goneMs;

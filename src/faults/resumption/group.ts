@@ -42,6 +42,8 @@ export class WatchGroup {
    * The caller uses it to recognize resumptions across groups, as when a client that watched "/a/b" comes back with a watch of "/a/".
    */
   lastUnpairedOpeningMs = Number.NEGATIVE_INFINITY;
+  /** The last watch that was refused, because its history was gone. */
+  lastRefusal: WatchOpening | undefined;
   readonly #faults: () => readonly FaultSpan[];
   /** The watches that were opened since the last call of `matchPending`. */
   #newWatches: Watch[] = [];
@@ -66,8 +68,10 @@ export class WatchGroup {
   close(watch: EndedWatch): void {
     this.#openCount--;
     // A refused watch resumes nothing, so its predecessor still waits for a successor.
-    if (isRefused(watch)) this.#newWatches = this.#newWatches.filter((other) => other !== watch);
-    else this.awaitingSuccessor.push(watch);
+    if (isRefused(watch)) {
+      this.#newWatches = this.#newWatches.filter((other) => other !== watch);
+      this.lastRefusal = watch.opening;
+    } else this.awaitingSuccessor.push(watch);
   }
   recordRead(read: Read): void {
     const hasOpenWatch = this.#openCount > 0;

@@ -85,6 +85,9 @@ export function evaluateResumption(group: WatchGroup, pair: ResumptionPair, comm
   if (leavesNoGap) {
     const hasStartedOverFromRead = completeReadRevisions.includes(requestedRevision);
     if (hasStartedOverFromRead) return fixedVerdict(FINE);
+    // A real compaction would never have let this watch through.
+    const repeatsRefusal = group.lastRefusal?.after === requestedRevision && group.lastRefusal.atMs < opening.atMs;
+    if (repeatsRefusal) return fixedVerdict(notJudged("it asked for a refused revision until the simulated compaction was over"));
     // The client gets the events in the overlap twice.
     return {
       afterRevision: requestedRevision,

@@ -1,0 +1,181 @@
+import { describe, expect, test } from "vitest";
+import { createAttacks, type Masters, Nemesis, type Stage } from "../../src/faults/chaos/index.js";
+import type { Entry } from "../../src/faults/findings/entries.js";
+import { ClientObserver, toFaultId } from "../../src/faults/findings/index.js";
+import { LEASES, validateFault } from "../../src/faults/table/index.js";
+import { seededRandom } from "../../src/lib/base/index.js";
+
+const CLIENT = { side: "store", user: "app", agent: "a" } as const;
+const at = (second: number, master: string, details: object) =>
+  ({ ...CLIENT, verb: "put", resource: "k", subresource: "", name: "", atMs: second * 1_000, master, source: master, ...details }) as Entry;
+const call = (second: number, master: string, more = {}) =>
+  at(second, master, { kind: "call", isError: false, tookMs: 0, hasDeadline: false, ...more });
+const open = (second: number, master: string, more = {}) => at(second, master, { kind: "watch opened", watch: 1, selection: "", ...more });
+const end = (second: number, how: string) => at(second, "m1", { kind: "watch ended", watch: 1, how });
+const send = (second: number, revision: number) => at(second, "m1", { kind: "sent", watch: 1, shown: [{ name: "k", revision }] });
+const store = (second: number, more = {}) => at(second, "m2", { kind: "stored", revision: second, digest: second, ...more });
+const renew = (second: number, master: string) => at(second, master, { kind: "lease renewal", lease: "1" });
+const grant = (second: number, lease: string) => at(second, "m1", { kind: "lease granted", lease, ttlSeconds: 5 });
+const listFindings = ({ findings }: ClientObserver): string => findings.map(({ kind, level }) => `${level}: ${kind}`).join();
+
+const CALLS = [6, 7, 8, 9].map((second) => call(second, "m1"));
+const WATCH = open(1, "m1");
+const REVISION = 100;
+
+/** Plays one kind of fault from second 10 on, in virtual time, until it has met every client in the journal. */
+async function play(name: string, journal: readonly Entry[], exitSecond = 300) {
+  const observer = new ClientObserver(() => Number.POSITIVE_INFINITY);
+  const pending = journal.toSorted((a, b) => a.atMs - b.atMs);
+  const actions: string[] = [];
+  let nowMs = 0;
+  const act = async (what: string): Promise<void> => void actions.push(`${nowMs / 1_000} ${what}`);
+  const stage: Stage = {
+    observer,
+    nowMs: () => nowMs,
+    isOver: () => nowMs >= exitSecond * 1_000,
+    waitUntil: async (condition, limitMs) => {
+      for (const endMs = nowMs + limitMs; nowMs < endMs && !condition() && !stage.isOver(); ) {
+        nowMs += 1_000;
+        while (pending[0] !== undefined && pending[0].atMs <= nowMs) observer.add(pending.shift() as Entry);
+      }
+      if (stage.isOver()) nemesis.stop();
+    },
+    readRevision: async () => REVISION,
+    setFault: (_, fault) => act(validateFault(fault) ?? `+${fault.kind}`),
+    endFault: (id) => act(`-${id.split(" ")[1]}`),
+  };
+  const kill = (master: string): Promise<void> => {
+    observer.endJournal(master, nowMs);
+    return act(master);
+  };
+  const masters: Masters = {
+    names: ["m3", "m2", "m1"],
+    leader: async () => "m3",
+    kill,
+    pause: act,
+    slow: act,
+    partition: (side) => act(side.join()),
+    heal: () => act("heal"),
+  };
+  const wait = (ms: number) => stage.waitUntil(() => false, ms);
+  const timing = { baseFaultMs: 2, meanIntervalMs: 2, nowMs: stage.nowMs, wait };
+  const nemesis: Nemesis = new Nemesis({
+    masters,
+    attacks: createAttacks([name], stage),
+    random: seededRandom(1),
+    ...timing,
+    onCovered: () => nemesis.stop(),
+  });
+  await wait(9_000);
+  await nemesis.run();
+  observer.finish(exitSecond * 1_000, () => []);
+  return { actions: actions.join(", "), findings: listFindings(observer) };
+}
+
+describe("a long fault", () => {
+  test.each([
+    ["long-kill", "a watch moves", [WATCH, open(12, "m2")], ""],
+    ["long-kill", "a watch returns with its master", [WATCH, open(45, "m1")], "failure: one endpoint"],
+    [
+      "long-kill",
+      "only another client's watch moves",
+      [WATCH, open(12, "m2", { agent: "b" }), at(13, "m2", { kind: "watch ended", watch: 1 }), open(45, "m1")],
+      "failure: one endpoint",
+    ],
+    ["long-kill", "calls return with their master", [...CALLS, call(45, "m1")], "warning: one endpoint"],
+    ["long-kill", "they do so although they know another", [call(1, "m2"), ...CALLS, call(45, "m1")], "warning: no failover"],
+    ["long-pause", "calls move", [...CALLS, call(15, "m2")], ""],
+    ["long-pause", "a call waits", [...CALLS, call(11, "m2"), call(71, "m1")], "failure: no deadline"],
+    ["long-pause", "a rare call waits", [call(9, "m1"), call(71, "m1")], "warning: no deadline"],
+    ["long-pause", "a call with a deadline waits", [...CALLS, call(71, "m1", { hasDeadline: true })], "warning: no failover"],
+    ["long-pause", "a caller is idle", [call(9, "m1")], "warning: not judged"],
+    ["long-pause", "a watch waits", [WATCH, send(71, REVISION)], "failure: no pings"],
+    ["long-pause", "a watch was closed", [WATCH, send(71, REVISION), end(72, "by the client")], "warning: not judged"],
+    ["long-cut", "a watch waits", [WATCH, send(41, REVISION)], "failure: no leader required"],
+    ["long-cut", "a watch without events waits", [WATCH, send(41, REVISION + 1)], "warning: no leader required"],
+    ["long-cut", "a watch is closed", [WATCH, end(12, "by the client")], ""],
+    ["all-down", "calls return", [...CALLS, call(50, "m2")], ""],
+    ["all-down", "calls never return", CALLS, "warning: gave up"],
+  ])("%s: %s", async (name, _, journal, findings) => {
+    expect((await play(name, journal)).findings).toBe(findings);
+  });
+
+  test("proves nothing if the command exits before its limit, but keeps the evidence of a command that exits after it", async () => {
+    expect((await play("long-cut", [WATCH], 20)).findings).toBe("warning: not judged");
+    expect((await play("long-pause", [...CALLS, call(71, "m1")], 72)).findings).toBe("failure: no deadline");
+  });
+
+  const lease = (second: number) => store(second, { side: "api", resource: LEASES, leaseSeconds: 5 });
+  test.each([
+    ["long-cut", [WATCH, open(1, "m2", { agent: "b" }), open(12, "m3", { agent: "b" })], "10 m2, 12 heal, 13 m1, 43 heal"],
+    ["majority-down", CALLS, "10 m3, 10 m2, 40 heal"],
+    [
+      "compaction",
+      [WATCH, open(14, "m2")],
+      "10 +watch-silent, 12 +watch-expire, 12 -watch-silent, 16 -watch-expire, 16 -watch-silent, 16 heal",
+    ],
+    [
+      "watch-drop",
+      [WATCH, open(13, "m2"), open(16, "m3")],
+      "10 +watch-silent, 12 +watch-end, 12 -watch-end, 15 +watch-end, 15 -watch-end, 15 -watch-silent, 18 heal",
+    ],
+    ["lease-loss", [lease(20)], "20 +renewals-withheld, 30 -renewals-withheld, 30 heal"],
+    ["lease-loss", CALLS, ""],
+  ])("%s aims at each client, and ends with its answer", async (name, journal, actions) => {
+    expect((await play(name, journal)).actions).toBe(actions);
+  });
+});
+
+/** Each revision is committed in the second of its number. A fault lasts from second 10 to 15, and all leases are gone at second 20. */
+function observe(journal: readonly Entry[], { preventsRenewal = false, endSecond = 60 } = {}): string {
+  const observer = new ClientObserver((revision) => revision * 1_000);
+  for (const entry of journal.filter(({ atMs }) => atMs < 20_000)) observer.add(entry);
+  observer.endJournal("m1", 10_000);
+  observer.addStoreState({ revision: 20, leases: [] }, 20_000);
+  for (const entry of journal.filter(({ atMs }) => atMs >= 20_000)) observer.add(entry);
+  observer.finish(endSecond * 1_000, (fromMs) => (fromMs < 15_000 ? [{ name: "kill", preventsRenewal }] : []));
+  return listFindings(observer);
+}
+
+describe("a client that", () => {
+  const RENEWED = [grant(1, "1"), renew(9, "m1")];
+  const LOCKED = [grant(2, "1"), store(3, { resource: "lock", lease: "1", isGuarded: true })];
+  const LEADING = store(3, { side: "api", resource: LEASES, leaseSeconds: 5 });
+  const LOST = [store(2), at(2, "m2", { kind: "fault", fault: toFaultId("write-timeout", CLIENT) })];
+  const refusal = (second: number, after = 5) => [open(second, "m1", { after }), end(second, "expired")];
+  const errors = (everyMs: number) => Array.from({ length: 100 }, (_, i) => call(1 + (i * everyMs) / 1_000, "m1", { isError: true }));
+
+  test.each([
+    ["loses its keep-alive stream and writes on", [...RENEWED, store(25)], "failure: keep-alive not reopened"],
+    ["loses it and stops", RENEWED, "warning: keep-alive not reopened"],
+    ["reopens it too late", [...RENEWED, renew(21, "m2"), store(25)], "warning: lease expired"],
+    ["takes a new lease", [...RENEWED, grant(21, "2"), store(25)], "warning: lease expired"],
+    ["closes the stream itself", [...RENEWED, at(9, "m1", { kind: "keep-alive ended", lease: "1", isByClient: true }), store(25)], ""],
+    ["revokes its lease", [...RENEWED, at(12, "m2", { kind: "lease revocation", lease: "1" }), store(25)], ""],
+    ["writes after its lock is gone", [...LOCKED, store(5), store(25)], "warning: unfenced write"],
+    ["does so with a comparison", [...LOCKED, store(25, { isGuarded: true })], ""],
+    ["also wrote that key without a lock", [store(1), ...LOCKED, store(25)], ""],
+    ["has locked again", [...LOCKED, store(22, { resource: "lock2", lease: "2", isGuarded: true }), store(25)], ""],
+    ["writes while its Lease lasts", [LEADING, store(8, { side: "api" })], ""],
+    ["writes after its Lease has run out", [LEADING, store(10, { side: "api" })], "warning: unfenced write"],
+    ["repeats a write whose response was lost", [...LOST, store(3, { digest: 2, resource: "k2" })], "warning: duplicate write"],
+    ["always writes that value", [store(1, { digest: 2 }), ...LOST, store(3, { digest: 2, resource: "k2" })], ""],
+    ["goes on to its next write", [...LOST, store(3)], ""],
+    ["repeats a refused revision", [1, 6, 11].flatMap((second) => refusal(second)), "failure: ignored compaction"],
+    ["meets several compactions", [1, 6, 11].flatMap((second) => refusal(second, second)), ""],
+    ["retries every 5 ms", errors(5), "warning: no backoff"],
+    ["retries every 100 ms", errors(100), ""],
+    ["has many concurrent calls fail", errors(0), ""],
+    ["reads an old state", [at(9, "m1", { kind: "serializable read", revision: 5 })], "warning: stale reads"],
+    ["reads a recent state", [at(9, "m1", { kind: "serializable read", revision: 8 })], ""],
+  ])("%s", (_, journal, findings) => {
+    expect(observe(journal)).toBe(findings);
+  });
+
+  test.each([{ preventsRenewal: true }, { endSecond: 30 }])(
+    "had no chance to reopen its keep-alive stream does not fail: %o",
+    (options) => {
+      expect(observe([...RENEWED, store(25)], options)).toBe("warning: keep-alive not reopened");
+    },
+  );
+});
