@@ -64,7 +64,7 @@ async function play(name: string, journal: readonly Entry[], exitSecond = 300) {
     attacks: createAttacks([name], stage),
     random: seededRandom(1),
     ...timing,
-    onCovered: () => nemesis.stop(),
+    onCovered: async () => nemesis.stop(),
   });
   await wait(9_000);
   await nemesis.run();
@@ -116,7 +116,7 @@ describe("a long fault", () => {
     ],
     [
       "watch-drop",
-      [WATCH, open(13, "m2"), open(16, "m3")],
+      [WATCH, end(13, "cleanly"), open(13, "m2"), open(16, "m3")],
       "10 +watch-silent, 12 +watch-end, 12 -watch-end, 15 +watch-end, 15 -watch-end, 15 -watch-silent, 18 heal",
     ],
     ["lease-loss", [lease(20)], "20 +renewals-withheld, 30 -renewals-withheld, 30 heal"],
@@ -163,6 +163,12 @@ describe("a client that", () => {
     ["goes on to its next write", [...LOST, store(3)], ""],
     ["repeats a refused revision", [1, 6, 11].flatMap((second) => refusal(second)), "failure: ignored compaction"],
     ["meets several compactions", [1, 6, 11].flatMap((second) => refusal(second, second)), ""],
+    [
+      "resumes at its last event",
+      [WATCH, ...[2, 3, 4].flatMap((i) => [send(i, i), open(i, "m1", { after: i - 1 })])],
+      "warning: resumes early",
+    ],
+    ["did not receive one last event", [WATCH, send(2, 2), ...[2, 3, 4].map((i) => open(i, "m1", { after: 1 }))], ""],
     ["retries every 5 ms", errors(5), "warning: no backoff"],
     ["retries every 100 ms", errors(100), ""],
     ["has many concurrent calls fail", errors(0), ""],

@@ -251,3 +251,9 @@ describe("the events of a watch with selectors", () => {
     expect([all.count, deletions.count, unknown !== undefined]).toEqual(expected);
   });
 });
+
+test("a resumption is awaited until the watch counts as never reopened", () => {
+  const ledger = new WatchResumptionTracker(() => [FAULT]);
+  for (const step of KILLED) step(ledger);
+  expect([39_000, 40_000].map((nowMs) => ledger.isAwaitingResumption(nowMs))).toEqual([true, false]);
+});

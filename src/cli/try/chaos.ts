@@ -82,16 +82,13 @@ export class ChaosRun {
   async injectFaultsUntil(commandEnded: Promise<unknown>, dataDir: string, tempDir: string): Promise<ChaosFindings> {
     const finished = new AbortController();
     const interrupted = commandEnded.then(() => this.#waitForUserInterrupt(finished.signal)).catch(() => {});
-    // Long faults stall the command for minutes, so the user needs to see why.
-    const announce = (text: string): void => {
-      if (this.#faultNames !== undefined) this.#printToStderr(`    chaos: ${text}`);
-    };
     const report = await runChaos({
       dataDir,
       journalDir: journalsPath(tempDir),
       seed: this.#seed,
       faultNames: this.#faultNames ?? SHORT_FAULT_NAMES,
-      progress: { onFault: announce, onCovered: () => announce("each fault has met every client that it applies to") },
+      // Long faults stall the command for minutes, so the user needs to see why.
+      announce: this.#faultNames && ((text) => this.#printToStderr(`    chaos: ${text}`)),
       commandExited: commandEnded,
       interrupted,
     });

@@ -33,8 +33,8 @@ export interface NemesisOptions {
   /** This is awaited before each fault. */
   readonly beforeFault?: () => Promise<void>;
   readonly onFault?: (name: string) => void;
-  /** This is called once, when each attack has been performed and has met all of its clients. */
-  readonly onCovered?: () => void;
+  /** This is awaited once, when each attack has been performed and has met all of its clients. */
+  readonly onCovered?: () => Promise<void>;
 }
 
 /** Injects faults one at a time and heals each before the next, so that every effect has a single cause. */
@@ -57,7 +57,7 @@ export class Nemesis {
     while (!this.#isStopped) {
       await wait(meanIntervalMs / 2 + random.below(meanIntervalMs));
       if (!this.#isStopped) await beforeFault?.();
-      const attack = this.#isStopped ? undefined : this.#chooseAttack(untried);
+      const attack = this.#isStopped ? undefined : await this.#chooseAttack(untried);
       if (attack !== undefined && !this.#isStopped) await this.#attack(attack);
     }
   }
@@ -67,7 +67,7 @@ export class Nemesis {
   }
 
   /** An attack without clients is put off, and one with new clients is preferred to a mere repetition. */
-  #chooseAttack(untried: Attack[]): Attack | undefined {
+  async #chooseAttack(untried: Attack[]): Promise<Attack | undefined> {
     const { attacks, random, onCovered } = this.#options;
     const possible = attacks.filter((attack) => attack.findTargets?.() !== "none");
     const untriedIndex = untried.findLastIndex((attack) => possible.includes(attack));
@@ -76,8 +76,11 @@ export class Nemesis {
     const withNewTargets = possible.filter((attack) => attack.findTargets?.() === "new");
     if (withNewTargets.length > 0) return pickWeightedAttack(random, withNewTargets);
     if (this.faults.length === 0) return undefined;
-    if (!this.#isCovered) onCovered?.();
-    this.#isCovered = true;
+    if (!this.#isCovered && onCovered !== undefined) {
+      this.#isCovered = true;
+      await onCovered();
+      return this.#chooseAttack(untried);
+    }
     return possible.length > 0 ? pickWeightedAttack(random, possible) : undefined;
   }
 

@@ -11,6 +11,7 @@ const ADVICE = {
   "no failover": "move to the next endpoint after an error or a timeout",
   "stale reads": "use linearizable reads if the result must be current",
   "ignored compaction": "read again after a compaction or a 410, and watch from that read's revision",
+  "resumes early": { store: "resume at the last event's revision plus one", api: "resume with the last event's resourceVersion" },
   "gave up": "keep retrying, with a capped backoff",
   "no backoff": "wait between retries, with exponential backoff",
   "keep-alive not reopened": "reopen the keep-alive stream whenever it ends",

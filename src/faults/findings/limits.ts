@@ -24,3 +24,5 @@ export const RETRY_MS = 10_000;
 export const LEASE_GRACE_MS = 1_000;
 /** For each client, at most this many keys are remembered as being written without a lock. */
 export const UNLOCKED_KEYS_MAX = 10_000;
+/** A client is suspected of an off-by-one error after this many resumptions that repeat its last event. */
+export const EARLY_RESUMPTIONS_MIN = 3;

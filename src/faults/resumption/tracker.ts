@@ -16,7 +16,7 @@ import {
 } from "./rules.js";
 import { describeTermination, type ObservedEnd } from "./termination.js";
 import { UserGroups } from "./user-groups.js";
-import { type EndedWatch, type FaultSpan, isEndedByFault, Watch, type WatchOpening } from "./watch.js";
+import { type EndedWatch, type FaultSpan, findReopenDeadlineMs, isEndedByFault, Watch, type WatchOpening } from "./watch.js";
 
 // Checks that clients resume their watches correctly during `trimast run --chaos`, which runs the user's command while
 // it kills, pauses and partitions masters (control-plane processes). Each such disruption is a fault, and is identified
@@ -104,6 +104,12 @@ export class WatchResumptionTracker {
   /** Maps each fault's index to the longest time from an event's commit to its delivery. */
   get maxDelayMsByFault(): ReadonlyMap<number, number> {
     return this.#delays.maxMsByFault;
+  }
+
+  /** Returns whether a watch that a fault ended has not been resumed, and still has time for that. */
+  isAwaitingResumption(nowMs: number): boolean {
+    const hasTime = (watch: EndedWatch): boolean => isEndedByFault(watch) && findReopenDeadlineMs(watch, this.#faults()) > nowMs;
+    return this.#groups.some(({ awaitingSuccessor }) => awaitingSuccessor.some(hasTime));
   }
 
   /** Call this for the writes of all users, including the cluster's own components. */

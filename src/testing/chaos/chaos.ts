@@ -5,7 +5,7 @@ import { JournalReader } from "../../faults/journal/index.js";
 import { seededRandom } from "../../lib/base/index.js";
 import { ClientStats, type ClientSummary } from "./client.js";
 import { ClusterMasters } from "./masters.js";
-import { createStage, pollLeases } from "./stage.js";
+import { createStage, pollLeases, type StageOptions } from "./stage.js";
 
 // Implements `trimast run --chaos`, which kills, pauses and partitions a minority of the masters (control-plane processes) while the
 // user's command runs. The masters record client activity in journal files. From these, the run checks that no
@@ -27,7 +27,8 @@ export interface ChaosOptions {
   readonly seed: number;
   /** The faults to play, by their names on the command line. */
   readonly faultNames: readonly string[];
-  readonly progress: Pick<NemesisOptions, "onFault" | "onCovered">;
+  /** If set, this gets the name of each fault as it begins, and a message when the command has run long enough. */
+  readonly announce: ((text: string) => void) | undefined;
   /** Resolves when the command under test has exited. */
   readonly commandExited: Promise<unknown>;
   /** Resolves if the user interrupts the final check. */
@@ -69,7 +70,7 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
   const nemesis = new Nemesis({
     masters,
     faults,
-    ...options.progress,
+    ...(options.announce && announceProgress(options.announce, clientStats, stageOptions)),
     attacks: createAttacks(faultNames, createStage(stageOptions)),
     random: seededRandom(seed),
     baseFaultMs: BASE_FAULT_MS,
@@ -123,4 +124,20 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
   const auditResult = { ...audit.result, uncheckedReasons: [...audit.result.uncheckedReasons, ...skippedChecks] };
   const results = { masterProblems, journalProblem: reader.problem, client: clientStats.summary, audit: auditResult };
   return { seed, faultNames, startMs, endMs, faults, ...results };
+}
+
+/** A user may stop the command at the last message, so it is held back until each ended watch has had its time to return. */
+function announceProgress(
+  announce: (text: string) => void,
+  clientStats: ClientStats,
+  { signal, wait, readUntilMs }: StageOptions,
+): Pick<NemesisOptions, "onFault" | "onCovered"> {
+  const onCovered = async (): Promise<void> => {
+    while (!signal.aborted) {
+      await clientStats.evaluateWatches(readUntilMs());
+      if (!clientStats.isAwaitingResumption(readUntilMs())) return announce("each fault has met every client that it applies to");
+      await wait(MEAN_INTERVAL_MS);
+    }
+  };
+  return { onFault: announce, onCovered };
 }

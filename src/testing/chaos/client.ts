@@ -101,6 +101,10 @@ export class ClientStats {
     return this.#watches.evaluateUntil(nowMs);
   }
 
+  isAwaitingResumption(nowMs: number): boolean {
+    return this.#watches.tracker.isAwaitingResumption(nowMs);
+  }
+
   /** Reaches the verdicts that need no master, after the command has exited at `endMs`. */
   finish(endMs: number): void {
     this.#watches.countSuspects();
