@@ -12,6 +12,7 @@ const FEED_EVERY_MS = 600;
 /** A longer interval between two of the driver's own writes is an outage, which does not count against a client. */
 const FEED_GAP_MS_MAX = 4_000;
 const FEED_CALL_MS_MAX = 2_500;
+const NOTABLE_GAP_MS = 15_000;
 const WAIT_MS_MAX = 120_000;
 
 /** A client's own record of a run. */
@@ -30,7 +31,7 @@ const scopesOf = (side: Side, watches: boolean): string[] =>
   participants.filter((one) => one.side === side && one.watches === watches).map(scopeOf);
 
 const storeFeeder = storeWriter(storeUrls, scopesOf("store", true), FEED_CALL_MS_MAX);
-const feeders: Writer[] = [storeFeeder];
+const feeders: Writer[] = participants.some(({ side }) => side === "store") ? [storeFeeder] : [];
 if (participants.some(({ side }) => side === "api")) {
   const apiUrls = spec.masters.map(({ apiUrl }) => apiUrl as string);
   feeders.push(await new ApiWriter(apiUrls, scopesOf("api", true), "witness").start(scopesOf("api", false)));
@@ -43,7 +44,10 @@ async function feed(feeder: Writer): Promise<void> {
   for (let step = 0; isFeeding; step++) {
     const startMs = Date.now();
     await Promise.all([feeder.write(step), sleep(FEED_EVERY_MS)]);
-    if (feeder === storeFeeder) servedMs += Math.min(Date.now() - startMs, FEED_GAP_MS_MAX);
+    const tookMs = Date.now() - startMs;
+    if (feeder === feeders[0]) servedMs += Math.min(tookMs, FEED_GAP_MS_MAX);
+    if (tookMs > NOTABLE_GAP_MS)
+      console.error(`    the driver could not write to the ${feeder === storeFeeder ? "store" : "API"} for ${tookMs} ms`);
   }
   await feeder.close();
 }

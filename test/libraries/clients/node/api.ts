@@ -1,8 +1,10 @@
 import { CoreV1Api, KubeConfig, makeInformer, type V1ConfigMap } from "@kubernetes/client-node";
 import { ApiCalls, configMapsPath, revisionOf } from "../../api-calls.js";
-import { type Follow, RETRY_MS, reconnect, type Watcher } from "./watcher.js";
+import { type Follow, IS_HARDENED, RETRY_MS, reconnect, type Watcher } from "./watcher.js";
 
 const INITIAL_EVENTS = "sendInitialEvents=true&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true";
+/** The watched namespace changes every second. */
+const SILENCE_MS_MAX = 15_000;
 
 interface Session {
   /** The revision of the last list or event. It is 0 before the first one. */
@@ -55,7 +57,17 @@ async function followWithInformer({ scope, endpoints, record }: Watcher): Promis
   informer.on("add", recordAs("put"));
   informer.on("update", recordAs("put"));
   informer.on("delete", recordAs("delete"));
-  informer.on("error", () => setTimeout(() => informer.start(), RETRY_MS));
+  let restart: NodeJS.Timeout | undefined;
+  const startSoon = (): void => {
+    clearTimeout(restart);
+    restart = setTimeout(() => informer.start(), RETRY_MS);
+  };
+  informer.on("error", startSoon);
+  if (IS_HARDENED) {
+    const watchdog = setInterval(() => informer.stop().then(startSoon), SILENCE_MS_MAX);
+    informer.on("change", () => watchdog.refresh());
+    informer.on("connect", () => watchdog.refresh());
+  }
   await informer.start();
 }
 
