@@ -108,6 +108,7 @@ describe("a long fault", () => {
   const lease = (second: number) => store(second, { side: "api", resource: LEASES, leaseSeconds: 5 });
   test.each([
     ["long-cut", [WATCH, open(1, "m2", { agent: "b" }), open(12, "m3", { agent: "b" })], "10 m2, 12 heal, 13 m1, 43 heal"],
+    ["long-kill", [WATCH, call(9, "m1"), open(12, "m2")], "10 m1, 12 heal"],
     ["majority-down", CALLS, "10 m3, 10 m2, 40 heal"],
     [
       "compaction",
@@ -157,7 +158,11 @@ describe("a client that", () => {
     ["also wrote that key without a lock", [store(1), ...LOCKED, store(25)], ""],
     ["has locked again", [...LOCKED, store(22, { resource: "lock2", lease: "2", isGuarded: true }), store(25)], ""],
     ["writes while its Lease lasts", [LEADING, store(8, { side: "api" })], ""],
-    ["writes after its Lease has run out", [LEADING, store(10, { side: "api" })], "warning: unfenced write"],
+    [
+      "writes after its Lease has run out",
+      [store(1, { side: "api", verb: "create" }), LEADING, store(10, { side: "api" })],
+      "warning: unfenced write",
+    ],
     ["repeats a write whose response was lost", [...LOST, store(3, { digest: 2, resource: "k2" })], "warning: duplicate write"],
     ["always writes that value", [store(1, { digest: 2 }), ...LOST, store(3, { digest: 2, resource: "k2" })], ""],
     ["goes on to its next write", [...LOST, store(3)], ""],

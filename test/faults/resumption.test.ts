@@ -56,11 +56,11 @@ function judge(steps: readonly Step[], { endSecond = 60, faults = [FAULT], unkno
         kv: { key: utf8("k/a"), value: utf8(""), modRevision, version: 2 },
         prevKv: undefined,
       });
-    return ledger.review(conclude({ ...counter.result, ...(unknown && { unknown }) }));
+    return conclude({ ...counter.result, ...(unknown && { unknown }) });
   });
-  const verdicts = resumptions.map(({ verdict }) =>
-    "count" in verdict ? `${verdict.kind} ${verdict.count} from ${verdict.first?.revision}` : verdict.kind,
-  );
+  const verdicts = ledger
+    .review(resumptions)
+    .map(({ verdict }) => ("count" in verdict ? `${verdict.kind} ${verdict.count} from ${verdict.first?.revision}` : verdict.kind));
   return { verdicts, resumptions, gapMs: ledger.maxDelayMsByFault.get(0) };
 }
 
@@ -94,12 +94,12 @@ describe("after its master was killed, a client", () => {
     ["is refused, and outlasts a simulated compaction", [...REFUSED, open(20, "m2", { after: 10 })], "not judged"],
     [
       "starts its next test, as it later does without a fault",
-      [open(12, "m2", {}), end(40, "m2", "by the client"), open(41, "m2", {})],
+      [open(12, "m2", {}), send(39, "m2", 16), end(40, "m2", "by the client"), open(41, "m2", {})],
       "not judged",
     ],
     [
       "skips, and has short watches of other keys",
-      [open(12, "m2", {}), open(30, "m3", OTHER_KEY), end(31, "m3", "by the client"), open(32, "m3", OTHER_KEY)],
+      [open(12, "m2", {}), open(30, "m3", OTHER_KEY), send(30, "m3", 16), end(31, "m3", "by the client"), open(32, "m3", OTHER_KEY)],
       "skipped 3 from 13",
     ],
     ["never comes back", [], "deaf 3 from 13"],
@@ -117,6 +117,11 @@ describe("after its master was killed, a client", () => {
   test("is not called deaf if the command ends soon, or if nothing happens", () => {
     expect(judge(KILLED, { endSecond: 20 }).verdicts).toEqual(["not judged"]);
     expect(judge([...BEFORE, kill(10, "m1")]).verdicts).toEqual(["not judged"]);
+  });
+  test("is not excused for several gaps by one fresh start", () => {
+    const gaps = [open(12, "m2", { present: 13 }), end(13, "m2", "reset"), open(14, "m3", {})];
+    const freshStart = [send(39, "m3", 16), end(40, "m3", "by the client"), open(41, "m3", {})];
+    expect(judge([...KILLED, ...gaps, ...freshStart]).verdicts).toEqual(["skipped 1 from 13", "skipped 2 from 14"]);
   });
   test("is not called deaf for the time of an outage", () => {
     const faults = [{ ...FAULT, isOutage: true, healedMs: 40_000 }];

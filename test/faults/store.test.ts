@@ -275,8 +275,8 @@ test("a streamed range meets faults, and counts as a read", async () => {
     for await (const { kvs } of mine.rangeStream({}, rangeRequest(KEYS))) count += kvs.length;
     return count;
   };
-  await fault("read-error", { times: 1 });
-  await expect(read()).rejects.toThrow("timed out");
-  expect(await read()).toBe(1);
+  const readError = await fault("read-error", { times: 1 });
+  // The client retries after the injected error.
+  expect([await read(), readError.hits]).toEqual([1, 1]);
   expect(cluster.clients().clients.find((client) => client.user === user)?.reads).toBe(1);
 });

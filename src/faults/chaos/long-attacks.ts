@@ -30,7 +30,9 @@ function sortByUse(names: readonly string[], uses: readonly Use[]): readonly str
 /** Keeps the busiest master in this state until its clients have left it. */
 export function createFailoverAttack(stage: Stage, state: MasterState): LongAttack {
   const { observer } = stage;
-  const targets = new Targets(() => observer.activity.uses(stage.nowMs()), toUseKey);
+  // A client with one endpoint cannot leave its master, so waiting for it again would show nothing new.
+  const listUses = () => observer.activity.uses(stage.nowMs()).filter(({ client }) => !observer.hasFailed(client, "one endpoint"));
+  const targets = new Targets(listUses, toUseKey);
   let check: FailoverCheck;
   let isCutShort = false;
   return {
@@ -58,7 +60,7 @@ export function createFailoverAttack(stage: Stage, state: MasterState): LongAtta
     },
     conclude: async () => {
       if (check.waitingUses.length > 0) {
-        await stage.waitUntil(() => check.hasAllEvidence, COMEBACK_MS_MAX);
+        await stage.waitUntil(() => check.hasAllEvidence, state === "down" ? COMEBACK_MS_MAX : WAKE_MS);
         await waitFor(stage, WAKE_MS);
       }
       observer.concludeFailover({ isCutShort });

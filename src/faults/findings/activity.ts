@@ -48,7 +48,10 @@ export class ClientActivity {
         const isRegular = seconds.filter((second) => second * 1_000 >= sinceMs).length >= REGULAR_SECONDS_MIN;
         return { kind: toUseKind(last), client: toClientId(last), master: last.master, isRegular };
       });
-    return [...watches, ...calls];
+    // A watcher that calls rarely reads only to restart its watch, so a fault would wait in vain for its next call.
+    const isPartOfWatch = (use: Use): boolean =>
+      use.kind === "calls" && !use.isRegular && this.#mastersByUse.has(toUseKey({ ...use, kind: "watch" }));
+    return [...watches, ...calls.filter((use) => !isPartOfWatch(use))];
   }
   writers(nowMs: number): readonly ClientId[] {
     return [...this.#lastWrites.values()].filter(({ atMs }) => atMs >= nowMs - ACTIVE_MS).map(toClientId);

@@ -1,4 +1,4 @@
-import { concernsLeaseOrEvent } from "../table/index.js";
+import { concernsLeaseOrEvent, toRequestKey } from "../table/index.js";
 import { type Entry, type EntryOf, type Report, toClientId, toClientKey } from "./entries.js";
 import type { HeldLease } from "./leases.js";
 import { LEASE_GRACE_MS, UNLOCKED_KEYS_MAX } from "./limits.js";
@@ -9,8 +9,8 @@ import { LEASE_GRACE_MS, UNLOCKED_KEYS_MAX } from "./limits.js";
 interface Holder {
   /** Maps each lock's key or name to the write that last took or renewed it. */
   readonly locks: Map<string, EntryOf<"stored"> & { goneByRevision?: number }>;
-  /** The client wrote these keys while it claimed no lock, so they need none. */
-  readonly unlockedKeys: Set<string>;
+  /** The client made these writes while it claimed no lock, so they need none. */
+  readonly unlockedWrites: Set<string>;
 }
 
 export class FencingCheck {
@@ -35,7 +35,7 @@ export class FencingCheck {
 
   add(entry: Entry): void {
     if (entry.kind !== "stored" && entry.kind !== "lease revocation") return;
-    const holder: Holder = this.#holders.get(toClientKey(entry)) ?? { locks: new Map(), unlockedKeys: new Set() };
+    const holder: Holder = this.#holders.get(toClientKey(entry)) ?? { locks: new Map(), unlockedWrites: new Set() };
     this.#holders.set(toClientKey(entry), holder);
     if (entry.kind === "stored") return this.#addWrite(holder, entry);
     for (const [path, lock] of holder.locks) if (lock.lease === entry.lease) holder.locks.delete(path);
@@ -45,7 +45,7 @@ export class FencingCheck {
     return [...this.#holders.values()].flatMap(({ locks }) => [...locks.values()]);
   }
 
-  #addWrite({ locks, unlockedKeys }: Holder, write: EntryOf<"stored">): void {
+  #addWrite({ locks, unlockedWrites }: Holder, write: EntryOf<"stored">): void {
     const path = [write.resource, write.name].filter(Boolean).join("/");
     const lostPaths = [...locks]
       .filter(([, lock]) => (lock.side === "api" ? hasRunOut(lock, write.atMs) : write.revision > (lock.goneByRevision ?? write.revision)))
@@ -58,9 +58,9 @@ export class FencingCheck {
     }
     if (write.lease !== undefined) return;
     const releasesLock = locks.delete(path);
-    if (releasesLock || write.isGuarded || concernsLeaseOrEvent(write) || unlockedKeys.has(path)) return;
+    if (releasesLock || write.isGuarded || concernsLeaseOrEvent(write) || unlockedWrites.has(toRequestKey(write))) return;
 
-    if (locks.size === 0 && unlockedKeys.size < UNLOCKED_KEYS_MAX) unlockedKeys.add(path);
+    if (locks.size === 0 && unlockedWrites.size < UNLOCKED_KEYS_MAX) unlockedWrites.add(toRequestKey(write));
     if (locks.size > 0 && lostPaths.length === locks.size)
       this.#report({
         kind: "unfenced write",

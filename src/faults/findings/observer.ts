@@ -15,6 +15,8 @@ export type CountedFinding = ClientFinding & { readonly count: number };
 /** Returns the ID under which a chaos run sets a fault for a client. The journals name it at each hit. */
 export const toFaultId = (kind: FaultKind, { side, user, agent = "" }: ClientId): string => `chaos ${kind} ${side} ${user} ${agent}`;
 
+const toFindingKey = ({ client, kind }: Pick<ClientFinding, "client" | "kind">): string => `${toClientKey(client)}\n${kind}`;
+
 /** Passes the journals' entries, in chronological order, to all checks, and collects their findings. */
 export class ClientObserver {
   readonly activity = new ClientActivity();
@@ -46,6 +48,9 @@ export class ClientObserver {
   }
   heldLeases(nowMs: number): readonly HeldLease[] {
     return [...this.#leases.held, ...this.#fencing.heldLeases(nowMs)];
+  }
+  hasFailed(client: ClientId, kind: ClientFinding["kind"]): boolean {
+    return this.#findings.get(toFindingKey({ client, kind }))?.level === "failure";
   }
   wasHit(kind: FaultKind, client: ClientId, sinceMs: number): boolean {
     return (this.#lastHitMs.get(toFaultId(kind, client)) ?? 0) >= sinceMs;
@@ -125,7 +130,7 @@ export class ClientObserver {
   }
 
   #addFinding(finding: ClientFinding): void {
-    const key = `${toClientKey(finding.client)}\n${finding.kind}`;
+    const key = toFindingKey(finding);
     const existing = this.#findings.get(key);
     const example = existing === undefined || (existing.level === "warning" && finding.level === "failure") ? finding : existing;
     this.#findings.set(key, { ...example, client: toClientId(finding.client), count: (existing?.count ?? 0) + 1 });

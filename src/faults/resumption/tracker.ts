@@ -120,9 +120,9 @@ export class WatchResumptionTracker {
     return this.#commits.estimateCommitMs(revision);
   }
   /** Withdraws the blame for missed events if the client's habits explain them. Call it at the end of the run, when those are known. */
-  review(resumption: Resumption): Resumption {
-    const isExplained = hasMissedEvents(resumption) && this.#habits.mayExplain(resumption.watch, resumption.events);
-    return isExplained ? { ...resumption, verdict: MAY_HAVE_FINISHED } : resumption;
+  review(resumptions: readonly Resumption[]): readonly Resumption[] {
+    const explained = this.#habits.findExplained(resumptions.filter(hasMissedEvents));
+    return resumptions.map((resumption) => (explained.has(resumption) ? { ...resumption, verdict: MAY_HAVE_FINISHED } : resumption));
   }
   /** Adds one journal entry. `journal` is the name of the journal, which identifies the master process that wrote it. */
   add(event: ClientEvent, journal: string): void {

@@ -19,6 +19,8 @@ const BASE_FAULT_MS = 2_000;
 /** The mean time between two faults. */
 const MEAN_INTERVAL_MS = 1_500;
 const READ_EVERY_MS = 250;
+/** When the command has run long enough, it gets this time to stop before the faults go on. */
+const STOP_CHANCE_MS = 10_000;
 
 export interface ChaosOptions {
   readonly dataDir: string;
@@ -107,7 +109,6 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
   nemesis.stop();
   stopping.abort();
   readJournals(Number.POSITIVE_INFINITY);
-  clientStats.finish(endMs);
 
   const runFinalCheck = async (): Promise<void> => {
     await nemesisRun;
@@ -118,6 +119,7 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
   const wasInterrupted = await Promise.race([runFinalCheck().then(() => false), interrupted.then(() => true)]);
   const skippedChecks = wasInterrupted ? ["the last check was interrupted"] : [];
   masters.stopHealing();
+  clientStats.finish(endMs);
   if (masters.exitedUnexpectedly.size > 0)
     masterProblems.push(`${[...masters.exitedUnexpectedly].join(",")} exited, although --chaos did not cause that`);
 
@@ -135,7 +137,10 @@ function announceProgress(
   const onCovered = async (): Promise<void> => {
     while (!signal.aborted) {
       await clientStats.evaluateWatches(readUntilMs());
-      if (!clientStats.isAwaitingResumption(readUntilMs())) return announce("each fault has met every client that it applies to");
+      if (!clientStats.isAwaitingResumption(readUntilMs())) {
+        announce("each fault has met every client that it applies to");
+        return wait(STOP_CHANCE_MS);
+      }
       await wait(MEAN_INTERVAL_MS);
     }
   };

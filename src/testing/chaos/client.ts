@@ -105,7 +105,7 @@ export class ClientStats {
     return this.#watches.tracker.isAwaitingResumption(nowMs);
   }
 
-  /** Reaches the verdicts that need no master, after the command has exited at `endMs`. */
+  /** Reaches the verdicts that need no master. Call it last, with the time at which the command exited. */
   finish(endMs: number): void {
     this.#watches.countSuspects();
     this.observer.finish(endMs, (fromMs, toMs) =>

@@ -143,9 +143,9 @@ export class WatchStats {
     this.#isComplete = true;
   }
 
-  /** Call this when the command has exited, so that an interrupted `finish` loses no earlier verdict. */
+  /** Call this if `finish` was interrupted, so that no earlier verdict is lost. */
   countSuspects(): void {
-    for (const resumption of this.#suspects.splice(0)) this.#count(this.tracker.review(resumption));
+    for (const resumption of this.tracker.review(this.#suspects.splice(0))) this.#count(resumption);
   }
 
   #count(resumption: Resumption): void {
