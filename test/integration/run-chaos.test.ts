@@ -54,6 +54,15 @@ describe.skipIf(lacks(missingLinux(), missingUnless(KUBECTL, "kubectl")))("run -
     expect(stderr).not.toContain("no broken rule");
   });
 
+  test("restarted masters serve the shared address while the last original one is paused", async () => {
+    const script = `kill -STOP $PPID; trap 'kill -CONT $PPID' EXIT
+      for master in m2 m3; do trimast kill $master; trimast start $master; done
+      trimast pause m1
+      for attempt in 1 2 3 4 5 6; do kubectl get --raw /version && exit; done`;
+    const { code, stdout, stderr } = await runScript(["--roles", "store,apiserver"], script);
+    expect([code, stdout], stderr).toEqual([0, expect.stringContaining("gitVersion")]);
+  });
+
   test("exits with 3 if a verdict is required and nothing was judged", async () => {
     const { code, stderr } = await runScript(["--roles", "store", "--faults", "compaction", "--require-verdict"], "true");
     expect([code, stderr]).toEqual([3, expect.stringMatching(/not tried: compaction \(the command ended.*no reaction to a fault/s)]);

@@ -1,6 +1,7 @@
 import { randomInt } from "node:crypto";
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
+import { KEEP_FRONT_VARIABLE } from "../../cluster/processes/index.js";
 import type { ClusterSpec } from "../../cluster/settings/index.js";
 import { expandFaultName, FAULT_NAMES, SHORT_FAULT_NAMES } from "../../faults/chaos/index.js";
 import { journalsPath, prepareJournals, runChaos, writeCommandKubeconfig } from "../../testing/chaos/index.js";
@@ -62,9 +63,9 @@ export class ChaosRun {
       throw new CliError("TE0002", "--chaos pauses processes, which Windows cannot do", { fix: "run it in WSL" });
   }
 
-  /** Returns environment variables that make each master log its requests to a journal file, on which the report is based. */
+  /** Returns environment variables that make each master log its requests to a journal file, and serve the shared address after a restart. */
   prepareMasters(tempDir: string): NodeJS.ProcessEnv {
-    return prepareJournals(tempDir);
+    return { ...prepareJournals(tempDir), [KEEP_FRONT_VARIABLE]: "1" };
   }
 
   /** Writes a kubeconfig for the user's command, and returns the extra environment variables with which the command runs. */

@@ -2,6 +2,7 @@ export { clientEnvironment } from "./client-environment.js";
 export type { ContainerNode, NodeView } from "./container-nodes.js";
 export { containerNodeNames, containerNodes, getNodeView, NODES_FOLDER } from "./container-nodes.js";
 export { configuredDashboardUrl, DASHBOARD_URL, dashboardLink } from "./dashboard.js";
+export { KEEP_FRONT_VARIABLE } from "./front.js";
 export { connectedMajority, type Links, mastersDown } from "./links.js";
 export { NODE_ANNOTATIONS, WORKER_VARIABLE } from "./node-annotations.js";
 export { addNodeGroup, forgetNodeGroups, type NodesArguments, nodeGroupsOf, nodesPlan } from "./nodes.js";

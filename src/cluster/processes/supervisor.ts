@@ -33,7 +33,7 @@ import {
 import { prepareCertificates } from "../pki/index.js";
 import type { ClusterSpec } from "../settings/index.js";
 import { type DashboardAt, openDashboard } from "./dashboard.js";
-import { type FrontSocket, openFront } from "./front.js";
+import { bindFront, type FrontSocket, KEEP_FRONT_VARIABLE, openFront } from "./front.js";
 import { turnOver } from "./own-log.js";
 import { type SpawnedMaster, spawnMaster } from "./spawn.js";
 
@@ -91,6 +91,8 @@ const isListening = ({ state }: Run): boolean => state === "listening" || state 
 /** Open sockets that a master is started with, by number. */
 interface Inherited {
   readonly front: number | undefined;
+  /** Other masters may already accept connections on `front`. */
+  readonly isFrontInUse: boolean;
   readonly page: DashboardAt | undefined;
 }
 
@@ -102,6 +104,7 @@ export class Supervisor {
   readonly #restartMs = new Map<string, number>();
   #control: ControlServer | undefined;
   #front: FrontSocket | undefined;
+  #keptFront: FrontSocket | undefined;
   #dashboard: DashboardAt | undefined;
   #sharesFront = false;
   #stopping = false;
@@ -134,7 +137,9 @@ export class Supervisor {
     // Everything that can throw runs before the first socket is opened, so that none leaks.
     prepareCertificates(dataDir, cluster, cluster.masters);
     const file = readClusterFile(dataDir);
-    const opening = cluster.front === undefined ? undefined : openFront(cluster.front);
+    const keepsFront = this.#options.attached && process.env[KEEP_FRONT_VARIABLE] !== undefined;
+    if (keepsFront && cluster.front !== undefined) this.#keptFront = bindFront(cluster.front);
+    const opening = cluster.front === undefined ? undefined : (this.#keptFront ?? openFront(cluster.front));
     const page = openDashboard(cluster, { known: file?.dashboard, othersRun: file !== undefined && listLiveMasters(file).length > 0 });
     this.#front = await opening;
     this.#dashboard = await page;
@@ -152,7 +157,7 @@ export class Supervisor {
     for (const [name, run] of this.#runs) if (names.includes(name) && processState(run.entry) === "gone") run.startsAtExit = true;
     const missing = this.#members(names).filter((n) => !this.#runs.has(n));
     try {
-      const shared = { front: front?.fd ?? this.#options.lent?.frontFd, page };
+      const shared = { front: (front ?? this.#keptFront)?.fd ?? this.#options.lent?.frontFd, isFrontInUse: front === undefined, page };
       this.#sharesFront ||= shared.front !== undefined;
       for (const name of missing) this.#spawn(name, shared);
       this.#started = Math.max(this.#started, missing.length);
@@ -162,7 +167,7 @@ export class Supervisor {
       if (!this.#options.attached) for (const name of missing) this.kill(name, "SIGKILL");
       throw error;
     } finally {
-      front?.close();
+      if (front !== this.#keptFront) front?.close();
       page?.socket?.close();
     }
   }
@@ -251,6 +256,7 @@ export class Supervisor {
     const deadline = setTimeout(() => this.killAll(), STOP_MS_MAX);
     await this.#until(() => this.#runs.size === 0);
     clearTimeout(deadline);
+    this.#keptFront?.close();
     await this.#control?.close();
     updateClusterFileUnlessDiskFull(this.#options.dataDir, (file) => file && withoutSupervisor(file));
     return runs.length;
@@ -275,7 +281,7 @@ export class Supervisor {
 
   // ---------------------------------------------------------------- one master
 
-  #spawn(name: string, { front, page }: Inherited): void {
+  #spawn(name: string, { front, isFrontInUse, page }: Inherited): void {
     const { dataDir, cluster, attached } = this.#options;
     const process = spawnMaster(
       name,
@@ -285,7 +291,7 @@ export class Supervisor {
         attached,
         ...(front === undefined ? {} : { frontFd: front }),
         program: this.#options.lent?.program,
-        joinsFront: front !== undefined && front === this.#options.lent?.frontFd,
+        joinsFront: front !== undefined && isFrontInUse,
         dashboard: page && { url: page.url, fd: page.socket?.fd },
       },
       {
