@@ -174,7 +174,7 @@ describe("a client that", () => {
       "warning: resumes early",
     ],
     ["did not receive one last event", [WATCH, send(2, 2), ...[2, 3, 4].map((i) => open(i, "m1", { after: 1 }))], ""],
-    ["retries every 5 ms", errors(5), "warning: no backoff"],
+    ["retries as fast as a slow machine allows", errors(70), "warning: no backoff"],
     ["retries every 100 ms", errors(100), ""],
     ["has many concurrent calls fail", errors(0), ""],
     ["reads an old state", [at(9, "m1", { kind: "serializable read", revision: 5 })], "warning: stale reads"],

@@ -10,8 +10,8 @@ export const WAKE_MS = 3_000;
 export const RETURN_MS = 30_000;
 /** A serializable read is stale if it lacks a write that was acknowledged at least this long before. */
 export const STALE_MS = 1_000;
-/** This many errors within `ERROR_WINDOW_MS` suggest retries without a pause. A pause of 50 ms stays below that. */
-export const ERRORS_MAX = 80;
+/** This many errors within `ERROR_WINDOW_MS` suggest retries without a pause. A pause of 100 ms stays below that. */
+export const ERRORS_MAX = 32;
 export const ERROR_WINDOW_MS = 3_000;
 /** Errors that are closer together belong to concurrent calls, and count as one. */
 export const ERROR_SPACING_MS = 2;
