@@ -75,11 +75,12 @@ async function play(name: string, journal: readonly Entry[], exitSecond = 300) {
 describe("a long fault", () => {
   test.each([
     ["long-kill", "a watch moves", [WATCH, open(12, "m2")], ""],
-    ["long-kill", "a watch returns with its master", [WATCH, open(45, "m1")], "failure: one endpoint"],
+    ["long-kill", "a watch returns with its master", [WATCH, open(45, "m1", { after: 5 })], "failure: one endpoint"],
+    ["long-kill", "a later test starts a new watch there", [WATCH, open(45, "m1")], "warning: one endpoint"],
     [
       "long-kill",
       "only another client's watch moves",
-      [WATCH, open(12, "m2", { agent: "b" }), at(13, "m2", { kind: "watch ended", watch: 1 }), open(45, "m1")],
+      [WATCH, open(12, "m2", { agent: "b" }), at(13, "m2", { kind: "watch ended", watch: 1 }), open(45, "m1", { after: 5 })],
       "failure: one endpoint",
     ],
     ["long-kill", "calls return with their master", [...CALLS, call(45, "m1")], "warning: one endpoint"],
@@ -134,7 +135,7 @@ function observe(journal: readonly Entry[], { preventsRenewal = false, endSecond
   observer.endJournal("m1", 10_000);
   observer.addStoreState({ revision: 20, leases: [] }, 20_000);
   for (const entry of journal.filter(({ atMs }) => atMs >= 20_000)) observer.add(entry);
-  observer.finish(endSecond * 1_000, (fromMs) => (fromMs < 15_000 ? [{ name: "kill", preventsRenewal }] : []));
+  observer.finish(endSecond * 1_000, (fromMs) => (fromMs < 15_000 ? [{ name: "kill", preventsRenewal, stalledMasters: ["m3"] }] : []));
   return listFindings(observer);
 }
 
@@ -143,6 +144,8 @@ describe("a client that", () => {
   const LOCKED = [grant(2, "1"), store(3, { resource: "lock", lease: "1", isGuarded: true })];
   const LEADING = store(3, { side: "api", resource: LEASES, leaseSeconds: 5 });
   const LOST = [store(2), at(2, "m2", { kind: "fault", fault: toFaultId("write-timeout", CLIENT) })];
+  const COMPACTED = at(1, "m1", { kind: "fault", fault: toFaultId("watch-expire", CLIENT) });
+  const close = (second: number, master: string, lease = "1") => at(second, master, { kind: "keep-alive ended", lease, isByClient: true });
   const refusal = (second: number, after = 5) => [open(second, "m1", { after }), end(second, "expired")];
   const errors = (everyMs: number) => Array.from({ length: 100 }, (_, i) => call(1 + (i * everyMs) / 1_000, "m1", { isError: true }));
 
@@ -151,7 +154,17 @@ describe("a client that", () => {
     ["loses it and stops", RENEWED, "warning: keep-alive not reopened"],
     ["reopens it too late", [...RENEWED, renew(21, "m2"), store(25)], "warning: lease expired"],
     ["takes a new lease", [...RENEWED, grant(21, "2"), store(25)], "warning: lease expired"],
-    ["closes the stream itself", [...RENEWED, at(9, "m1", { kind: "keep-alive ended", lease: "1", isByClient: true }), store(25)], ""],
+    ["closes the stream itself", [...RENEWED, close(9, "m1"), store(25)], ""],
+    [
+      "closes it because its master does not respond",
+      [grant(1, "1"), renew(9, "m3"), close(12, "m3"), store(25)],
+      "warning: keep-alive not reopened",
+    ],
+    [
+      "loses it, but also lets leases expire on purpose",
+      [grant(1, "2"), at(2, "m2", { kind: "lease renewal", lease: "2" }), close(3, "m2", "2"), ...RENEWED, store(25)],
+      "warning: keep-alive not reopened",
+    ],
     ["revokes its lease", [...RENEWED, at(12, "m2", { kind: "lease revocation", lease: "1" }), store(25)], ""],
     ["writes after its lock is gone", [...LOCKED, store(5), store(25)], "warning: unfenced write"],
     ["does so with a comparison", [...LOCKED, store(25, { isGuarded: true })], ""],
@@ -166,7 +179,8 @@ describe("a client that", () => {
     ["repeats a write whose response was lost", [...LOST, store(3, { digest: 2, resource: "k2" })], "warning: duplicate write"],
     ["always writes that value", [store(1, { digest: 2 }), ...LOST, store(3, { digest: 2, resource: "k2" })], ""],
     ["goes on to its next write", [...LOST, store(3)], ""],
-    ["repeats a refused revision", [1, 6, 11].flatMap((second) => refusal(second)), "failure: ignored compaction"],
+    ["repeats a refused revision", [COMPACTED, ...[1, 6, 11].flatMap((second) => refusal(second))], "failure: ignored compaction"],
+    ["tests its own compaction three times", [1, 6, 11].flatMap((second) => refusal(second)), "warning: ignored compaction"],
     ["meets several compactions", [1, 6, 11].flatMap((second) => refusal(second, second)), ""],
     [
       "resumes at its last event",

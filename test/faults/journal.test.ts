@@ -66,6 +66,15 @@ async function reportOf(tally: ClientStats, faults: readonly FaultRecord[]): Pro
   return formatChaosReport(PLAIN, { ...REPORT, faults, journalProblem: undefined, client: tally.summary });
 }
 
+test.each([
+  [REPORT.endMs - 1, false],
+  [REPORT.endMs, true],
+])("a long fault that ends at %i ms is listed as not tried: %s", (endMs, isListed) => {
+  const played = { faultNames: ["compaction"], faults: [{ ...CUT, name: "compaction", endMs }] };
+  const text = formatChaosReport(PLAIN, { ...REPORT, ...played, journalProblem: undefined, client: newTally().summary });
+  expect(text.includes("not tried: compaction (the command ended first")).toBe(isListed);
+});
+
 test("a server error ends no gap, the command's last sleep is none, and misconduct is reported", async () => {
   const faults = [CUT, { ...CUT, name: "kill", startMs: 4_500, healedMs: 4_900 }];
   const tally = newTally(faults);

@@ -72,8 +72,10 @@ export function formatChaosReport(style: Style, report: ChaosReport): string {
   ].join("\n");
 }
 
-function untriedLines(style: Style, { faults, faultNames }: ChaosReport): readonly string[] {
-  const untried = FAULT_NAMES.filter((name) => !faults.some((fault) => toFlagName(fault.name) === name));
+function untriedLines(style: Style, { faults, faultNames, endMs }: ChaosReport): readonly string[] {
+  // A long fault that the command's exit cut short has not reached the client's timers.
+  const tried = faults.filter((fault) => fault.endMs < endMs || SHORT_FAULT_NAMES.includes(toFlagName(fault.name)));
+  const untried = FAULT_NAMES.filter((name) => !tried.some((fault) => toFlagName(fault.name) === name));
   const groups = [
     [untried.filter((name) => faultNames.includes(name)), "the command ended first, or gave them no target"],
     [untried.filter((name) => !faultNames.includes(name)), "--faults all adds them"],

@@ -116,7 +116,9 @@ export class FailoverCheck {
     const { use, comeback, hadOverdueEvents = false } = observation;
     if (this.#hasKeptWatch(observation)) return [state === "paused" ? "no pings" : "no leader required", hadOverdueEvents];
     if (comeback?.master !== use.master) return ["not judged", false];
-    if (state === "down" && activity.hasUsedOneMaster(use)) return ["one endpoint", use.kind === "watch"];
+    // A watch that starts at the present may be a new one, whose client had finished with the old one while the master was down.
+    const isResumption = comeback.kind === "watch opened" && comeback.after !== undefined && comeback.after < this.#end.revision;
+    if (state === "down" && activity.hasUsedOneMaster(use)) return ["one endpoint", isResumption];
 
     const wasWaiting =
       state === "paused" && comeback.kind === "call" && !comeback.hasDeadline && comeback.atMs - comeback.tookMs < this.#end.atMs + WAKE_MS;

@@ -13,6 +13,8 @@ export interface LeaseFault {
   readonly name: string;
   /** The fault leaves the client no way to renew its lease, so that it may rightly give the lease up. */
   readonly preventsRenewal: boolean;
+  /** These masters keep their connections, but cannot renew a lease. */
+  readonly stalledMasters: readonly string[];
 }
 
 export interface HeldLease {
@@ -30,6 +32,14 @@ interface Lease extends HeldLease {
   goneMs?: number;
   /** The time of the last renewal that came before that poll. */
   lastChanceMs?: number;
+}
+
+type FindFaults = (fromMs: number, toMs: number) => readonly LeaseFault[];
+
+/** Returns whether the client chose to stop renewing. If its master was stalled, it may have closed the stream after a timeout. */
+function wasLetGo({ renewal, streamEnd, goneMs = Number.POSITIVE_INFINITY }: Lease, findFaults: FindFaults): boolean {
+  if (renewal === undefined || !streamEnd?.isByClient || renewal.atMs >= goneMs) return false;
+  return !findFaults(streamEnd.atMs, streamEnd.atMs).some(({ stalledMasters }) => stalledMasters.includes(renewal.master));
 }
 
 export class LeaseCheck {
@@ -75,19 +85,23 @@ export class LeaseCheck {
     return ended.map(({ id }) => id);
   }
 
-  conclude(endMs: number, findFaults: (fromMs: number, toMs: number) => readonly LeaseFault[], report: Report): void {
-    for (const { id, client, renewal, streamEnd, goneMs, lastChanceMs = 0, ttlSeconds } of this.#leases.values()) {
+  conclude(endMs: number, findFaults: FindFaults, report: Report): void {
+    const abandoned = new Set([...this.#leases.values()].filter((lease) => wasLetGo(lease, findFaults)));
+    // A client that lets leases expire on purpose, as a test suite does, may also have done so just after its stream broke.
+    const abandoningClients = new Set([...abandoned].map(({ client }) => toClientKey(client)));
+    for (const lease of this.#leases.values()) {
+      const { id, client, renewal, streamEnd, goneMs, lastChanceMs = 0, ttlSeconds } = lease;
       if (renewal === undefined || goneMs === undefined) continue;
       const faults = findFaults(Math.min(lastChanceMs, goneMs - ttlSeconds * 1_000), goneMs);
       const key = toClientKey(client);
       const isReplaced = (this.#lastGrantMs.get(key) ?? 0) > renewal.atMs;
-      const wasLetGo = streamEnd?.isByClient === true && renewal.atMs < goneMs;
-      if (faults[0] === undefined || wasLetGo) continue;
+      if (faults[0] === undefined || abandoned.has(lease)) continue;
 
       const couldRenew = !faults.some(({ preventsRenewal }) => preventsRenewal);
       const text = `lost its lease ${id} with a TTL of ${ttlSeconds} s after "${faults[0].name}"`;
       if (streamEnd !== undefined && !isReplaced && renewal.atMs < goneMs && streamEnd.atMs < goneMs) {
-        const isProven = couldRenew && (this.#lastWriteMs.get(key) ?? 0) > goneMs && endMs - streamEnd.atMs >= RETURN_MS;
+        const mayBeIntended = streamEnd.isByClient || abandoningClients.has(key);
+        const isProven = couldRenew && !mayBeIntended && (this.#lastWriteMs.get(key) ?? 0) > goneMs && endMs - streamEnd.atMs >= RETURN_MS;
         report({
           kind: "keep-alive not reopened",
           level: isProven ? "failure" : "warning",

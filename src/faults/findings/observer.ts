@@ -108,7 +108,8 @@ export class ClientObserver {
     if (entry.kind === "stored") this.#retries.addStoredWrite(entry);
     if (entry.kind === "fault" && entry.fault === toFaultId("write-timeout", entry)) this.#retries.addLostResponse(entry);
     const expiredWatch = entry.kind === "watch ended" && entry.how === "expired" ? this.activity.findOpening(entry) : undefined;
-    if (expiredWatch !== undefined) this.#retries.addExpiredWatch(expiredWatch, entry.atMs);
+    if (expiredWatch !== undefined)
+      this.#retries.addExpiredWatch(expiredWatch, entry.atMs, (sinceMs) => this.wasHit("watch-expire", entry, sinceMs));
   }
 
   #checkResumptions(entry: Entry): void {

@@ -112,6 +112,7 @@ export class ClientStats {
       faultsDuring(this.#faults, { startMs: fromMs, endMs: toMs }).map((fault) => ({
         name: fault.name,
         preventsRenewal: ["outage", "renewals"].includes(effectOf(fault)),
+        stalledMasters: ["pause", "cut"].includes(effectOf(fault)) ? fault.victims : [],
       })),
     );
   }
