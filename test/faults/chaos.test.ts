@@ -43,6 +43,15 @@ describe("the nemesis", () => {
   ])("of %i masters harms at most %i, and heals the last fault", async (count, mostHarmed) => {
     expect(await play(1, count, "m2")).toMatchObject({ mostHarmed, left: 0 });
   });
+  test("plays for a seed what earlier releases played", async () => {
+    const { faults } = await play(7, 3, "m1");
+    expect(
+      faults
+        .slice(0, 9)
+        .map(({ name, victims }) => `${name} ${victims}`)
+        .join(),
+    ).toMatchInlineSnapshot(`"slow m3,cut m2,kill leader m1,kill m2,pause m1,pause leader m1,cut leader m1,cut m2,cut leader m1"`);
+  });
   test("plays each kind first, and the same for a seed whether it finds a leader or not", async () => {
     const { faults } = await play(7, 3, "m1");
     expect(new Set(faults.slice(0, 7).map(({ name }) => name)).size).toBe(7);

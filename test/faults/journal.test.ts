@@ -105,6 +105,25 @@ test("a resumption whose history cannot be read is counted, and gets no tick", a
   expect(hasVerdict({ ...REPORT, journalProblem: undefined, client: tally.summary })).toBe(false);
 });
 
+test.each([
+  ["m1", 1],
+  ["m2", 0],
+])("while m1 is cut off, a watch that its client closes at %s counts as %i resumptions", async (source, count) => {
+  const tally = newTally([CUT]);
+  const watch = { ...SUBJECT, watch: 1, selection: "", scope: { start: "a" } };
+  tally.add({ ...watch, kind: "watch opened", present: 3, atMs: 1_000, source });
+  tally.add({ ...watch, kind: "watch ended", how: "by the client", atMs: 2_000, source });
+  tally.add({ ...watch, kind: "watch opened", after: 3, atMs: 2_100, source: "m3" });
+  await tally.evaluateRemainingWatches(REPORT.endMs);
+  expect(tally.summary.watches.verdicts.fine).toBe(count);
+});
+
+test.each(["failure", "warning"] as const)("a finding fails --strict only as a failure: %s", (level) => {
+  const findings = [{ kind: "no deadline", client: SUBJECT, level, text: "", count: 1 }] as const;
+  const client = { ...newTally().summary, findings };
+  expect(hasClientViolation({ ...REPORT, journalProblem: undefined, client })).toBe(level === "failure");
+});
+
 test("a watch that never comes back is a broken rule", async () => {
   const missed = { count: 1, first: { key: "a", revision: 4 } };
   const tally = new ClientStats([CUT], async (queries) => queries.map(() => ({ all: missed, deletions: { count: 0 } })));

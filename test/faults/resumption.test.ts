@@ -102,6 +102,16 @@ describe("after its master was killed, a client", () => {
       [open(12, "m2", {}), open(30, "m3", OTHER_KEY), send(30, "m3", 16), end(31, "m3", "by the client"), open(32, "m3", OTHER_KEY)],
       "skipped 3 from 13",
     ],
+    [
+      "starts its next test, and its tests expect no event",
+      [open(12, "m2", {}), end(40, "m2", "by the client"), open(41, "m2", {})],
+      "not judged",
+    ],
+    [
+      "skips, and gives up a watch before it is created",
+      [open(12, "m2", {}), open(40, "m3", {}), end(40, "m3", "by the client"), open(41, "m3", {})],
+      "skipped 3 from 13",
+    ],
     ["never comes back", [], "deaf 3 from 13"],
     ["reads again, but never watches", [read(12, 15)], "not judged"],
     ["comes back with other keys", [open(12, "m2", { scope: { start: "k" } })], "not judged"],

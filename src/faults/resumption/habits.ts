@@ -1,3 +1,4 @@
+import { UNUSED_WATCH_MS } from "./limits.js";
 import type { MatchingEvents } from "./matching.js";
 import type { EndedWatch, WatchOpening } from "./watch.js";
 
@@ -21,8 +22,7 @@ export class WatchHabits {
   readonly #freshStartCounts = new Map<string, number>();
 
   addVoluntaryClose(watch: EndedWatch): void {
-    // A watch without events may have been given up because its master was slow.
-    if (watch.firstEvent === undefined) return;
+    if (watch.firstEvent === undefined && watch.end.atMs - watch.opening.atMs < UNUSED_WATCH_MS) return;
     const { caughtUpRevision } = watch.progressAt(watch.end.atMs);
     for (const key of [toClientKey(watch.opening), toScopeKey(watch.opening)]) this.#closedAtRevision.set(key, caughtUpRevision);
   }
