@@ -1,11 +1,15 @@
+import { randomUUID } from "node:crypto";
+import { rm } from "node:fs/promises";
+import { resolve } from "node:path";
 import { controlPost, type FaultRequest } from "../../cluster/control/index.js";
 import { type ClusterFile, isAlive, listLiveMasters, type MasterProcess, readClusterFile, signal } from "../../cluster/directory/index.js";
 import { EXIT_TIMEOUT_MS, observeMembers, pollUntil, startMasters } from "../../cluster/members/index.js";
 import { adminAccess } from "../../cluster/pki/index.js";
 import type { ChangesPage, Masters, RevisionRange } from "../../faults/chaos/index.js";
 import type { StoreState } from "../../faults/findings/index.js";
-import type { InjectorRequest } from "../../faults/injector/index.js";
+import { createSetRequest, type InjectorRequest } from "../../faults/injector/index.js";
 import type { EventsQuery, MatchingEvents } from "../../faults/resumption/index.js";
+import type { ClientFault } from "../../faults/table/index.js";
 import { requireApiReady } from "./api-ready.js";
 
 const RESPONSE_MS_MAX = 30_000;
@@ -97,13 +101,19 @@ export class ClusterMasters implements Masters {
     return state.revision;
   }
 
-  /** Sends a request to each running master that serves the side concerned. */
-  async sendToInjectors(request: InjectorRequest): Promise<void> {
+  /** Sets a fault on each running master that serves its side. They share the count of a limited fault, or a retry would meet it again. */
+  async setClientFault(id: string, fault: ClientFault): Promise<void> {
     const file = this.#readClusterFile();
-    const needsApi = request.kind === "set" && request.fault.side === "api";
     const hasApi = (name: string): boolean => file.spec.masters.some((master) => master.name === name && master.apiUrl !== undefined);
-    const receivers = listLiveMasters(file).filter(({ name }) => !needsApi || hasApi(name));
-    await Promise.all(receivers.map(({ socket }) => controlPost(socket, "/clients", request, { timeoutMs: RESPONSE_MS_MAX })));
+    const receivers = listLiveMasters(file).filter(({ name }) => fault.side === "store" || hasApi(name));
+    const counterFile = fault.times === undefined ? undefined : resolve(this.#dataDir, `fault-${randomUUID()}.tally`);
+    await Promise.all(receivers.map((master, i) => sendToInjector(master, createSetRequest(id, fault, counterFile, i))));
+    // The masters keep the deleted file open until the fault ends.
+    if (counterFile !== undefined) await rm(counterFile, { force: true });
+  }
+
+  async endClientFault(id: string): Promise<void> {
+    await Promise.all(listLiveMasters(this.#readClusterFile()).map((master) => sendToInjector(master, { kind: "end", id })));
   }
 
   /** Resumes, reconnects and restarts all masters, and retries until each of them serves. */
@@ -179,3 +189,6 @@ export class ClusterMasters implements Masters {
     return this.#post(name, "/faults", request);
   }
 }
+
+const sendToInjector = ({ socket }: MasterProcess, request: InjectorRequest): Promise<unknown> =>
+  controlPost(socket, "/clients", request, { timeoutMs: RESPONSE_MS_MAX });

@@ -26,8 +26,8 @@ export const createStage = ({ masters, observer, signal, wait, readUntilMs }: St
     while (!signal.aborted && !isDone()) await wait(CONDITION_POLL_MS);
   },
   readRevision: () => masters.readRevision(),
-  setFault: (id, fault) => masters.sendToInjectors({ kind: "set", id, fault }),
-  endFault: (id) => masters.sendToInjectors({ kind: "end", id }),
+  setFault: (id, fault) => masters.setClientFault(id, fault),
+  endFault: (id) => masters.endClientFault(id),
 });
 
 /** Shows the observer which leases still exist, until the command has exited. */
