@@ -1,7 +1,7 @@
 import { createServer } from "node:net";
-import { descriptorOf, endpointOf } from "../../lib/host/index.js";
+import { descriptorOf, endpointOf, setAccepting } from "../../lib/host/index.js";
 
-/** A listening socket for children to inherit. Closed here in the same turn in which they are started, nothing is accepted here. */
+/** A listening socket for children to inherit. This process accepts nothing on it. */
 export interface FrontSocket {
   readonly fd: number;
   close(): void;
@@ -16,7 +16,7 @@ export function openFront(url: string): Promise<FrontSocket | undefined> {
     server.once("error", () => resolve(undefined));
     server.listen({ host: at.host, port: at.port, exclusive: true }, () => {
       const fd = descriptorOf(server);
-      if (fd === undefined) server.close(() => resolve(undefined));
+      if (fd === undefined || !setAccepting(server.unref(), false)) server.close(() => resolve(undefined));
       else resolve({ fd, close: () => void server.close() });
     });
   });

@@ -90,6 +90,8 @@ const isListening = ({ state }: Run): boolean => state === "listening" || state 
 
 /** Open sockets that a master is started with, by number. */
 interface Inherited {
+  /** True if other masters already accept connections on the front socket. */
+  readonly joinsFront: boolean;
   readonly front: number | undefined;
   readonly page: DashboardAt | undefined;
 }
@@ -101,7 +103,9 @@ export class Supervisor {
   readonly #waiting = new Set<() => void>();
   readonly #restartMs = new Map<string, number>();
   #control: ControlServer | undefined;
+  /** An attached supervisor keeps this while any master runs, so that a master that it starts again accepts at the shared address too. */
   #front: FrontSocket | undefined;
+  #frontReopened = Promise.resolve();
   #dashboard: DashboardAt | undefined;
   #sharesFront = false;
   #stopping = false;
@@ -145,14 +149,14 @@ export class Supervisor {
     // A rolling restart that was under way must not start what a stop has just ended.
     if (this.#stopping) return;
     const front = this.#front;
-    this.#front = undefined;
+    const joinsFront = front === undefined ? this.#options.lent !== undefined : this.#runs.size > 0;
     const page = this.#dashboard;
     this.#dashboard = page && { url: page.url };
     // Another command can see a master's process end before this parent gets the exit event.
     for (const [name, run] of this.#runs) if (names.includes(name) && processState(run.entry) === "gone") run.startsAtExit = true;
     const missing = this.#members(names).filter((n) => !this.#runs.has(n));
     try {
-      const shared = { front: front?.fd ?? this.#options.lent?.frontFd, page };
+      const shared = { front: front?.fd ?? this.#options.lent?.frontFd, joinsFront, page };
       this.#sharesFront ||= shared.front !== undefined;
       for (const name of missing) this.#spawn(name, shared);
       this.#started = Math.max(this.#started, missing.length);
@@ -162,9 +166,25 @@ export class Supervisor {
       if (!this.#options.attached) for (const name of missing) this.kill(name, "SIGKILL");
       throw error;
     } finally {
-      front?.close();
+      if (!this.#options.attached || this.#runs.size === 0) this.#closeFront();
       page?.socket?.close();
     }
+  }
+
+  /** If no master runs, clients must be refused. They would otherwise wait in the socket's backlog. */
+  #closeFront(): void {
+    this.#front?.close();
+    this.#front = undefined;
+  }
+
+  /** Use this after the first start. If all masters have ended, it opens their shared socket again. */
+  async startWithFront(names: readonly string[]): Promise<void> {
+    const { front } = this.#options.cluster;
+    this.#frontReopened = this.#frontReopened.then(async () => {
+      if (front !== undefined && this.#runs.size === 0 && !this.#stopping) this.#front ??= await openFront(front);
+    });
+    await this.#frontReopened;
+    this.start(names);
   }
 
   /** Takes orders from other processes while it is attached. */
@@ -172,7 +192,7 @@ export class Supervisor {
     if (!this.#options.attached) return;
     const socket = supervisorSocketPath(this.#options.dataDir);
     this.#control = await serveControl(socket, {
-      "POST /start": (body) => this.start(this.#known((body as NamesRequest).names)),
+      "POST /start": (body) => this.startWithFront(this.#known((body as NamesRequest).names)),
       "POST /expect": (body) => this.#expect((body as NamesRequest).names),
       "POST /stop": () => {
         setImmediate(onStop);
@@ -275,7 +295,7 @@ export class Supervisor {
 
   // ---------------------------------------------------------------- one master
 
-  #spawn(name: string, { front, page }: Inherited): void {
+  #spawn(name: string, { front, joinsFront, page }: Inherited): void {
     const { dataDir, cluster, attached } = this.#options;
     const process = spawnMaster(
       name,
@@ -285,7 +305,7 @@ export class Supervisor {
         attached,
         ...(front === undefined ? {} : { frontFd: front }),
         program: this.#options.lent?.program,
-        joinsFront: front !== undefined && front === this.#options.lent?.frontFd,
+        joinsFront,
         dashboard: page && { url: page.url, fd: page.socket?.fd },
       },
       {
@@ -364,6 +384,7 @@ export class Supervisor {
       this.#look();
     }
     this.#runs.delete(name);
+    if (this.#runs.size === 0) this.#closeFront();
     const wanted = run.isExitExpected || code === 0 || this.#stopping;
     this.#options.onEvent({ kind: "exited", name, code, signal: by, wanted });
     this.#look();
@@ -379,12 +400,10 @@ export class Supervisor {
   }
   /** On a full disk a start fails. That must not end this process, because attached masters end with it. */
   #startAgain(name: string): void {
-    try {
-      this.start([name]);
-    } catch (error) {
-      this.#line(name, `cannot be started again: ${(error as Error).message}`);
+    this.startWithFront([name]).catch((error: Error) => {
+      this.#line(name, `cannot be started again: ${error.message}`);
       this.#restartLater(name);
-    }
+    });
   }
 
   // ---------------------------------------------------------------- cluster membership and cluster.json

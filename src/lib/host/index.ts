@@ -1,7 +1,7 @@
 export { unlessAborted } from "./abort.js";
 export { type Clock, resolvesWithin, type Timer } from "./clock.js";
 export { DelayedTask } from "./delayed-task.js";
-export { descriptorOf } from "./descriptor.js";
+export { descriptorOf, setAccepting } from "./descriptor.js";
 export type { Disk, DiskFile, DiskLock, DiskLockHeld } from "./disk.js";
 export { DiskError } from "./disk.js";
 export { Disposers, openAllOrNone, startOrUnwind } from "./disposers.js";

@@ -1,9 +1,9 @@
 import type { Server as Http1Server, IncomingMessage, ServerResponse } from "node:http";
-import type { Server, Socket } from "node:net";
+import type { Socket } from "node:net";
 import type { HttpServerSession } from "../wire/http/index.js";
 
 // Moves HTTP clients away from a server that keeps running, for example because it is unhealthy. `ConnectionDrainer` closes the
-// existing connections gracefully, and `setAccepting` stops new connections from being accepted.
+// existing connections gracefully.
 
 /**
  * Drains the connections of one listener: it closes them gracefully, so that their clients reconnect and may reach another server.
@@ -56,28 +56,4 @@ export class ConnectionDrainer {
     this.#http2.clear();
     this.#http1.clear();
   }
-}
-
-/** Node's default listen backlog. */
-const BACKLOG = 511;
-
-/** The libuv handle of a listening socket. Each method returns 0 on success. */
-interface ListeningHandle {
-  readStart(): number;
-  readStop(): number;
-  listen(backlog: number): number;
-}
-
-/**
- * Pauses or resumes accepting connections on a listening socket that is shared with other processes. While this process is paused,
- * the other processes accept all new connections. Returns false if the server is not listening or libuv reports an error.
- *
- * Node.js has no API to pause a server. Closing the server is no alternative, because that closes the file descriptor, which Node.js
- * cannot duplicate beforehand. So this function calls the libuv handle directly: `readStart` followed by `readStop` makes libuv stop
- * polling the socket, and `listen` makes it poll again.
- */
-export function setAccepting(server: Server, isAccepting: boolean): boolean {
-  const handle = Reflect.get(server, "_handle") as ListeningHandle | null;
-  if (handle === null) return false;
-  return isAccepting ? handle.listen(BACKLOG) === 0 : handle.readStart() === 0 && handle.readStop() === 0;
 }

@@ -1,13 +1,13 @@
 import type { Socket } from "node:net";
 import tls, { type TLSSocket } from "node:tls";
 import { trustWholeBundle } from "../base/index.js";
-import { type Clock, descriptorOf, openAllOrNone } from "../host/index.js";
+import { type Clock, descriptorOf, openAllOrNone, setAccepting } from "../host/index.js";
 import { getMemoryBudget, Http2Sockets, OpenSockets, serveHttp1, trackHttp1Memory } from "../wire/socket/index.js";
 import { type ListenAt, type TakenAddress, withAddress } from "./address.js";
 import { ClientCaVerifier } from "./authorities.js";
 import { http1Server } from "./http1.js";
 import { http2Session } from "./http2.js";
-import { ConnectionDrainer, setAccepting } from "./leaving.js";
+import { ConnectionDrainer } from "./leaving.js";
 import type { BodyErrors, Handle, ListenerLimits } from "./types.js";
 
 export interface ListenerOptions {

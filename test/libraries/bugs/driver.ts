@@ -13,7 +13,8 @@ const FEED_EVERY_MS = 600;
 const FEED_GAP_MS_MAX = 4_000;
 const FEED_CALL_MS_MAX = 2_500;
 const NOTABLE_GAP_MS = 15_000;
-const WAIT_MS_MAX = 120_000;
+const START_MS_MAX = 300_000;
+const CATCH_UP_MS_MAX = 120_000;
 
 /** A client's own record of a run. */
 export interface Truth {
@@ -102,21 +103,24 @@ class ClientRecord {
 }
 
 /** Returns the names of the clients that made no progress in time. */
-async function waitForProgress(awaited: readonly ClientRecord[]): Promise<readonly string[]> {
+async function waitForProgress(awaited: readonly ClientRecord[], limitMs: number): Promise<readonly string[]> {
   const sinceMs = servedMs;
   const listSilent = () => awaited.filter(({ lastProgressMs }) => lastProgressMs <= sinceMs).map(({ participant }) => participant.name);
-  while (listSilent().length > 0 && servedMs < sinceMs + WAIT_MS_MAX) await sleep(FEED_EVERY_MS);
+  while (listSilent().length > 0 && servedMs < sinceMs + limitMs) await sleep(FEED_EVERY_MS);
   return listSilent();
 }
 
 const feeding = Promise.all(feeders.map(feed));
 const records = participants.map((participant) => new ClientRecord(participant).start());
-const silent = await waitForProgress(records);
+const silent = await waitForProgress(records, START_MS_MAX);
 if (silent.length > 0) throw new Error(`no progress before the first fault: ${silent.join(", ")}`);
 resumeFaults();
 await once(process.stdin.resume(), "end");
 const lastFaultMs = servedMs;
-await waitForProgress(records.filter(({ participant }) => !participant.mayStall));
+await waitForProgress(
+  records.filter(({ participant }) => !participant.mayStall),
+  CATCH_UP_MS_MAX,
+);
 isFeeding = false;
 await feeding;
 process.stdout.write(JSON.stringify(records.map((record) => record.conclude(lastFaultMs))), () => process.exit());

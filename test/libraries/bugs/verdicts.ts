@@ -3,6 +3,9 @@ import { formatShortDuration } from "../../../src/faults/table/index.js";
 import type { Result } from "./play.js";
 import type { Row } from "./table.js";
 
+/** This is more than the longest backoff of client-go, and less than a long fault lasts for a client of the API. */
+const STALL_MS_MAX = 80_000;
+
 /** Returns whether the bug did harm by the client's own record, and the report gave it a fitting finding that the twin did not get. */
 export function isNamed({ name, bug }: Row, results: readonly Result[]): boolean {
   const [own, twin] = [name, bug?.twin].map((wanted) => results.find((result) => result.name === wanted));
@@ -11,11 +14,13 @@ export function isNamed({ name, bug }: Row, results: readonly Result[]): boolean
   return own.harms.includes(bug.harm) && bug.findings.some((kind) => has(own, kind) && !has(twin, kind));
 }
 
-/** Returns what is wrong with a client that should pass. The length of a stall depends on the machine, so only its end is required. */
-export function listProblems({ name, failures, harms, hasCaughtUp }: Result): readonly string[] {
+/** Returns what is wrong with a client that should pass. Its stalls depend on the machine, so only a very long one counts. */
+export function listProblems({ name, failures, harms, hasCaughtUp, longestStallMs }: Result): readonly string[] {
   return [
     ...failures.map((kind) => `${name} is blamed: ${kind}`),
-    ...harms.filter((harm) => harm !== "stalled" || !hasCaughtUp).map((harm) => `${name} has in its own record: ${harm}`),
+    ...harms
+      .filter((harm) => harm !== "stalled" || !hasCaughtUp || longestStallMs > STALL_MS_MAX)
+      .map((harm) => `${name} has in its own record: ${harm}`),
   ];
 }
 
