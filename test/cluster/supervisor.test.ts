@@ -1,7 +1,9 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { request } from "node:https";
+import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { text } from "node:stream/consumers";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { readUpSettings } from "../../src/cli/up/flags.js";
 import { isAlive } from "../../src/cluster/directory/index.js";
@@ -100,6 +102,37 @@ test("a master is started although its supervisor has not yet heard of its end",
     await until("its end is noticed", () => supervisor.pidOf("m1") !== first.pid);
     expect(supervisor.running).toEqual(["m1"]);
     await supervisor.ready(60_000);
+  } finally {
+    await supervisor.stop();
+  }
+});
+
+const ANSWERS_AT_FRONT = `
+const { frontFd } = JSON.parse(require("node:fs").readFileSync(process.argv[2], "utf8"));
+if (frontFd !== undefined) require("node:net").createServer((socket) => socket.end(name)).listen({ fd: frontFd });
+`;
+
+test.skipIf(IS_WINDOWS)("masters that are started again accept at the shared address, which refuses clients while none runs", async () => {
+  const { spec, origin } = await planUp(dataDir, undefined, readUpSettings({ masters: "3", nodes: "0", ports: "auto" }));
+  const file = join(dataDir, "fake-master.cjs");
+  writeFileSync(file, FAKE_MASTER + ANSWERS_AT_FRONT);
+  const lent = { program: { node: process.execPath, file, environment: { ...process.env, UNREADY: "" } } } as never;
+  const supervisor = new Supervisor({ dataDir, cluster: spec, origin, attached: true, restart: false, onEvent: () => {}, lent });
+  const askFront = () => text(connect(Number(new URL(spec.front ?? "").port), "127.0.0.1"));
+  const kill = (name: string) => {
+    supervisor.kill(name, "SIGKILL");
+    return until(`${name} has ended`, () => !supervisor.running.includes(name));
+  };
+  await supervisor.prepareApi();
+  supervisor.start(["m1"]);
+  try {
+    await supervisor.startWithFront(["m2"]);
+    await kill("m1");
+    expect(await askFront()).toBe("m2");
+    await kill("m2");
+    await expect(askFront()).rejects.toThrow("ECONNREFUSED");
+    await supervisor.startWithFront(["m3"]);
+    expect(await askFront()).toBe("m3");
   } finally {
     await supervisor.stop();
   }

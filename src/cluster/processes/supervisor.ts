@@ -149,7 +149,7 @@ export class Supervisor {
     // A rolling restart that was under way must not start what a stop has just ended.
     if (this.#stopping) return;
     const front = this.#front;
-    const joinsFront = front === undefined ? this.#options.lent !== undefined : this.#runs.size > 0;
+    const joinsFront = front === undefined ? this.#options.lent?.frontFd !== undefined : this.#runs.size > 0;
     const page = this.#dashboard;
     this.#dashboard = page && { url: page.url };
     // Another command can see a master's process end before this parent gets the exit event.
@@ -180,10 +180,12 @@ export class Supervisor {
   /** Use this after the first start. If all masters have ended, it opens their shared socket again. */
   async startWithFront(names: readonly string[]): Promise<void> {
     const { front } = this.#options.cluster;
-    this.#frontReopened = this.#frontReopened.then(async () => {
-      if (front !== undefined && this.#runs.size === 0 && !this.#stopping) this.#front ??= await openFront(front);
-    });
-    await this.#frontReopened;
+    if (front !== undefined && this.#runs.size === 0 && !this.#stopping) {
+      this.#frontReopened = this.#frontReopened.then(async () => {
+        this.#front ??= await openFront(front);
+      });
+      await this.#frontReopened;
+    }
     this.start(names);
   }
 

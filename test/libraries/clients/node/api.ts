@@ -58,17 +58,23 @@ async function followWithInformer({ scope, endpoints, record }: Watcher): Promis
   informer.on("update", recordAs("put"));
   informer.on("delete", recordAs("delete"));
   let restart: NodeJS.Timeout | undefined;
+  let isStarting = false;
+  // A second start before the first has ended would open a second watch.
+  const start = (): Promise<void> => {
+    isStarting = true;
+    return informer.start().finally(() => (isStarting = false));
+  };
   const startSoon = (): void => {
     clearTimeout(restart);
-    restart = setTimeout(() => informer.start(), RETRY_MS);
+    restart = setTimeout(start, RETRY_MS);
   };
   informer.on("error", startSoon);
   if (IS_HARDENED) {
-    const watchdog = setInterval(() => informer.stop().then(startSoon), SILENCE_MS_MAX);
+    const watchdog = setInterval(() => isStarting || informer.stop().then(startSoon), SILENCE_MS_MAX);
     informer.on("change", () => watchdog.refresh());
     informer.on("connect", () => watchdog.refresh());
   }
-  await informer.start();
+  await start();
 }
 
 export const API_WAYS = {
