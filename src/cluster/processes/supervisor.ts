@@ -138,7 +138,7 @@ export class Supervisor {
     // Everything that can throw runs before the first socket is opened, so that none leaks.
     prepareCertificates(dataDir, cluster, cluster.masters);
     const file = readClusterFile(dataDir);
-    const opening = cluster.front === undefined ? undefined : openFront(cluster.front);
+    const opening = cluster.front === undefined ? undefined : openFront(cluster.front, { toKeep: this.#options.attached });
     const page = openDashboard(cluster, { known: file?.dashboard, othersRun: file !== undefined && listLiveMasters(file).length > 0 });
     this.#front = await opening;
     this.#dashboard = await page;
@@ -166,7 +166,7 @@ export class Supervisor {
       if (!this.#options.attached) for (const name of missing) this.kill(name, "SIGKILL");
       throw error;
     } finally {
-      if (!this.#options.attached || this.#runs.size === 0) this.#closeFront();
+      if (!front?.canBeKept || this.#runs.size === 0) this.#closeFront();
       page?.socket?.close();
     }
   }
@@ -182,7 +182,7 @@ export class Supervisor {
     const { front } = this.#options.cluster;
     if (front !== undefined && this.#runs.size === 0 && !this.#stopping) {
       this.#frontReopened = this.#frontReopened.then(async () => {
-        this.#front ??= await openFront(front);
+        this.#front ??= await openFront(front, { toKeep: true });
       });
       await this.#frontReopened;
     }
