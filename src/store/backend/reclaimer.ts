@@ -58,8 +58,10 @@ export class Reclaimer {
   /** Returns false if there is too little to gain. */
   async #run(): Promise<boolean> {
     const { db, directory, sizeBytes } = this.#parts;
+    const usedBytes = await sizeBytes();
+    // This is read after the wait, or packs that are removed during it would be forgotten.
     const dead = this.#dead;
-    if (dead === undefined || dead.bytes < (await sizeBytes()) * RECLAIM_SHARE) return false;
+    if (dead === undefined || dead.bytes < usedBytes * RECLAIM_SHARE) return false;
     this.#dead = undefined;
     for (let { from } = dead; from < dead.to && !this.#isClosed; ) {
       const next = directory.at(directory.find(from) + RECLAIM_PACKS);

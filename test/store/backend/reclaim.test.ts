@@ -6,6 +6,7 @@ import { SILENT } from "../../../src/lib/host/index.js";
 import { createNodeDisk } from "../../../src/lib/host/node/index.js";
 import { type LevelBackend, openLevelBackend } from "../../../src/store/backend/index.js";
 import { RECLAIM_BYTES_MIN } from "../../../src/store/backend/limits.js";
+import { Reclaimer } from "../../../src/store/backend/reclaimer.js";
 import { meta, scanned } from "../../conformance/backend.js";
 import { until } from "../../kit/until.js";
 
@@ -61,4 +62,20 @@ test("what an earlier process left is given back after the next checkpoint", asy
   await backend.checkpoint(meta(RECORDS * 2 + 1));
   await until("the files are small", async () => (await backend.sizeBytes()) < LEFT_BYTES_MAX, 10_000);
   await backend.close();
+});
+
+test("packs that are removed while the files are being measured are reclaimed too", async () => {
+  const merged = await new Promise((resolve) => {
+    const reclaimer = new Reclaimer({
+      db: { compactRange: async (from: unknown, to: unknown) => resolve([from, to]) },
+      directory: { at: () => undefined, find: () => 0 },
+      sizeBytes: async () => RECLAIM_BYTES_MIN,
+      log: SILENT,
+    });
+    reclaimer.note("a", RECLAIM_BYTES_MIN);
+    reclaimer.note("b", 1);
+    reclaimer.start();
+    reclaimer.note("c", 1);
+  });
+  expect(merged).toEqual(["a", "c"]);
 });
