@@ -9,6 +9,7 @@ import {
   type LineCounter,
   type Pair,
   Scalar,
+  type Tags,
   visit,
   type YAMLMap,
 } from "yaml";
@@ -203,15 +204,50 @@ const needsDoubleQuotes = (text: string): boolean =>
   TIME.test(text) ||
   typeof plain(text) !== "string";
 
+/** The library copies its output once for each level of nesting, so it gets only values of at most this depth. */
+const LIBRARY_DEPTH_MAX = 32;
+
+const isDeeperThan = (value: unknown, depth: number): value is object =>
+  typeof value === "object" && value !== null && (depth === 0 || Object.values(value).some((child) => isDeeperThan(child, depth - 1)));
+
 /** Keys sorted, lists not indented: as Kubernetes prints YAML. */
 export function encodeYaml(object: Json | KubeObject): string {
-  const document = new Document(object, { version: "1.1", sortMapEntries: true, aliasDuplicateObjects: false });
+  const parts: string[] = [];
+  writeNested(parts, object, "");
+  return parts.join("");
+}
+
+/** `lead` precedes the value's first line, and may contain the dashes of enclosing lists. Further lines are indented as far. */
+function writeNested(parts: string[], value: unknown, lead: string): void {
+  const indent = " ".repeat(lead.length);
+  const write = (start: string, text: string): void => void parts.push(start, indent ? text.replace(/\n(?=[^\n])/g, `\n${indent}`) : text);
+  if (!isDeeperThan(value, LIBRARY_DEPTH_MAX)) return write(lead, encodeShallow(value));
+  const isList = Array.isArray(value);
+  const children: [string, unknown][] = Object.entries(value).filter(([, child]) => child !== undefined);
+  if (!isList) children.sort(([a], [b]) => (a < b ? -1 : 1));
+  for (const [at, [key, child]] of children.entries()) {
+    const start = at === 0 ? lead : indent;
+    if (!isDeeperThan(child, LIBRARY_DEPTH_MAX - 1)) write(start, encodeShallow(isList ? [child] : { [key]: child }));
+    else if (isList) writeNested(parts, child, `${start}- `);
+    else {
+      // The placeholder makes the library quote the key.
+      write(start, encodeShallow({ [key]: 0 }).replace(/ 0\n$/, "\n"));
+      writeNested(parts, child, Array.isArray(child) ? indent : `${indent}  `);
+    }
+  }
+}
+
+function encodeShallow(object: unknown): string {
+  const document = new Document(object, { version: "1.1", sortMapEntries: true, aliasDuplicateObjects: false, customTags: withPlainDot });
   visit(document, {
     Scalar: (_, node) => {
       if (typeof node.value === "string" && needsDoubleQuotes(node.value)) node.type = Scalar.QUOTE_DOUBLE;
     },
   });
-  const text = document.toString({ indentSeq: false, lineWidth: 0, singleQuote: true });
-  // The library quotes a lone dot, because YAML 1.1 reads it as a number; managed fields contain many of them.
-  return text.replace(/^( *(?:- )*)'\.':/gm, "$1.:");
+  return document.toString({ indentSeq: false, lineWidth: 0, singleQuote: true });
 }
+
+/** The library would quote a lone dot, which YAML 1.1 reads as a number and Go does not. Managed fields contain many of them. */
+const withPlainDot = (tags: Tags): Tags =>
+  tags.map((tag) => (typeof tag === "object" && "test" in tag && tag.test?.test(".") ? { ...tag, test: FLOAT_BUT_DOT } : tag));
+const FLOAT_BUT_DOT = /^(?!\.$)[-+]?(?:\d[\d_]*)?\.[\d_]*$/;
