@@ -3,8 +3,6 @@ import { once } from "node:events";
 import { resolve } from "node:path";
 import { promisify } from "node:util";
 import { describe, expect, test } from "vitest";
-import { missingProgram } from "../kit/missing.js";
-import { lacks } from "../kit/needs.js";
 import { assertRunning } from "./api-systems.js";
 import { frameOf, parse } from "./h2load.js";
 import { whereIs } from "./systems.js";
@@ -34,14 +32,10 @@ describe("a bench runs and prints what it measured; how fast is no test's busine
     }
   }, 600_000);
 
-  test.skipIf(lacks(missingProgram("h2load")))(
-    "puts as a table",
-    async () => {
-      const table = await bench(["put", "--short", ...BRIEF]);
-      expect(table).toMatch(/^put 100 x 10 +[\d,.]+ /m);
-    },
-    600_000,
-  );
+  test("puts as a table", async () => {
+    const table = await bench(["put", "--short", ...BRIEF]);
+    expect(table).toMatch(/^put 100 x 10 +[\d,.]+ /m);
+  }, 600_000);
 });
 
 describe("benches without a peer", () => {
@@ -54,9 +48,8 @@ describe("benches without a peer", () => {
   }, 600_000);
 });
 
-describe.skipIf(lacks(missingProgram("h2load")))("within TLS", () => {
+describe("within TLS", () => {
   test("both systems are loaded by the same client", async () => {
-    // h2load waits for good when its time is over before all its connections stand.
     const table = await bench(["range", "--tls", "--short", ...BRIEF]);
     expect(table).toMatch(/^range within TLS: /m);
     expect(table).toMatch(/^serializable range 1 x 1 +[1-9][\d,.]* /m);

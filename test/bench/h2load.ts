@@ -48,24 +48,6 @@ interface Load {
   readonly within?: readonly [string, ...string[]];
 }
 
-/** Posts one gRPC message over and over. h2load sees HTTP's status only: callers look at the store's revision for the rest. */
-export const h2load = (options: {
-  readonly endpoint: string;
-  readonly path: string;
-  readonly message: Bytes;
-  readonly shape: Shape;
-  readonly seconds: number;
-  readonly requests?: number;
-}): Promise<LoadResult> =>
-  loadHttp({
-    url: `${options.endpoint}${options.path}`,
-    body: frameOf(options.message),
-    headers: ["content-type: application/grpc", "te: trailers"],
-    shape: options.shape,
-    seconds: options.seconds,
-    ...(options.requests === undefined ? {} : { requests: options.requests }),
-  });
-
 /** h2load waits for good when its time is over before all its connections stand: it is given more then. */
 const TRIES = 5;
 

@@ -8,7 +8,7 @@ import { versionOf, whereIs } from "./systems.js";
 import { summarise, tableText } from "./table.js";
 
 const HELP = `npm run bench -- NAME [NAME...] [--pairs 5] [--seconds 4 | --requests N] [--kills 20] [--settle 60] [--idle 20] [--keys 1000000] [--watchers 10000]
-                     [--changes 2000] [--nodes 1000] [--heartbeat-factor 1] [--peers FOLDER]
+                     [--changes 2000] [--nodes 1000] [--heartbeat-factor 1] [--peers FOLDER] [--members 3] [--only PATTERN]
                      [--peer PATH-OF-ETCD] [--api-peer PATH-OF-KUBE-APISERVER] [--node-peer KUBECONFIG] [--proxy-peer PATH-OF-KUBE-PROXY]
                      [--dns-peer PATH-OF-COREDNS] [--tls] [--grpc-server wire|grpc-js] [--json] [--short]
 
@@ -17,7 +17,7 @@ ${Object.entries(BENCHES)
   .join("\n")}
 
 Both systems are up at once, three members each, and are loaded in turn; the ratio is trimast over etcd, pair by pair, its median and its
-spread. h2load is in Debian's nghttp2-client, etcd in etcd-server. The folder of --peers has etcd, kube-apiserver,
+spread. h2load is in Debian's nghttp2-client, etcd in etcd-server. The folder of --peers has etcd, its benchmark, kube-apiserver,
 kube-controller-manager, kube-scheduler and kwok.`;
 
 const text = { type: "string" } as const;
@@ -28,6 +28,8 @@ const { values, positionals } = parseArgs({
     pairs: text,
     seconds: text,
     requests: text,
+    members: text,
+    only: text,
     kills: text,
     settle: text,
     idle: text,
@@ -60,12 +62,13 @@ async function main(): Promise<number> {
   const peerBinary = values.peer ?? findPeer("etcd");
   if (peerBinary === undefined) process.stderr.write("etcd is not installed (Debian: etcd-server): measuring trimast alone\n");
   const h2load = whereIs("h2load") !== undefined;
-  if (!h2load) process.stderr.write("h2load is not installed (Debian: nghttp2-client): puts and ranges cannot be measured\n");
   const options = {
     pairs: number(values.pairs, 5, 1),
     seconds: number(values.seconds, 4, 1),
     requests: values.requests === undefined ? undefined : Number(values.requests),
     warmRunsMax: values.requests === undefined ? number(undefined, 16, 1) : 0,
+    members: values.members === undefined ? undefined : Number(values.members),
+    only: values.only === undefined ? undefined : new RegExp(values.only),
     kills: number(values.kills, 20, 1),
     settleSeconds: number(values.settle, 60, 1),
     idleSeconds: number(values.idle, 20, 1),

@@ -9,6 +9,9 @@ export interface BenchOptions {
   readonly requests: number | undefined;
   /** Unmeasured, before the pairs: as many as there is something to gain by, and no more than this. */
   readonly warmRunsMax: number;
+  /** These two are for the workloads of etcd's benchmark program. */
+  readonly members: number | undefined;
+  readonly only: RegExp | undefined;
   readonly kills: number;
   readonly settleSeconds: number;
   readonly idleSeconds: number;

@@ -26,7 +26,7 @@ export class Pace {
   }
   /** `looksOnce`: for a run whose figures do not count. */
   static async start(options: BenchOptions, { looksOnce = false } = {}): Promise<Pace> {
-    const binary = options.h2load ? options.peerBinary : undefined;
+    const binary = options.peerBinary;
     return new Pace(binary === undefined ? undefined : await startEtcd(binary), options, looksOnce);
   }
   async around(run: () => Promise<number>): Promise<Paced> {

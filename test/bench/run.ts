@@ -1,5 +1,6 @@
 import { apiBench } from "./api.js";
 import { containersBench } from "./containers.js";
+import { etcdToolBench } from "./etcd-tool.js";
 import { failover } from "./failover.js";
 import { ingressBench } from "./front.js";
 import { heldBench, idleNodesBench } from "./held.js";
@@ -24,14 +25,19 @@ type Bench = { readonly what: string; readonly needsH2load: boolean } & (
 
 /** Those with a browser or large texts are loaded when they run: that takes as long as all others together. */
 export const BENCHES: Readonly<Record<string, Bench>> = {
-  put: { what: "puts a second", needsH2load: true, run: (f, o) => throughput(f, putWorks(), o) },
-  range: { what: "serializable reads of one key a second", needsH2load: true, run: (f, o) => throughput(f, rangeWorks(true), o) },
+  "etcd-tool": { what: "the workloads of etcd's own benchmark program", needsH2load: false, own: etcdToolBench },
+  put: { what: "puts a second", needsH2load: false, run: (f, o) => throughput(f, putWorks(), o) },
+  range: {
+    what: "serializable reads a second, each of one key among many",
+    needsH2load: false,
+    run: (f, o) => throughput(f, rangeWorks(true), o),
+  },
   "linearizable-range": {
-    what: "linearizable reads of one key a second",
-    needsH2load: true,
+    what: "linearizable reads a second, each of one key among many",
+    needsH2load: false,
     run: (f, o) => throughput(f, rangeWorks(false), o),
   },
-  latency: { what: "mean time of one call after another", needsH2load: true, run: (f, o) => throughput(f, latencyWorks(), o, "meanMs") },
+  latency: { what: "mean time of one call after another", needsH2load: false, run: (f, o) => throughput(f, latencyWorks(), o, "meanMs") },
   failover: { what: "from SIGKILL of the leader to the next put", needsH2load: false, run: failover },
   memory: { what: "resident memory, fresh", needsH2load: false, run: memory },
   watch: { what: "one event to many watchers", needsH2load: false, run: watch },
@@ -63,12 +69,11 @@ export const BENCHES: Readonly<Record<string, Bench>> = {
   reload: { what: "a master with many pods: its restart, and lists with selectors", needsH2load: false, own: reloadBench },
 };
 
-/** Both sides up, one bench, both down. */
-/** Loaded by h2load, which speaks TLS as soon as the endpoint says so. */
-const WITHIN_TLS: ReadonlySet<string> = new Set(["put", "range", "linearizable-range", "latency"]);
+const WITHIN_TLS: ReadonlySet<string> = new Set(["etcd-tool", "put", "range", "linearizable-range", "latency"]);
 
 export async function runBench(name: string, options: BenchOptions): Promise<Row[]> {
   if (options.tls && !WITHIN_TLS.has(name)) throw new Error(`--tls is for ${[...WITHIN_TLS].join(", ")}`);
+  if ((options.members ?? options.only) !== undefined && name !== "etcd-tool") throw new Error("--members and --only are for etcd-tool");
   const bench = BENCHES[name];
   if (bench === undefined) throw new Error(`no bench ${name}; there are: ${Object.keys(BENCHES).join(", ")}`);
   if (bench.needsH2load && !options.h2load) throw new Error(`${name} needs h2load: install nghttp2-client (Debian), or nghttp2 (Homebrew)`);

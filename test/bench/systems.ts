@@ -3,6 +3,7 @@ import { mkdtempSync, openSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
+import { bundledScriptPath } from "../../src/cluster/processes/index.js";
 import type { GrpcAdapter } from "../../src/cluster/settings/index.js";
 import { isSecure } from "../../src/lib/host/index.js";
 import { RemoteEtcd, type RemoteTls } from "../../src/store/etcd/rpc/client/index.js";
@@ -19,7 +20,7 @@ const READY_MS_MAX = 180_000;
 const POLL_MS = 50;
 const STATUS_MS_MAX = 2_000;
 
-/** Three members of one kind on this machine. */
+/** The members of one kind on this machine. */
 export interface System {
   readonly name: "trimast" | "etcd";
   readonly members: readonly Member[];
@@ -35,6 +36,8 @@ export interface Member {
 
 export interface StartOptions {
   readonly wait?: boolean;
+  /** Only for members that are started with etcd's flags. Default: 3. */
+  readonly members?: number | undefined;
   /** TLS to clients and between members, both sides of which show certificates. */
   readonly tls?: boolean;
   /** Ours alone. */
@@ -43,7 +46,7 @@ export interface StartOptions {
 
 /** The same files for both systems. */
 let authority: { readonly ca: TestCa; readonly member: { readonly certFile: string; readonly keyFile: string } } | undefined;
-function certificates(): NonNullable<typeof authority> {
+export function certificates(): NonNullable<typeof authority> {
   if (authority !== undefined) return authority;
   const ca = new TestCa();
   process.once("exit", () => ca.remove());
@@ -74,11 +77,18 @@ export async function startTrimast(options: StartOptions = {}): Promise<System> 
   return started(system, options);
 }
 
-export async function startEtcd(binary: string, options: StartOptions = {}): Promise<System> {
-  const ports = await freePorts(6);
+type Command = readonly [program: string, ...words: string[]];
+
+export const startEtcd = (binary: string, options: StartOptions = {}): Promise<System> => startWithFlags("etcd", [binary], options);
+export const startTrimastEtcd = (options: StartOptions): Promise<System> =>
+  startWithFlags("trimast", [process.execPath, bundledScriptPath("trimast.js"), "etcd"], options);
+
+async function startWithFlags(name: System["name"], command: Command, options: StartOptions): Promise<System> {
+  const { members: length = 3 } = options;
+  const ports = await freePorts(2 * length);
   const directory = mkdtempSync(join(tmpdir(), "trimast-bench-"));
   const url = (port: number | undefined): string => `${options.tls ? "https" : "http"}://127.0.0.1:${port}`;
-  const members = [0, 1, 2].map((i) => ({
+  const members = Array.from({ length }, (_, i) => ({
     name: `e${i + 1}`,
     endpoint: url(ports[i * 2]),
     peer: url(ports[i * 2 + 1]),
@@ -86,11 +96,11 @@ export async function startEtcd(binary: string, options: StartOptions = {}): Pro
   }));
   const cluster = members.map((m) => `${m.name}=${m.peer}`).join(",");
   const system: System = {
-    name: "etcd",
+    name,
     members,
     start: ({ name }) => {
       const m = members.find((x) => x.name === name);
-      if (m) m.process = spawnEtcd(binary, { ...m, directory, cluster });
+      if (m) m.process = spawnEtcd(command, { ...m, directory, cluster });
     },
     kill: killMember,
     stop: async () => {
@@ -102,7 +112,7 @@ export async function startEtcd(binary: string, options: StartOptions = {}): Pro
 }
 
 function spawnEtcd(
-  binary: string,
+  [program, ...words]: Command,
   m: { readonly name: string; readonly endpoint: string; readonly peer: string; readonly directory: string; readonly cluster: string },
 ): ChildProcess {
   const log = openSync(join(m.directory, `${m.name}.log`), "a");
@@ -120,11 +130,7 @@ function spawnEtcd(
     "log-level": "error",
     ...(isSecure(m.endpoint) ? etcdTls() : {}),
   };
-  return spawn(
-    binary,
-    Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`),
-    { stdio: ["ignore", log, log] },
-  );
+  return spawn(program, [...words, ...Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`)], { stdio: ["ignore", log, log] });
 }
 
 function etcdTls(): Readonly<Record<string, string>> {
@@ -217,9 +223,9 @@ export function versionOf(binary: string): string {
   }
 }
 
-/** Resident size of a process, in bytes; what /proc says. */
-export function residentBytes(m: Member): number {
-  const line = /VmRSS:\s+(\d+) kB/.exec(readFileSync(`/proc/${m.process?.pid}/status`, "utf8"));
+/** Resident size of a process, in bytes: now, or at its peak. */
+export function residentBytes(m: Member, field: "VmRSS" | "VmHWM" = "VmRSS"): number {
+  const line = new RegExp(`${field}:\\s+(\\d+) kB`).exec(readFileSync(`/proc/${m.process?.pid}/status`, "utf8"));
   return Number(line?.[1] ?? Number.NaN) * 1024;
 }
 /** Processor time used so far, in seconds. */

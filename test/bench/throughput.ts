@@ -1,40 +1,46 @@
 import { NO_BYTES } from "../../src/lib/base/index.js";
 import * as pb from "../../src/lib/wire/gen/etcd-rpc.js";
-import { putOf, rangeOf } from "../chaos/requests.js";
+import { rangeOf } from "../chaos/requests.js";
 import { underOneLeader } from "../kit/leaders.js";
-import { h2load, nameOf, SHAPES, type Shape } from "./h2load.js";
+import { loadGrpc } from "./grpc-load.js";
+import { nameOf, SHAPES, type Shape } from "./h2load.js";
 import { alternate, type BenchOptions, type Field, warmUp } from "./options.js";
 import { inTime, leaderOf, type Member, others, type System, withApi } from "./systems.js";
 import type { Row } from "./table.js";
 
-/** As PERFORMANCE's figures: a key of 16 bytes, a value of 256. */
-const KEY = "benchmark-key-16";
+/** Keys have 16 bytes, and values 256. */
+const KEYS = 10_000;
+/** A prime stride visits all keys, and neighbouring requests do not use neighbouring keys. */
+const KEY_STRIDE = 7_919;
+const keyOf = (n: number): Buffer => Buffer.from(`bench/${String((n * KEY_STRIDE) % KEYS).padStart(10, "0")}`);
+const forEachKey = (message: Work["message"]): Uint8Array[] => Array.from({ length: KEYS }, (_, n) => message(n));
 const VALUE = Buffer.alloc(256, "v");
 const TXN_PUTS = 4;
 
 interface Work {
   readonly name: string;
   readonly path: string;
-  readonly message: Uint8Array;
+  readonly message: (n: number) => Uint8Array;
   readonly shape: Shape;
   readonly through: "leader" | "follower";
   /** Revisions that one call makes. */
   readonly writes: number;
 }
 
-const PUT = { path: pb.KVService.put.path, message: pb.PutRequest.bytes({ key: Buffer.from(KEY), value: VALUE }), writes: 1 };
+const PUT = { path: pb.KVService.put.path, message: (n: number) => pb.PutRequest.bytes({ key: keyOf(n), value: VALUE }), writes: 1 };
 const TXN = {
   path: pb.KVService.txn.path,
-  message: pb.TxnRequest.bytes({
-    compare: [],
-    success: Array.from({ length: TXN_PUTS }, (_, i) => ({ requestPut: { key: Buffer.from(`${KEY.slice(0, -1)}${i}`), value: VALUE } })),
-    failure: [],
-  }),
+  message: (n: number) =>
+    pb.TxnRequest.bytes({
+      compare: [],
+      success: Array.from({ length: TXN_PUTS }, (_, i) => ({ requestPut: { key: keyOf(n * TXN_PUTS + i), value: VALUE } })),
+      failure: [],
+    }),
   writes: 1,
 };
 const range = (serializable: boolean) => ({
   path: pb.KVService.range.path,
-  message: pb.RangeRequest.bytes({ key: Buffer.from(KEY), rangeEnd: NO_BYTES, serializable }),
+  message: (n: number) => pb.RangeRequest.bytes({ key: keyOf(n), rangeEnd: NO_BYTES, serializable }),
   writes: 0,
 });
 
@@ -70,7 +76,7 @@ export async function throughput(
   options: BenchOptions,
   shown: "perSecond" | "meanMs" = "perSecond",
 ): Promise<Row[]> {
-  await fill(field);
+  await fill(field, options);
   const rows: Row[] = [];
   for (const work of works) {
     await warmUp(field, options, (system) => run(system, work, options));
@@ -83,10 +89,9 @@ export async function throughput(
   return rows;
 }
 
-async function fill(field: Field): Promise<void> {
-  for (const system of [field.ours, field.peer]) {
-    if (system) await withApi(await leaderOf(system), (api) => api.put(inTime(30_000), putOf(KEY, VALUE)));
-  }
+async function fill(field: Field, options: BenchOptions): Promise<void> {
+  const work: Work = { name: "fill", ...PUT, shape: SHAPES[1], through: "leader" };
+  await alternate(field, 1, (system) => run(system, work, { ...options, requests: Math.min(KEYS, options.requests ?? KEYS) }));
 }
 
 interface Speed {
@@ -101,21 +106,20 @@ async function run(system: System, work: Work, options: BenchOptions): Promise<S
 /** What one side puts a second, in one load. */
 export const putsASecond = async (system: System, shape: Shape, options: BenchOptions): Promise<number> =>
   (await run(system, { name: "put", ...PUT, shape, through: "leader" }, options)).perSecond;
-/** Failures that HTTP does not show are seen in the revision: what was answered is there. */
+/** The revision shows that every acknowledged write was stored. */
 async function load(system: System, work: Work, options: BenchOptions): Promise<Speed> {
   const leader = await leaderOf(system);
   const target = work.through === "leader" ? leader : (others(system, leader)[0] as Member);
   const before = await revisionOf(leader);
-  const result = await h2load({
+  const result = await loadGrpc({
     endpoint: target.endpoint,
     path: work.path,
-    message: work.message,
+    messages: forEachKey(work.message),
     shape: work.shape,
     seconds: options.seconds,
-    ...(options.requests === undefined ? {} : { requests: options.requests }),
+    requests: options.requests,
   });
   const after = await revisionOf(leader);
-  if (result.failed > 0) throw new Error(`${system.name}: ${result.failed} of ${work.name} failed`);
   if (after - before < result.succeeded * work.writes) {
     throw new Error(`${system.name}: ${result.succeeded} of ${work.name} were answered, the revision grew by ${after - before}`);
   }
@@ -133,4 +137,4 @@ async function sweep(system: System, revision: number): Promise<void> {
   }
 }
 const revisionOf = (m: Member): Promise<number> =>
-  withApi(m, async (api) => (await api.range(inTime(30_000), rangeOf(KEY, { countOnly: true }))).header.revision);
+  withApi(m, async (api) => (await api.range(inTime(30_000), rangeOf("bench/", { countOnly: true }))).header.revision);
