@@ -40,6 +40,7 @@ export default defineConfig(({ mode }) => {
         "./test/kit/file-cpu.ts",
         "./test/kit/file-home.ts",
         "./test/kit/file-seed.ts",
+        "./test/kit/file-buffers.ts",
         "./test/kit/file-limits.ts",
         "./test/kit/file-commands.ts",
       ],

@@ -1,3 +1,5 @@
+import "../kit/file-buffers.js";
+
 import { parseArgs } from "node:util";
 import { RUN_SEED, seedsFrom } from "../kit/seeds.js";
 import type { Bug } from "./bugs.js";

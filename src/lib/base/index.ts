@@ -1,6 +1,7 @@
 export { assertDefined, Bug, check, unreachable, verify } from "./assert.js";
 export type { Brand, ClusterId, Index, LeaseId, MemberId, Revision, Term } from "./brand.js";
 export { clusterId, hexId, index, leaseId, memberId, NO_LEASE, NO_MEMBER, revision, term } from "./brand.js";
+export { borrowBuffer, borrowExactly, holdFreeBuffers, overwriteReleasedBuffers, POOLED_BYTES_MIN, releaseBuffer } from "./buffer-pool.js";
 export { ByteCollector } from "./byte-collector.js";
 export type { Bytes } from "./bytes.js";
 export {
@@ -20,6 +21,7 @@ export { crc32c, crc32cOfLatin1 } from "./crc32c.js";
 export { formatDuration, parseDuration } from "./duration.js";
 export type { Family, Labels, MetricType } from "./exposition.js";
 export { counter, counters, EXPOSITION_TYPE, familiesText, gauge, sampleLine } from "./exposition.js";
+export { noteGarbage, setYoungCollector } from "./garbage.js";
 export { Heap } from "./heap.js";
 export { type JsonEntry, JsonFaultError, JsonReader, type JsonShapes } from "./json-reader.js";
 export { keptBytes, keptRoom } from "./kept.js";

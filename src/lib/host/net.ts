@@ -6,6 +6,8 @@ export interface Link {
    * Queues a frame. Returns "full" when more than LINK_QUEUE_BYTES_MAX are queued: the frame is dropped and the caller decides what to do.
    */
   send(frame: Bytes): "sent" | "full" | "closed";
+  /** @internal True if `send` never reads a frame after it has returned, so that the sender may reuse the buffer. */
+  readonly copiesFrames?: boolean;
   close(): void;
 }
 

@@ -4,6 +4,7 @@ import { DirectoryLocked, StartRefused, watchForDirectoryRemoval } from "../../c
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
 import { keepOwnLogShort } from "../../cluster/processes/index.js";
 import type { MasterArguments } from "../../cluster/settings/index.js";
+import { setYoungCollector } from "../../lib/base/index.js";
 import { classifyWriteFailure } from "../../lib/host/folders/index.js";
 import { type Disposers, type Log, startOrUnwind } from "../../lib/host/index.js";
 import { createNodeLog } from "../../lib/host/node/index.js";
@@ -13,6 +14,7 @@ import { WalCorrupt, WalTooNew } from "../../store/wal/index.js";
 import { nameOf, openControl, type WatchedMember } from "./control.js";
 import { type MasterOptions, type RunningMaster, startMaster } from "./master.js";
 import { startOthers } from "./start-others.js";
+import { collectYoungGeneration } from "./young-collector.js";
 
 export type { MasterArguments } from "../../cluster/settings/index.js";
 
@@ -29,6 +31,7 @@ export async function runMaster(
 }
 
 async function startProcess(args: ProcessArguments, log: Log, controlled: () => void, disposers: Disposers): Promise<RunningMaster> {
+  setYoungCollector(collectYoungGeneration);
   const running: { master?: RunningMaster; control?: ControlServer; watched?: WatchedMember } = {};
   const stop = stopper(running);
   for (const event of ["SIGTERM", "SIGINT", ...(args.attached ? ["disconnect"] : [])]) {

@@ -1,6 +1,6 @@
 import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
-import { type Bytes, check } from "../../lib/base/index.js";
+import { type Bytes, check, noteGarbage } from "../../lib/base/index.js";
 import { DiskError, type Log } from "../../lib/host/index.js";
 import { addPack, bucketOf, copyDigests, type Digests, digestOf, firstDifference, removePack } from "./digest.js";
 import { Directory } from "./directory.js";
@@ -100,6 +100,7 @@ export class Generation {
     return this.#hasMetDamage;
   }
 
+  /** Returns a view of the value's pack. */
   get(key: SpaceKey): Bytes | undefined {
     for (let at = this.#directory.find(key); ; at--) {
       const packKey = this.#directory.at(at);
@@ -282,6 +283,7 @@ export class Generation {
     if (this.#lastRead?.packKey === packKey) return this.#lastRead.stored;
     const stored = this.#read(packKey, verifyPack);
     if (stored === undefined) return undefined;
+    noteGarbage(stored.length);
     this.#lastRead = { packKey, stored };
     return stored;
   }

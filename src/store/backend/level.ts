@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { Bug, type Bytes, check } from "../../lib/base/index.js";
+import { Bug, type Bytes, check, copyBytes } from "../../lib/base/index.js";
 import { removeGeneration } from "../disposal/index.js";
 import { type Current, FORMAT, generationName, writeCurrent } from "./files.js";
 import { EVERYTHING, Generation, type Range } from "./generation.js";
@@ -55,13 +55,25 @@ export class LevelBackend implements Backend {
     return this.#generation.meta;
   }
 
+  /** Returns a copy, because a view would keep a whole pack in memory, and the packs of a layer are reused. */
   get(key: SpaceKey): Bytes | undefined {
+    const view = this.peek(key);
+    return view && copyBytes(view);
+  }
+
+  /** @internal */
+  peek(key: SpaceKey): Bytes | undefined {
     const layered = this.#overlay.get(key);
     return layered === undefined ? this.#generation.get(key) : (layered ?? undefined);
   }
 
   put(key: SpaceKey, value: Bytes): void {
     this.#overlay.put(key, value);
+  }
+
+  /** @internal */
+  reserve(key: SpaceKey, bytes: number): Buffer | undefined {
+    return this.#overlay.layerFor(key).reserve(key, bytes);
   }
 
   delete(key: SpaceKey): void {
@@ -172,6 +184,7 @@ export class LevelBackend implements Backend {
     if (raisesBar) await this.#setCurrent({ ...this.#current, format });
     await this.#generation.write(layer.settle(), meta);
     this.#overlay.drop(layer);
+    layer.release();
     await this.#markReadable();
     // Write CURRENT at most once per checkpoint. The raised format already implies that the database exists, so `used` can wait.
     if (!this.#current.used && !raisesBar) await this.#setCurrent({ ...this.#current, used: true, format });

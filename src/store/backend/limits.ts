@@ -10,6 +10,9 @@ export const PACK_PAIRS_MAX = 32;
 /** Packs being filled share buffers of this size. The first buffer of a layer is smaller, because most layers are small. */
 export const RUN_BUFFER_BYTES = 64 * 1024;
 export const RUN_FIRST_BYTES = 4 * 1024;
+/** A buffer has room for this many large packs, up to this size, so that little of it stays unused. */
+export const RUN_BUFFER_PACKS = 3;
+export const RUN_BUFFER_BYTES_MAX = 2 * 1024 * 1024;
 /** Removed packs are worth merging files for from this size on, if they are this share of the disk's use. */
 export const RECLAIM_BYTES_MIN = 16 * 1024 * 1024;
 export const RECLAIM_SHARE = 0.25;

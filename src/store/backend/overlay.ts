@@ -40,10 +40,15 @@ export class Overlay<L extends Layer> {
   }
 
   put(key: SpaceKey, value: Layered): void {
+    this.layerFor(key).put(key, value);
+  }
+
+  /** Checks the key, and returns the layer that takes writes. */
+  layerFor(key: SpaceKey): L {
     // For an empty key, charCodeAt returns NaN.
     if (!(key.charCodeAt(0) > RESERVED_BUCKET)) throw new Bug("key is empty or in the backend's own bucket");
     if (key.length > KEY_BYTES_MAX) throw new Bug(`key of ${key.length} bytes, and ${KEY_BYTES_MAX} is the limit`);
-    this.#open.put(key, value);
+    return this.#open;
   }
 
   pendingBytes(): number {

@@ -1,4 +1,3 @@
-import type { Bytes } from "../../lib/base/index.js";
 import { bucketOf } from "./digest.js";
 import { RUN_FIRST_BYTES } from "./limits.js";
 import type { Layer, Layered } from "./overlay.js";
@@ -56,7 +55,20 @@ export class PackLayer implements Layer {
     if (bucketOf(key) !== this.#bucket) this.#turnTo(bucketOf(key));
     if (key <= this.#top.key) this.#changes.set(key, value);
     // A key above the highest one does not exist, so there is nothing to delete. A tombstone would hide a later put.
-    else if (value !== null) this.#append(key, value);
+    else if (value !== null) this.#runFor(key).add(key, value);
+  }
+
+  /** Returns undefined for a key that is not new. */
+  reserve(key: SpaceKey, bytes: number): Buffer | undefined {
+    if (bucketOf(key) !== this.#bucket) this.#turnTo(bucketOf(key));
+    if (key <= this.#top.key) return undefined;
+    this.bytes += key.length + bytes;
+    return this.#runFor(key).reserve(key, bytes);
+  }
+
+  /** Called once the layer is in the database, and has left the overlay. */
+  release(): void {
+    for (const run of this.#runs.values()) run.release();
   }
 
   /** The layer's packs, and its changes to stored pairs in order of keys. Changes to pairs in its own packs are already applied. */
@@ -78,13 +90,14 @@ export class PackLayer implements Layer {
     return { changes, packs, tops };
   }
 
-  #append(key: SpaceKey, value: Bytes): void {
+  /** Makes `key` the top of its bucket, and returns the run that it must be added to. */
+  #runFor(key: SpaceKey): PackRun {
     if (this.#run === undefined) {
       this.#run = new PackRun(RUN_FIRST_BYTES);
       this.#runs.set(this.#bucket, this.#run);
     }
-    this.#run.add(key, value);
     this.#top.key = key;
+    return this.#run;
   }
 
   #turnTo(bucket: number): void {

@@ -1,11 +1,12 @@
-import type { Bytes } from "../../lib/base/index.js";
-import { PACK_BYTES, PACK_PAIRS_MAX, RUN_BUFFER_BYTES } from "./limits.js";
+import { type Bytes, borrowBuffer, releaseBuffer } from "../../lib/base/index.js";
+import { PACK_BYTES, PACK_PAIRS_MAX, RUN_BUFFER_BYTES, RUN_BUFFER_BYTES_MAX, RUN_BUFFER_PACKS } from "./limits.js";
 import { PACK_HEAD_BYTES, PAIR_HEAD_BYTES, type Pack, seal, valueIn } from "./pack.js";
 import type { SpaceKey } from "./types.js";
 
 /** Builds packs from pairs of one bucket, which are added in order of their keys and written directly in their stored form. */
 export class PackRun {
   readonly #packs: Pack[] = [];
+  readonly #borrowed: Buffer[] = [];
   #bytes: Buffer;
   /** Offsets of the open pack in `#bytes`. */
   #start = 0;
@@ -22,9 +23,25 @@ export class PackRun {
   }
 
   add(key: SpaceKey, value: Bytes): void {
+    const at = this.#addKey(key, value.length);
+    this.#bytes.set(value, at);
+  }
+
+  /** Adds a pair, and returns the place for its value. */
+  reserve(key: SpaceKey, valueLength: number): Buffer {
+    const at = this.#addKey(key, valueLength);
+    return this.#bytes.subarray(at, at + valueLength);
+  }
+
+  /** Gives the buffers back. Neither its packs nor the values from `get` may be read afterwards. */
+  release(): void {
+    for (const buffer of this.#borrowed.splice(0)) releaseBuffer(buffer);
+  }
+
+  /** Returns the offset of the value. */
+  #addKey(key: SpaceKey, valueLength: number): number {
     if (this.#pairs >= PACK_PAIRS_MAX || this.#end - this.#start >= PACK_BYTES) this.#close();
     const keyLength = key.length;
-    const valueLength = value.length;
     const end = this.#end + PAIR_HEAD_BYTES + keyLength + valueLength;
     const bytes = end > this.#bytes.length ? this.#move(end - this.#start) : this.#bytes;
     let at = this.#end;
@@ -35,11 +52,11 @@ export class PackRun {
     bytes[at++] = valueLength >>> 16;
     bytes[at++] = valueLength >>> 24;
     for (let i = 0; i < keyLength; i++) bytes[at++] = key.charCodeAt(i);
-    bytes.set(value, at);
     this.#end = at + valueLength;
     this.#pairs++;
     this.#key ??= key;
     this.last = key;
+    return at;
   }
 
   get(key: SpaceKey): Bytes | undefined {
@@ -79,7 +96,9 @@ export class PackRun {
   /** Moves the open pack to a new buffer with room for `needed` bytes; closed packs stay where they are. */
   #move(needed: number): Buffer {
     const open = this.#bytes.subarray(this.#start, Math.min(this.#end, this.#bytes.length));
-    this.#bytes = Buffer.allocUnsafeSlow(Math.max(needed, Math.min(this.#bytes.length * 2, RUN_BUFFER_BYTES)));
+    const usual = Math.min(this.#bytes.length * 2, RUN_BUFFER_BYTES);
+    this.#bytes = borrowBuffer(Math.max(needed, usual, Math.min(needed * RUN_BUFFER_PACKS, RUN_BUFFER_BYTES_MAX)));
+    this.#borrowed.push(this.#bytes);
     this.#bytes.set(open);
     this.#end -= this.#start;
     this.#start = 0;

@@ -47,14 +47,15 @@ export function pairsOf(stored: Buffer): Pair[] {
   return pairs;
 }
 
-/** Searches the pairs in [from, to). Returns a copy, because a view would keep the whole pack in memory for one value. */
+/** Searches the pairs in [from, to). Returns a view. */
 export function valueIn(bytes: Buffer, from: number, to: number, key: SpaceKey): Bytes | undefined {
   for (let at = from; at < to; ) {
     const keyAt = at + PAIR_HEAD_BYTES;
     const keyLength = bytes.readUInt16LE(at);
     const valueAt = keyAt + keyLength;
     const end = valueAt + bytes.readUInt32LE(at + 2);
-    if (keyLength === key.length && isKeyAt(bytes, keyAt, key)) return Buffer.from(bytes.subarray(valueAt, end));
+    if (keyLength === key.length && isKeyAt(bytes, keyAt, key))
+      return new Uint8Array(bytes.buffer, bytes.byteOffset + valueAt, end - valueAt);
     at = end;
   }
   return undefined;

@@ -10,6 +10,10 @@ export const LEASE_OVERHEAD_BYTES = 64;
 
 /** Encoded values cached for reads that would otherwise use the backend, bytes. */
 export const VALUE_CACHE_BYTES_MAX = 8 * 1024 * 1024;
+/** A range uses that cache only for its first bytes. A longer one would evict everything, its own values included. */
+export const RANGE_CACHED_BYTES_MAX = (VALUE_CACHE_BYTES_MAX * 3) / 8;
+/** Its further records are copied into buffers of at most this size. */
+export const ARENA_BYTES_MAX = 64 * 1024 * 1024;
 
 /** Work in one step of a read. A unit is a visit to a key in the index, or a comparison: a step takes a few milliseconds. */
 export const READ_STEP_WORK = 40_000;
@@ -33,6 +37,9 @@ export const LOG_BLOCKS_MAX = 2 ** (32 - LOG_BLOCK_BITS) - 1;
 
 /** Bytes of events that a lagging watcher gets in one response before the next watcher has its turn. A revision is never split. */
 export const CATCH_UP_BATCH_BYTES = 1024 * 1024;
+/** The parts of history that are kept for other lagging watchers, and their bytes. A larger part is kept alone. */
+export const HISTORY_CACHE_PARTS_MAX = 64;
+export const HISTORY_CACHE_BYTES_MAX = 2 * CATCH_UP_BATCH_BYTES;
 /** Records that one lagging watcher may read in its turn. */
 export const CATCH_UP_TURN_RECORDS = 256;
 /** Records of other keys passed over in the revision log that cost as much as one read of a value. */

@@ -1,8 +1,10 @@
 import type { Bytes, Steps, WorkMeter } from "../../lib/base/index.js";
 import { EtcdError, type KeyValue, type RangeRequest, type RangeResult } from "../etcd/api/index.js";
 import { NONE } from "./index/revision-log.js";
-import { BYTES_PER_WORK, RECORD_WORK } from "./limits.js";
+import { BYTES_PER_WORK, RANGE_CACHED_BYTES_MAX, RECORD_WORK } from "./limits.js";
 import { buildKeyValue, NO_KVS, passesRevisionFilters, pointRange, recordReadCost, revisionsOf, tryQuickCount } from "./range-items.js";
+import { StoredKeyValue } from "./record.js";
+import { RecordArena } from "./record-arena.js";
 import { type Ordering, sortedIndexes } from "./sort.js";
 import type { Store } from "./store.js";
 import { hasRevisionFilters, isDefaultOrder, isSorted, keySpan } from "./validate.js";
@@ -111,8 +113,21 @@ class RangeReader {
     if (more) slots.length = limit;
 
     const readsRecords = !request.keysOnly || request.sortTarget === "value";
-    const kvs = yield* this.#readEach<KeyValue>(slots, readsRecords, (pos) => buildKeyValue(this.#store, request, pos));
+    const kvs = yield* this.#readEach(slots, readsRecords, this.#keyValueReader(slots.length));
     return { kind: "range", kvs, more, count };
+  }
+
+  /** Returns the function that reads each of the result's `total` key-values. */
+  #keyValueReader(total: number): (pos: number) => KeyValue {
+    const store = this.#store;
+    const arena = new RecordArena();
+    let [count, bytes] = [0, 0];
+    return (pos) => {
+      count++;
+      bytes += store.log.bytes(pos);
+      if (this.#request.keysOnly || bytes <= RANGE_CACHED_BYTES_MAX) return buildKeyValue(store, this.#request, pos);
+      return new StoredKeyValue(arena.add(store.peekRecordAt(pos), (bytes / count) * (total - count + 1)));
+    };
   }
 
   /** Returns the position of the key's record that this read sees, or NONE if the key did not exist then. */

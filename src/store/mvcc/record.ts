@@ -94,8 +94,15 @@ export function encodeRecord(kv: RecordFields, room: (size: number) => Buffer = 
 }
 
 /** A tombstone's record contains only the key. A live record always has a version, so the two cannot be confused. */
-export const encodeTombstone = (key: Bytes): Bytes =>
-  encodeRecord({ key, createRevision: 0, modRevision: 0, version: 0, value: NO_BYTES, lease: NO_LEASE });
+export const tombstoneOf = (key: Bytes): RecordFields => ({
+  key,
+  createRevision: 0,
+  modRevision: 0,
+  version: 0,
+  value: NO_BYTES,
+  lease: NO_LEASE,
+});
+export const encodeTombstone = (key: Bytes): Bytes => encodeRecord(tombstoneOf(key));
 
 /** True if the stored record has no field after its key. */
 export function isTombstone(record: Bytes): boolean {

@@ -1,11 +1,11 @@
-import { type Bytes, check, keptRoom, type LeaseId, NO_LEASE, type Revision, revision } from "../../lib/base/index.js";
+import { type Bytes, check, keptBytes, keptRoom, type LeaseId, NO_LEASE, type Revision, revision } from "../../lib/base/index.js";
 import type { AlarmKind } from "../etcd/api/index.js";
 import { KeyTable } from "./index/key-table.js";
 import { KeyTree } from "./index/key-tree.js";
 import { NONE, RevisionLog } from "./index/revision-log.js";
 import { LeaseTable } from "./leases.js";
 import { LEASE_OVERHEAD_BYTES, RECORD_OVERHEAD_BYTES, VALUE_CACHE_BYTES_MAX } from "./limits.js";
-import { encodeRecord, encodeTombstone, StoredKeyValue } from "./record.js";
+import { encodeRecord, type RecordFields, StoredKeyValue, tombstoneOf } from "./record.js";
 import { recordKey } from "./space-keys.js";
 import type { MvccOptions, Totals } from "./types.js";
 import { type KeySpan, keySpan } from "./validate.js";
@@ -102,6 +102,10 @@ export class Store {
     check(bytes !== undefined, `record ${main}/${sub} is in the index and not in the backend`);
     return bytes;
   }
+  /** @internal Like `recordAt`, for a caller that copies the bytes at once. */
+  peekRecordAt(pos: number): Bytes {
+    return this.options.space.peek?.(recordKey(this.log.main(pos), this.log.sub(pos))) ?? this.recordAt(pos);
+  }
   keyValueAt(pos: number): StoredKeyValue {
     const slot = this.log.slot(pos);
     const main = this.log.main(pos);
@@ -150,7 +154,7 @@ export class Store {
     if (version === 1) table.createRevision[slot] = main;
     table.version[slot] = version;
     const createRevision = table.createRevision[slot] as number;
-    const encoded = encodeRecord({ key, createRevision, modRevision: main, version, value, lease }, keptRoom);
+    const encoded = this.#write({ key, createRevision, modRevision: main, version, value, lease });
     this.#append(slot, encoded, key.length + value.length + RECORD_OVERHEAD_BYTES, false);
     this.#attach(slot, lease);
   }
@@ -172,17 +176,29 @@ export class Store {
     this.totals.deletes++;
     const text = table.keys[slot] as string;
     const key = Buffer.from(text, "latin1");
-    this.#append(slot, encodeTombstone(key), key.length + RECORD_OVERHEAD_BYTES, true);
+    this.#append(slot, this.#write(tombstoneOf(key)), key.length + RECORD_OVERHEAD_BYTES, true);
     this.#attach(slot, NO_LEASE);
     table.version[slot] = 0;
     this.tree.markDead(text);
     this.liveKeys--;
   }
 
+  /** Stores the command's next record. The result may be the backend's own memory: whoever keeps it must copy it. */
+  #write(fields: RecordFields): Bytes {
+    const { space } = this.options;
+    const key = recordKey(this.current + 1, this.#subs);
+    let reserved: Buffer | undefined;
+    const encoded = encodeRecord(fields, (size) => {
+      reserved = space.reserve?.(key, size);
+      return reserved ?? keptRoom(size);
+    });
+    if (reserved === undefined) space.put(key, encoded);
+    return encoded;
+  }
+
   #append(slot: number, encoded: Bytes, bytes: number, tombstone: boolean): void {
     const main = this.current + 1;
     const sub = this.#subs++;
-    this.options.space.put(recordKey(main, sub), encoded);
     const older = this.table.head[slot] as number;
     const pos = this.log.append({ main, sub, tombstone, slot, older, bytes });
     this.table.head[slot] = pos;
@@ -190,7 +206,7 @@ export class Store {
     this.recordBytes += bytes;
     if (!this.watched) return;
     const key = this.table.keys[slot] as string;
-    this.changes.push({ key, pos, type: tombstone ? "delete" : "put", encoded });
+    this.changes.push({ key, pos, type: tombstone ? "delete" : "put", encoded: keptBytes(encoded) });
   }
 
   #attach(slot: number, id: LeaseId): void {

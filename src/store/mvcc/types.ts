@@ -1,5 +1,5 @@
 import type { Bytes, LeaseId, Revision, Steps } from "../../lib/base/index.js";
-import type { SpaceKey } from "../backend/types.js";
+import type { Space, SpaceKey } from "../backend/types.js";
 import type {
   AlarmKind,
   CompactRequest,
@@ -173,11 +173,7 @@ export interface HubStream {
 }
 
 export interface MvccOptions {
-  readonly space: {
-    get(key: SpaceKey): Bytes | undefined;
-    put(key: SpaceKey, value: Bytes): void;
-    delete(key: SpaceKey): void;
-  };
+  readonly space: Space;
   /** Bytes; <= 0 means no quota. Holds until `setLimits`, like `minLeaseTtlSeconds`. */
   readonly quotaBytes: number;
   /** Largest watch response before it is cut into fragments, where the watcher asked for that. */

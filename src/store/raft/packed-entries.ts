@@ -1,4 +1,4 @@
-import { Bug, type Bytes, check, type Index, index, type Term } from "../../lib/base/index.js";
+import { Bug, type Bytes, borrowExactly, check, type Index, index, releaseBuffer, type Term } from "../../lib/base/index.js";
 import { PACK_BYTES, PACK_ENTRIES, SPARE_PACKS_MAX } from "./limits.js";
 import type { Entry, EntryKind } from "./types.js";
 
@@ -43,7 +43,7 @@ export class PackedEntries {
   /** Returns a copy, because the pack may be reused before the entry is sent. */
   at(at: number): Entry {
     const { first, term, kind, ends, bytes } = this.#packOf(at);
-    return { term, index: index(at), kind, data: bytes.slice(startOf(ends, at - first), ends[at - first]) };
+    return { term, index: index(at), kind, data: new Uint8Array(bytes.subarray(startOf(ends, at - first), ends[at - first])) };
   }
 
   termAt(at: number): Term {
@@ -61,6 +61,7 @@ export class PackedEntries {
     for (const pack of this.#packs.splice(0, kept < 0 ? this.#packs.length : kept)) {
       if (pack.bytes.length === PACK_BYTES && pack.ends.length === PACK_ENTRIES && this.#spare.length < SPARE_PACKS_MAX)
         this.#spare.push(pack);
+      else if (pack.bytes.length > PACK_BYTES) releaseBuffer(pack.bytes);
     }
   }
 
@@ -89,15 +90,12 @@ const emptyPack = (bytes: number, entries: number): Pack => ({
   bytes: new Uint8Array(bytes),
 });
 
-/** Keeps a very large entry as it is: it fills nearly all of its frame, so a copy would only double the memory. */
-const alone = ({ index: first, term, kind, data }: Entry): Pack => ({
-  first,
-  count: 1,
-  term,
-  kind,
-  ends: Uint32Array.of(data.length),
-  bytes: data,
-});
+/** A large entry is copied too, so that its frame is freed while it is young. The pack owns the borrowed buffer. */
+function alone({ index: first, term, kind, data }: Entry): Pack {
+  const bytes = borrowExactly(data.length);
+  bytes.set(data);
+  return { first, count: 1, term, kind, ends: Uint32Array.of(data.length), bytes };
+}
 
 function endOfRun(entries: readonly Entry[], from: number): number {
   const { term, kind } = entries[from] as Entry;

@@ -36,7 +36,7 @@ import {
   headOf,
   sequenceBehind,
 } from "../../../src/store/etcd/member/commands.js";
-import { batchFrame, EntryBlocks, fieldsOf, kindNumber } from "../../../src/store/etcd/peer/index.js";
+import { batchFrame, fieldsOf, kindNumber } from "../../../src/store/etcd/peer/index.js";
 import type { Message } from "../../../src/store/raft/index.js";
 import { property } from "../../kit/property.js";
 
@@ -239,8 +239,7 @@ property([id, id, counter, counter, counter, fc.array(bytes, { maxLength: 6 })])
         ...fieldsOf(m),
         entry: "entries" in m ? m.entries.map((e) => ({ ...e, kind: kindNumber(e.kind) })) : [],
       }));
-    const blocks = new EntryBlocks();
     for (const list of [messages, others, messages])
-      expect(Buffer.from(batchFrame(list, blocks))).toEqual(Buffer.from(Frame.bytes({ batch: { message: wire(list) } })));
+      expect(Buffer.from(batchFrame(list))).toEqual(Buffer.from(Frame.bytes({ batch: { message: wire(list) } })));
   },
 );

@@ -230,6 +230,7 @@ function link(at: { send(frame: Bytes): void; queued(): number; isOpen(): boolea
       at.send(frame);
       return "sent";
     },
+    copiesFrames: true,
     close,
   };
 }

@@ -180,6 +180,7 @@ class SimLink implements Link {
   /** Keeps frames in order, whatever their latencies are. */
   #lastArrivalMs = 0;
   #early: Bytes[] = [];
+  readonly copiesFrames = true;
 
   constructor(net: SimNet, owner: Host) {
     this.#net = net;

@@ -1,4 +1,4 @@
-import type { Bytes } from "../../base/index.js";
+import { type Bytes, borrowBuffer, POOLED_BYTES_MIN, releaseBuffer } from "../../base/index.js";
 
 /** A gRPC message in a stream of data has a header of one flag byte and four bytes of length. */
 export const MESSAGE_HEAD_BYTES = 5;
@@ -61,14 +61,14 @@ export class MessageReader {
       this.#append(data.subarray(0, at), 0);
       if (this.#have < MESSAGE_HEAD_BYTES) return at;
     }
-    const begun = this.#begun as Buffer;
-    const length = lengthAt(begun, 0);
+    const length = lengthAt(this.#begun as Buffer, 0);
     if (length > this.#bytesMax) return { tooLarge: length };
     const whole = MESSAGE_HEAD_BYTES + length;
     const end = Math.min(at + whole - this.#have, data.length);
     this.#append(data.subarray(at, end), whole);
     if (this.#have < whole) return end;
-    messages.push({ compressed: begun[0] !== 0, bytes: (this.#begun as Buffer).subarray(MESSAGE_HEAD_BYTES, whole) });
+    const message = this.#begun as Buffer;
+    messages.push({ compressed: message[0] !== 0, bytes: message.subarray(MESSAGE_HEAD_BYTES, whole) });
     this.#begun = undefined;
     this.#have = 0;
     return end;
@@ -78,8 +78,11 @@ export class MessageReader {
   #append(part: Bytes, whole: number): void {
     const need = this.#have + part.length;
     if (this.#begun === undefined || this.#begun.length < need) {
-      const grown = Buffer.allocUnsafeSlow(Math.max(FIRST_ROOM_BYTES, Math.min(whole, need * ROOM_FACTOR)));
+      const size = Math.max(FIRST_ROOM_BYTES, Math.min(whole, need * ROOM_FACTOR));
+      // The buffer that will hold the whole message goes to its receiver. Those before it belong to this reader.
+      const grown = size >= POOLED_BYTES_MIN && size < whole ? borrowBuffer(size).subarray(0, size) : Buffer.allocUnsafeSlow(size);
       this.#begun?.copy(grown, 0, 0, this.#have);
+      if (this.#begun !== undefined) releaseBuffer(this.#begun);
       this.#begun = grown;
     }
     this.#begun.set(part, this.#have);

@@ -1,4 +1,4 @@
-import { type Bytes, NO_BYTES } from "../../base/index.js";
+import { type Bytes, NO_BYTES, POOLED_BYTES_MIN, releaseBuffer } from "../../base/index.js";
 import { HttpExchange, type HttpHandler, type HttpHead, headOf, type Part } from "../http/index.js";
 import {
   ERROR,
@@ -36,7 +36,7 @@ export interface GrpcCall {
   write(message: Bytes): boolean;
   /** Like `write`, for several messages that already have their headers. */
   writeFramed(messages: Bytes): boolean;
-  /** Ends a unary call: sends one message, which must not change any more, and an OK status. */
+  /** Ends a unary call: sends one message and an OK status. The call owns the message from now on, and releases it if it is borrowed. */
   finish(message: Bytes): void;
   end(status: CallStatus): void;
   readonly isOpen: boolean;
@@ -137,6 +137,7 @@ export class GrpcServerSession {
   /** Answers a call that arrived in one piece, without creating a call object: one message and an OK status. */
   answer(streamId: number, head: RequestHead, message: Bytes): void {
     if (!this.connection.answer(streamId, ANSWER, messageHead(message.length), message)) this.adopt(streamId, head).finish(message);
+    else if (message.length >= POOLED_BYTES_MIN) releaseBuffer(message);
   }
   /** Creates the call object for a call that arrived in one piece and is answered later. */
   adopt(streamId: number, head: RequestHead): GrpcCall {
@@ -309,9 +310,10 @@ class ServerCall implements GrpcCall, Part {
 
   finish(message: Bytes): void {
     if (this.#over) return;
-    if (message.length <= HTTP2_LIMITS.OUT_PAUSE_BYTES) this.write(message);
+    if (message.length < POOLED_BYTES_MIN) this.write(message);
     else {
       // Send prefix and message separately, so that the message can be queued without being copied.
+      this.#stream.borrowed = message;
       this.accept();
       for (const part of [Buffer.from(messageHead(message.length)), message])
         this.#session.connection.sendData(this.#stream, NO_BYTES, part, false);

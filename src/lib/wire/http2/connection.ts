@@ -1,4 +1,4 @@
-import { type Bytes, NO_BYTES, NumberMap, utf8Text } from "../../base/index.js";
+import { type Bytes, NO_BYTES, NumberMap, noteGarbage, releaseBuffer, utf8Text } from "../../base/index.js";
 import {
   DEFAULT_MAX_FRAME,
   DEFAULT_WINDOW,
@@ -26,6 +26,7 @@ import {
   HEADER_CACHE_ENTRIES,
   HEADER_LIST_BYTES_MAX,
   OUT_CUT_BYTES,
+  PARTIAL_DATA_BYTES_MIN,
   RAPID_RESET_MS_MAX,
   STREAM_OVERHEAD_BYTES,
   STREAM_WINDOW_BYTES,
@@ -139,6 +140,8 @@ export class Http2Connection<App = unknown> {
   #rest: Buffer[] = [];
   #restBytes = 0;
   #restNeeds = 0;
+  /** A DATA frame whose beginning was delivered, with the number of bytes that follow. */
+  #partial: { readonly streamId: number; readonly flags: number; readonly bytes: number } | undefined;
   #prefaceLeft: number;
   #settled = false;
   #closed = false;
@@ -218,6 +221,7 @@ export class Http2Connection<App = unknown> {
   /** Processes bytes from the socket, in pieces of any size. Never throws: a peer's protocol error ends the stream or the connection. */
   receive(chunk: Buffer): void {
     if (this.#closed) return;
+    noteGarbage(chunk.length);
     this.#receivedMs = this.#options.nowMs();
     try {
       const input = this.#joined(chunk);
@@ -256,7 +260,7 @@ export class Http2Connection<App = unknown> {
   }
 
   #parse(input: Buffer): void {
-    let at = this.#prefaceLeft > 0 ? this.#preface(input) : 0;
+    let at = this.#prefaceLeft > 0 ? this.#preface(input) : this.#finishPartial(input);
     if (at < 0) return;
     let needs = FRAME_HEADER_BYTES;
     while (!this.#closed && input.length - at >= FRAME_HEADER_BYTES) {
@@ -278,7 +282,32 @@ export class Http2Connection<App = unknown> {
       this.#frame(type, flags, streamId, input, from, end);
     }
     if (this.#heads.length > 0) this.#begin();
-    if (at < input.length && !this.#closed) this.#keep(input.subarray(at), needs);
+    if (at < input.length && !this.#closed && !this.#beginPartial(input, at)) this.#keep(input.subarray(at), needs);
+  }
+
+  /** Delivers the beginning of the incomplete frame at `at` as a frame of its own. Returns false if the frame must be handled whole. */
+  #beginPartial(input: Buffer, at: number): boolean {
+    const from = at + FRAME_HEADER_BYTES;
+    const arrived = input.length - from;
+    if (arrived < PARTIAL_DATA_BYTES_MIN || input[at + 3] !== FRAME.data) return false;
+    const [flags, streamId] = [input[at + 4] as number, streamIdAt(input, at)];
+    if ((flags & FLAG.padded) !== 0 || !this.#streams.has(streamId)) return false;
+    this.#partial = { streamId, flags, bytes: lengthAt(input, at) - arrived };
+    this.#frame(FRAME.data, 0, streamId, input, from, input.length);
+    return true;
+  }
+
+  /** Delivers the rest of such a frame, if there is one. Returns the index after it; -1 while it is incomplete. */
+  #finishPartial(input: Buffer): number {
+    if (this.#partial === undefined) return 0;
+    const { streamId, flags, bytes } = this.#partial;
+    if (input.length < bytes) {
+      this.#keep(input, bytes);
+      return -1;
+    }
+    this.#partial = undefined;
+    this.#frame(FRAME.data, flags, streamId, input, 0, bytes);
+    return bytes;
   }
 
   /**
@@ -888,6 +917,9 @@ export class Http2Connection<App = unknown> {
   #pump(stream: Http2Stream<App>, announce = true): void {
     const pending = stream.pending;
     if (pending === undefined) return;
+    // Without this the output would be copied each time that its buffer grows.
+    const sendable = Math.min(stream.pendingBytes, stream.sendWindow, this.#sendWindow, BURST_BYTES - this.#out.length);
+    if (sendable > this.#peerMaxFrame && !this.#pacing?.socketBytes()) this.#out.reserve(sendable + this.#peerMaxFrame);
     while (pending.length > 0) {
       const item = pending[0] as Pending;
       if (item.kind === "headers") {
@@ -985,6 +1017,8 @@ export class Http2Connection<App = unknown> {
     this.#pendingBytes -= stream.pendingBytes;
     stream.pending = undefined;
     stream.pendingBytes = 0;
+    if (stream.borrowed !== undefined) releaseBuffer(stream.borrowed);
+    stream.borrowed = undefined;
     stream.localClosed = true;
     if (this.#draining && this.#streams.size === 0) this.#end("drained");
   }

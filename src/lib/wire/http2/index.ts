@@ -5,5 +5,5 @@ export type { HeaderList } from "./hpack.js";
 export { encodeHeaders, HpackDecoder, heapBytesOf } from "./hpack.js";
 export { HpackEncoder, type RepeatedBlock, repeatedBlock } from "./hpack-encoder.js";
 export * as HTTP2_LIMITS from "./limits.js";
-export { writeOutput } from "./spares.js";
+export { writeOutput } from "./output.js";
 export type { HeaderBlock, Http2Stream } from "./stream.js";

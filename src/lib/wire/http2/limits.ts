@@ -5,6 +5,8 @@ import { DEFAULT_MAX_FRAME } from "./constants.js";
 export const FRAME_BYTES_MAX = DEFAULT_MAX_FRAME;
 /** The pieces of an incomplete frame are joined at this count, because each takes a few hundred bytes, however small it is. */
 export const FRAME_PIECES_MAX = 64;
+/** From this size on, the beginning of a DATA frame is delivered without waiting for its rest, which saves joining the two chunks. */
+export const PARTIAL_DATA_BYTES_MIN = 512;
 /** A header block over all its CONTINUATIONs, and the header list it decodes to (names + values + 32 a field, RFC 9113 6.5.2). */
 export const HEADER_BLOCK_BYTES_MAX = 32 * 1024;
 /** CVE-2024-27316: header blocks that never end. */
@@ -56,11 +58,3 @@ check(STREAM_WINDOW_BYTES <= CONNECTION_WINDOW_BYTES, "one stream must not be ab
 check(OUT_PAUSE_BYTES < OUT_CUT_BYTES, "a slow reader is paused before it is cut");
 check(OUT_WAIT_BYTES < OUT_CUT_BYTES, "the reads of a slow reader wait before it is cut");
 check(BURST_BYTES < OUT_PAUSE_BYTES, "a large response alone must not stop the reading of requests");
-
-/** Sizes and numbers of the output buffers that are kept for reuse, the smallest first: 5 MB at most. */
-export const SPARE_SIZES = [
-  { bytes: 16 * 1024, countMax: 128 },
-  { bytes: 64 * 1024, countMax: 16 },
-  { bytes: 256 * 1024, countMax: 4 },
-  { bytes: 1024 * 1024, countMax: 1 },
-] as const;

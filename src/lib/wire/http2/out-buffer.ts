@@ -1,6 +1,5 @@
-import { assertDefined, type Bytes } from "../../base/index.js";
+import { assertDefined, type Bytes, borrowBuffer, releaseBuffer } from "../../base/index.js";
 import { FRAME, FRAME_HEADER_BYTES } from "./constants.js";
-import { bufferFor, release } from "./spares.js";
 
 const FIRST_BYTES = 4 * 1024;
 const HINT_BYTES_MAX = 256 * 1024;
@@ -23,10 +22,10 @@ export class OutBuffer {
   #room(bytes: number): Buffer {
     const need = this.#length + bytes;
     if (this.#buffer !== undefined && this.#buffer.length >= need) return this.#buffer;
-    const grown = bufferFor(Math.max(this.#hint, need, (this.#buffer?.length ?? 0) * 2));
+    const grown = borrowBuffer(Math.max(this.#hint, need, (this.#buffer?.length ?? 0) * 2));
     if (this.#buffer !== undefined) {
       this.#buffer.copy(grown, 0, 0, this.#length);
-      release(this.#buffer);
+      releaseBuffer(this.#buffer);
     }
     this.#buffer = grown;
     return grown;

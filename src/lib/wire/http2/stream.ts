@@ -30,6 +30,8 @@ export class Http2Stream<App = unknown> {
   keptBytes = 0;
   /** @internal When the peer opened the stream. */
   openedMs = Number.NaN;
+  /** @internal A borrowed buffer that `pending` may refer to. The connection releases it when the stream is over. */
+  borrowed: Bytes | undefined;
   app: App | undefined;
 
   constructor(id: number, sendWindow: number, receiveWindow: number) {

@@ -1,4 +1,4 @@
-import { type Bytes, NO_BYTES, NO_LEASE } from "../../../lib/base/index.js";
+import { type Bytes, borrowExactly, NO_BYTES, NO_LEASE } from "../../../lib/base/index.js";
 import { KeyValue as PbKeyValue } from "../../../lib/wire/gen/etcd-kv.js";
 import { WatchResponse as PbWatchResponse } from "../../../lib/wire/gen/etcd-rpc.js";
 import { MESSAGE_HEAD_BYTES, messageHead, putMessageHead } from "../../../lib/wire/grpc/index.js";
@@ -153,11 +153,12 @@ export function keepAliveResponseBytes(a: WithHeader<LeaseKeepAliveResult>): Byt
   return viewOf(out, 0, putField(out, at, KEEP_ALIVE.ttl, a.ttl));
 }
 
+/** A large response is in a borrowed buffer, which its transport may release. */
 export function rangeResponseBytes(a: WithHeader<RangeResult>): Bytes {
   const kvs = a.kvs.map(encodedKeyValue);
   let size = headerSize(a.header) + (a.more ? 2 : 0) + fieldSize(a.count);
   for (const kv of kvs) size += messageSize(kv);
-  const out = Buffer.allocUnsafe(size);
+  const out = borrowExactly(size);
   let at = putHeader(out);
   for (const kv of kvs) at = putMessage(out, at, RANGE.kvs, kv);
   at = putField(out, at, RANGE.more, a.more ? 1 : 0);
@@ -165,14 +166,43 @@ export function rangeResponseBytes(a: WithHeader<RangeResult>): Bytes {
   return out;
 }
 
-const WATCH = { id: 0x10, fragment: 0x38 } as const;
-/** The events that were encoded last: a revision's go to many watchers, as the same array. */
-let lastEvents: { readonly events: readonly WatchEvent[]; readonly bytes: Bytes } = { events: [], bytes: NO_BYTES };
-function eventBytes(response: WatchResponse): Bytes {
-  if (lastEvents.events === response.events) return lastEvents.bytes;
-  const bytes = PbWatchResponse.bytes({ events: fromWatchResponse(response).events });
-  lastEvents = { events: response.events, bytes };
-  return bytes;
+const WATCH = { id: 0x10, fragment: 0x38, events: 0x5a } as const;
+const EVENT = { type: 0x08, kv: 0x12, prevKv: 0x1a } as const;
+
+const typeOf = (event: WatchEvent): number => (event.type === "put" ? 0 : 1);
+const eventSize = (event: WatchEvent): number =>
+  fieldSize(typeOf(event)) +
+  messageSize(encodedKeyValue(event.kv)) +
+  (event.prevKv === undefined ? 0 : messageSize(encodedKeyValue(event.prevKv)));
+
+/** Records are stored as they are sent, so an event is put together without decoding them. */
+function encodeEvents(events: readonly WatchEvent[]): Buffer {
+  let size = EVENTS_AT;
+  for (const event of events) {
+    const bytes = eventSize(event);
+    size += 1 + varintSize(bytes) + bytes;
+  }
+  const out = Buffer.allocUnsafe(size);
+  let at = EVENTS_AT;
+  for (const event of events) {
+    out[at] = WATCH.events;
+    at = putField(out, putVarint(out, at + 1, eventSize(event)), EVENT.type, typeOf(event));
+    at = putMessage(out, at, EVENT.kv, encodedKeyValue(event.kv));
+    if (event.prevKv !== undefined) at = putMessage(out, at, EVENT.prevKv, encodedKeyValue(event.prevKv));
+  }
+  return out;
+}
+/** Encoded events leave room before them for each watcher's header, id and fragment flag. */
+const EVENTS_AT = HEADER_BYTES_MAX + 1 + ID_BYTES_MAX + 2;
+/** Watchers that catch up take turns, and those at the same revision get the same array. A single event is not worth an entry. */
+const ENCODED_BATCHES = new WeakMap<readonly WatchEvent[], Buffer>();
+
+function encodedEvents(events: readonly WatchEvent[]): Buffer {
+  if (lastWritten?.events === events) return lastWritten.encoded;
+  if (events.length <= 1) return encodeEvents(events);
+  const encoded = ENCODED_BATCHES.get(events) ?? encodeEvents(events);
+  ENCODED_BATCHES.set(events, encoded);
+  return encoded;
 }
 
 /** What was written last: the next watcher often hears the same but for its id, which is as long. */
@@ -182,6 +212,7 @@ interface Written {
   readonly fragment: boolean;
   readonly idSize: number;
   readonly idAt: number;
+  readonly encoded: Buffer;
   readonly bytes: Bytes;
 }
 let lastWritten: Written | undefined;
@@ -230,11 +261,11 @@ export function watchResponsesFramed(
 
 function allButId(a: WatchResponse, idSize: number): Written {
   const { events, header, fragment } = a;
-  const encoded = eventBytes(a);
-  const bytes = Buffer.allocUnsafe(headerSize(header) + idSize + (fragment ? 2 : 0) + encoded.length);
+  const encoded = encodedEvents(events);
+  const bytes = encoded.subarray(EVENTS_AT - headerSize(header) - idSize - (fragment ? 2 : 0));
   const idAt = putHeader(bytes);
-  bytes.set(encoded, putField(bytes, idAt + idSize, WATCH.fragment, fragment ? 1 : 0));
-  return { events, header, fragment, idSize, idAt, bytes };
+  putField(bytes, idAt + idSize, WATCH.fragment, fragment ? 1 : 0);
+  return { events, header, fragment, idSize, idAt, encoded, bytes };
 }
 
 /** A submessage is there even when it is empty. */

@@ -1,4 +1,4 @@
-import { type Bytes, NO_BYTES, type Steps, WorkMeter } from "../../../lib/base/index.js";
+import { type Bytes, borrowExactly, NO_BYTES, type Steps, WorkMeter } from "../../../lib/base/index.js";
 import { KeyValue as PbKeyValue } from "../../../lib/wire/gen/etcd-kv.js";
 import * as pb from "../../../lib/wire/gen/etcd-rpc.js";
 import { bytesFieldSize, putBytesField, putVarint, varintSize } from "../../../lib/wire/index.js";
@@ -66,7 +66,7 @@ export function* encodeLargeResult(result: WithHeader<OpResult>): Steps<Bytes> {
   const state = { meter, revision: revisionBefore, finalRevision: header.revision };
   const { parts, size } = yield* layOutResult(result, header, state);
 
-  const out = Buffer.allocUnsafe(size);
+  const out = borrowExactly(size);
   let offset = 0;
   for (const part of parts) {
     if (part instanceof Uint8Array) {

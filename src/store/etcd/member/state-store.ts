@@ -120,14 +120,17 @@ export class StateStore implements Backend {
    */
   recordSpace(): Space {
     const stateVersion = this.#stateVersion;
+    const read = (key: SpaceKey, how: "get" | "peek"): Bytes => {
+      if (stateVersion !== this.#stateVersion) throw new EtcdError("unhealthy");
+      const record = this.#read(key, how);
+      if (record !== undefined) return record;
+      throw this.#reportFailure(new BackendDamaged(`record ${Buffer.from(key, "latin1").toString("hex")} is missing`));
+    };
     return {
-      get: (key) => {
-        if (stateVersion !== this.#stateVersion) throw new EtcdError("unhealthy");
-        const record = this.get(key);
-        if (record !== undefined) return record;
-        throw this.#reportFailure(new BackendDamaged(`record ${Buffer.from(key, "latin1").toString("hex")} is missing`));
-      },
+      get: (key) => read(key, "get"),
+      peek: (key) => read(key, "peek"),
       put: (key, value) => this.#backend.put(key, value),
+      reserve: (key, bytes) => this.#backend.reserve?.(key, bytes),
       delete: (key) => this.#backend.delete(key),
     };
   }
@@ -136,8 +139,11 @@ export class StateStore implements Backend {
     return this.#backend.checkpointed;
   }
   get(key: SpaceKey): Bytes | undefined {
+    return this.#read(key, "get");
+  }
+  #read(key: SpaceKey, how: "get" | "peek"): Bytes | undefined {
     try {
-      return this.#backend.get(key);
+      return how === "peek" && this.#backend.peek ? this.#backend.peek(key) : this.#backend.get(key);
     } catch (error) {
       throw this.#reportFailure(error);
     }

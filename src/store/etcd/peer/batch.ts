@@ -1,4 +1,4 @@
-import { type Bytes, NO_BYTES } from "../../../lib/base/index.js";
+import { type Bytes, borrowExactly } from "../../../lib/base/index.js";
 import type { RaftMessageInit } from "../../../lib/wire/gen/trimast-peer.js";
 import { bytesFieldSize, fieldSize, idVarint, putBytesField, putField, putVarint, varintSize } from "../../../lib/wire/index.js";
 import type { EntryKind, Message } from "../../raft/types.js";
@@ -46,22 +46,6 @@ function putId(out: Bytes, at: number, tag: number, id: bigint | undefined): num
   return at + 1 + bytes.length;
 }
 
-/** Entries [first, last] as they lie in a frame: every follower that is not behind gets the same ones. */
-export class EntryBlocks {
-  #of: readonly BatchEntry[] = [];
-  #block: Bytes = NO_BYTES;
-
-  /** Encoded once for lists of the same entries. */
-  of(entries: readonly BatchEntry[]): Bytes {
-    if (entries.length === 0) return NO_BYTES;
-    const same = entries.length === this.#of.length && entries[0] === this.#of[0] && entries.at(-1) === this.#of.at(-1);
-    if (same) return this.#block;
-    this.#of = entries;
-    this.#block = encodeEntries(entries);
-    return this.#block;
-  }
-}
-
 /** An entry of the log, or a proposal that has no place in it yet. */
 interface BatchEntry {
   readonly term?: number;
@@ -73,14 +57,17 @@ interface BatchEntry {
 const entrySize = (e: BatchEntry, kind: number): number =>
   fieldSize(e.term ?? 0) + fieldSize(e.index ?? 0) + fieldSize(kind) + bytesFieldSize(e.data.length);
 
-function encodeEntries(entries: readonly BatchEntry[]): Bytes {
+function entriesSize(entries: readonly BatchEntry[]): number {
   let size = 0;
   for (const e of entries) {
     const bytes = entrySize(e, kindNumber(e.kind));
     size += 1 + varintSize(bytes) + bytes;
   }
-  const out = Buffer.allocUnsafe(size);
-  let at = 0;
+  return size;
+}
+
+function putEntries(out: Bytes, from: number, entries: readonly BatchEntry[]): number {
+  let at = from;
   for (const e of entries) {
     const kind = kindNumber(e.kind);
     out[at] = MESSAGE.entry;
@@ -90,28 +77,27 @@ function encodeEntries(entries: readonly BatchEntry[]): Bytes {
     at = putField(out, at, ENTRY.kind, kind);
     at = putBytesField(out, at, ENTRY.data, e.data);
   }
-  return out;
+  return at;
 }
 
 interface Piece {
   readonly fields: RaftMessageInit;
-  readonly block: Bytes;
+  readonly entries: readonly BatchEntry[];
   readonly size: number;
 }
 
-function pieceOf(message: Message, blocks: EntryBlocks): Piece {
+function pieceOf(message: Message): Piece {
   const fields = fieldsOf(message);
-  const block = "entries" in message ? blocks.of(message.entries) : NO_BYTES;
-  let size = block.length + idSize(fields.fromId) + idSize(fields.toId);
+  const entries = "entries" in message ? message.entries : [];
+  let size = entriesSize(entries) + idSize(fields.fromId) + idSize(fields.toId);
   for (const [name] of SCALARS) size += fieldSize(fields[name] ?? 0);
-  return { fields, block, size };
+  return { fields, entries, size };
 }
 
-function putMessage(out: Bytes, from: number, { fields: m, block }: Piece): number {
+function putMessage(out: Bytes, from: number, { fields: m, entries }: Piece): number {
   let at = from;
   for (const [name, tag] of SCALARS) at = putField(out, at, tag, m[name] ?? 0);
-  out.set(block, at);
-  at += block.length;
+  at = putEntries(out, at, entries);
   at = putId(out, at, MESSAGE.fromId, m.fromId);
   return putId(out, at, MESSAGE.toId, m.toId);
 }
@@ -133,12 +119,12 @@ export function batchesOf(messages: readonly Message[]): readonly (readonly Mess
   return batches;
 }
 
-/** `blocks`: of the frames of one turn, which mostly carry the same entries. */
-export function batchFrame(messages: readonly Message[], blocks: EntryBlocks): Bytes {
-  const pieces = messages.map((m) => pieceOf(m, blocks));
+/** A large frame is in a borrowed buffer, which the caller owns. */
+export function batchFrame(messages: readonly Message[]): Bytes {
+  const pieces = messages.map(pieceOf);
   let batch = 0;
   for (const { size } of pieces) batch += 1 + varintSize(size) + size;
-  const out = Buffer.allocUnsafe(1 + varintSize(batch) + batch);
+  const out = borrowExactly(1 + varintSize(batch) + batch);
   out[0] = FRAME_BATCH;
   let at = putVarint(out, 1, batch);
   for (const piece of pieces) {

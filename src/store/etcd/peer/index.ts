@@ -1,4 +1,4 @@
-export { batchFrame, EntryBlocks } from "./batch.js";
+export { batchFrame } from "./batch.js";
 export { fieldsOf, fromWire, kindNumber } from "./codec.js";
 export { type BootRecords, type IncarnationChecker, PEER_PROTOCOL, type RejectionReport } from "./hello.js";
 export {

@@ -1,4 +1,4 @@
-import { type Bytes, hexId, type MemberId, memberId } from "../../../lib/base/index.js";
+import { type Bytes, hexId, type MemberId, memberId, POOLED_BYTES_MIN, releaseBuffer } from "../../../lib/base/index.js";
 import type { Clock, Link, LinkHandlers, Log, Net, Timer } from "../../../lib/host/index.js";
 import type { Limits } from "../../../lib/wire/gen/trimast-command.js";
 import {
@@ -17,7 +17,7 @@ import {
   type Start,
 } from "../../../lib/wire/gen/trimast-peer.js";
 import type { Message } from "../../raft/types.js";
-import { batchesOf, batchFrame, EntryBlocks } from "./batch.js";
+import { batchesOf, batchFrame } from "./batch.js";
 import { fromWire } from "./codec.js";
 import {
   areDifferentBoots,
@@ -255,12 +255,10 @@ export class Peers {
       if (list) list.push(m);
       else byPeer.set(m.to, [m]);
     }
-    const blocks = new EntryBlocks();
     for (const [to, list] of byPeer) {
       const peer = this.#peers.get(to);
       for (const { kind } of peer ? list : []) peer?.messages.set(kind, (peer.messages.get(kind) ?? 0) + 1);
-      if (!peer || !batchesOf(list).every((batch) => this.#sendBytes(peer, batchFrame(batch, blocks))))
-        this.#options.handlers.unreachable(to);
+      if (!peer || !batchesOf(list).every((batch) => this.#sendBytes(peer, batchFrame(batch)))) this.#options.handlers.unreachable(to);
     }
   }
 
@@ -566,12 +564,14 @@ export class Peers {
     return this.#sendBytes(peer, Frame.bytes(frame));
   }
 
+  /** Takes ownership of `bytes`. */
   #sendBytes(peer: Peer, bytes: Bytes): boolean {
     if (peer.state.kind !== "up") return false;
     const link = peer.state.link;
     peer.sentBytes += bytes.length;
     if (peer.fault === undefined) {
       const outcome = link.send(bytes);
+      if (link.copiesFrames && bytes.length >= POOLED_BYTES_MIN) releaseBuffer(bytes);
       if (outcome !== "sent") peer.dropped++;
       return outcome === "sent";
     }

@@ -32,3 +32,7 @@ export const LONG_READS_WAITING_MAX = 10_000;
 export const JSON_PIECE_BYTES = 64 * 1024;
 /** The memory that is charged for a watcher's objects, in addition to its keys. */
 export const WATCHER_OVERHEAD_BYTES = 512;
+/** Events wait for the end of their turn if this many watchers of a stream get them, until the stream has this many bytes waiting. */
+export const BATCHED_WATCHERS_MIN = 8;
+export const BATCHED_BYTES_MAX = 256 * 1024;
+export const BATCHED_EVENT_OVERHEAD_BYTES = 16;

@@ -2,6 +2,7 @@ import type { Bytes } from "../../../lib/base/index.js";
 import { WatchService } from "../../../lib/wire/gen/etcd-rpc.js";
 import type { EtcdApi, WatchResponse, WatchStream } from "../api/index.js";
 import { toWatchCreate, watchResponseBytes, watchResponsesFramed } from "../codec/index.js";
+import { EventBatcher } from "./event-batcher.js";
 import { WATCHER_OVERHEAD_BYTES } from "./limits.js";
 import type { RpcMethod, RpcStream } from "./method.js";
 import { decodeWith } from "./status.js";
@@ -14,14 +15,19 @@ export function watchMethod(api: EtcdApi): RpcMethod {
     open: (context, rpc) => {
       let stream: WatchStream | undefined;
       const watchers = new WatcherSizes(rpc);
+      const batcher = new EventBatcher((response, ids) => deliverAlike(rpc, stream, response, ids));
       try {
         stream = api.watch(context, {
           deliver: (response) => {
+            batcher.flush();
             watchers.note(response);
             if (!rpc.write(watchResponseBytes(response))) stream?.pause();
           },
-          ...(rpc.writeFramed === undefined ? {} : { deliverAlike: (response, ids) => deliverAlike(rpc, stream, response, ids) }),
-          closed: (error) => finish(rpc, error),
+          ...(rpc.writeFramed === undefined ? {} : { deliverAlike: (response, ids) => batcher.add(response, ids) }),
+          closed: (error) => {
+            batcher.flush();
+            finish(rpc, error);
+          },
         });
       } catch (error) {
         rpc.fail(error);

@@ -2,7 +2,7 @@ import { fromLatin1 } from "../../../lib/base/index.js";
 import { NONE } from "../index/revision-log.js";
 import { CATCH_UP_BATCH_BYTES, CATCH_UP_CHAIN_MAX, CATCH_UP_SKIPS_PER_RECORD } from "../limits.js";
 import type { Change, Store } from "../store.js";
-import { changeAt, type EventOptions, isWanted, RevisionEvents } from "./events.js";
+import { changeAt, type EventOptions, eventBytes, isWanted, RevisionEvents } from "./events.js";
 import { covers, type WatchTarget } from "./interests.js";
 
 export interface HistoryRequest {
@@ -19,6 +19,8 @@ export interface HistoryPart {
   readonly next: number;
   /** Number of records read. */
   readonly cost: number;
+  /** Size of the events, with their previous values. */
+  readonly bytes: number;
 }
 
 /** Events of stored revisions from `next` on, at most about `recordsMax` records read. Ends between revisions, never inside one. */
@@ -72,8 +74,10 @@ class Reader {
   }
 
   part(): HistoryPart {
+    const events = new RevisionEvents(this.#store, this.#changes);
     return {
-      events: new RevisionEvents(this.#store, this.#changes),
+      events,
+      bytes: events.events(this.#request.options).reduce((sum, event) => sum + eventBytes(event), 0),
       isEmpty: this.#changes.length === 0,
       next: this.#stoppedAt ?? this.#store.current + 1,
       cost: Math.max(1, Math.ceil(this.#cost)),

@@ -4,6 +4,7 @@ import type { Change, Store } from "../store.js";
 import type { HubResponse, HubSink, WatchHub } from "../types.js";
 import { eventBytes, RevisionEvents } from "./events.js";
 import { type HistoryPart, readHistory } from "./history.js";
+import { HistoryCache } from "./history-cache.js";
 import { type Interest, Interests } from "./interests.js";
 import { Stream, type Watcher } from "./stream.js";
 
@@ -20,8 +21,7 @@ export class Hub implements WatchHub {
   readonly #wantProgress = new Set<Stream>();
   #watchers = 0;
   #slow = 0;
-  /** The last part of history that was read: several watchers often need the same one. */
-  #lastRead: { readonly name: string; readonly part: HistoryPart } | undefined;
+  readonly #history = new HistoryCache();
 
   constructor(store: Store) {
     this.#store = store;
@@ -57,6 +57,12 @@ export class Hub implements WatchHub {
     this.#store.watched = true;
     if (watcher.next > this.current) this.#interests.add(watcher);
     else this.lag(watcher, watcher.next);
+  }
+  /** @internal If the new watcher's history was read already, it goes out in the same write as the confirmation. */
+  confirmed(watcher: Watcher): void {
+    // Sinks in this process have no writes to save, and do not expect events before `create` has returned.
+    if (watcher.stream.sink.deliverAlike === undefined) return;
+    if (watcher.isLagging && watcher.stream.isOpen && this.#history.get(watcher) !== undefined) this.#turn(watcher, CATCH_UP_TURN_RECORDS);
   }
   removed(watcher: Watcher): void {
     this.#watchers--;
@@ -97,6 +103,8 @@ export class Hub implements WatchHub {
 
   /** After a command: delivers its events, if there are any. */
   notify(): void {
+    // A write makes the parts too short, and a compaction takes previous values out of them.
+    this.#history.clear();
     const { changes } = this.#store;
     if (changes.length > 0) {
       this.#store.changes = [];
@@ -177,7 +185,6 @@ export class Hub implements WatchHub {
       if (watcher !== undefined) left -= this.#turn(watcher, Math.min(left, CATCH_UP_TURN_RECORDS));
       this.queue(stream);
     }
-    this.#lastRead = undefined;
     if (this.#wantProgress.size > 0) this.#answerProgress();
     return this.#lagging.size === 0 ? "idle" : "more";
   }
@@ -206,10 +213,10 @@ export class Hub implements WatchHub {
   }
 
   #read(watcher: Watcher, recordsMax: number): { readonly part: HistoryPart; readonly cost: number } {
-    const name = `${watcher.historyName}@${watcher.next}-${this.current}`;
-    if (this.#lastRead?.name === name) return { part: this.#lastRead.part, cost: 1 };
+    const cached = this.#history.get(watcher);
+    if (cached !== undefined) return { part: cached, cost: 1 };
     const part = readHistory(this.#store, watcher, recordsMax);
-    this.#lastRead = { name, part };
+    this.#history.add(watcher, part);
     return { part, cost: part.cost };
   }
 

@@ -1,25 +1,26 @@
 import { describe, expect, test } from "vitest";
-import { bufferFor, writeOutput } from "../../../src/lib/wire/http2/spares.js";
+import { borrowBuffer, releaseBuffer } from "../../../src/lib/base/index.js";
+import { writeOutput } from "../../../src/lib/wire/http2/index.js";
 import { END_HEADERS, END_STREAM, frame, Recorder, requestHead, TYPE } from "./frames.js";
 
 describe("an output buffer", () => {
   /** Whether the next buffers of its size include it. */
-  const isReused = (buffer: Buffer): boolean => Array.from({ length: 200 }, () => bufferFor(buffer.length)).includes(buffer);
+  const isReused = (buffer: Buffer): boolean => Array.from({ length: 200 }, () => borrowBuffer(buffer.length)).includes(buffer);
 
   test.each([100, 20_000, 200_000])("of %d bytes is reused when the kernel has taken it", (bytes) => {
-    const buffer = bufferFor(bytes);
-    writeOutput({ writable: true, writableLength: 0, write: () => true }, buffer.subarray(0, bytes));
+    const buffer = borrowBuffer(bytes);
+    writeOutput({ writable: true, writableLength: 0, write: (_, done) => done?.() }, buffer.subarray(0, bytes));
     expect(isReused(buffer)).toBe(true);
   });
 
   test("that a socket still holds is not", () => {
-    const buffer = bufferFor(100);
+    const buffer = borrowBuffer(100);
     writeOutput({ writable: true, writableLength: 100, write: () => false }, buffer.subarray(0, 100));
     expect(isReused(buffer)).toBe(false);
   });
 
   test("within TLS is reused when its write has ended", () => {
-    const buffer = bufferFor(100);
+    const buffer = borrowBuffer(100);
     const ends: (() => void)[] = [];
     writeOutput({ writable: true, writableLength: 0, encrypted: true, write: (_, done) => done && ends.push(done) }, buffer);
     expect(isReused(buffer)).toBe(false);
@@ -27,8 +28,15 @@ describe("an output buffer", () => {
     expect(isReused(buffer)).toBe(true);
   });
 
+  test("is overwritten on release, and cannot be released twice", () => {
+    const buffer = borrowBuffer(100).fill(1);
+    releaseBuffer(buffer);
+    expect(buffer.includes(1)).toBe(false);
+    expect(() => releaseBuffer(buffer)).toThrow("released once");
+  });
+
   test("that was made elsewhere is left alone", () => {
-    const buffer = Buffer.allocUnsafeSlow(bufferFor(100).length);
+    const buffer = Buffer.allocUnsafeSlow(borrowBuffer(100).length);
     writeOutput({ writable: true, writableLength: 0, write: () => true }, buffer);
     expect(isReused(buffer)).toBe(false);
   });

@@ -1,0 +1,91 @@
+import { check } from "./assert.js";
+import type { Bytes } from "./bytes.js";
+
+// V8 collects its whole heap whenever some tens of megabytes of buffers have been allocated, however briefly they lived. With large
+// values that takes more CPU time than all other work, so buffers with a clear lifetime are reused. Each has one owner, who alone may
+// release it. A buffer that is never released is collected like any other.
+
+const KIB = 1024;
+/** Smaller buffers are cheaper to cut from Node's own slabs. */
+export const POOLED_BYTES_MIN = 8 * KIB;
+/** The sizes of reused buffers in KiB, and how many of each stay through a full collection: 5 MiB in all. */
+const KEPT_BY_SIZE = {
+  16: 128,
+  32: 8,
+  64: 12,
+  128: 2,
+  192: 0,
+  256: 1,
+  384: 0,
+  512: 1,
+  768: 0,
+  1024: 1,
+  1536: 0,
+  2048: 0,
+  3072: 0,
+  4096: 0,
+} as const;
+const OVERWRITTEN = 0xdb;
+
+interface SizeClass {
+  readonly bytes: number;
+  readonly keptMax: number;
+  readonly kept: Pooled[];
+  /** Further free buffers, which the next full collection removes unless they are in demand. */
+  surplus: WeakRef<Pooled[]> | undefined;
+}
+interface Pooled {
+  readonly buffer: Buffer;
+  readonly sizeClass: SizeClass;
+  isFree: boolean;
+}
+
+const CLASSES = Object.entries(KEPT_BY_SIZE).map(
+  ([kib, keptMax]): SizeClass => ({ bytes: Number(kib) * KIB, keptMax, kept: [], surplus: undefined }),
+);
+const BY_MEMORY = new WeakMap<ArrayBufferLike, Pooled>();
+let overwrites = false;
+
+/** For tests and simulations: a reader that comes after a release then sees garbage every time, and not only under load. */
+export function overwriteReleasedBuffers(): void {
+  overwrites = true;
+}
+
+/** Free buffers survive full collections for as long as the caller keeps the result. */
+export const holdFreeBuffers = (): unknown => CLASSES.map(({ surplus }) => surplus?.deref());
+
+function classFor(bytes: number): SizeClass | undefined {
+  for (const sizeClass of CLASSES) if (bytes <= sizeClass.bytes) return sizeClass;
+  return undefined;
+}
+
+/** Returns a buffer of at least this size. It is not zeroed. */
+export function borrowBuffer(bytes: number): Buffer {
+  const sizeClass = classFor(bytes);
+  if (sizeClass === undefined) return Buffer.allocUnsafeSlow(bytes);
+  const free = sizeClass.kept.pop() ?? sizeClass.surplus?.deref()?.pop();
+  if (free !== undefined) {
+    free.isFree = false;
+    return free.buffer;
+  }
+  const buffer = Buffer.allocUnsafeSlow(sizeClass.bytes);
+  BY_MEMORY.set(buffer.buffer, { buffer, sizeClass, isFree: false });
+  return buffer;
+}
+
+/** Returns a buffer of exactly this size, which is borrowed unless it is small. It is not zeroed. */
+export const borrowExactly = (bytes: number): Buffer =>
+  bytes < POOLED_BYTES_MIN ? Buffer.allocUnsafe(bytes) : borrowBuffer(bytes).subarray(0, bytes);
+
+/** Releases the whole buffer that `bytes` is a view of. It does nothing if that was not borrowed. */
+export function releaseBuffer(bytes: Bytes): void {
+  const pooled = BY_MEMORY.get(bytes.buffer);
+  if (pooled === undefined) return;
+  check(!pooled.isFree, "a buffer is released once");
+  pooled.isFree = true;
+  if (overwrites) pooled.buffer.fill(OVERWRITTEN);
+  const { sizeClass } = pooled;
+  const free = sizeClass.kept.length < sizeClass.keptMax ? sizeClass.kept : sizeClass.surplus?.deref();
+  if (free === undefined) sizeClass.surplus = new WeakRef([pooled]);
+  else free.push(pooled);
+}

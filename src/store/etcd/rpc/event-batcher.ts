@@ -1,0 +1,58 @@
+import type { WatchResponse } from "../api/index.js";
+import { BATCHED_BYTES_MAX, BATCHED_EVENT_OVERHEAD_BYTES, BATCHED_WATCHERS_MIN } from "./limits.js";
+
+type Send = (response: WatchResponse, ids: readonly bigint[]) => void;
+interface Group {
+  readonly ids: readonly bigint[];
+  response: WatchResponse;
+}
+
+/**
+ * Joins the revisions of one turn into one response for each watcher, where many watchers of a stream get the same events. etcd does so
+ * too once a stream's buffer is full, and a client spends far more on a response than on an event.
+ */
+export class EventBatcher {
+  readonly #send: Send;
+  /** All groups began with `#revision`, so no watcher is in two of them. */
+  #groups: Group[] = [];
+  #revision = 0;
+  #bytes = 0;
+
+  constructor(send: Send) {
+    this.#send = send;
+  }
+
+  /** `response` has the events of one revision. */
+  add(response: WatchResponse, ids: readonly bigint[]): void {
+    const bytes = ids.length < BATCHED_WATCHERS_MIN ? Number.POSITIVE_INFINITY : ids.length * sizeOf(response);
+    if (this.#bytes + bytes > BATCHED_BYTES_MAX) this.flush();
+    if (bytes > BATCHED_BYTES_MAX) return this.#send(response, ids);
+    const group = this.#groups.find((each) => each.ids.length === ids.length && each.ids.every((id, at) => id === ids[at]));
+    if (group === undefined) this.#begin(response, ids);
+    else group.response = { ...response, events: group.response.events.concat(response.events) };
+    this.#bytes += bytes;
+  }
+
+  /** Must be called before anything else is sent on the stream. */
+  readonly flush = (): void => {
+    if (this.#groups.length === 0) return;
+    const groups = this.#groups;
+    this.#groups = [];
+    this.#bytes = 0;
+    for (const { response, ids } of groups) this.#send(response, ids);
+  };
+
+  #begin(response: WatchResponse, ids: readonly bigint[]): void {
+    if (response.header.revision !== this.#revision) this.flush();
+    if (this.#groups.length === 0) process.nextTick(this.flush);
+    this.#revision = response.header.revision;
+    this.#groups.push({ response, ids });
+  }
+}
+
+function sizeOf({ events }: WatchResponse): number {
+  let bytes = 0;
+  for (const { kv, prevKv } of events)
+    bytes += BATCHED_EVENT_OVERHEAD_BYTES + (kv.encoded ?? kv.value).length + ((prevKv?.encoded ?? prevKv?.value)?.length ?? 0);
+  return bytes;
+}

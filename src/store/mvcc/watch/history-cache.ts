@@ -1,0 +1,27 @@
+import { HISTORY_CACHE_BYTES_MAX, HISTORY_CACHE_PARTS_MAX } from "../limits.js";
+import type { HistoryPart } from "./history.js";
+import type { Watcher } from "./stream.js";
+
+type Position = Pick<Watcher, "historyName" | "next">;
+const nameOf = ({ historyName, next }: Position): string => `${historyName}@${next}`;
+
+/** The parts of history that were read since the store last changed. Watchers that catch up from the same revision share them. */
+export class HistoryCache {
+  readonly #parts = new Map<string, HistoryPart>();
+  #bytes = 0;
+
+  get(position: Position): HistoryPart | undefined {
+    return this.#parts.size === 0 ? undefined : this.#parts.get(nameOf(position));
+  }
+
+  add(position: Position, part: HistoryPart): void {
+    if (this.#parts.size >= HISTORY_CACHE_PARTS_MAX || this.#bytes + part.bytes > HISTORY_CACHE_BYTES_MAX) this.clear();
+    this.#parts.set(nameOf(position), part);
+    this.#bytes += part.bytes;
+  }
+
+  clear(): void {
+    if (this.#parts.size > 0) this.#parts.clear();
+    this.#bytes = 0;
+  }
+}

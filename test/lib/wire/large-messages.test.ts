@@ -1,0 +1,64 @@
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { borrowExactly } from "../../../src/lib/base/index.js";
+import { GrpcServerSession } from "../../../src/lib/wire/grpc/index.js";
+import { END_HEADERS, END_STREAM, frame, framesOf, HELLO, message, requestHead, TYPE, uint32 } from "./frames.js";
+
+const FRAME_BYTES = 16_384;
+const BODY = Buffer.from(Array.from({ length: 150_000 }, (_, at) => at % 251));
+const MESSAGE = message(BODY);
+const REQUEST = Buffer.concat([
+  HELLO,
+  frame(TYPE.headers, END_HEADERS, 1, requestHead("/t.T/Echo")),
+  ...Array.from({ length: Math.ceil(MESSAGE.length / FRAME_BYTES) }, (_, n) => {
+    const end = (n + 1) * FRAME_BYTES;
+    return frame(TYPE.data, end >= MESSAGE.length ? END_STREAM : 0, 1, MESSAGE.subarray(end - FRAME_BYTES, end));
+  }),
+]);
+const MORE_WINDOW = Buffer.concat([0, 1].map((id) => frame(TYPE.window, 0, id, uint32(MESSAGE.length))));
+
+/** Echoes one request from a borrowed buffer. */
+function echo() {
+  const response = borrowExactly(BODY.length);
+  const nothing = () => {};
+  const { connection } = new GrpcServerSession({
+    receiveBytesMax: MESSAGE.length,
+    nowMs: () => 0,
+    handlers: {
+      begin: (call) => ({
+        message: (bytes) => response.set(bytes),
+        ended: () => call.finish(response),
+        cancelled: nothing,
+        drained: nothing,
+      }),
+      http: () => expect.unreachable(),
+      gunzip: () => "malformed",
+      dirty: nothing,
+      closed: nothing,
+    },
+  });
+  return { connection, isReleased: () => !response.equals(BODY) };
+}
+
+test("a large message is the same wherever its frames are cut, and its response outlasts a closed window", () => {
+  const property = fc.property(fc.array(fc.nat(REQUEST.length), { maxLength: 30, size: "max" }), (cuts) => {
+    const { connection } = echo();
+    const at = [0, ...cuts.sort((a, b) => a - b), REQUEST.length];
+    for (const [n, to] of at.slice(1).entries()) connection.receive(REQUEST.subarray(at[n], to));
+    connection.receive(MORE_WINDOW);
+    const data = framesOf(connection.takeOutput() ?? Buffer.alloc(0)).filter(({ type }) => type === TYPE.data);
+    return Buffer.concat(data.map(({ payload }) => payload)).equals(MESSAGE);
+  });
+  fc.assert(property);
+});
+
+test.each([
+  ["it is sent", MORE_WINDOW],
+  ["the client cancels", frame(TYPE.rst, 0, 1, uint32(8))],
+])("a borrowed response is released when %s, and not before", (_, then) => {
+  const { connection, isReleased } = echo();
+  connection.receive(REQUEST);
+  expect(isReleased()).toBe(false);
+  connection.receive(then);
+  expect(isReleased()).toBe(true);
+});
