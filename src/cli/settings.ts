@@ -16,6 +16,7 @@ import {
   type Resolution,
   readClusterConfig,
   readFlagOrEnv,
+  resolveConfigPath,
   resolveSpec,
   type SettingsLayer,
 } from "../cluster/settings/index.js";
@@ -130,14 +131,17 @@ export async function readRequestedCluster(flags: ClusterFlags, stored?: Pick<Cl
   if (config === undefined)
     return { spec: defaultClusterSpec(count), isFromUserFile: false, origin: stored?.origin ?? defaultConfigPath(count) };
 
-  if (!userFileExists(config.value))
-    throw new CliError("TE0101", `${config.from}: there is no file ${config.value}`, { fix: "ls cluster-configs" });
-  const requestedSpec = await readClusterConfig(config.value);
+  const file = resolveConfigPath(config.value);
+  if (!userFileExists(file))
+    throw new CliError("TE0101", `${config.from}: there is no file ${config.value}`, {
+      fix: `check the path, or start from a copy of ${defaultConfigPath(count)}`,
+    });
+  const requestedSpec = await readClusterConfig(file);
   if (masters !== undefined && requestedSpec.masters.length !== count)
     throw new CliError("TE0002", `${masters.from} specifies ${count} masters, but ${config.value} has ${requestedSpec.masters.length}`, {
       fix: `leave ${masters.from} out`,
     });
-  return { spec: requestedSpec, isFromUserFile: true, origin: config.value };
+  return { spec: requestedSpec, isFromUserFile: true, origin: file };
 }
 
 export type ResolvedSettings = Resolution & Pick<RequestedCluster, "origin">;

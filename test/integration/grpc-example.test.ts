@@ -10,10 +10,10 @@ import { leaderFirst } from "../kit/leaders.js";
 const ROOT = resolve(import.meta.dirname, "../..");
 const PATIENCE = { timeout: 60_000 };
 
-test("the gRPC client of docs/store.md sees each event once across a killed leader", async () => {
+test("the gRPC client of docs/guide/tutorial.md sees each event once across a killed leader", async () => {
   const shop = new Workshop();
   onTestFinished(() => shop.close());
-  const [, code = ""] = /^```js title="watch.mjs"\n([\s\S]*?)^```$/m.exec(readFileSync(join(ROOT, "docs/store.md"), "utf8")) ?? [];
+  const [, code = ""] = /^```js title="watch.mjs"\n([\s\S]*?)^```$/m.exec(readFileSync(join(ROOT, "docs/guide/tutorial.md"), "utf8")) ?? [];
   shop.write("watch.mjs", code);
   mkdirSync(shop.path("node_modules"));
   symlinkSync(ROOT, shop.path("node_modules/trimast"));

@@ -13,6 +13,7 @@ import { withExtraCertificates } from "../kit/extra-certificates.js";
 import { missingForMachines } from "../kit/machines.js";
 import { missingProgram } from "../kit/missing.js";
 import { playService } from "./example-service.js";
+import { followGuide } from "./guide.js";
 
 const ROOT = resolve(import.meta.dirname, "../..");
 const MODULES = join(ROOT, "node_modules");
@@ -179,6 +180,11 @@ describe("the packed package", () => {
       const ended: { code?: number; stdout: string; stderr: string } = await exec(program, args, { cwd: app }).catch((error) => error);
       expect([ended.code ?? 0, ended.stdout + ended.stderr]).toEqual([exit, expect.stringMatching(words)]);
     });
+  });
+
+  test.for(readdirSync(join(ROOT, "docs/guide")))("the commands of the guide's %s print what it shows", async (page, { skip }) => {
+    if (!isThere) skip("no registry can be reached");
+    await followGuide(join(app, "node_modules/trimast/docs/guide", page), app);
   });
 
   test("its command starts a cluster", async ({ skip }) => {

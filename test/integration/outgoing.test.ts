@@ -37,12 +37,14 @@ function commandsIn(page: string): readonly string[] {
       return [...first.matchAll(/`((?:npx|npm) [^`]+)`/g)].map(([, command = ""]) => command);
     });
 }
-/** A terminal would stay with what `npm start` starts; a cluster of another size is another cluster. */
+/** A terminal would stay with what `up` starts; a cluster of another size is another cluster. */
 const inBackground = (command: string): string =>
-  command.replace(
-    /^npm start -- (.*)$/,
-    "npm start -- $1 --detach --no-context --ports auto --data-dir other && npx trimast down --data-dir other",
-  );
+  command
+    .replace(
+      /^npx trimast up (--masters .*)$/,
+      "npm start -- $1 --detach --no-context --ports auto --data-dir other && npx trimast down --data-dir other",
+    )
+    .replace(/--name five$/, "$& && npx trimast down $&");
 
 /** The README's examples have a bug each, so their commands end with 1. All other commands must succeed. */
 const FINDINGS = {
@@ -95,7 +97,7 @@ else {
   });
   afterAll(async () => {
     await run(
-      `${NPX}; npx trimast down; npx trimast down --data-dir other; for n in blue green; do npx trimast reset --yes --name $n; done`,
+      `${NPX}; npx trimast down; npx trimast down --data-dir other; for n in five blue green; do npx trimast reset --yes --name $n; done`,
     );
     await lan.close();
     rmSync(directory, { recursive: true, force: true });

@@ -44,6 +44,7 @@ function missingIn(document: string): readonly string[] {
   // A page of docs may mean any room's file.
   const around = folder.startsWith("src/") ? below(folder) : SOURCES;
   const isThere = (name: string): boolean =>
+    textOf(document).includes(`title="${name}"`) ||
     [folder, ".", ...BASES, "test", dirname(folder)].some((from) => existsSync(join(ROOT, from, name))) ||
     around.some((file) => file.endsWith(`/${name}`));
   return names.filter((name) => (PATH.test(name) || isRoomLike(name)) && !OF_OTHERS.test(name) && !HAS_GAP.test(name) && !isThere(name));

@@ -51,6 +51,7 @@ export {
   type MastersCount,
   readClusterConfig,
   readSettingsFile,
+  resolveConfigPath,
 } from "./shipped.js";
 export type { SpecSources } from "./sources.js";
 export {

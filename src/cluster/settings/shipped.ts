@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { dirname, join, normalize } from "node:path";
 import { NotText } from "../../lib/base/index.js";
 import { readText } from "../../lib/host/text/index.js";
 import { ConfigError } from "./error.js";
@@ -38,6 +38,12 @@ export function defaultConfigPath(count: MastersCount): string {
     const path = join(at, "cluster-configs", SHIPPED[count]);
     if (existsSync(path) || dirname(at) === at) return path;
   }
+}
+
+/** Returns the package's file for a path such as `cluster-configs/five-masters.yaml`, unless the user has a folder of that name. */
+export function resolveConfigPath(path: string): string {
+  const count = ([1, 3, 5] as const).find((each) => normalize(path) === join("cluster-configs", SHIPPED[each]));
+  return count === undefined || existsSync("cluster-configs") ? path : defaultConfigPath(count);
 }
 
 /** Reads a configuration file; the YAML reader is loaded only here. */
