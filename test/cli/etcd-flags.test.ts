@@ -6,11 +6,13 @@ import { ACCEPTED, REFUSED } from "../../src/compat/etcd/accepted.js";
 import { describeIgnoredGates } from "../../src/compat/etcd/feature-gates.js";
 import { etcdSettings, flagKind, SUPPORTED } from "../../src/compat/etcd/flags.js";
 import { buildMemberConfig } from "../../src/compat/etcd/member-config.js";
+import { SILENT } from "../../src/lib/host/index.js";
 import { OperationError } from "../../src/operations/base/index.js";
 import { ETCD_VERSION } from "../../src/store/etcd/member/index.js";
 import { ETCD_FLAGS, EXPERIMENTAL_FLAGS } from "./etcd-flag-names.js";
 
-const master = (args: readonly string[], env: Record<string, string> = {}) => buildMemberConfig(etcdSettings(args, env).settings);
+const master = (args: readonly string[], env: Record<string, string> = {}) =>
+  buildMemberConfig(etcdSettings(args, env).settings, { hasData: false, log: SILENT });
 function refusal(args: readonly string[], env: Record<string, string> = {}): CliError {
   try {
     master(args, env);

@@ -25,7 +25,9 @@ describe("a directory that holds somebody's files", () => {
     { name: "logs of another program", path: "thesis/logs/nginx.log", says: "logs/" },
   ])("$name: every way to start refuses, and nothing is written", async ({ path, text = "mine\n", says }) => {
     at.write(path, text);
-    for (const args of [["up", ...ONE], ["master", "--name", "m1"], ["snapshot", "restore", "b.db"], ["etcd"]]) {
+    // Like etcd, `trimast etcd` starts beside the other files.
+    const etcd = ["cluster.json", "backend/"].includes(says) ? [["etcd"]] : [];
+    for (const args of [["up", ...ONE], ["master", "--name", "m1"], ["snapshot", "restore", "b.db"], ...etcd]) {
       const { code, stderr } = await at.run([...args, "--data-dir", "thesis"]);
       expect([args[0], code, stderr]).toEqual([args[0], 2, expect.stringContaining("TE0110")]);
       expect(stderr).toContain(says);

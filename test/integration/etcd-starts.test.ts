@@ -109,6 +109,7 @@ log-level: debug
 auto-compaction-retention: "1"
 client-transport-security: { cert-file: , client-cert-auth: false, auto-tls: false }
 cipher-suites: [TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256]
+max-request-bytes: 104857600
 some-day: soon
 `,
     );
@@ -116,6 +117,7 @@ some-day: soon
     const { said } = etcd(["--config-file", "etcd.yml", "--name", "from-flags"]);
     await until(READY, () => said().includes(READY));
     expect(said()).toContain('"unknown key in the configuration file","key":"some-day"');
+    expect(said()).toContain("maxRequest is lowered");
     expect(said()).toContain('"quota-backend-bytes":2147483648');
     expect(await roundTrip({ endpoints: [`http://127.0.0.1:${client}`] })).toBe("v");
     const log = readFileSync(join(directory, "etcd.log"), "utf8");
@@ -342,4 +344,28 @@ test("two members of a new cluster find each other through a third one", async (
   ]);
   await until("it ends", () => child.exitCode !== null);
   expect(said()).toContain("discovery: cluster is full");
+});
+
+test("a member joins under another name of its address, and logs the lines for which start scripts wait", async () => {
+  const [first, second] = await Promise.all([alone(), alone()]);
+  const founder = etcd(first.flags);
+  await until(READY, () => founder.said().includes(READY));
+  const call = async (path: string, body: object) => {
+    const response = await fetch(`http://127.0.0.1:${first.client}/v3/cluster/member/${path}`, {
+      method: "POST",
+      body: JSON.stringify(body),
+    });
+    return response.ok && ((await response.json()) as { member: { ID: string } });
+  };
+  const { member } = await until("it is added", () => call("add", { peerURLs: [second.peers[1]?.replace("127.0.0.1", "localhost")] }));
+  const members = `--initial-cluster=m=${first.peers[1]},n=${second.peers[1]}`;
+  const flags = [...second.flags, "--name=n", members, "--initial-cluster-state=existing"];
+  const joined = etcd(flags);
+  await until("it serves or ends", () => joined.said().includes(READY) || joined.child.exitCode !== null);
+  expect(joined.said()).toContain("established TCP streaming connection with remote peer");
+
+  await until("it is removed", () => call("remove", { ID: member.ID }));
+  await until("it ends", () => joined.child.exitCode !== null);
+  const restarted = etcd(flags);
+  await until("it logs its removal", () => restarted.said().includes("the member has been permanently removed from the cluster"));
 });

@@ -23,11 +23,6 @@ async function etcd(flags: readonly string[]) {
 const MANY_URLS = Array.from({ length: 1_000 }, (_, i) => `http://127.0.0.1:${20_000 + i}`).join();
 
 test.each([
-  [
-    "a request larger than an entry of the log",
-    `--max-request-bytes=${RECORD_BYTES_MAX + 1}`,
-    `fix:  --max-request-bytes ${RECORD_BYTES_MAX}`,
-  ],
   ["a request too small to publish the member", "--max-request-bytes=20", "the member needs at least"],
   ["a long name", `--name=${"n".repeat(256)}`, "choose one of at most 255"],
   ["many client URLs", `--advertise-client-urls=${MANY_URLS}`, "advertise at most 16384"],

@@ -8,6 +8,8 @@ import {
   type EtcdMemberConfig,
   etcdLog,
   etcdSettings,
+  inUsersFormat,
+  isTrue,
   prepareMember,
   REFUSED,
   readConfigFile,
@@ -27,14 +29,19 @@ export async function etcd(args: readonly string[], out: Out): Promise<ExitCode>
   const [name = "", ...rest] = args;
   if (Object.hasOwn(COMMANDS, name)) return command(name as keyof typeof COMMANDS, rest, out);
   if (args.some((a) => /^--?(h|help)$/.test(a))) return help(out);
+  return runMember(args, out).catch((error: unknown) => Promise.reject(inUsersFormat(error, args, process.env)));
+}
+
+async function runMember(args: readonly string[], out: Out): Promise<ExitCode> {
   const given = etcdSettings(args, process.env);
-  if (given.settings.has("version")) return version(out);
+  if (isTrue(given.settings.get("version"))) return version(out);
   const manager = serviceManager();
   const file = given.settings.get("config-file");
-  const { settings, notes } = file ? await readConfigFile(file) : given;
+  const parsed = file ? await readConfigFile(file) : given;
+  const { settings, notes } = parsed;
   const log = etcdLog(settings);
   for (const note of [...notes, ...describeIgnoredGates(settings)]) log[note.level](note.message, note.fields);
-  const master = await prepareMember(settings, log);
+  const master = await prepareMember(parsed, log);
   log.info("starting an etcd server", { name: master.name, "data-dir": master.dataDir, ...storeFlags(master.cluster.store) });
   warnOfPlainText(master, log);
   await serve(master, { log, manager });
@@ -70,6 +77,9 @@ async function serve(master: EtcdMemberConfig, { log, manager }: Told): Promise<
       if (manager !== undefined) keepTold(manager);
     });
   } catch (error) {
+    // Start scripts search the log for etcd's words, and then add the member again.
+    if (error instanceof Error && error.name === "MemberRemoved")
+      log.warn("server error", { error: "the member has been permanently removed from the cluster" });
     throw refusalOf(error) === undefined ? failed(startFailureOf(error), master) : error;
   }
 }

@@ -1,5 +1,4 @@
 import { CIPHER_SUITES, type TlsVersion } from "../../lib/host/index.js";
-import { REQUEST_BYTES_SETTING_MAX } from "../limits/index.js";
 import { parseGoDuration } from "./duration.js";
 import { type FlagForm, InvalidValue } from "./key.js";
 
@@ -23,14 +22,6 @@ export const duration = form("duration", parseGoDuration);
 /** 0 is the default size; below it the quota is off. */
 export const quota = form("number", (value) =>
   Number(value) === 0 ? undefined : Number(value) < 0 ? Number.MAX_SAFE_INTEGER : Number(value),
-);
-export const requestBytes = form<number>("number", (value) =>
-  Number(value) > REQUEST_BYTES_SETTING_MAX
-    ? new InvalidValue(
-        `--max-request-bytes ${value}: the largest entry of the log has ${REQUEST_BYTES_SETTING_MAX} bytes`,
-        String(REQUEST_BYTES_SETTING_MAX),
-      )
-    : Number(value),
 );
 
 const DAYS_A_YEAR = 365;

@@ -69,7 +69,7 @@ export const STORE = {
     type: value.requestBytes,
     default: 1_572_864,
     about: "largest client request, at most 64Mi",
-    etcd: etcd("max-request-bytes", flag.requestBytes),
+    etcd: etcd("max-request-bytes", flag.number),
   }),
   txnOpsMax: key({
     key: "maxTxnOps",

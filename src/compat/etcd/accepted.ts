@@ -67,7 +67,13 @@ export const ACCEPTED: Readonly<Record<string, Accepted>> = {
   ...rows("bool", "members of several releases understand each other", "next-cluster-version-compatible"),
 };
 
-/** Flags that cannot be ignored, and the value at which they ask for nothing. */
+/** etcd ignores these flags of its first releases, with or without a value. `--config` is not among them, because its file may name peers. */
+export const OBSOLETE: ReadonlySet<string> = new Set([
+  ...["cluster-active-size", "cluster-remove-delay", "cluster-sync-interval", "force", "max-result-buffer", "max-retry-attempts"],
+  ...["peer-heartbeat-interval", "peer-election-timeout", "retry-interval", "snapshot", "v", "vv"],
+]);
+
+/** Flags that a first start cannot ignore, and the value at which they ask for nothing. */
 export const REFUSED: Readonly<Record<string, { readonly harmless: string; readonly why: string; readonly fix: string }>> = {
   discovery: {
     harmless: "",

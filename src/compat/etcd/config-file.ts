@@ -1,62 +1,120 @@
 import { existsSync } from "node:fs";
 import { readText } from "../../lib/host/text/index.js";
 import { OperationError } from "../../operations/base/index.js";
-import { etcdSettings, flagKind, type Note, noEffectNote, type ParsedEtcd } from "./flags.js";
+import { FORMER_NAMES, keyOfFlag, NESTED_KEYS, PROTECTIONS } from "./file-keys.js";
+import { etcdSettings, flagKind, isTrue, type Note, type ParsedEtcd, type UnknownSetting } from "./flags.js";
+import { DEFAULT_CLUSTER } from "./initial-cluster.js";
+import { DEFAULT_CLIENT } from "./member-config.js";
 import { SECURITY_SECTIONS } from "./tls.js";
+
+/** A value of the file, with the keys that lead to it. */
+interface Entry {
+  readonly path: readonly string[];
+  readonly value: unknown;
+}
+
+const LOADED = "loaded server configuration, other configuration command line flags and environment variables will be ignored";
+/** etcd reads YAML 1.1, which has more words for a switch. */
+const ON = /^(y|yes|on|true)$/i;
+const OFF = /^(n|no|off|false)$/i;
 
 /** etcd's own configuration file. As etcd has it: with a file, flags and variables count for nothing. */
 export async function readConfigFile(file: string): Promise<ParsedEtcd> {
-  if (!existsSync(file)) throw new OperationError("wrongSettings", `error loading config file ${file}: no such file`);
-  const read = (await import("../../lib/base/yaml/index.js")).readYaml(readText(file));
-  if (read.kind === "error")
-    throw new OperationError("wrongSettings", `error loading config file ${file}: line ${read.line}: ${read.message}`);
-  const content: unknown = read.document.toJS() ?? {};
-  if (typeof content !== "object" || content === null || Array.isArray(content))
-    throw new OperationError("wrongSettings", `error loading config file ${file}: it is no mapping`, {
-      fix: "write `name: m1`, one setting a line",
-    });
-  const notes: Note[] = [
-    {
-      level: "info",
-      message: "loaded server configuration, other configuration command line flags and environment variables will be ignored",
-      fields: { path: file },
-    },
-  ];
-  const args = Object.entries(content).flatMap(([key, value]: [string, unknown]) => {
-    if (isUnset(value)) return [];
-    const section = SECURITY_SECTIONS[key];
-    if (section !== undefined && typeof value === "object") return securityArgs(key, section, value as object);
-    if (key === SOCKET_OPTIONS) {
-      notes.push(noEffectNote(key, "sockets have the default options of Node.js"));
-      return [];
+  const { content, overridden } = await parseFile(file);
+  const notes: Note[] = [{ level: "info", message: LOADED, fields: { path: file } }];
+  const warn = (message: string, fields: Note["fields"]) => notes.push({ level: "warn", message, fields });
+  for (const [key] of overridden) warn("duplicate key in the configuration file; the last one counts", { key });
+
+  const values = new Map<string, string>();
+  // A second section replaces the first as a whole, which must not drop a protection.
+  const strays = overridden.flatMap(([key, value]) => (isSecuritySection(key) ? flatten([key], value) : []));
+  for (const entry of flatten([], content)) {
+    const flag = flagAt(entry.path);
+    if (flag === undefined) strays.push(entry);
+    else values.set(flag, toFlagValue(flag, entry.value));
+  }
+
+  const unknown: UnknownSetting[] = [];
+  for (const entry of strays) {
+    const key = entry.path.join(".");
+    const flag = findProtection(file, entry);
+    if (flag === undefined) {
+      warn("unknown key in the configuration file", { key });
+      unknown.push(...entry.path.map((name) => ({ name: name.replaceAll("_", "-"), written: key })));
+    } else {
+      values.set(flag, mergeProtection(file, entry, { flag, existing: values.get(flag) }));
+      warn("misplaced key in the configuration file; etcd ignores it, but it takes effect here", { key, as: keyOfFlag(flag) });
     }
-    if (flagKind(key) === undefined) {
-      // etcd passes over them in silence.
-      notes.push({ level: "warn", message: "unknown key in the configuration file", fields: { key } });
-      return [];
-    }
-    return [argument(key, value)];
-  });
+  }
+
+  if (values.has("listen-client-urls") && !values.has("advertise-client-urls")) {
+    values.set("advertise-client-urls", DEFAULT_CLIENT);
+    warn("the configuration file has listen-client-urls but no advertise-client-urls", { advertised: DEFAULT_CLIENT });
+  }
+  const hasDiscovery = values.has("discovery-srv") || values.has("discovery-endpoints");
+  if (hasDiscovery && values.get("initial-cluster") === DEFAULT_CLUSTER) values.delete("initial-cluster");
+  const args = [...values].map(([flag, value]) => `--${flag}=${value}`);
   const parsed = etcdSettings(args, {});
-  return { settings: parsed.settings, notes: [...notes, ...parsed.notes] };
+  return { settings: parsed.settings, notes: [...notes, ...parsed.notes], unknown };
 }
 
-/** Its settings have flags too, which change nothing here. */
-const SOCKET_OPTIONS = "socket-options";
-const isUnset = (value: unknown): boolean => value === null || value === undefined || value === "";
+async function parseFile(file: string) {
+  if (!existsSync(file)) throw fileError(file, "no such file", "correct the path in --config-file or ETCD_CONFIG_FILE");
+  const { listOverridden, readYaml } = await import("../../lib/base/yaml/index.js");
+  const withoutEmptyDocument = readText(file).replace(/\n---\s*$/, "\n");
+  const read = readYaml(withoutEmptyDocument, { uniqueKeys: false, merge: true });
+  if (read.kind === "error") throw fileError(file, `line ${read.line}: ${read.message}`, `correct line ${read.line} of ${file}`);
+  const content: unknown = read.document.toJS() ?? {};
+  if (!isMapping(content)) throw fileError(file, "it is no mapping", "write `name: m1`, one setting a line");
+  return { content, overridden: listOverridden(read.document) };
+}
+
+const fileError = (file: string, why: string, fix: string): OperationError =>
+  new OperationError("wrongSettings", `error loading config file ${file}: ${why}`, { fix });
+const isMapping = (value: unknown): value is object => typeof value === "object" && value !== null && !Array.isArray(value);
+const isSecuritySection = (key: string): boolean => Object.hasOwn(SECURITY_SECTIONS, key);
+
+function flagAt(path: readonly string[]): string | undefined {
+  const key = path.join(".");
+  return flagKind(key) === undefined ? NESTED_KEYS.get(key) : key;
+}
+
+/** Leaves empty values out. Keys are put in lower case, because etcd matches them regardless of case. */
+function flatten(path: readonly string[], value: unknown): Entry[] {
+  if (isMapping(value) && flagAt(path) === undefined)
+    return Object.entries(value).flatMap(([key, inner]) => flatten([...path, key.toLowerCase()], inner));
+  const isEmptyStrayList = Array.isArray(value) && value.length === 0 && flagAt(path) === undefined;
+  return value === null || value === "" || isEmptyStrayList ? [] : [{ path, value }];
+}
 
 /** Lists as flags write them. A bare number where a time is expected counts nanoseconds, since it is Go that reads it. */
-function argument(flag: string, value: unknown): string {
+function toFlagValue(flag: string, value: unknown): string {
   const text = Array.isArray(value) ? value.join() : typeof value === "object" ? JSON.stringify(value) : String(value);
-  return `--${flag}=${flagKind(flag) === "duration" && /^\d+$/.test(text) && text !== "0" ? `${text}ns` : text}`;
+  if (flagKind(flag) === "bool") return text.replace(ON, "true").replace(OFF, "false");
+  return flagKind(flag) === "duration" && /^\d+$/.test(text) && text !== "0" ? `${text}ns` : text;
 }
 
-/** Certificates of one side. A misspelt key would leave a port open, so here it is refused. */
-function securityArgs(name: string, section: Readonly<Record<string, string>>, values: object): string[] {
-  return Object.entries(values).flatMap(([key, value]: [string, unknown]) => {
-    if (isUnset(value)) return [];
-    const flag = section[key];
-    if (flag !== undefined) return [argument(flag, value)];
-    throw new OperationError("wrongSettings", `${name} has no key ${key}; there are ${Object.keys(section).join(", ")}`);
-  });
+/** Returns the flag of the protection that a key asks for, although etcd ignores that key. Throws if it is unclear which one is meant. */
+function findProtection(file: string, { path, value }: Entry): string | undefined {
+  if (OFF.test(String(value))) return undefined;
+  const names = path.map((name) => name.replaceAll("_", "-"));
+  const written = names.at(-1) ?? "";
+  const key = FORMER_NAMES.get(written) ?? written;
+  const section = names.findLast(isSecuritySection);
+  const flag = flagAt([section ?? "", key]) ?? flagAt([key]);
+  // The keys that both sections have name no side, except at the top level, where they are the flags for clients.
+  const needsSide = PROTECTIONS.has(flagAt(["peer-transport-security", key]) ?? "") && (flag === undefined || path.length > 1);
+  if (section === undefined && needsSide)
+    throw fileError(file, `${path.join(".")} is in no security section`, `move it into ${Object.keys(SECURITY_SECTIONS).join(" or ")}`);
+  if (section !== undefined && flag === undefined) {
+    const keys = Object.keys(SECURITY_SECTIONS[section] ?? {}).join(", ");
+    throw fileError(file, `${section} has no key ${written}, which may ask for a protection`, `remove it, or write one of ${keys}`);
+  }
+  return flag !== undefined && PROTECTIONS.has(flag) ? flag : undefined;
+}
+
+function mergeProtection(file: string, entry: Entry, { flag, existing }: { flag: string; existing: string | undefined }): string {
+  const value = toFlagValue(flag, entry.value);
+  if (existing === undefined || existing === value || (flagKind(flag) === "bool" && isTrue(value))) return value;
+  throw fileError(file, `${entry.path.join(".")} is ${value}, but ${keyOfFlag(flag)} is ${existing}`, "remove one of them");
 }

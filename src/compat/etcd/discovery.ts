@@ -1,11 +1,11 @@
-import { lookup } from "node:dns/promises";
 import { parseGoDuration } from "../../cluster/settings/index.js";
 import { hexId, utf8, utf8Text } from "../../lib/base/index.js";
-import { endpointOf, type Log } from "../../lib/host/index.js";
+import type { Log } from "../../lib/host/index.js";
+import { compareAddresses } from "../../lib/host/node/index.js";
 import { OperationError } from "../../operations/base/index.js";
 import { type EtcdApi, prefixEnd, putRequest, rangeRequest } from "../../store/etcd/api/index.js";
 import { type EtcdSettings, listOf } from "./flags.js";
-import { DEFAULT_PEER, nameOf } from "./member-config.js";
+import { advertisedPeerUrls, nameOf } from "./initial-cluster.js";
 import { urlsOfRecords } from "./srv-records.js";
 import { remoteTlsOf } from "./tls.js";
 
@@ -19,7 +19,7 @@ export async function discoverCluster(settings: EtcdSettings, log: Log): Promise
     throw new OperationError(
       "wrongValue",
       'multiple discovery or bootstrap flags are set. Choose one of "initial-cluster", "discovery", "discovery-endpoints" or "discovery-srv"',
-      { fix: "--initial-cluster alone" },
+      { fix: "keep one of them" },
     );
   if (domain !== "") return fromNames(settings, domain, log);
   if (endpoints.length === 0 || token === "")
@@ -29,13 +29,12 @@ export async function discoverCluster(settings: EtcdSettings, log: Log): Promise
   return fromEtcd(settings, { token, endpoints }, log);
 }
 
-const peerUrlsOf = (settings: EtcdSettings): readonly string[] => listOf(settings.get("initial-advertise-peer-urls") || DEFAULT_PEER);
-
 // ---------------------------------------------------------------- SRV records
 
 async function fromNames(settings: EtcdSettings, domain: string, log: Log): Promise<EtcdSettings> {
   const urls = await urlsOfRecords("etcd-server", settings, log);
-  const isMine = await matcherOf(peerUrlsOf(settings));
+  const isMine = async (url: string): Promise<boolean> =>
+    (await Promise.all(advertisedPeerUrls(settings).map((own) => compareAddresses(url, own)))).includes("same");
   const mine = await filtered(urls, isMine);
   if (mine.length === 0) {
     throw new OperationError("wrongValue", `cannot find local etcd member "${nameOf(settings)}" in SRV records of ${domain}`, {
@@ -47,17 +46,6 @@ async function fromNames(settings: EtcdSettings, domain: string, log: Log): Prom
   return new Map([...settings, ["initial-cluster", list.join()], ["initial-advertise-peer-urls", mine.join()]]);
 }
 
-const addressesOf = async (url: string): Promise<readonly string[]> => {
-  const endpoint = endpointOf(url);
-  if (endpoint.kind !== "tcp") return [];
-  const found = await lookup(endpoint.host, { all: true }).catch(() => []);
-  return [`${endpoint.host} ${endpoint.port}`, ...found.map(({ address }) => `${address} ${endpoint.port}`)];
-};
-/** A name and its address are the same member. */
-async function matcherOf(own: readonly string[]): Promise<(url: string) => Promise<boolean>> {
-  const mine = new Set((await Promise.all(own.map(addressesOf))).flat());
-  return async (url) => (await addressesOf(url)).some((address) => mine.has(address));
-}
 async function filtered(urls: readonly string[], accept: (url: string) => Promise<boolean>): Promise<readonly string[]> {
   const kept = await Promise.all(urls.map(accept));
   return urls.filter((_, i) => kept[i]);
@@ -77,7 +65,7 @@ interface Registry {
 async function fromEtcd(settings: EtcdSettings, { token, endpoints }: Registry, log: Log): Promise<EtcdSettings> {
   const { RemoteEtcd } = await import("../../store/etcd/rpc/client/index.js");
   const { memberIdOf } = await import("../../master/process/index.js");
-  const urls = peerUrlsOf(settings);
+  const urls = advertisedPeerUrls(settings);
   const own = `${REGISTRY}/${token}/members/${hexId(memberIdOf(urls, token))}`;
   const api = new RemoteEtcd({ endpoints, ...securityOf(settings) });
   const requestMs = parseGoDuration(settings.get("discovery-request-timeout") ?? REQUEST_TIMEOUT);

@@ -24,7 +24,7 @@ const GATES: Readonly<Record<string, Gate>> = {
 
 function parseGates(settings: EtcdSettings): readonly { readonly name: string; readonly value: string; readonly gate: Gate }[] {
   return listOf(settings.get("feature-gates")).map((part) => {
-    const [name = "", value] = part.split("=");
+    const [name = "", value] = part.split("=").map((word) => word.trim());
     const fix = "--feature-gates InitialCorruptCheck=true";
     const gate = Object.hasOwn(GATES, name) ? GATES[name] : undefined;
     if (gate === undefined) throw new OperationError("wrongValue", `unrecognized feature gate: ${name}`, { fix });

@@ -15,7 +15,7 @@ import { parseDuration } from "../../kube/meta/index.js";
 import { nearest } from "../../lib/base/index.js";
 import type { LogFields } from "../../lib/host/index.js";
 import { OperationError } from "../../operations/base/index.js";
-import { ACCEPTED, REFUSED } from "./accepted.js";
+import { ACCEPTED, OBSOLETE, REFUSED } from "./accepted.js";
 import { DISCOVERY } from "./discovery-flags.js";
 
 type Flags = Readonly<Record<string, FlagKind>>;
@@ -67,10 +67,17 @@ export const SUPPORTED: Flags = {
 };
 
 export type EtcdSettings = ReadonlyMap<string, string>;
-type Env = Readonly<Record<string, string | undefined>>;
+export type Env = Readonly<Record<string, string | undefined>>;
 export interface ParsedEtcd {
   readonly settings: EtcdSettings;
   readonly notes: readonly Note[];
+  readonly unknown: readonly UnknownSetting[];
+}
+/** A variable or a key of the file that has no effect. */
+export interface UnknownSetting {
+  /** Its name in the style of a flag. */
+  readonly name: string;
+  readonly written: string;
 }
 /** A line for the log. */
 export interface Note {
@@ -99,15 +106,20 @@ export const listOf = (text = ""): readonly string[] =>
 export function parseEtcdArgs(args: readonly string[]): Map<string, string> {
   const values = new Map<string, string>();
   for (let i = 0; i < args.length; i++) {
+    if (args[i] === "--" && i === args.length - 1) break;
     const match = /^--?([A-Za-z][\w-]*)(?:=([\s\S]*))?$/.exec(args[i] ?? "");
     if (!match) throw new OperationError("etcdFlagUnknown", `'${args[i]}' is not a valid flag`);
     const name = match[1] ?? "";
+    if (OBSOLETE.has(name)) {
+      values.set(name, match[2] ?? "true");
+      continue;
+    }
     const kind = knownKind(name);
     if (match[2] !== undefined) values.set(name, match[2]);
     else if (kind === "bool") values.set(name, "true");
     else if (i + 1 < args.length) values.set(name, args[++i] ?? "");
     else throw new OperationError("wrongValue", `flag --${name} needs a value`, { fix: `--${name}=VALUE` });
-    checkValue(name, kind, values.get(name) ?? "");
+    values.set(name, readValue(name, kind, values.get(name) ?? ""));
   }
   return values;
 }
@@ -130,11 +142,12 @@ export function checkKind(name: string, kind: FlagKind, value: string): void {
     throw new OperationError("wrongValue", `invalid value "${value}" for flag --${name}: it is a ${kind}`, { fix: `--${name}=VALUE` });
 }
 
-function checkValue(name: string, kind: FlagKind, value: string): void {
+/** Go also reads numbers such as `+5`, `0x400` and `1_000`. */
+function readValue(name: string, kind: FlagKind, text: string): string {
+  const digits = text.replaceAll("_", "");
+  const value = kind === "number" && /^(\+?\d+|0x[\da-f]+|0o[0-7]+|0b[01]+)$/i.test(digits) ? String(BigInt(digits)) : text;
   checkKind(name, kind, value);
-  const refused = Object.hasOwn(REFUSED, name) ? REFUSED[name] : undefined;
-  if (refused !== undefined && value !== "" && value !== refused.harmless)
-    throw new OperationError("etcdFlagUnsupported", `flag --${name} is not supported: ${refused.why}`, { fix: refused.fix });
+  return value;
 }
 
 /** Flags and ETCD_ variables together; the same setting from both is refused, as etcd refuses it. With a configuration file variables count
@@ -142,7 +155,8 @@ function checkValue(name: string, kind: FlagKind, value: string): void {
 export function etcdSettings(args: readonly string[], env: Env): ParsedEtcd {
   const flags = parseEtcdArgs(args);
   const file = flags.get("config-file") || env["ETCD_CONFIG_FILE"];
-  if (file) return { settings: new Map([...flags, ["config-file", file]]), notes: [] };
+  if (file) return { settings: new Map([...flags, ["config-file", file]]), notes: [], unknown: [] };
+  const unknown: UnknownSetting[] = [];
   const notes: Note[] = [];
   const settings = new Map(flags);
   for (const [variable, value] of Object.entries(env)) {
@@ -150,6 +164,7 @@ export function etcdSettings(args: readonly string[], env: Env): ParsedEtcd {
     const name = variable.slice(5).toLowerCase().replaceAll("_", "-");
     const kind = flagKind(name);
     if (kind === undefined) {
+      unknown.push({ name, written: variable });
       notes.push({
         level: "warn",
         message: "unrecognized environment variable",
@@ -163,15 +178,14 @@ export function etcdSettings(args: readonly string[], env: Env): ParsedEtcd {
         `conflicting environment variable ${variable} is shadowed by the command-line flag --${name} (either unset the environment variable or disable the flag)`,
       );
     }
-    checkValue(name, kind, value);
-    settings.set(name, value);
+    settings.set(name, readValue(name, kind, value));
     notes.push({
       level: "info",
       message: "recognized and used environment variable",
       fields: { "variable-name": variable, "variable-value": value },
     });
   }
-  return { settings, notes: [...notes, ...meaningsOf(settings.keys())] };
+  return { settings, notes: [...notes, ...meaningsOf(settings.keys())], unknown };
 }
 const IGNORED_VARIABLES: ReadonlySet<string> = new Set([
   "ETCD_UNSUPPORTED_ARCH",
@@ -185,6 +199,7 @@ const IGNORED_VARIABLES: ReadonlySet<string> = new Set([
 /** What the flags mean here that etcd needs and this store does not. */
 const meaningsOf = (names: Iterable<string>): readonly Note[] =>
   [...names].flatMap((name) => {
+    if (OBSOLETE.has(name)) return [noEffectNote(`--${name}`, "etcd ignores it too")];
     const means = Object.hasOwn(ACCEPTED, name) ? ACCEPTED[name]?.means : undefined;
     return means === undefined ? [] : [noEffectNote(`--${name}`, means)];
   });

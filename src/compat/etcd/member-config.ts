@@ -10,10 +10,14 @@ import {
   type StoreSettings,
 } from "../../cluster/settings/index.js";
 import { omitUndefined } from "../../lib/base/index.js";
+import type { Log } from "../../lib/host/index.js";
 import { OperationError } from "../../operations/base/index.js";
+import { REFUSED } from "./accepted.js";
 import { withFeatureGates } from "./feature-gates.js";
 import { type EtcdSettings, isTrue, readFlags } from "./flags.js";
-import { checkCertificates, tlsOf } from "./tls.js";
+import { advertisedPeerUrls, DEFAULT_PEER, listInitialMasters, nameOf, type StartContext } from "./initial-cluster.js";
+import { checkCertificates, tlsOf, warnOfUncheckedCertificates } from "./tls.js";
+import { parseUrls } from "./urls.js";
 
 /** The configuration of one member, derived from etcd's flags and environment variables. */
 export interface EtcdMemberConfig {
@@ -24,42 +28,44 @@ export interface EtcdMemberConfig {
   readonly forceNewCluster: boolean;
 }
 
-const DEFAULT_CLIENT = "http://localhost:2379";
-export const DEFAULT_PEER = "http://localhost:2380";
-export const nameOf = (settings: EtcdSettings): string => settings.get("name") || "default";
+export const DEFAULT_CLIENT = "http://localhost:2379";
 export const dataDirOf = (settings: EtcdSettings): string => settings.get("data-dir") || `${nameOf(settings)}.etcd`;
 
-export function buildMemberConfig(flags: EtcdSettings): EtcdMemberConfig {
+export function buildMemberConfig(flags: EtcdSettings, context: StartContext): EtcdMemberConfig {
+  throwIfRefused(flags, context);
   const settings = withFeatureGates(flags);
   const text = (name: string, otherwise: string): string => settings.get(name) || otherwise;
   const name = nameOf(settings);
-  const listenClient = urls("listen-client-urls", text("listen-client-urls", DEFAULT_CLIENT));
+  const listenClient = parseUrls("listen-client-urls", text("listen-client-urls", DEFAULT_CLIENT));
   if (settings.has("listen-client-urls") && !settings.has("advertise-client-urls")) {
     throw new OperationError("wrongValue", "--advertise-client-urls is required when --listen-client-urls is set explicitly", {
       fix: `--advertise-client-urls ${listenClient.join()}`,
     });
   }
-  const advertisePeer = urls("initial-advertise-peer-urls", text("initial-advertise-peer-urls", DEFAULT_PEER));
+  const advertisePeer = advertisedPeerUrls(settings);
   const tls = tlsOf(settings);
   const mine: MasterSpec = {
     name,
     clientUrls: listenClient,
-    advertiseClientUrls: urls("advertise-client-urls", text("advertise-client-urls", DEFAULT_CLIENT)),
-    peerUrls: urls("listen-peer-urls", text("listen-peer-urls", DEFAULT_PEER)),
+    advertiseClientUrls: parseUrls("advertise-client-urls", text("advertise-client-urls", DEFAULT_CLIENT)),
+    peerUrls: parseUrls("listen-peer-urls", text("listen-peer-urls", DEFAULT_PEER)),
     advertisePeerUrls: advertisePeer,
-    ...(settings.get("listen-client-http-urls") ? { httpUrls: urls("listen-client-http-urls", text("listen-client-http-urls", "")) } : {}),
-    ...(settings.get("listen-metrics-urls") ? { metricsUrls: urls("listen-metrics-urls", text("listen-metrics-urls", "")) } : {}),
+    ...(settings.get("listen-client-http-urls")
+      ? { httpUrls: parseUrls("listen-client-http-urls", text("listen-client-http-urls", "")) }
+      : {}),
+    ...(settings.get("listen-metrics-urls") ? { metricsUrls: parseUrls("listen-metrics-urls", text("listen-metrics-urls", "")) } : {}),
     ...(tls === undefined ? {} : { tls }),
     // As etcd: programs of other users, such as a database's agent, find their store on loopback.
     serving: { allowedUsers: ["*"], ...servingOf(settings) },
   };
   checkCertificates(mine);
-  const masters = initialCluster(text("initial-cluster", advertisePeer.map((u) => `${name}=${u}`).join()), mine);
+  warnOfUncheckedCertificates(settings, mine, context.log);
+  const masters = listInitialMasters(settings, mine, context);
   const state = text("initial-cluster-state", "new");
   if (state !== "new" && state !== "existing")
     throw new OperationError("wrongValue", `invalid value "${state}" for --initial-cluster-state: new or existing`);
   return {
-    cluster: { name: "etcd", masters, store: storeOf(settings) },
+    cluster: { name: "etcd", masters, store: storeOf(settings, context.log) },
     name,
     dataDir: dataDirOf(settings),
     initialState: state,
@@ -67,48 +73,12 @@ export function buildMemberConfig(flags: EtcdSettings): EtcdMemberConfig {
   };
 }
 
-function urls(flag: string, list: string): readonly string[] {
-  const items = list.split(",").map((url) => url.trim());
-  return items.map((url) => {
-    if (/^unixs?:\/\/./.test(url)) return url;
-    if (!/^https?:\/\/(\[[0-9a-fA-F:]+\]|[\w.-]+):\d{1,5}\/?$/.test(url)) {
-      const why =
-        /^\w+:\/\//.test(url) && !/^https?:/.test(url) ? "URL scheme must be http, https, unix, or unixs" : "URL must be http://host:port";
-      throw new OperationError("wrongValue", `invalid value "${list}" for flag --${flag}: ${why}`, {
-        fix: `--${flag} http://127.0.0.1:2379`,
-      });
-    }
-    return url.replace(/\/$/, "");
-  });
-}
-
-/** `m1=http://a:2380,m2=http://b:2380`; a name may come more than once. */
-function initialCluster(list: string, mine: MasterSpec): readonly MasterSpec[] {
-  const peers = new Map<string, string[]>();
-  for (const part of list.split(",")) {
-    const at = part.indexOf("=");
-    if (at <= 0)
-      throw new OperationError("wrongValue", `invalid value "${list}" for flag --initial-cluster: write name=url,name=url`, {
-        fix: "--initial-cluster m1=http://127.0.0.1:2380",
-      });
-    const name = part.slice(0, at).trim();
-    peers.set(name, [...(peers.get(name) ?? []), ...urls("initial-cluster", part.slice(at + 1).trim())]);
+function throwIfRefused(settings: EtcdSettings, { hasData, log }: StartContext): void {
+  for (const [name, { harmless, why, fix }] of Object.entries(REFUSED)) {
+    if ((settings.get(name) || harmless) === harmless) continue;
+    if (!hasData) throw new OperationError("etcdFlagUnsupported", `flag --${name} is not supported: ${why}`, { fix });
+    log.warn("the setting is ignored, because the member has data", { flag: `--${name}` });
   }
-  const own = peers.get(mine.name);
-  if (!own)
-    throw new OperationError("wrongValue", `couldn't find local name "${mine.name}" in the initial cluster configuration`, {
-      fix: `--initial-cluster ${mine.name}=${mine.advertisePeerUrls[0]}`,
-    });
-  if (own.toSorted().join() !== mine.advertisePeerUrls.toSorted().join()) {
-    throw new OperationError(
-      "wrongValue",
-      `--initial-cluster has ${mine.name}=${own.join()} but --initial-advertise-peer-urls is ${mine.advertisePeerUrls.join()}`,
-      { fix: `--initial-advertise-peer-urls ${own.join()}` },
-    );
-  }
-  return [...peers].map(([name, peerUrls]) =>
-    name === mine.name ? mine : { name, clientUrls: [], advertiseClientUrls: [], peerUrls, advertisePeerUrls: peerUrls },
-  );
 }
 
 /** Keep-alive of clients' connections, and which clients are accepted. */
@@ -132,8 +102,8 @@ export function servingOf(settings: EtcdSettings): ServingSettings {
 }
 
 const ELECTION_MS_MAX = 50_000;
-function storeOf(settings: EtcdSettings): StoreSettings {
-  const given: StoreSettings = { ...DEFAULT_STORE, ...readFlags(STORE, settings), autoCompaction: autoCompactionOf(settings) };
+function storeOf(settings: EtcdSettings, log: Log): StoreSettings {
+  const given: StoreSettings = { ...DEFAULT_STORE, ...readFlags(STORE, settings), autoCompaction: autoCompactionOf(settings, log) };
   const store = { ...given, corruptCheckMs: given.corruptCheckMs || compactHashCheckMs(settings) };
   const { heartbeatMs, electionMs } = store;
   if (electionMs < 5 * heartbeatMs) {
@@ -166,11 +136,18 @@ function compactHashCheckMs(settings: EtcdSettings): number {
   });
 }
 
-function autoCompactionOf(settings: EtcdSettings): StoreSettings["autoCompaction"] {
-  const { mode = "periodic", retention = "0" } = readFlags(AUTO_COMPACTION, settings);
+function autoCompactionOf(settings: EtcdSettings, log: Log): StoreSettings["autoCompaction"] {
+  const values = readFlags(AUTO_COMPACTION, settings);
+  const mode = values.mode || "periodic";
+  const retention = values.retention || "0";
   if (mode !== "periodic" && mode !== "revision")
     throw new OperationError("wrongValue", `unknown auto-compaction-mode "${mode}"`, { fix: "--auto-compaction-mode periodic" });
   if (mode === "revision") {
+    const nanoseconds = /^\d+$/.test(retention) ? Number.NaN : Math.round(parseGoDuration(retention) * 1e6);
+    if (nanoseconds >= 0) {
+      log.warn("the retention is a duration, but the mode is revision: as in etcd, one revision is kept per nanosecond", { retention });
+      return nanoseconds === 0 ? { kind: "off" } : { kind: "revision", retention: nanoseconds };
+    }
     if (!/^\d+$/.test(retention))
       throw new OperationError("wrongValue", `auto-compaction-retention ${retention} is not a number of revisions`, {
         fix: "--auto-compaction-retention 1000",

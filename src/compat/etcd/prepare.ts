@@ -1,27 +1,30 @@
-import { existsSync } from "node:fs";
-import { resolve } from "node:path";
-import { throwIfRestoreUnfinished } from "../../cluster/directory/index.js";
+import { hasTrimastWal, throwIfRestoreUnfinished } from "../../cluster/directory/index.js";
 import type { Log } from "../../lib/host/index.js";
-import { throwIfForeignData } from "../../operations/start/index.js";
+import { checkNewDirectory } from "./data-directory.js";
 import { discoverCluster } from "./discovery.js";
-import type { EtcdSettings } from "./flags.js";
+import type { ParsedEtcd } from "./flags.js";
+import { adoptListedUrls } from "./initial-cluster.js";
 import { buildMemberConfig, dataDirOf, type EtcdMemberConfig } from "./member-config.js";
+import { throwIfMembersUnclear } from "./unclear-members.js";
 import { linkWalDirectory } from "./wal-directory.js";
 
 /**
  * Prepares to start `trimast etcd`, which runs one store member with etcd's flags. Builds the member's configuration,
- * checks its data directory, and returns the configuration. The link to `--wal-dir` is written only after all checks
- * have passed.
+ * checks its data directory, and returns the configuration. Nothing is written before all checks have passed.
  */
-export async function prepareMember(settings: EtcdSettings, log: Log): Promise<EtcdMemberConfig> {
-  throwIfRestoreUnfinished(dataDirOf(settings));
-  // Like etcd, skip discovery and ignore the --initial-* flags if the member already has a WAL.
-  const hasWal = existsSync(resolve(dataDirOf(settings), "wal"));
-  const memberConfig = buildMemberConfig(hasWal ? settings : await discoverCluster(settings, log));
-  // Throw if the directory has no Trimast WAL yet, but contains a real etcd's data or unrelated files.
-  throwIfForeignData(memberConfig.dataDir, memberConfig.cluster);
+export async function prepareMember(parsed: ParsedEtcd, log: Log): Promise<EtcdMemberConfig> {
+  const dataDir = dataDirOf(parsed.settings);
+  const walDir = parsed.settings.get("wal-dir") || undefined;
+  throwIfRestoreUnfinished(dataDir);
+  const hasData = hasTrimastWal(dataDir);
+  const context = { hasData, log };
 
-  const walDir = settings.get("wal-dir");
-  if (walDir) linkWalDirectory(memberConfig.dataDir, walDir);
+  // Like etcd, a member with data skips discovery.
+  if (!hasData) throwIfMembersUnclear(parsed);
+  const settings = hasData ? parsed.settings : await discoverCluster(parsed.settings, log);
+  const memberConfig = buildMemberConfig(await adoptListedUrls(settings, context), context);
+  if (!hasData) checkNewDirectory(memberConfig, log);
+
+  if (walDir !== undefined) linkWalDirectory(dataDir, walDir);
   return memberConfig;
 }

@@ -1,5 +1,5 @@
 import { type Keys, type MasterSpec, type Settings, TLS, TLS_CLIENT, TLS_PEER, tlsFiles } from "../../cluster/settings/index.js";
-import { isSecure, type TlsSettings, type TlsSide } from "../../lib/host/index.js";
+import { isSecure, type Log, type TlsSettings, type TlsSide } from "../../lib/host/index.js";
 import { OperationError } from "../../operations/base/index.js";
 import { readTls } from "../../operations/store-tls/index.js";
 import { type EtcdSettings, isTrue, readFlags } from "./flags.js";
@@ -57,6 +57,15 @@ export function checkCertificates(master: MasterSpec): void {
     const url = side === undefined ? urls.find(isSecure) : undefined;
     if (url !== undefined)
       throw new OperationError("wrongValue", `TLS key/cert ${what} ${url} with HTTPS scheme`, { fix: "--auto-tls --peer-auto-tls" });
+  }
+}
+
+/** As in etcd, certificates are checked only on a side that has certificate files of its own. */
+export function warnOfUncheckedCertificates(settings: EtcdSettings, { tls }: MasterSpec, log: Log): void {
+  for (const side of ["client", "peer"] as const) {
+    const { clientCertAuth, trustedCaFile } = readFlags(SIDES[side], settings);
+    if ((clientCertAuth || trustedCaFile) && tls?.[side]?.kind !== "files")
+      log.warn("certificates are not checked, because this side has no cert-file and key-file", { side });
   }
 }
 

@@ -1,5 +1,6 @@
-import { lstatSync, mkdirSync, readdirSync, readlinkSync, symlinkSync } from "node:fs";
+import { lstatSync, mkdirSync, readdirSync, readlinkSync, rmdirSync, symlinkSync } from "node:fs";
 import { join, resolve } from "node:path";
+import { hasMemberData } from "../../cluster/directory/index.js";
 import { shellQuote } from "../../cluster/settings/index.js";
 import { OperationError } from "../../operations/base/index.js";
 
@@ -16,7 +17,8 @@ export function linkWalDirectory(dataDir: string, walDir: string): void {
       fix: `--wal-dir ${shellQuote(known)}`,
     });
   }
-  if (present !== undefined) {
+  if (present?.isDirectory() && !hasMemberData(dataDir)) rmdirSync(log);
+  else if (present !== undefined) {
     throw new OperationError("wrongDirectory", `${dataDir} has its log in ${log}, not in ${place}`, {
       fix: `leave --wal-dir out; or move the log while the member is stopped: mv ${shellQuote(log)} ${shellQuote(place)} && ln -s ${shellQuote(place)} ${shellQuote(log)}`,
     });

@@ -27,7 +27,7 @@ export { listKey } from "./list-key.js";
 export { lookupTable } from "./lookup-table.js";
 export { majority } from "./majority.js";
 export { CounterVec, DURATION_SECONDS, doubling, exponential, Histogram, HistogramVec, histograms } from "./measures.js";
-export { nearest } from "./nearest.js";
+export { editDistance, nearest } from "./nearest.js";
 export { NumberMap } from "./number-map.js";
 export { omitUndefined } from "./omit-undefined.js";
 export type { Random } from "./random.js";

@@ -1,3 +1,4 @@
+export { listOverridden } from "./duplicates.js";
 export { errorAt, expectKeys, expectMapping, type YamlFile } from "./fields.js";
 export {
   readYaml,

@@ -40,7 +40,7 @@ export type YamlReadResult = { readonly kind: "document"; readonly document: Doc
 interface YamlOptions
   extends Pick<ParseOptions, "uniqueKeys">,
     Pick<DocumentOptions, "version" | "logLevel">,
-    Pick<SchemaOptions, "schema"> {
+    Pick<SchemaOptions, "schema" | "merge"> {
   /** By default, a second document is a MULTIPLE_DOCS error. */
   readonly extraDocuments?: "ignored" | "refused";
   /** If set, a CR without LF does not end a line, for compatibility with Trimast 0.3.0 and earlier. */

@@ -7,6 +7,7 @@ export { openAtEachAddress } from "./name-addresses.js";
 export type { NetLimits, PeerPortCalls } from "./net.js";
 export { grpcNet } from "./net-lazily.js";
 export { createNodeRandom } from "./random.js";
+export { compareAddresses } from "./same-address.js";
 export { type AdmitSocket, type AllowedUsers, createLocalUserFilter } from "./socket-owner.js";
 export {
   callPeerPort,

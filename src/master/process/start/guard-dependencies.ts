@@ -1,8 +1,8 @@
 import { basename, dirname, join, resolve } from "node:path";
 import { lostDataError, readClusterFile } from "../../../cluster/directory/index.js";
 import { shellQuote } from "../../../cluster/settings/index.js";
-import type { Host } from "../../../lib/host/index.js";
-import { callPeerPort, type PeerSecurity, probeEtcdVersion } from "../../../lib/host/node/index.js";
+import { type Host, isSecure } from "../../../lib/host/index.js";
+import { callPeerPort, compareAddresses, type PeerSecurity, probeEtcdVersion } from "../../../lib/host/node/index.js";
 import { openLevelBackend } from "../../../store/backend/index.js";
 import { type StartRefused, type StartupFlags, WAL_DIRECTORY } from "../../../store/etcd/decision/index.js";
 import type { GuardDeps, MessageContext } from "../../../store/etcd/guard/index.js";
@@ -44,6 +44,7 @@ export function buildGuardDependencies(context: MasterStartContext, options: Gua
       request: (url, call) => callPeerPort(url, { ...call, security }),
       fetchEtcdVersion: (url, timeoutMs) => probeEtcdVersion(url, { security, timeoutMs }),
     },
+    isSameAddress: async (first, second) => isSecure(first) === isSecure(second) && (await compareAddresses(first, second)) === "same",
     // What this machine knows about the member, such as whether it has run here before.
     hostRecords: createHostRecords(context),
     messageContext: buildMessageContext(context),

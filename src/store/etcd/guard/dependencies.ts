@@ -88,6 +88,8 @@ export interface GuardDeps {
   readonly flags: StartupFlags;
   readonly timeouts: MemberTimeouts;
   readonly peerRequests: PeerRequestSender;
+  /** Tells whether two URLs resolve to the same address. Without it, URLs must be spelled alike. */
+  readonly isSameAddress?: (firstUrl: string, secondUrl: string) => Promise<boolean>;
   readonly hostRecords: HostRecords;
   readonly messageContext: MessageContext;
   /** Returns the dependencies for reading the member's WAL and data without starting it. The scan ignores --force-new-cluster. */

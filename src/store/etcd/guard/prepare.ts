@@ -5,6 +5,7 @@ import {
   type Effect,
   type Evidence,
   type EvidenceRequest,
+  hasStarted,
   isEvidenceRequest,
   NO_REPLIES,
   type StartDecision,
@@ -48,8 +49,12 @@ export async function prepareStart(deps: GuardDeps): Promise<StartDecision> {
 
   const gatherEvidence = async (request: EvidenceRequest): Promise<Partial<Evidence>> => {
     switch (request.kind) {
-      case "queryPeers":
-        return { replies: await peerClient.queryAll(evidence.replies, request.queries) };
+      case "queryPeers": {
+        const replies = await peerClient.queryAll(evidence.replies, request.queries);
+        const isJoining = flags.initialState === "existing" && !evidence.directory.hasData;
+        if (!isJoining || deps.isSameAddress === undefined) return { replies };
+        return { replies, flags: { ...flags, peerUrls: await addAliases(flags.peerUrls, replies, deps.isSameAddress) } };
+      }
       case "scanDirectory":
         // This loads the whole WAL and database, so it is done only on request.
         return { scan: await scanDirectory(deps, request.identity) };
@@ -81,6 +86,20 @@ export async function prepareStart(deps: GuardDeps): Promise<StartDecision> {
     deps.onRule?.(decision.rejection.rule);
     throw createStartupError(decision.rejection, deps, peerClient.lastFailure);
   }
+}
+
+/** `member add` may have been given another name of this member's address. Like etcd, a joining member recognizes itself under it. */
+async function addAliases(
+  ownUrls: readonly string[],
+  replies: Evidence["replies"],
+  isSameAddress: NonNullable<GuardDeps["isSameAddress"]>,
+): Promise<readonly string[]> {
+  const members = [...replies.localMembers.values(), ...replies.linearizableMembers.values()].flatMap((list) => list?.members ?? []);
+  const unstartedUrls = new Set(members.flatMap((member) => (hasStarted(member) ? [] : member.peerUrls)));
+  if (ownUrls.some((url) => unstartedUrls.has(url))) return ownUrls;
+  const aliases: string[] = [];
+  for (const url of unstartedUrls) if ((await Promise.all(ownUrls.map((own) => isSameAddress(own, url)))).includes(true)) aliases.push(url);
+  return [...ownUrls, ...aliases];
 }
 
 async function applyEffect(effect: Effect, { host, messageContext }: GuardDeps): Promise<void> {

@@ -247,7 +247,9 @@ export class StoreMember {
           this.#loop.enqueue({ kind: "connectionLost", peer });
           this.#linkChanged(false);
         },
-        connected: () => {
+        connected: (peer) => {
+          // Start scripts wait for this line of etcd's.
+          host.log.info("established TCP streaming connection with remote peer", { "remote-peer-id": hexId(peer) });
           this.#loop.wake();
           this.#spotCheck.onPeerConnected();
           this.handshakeRejections.linkCameUp();
