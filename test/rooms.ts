@@ -1412,6 +1412,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "lib/host/text",
       "master/process",
       "operations/base",
+      "operations/member-data",
       "operations/start",
       "operations/store-tls",
       "store/etcd/api",

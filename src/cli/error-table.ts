@@ -90,8 +90,8 @@ export const ERRORS = {
   TE0111: defineError(
     EXIT.usage,
     "the directory holds the data of a real etcd",
-    "etcd keeps its data in `member`, in a format of its own. Starting here would create an empty store next to it. Nothing was written.",
-    "convert the data with trimast import DATA-DIR, or use another --data-dir",
+    "etcd keeps its data in `member`, in a format of its own. Only `trimast etcd` converts it in place, and only directly after `etcdutl snapshot restore`. Nothing was written.",
+    "for trimast etcd, follow docs/replacing-etcd.md; otherwise trimast import DATA-DIR, or use another --data-dir",
   ),
   TE0112: defineError(
     EXIT.failed,

@@ -18,6 +18,7 @@ import {
   storeFlags,
   suggestFinishUpgrade,
   type TellServiceManager,
+  warnOfOtherMembers,
   watchdogMs,
 } from "../../compat/etcd/index.js";
 import { endpointOf, isSecure, type Log } from "../../lib/host/index.js";
@@ -71,6 +72,7 @@ async function serve(master: EtcdMemberConfig, { log, manager }: Told): Promise<
       { cluster, name, initialState, dataDecides: true, dataDir: resolve(master.dataDir), ...(forceNewCluster ? { forceNewCluster } : {}) },
       log,
     );
+    warnOfOtherMembers(running.member.state.members.list(), master, log);
     whenLed(running.member, () => {
       ready(master, log);
       suggestFinishUpgrade(running.member, log);

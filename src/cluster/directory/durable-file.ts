@@ -1,4 +1,4 @@
-import { closeSync, fchmodSync, fsyncSync, openSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { closeSync, copyFileSync, fchmodSync, fsyncSync, openSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { FILE_MODE, REPLACE_MS_MAX, REPLACE_PAUSE_MS } from "../limits/index.js";
 
@@ -21,6 +21,23 @@ export function replaceFile(path: string, text: string): void {
   }
   withPatience(() => renameSync(temporary, path));
   syncDirectory(dirname(path));
+}
+
+/** Renames a file or folder. A file may go to another disk; a crash can then leave it in both places, and the move can be repeated. */
+export function moveDurably(from: string, to: string): void {
+  try {
+    withPatience(() => renameSync(from, to));
+    syncDirectory(dirname(to));
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== "EXDEV") throw error;
+    const temporary = `${to}.tmp`;
+    copyFileSync(from, temporary);
+    syncFile(temporary);
+    renameSync(temporary, to);
+    syncDirectory(dirname(to));
+    rmSync(from);
+  }
+  syncDirectory(dirname(from));
 }
 
 /** Windows refuses to replace a file that another program reads: a scanner of viruses does, for a moment. */

@@ -15,7 +15,7 @@ export {
 } from "./cluster-file.js";
 export { withoutOriginalProcesses } from "./copied-directory.js";
 export { watchForDirectoryRemoval } from "./directory-gone.js";
-export { replaceFile, syncDirectory } from "./durable-file.js";
+export { moveDurably, replaceFile, syncDirectory, syncTree } from "./durable-file.js";
 export { type ClusterFile, type ComponentProcess, type MasterProcess, requestLimitWarning } from "./formats.js";
 export { defaultDataDir, detectClusterKind } from "./kind.js";
 export {
@@ -54,6 +54,7 @@ export {
   hasTrimastWal,
   holdsEtcdData,
   isIgnoredFile,
+  isMemberData,
   listUnrelatedFiles,
   MEMBER_FOLDER,
   type OwnedFolder,

@@ -44,6 +44,9 @@ const MEMBER_DATA: OwnedFolder = {
   ],
 };
 
+export const isMemberData = (name: string): boolean =>
+  MEMBER_DATA.files.test(name) || (MEMBER_DATA.folders ?? []).some(([pattern]) => pattern.test(name));
+
 /** One member's own directory: what `etcd --data-dir` names, and what lies below a master's name in a cluster's directory. */
 export const MEMBER_FOLDER: OwnedFolder = {
   files:

@@ -5,7 +5,7 @@ import { throwIfForeignData } from "../../operations/start/index.js";
 import type { EtcdMemberConfig } from "./member-config.js";
 
 /** The store renames and deletes in `wal` and `backend`. The other names mark data of etcd or of a whole cluster. */
-const IN_THE_WAY = /^(wal|backend|member|proxy|started|cluster\.json)($|[\\/])/;
+const IN_THE_WAY = /^(wal|backend|member|converting|proxy|started|cluster\.json)($|[\\/])/;
 
 /** Like etcd, a first start only warns of other files, unless they would be overwritten or show that the data is elsewhere. */
 export function checkNewDirectory({ dataDir, cluster }: EtcdMemberConfig, log: Log): void {

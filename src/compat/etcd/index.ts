@@ -5,6 +5,7 @@ export { describeIgnoredGates } from "./feature-gates.js";
 export { etcdSettings, isTrue, SUPPORTED, storeFlags } from "./flags.js";
 export { etcdLog } from "./log.js";
 export type { EtcdMemberConfig } from "./member-config.js";
+export { warnOfOtherMembers } from "./member-hint.js";
 export { prepareMember } from "./prepare.js";
 export { serviceManager, type TellServiceManager, watchdogMs } from "./service-manager.js";
 export { inUsersFormat } from "./spelling.js";

@@ -2,6 +2,7 @@ import { hasTrimastWal, throwIfRestoreUnfinished } from "../../cluster/directory
 import type { Log } from "../../lib/host/index.js";
 import { checkNewDirectory } from "./data-directory.js";
 import { discoverCluster } from "./discovery.js";
+import { hasCommittedConversion, hasEtcdFiles } from "./etcd-files.js";
 import type { ParsedEtcd } from "./flags.js";
 import { adoptListedUrls } from "./initial-cluster.js";
 import { buildMemberConfig, dataDirOf, type EtcdMemberConfig } from "./member-config.js";
@@ -16,7 +17,8 @@ export async function prepareMember(parsed: ParsedEtcd, log: Log): Promise<EtcdM
   const dataDir = dataDirOf(parsed.settings);
   const walDir = parsed.settings.get("wal-dir") || undefined;
   throwIfRestoreUnfinished(dataDir);
-  const hasData = hasTrimastWal(dataDir);
+  const needsConversion = hasEtcdFiles(dataDir) || hasCommittedConversion(dataDir);
+  const hasData = needsConversion || hasTrimastWal(dataDir);
   const context = { hasData, log };
 
   // Like etcd, a member with data skips discovery.
@@ -25,6 +27,7 @@ export async function prepareMember(parsed: ParsedEtcd, log: Log): Promise<EtcdM
   const memberConfig = buildMemberConfig(await adoptListedUrls(settings, context), context);
   if (!hasData) checkNewDirectory(memberConfig, log);
 
+  if (needsConversion) await (await import("./conversion.js")).convertRestoredDirectory({ ...memberConfig, walDir, log });
   if (walDir !== undefined) linkWalDirectory(dataDir, walDir);
   return memberConfig;
 }

@@ -30,7 +30,7 @@ export function linkWalDirectory(dataDir: string, walDir: string): void {
       "foreignFiles",
       `${place} is not empty, and ${dataDir} knows nothing of a log there: ${foreign.slice(0, 3).join(", ")}`,
       {
-        fix: `--wal-dir ${shellQuote(join(place, "trimast"))}`,
+        fix: `move those files away, or use --wal-dir ${shellQuote(join(place, "trimast"))}`,
       },
     );
   mkdirSync(dataDir, { recursive: true, mode: 0o700 });

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { BackupUnreadable } from "../../master/backups/index.js";
 import type { BackupRecord } from "../../master/backups/read/index.js";
 import { readAlarms, readDatabase } from "../../master/backups/read/index.js";
-import { type EtcdEntry, EtcdLogTail, LogDamaged } from "../../store/etcd/database/index.js";
+import { type EtcdEntry, EtcdLogTail, LogDamaged, type RestoredMembers, readRestoredLog } from "../../store/etcd/database/index.js";
 import { type NewMember, type Restored, stageMember, whileMarked } from "./new-member.js";
 
 export interface ImportOptions extends NewMember {
@@ -22,9 +22,30 @@ export interface Imported extends Restored {
 /** Makes the data of a real etcd a member of a new cluster. */
 export const importEtcd = (options: ImportOptions): Promise<Imported> => whileMarked(options, () => stageEtcd(options));
 
+type EtcdDirectories = Pick<ImportOptions, "etcdDirectory" | "etcdWalDirectory">;
+
+const locateFiles = ({ etcdDirectory, etcdWalDirectory }: EtcdDirectories) => ({
+  database: join(etcdDirectory, "member", "snap", "db"),
+  directory: etcdWalDirectory ?? join(etcdDirectory, "member", "wal"),
+});
+
+/** Returns undefined unless the directory is provably as a complete `etcdutl snapshot restore` has left it. */
+export function readRestoredMembers(source: EtcdDirectories): RestoredMembers | undefined {
+  const { database, directory } = locateFiles(source);
+  try {
+    const [first, ...later] = segmentsOf(directory);
+    if (first === undefined || later.length > 0 || !existsSync(database) || isLocked(database)) return undefined;
+    const restored = readRestoredLog(readFileSync(first.file));
+    // The restore sets the database's index to that of the log's last entry.
+    return restored !== undefined && lastIndexOf(database) === restored.members.length ? restored : undefined;
+  } catch (error) {
+    if ([BackupUnreadable, LogDamaged, RangeError, SyntaxError].some((kind) => error instanceof kind)) return undefined;
+    throw error;
+  }
+}
+
 async function stageEtcd(options: ImportOptions): Promise<Imported> {
-  const database = join(options.etcdDirectory, "member", "snap", "db");
-  const directory = options.etcdWalDirectory ?? join(options.etcdDirectory, "member", "wal");
+  const { database, directory } = locateFiles(options);
   const before = stampOf(database, directory);
   if (isLocked(database)) throw new BackupUnreadable(`an etcd runs in ${options.etcdDirectory}: stop it first`);
   const entries = readTail(database, directory);

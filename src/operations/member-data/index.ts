@@ -13,3 +13,10 @@ export {
   readBackupInfo,
   restoreBackup,
 } from "./restore.js";
+
+// The public types reach this module, and must not reach the following.
+
+/** @internal */
+export { readRestoredMembers } from "./import.js";
+/** @internal */
+export { whileLocked } from "./new-member.js";

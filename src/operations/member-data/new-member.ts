@@ -16,7 +16,7 @@ import {
   restoredClusterId,
 } from "../../master/process/index.js";
 import { openLevelBackend, type Replacement } from "../../store/backend/index.js";
-import type { EtcdTail } from "../../store/etcd/database/index.js";
+import type { EtcdTail, RestoredMembers } from "../../store/etcd/database/index.js";
 import { writeIdentity } from "../../store/etcd/guard/index.js";
 import { beginIncarnation, ClusterMembers, restoredSource, SUPPORTED_CLUSTER_VERSION } from "../../store/etcd/member/index.js";
 import {
@@ -50,6 +50,8 @@ export interface NewMember {
   readonly replaces?: string;
   /** The new cluster's ID, if it has one member. By default the ID is derived from the source, so it is the same on every machine. */
   readonly clusterId?: ClusterId;
+  /** @internal The members that etcdutl has chosen, with their IDs. They replace those of `cluster`. */
+  readonly membership?: RestoredMembers;
 }
 
 export interface Restored {
@@ -115,9 +117,9 @@ async function writeFiles(options: NewMember, source: MemberSource): Promise<Res
   const disk = await createNodeDisk(dataDir);
   const spec = cluster.masters.find((m) => m.name === name);
   check(spec !== undefined, `no master named ${name}`);
-  const founders = listBootstrapMembers(cluster);
+  const founders = options.membership?.members ?? listBootstrapMembers(cluster);
   const foundersId = clusterIdOf(founders.map((m) => m.id));
-  const memberId = memberIdOf(spec.advertisePeerUrls, cluster.store.token);
+  const memberId = options.membership?.self.id ?? memberIdOf(spec.advertisePeerUrls, cluster.store.token);
   const backend = await openLevelBackend({ log, disk, directory: "backend", nativeDirectory: join(dataDir, "backend") });
   try {
     const replacement = await backend.beginReplace();

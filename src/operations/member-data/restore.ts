@@ -73,8 +73,9 @@ export async function describeBackup(file: string): Promise<BackupFacts> {
       facts = { ...facts, index: record.checkpoint.index, term: record.checkpoint.term };
       members = record.checkpoint.members().map((m) => ({ name: m.name, id: hexId(m.id), peerUrls: m.peerUrls }));
     }
-    const main = record.kind === "pair" ? recordRevision(record.key)?.main : undefined;
-    if (main !== undefined) facts = { ...facts, revision: Math.max(facts.revision, main), records: facts.records + 1 };
+    if (record.kind !== "pair") continue;
+    const records = facts.records + (recordRevision(record.key) === undefined ? 0 : 1);
+    facts = { ...facts, revision: Math.max(facts.revision, revisionOf(record)), records };
   }
   return { bytes, sha256, ...facts, members };
 }

@@ -22,12 +22,12 @@ export class Machine {
   readonly peerUrl: string;
   /** These flags follow the name, directory and URLs on the command line. Later flags win. */
   flags: readonly string[] = [];
-  readonly #program: readonly string[];
+  program: readonly string[];
   #child: ChildProcess | undefined;
   #isMounted = false;
 
   constructor(program: readonly string[], folder: string, name: string, ports: readonly number[]) {
-    this.#program = program;
+    this.program = program;
     this.name = name;
     this.disk = join(folder, name);
     this.dataDir = join(this.disk, "data");
@@ -44,7 +44,7 @@ export class Machine {
 
   start(): void {
     if (this.isRunning) return;
-    const [program = "", ...args] = this.#program;
+    const [program = "", ...args] = this.program;
     const place = ["--name", this.name, "--data-dir", this.dataDir];
     const clients = ["--listen-client-urls", this.clientUrl, "--advertise-client-urls", this.clientUrl];
     const peers = ["--listen-peer-urls", this.peerUrl, "--initial-advertise-peer-urls", this.peerUrl];

@@ -49,7 +49,7 @@ export class EtcdLogTail {
   }
 }
 
-function parseEntry(bytes: Bytes): EtcdEntry {
+export function parseEntry(bytes: Bytes): EtcdEntry {
   const r = Reader.create(bytes);
   let [type, term, index, data] = [0, 0, 0, NO_BYTES];
   while (r.pos < r.len) {

@@ -85,6 +85,8 @@ export class EtcdDatabase {
     for (const [key, value] of this.#reader.pairs(BUCKET.key)) {
       const revision = decodeRevision(key);
       if (revision === undefined) throw new NoEtcdDatabase(`a record has the key ${key.toString("hex")}, which is no revision`);
+      // `etcdutl snapshot restore --bump-revision` writes an empty record. Its compaction mark keeps the raised revision.
+      if (value.length === 0 && !revision.isTombstone && revision.main <= this.compactRevision) continue;
       if (revision.isTombstone !== isTombstone(value))
         throw new NoEtcdDatabase(`record ${revision.main}/${revision.sub} is not what its key says`);
       yield [revision, value];

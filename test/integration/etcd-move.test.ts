@@ -1,0 +1,159 @@
+import { execFileSync, spawnSync } from "node:child_process";
+import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
+import { TRIMAST } from "../chaos/accidents/run.js";
+import { clusterFlag, type Machine, Site } from "../chaos/accidents/site.js";
+import { has } from "../kit/etcd.js";
+import { KILLER } from "../kit/killer.js";
+import { missingLinux, missingProgram } from "../kit/missing.js";
+import { lacks } from "../kit/needs.js";
+import { until } from "../kit/until.js";
+import { violation } from "../kit/violation.js";
+
+const UTILITY = has("etcdutl", ["version"]) ? "etcdutl" : "etcdctl";
+const run = (program: string, ...args: readonly string[]) => execFileSync(program, args, { stdio: "pipe" });
+
+let folder: string;
+let site: Site;
+let first: Machine;
+
+/** Leaves the snapshots `older` and `newer`, whose key has their name as its value, and etcd's directory as `used`. */
+async function recordEtcd(): Promise<void> {
+  folder = mkdtempSync(join(tmpdir(), "trimast-move-"));
+  const source = await Site.create(["etcd"]);
+  const [machine] = source.machines;
+  try {
+    machine.flags = [];
+    await source.start([machine]);
+    for (const value of ["older", "newer"]) {
+      await put(machine, value);
+      run("etcdctl", "--endpoints", machine.clientUrl, "snapshot", "save", join(folder, value));
+    }
+    await machine.stop("SIGTERM");
+    renameSync(machine.dataDir, join(folder, "used"));
+  } finally {
+    await source.close();
+  }
+}
+
+const put = (machine: Machine, value: string) => until("a put", () => machine.call("kv/put", { key: btoa("a"), value: btoa(value) }));
+
+function restore({ name, dataDir, peerUrl, flags }: Machine, snapshot: string, ...more: readonly string[]): void {
+  const place = ["--name", name, "--data-dir", dataDir, "--initial-advertise-peer-urls", peerUrl];
+  run(UTILITY, "snapshot", "restore", join(folder, snapshot), ...place, ...flags, ...more);
+}
+
+/** Starts the member, and returns the value that it serves, or else its output. */
+async function start(machine: Machine): Promise<string> {
+  const logStart = existsSync(`${machine.disk}.log`) ? machine.log.length : 0;
+  machine.start();
+  return until("it serves or ends", async () => {
+    if (!machine.isRunning) return machine.log.slice(logStart);
+    const { kvs = [] } = await machine.call("kv/range", { key: btoa("a") });
+    return atob(kvs[0]?.value ?? "");
+  });
+}
+
+function followAdvice(error: string, after: string, members: readonly Machine[] = [first]): void {
+  const [command = "false"] = error.split(after)[1]?.split("\n") ?? [];
+  const [, list = ""] = clusterFlag(members);
+  run("sh", "-c", command.replace("etcdutl", UTILITY).replace("FILE", join(folder, "newer")).replace("ALL-MEMBERS", list));
+}
+
+describe.skipIf(lacks(missingLinux(), missingProgram("etcd", "etcdctl")))("trimast etcd in etcd's directory", () => {
+  beforeAll(recordEtcd);
+  afterAll(() => rmSync(folder, { recursive: true }));
+  beforeEach(async () => {
+    site = await Site.create(TRIMAST);
+    [first] = site.machines;
+    first.flags = clusterFlag([first]);
+  });
+  afterEach(() => site.close());
+
+  test("refuses a restore in which etcd has run, and its advice moves the data", async () => {
+    restore(first, "older");
+    first.program = ["etcd"];
+    await site.start([first]);
+    await first.stop();
+    first.program = TRIMAST;
+    first.flags = [...first.flags, "--wal-dir", join(first.dataDir, "member", "wal")];
+    const error = await start(first);
+    expect(error).toContain("TE0111 etcd has run");
+    expect(readdirSync(first.dataDir)).toEqual(["member"]);
+    followAdvice(error, "then on each: ");
+    expect(await start(first)).toBe("newer");
+    await first.stop();
+    expect(await start(first)).toBe("newer");
+  });
+
+  test("refuses a database that does not belong to the restored log", async () => {
+    restore(first, "older");
+    cpSync(join(folder, "used/member/snap/db"), join(first.dataDir, "member/snap/db"));
+    expect(await start(first)).toContain("TE0111");
+  });
+
+  test("keeps etcd's files, converts once, and does not ignore a later restore", async () => {
+    restore(first, "older");
+    const database = readFileSync(join(first.dataDir, "member/snap/db"));
+    expect(await start(first)).toBe("older");
+    await put(first, "written since");
+    const choices = { "to keep Trimast's: ": "written since", "were restored: ": "newer" };
+    for (const [choice, value] of Object.entries(choices)) {
+      await first.stop();
+      restore(first, "newer", "--data-dir", join(first.disk, value));
+      renameSync(join(first.disk, value, "member"), join(first.dataDir, "member"));
+      followAdvice(await start(first), choice);
+      expect(await start(first), violation("other data is served than was chosen")).toBe(value);
+    }
+    expect(readFileSync(join(first.dataDir, "converted-etcd-1/member/snap/db")).equals(database)).toBe(true);
+  });
+
+  test("forms a cluster only of members with their own restore of one snapshot", async () => {
+    const [, second, third] = site.machines;
+    first.flags = second.flags;
+    restore(first, "newer");
+    restore(first, "newer", "--data-dir", second.dataDir);
+    restore(third, "older");
+    // As with kubeadm, the first member's flags name no peers.
+    first.flags = [];
+    first.start();
+    followAdvice(await start(second), "fix: ", site.machines);
+    expect(await start(second)).toBe("newer");
+    expect(first.log).toContain("the data directory has other members than the settings");
+    expect(await start(third), violation("different data is in one cluster")).toContain("restore the same backup");
+  });
+
+  test("finishes a conversion that is killed again and again, with the log on another disk", async () => {
+    const otherDisk = mkdtempSync("/dev/shm/trimast-move-");
+    onTestFinished(() => rmSync(otherDisk, { recursive: true }));
+    first.flags = [...first.flags, "--wal-dir", join(otherDisk, "log")];
+    restore(first, "newer");
+    const killer = join(first.disk, "killer.mjs");
+    writeFileSync(killer, KILLER);
+    const steps = [
+      "renameSync .*/member",
+      "renameSync .*\\.wal",
+      "renameSync .*/identity.json",
+      "rmSync .*/restoring.new/wal/.*",
+      "renameSync .*/converted-etcd-1",
+    ];
+    for (const step of steps) {
+      const args = [
+        "--import",
+        killer,
+        ...TRIMAST.slice(1),
+        "--name=m1",
+        "--data-dir=data",
+        `--listen-peer-urls=${first.peerUrl}`,
+        ...first.flags,
+      ];
+      const { signal } = spawnSync(process.execPath, args, { cwd: first.disk, env: { KILL_AT: step }, timeout: 60_000 });
+      expect([step, signal]).toEqual([step, "SIGKILL"]);
+    }
+    expect(await start(first), violation("the restored data is lost")).toBe("newer");
+    expect(first.files(/^converted-etcd-1\/member\/wal\/.*\.wal$/)).toHaveLength(1);
+    expect(existsSync(join(first.dataDir, "converting"))).toBe(false);
+  });
+});
