@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { TRIMAST } from "../chaos/accidents/run.js";
 import { clusterFlag, type Machine, Site } from "../chaos/accidents/site.js";
+import { Workshop } from "../kit/command-line.js";
 import { has } from "../kit/etcd.js";
 import { KILLER } from "../kit/killer.js";
 import { missingLinux, missingProgram } from "../kit/missing.js";
@@ -92,6 +93,13 @@ describe.skipIf(lacks(missingLinux(), missingProgram("etcd", "etcdctl")))("trima
     restore(first, "older");
     cpSync(join(folder, "used/member/snap/db"), join(first.dataDir, "member/snap/db"));
     expect(await start(first)).toContain("TE0111");
+  });
+
+  test("a restore of etcd's snapshot for up says that seccomp is off", async () => {
+    const workshop = new Workshop();
+    onTestFinished(() => workshop.close());
+    const output = await workshop.done("snapshot", "restore", join(folder, "newer"), "--masters", "1", "--data-dir", "d");
+    expect(output).toContain("set spec.seccompDefault");
   });
 
   test("keeps etcd's files, converts once, and does not ignore a later restore", async () => {

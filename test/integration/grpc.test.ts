@@ -154,6 +154,15 @@ for (const adapter of ["wire", "grpc-js"] as const) {
     const queued = async (name: string): Promise<number> =>
       (await stranger.call(KV.range, { key: text(`${name}/`), rangeEnd: text(`${name}0`), countOnly: true })).count;
 
+    test("health lists the empty name, and a watch of another name reports SERVICE_UNKNOWN", async () => {
+      expect((await stranger.call(HealthService.list, {})).statuses).toEqual([{ key: "", value: { status: 1 } }]);
+      const { path, request, response } = HealthService.watch;
+      const call = stranger.client.makeServerStreamRequest(path, identity, identity, Buffer.from(request.bytes({ service: "x" })));
+      const first = await new Promise<Buffer>((resolve, reject) => call.on("data", resolve).on("error", reject));
+      call.cancel();
+      expect(response.decode(Reader.create(first)).status).toBe(3);
+    });
+
     test("health serves the empty name only", async () => {
       expect((await stranger.call(HealthService.check, {})).status).toBe(1);
       expect((await stranger.refusal(HealthService.check.path, HealthService.check.request.bytes({ service: "x" }))).code).toBe(

@@ -100,6 +100,11 @@ function printRestored(restored: RestoredCluster, flags: RestoreFlags, out: Out)
   const { dataDir } = flags;
   const { volumes } = restored;
   for (const line of describeRolesAndKeys(out.style, dataDir, restored)) out.print(line);
+  const { spec, sourcePath } = restored;
+  if (sourcePath === undefined && spec.seccompDefault === undefined && deriveRoles(spec).includes("apiserver"))
+    out.print(
+      warn(out.style, "containers get no default seccomp profile, which could break restored pods: set spec.seccompDefault for one"),
+    );
   // A backup may include the files of the cluster's local PersistentVolumes.
   if (volumes.kind === "restored") out.print(ok(out.style, `restored ${listVolumes(volumes.volumes)}`));
   if (volumes.kind === "missing") out.print(warn(out.style, `not in the backup: the files of ${listVolumes(volumes.volumes)}`));

@@ -356,7 +356,10 @@ const ERRORS: readonly Row[] = [
   ].map(([problem, body]) => ({
     name: `a body that ${problem} is left out`,
     registry: always(400, {}, body),
-    error: ["notFound", "registry responded with 400 Bad Request"],
+    error: [
+      "notFound",
+      "registry responded with 400 Bad Request to plain HTTP, which is used on loopback; if the registry has TLS, use a host name other than localhost",
+    ],
   })),
   {
     name: "Trimast's rule: a message becomes one short line without control characters",

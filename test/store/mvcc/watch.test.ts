@@ -214,6 +214,26 @@ describe("watch: history", () => {
     expect(client.lines()).toEqual(["#0 @5 | created", "#0 @0 | canceled | compacted@4"]);
   });
 
+  test("the cancellation of a compacted watch is answered once", () => {
+    const { mvcc, client, stream } = setup();
+    for (let i = 0; i < 4; i++) mvcc.apply(put("a", String(i)));
+    mvcc.apply(compact(4));
+    stream.create(watching("a", "", { startRevision: 3 }));
+    client.take();
+    stream.cancel(0n);
+    stream.cancel(0n);
+    expect(client.lines()).toEqual(["#0 @5 | canceled"]);
+  });
+
+  test("a key that one transaction deletes and creates again has no previous value at its creation", () => {
+    const { mvcc, client, stream } = setup();
+    mvcc.apply(put("a", "1"));
+    stream.create(watching("a", "", { prevKv: true }));
+    client.take();
+    mvcc.apply(txn({ success: [del("a", "\0"), put("a", "2")] }));
+    expect(client.lines()).toEqual(["#0 @3 | delete a= c0 m3 v0 l0 was a=1 c2 m2 v1 l0 | put a=2 c3 m3 v1 l0"]);
+  });
+
   test("a start at the compacted revision is legal, also when a deletion happened just there (etcd #19179)", () => {
     const { mvcc, client, stream } = setup();
     mvcc.apply(put("a", "1"));

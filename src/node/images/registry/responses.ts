@@ -41,6 +41,8 @@ export function parseJsonObject(bytes: Bytes): Readonly<Record<string, unknown>>
 /** These are the statuses that containerd retries, plus 502, which a proxy returns while the registry behind it restarts. */
 const TRANSIENT_STATUSES: ReadonlySet<number> = new Set([408, 429, 500, 502, 503, 504]);
 
+const PLAIN_HTTP_HINT = " to plain HTTP, which is used on loopback; if the registry has TLS, use a host name other than localhost";
+
 /** Consumes a registry's error response. */
 export async function readRegistryError(reply: Reply, action: "pull" | "push"): Promise<RegistryError> {
   const { status } = reply;
@@ -50,7 +52,9 @@ export async function readRegistryError(reply: Reply, action: "pull" | "push"): 
     const denied = `${action} access denied, repository does not exist or may require authorization`;
     return new RegistryError("unauthorized", `${denied}: ${summary}${detail}`, { status });
   }
-  return new RegistryError("notFound", `${status === 404 ? "not found" : summary}${detail}`, { status });
+  // A server that expects TLS responds to plain HTTP with 400, and without a registry's error document.
+  const hint = status === 400 && detail === "" && reply.url.protocol === "http:" ? PLAIN_HTTP_HINT : "";
+  return new RegistryError("notFound", `${status === 404 ? "not found" : summary}${detail}${hint}`, { status });
 }
 
 /** Consumes a token service's error response. Overload is reported as "unavailable", because the credentials were not checked. */

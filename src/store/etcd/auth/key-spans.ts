@@ -32,7 +32,7 @@ export class KeySpans {
     const at = this.#lastFrom(from);
     const end = this.#to[at];
     if (at < 0 || (end !== undefined && end <= from)) return false;
-    // A reversed range holds no keys; etcd asks for its first alone.
+    // A reversed range holds no keys, so only its start is checked. etcd denies some more, depending on the shape of its interval tree.
     return !isBefore(end, to);
   }
 

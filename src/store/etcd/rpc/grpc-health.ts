@@ -5,17 +5,21 @@ import { streamed, unary } from "./services.js";
 import { RpcError } from "./status.js";
 
 const SERVING = { status: HealthCheckResponseServingStatus.SERVING };
+const UNKNOWN = { status: HealthCheckResponseServingStatus.SERVICE_UNKNOWN };
 
 /** Implements grpc.health.v1. A learner refuses it like most calls, so a client that checks health chooses another member. */
 export function healthMethods(isLearner: () => boolean): readonly RpcMethod[] {
-  const check = (service: string): typeof SERVING => {
+  const check = (service: string) => {
     if (isLearner()) throw new EtcdError("notForLearner");
     // etcd registers the empty name alone.
-    if (service !== "") throw new RpcError(GRPC.notFound, "unknown service");
-    return SERVING;
+    return service === "" ? SERVING : UNKNOWN;
   };
   return [
-    unary(HealthService.check, async (_context, m) => check(m.service)),
+    unary(HealthService.check, async (_context, m) => {
+      if (check(m.service) === UNKNOWN) throw new RpcError(GRPC.notFound, "unknown service");
+      return SERVING;
+    }),
+    unary(HealthService.list, async () => ({ statuses: [{ key: "", value: check("") }] })),
     streamed(HealthService.watch, async function* (context, m) {
       yield check(m.service);
       await new Promise<void>((resolve) => context.signal?.addEventListener("abort", () => resolve(), { once: true }));

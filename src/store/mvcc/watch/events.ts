@@ -30,7 +30,11 @@ function previousOf(store: Store, pos: number): KeyValue | undefined {
   const main = log.main(pos);
   if (main - 1 < store.compactRevision) return undefined;
   let older = log.older(pos);
-  while (older !== NONE && log.main(older) === main) older = log.older(older);
+  while (older !== NONE && log.main(older) === main) {
+    // A transaction has deleted the key and created it again.
+    if (log.isTombstone(older) && !log.isTombstone(pos)) return undefined;
+    older = log.older(older);
+  }
   if (older === NONE || log.isTombstone(older)) return undefined;
   return store.keyValueAt(older);
 }

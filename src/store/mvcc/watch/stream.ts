@@ -9,6 +9,8 @@ import { type Interested, targetName, type WatchTarget } from "./interests.js";
 const INVALID_WATCH_ID = -1n;
 const DUPLICATE_ID = "mvcc: duplicate watch ID provided on the WatchStream";
 const EMPTY_RANGE = "mvcc: watcher range is empty";
+/** Clients need not cancel a compacted watch, so a stream remembers only this many. */
+const COMPACTED_IDS_MAX = 10_000;
 
 export class Watcher implements Interested {
   readonly stream: Stream;
@@ -45,6 +47,8 @@ export class Stream implements HubStream {
   readonly lagging = new Set<Watcher>();
   #hub: Hub;
   readonly #watchers = new Map<bigint, Watcher>();
+  /** As in etcd, the cancellation of a watch that a compaction has ended still gets a response. */
+  readonly #compactedIds = new Set<bigint>();
   #state: "open" | "paused" | "closed" = "open";
   #nextId = 0n;
   /** Answers to the client's requests that wait while the stream is paused. */
@@ -104,14 +108,17 @@ export class Stream implements HubStream {
 
   cancel(watchId: bigint): void {
     const watcher = this.#watchers.get(watchId);
-    if (watcher === undefined) return;
-    this.#remove(watcher);
+    const wasCompacted = this.#compactedIds.delete(watchId);
+    if (watcher !== undefined) this.#remove(watcher);
+    else if (!wasCompacted) return;
     this.#send({ watchId, canceled: true, revision: this.#hub.current });
   }
   /** The history that the watcher needs is compacted, so the client must list again. As in etcd, the header has no revision. */
   cancelCompacted(watcher: Watcher): void {
     if (this.#watchers.get(watcher.id) !== watcher) return;
     this.#remove(watcher);
+    const [oldestId = 0n] = this.#compactedIds.add(watcher.id);
+    if (this.#compactedIds.size > COMPACTED_IDS_MAX) this.#compactedIds.delete(oldestId);
     const { compactRevision } = this.#hub;
     this.#send({ watchId: watcher.id, canceled: true, compactRevision, revision: 0 });
   }

@@ -26,7 +26,7 @@ describe("key spans", () => {
     );
   });
 
-  test("a reversed range is asked for as its first key, as etcd's interval tree does", () => {
+  test("a reversed range is asked for as its first key, as in etcd for a user with one permission", () => {
     const spans = new KeySpans([{ key: fromLatin1("m"), rangeEnd: fromLatin1("p") }]);
     expect(spans.covers(fromLatin1("n"), fromLatin1("a"))).toBe(true);
     expect(spans.covers(fromLatin1("m"), fromLatin1("m"))).toBe(true);
