@@ -350,6 +350,7 @@ test("a member joins under another name of its address, and logs the lines for w
   const [first, second] = await Promise.all([alone(), alone()]);
   const founder = etcd(first.flags);
   await until(READY, () => founder.said().includes(READY));
+  expect(founder.said().split(READY)[0]).toContain("waiting for members of an existing cluster");
   const call = async (path: string, body: object) => {
     const response = await fetch(`http://127.0.0.1:${first.client}/v3/cluster/member/${path}`, {
       method: "POST",

@@ -18,6 +18,7 @@ import {
   storeFlags,
   suggestFinishUpgrade,
   type TellServiceManager,
+  waitForFormerPeers,
   warnOfOtherMembers,
   watchdogMs,
 } from "../../compat/etcd/index.js";
@@ -65,11 +66,20 @@ interface Told {
   readonly manager: TellServiceManager | undefined;
 }
 async function serve(master: EtcdMemberConfig, { log, manager }: Told): Promise<void> {
-  const { runMaster, startFailureOf } = await import("../../master/process/index.js");
+  const { runInspectedMaster, startFailureOf } = await import("../../master/process/index.js");
   const { cluster, name, initialState, forceNewCluster } = master;
+  const inspect = async (): Promise<void> => (master.waitsForFormerPeers ? waitForFormerPeers(log) : undefined);
   try {
-    const running = await runMaster(
-      { cluster, name, initialState, dataDecides: true, dataDir: resolve(master.dataDir), ...(forceNewCluster ? { forceNewCluster } : {}) },
+    const running = await runInspectedMaster(
+      {
+        cluster,
+        name,
+        initialState,
+        inspect,
+        dataDecides: true,
+        dataDir: resolve(master.dataDir),
+        ...(forceNewCluster ? { forceNewCluster } : {}),
+      },
       log,
     );
     warnOfOtherMembers(running.member.state.members.list(), master, log);

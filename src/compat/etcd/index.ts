@@ -3,6 +3,7 @@ export { COMMANDS } from "./commands.js";
 export { readConfigFile } from "./config-file.js";
 export { describeIgnoredGates } from "./feature-gates.js";
 export { etcdSettings, isTrue, SUPPORTED, storeFlags } from "./flags.js";
+export { waitForFormerPeers } from "./former-peers.js";
 export { etcdLog } from "./log.js";
 export type { EtcdMemberConfig } from "./member-config.js";
 export { warnOfOtherMembers } from "./member-hint.js";

@@ -26,6 +26,7 @@ export interface EtcdMemberConfig {
   readonly dataDir: string;
   readonly initialState: "new" | "existing";
   readonly forceNewCluster: boolean;
+  readonly waitsForFormerPeers?: boolean;
 }
 
 export const DEFAULT_CLIENT = "http://localhost:2379";

@@ -4,6 +4,7 @@ import { checkNewDirectory } from "./data-directory.js";
 import { discoverCluster } from "./discovery.js";
 import { hasCommittedConversion, hasEtcdFiles } from "./etcd-files.js";
 import type { ParsedEtcd } from "./flags.js";
+import { mayHaveFormerPeers } from "./former-peers.js";
 import { adoptListedUrls } from "./initial-cluster.js";
 import { buildMemberConfig, dataDirOf, type EtcdMemberConfig } from "./member-config.js";
 import { throwIfMembersUnclear } from "./unclear-members.js";
@@ -29,5 +30,5 @@ export async function prepareMember(parsed: ParsedEtcd, log: Log): Promise<EtcdM
 
   if (needsConversion) await (await import("./conversion.js")).convertRestoredDirectory({ ...memberConfig, walDir, log });
   if (walDir !== undefined) linkWalDirectory(dataDir, walDir);
-  return memberConfig;
+  return { ...memberConfig, waitsForFormerPeers: !hasData && mayHaveFormerPeers(settings, memberConfig) };
 }

@@ -9,3 +9,8 @@ export { Metrics } from "./metrics.js";
 export { loadTlsConfig } from "./security.js";
 export { checkSettingFiles } from "./settings-check.js";
 export { clusterIdOf, listBootstrapMembers, memberIdOf, restoredClusterId, successorClusterId } from "./start/ids.js";
+
+// The public types reach this module, and must not reach the following.
+
+/** @internal */
+export { runInspectedMaster } from "./main.js";

@@ -28,6 +28,9 @@ export async function runMaster(
   return startOrUnwind((disposers) => startProcess(args, log, controlled, disposers));
 }
 
+/** This is `runMaster` with a hook that its public type lacks. All arguments are passed on to `startMaster`. */
+export const runInspectedMaster: (args: ProcessArguments & Pick<MasterOptions, "inspect">, log: Log) => Promise<RunningMaster> = runMaster;
+
 async function startProcess(args: ProcessArguments, log: Log, controlled: () => void, disposers: Disposers): Promise<RunningMaster> {
   const running: { master?: RunningMaster; control?: ControlServer; watched?: WatchedMember } = {};
   const stop = stopper(running);

@@ -33,9 +33,18 @@ async function prepare({ flags, env = {}, file, paths }: Input) {
   try {
     const parsed = file === undefined ? etcdSettings(args, { ...env, ETCD_DATA_DIR: dataDir }) : await readConfigFile(config);
     const warnings = parsed.notes.flatMap(({ level, message }) => (level === "warn" ? [message] : []));
-    const { cluster, name } = await prepareMember(parsed, { ...SILENT, warn: (message) => void warnings.push(message) });
+    const { cluster, name, waitsForFormerPeers } = await prepareMember(parsed, {
+      ...SILENT,
+      warn: (message) => void warnings.push(message),
+    });
     const members = cluster.masters.map((master) => `${master.name}=${master.advertisePeerUrls}`).join();
-    return { ...cluster.store, ...cluster.masters.find((master) => master.name === name), members, warnings: warnings.join() };
+    return {
+      ...cluster.store,
+      ...cluster.masters.find((master) => master.name === name),
+      members,
+      waitsForFormerPeers,
+      warnings: warnings.join(),
+    };
   } catch (error) {
     throw inUsersFormat(error, args, env);
   }
@@ -53,6 +62,10 @@ test.each<[string, Input, object]>([
   ["a restart with a broken list", { flags: `${MEMBER} --initial-cluster x,old=${A},b=${B}`, paths: LOG }, { members: `b=${B},a=${A}` }],
   ["a restart with etcd 2's discovery", { flags: `--discovery ${C}`, paths: LOG }, warns("ignored")],
   ["a restart with a misspelt list", { file: `initial_cluster: a=${A}`, paths: LOG }, warns("unknown key")],
+  ["a wait, if it bootstraps alone", { flags: MEMBER }, { waitsForFormerPeers: true }],
+  ["no wait at a restart", { flags: MEMBER, paths: LOG }, { waitsForFormerPeers: false }],
+  ["no wait if it can ask peers", { flags: `${MEMBER} --initial-cluster a=${A},b=${B}` }, { waitsForFormerPeers: false }],
+  ["no wait under envtest", { flags: `--listen-peer-urls ${A}` }, { waitsForFormerPeers: false }],
   ["spare commas", { flags: `${MEMBER} --initial-cluster a=${A},,b=${B},` }, { members: `a=${A},b=${B}` }],
   ["a peer without a name", { flags: `${MEMBER} --initial-cluster a=${A},=${B}` }, { members: `a=${A},=${B}` }],
   ["two names of one address", { flags: `${MEMBER} --initial-cluster a=http://localhost:1` }, { members: "a=http://localhost:1" }],
