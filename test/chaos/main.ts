@@ -18,6 +18,7 @@ import { isGoodNodes, nodesReportText, runNodesChaos } from "./nodes/run.js";
 import { startMachines } from "./pairs/machines.js";
 import { runPairs } from "./pairs/run.js";
 import { startUpCluster } from "./pairs/up.js";
+import { findTools, runProcedures } from "./procedures/run.js";
 import { reportText } from "./report.js";
 import { isGood, runChaos } from "./run.js";
 import { canIsolate, isIsolated, runIsolated } from "./sick/isolated.js";
@@ -34,10 +35,10 @@ import { runWritesChaos, writesReportText } from "./writes/run.js";
 import { runYear, yearText } from "./year/run.js";
 
 /**
- * `npm run chaos -- [loops|definitions|watches|webhooks|writes|nodes|traffic|lost-node|volumes|upgrade|disks|accidents|sick|links|clients|planted|libraries|year|pairs] --minutes M [--masters 3|5] [--seed S]
+ * `npm run chaos -- [loops|definitions|watches|webhooks|writes|nodes|traffic|lost-node|volumes|upgrade|disks|accidents|procedures|sick|links|clients|planted|libraries|year|pairs] --minutes M [--masters 3|5] [--seed S]
  * [--workers W]`: real masters under load and under attack. `disks` also takes `--faults N` and `--only SCENARIO,...`;
  * `clients` takes `--only operator,loops`; `sick` takes `--only SICKNESS,...`, and with `--peers FOLDER` runs on the etcd and kube-apiserver there;
- * `accidents` and `links` take both too. test/planted/README.md has the options of `planted`, and test/libraries/README.md those of `libraries`.
+ * `accidents`, `procedures` and `links` take both too. test/planted/README.md has the options of `planted`, and test/libraries/README.md those of `libraries`.
  */
 const TEXT = { type: "string" } as const;
 const FLAG = { type: "boolean", default: false } as const;
@@ -143,6 +144,10 @@ async function accidents(): Promise<void> {
   process.stdout.write(`${[table, ...wrong].join("\n")}\n`);
   process.exitCode = wrong.length === 0 ? 0 : 1;
 }
+async function procedures(): Promise<void> {
+  const hasPassed = await runProcedures(values.only?.split(","), findTools(values.peers), (line) => process.stdout.write(`${line}\n`));
+  process.exitCode = hasPassed ? 0 : 1;
+}
 async function sick(): Promise<void> {
   const sicknesses = values.only?.split(",").map((name) => {
     const sickness = SICKNESSES.find((known) => known === name);
@@ -218,6 +223,7 @@ const CAMPAIGNS: Readonly<Record<string, () => Promise<void>>> = {
   upgrade,
   disks,
   accidents,
+  procedures,
   sick,
   links,
   clients,

@@ -19,10 +19,12 @@ export class Machine {
   readonly disk: string;
   readonly dataDir: string;
   readonly clientUrl: string;
-  readonly peerUrl: string;
+  peerUrl: string;
   /** These flags follow the name, directory and URLs on the command line. Later flags win. */
   flags: readonly string[] = [];
   program: readonly string[];
+  /** Turns the flags into the form in which the program gets them. */
+  launch: (args: readonly string[]) => { readonly args: readonly string[]; readonly env?: NodeJS.ProcessEnv } = (args) => ({ args });
   #child: ChildProcess | undefined;
   #isMounted = false;
 
@@ -50,8 +52,9 @@ export class Machine {
     const peers = ["--listen-peer-urls", this.peerUrl, "--initial-advertise-peer-urls", this.peerUrl];
     const log = openSync(`${this.disk}.log`, "a");
     const { PATH, HOME, NODE_OPTIONS, NODE_COMPILE_CACHE } = process.env;
-    const env = { PATH, HOME, NODE_OPTIONS, NODE_COMPILE_CACHE };
-    this.#child = spawn(program, [...args, ...place, ...clients, ...peers, ...this.flags], { env, stdio: ["ignore", log, log] });
+    const launch = this.launch([...place, ...clients, ...peers, ...this.flags]);
+    const env = { PATH, HOME, NODE_OPTIONS, NODE_COMPILE_CACHE, ...launch.env };
+    this.#child = spawn(program, [...args, ...launch.args], { env, stdio: ["ignore", log, log] });
     closeSync(log);
   }
 
@@ -116,6 +119,7 @@ export class Site {
   readonly machines: Three;
   readonly acknowledged: string[] = [];
   readonly #folder = mkdtempSync(join(tmpdir(), "trimast-accident-"));
+  readonly #added: Machine[] = [];
   #writes = 0;
 
   private constructor(program: readonly string[], ports: readonly number[]) {
@@ -126,6 +130,14 @@ export class Site {
   }
   static async create(program: readonly string[]): Promise<Site> {
     return new Site(program, await freePorts(6));
+  }
+
+  /** Adds a machine without flags, which is not one of `machines`. */
+  async addMachine(): Promise<Machine> {
+    const name = `m${this.machines.length + this.#added.length + 1}`;
+    const machine = new Machine(this.machines[0].program, this.#folder, name, await freePorts(2));
+    this.#added.push(machine);
+    return machine;
   }
 
   async start(machines: readonly Machine[] = this.machines): Promise<void> {
@@ -163,12 +175,12 @@ export class Site {
   }
 
   async close(): Promise<void> {
-    await this.stop();
+    await this.stop([...this.machines, ...this.#added]);
     process.off("exit", this.#discard);
     this.#discard();
   }
   readonly #discard = (): void => {
-    for (const machine of this.machines) machine.discard();
+    for (const machine of [...this.machines, ...this.#added]) machine.discard();
     rmSync(this.#folder, { recursive: true, force: true, maxRetries: 5 });
   };
 }

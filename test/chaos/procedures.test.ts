@@ -1,0 +1,16 @@
+import { expect } from "vitest";
+import { missingProgram } from "../kit/missing.js";
+import { needing } from "../kit/needs.js";
+import { findTools, playSetup } from "./procedures/run.js";
+
+const { test } = needing(missingProgram("etcd", "etcdctl"));
+
+test("members with a file and TLS move from etcd, change an address, and are replaced", async () => {
+  const fault = await playSetup("file", { from: "etcd", tools: findTools(), steps: ["found", "move", "update", "replace"] });
+  expect(fault, fault).toBeUndefined();
+});
+
+test("discovery in a file and beside empty wal folders makes one cluster", async () => {
+  const fault = await playSetup("discovery", { from: "Trimast", tools: findTools(), steps: ["found"] });
+  expect(fault, fault).toBeUndefined();
+});

@@ -1,0 +1,79 @@
+import { execFile } from "node:child_process";
+import { rmSync } from "node:fs";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { freePorts } from "../../kit/ports.js";
+import { until } from "../../kit/until.js";
+import { clusterFlag, type Machine } from "../accidents/site.js";
+import { addMember, changeMember } from "./members.js";
+import type { Cluster, Setup } from "./setups.js";
+
+export interface Tools {
+  readonly etcd: string;
+  readonly etcdctl: string;
+  /** Before etcd 3.5, this is etcdctl. */
+  readonly etcdutl: string;
+}
+
+export interface Play extends Cluster {
+  readonly setup: Setup;
+  readonly tools: Tools;
+  /** The step `move` goes to this program. */
+  readonly otherProgram: readonly string[];
+}
+
+const run = promisify(execFile);
+const lastOf = ({ machines }: Play): Machine => machines.at(-1) ?? machines[0];
+
+function wipe({ dataDir, disk }: Machine): void {
+  for (const folder of [dataDir, join(disk, "log")]) rmSync(folder, { recursive: true, force: true });
+}
+
+/** These are the steps of docs/replacing-etcd.md. The write after the snapshot shows if old data is served instead. */
+async function backUpAndRestore({ site, machines, tools }: Play): Promise<void> {
+  const [first] = machines;
+  const snapshot = join(first.disk, "snapshot.db");
+  await until("a snapshot is saved", () => run(tools.etcdctl, ["--endpoints", first.clientUrl, "snapshot", "save", snapshot]));
+  await site.write(first);
+  await site.stop(machines);
+  for (const machine of machines) {
+    wipe(machine);
+    const place = ["--name", machine.name, "--data-dir", machine.dataDir, "--initial-advertise-peer-urls", machine.peerUrl];
+    const log = machine.launch([]).args.includes("--wal-dir") ? ["--wal-dir", join(machine.disk, "log")] : [];
+    await run(tools.etcdutl, ["snapshot", "restore", snapshot, ...place, ...log, ...clusterFlag(machines)]);
+  }
+}
+
+/** After each step, all members that are down are started. Only a member that joins gets new initial flags. */
+export const STEPS = {
+  async found(play) {
+    for (const machine of play.machines) play.setup.configure?.(machine, play);
+    for (const machine of play.machines) machine.flags = clusterFlag(play.machines);
+    await play.setup.found?.(play);
+  },
+  async restart(play) {
+    await lastOf(play).stop("SIGTERM");
+    await play.setup.beforeRestart?.(lastOf(play));
+    await play.site.stop(play.machines);
+  },
+  async update(play) {
+    const machine = lastOf(play);
+    const url = machine.peerUrl.replace(/:\d+$/, `:${await freePorts(1)}`);
+    await changeMember(play.machines[0], machine.peerUrl, { verb: "update", body: { peerURLs: [url] }, isDone: (member) => !member });
+    await machine.stop("SIGTERM");
+    machine.peerUrl = url;
+  },
+  async replace(play) {
+    const { machines, setup } = play;
+    const machine = lastOf(play);
+    await machine.stop();
+    await changeMember(machines[0], machine.peerUrl, { verb: "remove", isDone: (member) => !member });
+    wipe(machine);
+    await (setup.join ?? addMember)(machine, machines);
+  },
+  restore: backUpAndRestore,
+  async move(play) {
+    await backUpAndRestore(play);
+    for (const machine of play.machines) machine.program = play.otherProgram;
+  },
+} satisfies Readonly<Record<string, (play: Play) => Promise<void>>>;
