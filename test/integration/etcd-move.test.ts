@@ -54,7 +54,7 @@ async function start(machine: Machine): Promise<string> {
     if (!machine.isRunning) return machine.log.slice(logStart);
     const { kvs = [] } = await machine.call("kv/range", { key: btoa("a") });
     return atob(kvs[0]?.value ?? "");
-  });
+  }).catch((error: unknown) => Promise.reject(new Error(`${error}\n${machine.log.slice(logStart)}`)));
 }
 
 function followAdvice(error: string, after: string, members: readonly Machine[] = [first]): void {
