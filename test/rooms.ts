@@ -1418,6 +1418,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "lib/host/text",
       "master/process",
       "operations/base",
+      "operations/member-data",
       "operations/start",
       "operations/store-tls",
       "store/etcd/api",
