@@ -87,6 +87,12 @@ describe("a long fault", () => {
     ["long-kill", "they do so although they know another", [call(1, "m2"), ...CALLS, call(45, "m1")], "warning: no failover"],
     ["long-pause", "calls move", [...CALLS, call(15, "m2")], ""],
     ["long-pause", "a call waits", [...CALLS, call(11, "m2"), call(71, "m1")], "failure: no deadline"],
+    [
+      "long-pause",
+      "a call of the API waits",
+      [...CALLS, call(71, "m1")].map((entry) => ({ ...entry, side: "api" as const })),
+      "warning: no deadline",
+    ],
     ["long-pause", "a rare call waits", [call(9, "m1"), call(71, "m1")], "warning: no deadline"],
     ["long-pause", "a call with a deadline waits", [...CALLS, call(71, "m1", { hasDeadline: true })], "warning: no failover"],
     ["long-pause", "a caller is idle", [call(9, "m1")], "warning: not judged"],

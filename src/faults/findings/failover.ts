@@ -123,6 +123,7 @@ export class FailoverCheck {
     const wasWaiting =
       state === "paused" && comeback.kind === "call" && !comeback.hasDeadline && comeback.atMs - comeback.tookMs < this.#end.atMs + WAKE_MS;
     if (!wasWaiting) return ["no failover", false];
-    return use.kind === "calls" ? ["no deadline", use.isRegular] : ["no pings", false];
+    // An HTTP client need not send its deadline, and the shared address may have led its new connections to the paused master too.
+    return use.kind === "calls" ? ["no deadline", use.isRegular && comeback.side === "store"] : ["no pings", false];
   }
 }
