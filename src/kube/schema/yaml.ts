@@ -225,10 +225,16 @@ function writeNested(parts: string[], value: unknown, lead: string): void {
   const isList = Array.isArray(value);
   const children: [string, unknown][] = Object.entries(value).filter(([, child]) => child !== undefined);
   if (!isList) children.sort(([a], [b]) => (a < b ? -1 : 1));
+  const isDeep = children.map(([, child]) => isDeeperThan(child, LIBRARY_DEPTH_MAX - 1));
   for (const [at, [key, child]] of children.entries()) {
     const start = at === 0 ? lead : indent;
-    if (!isDeeperThan(child, LIBRARY_DEPTH_MAX - 1)) write(start, encodeShallow(isList ? [child] : { [key]: child }));
-    else if (isList) writeNested(parts, child, `${start}- `);
+    if (!isDeep[at]) {
+      // Shallow neighbours are written with the first of them, because each call of the library has a fixed cost.
+      if (isDeep[at - 1] === false) continue;
+      const end = isDeep.indexOf(true, at);
+      const run = children.slice(at, end < 0 ? undefined : end);
+      write(start, encodeShallow(isList ? run.map(([, item]) => item) : Object.fromEntries(run)));
+    } else if (isList) writeNested(parts, child, `${start}- `);
     else {
       // The placeholder makes the library quote the key.
       write(start, encodeShallow({ [key]: 0 }).replace(/ 0\n$/, "\n"));
@@ -240,7 +246,8 @@ function writeNested(parts: string[], value: unknown, lead: string): void {
 function encodeShallow(object: unknown): string {
   const document = new Document(object, { version: "1.1", sortMapEntries: true, aliasDuplicateObjects: false, customTags: withPlainDot });
   visit(document, {
-    Scalar: (_, node) => {
+    Scalar: (role, node) => {
+      if (role !== "key" && node.value === ".") node.type = Scalar.QUOTE_SINGLE;
       if (typeof node.value === "string" && needsDoubleQuotes(node.value)) node.type = Scalar.QUOTE_DOUBLE;
     },
   });

@@ -25,6 +25,8 @@ const KEPT_BY_SIZE = {
   3072: 0,
   4096: 0,
 } as const;
+/** Free buffers beyond those may take this much, over all sizes. */
+export const SURPLUS_BYTES_MAX = 48 * KIB * KIB;
 const OVERWRITTEN = 0xdb;
 
 interface SizeClass {
@@ -85,7 +87,16 @@ export function releaseBuffer(bytes: Bytes): void {
   pooled.isFree = true;
   if (overwrites) pooled.buffer.fill(OVERWRITTEN);
   const { sizeClass } = pooled;
-  const free = sizeClass.kept.length < sizeClass.keptMax ? sizeClass.kept : sizeClass.surplus?.deref();
+  if (sizeClass.kept.length < sizeClass.keptMax) sizeClass.kept.push(pooled);
+  else addSurplus(pooled);
+}
+
+function addSurplus(pooled: Pooled): void {
+  const { sizeClass } = pooled;
+  const total = CLASSES.reduce((sum, { bytes, surplus }) => sum + bytes * (surplus?.deref()?.length ?? 0), sizeClass.bytes);
+  // Starting over also drops the sizes that are no longer in demand.
+  if (total > SURPLUS_BYTES_MAX) for (const { surplus } of CLASSES) surplus?.deref()?.splice(0);
+  const free = sizeClass.surplus?.deref();
   if (free === undefined) sizeClass.surplus = new WeakRef([pooled]);
   else free.push(pooled);
 }

@@ -37,7 +37,7 @@ export const LOG_BLOCKS_MAX = 2 ** (32 - LOG_BLOCK_BITS) - 1;
 
 /** Bytes of events that a lagging watcher gets in one response before the next watcher has its turn. A revision is never split. */
 export const CATCH_UP_BATCH_BYTES = 1024 * 1024;
-/** The parts of history that are kept for other lagging watchers, and their bytes. A larger part is kept alone. */
+/** The parts of history that are kept for other lagging watchers, and their bytes. A larger part is kept for one turn. */
 export const HISTORY_CACHE_PARTS_MAX = 64;
 export const HISTORY_CACHE_BYTES_MAX = 2 * CATCH_UP_BATCH_BYTES;
 /** Records that one lagging watcher may read in its turn. */

@@ -126,7 +126,9 @@ class RangeReader {
       count++;
       bytes += store.log.bytes(pos);
       if (this.#request.keysOnly || bytes <= RANGE_CACHED_BYTES_MAX) return buildKeyValue(store, this.#request, pos);
-      return new StoredKeyValue(arena.add(store.peekRecordAt(pos), (bytes / count) * (total - count + 1)));
+      // The remaining records may be far smaller than those so far.
+      const expectedBytes = Math.min((bytes / count) * (total - count + 1), 2 * bytes);
+      return new StoredKeyValue(arena.add(store.peekRecordAt(pos), expectedBytes));
     };
   }
 

@@ -12,7 +12,8 @@ const nested = (keys: readonly string[]) =>
     .array(fc.tuple(fc.nat(3), fc.constantFrom(...keys), leaf), { minLength: 30, maxLength: 60, size: "max" })
     .map((levels) =>
       levels.reduce<Json>(
-        (inner, [form, key, other]) => [[inner, other], [other, inner], { [key]: inner }, { m: other, [key]: inner }][form] as Json,
+        (inner, [form, key, other]) =>
+          [[1, 2, inner, other, 3], [other, inner], { [key]: inner }, { m: other, l: 1, [key]: inner }][form] as Json,
         0,
       ),
     );
@@ -36,4 +37,8 @@ test("deeply nested values with awkward keys are read back unchanged", () => {
 
 test("a quoted dot inside a text keeps its quotes", () => {
   expect(encodeYaml({ zones: "'.': root\n" })).toBe("zones: |\n  '.': root\n");
+});
+
+test("a dot is quoted as a value, which YAML 1.1 would read as a number", () => {
+  expect(encodeYaml({ ".": "." })).toBe(".: '.'\n");
 });

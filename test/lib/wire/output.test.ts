@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { SURPLUS_BYTES_MAX } from "../../../src/lib/base/buffer-pool.js";
 import { borrowBuffer, releaseBuffer } from "../../../src/lib/base/index.js";
 import { writeOutput } from "../../../src/lib/wire/http2/index.js";
 import { END_HEADERS, END_STREAM, frame, Recorder, requestHead, TYPE } from "./frames.js";
@@ -33,6 +34,14 @@ describe("an output buffer", () => {
     releaseBuffer(buffer);
     expect(buffer.includes(1)).toBe(false);
     expect(() => releaseBuffer(buffer)).toThrow("released once");
+  });
+
+  test("is dropped if too many are free", () => {
+    const bytes = 4 * 1024 * 1024;
+    const burst = () => Array.from({ length: (2 * SURPLUS_BYTES_MAX) / bytes }, () => borrowBuffer(bytes));
+    const first = burst();
+    for (const buffer of first) releaseBuffer(buffer);
+    expect(burst().filter((buffer) => first.includes(buffer)).length * bytes).toBeLessThanOrEqual(SURPLUS_BYTES_MAX);
   });
 
   test("that was made elsewhere is left alone", () => {

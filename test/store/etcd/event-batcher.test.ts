@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { WatchResponse } from "../../../src/store/etcd/api/index.js";
 import { EventBatcher } from "../../../src/store/etcd/rpc/event-batcher.js";
-import { BATCHED_BYTES_MAX } from "../../../src/store/etcd/rpc/limits.js";
+import { BATCHED_BYTES_MAX, BATCHED_TOTAL_BYTES_MAX } from "../../../src/store/etcd/rpc/limits.js";
 
 const idsOf = (from: number, to: number) => Array.from({ length: to - from }, (_, at) => BigInt(from + at));
 const at = (revision: number, bytes = 1) =>
@@ -42,4 +42,13 @@ test("however watchers are grouped, each gets every revision once and in order",
       expect(sent.flatMap(({ ids, revisions }) => (ids.includes(id) ? revisions : []))).toEqual([...cutAt.keys()]);
   });
   fc.assert(property);
+});
+
+test("all streams together hold back a limited number of bytes, in each turn anew", async () => {
+  for (let turn = 0; turn < 2; turn++) {
+    await setImmediate();
+    const streams = Array.from({ length: 100 }, recording);
+    for (const { batcher } of streams) batcher.add(at(2, 10_000), idsOf(0, 10));
+    expect(streams.filter(({ sent }) => sent.length === 0)).toHaveLength(Math.floor(BATCHED_TOTAL_BYTES_MAX / 100_000));
+  }
 });

@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test, vi } from "vitest";
 import { latin1 } from "../../../src/lib/base/index.js";
 import { createMvcc } from "../../../src/store/mvcc/index.js";
-import { RANGE_CACHED_BYTES_MAX } from "../../../src/store/mvcc/limits.js";
+import { HISTORY_CACHE_BYTES_MAX, RANGE_CACHED_BYTES_MAX } from "../../../src/store/mvcc/limits.js";
 import { meta } from "../../conformance/backend.js";
 import { place } from "../backend/place.js";
 import { compact, fresh, get, options, put, settle, TestSpace, TestStream, watching } from "./kit.js";
@@ -52,13 +52,11 @@ test("shared history follows compactions and writes", () => {
   expect(catchUp(4)).toEqual([">c", "c>d", "d>e"]);
 });
 
-test("a connection gets shared history together with the confirmation, and only once", () => {
-  const { mvcc, catchUp } = withHistory();
+test("history that is larger than the limit is not kept", () => {
+  const { mvcc, space, catchUp } = withHistory();
+  mvcc.apply(put("k", "x".repeat(HISTORY_CACHE_BYTES_MAX)));
   catchUp(4);
-  const counts: number[] = [];
-  const stream = mvcc.watches.open({ deliver: ({ events }) => counts.push(events.length), deliverAlike: () => {} });
-  stream.create(watching("k", "", { startRevision: 4, prevKv: true }));
-  expect(counts).toEqual([0, 2]);
-  settle(mvcc);
-  expect(counts).toEqual([0, 2]);
+  const read = vi.spyOn(space, "get");
+  catchUp(4);
+  expect(read).toHaveBeenCalled();
 });

@@ -1,11 +1,14 @@
 import type { WatchResponse } from "../api/index.js";
-import { BATCHED_BYTES_MAX, BATCHED_EVENT_OVERHEAD_BYTES, BATCHED_WATCHERS_MIN } from "./limits.js";
+import { BATCHED_BYTES_MAX, BATCHED_EVENT_OVERHEAD_BYTES, BATCHED_TOTAL_BYTES_MAX, BATCHED_WATCHERS_MIN } from "./limits.js";
 
 type Send = (response: WatchResponse, ids: readonly bigint[]) => void;
 interface Group {
   readonly ids: readonly bigint[];
   response: WatchResponse;
 }
+
+/** The bytes that wait in all batchers of this thread. Connections cannot see them, so they could not hold their streams back. */
+let totalBytes = 0;
 
 /**
  * Joins the revisions of one turn into one response for each watcher, where many watchers of a stream get the same events. etcd does so
@@ -25,12 +28,14 @@ export class EventBatcher {
   /** `response` has the events of one revision. */
   add(response: WatchResponse, ids: readonly bigint[]): void {
     const bytes = ids.length < BATCHED_WATCHERS_MIN ? Number.POSITIVE_INFINITY : ids.length * sizeOf(response);
-    if (this.#bytes + bytes > BATCHED_BYTES_MAX) this.flush();
-    if (bytes > BATCHED_BYTES_MAX) return this.#send(response, ids);
+    const mayWait = bytes <= BATCHED_BYTES_MAX && totalBytes + bytes <= BATCHED_TOTAL_BYTES_MAX;
+    if (!mayWait || this.#bytes + bytes > BATCHED_BYTES_MAX) this.flush();
+    if (!mayWait) return this.#send(response, ids);
     const group = this.#groups.find((each) => each.ids.length === ids.length && each.ids.every((id, at) => id === ids[at]));
     if (group === undefined) this.#begin(response, ids);
     else group.response = { ...response, events: group.response.events.concat(response.events) };
     this.#bytes += bytes;
+    totalBytes += bytes;
   }
 
   /** Must be called before anything else is sent on the stream. */
@@ -38,6 +43,7 @@ export class EventBatcher {
     if (this.#groups.length === 0) return;
     const groups = this.#groups;
     this.#groups = [];
+    totalBytes -= this.#bytes;
     this.#bytes = 0;
     for (const { response, ids } of groups) this.#send(response, ids);
   };

@@ -15,9 +15,16 @@ export class HistoryCache {
   }
 
   add(position: Position, part: HistoryPart): void {
-    if (this.#parts.size >= HISTORY_CACHE_PARTS_MAX || this.#bytes + part.bytes > HISTORY_CACHE_BYTES_MAX) this.clear();
-    this.#parts.set(nameOf(position), part);
-    this.#bytes += part.bytes;
+    const name = nameOf(position);
+    const bytes = name.length + part.bytes;
+    if (this.#parts.size >= HISTORY_CACHE_PARTS_MAX || this.#bytes + bytes > HISTORY_CACHE_BYTES_MAX) this.clear();
+    this.#parts.set(name, part);
+    this.#bytes += bytes;
+  }
+
+  /** Drops a part that is larger than the limit. */
+  trim(): void {
+    if (this.#bytes > HISTORY_CACHE_BYTES_MAX) this.clear();
   }
 
   clear(): void {

@@ -58,12 +58,6 @@ export class Hub implements WatchHub {
     if (watcher.next > this.current) this.#interests.add(watcher);
     else this.lag(watcher, watcher.next);
   }
-  /** @internal If the new watcher's history was read already, it goes out in the same write as the confirmation. */
-  confirmed(watcher: Watcher): void {
-    // Sinks in this process have no writes to save, and do not expect events before `create` has returned.
-    if (watcher.stream.sink.deliverAlike === undefined) return;
-    if (watcher.isLagging && watcher.stream.isOpen && this.#history.get(watcher) !== undefined) this.#turn(watcher, CATCH_UP_TURN_RECORDS);
-  }
   removed(watcher: Watcher): void {
     this.#watchers--;
     this.#store.watched = this.#watchers > 0;
@@ -185,6 +179,7 @@ export class Hub implements WatchHub {
       if (watcher !== undefined) left -= this.#turn(watcher, Math.min(left, CATCH_UP_TURN_RECORDS));
       this.queue(stream);
     }
+    this.#history.trim();
     if (this.#wantProgress.size > 0) this.#answerProgress();
     return this.#lagging.size === 0 ? "idle" : "more";
   }

@@ -95,7 +95,6 @@ export class Stream implements HubStream {
     this.#hub.added(watcher);
     this.#send({ watchId: id, created: true, revision: current });
     if (start !== 0 && start < compactRevision) this.cancelCompacted(watcher);
-    else this.#hub.confirmed(watcher);
   }
   #pickId(): bigint {
     while (this.#watchers.has(this.#nextId)) this.#nextId++;
