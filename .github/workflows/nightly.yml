@@ -51,6 +51,7 @@ jobs:
           - npm run chaos -- --minutes 5 --masters 5
           - npm run chaos -- disks --faults 1000
           - npm run chaos -- accidents
+          - npm run chaos -- procedures --peers ../etcd
           - npm run chaos -- sick
           - npm run chaos -- links
           - npm run chaos -- loops
@@ -93,6 +94,11 @@ jobs:
           sudo apt-get install -y debootstrap debian-archive-keyring qemu-system-x86
           docker pull busybox:latest
           docker save busybox:latest --output busybox.tar
+      - name: A recent etcd
+        if: endsWith(matrix.command, '../etcd')
+        run: |
+          mkdir ../etcd
+          curl -fsSL https://github.com/etcd-io/etcd/releases/download/v3.7.1/etcd-v3.7.1-linux-amd64.tar.gz | tar -xz -C ../etcd --strip-components 1
       - name: Wine
         if: matrix.command == 'npm run windows'
         run: |

@@ -90,7 +90,7 @@ describe("a long fault", () => {
     [
       "long-pause",
       "a call of the API waits",
-      [...CALLS, call(71, "m1")].map((entry) => ({ ...entry, side: "api" as const })),
+      [...CALLS, call(101, "m1")].map((entry) => ({ ...entry, side: "api" as const })),
       "warning: no deadline",
     ],
     ["long-pause", "a rare call waits", [call(9, "m1"), call(71, "m1")], "warning: no deadline"],

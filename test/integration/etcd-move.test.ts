@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from "node:child_process";
-import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
@@ -93,6 +93,25 @@ describe.skipIf(lacks(missingLinux(), missingProgram("etcd", "etcdctl")))("trima
     restore(first, "older");
     cpSync(join(folder, "used/member/snap/db"), join(first.dataDir, "member/snap/db"));
     expect(await start(first)).toContain("TE0111");
+  });
+
+  test("refuses a restore that was made without the members", async () => {
+    const [, second] = site.machines;
+    run(UTILITY, "snapshot", "restore", join(folder, "newer"), "--data-dir", second.dataDir);
+    expect(await start(second)).toContain("was restored for default");
+  });
+
+  test("refuses a conversion whose files are gone, and a log folder that is in use", async () => {
+    restore(first, "older");
+    mkdirSync(join(first.dataDir, "converting"));
+    renameSync(join(first.dataDir, "member"), join(first.dataDir, "converting/member"));
+    followAdvice(await start(first), "fix: ");
+    const log = join(first.disk, "log");
+    mkdirSync(log);
+    writeFileSync(join(log, "0000000000000001.wal"), "TWAL");
+    first.flags = [...first.flags, "--wal-dir", log];
+    followAdvice(await start(first), "fix: ");
+    expect(await start(first)).toBe("newer");
   });
 
   test("a restore of etcd's snapshot for up says that seccomp is off", async () => {

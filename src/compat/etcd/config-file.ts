@@ -23,14 +23,20 @@ export async function readConfigFile(file: string): Promise<ParsedEtcd> {
   const { content, overridden } = await parseFile(file);
   const notes: Note[] = [{ level: "info", message: LOADED, fields: { path: file } }];
   const warn = (message: string, fields: Note["fields"]) => notes.push({ level: "warn", message, fields });
-  for (const [key] of overridden) warn("duplicate key in the configuration file; the last one counts", { key });
+  for (const [path] of overridden) warn("duplicate key in the configuration file; the last one counts", { key: path.join(".") });
 
   const values = new Map<string, string>();
-  // A second section replaces the first as a whole, which must not drop a protection.
-  const strays = overridden.flatMap(([key, value]) => (isSecuritySection(key) ? flatten([key], value) : []));
+  // A later key replaces an earlier one, which must not drop a protection or the members.
+  const strays = overridden.flatMap(([path, value]) =>
+    flatten(
+      path.map((key) => key.toLowerCase()),
+      value,
+    ),
+  );
   for (const entry of flatten([], content)) {
     const flag = flagAt(entry.path);
     if (flag === undefined) strays.push(entry);
+    else if (PROTECTIONS.has(flag)) values.set(flag, mergeProtection(file, entry, { flag, existing: values.get(flag) }));
     else values.set(flag, toFlagValue(flag, entry.value));
   }
 
@@ -39,9 +45,10 @@ export async function readConfigFile(file: string): Promise<ParsedEtcd> {
     const key = entry.path.join(".");
     const flag = findProtection(file, entry);
     if (flag === undefined) {
-      warn("unknown key in the configuration file", { key });
+      if (flagAt(entry.path) === undefined) warn("unknown key in the configuration file", { key });
       unknown.push(...entry.path.map((name) => ({ name: name.replaceAll("_", "-"), written: key })));
     } else {
+      throwIfWithoutEffect(file, key, flag, values);
       values.set(flag, mergeProtection(file, entry, { flag, existing: values.get(flag) }));
       warn("misplaced key in the configuration file; etcd ignores it, but it takes effect here", { key, as: keyOfFlag(flag) });
     }
@@ -113,8 +120,21 @@ function findProtection(file: string, { path, value }: Entry): string | undefine
   return flag !== undefined && PROTECTIONS.has(flag) ? flag : undefined;
 }
 
+/** Certificates are checked only on a side that has certificate files of its own. */
+function throwIfWithoutEffect(file: string, key: string, flag: string, values: ReadonlyMap<string, string>): void {
+  const [section = ""] = keyOfFlag(flag).split(".");
+  const certFlag = flagAt([section, "cert-file"]);
+  if (certFlag !== undefined && !values.has(certFlag))
+    throw fileError(
+      file,
+      `${key} asks to check certificates, but ${section} has no cert-file`,
+      "add cert-file and key-file there, or remove it",
+    );
+}
+
 function mergeProtection(file: string, entry: Entry, { flag, existing }: { flag: string; existing: string | undefined }): string {
   const value = toFlagValue(flag, entry.value);
   if (existing === undefined || existing === value || (flagKind(flag) === "bool" && isTrue(value))) return value;
+  if (flagKind(flag) === "bool" && value === "false") return existing;
   throw fileError(file, `${entry.path.join(".")} is ${value}, but ${keyOfFlag(flag)} is ${existing}`, "remove one of them");
 }

@@ -49,6 +49,7 @@ export async function convertRestoredDirectory(conversion: Conversion): Promise<
 function checkSource(conversion: Conversion) {
   const { dataDir, walDir, name } = conversion;
   throwIfBothHaveData(dataDir);
+  if (walDir !== undefined && isOutside(walDir, dataDir)) throwIfLogFolderInUse(walDir, dataDir);
   const hasSeparateLog = walDir !== undefined && listEtcdLog(walDir).length > 0;
   const source = { etcdDirectory: dataDir, etcdWalDirectory: hasSeparateLog ? walDir : undefined };
   const restored = readRestoredMembers(source);
@@ -62,17 +63,30 @@ function checkSource(conversion: Conversion) {
           `docs/replacing-etcd.md has the details. For a cluster of trimast up instead: trimast import ${shellQuote(dataDir)}`,
       },
     );
-  // Two machines would otherwise run under one member ID.
-  if (restored.self.name !== name && restored.members.some((member) => member.name === name))
+  // Two machines would otherwise run under one member ID, or each would lead a cluster of its own.
+  const isAloneByMistake = restored.members.length === 1 && conversion.cluster.masters.length > 1;
+  if (restored.self.name !== name && (isAloneByMistake || restored.members.some((member) => member.name === name)))
     throw new OperationError("wrongDirectory", `${dataDir} was restored for ${restored.self.name}, not for ${name}`, {
       fix: adviseRestore(conversion),
     });
   return { ...source, restored };
 }
 
+const isOutside = (path: string, folder: string): boolean => !`${resolve(path)}${sep}`.startsWith(`${resolve(folder)}${sep}`);
+
+/** The new log needs an empty folder, and that must be known before the conversion is committed. */
+function throwIfLogFolderInUse(walDir: string, dataDir: string): void {
+  const names = listFolder(walDir).filter((name) => !ETCD_LOG_FILE.test(name) && name !== "lost+found");
+  if (names.length === 0) return;
+  const aside = shellQuote(findFreePath(join(dataDir, "set-aside-log")));
+  throw new OperationError("foreignFiles", `${walDir} holds files that are not etcd's log, such as ${names[0]}`, {
+    fix: `mkdir ${aside} && mv ${names.map((name) => shellQuote(join(walDir, name))).join(" ")} ${aside}`,
+  });
+}
+
 /** The list of members is left to the operator, because the flags of a cluster that has grown name only some of them. */
 function adviseRestore({ dataDir, walDir, name, cluster }: Conversion): string {
-  const isLogElsewhere = walDir !== undefined && existsSync(walDir) && !`${resolve(walDir)}${sep}`.startsWith(`${resolve(dataDir)}${sep}`);
+  const isLogElsewhere = walDir !== undefined && existsSync(walDir) && isOutside(walDir, dataDir);
   const moves = [dataDir, ...(isLogElsewhere ? [walDir] : [])].map(
     (path) => `mv ${shellQuote(resolve(path))} ${shellQuote(findFreePath(`${resolve(path)}.old`))}`,
   );
@@ -114,9 +128,14 @@ async function stageAndCommit(conversion: Conversion): Promise<void> {
   moveDurably(join(dataDir, "member"), join(work, "member"));
 }
 
-function publish({ dataDir, walDir, log }: Conversion): void {
+function publish(conversion: Conversion): void {
+  const { dataDir, walDir, log } = conversion;
   const work = join(dataDir, WORK_FOLDER);
   const staging = join(work, STAGING_FOLDER);
+  if (!hasTrimastWal(staging) && !hasTrimastWal(dataDir))
+    throw new OperationError("etcdData", `a conversion in ${work} was interrupted, and its files are gone`, {
+      fix: adviseRestore(conversion),
+    });
   if (walDir !== undefined) {
     moveFiles(listEtcdLog(walDir), { from: walDir, to: join(work, "member", "wal") });
     linkWalDirectory(dataDir, walDir);

@@ -2,7 +2,7 @@ import { hasTrimastWal, throwIfRestoreUnfinished } from "../../cluster/directory
 import type { Log } from "../../lib/host/index.js";
 import { checkNewDirectory } from "./data-directory.js";
 import { discoverCluster } from "./discovery.js";
-import { hasCommittedConversion, hasEtcdFiles } from "./etcd-files.js";
+import { hasCommittedConversion, hasEtcdFiles, listFolder } from "./etcd-files.js";
 import type { ParsedEtcd } from "./flags.js";
 import { mayHaveFormerPeers } from "./former-peers.js";
 import { adoptListedUrls } from "./initial-cluster.js";
@@ -19,7 +19,9 @@ export async function prepareMember(parsed: ParsedEtcd, log: Log): Promise<EtcdM
   const walDir = parsed.settings.get("wal-dir") || undefined;
   throwIfRestoreUnfinished(dataDir);
   const needsConversion = hasEtcdFiles(dataDir) || hasCommittedConversion(dataDir);
-  const hasData = needsConversion || hasTrimastWal(dataDir);
+  // A member whose log is lost or not mounted is not a new one.
+  const hasState = ["backend", "promise.1"].every((name) => listFolder(dataDir).includes(name));
+  const hasData = needsConversion || hasTrimastWal(dataDir) || hasState;
   const context = { hasData, log };
 
   // Like etcd, a member with data skips discovery.

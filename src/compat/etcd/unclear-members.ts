@@ -11,7 +11,10 @@ export function throwIfMembersUnclear({ settings, unknown }: ParsedEtcd): void {
   const hasSource = MEMBER_SOURCES.some((flag) => settings.get(flag));
   const missing = [...(hasSource ? [] : MEMBER_SOURCES), ...(settings.get("initial-cluster-state") ? [] : ["initial-cluster-state"])];
   const suspects = [...missing, "discovery-config"];
-  const typo = unknown.find(({ name }) => suspects.some((suspect) => editDistance(name, suspect) <= TYPO_EDITS_MAX));
+  const isSuspect = (name: string): boolean =>
+    suspects.some((suspect) => editDistance(name.replace(/^etcd-/, ""), suspect) <= TYPO_EDITS_MAX) ||
+    (!hasSource && /initial-cluster(?!-token|-state)/.test(name));
+  const typo = unknown.find(({ name }) => isSuspect(name));
   if (typo !== undefined)
     throw new OperationError(
       "wrongValue",

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { closeSync, existsSync, openSync, readdirSync, readFileSync, readSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { BackupUnreadable } from "../../master/backups/index.js";
 import type { BackupRecord } from "../../master/backups/read/index.js";
@@ -35,12 +35,25 @@ export function readRestoredMembers(source: EtcdDirectories): RestoredMembers | 
   try {
     const [first, ...later] = segmentsOf(directory);
     if (first === undefined || later.length > 0 || !existsSync(database) || isLocked(database)) return undefined;
-    const restored = readRestoredLog(readFileSync(first.file));
+    const restored = readRestoredLog(readBeginning(first.file));
     // The restore sets the database's index to that of the log's last entry.
     return restored !== undefined && lastIndexOf(database) === restored.members.length ? restored : undefined;
   } catch (error) {
     if ([BackupUnreadable, LogDamaged, RangeError, SyntaxError].some((kind) => error instanceof kind)) return undefined;
     throw error;
+  }
+}
+
+/** A restored log has a few records, and then 64 MB of zeroes. A log that goes on beyond this is not a restored one. */
+const RESTORED_LOG_BYTES_MAX = 1024 * 1024;
+
+function readBeginning(file: string): Buffer {
+  const bytes = Buffer.alloc(RESTORED_LOG_BYTES_MAX);
+  const fd = openSync(file, "r");
+  try {
+    return bytes.subarray(0, readSync(fd, bytes));
+  } finally {
+    closeSync(fd);
   }
 }
 

@@ -1,6 +1,6 @@
 import { deepStrictEqual } from "node:assert";
 import { existsSync } from "node:fs";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { TestCa } from "../../kit/certificates.js";
 import { has } from "../../kit/etcd.js";
 import { until } from "../../kit/until.js";
@@ -16,7 +16,8 @@ const ALL_STEPS: readonly Step[] = ["found", "restart", "update", "replace", "re
 
 /** Without a folder, the programs come from the PATH. */
 export function findTools(folder = ""): Tools {
-  const [etcd, etcdctl, etcdutl] = [join(folder, "etcd"), join(folder, "etcdctl"), join(folder, "etcdutl")];
+  const from = folder && resolve(folder);
+  const [etcd, etcdctl, etcdutl] = [join(from, "etcd"), join(from, "etcdctl"), join(from, "etcdutl")];
   return { etcd, etcdctl, etcdutl: has(etcdutl, ["version"]) ? etcdutl : etcdctl };
 }
 
