@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { alternate, type BenchOptions } from "./options.js";
 import { certificates, processorSeconds, residentBytes, type System, startEtcd, startTrimastEtcd } from "./systems.js";
-import type { Row } from "./table.js";
+import { type Row, summarise, tableText } from "./table.js";
 
 interface Workload {
   readonly name: string;
@@ -57,8 +57,10 @@ export async function etcdToolBench(options: BenchOptions): Promise<Row[]> {
   if (chosen.length === 0) throw new Error(`--only matches none of: ${WORKLOADS.map(({ name }) => name).join("; ")}`);
   const rows: Row[] = [];
   for (const workload of chosen) {
-    rows.push(...(await play(program, workload, options)));
-    options.progress(workload.name);
+    const played = await play(program, workload, options);
+    rows.push(...played);
+    // The whole run takes long, so each result is shown at once.
+    options.progress(tableText(played.map(summarise), workload.name));
   }
   return rows;
 }
