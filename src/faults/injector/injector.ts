@@ -172,7 +172,8 @@ export class Injector {
     );
   }
   /** Reports a client's activity to the journal and the listeners. `side` names the server, and `isOwn` marks cluster-internal requests. */
-  record({ side, user, verb, resource, subresource, name, isOwn, agent }: RequestAttributes, details: EventDetails): void {
+  record(request: RequestAttributes, details: EventDetails): void {
+    const { side, user, verb, resource, subresource, name, isOwn, agent } = request;
     if (!this.isActive) return;
     const origin = { ...(isOwn && { isOwn }), ...(agent && this.onNote && { agent }) };
     const event = { side, user, verb, resource, subresource, name, ...origin, ...details, atMs: this.#clock.wallMs() };
