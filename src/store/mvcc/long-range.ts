@@ -5,7 +5,7 @@ import { BYTES_PER_WORK, RANGE_CACHED_BYTES_MAX, RECORD_WORK } from "./limits.js
 import { buildKeyValue, NO_KVS, passesRevisionFilters, pointRange, recordReadCost, revisionsOf, tryQuickCount } from "./range-items.js";
 import { StoredKeyValue } from "./record.js";
 import { RecordArena } from "./record-arena.js";
-import { type Ordering, sortedIndexes } from "./sort.js";
+import { indexesByInteger, type Ordering, sortedIndexes } from "./sort.js";
 import type { Store } from "./store.js";
 import { hasRevisionFilters, isDefaultOrder, isSorted, keySpan } from "./validate.js";
 
@@ -263,7 +263,6 @@ class RangeReader {
     // Sorting by position approximates the write order. The in-memory revision log is allocated in blocks of thousands of records,
     // and within each block, positions increase with the revision.
     const positions = yield* this.#readEach(slots, /* readsRecords */ false, (pos) => pos);
-    const compare = (a: number, b: number): number => (positions[a] as number) - (positions[b] as number);
-    return yield* sortedIndexes(slots.length, { comparisonCost: 1, compare }, this.#meter);
+    return yield* indexesByInteger(positions, this.#meter);
   }
 }

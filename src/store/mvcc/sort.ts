@@ -75,3 +75,50 @@ class MergeSortState {
     this.#end = Math.min(this.#middle + this.#width, this.source.length);
   }
 }
+
+const RADIX_BITS = 8;
+const RADIX_MASK = 2 ** RADIX_BITS - 1;
+
+/** Like `sortedIndexes` for unsigned 32-bit keys. It is a radix sort, which needs two to four passes instead of one for each doubling. */
+export function* indexesByInteger(keys: readonly number[], meter: WorkMeter): Steps<Uint32Array> {
+  let [source, target] = [new Uint32Array(keys.length), new Uint32Array(keys.length)];
+  let usedBits = 0;
+  yield* inBatches(keys.length, meter, (from, to) => {
+    for (let i = from; i < to; i++) {
+      source[i] = i;
+      usedBits |= keys[i] as number;
+    }
+  });
+  for (let shift = 0; shift < 32 - Math.clz32(usedBits); shift += RADIX_BITS) {
+    yield* sortByDigit({ keys, source, target, shift }, meter);
+    [source, target] = [target, source];
+  }
+  return source;
+}
+
+interface RadixPass {
+  readonly keys: readonly number[];
+  readonly source: Uint32Array;
+  readonly target: Uint32Array;
+  readonly shift: number;
+}
+
+function* sortByDigit({ keys, source, target, shift }: RadixPass, meter: WorkMeter): Steps<void> {
+  const digitAt = (index: number): number => ((keys[index] as number) >>> shift) & RADIX_MASK;
+  const starts = new Array<number>(RADIX_MASK + 2).fill(0);
+  yield* inBatches(keys.length, meter, (from, to) => {
+    for (let i = from; i < to; i++) (starts[digitAt(i) + 1] as number)++;
+  });
+  for (let digit = 1; digit <= RADIX_MASK; digit++) (starts[digit] as number) += starts[digit - 1] as number;
+  yield* inBatches(keys.length, meter, (from, to) => {
+    for (let i = from; i < to; i++) target[(starts[digitAt(source[i] as number)] as number)++] = source[i] as number;
+  });
+}
+
+function* inBatches(length: number, meter: WorkMeter, run: (from: number, to: number) => void): Steps<void> {
+  for (let from = 0; from < length; from += BATCH_WORK) {
+    const to = Math.min(from + BATCH_WORK, length);
+    run(from, to);
+    if (meter.spend(to - from)) yield;
+  }
+}

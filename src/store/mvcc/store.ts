@@ -183,7 +183,7 @@ export class Store {
     this.liveKeys--;
   }
 
-  /** Stores the command's next record. The result may be the backend's own memory: whoever keeps it must copy it. */
+  /** Stores the command's next record. The result may be a view of the backend's memory, so copy it to keep it. */
   #write(fields: RecordFields): Bytes {
     const { space } = this.options;
     const key = recordKey(this.current + 1, this.#subs);
