@@ -69,7 +69,7 @@ async function parseFile(file: string) {
   if (!existsSync(file)) throw fileError(file, "no such file", "correct the path in --config-file or ETCD_CONFIG_FILE");
   const { listOverridden, readYaml } = await import("../../lib/base/yaml/index.js");
   const withoutEmptyDocument = readText(file).replace(/\n---\s*$/, "\n");
-  const read = readYaml(withoutEmptyDocument, { uniqueKeys: false, merge: true });
+  const read = readYaml(withoutEmptyDocument, { uniqueKeys: false, merge: true, goSyntax: true });
   if (read.kind === "error") throw fileError(file, `line ${read.line}: ${read.message}`, `correct line ${read.line} of ${file}`);
   const content: unknown = read.document.toJS() ?? {};
   if (!isMapping(content)) throw fileError(file, "it is no mapping", "write `name: m1`, one setting a line");
@@ -101,7 +101,7 @@ function toFlagValue(flag: string, value: unknown): string {
   return flagKind(flag) === "duration" && /^\d+$/.test(text) && text !== "0" ? `${text}ns` : text;
 }
 
-/** Returns the flag of the protection that a key asks for, although etcd ignores that key. Throws if it is unclear which one is meant. */
+/** Returns the security flag that a misplaced key was meant to set. Throws if it is unclear which flag that is. */
 function findProtection(file: string, { path, value }: Entry): string | undefined {
   if (OFF.test(String(value))) return undefined;
   const names = path.map((name) => name.replaceAll("_", "-"));

@@ -55,7 +55,7 @@ export async function applyAll(client: RestClient, input: unknown, options: Appl
 
 /** Splits multi-document YAML, and parses each document as YAML 1.1, as the API server does. */
 function parseDocuments(text: string): readonly unknown[] {
-  const parsed = readYamlDocuments(text);
+  const parsed = readYamlDocuments(text, { goSyntax: true });
   if (parsed.kind === "error") throw new SyntaxError(`apply: invalid YAML in line ${parsed.line}: ${parsed.message}`);
   return parsed.documents.flatMap(({ range }, index) => {
     // The `yaml` package gives a document's range as the offsets [start, end of the value, end including comments].

@@ -164,6 +164,7 @@ export function* parseYamlSteps(body: Bytes | string, { keepsLoneCr = false } = 
     logLevel: "silent",
     version: "1.1",
     extraDocuments: "ignored",
+    goSyntax: true,
     keepsLoneCr,
   });
   if (read.kind === "error")

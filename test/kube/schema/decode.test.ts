@@ -18,6 +18,7 @@ import {
   unionsOf,
   walk,
 } from "../../../src/kube/schema/index.js";
+import { parseYaml } from "../../../src/kube/schema/yaml.js";
 
 function kind(apiVersion: string, name: string): KindSchema {
   const [version = "", group = ""] = apiVersion.split("/").reverse();
@@ -216,6 +217,19 @@ describe("YAML", () => {
     ["a no-break space", "kind: Pod\napiVersion:\u00a0v1\nspec: {}\n", "yaml: line 2: could not find expected ':'"],
   ])("%s is refused with a sentence", (_, body, message) => {
     expect(() => decodeYaml(body, POD, { fieldValidation: "ignore" })).toThrow(message);
+  });
+
+  test.each([
+    ["a:\n  b: '{\n    x\n  }'\n  c: d\n", { a: { b: "{ x }", c: "d" } }],
+    ['a:\n  - "x\ny"\n  - |\n    z\n', { a: ["x y", "z\n"] }],
+    ["a:\n  b: [x,\n  z\nw, {\nk: v}\n]\n  c: d\ne: f\n", { a: { b: ["x", "z w", { k: "v" }], c: "d" }, e: "f" }],
+    ['a: "x"# note\nb: [c]# note\nd: e#f\n', { a: "x", b: ["c"], d: "e#f" }],
+  ])("%j is read as go-yaml reads it", (body, value) => {
+    expect(parseYaml(body).value).toEqual(value);
+  });
+
+  test.each(['a: "x\nb: c\n', "a: [x\nb: c\n", 'a: "x\n---\ny"\n', "a: [x,\n---\nz]\n"])("the unclosed %j is refused", (body) => {
+    expect(() => parseYaml(body)).toThrow("yaml: line");
   });
 
   test("lines may end in CR alone", () => {

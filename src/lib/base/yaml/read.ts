@@ -11,6 +11,7 @@ import {
   type YAMLError,
 } from "yaml";
 import { runAll, type Steps } from "../index.js";
+import { createGoLexer, isAcceptedByGo } from "./go-syntax.js";
 import { describeLookalike } from "./lookalikes.js";
 
 // Wraps the `yaml` library so that untrusted input cannot overflow the stack or block the event loop for long. Errors
@@ -45,26 +46,32 @@ interface YamlOptions
   readonly extraDocuments?: "ignored" | "refused";
   /** If set, a CR without LF does not end a line, for compatibility with Trimast 0.3.0 and earlier. */
   readonly keepsLoneCr?: boolean;
+  /** If set, the looser syntax of go-yaml is accepted. A missing quote or bracket is then reported further from its cause. */
+  readonly goSyntax?: boolean;
 }
 
 /** Parses one document synchronously. */
 export const readYaml = (text: string, options: YamlOptions = {}): YamlReadResult => runAll(readYamlSteps(text, options));
 
 /** Like `readYaml`, but as a generator that yields regularly, so that the caller can let the event loop run. */
-export function* readYamlSteps(text: string, { keepsLoneCr = false, ...options }: YamlOptions = {}): Steps<YamlReadResult> {
-  const parsed = yield* parseTokens(keepsLoneCr ? text : normalizeLoneCr(text), 1);
+export function* readYamlSteps(
+  text: string,
+  { keepsLoneCr = false, goSyntax = false, ...options }: YamlOptions = {},
+): Steps<YamlReadResult> {
+  const parsed = yield* parseTokens(keepsLoneCr ? text : normalizeLoneCr(text), 1, goSyntax);
   return parsed.kind === "error" ? parsed : withoutStackTraces(() => composeFirst(parsed, options));
 }
 
 /** Parses all documents of a file, including empty ones. The nesting and token limits apply as in `readYaml`. */
 export function readYamlDocuments(
   text: string,
+  { goSyntax = false }: Pick<YamlOptions, "goSyntax"> = {},
 ): { readonly kind: "documents"; readonly documents: readonly Document[]; readonly lines: LineCounter } | YamlReadError {
-  const parsed = runAll(parseTokens(normalizeLoneCr(text), Number.POSITIVE_INFINITY));
+  const parsed = runAll(parseTokens(normalizeLoneCr(text), Number.POSITIVE_INFINITY, goSyntax));
   if (parsed.kind === "error") return parsed;
   const { tokens, lines } = parsed;
   const documents = withoutStackTraces(() => [...new Composer().compose(tokens, true, text.length)]);
-  const error = documents.map(firstError).find((first) => first !== undefined);
+  const error = documents.map((document) => firstError(document, goSyntax)).find((first) => first !== undefined);
   return error === undefined ? { kind: "documents", documents, lines } : createSyntaxError(parsed, error);
 }
 
@@ -75,6 +82,7 @@ interface Tokens {
   readonly tokens: readonly CST.Token[];
   readonly lines: LineCounter;
   readonly text: string;
+  readonly goSyntax: boolean;
 }
 
 /** A lone CR also ends a line (YAML 1.2, section 5.4), which the library does not implement. */
@@ -85,14 +93,14 @@ const normalizeLoneCr = (text: string): string => text.replace(/\r(?!\n)/g, "\n"
  * safe for deeply nested input, because the parser does not recurse. It reads up to one document more than `documentsMax`, so that the
  * caller can tell that there are too many.
  */
-function* parseTokens(text: string, documentsMax: number): Steps<Tokens | YamlReadError> {
+function* parseTokens(text: string, documentsMax: number, goSyntax: boolean): Steps<Tokens | YamlReadError> {
   const lines = new LineCounter();
   const parser = new Parser(lines.addNewLine);
   lines.addNewLine(0);
   const tokens: CST.Token[] = [];
   let documents = 0;
   let count = 0;
-  for (const lexeme of new Lexer().lex(text)) {
+  for (const lexeme of (goSyntax ? createGoLexer() : new Lexer()).lex(text)) {
     for (const token of parser.next(lexeme)) {
       tokens.push(token);
       if (token.type === "document") documents++;
@@ -107,7 +115,7 @@ function* parseTokens(text: string, documentsMax: number): Steps<Tokens | YamlRe
     if (count % TOKENS_PER_YIELD === 0) yield;
   }
   if (documents <= documentsMax) tokens.push(...parser.end());
-  return { kind: "tokens", tokens, lines, text };
+  return { kind: "tokens", tokens, lines, text, goSyntax };
 }
 
 /** The library creates an Error for every syntax error. Capturing their stack traces would make invalid input slow to parse. */
@@ -147,7 +155,8 @@ function createSyntaxError({ lines, text }: Tokens, { pos: [offset], code, messa
  * Returns the most useful error. If several share a position, a reserved character (such as a Markdown backtick) is the
  * root cause, although the library reports it last.
  */
-function firstError({ errors }: Document): YAMLError | undefined {
+function firstError(document: Document, goSyntax: boolean): YAMLError | undefined {
+  const errors = goSyntax ? document.errors.filter((error) => !isAcceptedByGo(error)) : document.errors;
   const [first] = errors;
   return errors.find(({ code, pos }) => code === "BAD_SCALAR_START" && pos[0] === first?.pos[0]) ?? first;
 }
@@ -157,7 +166,7 @@ function composeFirst(parsed: Tokens, { extraDocuments = "refused", ...options }
   const documents = new Composer(options).compose(tokens, true, text.length);
   // The `true` above makes the composer yield a document even for empty input.
   const document = documents.next().value as Document.Parsed;
-  const error = firstError(document);
+  const error = firstError(document, parsed.goSyntax);
   if (error !== undefined) return createSyntaxError(parsed, error);
   const second = extraDocuments === "ignored" ? undefined : documents.next().value;
   if (second) return createError(lines, second.range[0], "MULTIPLE_DOCS", "the file has multiple documents: keep one");
