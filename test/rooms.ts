@@ -1422,6 +1422,8 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "operations/start",
       "operations/store-tls",
       "store/etcd/api",
+      "store/etcd/decision",
+      "store/etcd/member",
       "store/etcd/rpc/client",
     ],
     node: true,

@@ -68,14 +68,13 @@ interface Told {
 async function serve(master: EtcdMemberConfig, { log, manager }: Told): Promise<void> {
   const { runInspectedMaster, startFailureOf } = await import("../../master/process/index.js");
   const { cluster, name, initialState, forceNewCluster } = master;
-  const inspect = async (): Promise<void> => (master.waitsForFormerPeers ? waitForFormerPeers(log) : undefined);
   try {
     const running = await runInspectedMaster(
       {
         cluster,
         name,
         initialState,
-        inspect,
+        inspect: async (member) => (master.waitsForFormerPeers ? waitForFormerPeers(member, master, log) : undefined),
         dataDecides: true,
         dataDir: resolve(master.dataDir),
         ...(forceNewCluster ? { forceNewCluster } : {}),

@@ -73,7 +73,7 @@ export const OBSOLETE: ReadonlySet<string> = new Set([
   ...["peer-heartbeat-interval", "peer-election-timeout", "retry-interval", "snapshot", "v", "vv"],
 ]);
 
-/** Flags that a first start cannot ignore, and the value at which they ask for nothing. */
+/** A first start refuses these flags, unless they have the listed value, which turns them off. */
 export const REFUSED: Readonly<Record<string, { readonly harmless: string; readonly why: string; readonly fix: string }>> = {
   discovery: {
     harmless: "",

@@ -1,20 +1,42 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { advise } from "../../cluster/settings/index.js";
 import type { Log } from "../../lib/host/index.js";
+import { hasStarted, StartRefused } from "../../store/etcd/decision/index.js";
+import type { StoreMember } from "../../store/etcd/member/index.js";
 import type { EtcdSettings } from "./flags.js";
 import type { EtcdMemberConfig } from "./member-config.js";
 
-// The first member of a cluster that has grown still has flags that name only itself. If it loses its data, it has no peer to ask, and
-// bootstraps the cluster again. Its former peers stop it when they dial it, but only if it has not acknowledged a write by then.
+// The first member of a cluster that has grown still has flags that name only itself. If it loses its data, it knows no peer to query, and
+// bootstraps the cluster again. Its former peers still dial it, so it waits for them before it serves clients.
 
 /** Peers dial every 500 ms, and then need two handshakes. */
 const WAIT_MS = 900;
+const POLL_MS = 20;
 
 /** A member that advertises no peer URL, as under envtest, is not set up to grow. */
 export const mayHaveFormerPeers = (settings: EtcdSettings, { cluster, initialState }: EtcdMemberConfig): boolean =>
   cluster.masters.length === 1 && initialState === "new" && Boolean(settings.get("initial-advertise-peer-urls"));
 
-/** This runs while the peer port is open and the client ports are not. */
-export function waitForFormerPeers(log: Log): Promise<void> {
+/** A member publishes its client URLs after this wait, so an interrupted or refused first start leaves it new. */
+const isNewAndAlone = ({ id, state }: StoreMember): boolean => state.members.list().length <= 1 && !hasStarted(state.members.get(id));
+
+/**
+ * This runs while the peer port is open and the client ports are not. Peers that know this member's IDs stop it in the handshake.
+ * After a restore or a move they expect other IDs, and then this function throws StartRefused.
+ */
+export async function waitForFormerPeers(member: StoreMember, config: EtcdMemberConfig, log: Log): Promise<void> {
+  if (!isNewAndAlone(member)) return;
   log.info("waiting for members of an existing cluster before serving a new one", { waitMs: WAIT_MS });
-  return sleep(WAIT_MS);
+  const deadlineMs = member.nowMs() + WAIT_MS;
+  while (isNewAndAlone(member) && member.nowMs() < deadlineMs) await sleep(POLL_MS);
+  if (isNewAndAlone(member) && member.peers.wasDialledAsOtherMember && member.handshakeRejections.hasNoClientWrites) throw refusal(config);
+}
+
+function refusal({ name, dataDir, cluster }: EtcdMemberConfig): StartRefused {
+  const peerUrls = cluster.masters.flatMap((master) => master.advertisePeerUrls);
+  return new StartRefused({
+    reason: "otherCluster",
+    what: `a running cluster has a member at ${peerUrls}: ${name} would bootstrap a second one. If a new cluster is intended, stop all old members first`,
+    fix: advise("memberLost", "etcd", { name, dataDir, peerUrls }),
+  });
 }

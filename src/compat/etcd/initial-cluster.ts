@@ -6,7 +6,7 @@ import { OperationError } from "../../operations/base/index.js";
 import { type EtcdSettings, listOf } from "./flags.js";
 import { normalizeUrl, parseUrls } from "./urls.js";
 
-// Reads --initial-cluster. As in etcd, only a member's first start checks it. Later it merely names peers that the member can ask.
+// Reads --initial-cluster. As in etcd, only a member's first start checks it. Later starts use it only to find peers.
 
 export const DEFAULT_PEER = "http://localhost:2380";
 export const DEFAULT_CLUSTER = `default=${DEFAULT_PEER}`;

@@ -64,7 +64,9 @@ export function buildMemberConfig(flags: EtcdSettings, context: StartContext): E
   const masters = listInitialMasters(settings, mine, context);
   const state = text("initial-cluster-state", "new");
   if (state !== "new" && state !== "existing")
-    throw new OperationError("wrongValue", `invalid value "${state}" for --initial-cluster-state: new or existing`);
+    throw new OperationError("wrongValue", `invalid value "${state}" for --initial-cluster-state: new or existing`, {
+      fix: `--initial-cluster-state ${state.toLowerCase().startsWith("n") ? "new" : "existing"}`,
+    });
   return {
     cluster: { name: "etcd", masters, store: storeOf(settings, context.log) },
     name,

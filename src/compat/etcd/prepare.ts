@@ -32,5 +32,5 @@ export async function prepareMember(parsed: ParsedEtcd, log: Log): Promise<EtcdM
 
   if (needsConversion) await (await import("./conversion.js")).convertRestoredDirectory({ ...memberConfig, walDir, log });
   if (walDir !== undefined) linkWalDirectory(dataDir, walDir);
-  return { ...memberConfig, waitsForFormerPeers: !hasData && mayHaveFormerPeers(settings, memberConfig) };
+  return { ...memberConfig, waitsForFormerPeers: mayHaveFormerPeers(settings, memberConfig) };
 }

@@ -126,7 +126,10 @@ function stampOf(database: string, directory: string): string {
   return files.map((file) => `${file} ${statSync(file).mtimeMs}`).join("\n");
 }
 
-/** etcd locks its database while it runs. Linux lists the locks by inode; elsewhere only a change of the files tells. */
+/**
+ * etcd locks its database while it runs. Linux lists the locks by inode; elsewhere only a change of the files tells. Devices are not
+ * compared, because on btrfs and overlayfs that list has another device than `stat`, and a running etcd would be missed.
+ */
 function isLocked(file: string): boolean {
   try {
     const { ino } = statSync(file);

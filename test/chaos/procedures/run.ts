@@ -6,13 +6,13 @@ import { has } from "../../kit/etcd.js";
 import { until } from "../../kit/until.js";
 import { violation } from "../../kit/violation.js";
 import { TRIMAST } from "../accidents/run.js";
-import { Site } from "../accidents/site.js";
+import { type Machine, Site } from "../accidents/site.js";
 import { listMembers } from "./members.js";
 import { type Cluster, SETUPS } from "./setups.js";
 import { STEPS, type Tools } from "./steps.js";
 
 type Step = keyof typeof STEPS;
-const ALL_STEPS: readonly Step[] = ["found", "restart", "update", "replace", "restore", "move", "restart", "replace"];
+const ALL_STEPS: readonly Step[] = ["found", "unmount", "restart", "update", "replace", "restore", "move", "unmount", "restart", "replace"];
 
 /** Without a folder, the programs come from the PATH. */
 export function findTools(folder = ""): Tools {
@@ -21,13 +21,24 @@ export function findTools(folder = ""): Tools {
   return { etcd, etcdctl, etcdutl: has(etcdutl, ["version"]) ? etcdutl : etcdctl };
 }
 
+const LEASE = 7;
+const USER = "reader";
+
+async function createLeaseAndUser(machine: Machine): Promise<void> {
+  // A request that timed out may have been applied.
+  const create = (path: string, body: object) => until(path, () => machine.call(path, body).catch((error) => /already exists/.test(error)));
+  await create("lease/grant", { ID: LEASE, TTL: 3_600 });
+  await create("auth/user/add", { name: USER, options: { no_password: true } });
+}
+
 /** Writes one key for the last step. Each member must then list all machines, and have the key of each step at its revision. */
 async function checkCluster({ machines }: Cluster, done: readonly Step[]): Promise<void> {
+  if (done.length === 1) await createLeaseAndUser(machines[0]);
   const key = btoa(`step ${done.length}`);
   // The comparison makes the write safe to repeat.
   const putOnce = {
     compare: [{ key, target: "VERSION", version: 0 }],
-    success: [{ request_put: { key, value: btoa(done.at(-1) ?? "") } }],
+    success: [{ request_put: { key, lease: LEASE, value: btoa(done.at(-1) ?? "") } }],
   };
   await until("a write is acknowledged", () => machines[0].call("kv/txn", putOnce));
   const expectedKeys = done.map((step, at) => `step ${at + 1}=${step}@${at + 2}`);
@@ -35,7 +46,11 @@ async function checkCluster({ machines }: Cluster, done: readonly Step[]): Promi
   for (const machine of machines) {
     const { kvs = [] } = await until(`${machine.name} serves`, () => machine.call("kv/range", { key: btoa("\0"), range_end: btoa("\0") }));
     const keys = kvs.map((kv: Record<"key" | "value" | "mod_revision", string>) => `${atob(kv.key)}=${atob(kv.value)}@${kv.mod_revision}`);
-    deepStrictEqual(keys, expectedKeys, violation(`${machine.name} has ${keys}, instead of ${expectedKeys}`));
+    deepStrictEqual(keys.toSorted(), expectedKeys.toSorted(), violation(`${machine.name} has ${keys}, instead of ${expectedKeys}`));
+    const lease = await until(`${machine.name} answers for leases`, () => machine.call("lease/timetolive", { ID: LEASE, keys: true }));
+    deepStrictEqual(lease.keys?.length, done.length, violation(`the lease has the keys ${lease.keys}`));
+    const { users } = await until(`${machine.name} lists users`, () => machine.call("auth/user/list"));
+    deepStrictEqual(users, [USER], violation(`${machine.name} has the users ${users}`));
     await until(`${machine.name} lists all members`, async () => {
       const members = (await listMembers(machine)).map(
         (m) => `${m.name} ${m.peerURLs} ${m.clientURLs} ${m.isLearner ? "learner" : "voter"}`,

@@ -1,9 +1,12 @@
+import { match, ok } from "node:assert";
 import { execFile } from "node:child_process";
-import { rmSync } from "node:fs";
+import { renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { freePorts } from "../../kit/ports.js";
 import { until } from "../../kit/until.js";
+import { violation } from "../../kit/violation.js";
+import { TRIMAST } from "../accidents/run.js";
 import { clusterFlag, type Machine } from "../accidents/site.js";
 import { addMember, changeMember } from "./members.js";
 import type { Cluster, Setup } from "./setups.js";
@@ -44,6 +47,22 @@ async function backUpAndRestore({ site, machines, tools }: Play): Promise<void> 
   }
 }
 
+/** A first member whose flags name only itself starts twice without its disk, as under a service manager. etcd has no guard for this. */
+async function startFirstMemberEmpty({ site, machines: [first, ...others] }: Play): Promise<void> {
+  if (others.length === 0 || first.program !== TRIMAST || first.flags.join() !== clusterFlag([first]).join()) return;
+  await first.stop();
+  renameSync(first.dataDir, `${first.dataDir}.away`);
+  for (const attempt of ["first", "second"]) {
+    const logStart = first.log.length;
+    first.start();
+    await until("it stops or serves", async () => !first.isRunning || (await site.tryWrite(first)));
+    ok(!first.isRunning, violation(`${first.name} serves an empty store at its ${attempt} start`));
+    match(first.log.slice(logStart), /etcdctl member add m1/);
+  }
+  wipe(first);
+  renameSync(`${first.dataDir}.away`, first.dataDir);
+}
+
 /** After each step, all members that are down are started. Only a member that joins gets new initial flags. */
 export const STEPS = {
   async found(play) {
@@ -71,6 +90,7 @@ export const STEPS = {
     wipe(machine);
     await (setup.join ?? addMember)(machine, machines);
   },
+  unmount: startFirstMemberEmpty,
   restore: backUpAndRestore,
   async move(play) {
     await backUpAndRestore(play);

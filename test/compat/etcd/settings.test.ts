@@ -63,7 +63,7 @@ test.each<[string, Input, object]>([
   ["a restart with etcd 2's discovery", { flags: `--discovery ${C}`, paths: LOG }, warns("ignored")],
   ["a restart with a misspelt list", { file: `initial_cluster: a=${A}`, paths: LOG }, warns("unknown key")],
   ["a wait, if it bootstraps alone", { flags: MEMBER }, { waitsForFormerPeers: true }],
-  ["no wait at a restart", { flags: MEMBER, paths: LOG }, { waitsForFormerPeers: false }],
+  ["a quoted list that is not indented", { file: `initial-cluster: 'default=http://localhost:2380'# one\nname: "a\nb"` }, { name: "a b" }],
   ["no wait if it can ask peers", { flags: `${MEMBER} --initial-cluster a=${A},b=${B}` }, { waitsForFormerPeers: false }],
   ["no wait under envtest", { flags: `--listen-peer-urls ${A}` }, { waitsForFormerPeers: false }],
   ["spare commas", { flags: `${MEMBER} --initial-cluster a=${A},,b=${B},` }, { members: `a=${A},b=${B}` }],
@@ -150,8 +150,31 @@ test.each<[string, Input, string]>([
   ["the directory of a cluster", { paths: ["started/m1.json"] }, "not Trimast's"],
   ["a wrong value in a file", { file: "enable-pprof: maybe" }, "for enable-pprof: it is a bool; fix: enable-pprof: VALUE"],
   ["a wrong variable", { env: { ETCD_ELECTION_TIMEOUT: "1" } }, "fix: ETCD_ELECTION_TIMEOUT=1000"],
+  ["another log folder in a file", { file: "wal-dir: /a--name", paths: LOG }, "not in /a--name; fix: leave wal-dir out"],
+  ["another log folder in a variable", { env: { ETCD_WAL_DIR: "/other" }, paths: LOG }, "fix: leave ETCD_WAL_DIR out"],
   ["a wrong flag", { flags: "--election-timeout 1" }, "fix: --election-timeout 1000"],
 ])("refuses %s", async (_title, input, expected) => {
   const error = await prepare(input).catch((thrown: unknown) => thrown);
   expect(error instanceof OperationError ? `${error.message}; fix: ${error.fix}` : JSON.stringify(error)).toContain(expected);
+});
+
+const fixOf = (input: Input): Promise<string> =>
+  prepare(input).then(
+    () => expect.unreachable(),
+    (error) => error.fix,
+  );
+
+test.each([
+  ["election-timeout", "1"],
+  ["heartbeat-interval", "900"],
+  ["auto-compaction-mode", "daily"],
+  ["initial-cluster-state", "old"],
+])("the advice for %s=%s can be pasted into flags, variables and a file", async (flag, value) => {
+  const flags = `--${flag} ${value}`;
+  await prepare({ flags: `${flags} ${await fixOf({ flags })}` });
+  const file = `${flag}: ${value}`;
+  await prepare({ file: [file, ...(await fixOf({ file })).split(" and ")].join("\n") });
+  const env = { [`ETCD_${flag.toUpperCase().replaceAll("-", "_")}`]: value };
+  const assignments = (await fixOf({ env })).split(" and ").map((assignment) => assignment.split("="));
+  await prepare({ env: { ...env, ...Object.fromEntries(assignments) } });
 });

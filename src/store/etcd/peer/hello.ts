@@ -33,6 +33,8 @@ export const REMOVED = "the member has been permanently removed from the cluster
 export const OLD_COPY = "a later start of this member was seen: its data directory is empty or an old copy";
 export const SECOND_PROCESS = "another process is connected as this member: if this one runs on a copy of its data directory, stop it";
 export const OTHER_DIRECTORY = "the member at this address is using a different data directory than before";
+export const OTHER_CLUSTER = "cluster ID mismatch";
+export const OTHER_MEMBER = "member ID mismatch";
 const TOO_OLD = "the cluster has been upgraded: run a newer release";
 const OTHER_INCARNATION = "the two members are no longer in the same cluster: --force-new-cluster removed one of them";
 const NO_INCARNATION = "--force-new-cluster was used with a newer version: upgrade this member";
@@ -103,8 +105,8 @@ export interface IncomingPeer {
 /** Checks the handshake of an incoming connection, and returns the reason for rejecting it. */
 export function checkIncomingHello(options: HelloOptions, hello: Hello, { isMember, connectedBoot }: IncomingPeer): string {
   if (hello.protocol !== PEER_PROTOCOL) return `peer protocol ${hello.protocol} is not ${PEER_PROTOCOL}`;
-  if (hello.clusterId !== options.clusterId) return "cluster ID mismatch";
-  if (hello.toId !== options.self) return "member ID mismatch";
+  if (hello.clusterId !== options.clusterId) return OTHER_CLUSTER;
+  if (hello.toId !== options.self) return OTHER_MEMBER;
   if (options.wasRemoved(memberId(hello.memberId))) return REMOVED;
   // A peer that is not in the member list must send its URLs, or this member could not connect back to it.
   const acceptsNonMember = (): boolean => options.acceptsNonMembers() && hello.peerUrls.length > 0;
@@ -166,7 +168,7 @@ export function checkHelloResponse(options: HelloOptions, hello: Hello, expected
 }
 
 function checkResponder(options: HelloOptions, hello: Hello, expected: MemberId): HelloResponseCheck {
-  if (hello.clusterId !== options.clusterId) return { why: "cluster ID mismatch" };
+  if (hello.clusterId !== options.clusterId) return { why: OTHER_CLUSTER };
   const incarnationReason = checkIncarnation(options, hello);
   if (incarnationReason !== ACCEPTED) return { why: incarnationReason };
   if (hello.memberId !== expected) return { why: "a different member responded at this address" };

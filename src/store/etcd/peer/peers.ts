@@ -28,7 +28,9 @@ import {
   type HelloResponseCheck,
   type IncomingPeer,
   OLD_COPY,
+  OTHER_CLUSTER,
   OTHER_DIRECTORY,
+  OTHER_MEMBER,
   REMOVED,
   type RejectionReport,
   readRejectionReport,
@@ -330,6 +332,11 @@ export class Peers {
   }
 
   // ---------------------------------------------------------------- incoming links
+
+  /** @internal True if a peer has expected a member with other IDs at this address. */
+  get wasDialledAsOtherMember(): boolean {
+    return this.refused.has(OTHER_CLUSTER) || this.refused.has(OTHER_MEMBER);
+  }
 
   #greet(link: Link, hello: Hello | undefined): Peer | undefined {
     const id = memberId(hello?.memberId ?? 0n);
