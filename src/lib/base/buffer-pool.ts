@@ -2,7 +2,7 @@ import { check } from "./assert.js";
 import type { Bytes } from "./bytes.js";
 
 // V8 collects its whole heap whenever some tens of megabytes of buffers have been allocated, however briefly they lived. With large
-// values that takes more CPU time than all other work, so buffers with a clear lifetime are reused. Each has one owner, who alone may
+// values that takes more CPU time than all other work, so buffers with a clear lifetime are reused. Only the owner of a buffer may
 // release it. A buffer that is never released is collected like any other.
 
 const KIB = 1024;

@@ -130,7 +130,7 @@ export class ClientStats {
   }
 
   #checkForMisconduct(event: ClientEvent): void {
-    // The tracker judges the watches that a long fault ends. Unlike the detector, it tells clients and their tests apart.
+    // The tracker judges the watches that a long fault ends. Unlike the detector, it distinguishes clients and test cases.
     const isEndedByAttack =
       event.kind === "watch ended" &&
       faultsDuring(this.#faults, { startMs: event.atMs, endMs: event.atMs }).some((fault) => effectOf(fault) === "watches");

@@ -11,7 +11,7 @@ export interface CallContext {
   readonly token?: string;
   /** Subject common name of the verified client certificate, if the connection had one. It names the user of calls without a token. */
   readonly commonName?: string;
-  /** @internal The client's User-Agent, if the server was told to keep it. */
+  /** @internal The client's User-Agent, if the server is configured to record it. */
   readonly userAgent?: string;
   /** On the host's monotonic clock. */
   readonly deadlineMonotonicMs?: number;

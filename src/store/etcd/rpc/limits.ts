@@ -36,5 +36,5 @@ export const WATCHER_OVERHEAD_BYTES = 512;
 export const BATCHED_WATCHERS_MIN = 8;
 export const BATCHED_BYTES_MAX = 256 * 1024;
 export const BATCHED_EVENT_OVERHEAD_BYTES = 16;
-/** The same limit for all streams together. */
+/** All streams of a thread together may hold back this many bytes of events. */
 export const BATCHED_TOTAL_BYTES_MAX = 2 * 1024 * 1024;
