@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-// Writes docs/cli.md and docs/kube-apiserver.md from the built program's own help, docs/configuration.md and cluster-configs/cluster.schema.json from the table of
+// Writes docs/cli.md from the built program's own help, docs/configuration.md and cluster-configs/cluster.schema.json from the table of
 // configuration keys, and a section of docs/security.md from the table of access. `--check`: says what is out of date instead, and ends with 1.
 import { execFileSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
@@ -39,54 +39,33 @@ const flagTable = (flags) =>
     flags.map(([name, does]) => [code(name), cell(does)]),
   );
 const CLUSTER_FLAGS = flagsOf("down");
-/** Sets of flags that are described once, the larger first. */
-const SHARED_FLAGS = [
-  ["connection flags", flagsOf("kv", "lease", "list").filter(([name]) => !name.includes("--output"))],
-  ["cluster flags", CLUSTER_FLAGS],
-];
-const pick = (path, names) => flagsOf(...path).filter(([flag]) => names.some((name) => flag.split(" ").includes(name)));
-/** Single flags that several commands describe in the same words. */
-const COMMON_FLAGS = [
-  ...pick(["up"], ["--roles", "--scheduler-config", "--grpc-server"]),
-  ...pick(["init"], ["--data-dir", "--images", "--no-service", "--no-node"]),
-  ...pick(["image", "ls"], ["--root-dir", "--cluster"]),
-  ...pick(["partition"], ["--for"]),
-  ...pick(["reset"], ["--yes"]),
-];
-const isPlainOutput = ([flag, text]) => flag.startsWith("-o, --output") && /^(output format|text or json) \(choices: [^:]*\)$/.test(text);
+const CONNECTION_FLAGS = flagsOf("kv", "lease", "list").filter(([name]) => !name.includes("--output"));
 const link = (title) => `[${title}](#${title.replaceAll(" ", "-")})`;
 
-function commandPages(path, about) {
-  const title = `### trimast ${path.join(" ")}\n\n${about[0].toUpperCase()}${cell(about).slice(1)}.\n`;
-  if (path[0] === "etcd") return [`${title}See [store](store.md).\n\n\`\`\`sh\ntrimast etcd --data-dir default.etcd\n\`\`\`\n`];
-  if (path[0] === "kube-apiserver") return [`${title}See [its flags](kube-apiserver.md).\n`];
+const longName = ([flag]) => /--[\w-]+/.exec(flag)[0];
+const FOREIGN_FLAGS = { etcd: "[etcd's](replacing-etcd.md)", "kube-apiserver": "[kube-apiserver's](envtest.md#flags)" };
+
+function commandRows(path, about) {
+  if (Object.hasOwn(FOREIGN_FLAGS, path[0])) return [[code(path[0]), cell(about), FOREIGN_FLAGS[path[0]]]];
   const text = help(...path, "--help");
   const inner = entries(text, "Commands").filter(([name]) => !name.startsWith("help"));
-  const nested = inner.flatMap(([name, does]) => commandPages([...path, name.split(" ")[0]], does));
-  const examples = entries(text, "Examples").map(([line]) => line);
-  const usage = /^Usage: (.*)$/m.exec(text)[1];
-  const flags = flagsOf(...path);
-  const has = (list, flag) => list.some((other) => String(other) === String(flag));
-  // A command that describes a shared flag in its own way, such as with another default, keeps that row.
-  const [name, shared = []] = SHARED_FLAGS.find(([, set]) => set.every(([flag]) => flags.some(([own]) => own === flag))) ?? [];
-  const takes = name === undefined ? "" : `, with the ${link(name)}`;
-  const own = flags.filter((flag) => !has(shared, flag));
-  const common = own.filter((flag) => has(COMMON_FLAGS, flag)).map(([flag]) => code(/--[\w-]+/.exec(flag)[0]));
-  const [, output = ""] = own.find(isPlainOutput) ?? [];
-  const formats = [...output.matchAll(/"(\w+)"/g)].map(([, format]) => format).join("|");
-  const brief = [...common.map((flag) => `[${flag}](#common-flags)`), ...(formats === "" ? [] : [code(`-o ${formats}`)])];
-  const also = brief.length === 0 ? "" : ` Takes ${brief.join(", ")}.`;
-  const rows = own.filter((flag) => !has(COMMON_FLAGS, flag) && !isPlainOutput(flag));
-  const body = `Usage: ${code(usage)}${takes}.${also}\n\n\`\`\`sh\n${examples.join("\n")}\n\`\`\`\n${flagTable(rows)}`;
-  return [examples.length === 0 ? title : `${title}\n${body}`, ...nested];
+  const nested = inner.flatMap(([name, does]) => commandRows([...path, name.split(" ")[0]], does));
+  // A command without examples only groups others.
+  if (entries(text, "Examples").length === 0) return nested;
+  const usage = /^Usage: trimast (.*)$/m.exec(text)[1].replace(" [options]", "");
+  const flags = flagsOf(...path).map(longName);
+  const connects = CONNECTION_FLAGS.every((flag) => flags.includes(longName(flag)));
+  const shared = (connects ? CONNECTION_FLAGS : CLUSTER_FLAGS).map(longName);
+  const own = flags.filter((flag) => !shared.includes(flag)).map(code);
+  return [[code(cell(usage)), cell(about), [...(connects ? ["[connection](#connection-flags)"] : []), ...own].join(", ")], ...nested];
 }
 
 const GROUPS = [...help("--help").matchAll(/^(.* commands):$/gm)].map(([, title]) => [
   title,
   entries(help("--help"), title).map(([usage, about]) => [usage.split(" ")[0], about]),
 ]);
-const indexRow = ([title, commands]) => [link(title.toLowerCase()), commands.map(([name]) => `[${name}](#trimast-${name})`).join(", ")];
-const groupPage = ([title, commands]) => `## ${title}\n\n${commands.flatMap(([name, about]) => commandPages([name], about)).join("\n")}`;
+const groupPage = ([title, commands]) =>
+  `## ${title}\n${table(["command", "effect", "flags"], commands.flatMap(([name, about]) => commandRows([name], about)))}`;
 
 const VARIABLES = [
   ["TRIMAST_DATA_DIR TRIMAST_NAME", "the cluster flags"],
@@ -112,32 +91,31 @@ const VARIABLES = [
 function errorRows() {
   return [...help("explain").matchAll(/^ {2}(TE\d{4}) +(.*)$/gm)].map(([, code, title]) => {
     const page = help("explain", code);
-    return [code, cell(title), /exit code: (\d+)/.exec(page)[1], cell(/fix: +(.*)/.exec(page)?.[1].replace(/^\(up\) +/, "* ") ?? "")];
+    return [code, cell(title), /exit code: (\d+)/.exec(page)[1]];
   });
 }
 
 const cli = () => `# The command line
 
-Generated from the program's help: \`npx trimast COMMAND --help\` prints the same. See also ${link("environment variables")} and ${link("errors")}.
-${table(["group", "commands"], GROUPS.map(indexRow))}
+\`npx trimast COMMAND --help\` explains each flag with its default, and has examples. This index is generated from it.
+See also ${link("environment variables")} and ${link("errors")}.
+
+${GROUPS.map(groupPage).join("\n")}
 ## Cluster flags
+
+Most commands take these. In commands that set up a machine, member or image, \`--name\` is its name instead.
 ${flagTable(CLUSTER_FLAGS)}
 ## Connection flags
-${flagTable(SHARED_FLAGS[0][1])}
-## Common flags
-
-A command that takes one of these links here. \`-o\` is short for \`--output\`.
-${flagTable(COMMON_FLAGS)}
-${GROUPS.map(groupPage).join("\n")}
+${flagTable(CONNECTION_FLAGS)}
 ## Environment variables
 
 A flag overrides its variable, and a variable overrides the configuration file. Other flags have no variable.
 ${table(["variable", "meaning"], VARIABLES)}
 ## Errors
 
-\`trimast explain CODE\` says more. Exit codes: 0 done, 1 failed, 2 wrong usage, 3 not ready in time, 4 no quorum, 5 the data directory is locked,
-130 interrupted. A fix marked * is for a cluster of \`up\`; the error itself and \`explain\` give the one for other kinds.
-${table(["code", "error", "exit code", "fix"], errorRows())}`;
+\`trimast explain CODE\` gives the cause and the fix. Exit codes: 0 done, 1 failed, 2 wrong usage, 3 not ready in time, 4 no quorum, 5 the data directory is locked,
+130 interrupted.
+${table(["code", "error", "exit code"], errorRows())}`;
 
 /** A module of the source, bundled: Node 20 reads no TypeScript. */
 async function load(file) {
@@ -151,7 +129,7 @@ async function load(file) {
   });
   return import(`data:text/javascript;base64,${Buffer.from(outputFiles[0].contents).toString("base64")}`);
 }
-const { clusterSchema, referenceRows, COMPONENTS } = await load("src/cluster/settings/schema.ts");
+const { clusterSchema, referenceRows } = await load("src/cluster/settings/schema.ts");
 const typeOf = (s) => {
   if (s.const !== undefined) return code(s.const);
   return s.enum ? [...new Set(s.enum.map(String))].map(code).join(", ") : [s.type].flat().join(" or ");
@@ -175,12 +153,6 @@ function keyRows() {
     return [keyRow(row).map((text, column) => (text === other[column] ? text : `${text}, ${other[column]}`))];
   });
 }
-const componentRow = ({ name, runsOn, needs, config }) => [
-  name,
-  runsOn === "master" ? "each master, as a role" : "a process of its own",
-  needs.join(", "),
-  config.map((key) => code(`spec.${key}`)).join(", "),
-];
 
 const configuration = () => `# Configuration
 
@@ -214,37 +186,9 @@ A key that you take out is again as at the founding, or as in the backup after \
 ## Keys
 
 An empty default means that the key is unset. A list of names may be one string with commas. Paths are relative to the cluster file, and \`~\` is your home; in \`spec.tls\`, \`{name}\` stands for the master's name.
+The roles \`scheduler\`, \`controllers\` and \`registry\`, and all nodes, need the role \`apiserver\`.
 The last column has the flag of \`trimast etcd\` for the same setting; its units and defaults are etcd's.
-${table(["key", "type", "default", "description", "etcd flag"], keyRows())}
-## Components
-
-What a cluster consists of. \`spec.roles\` and \`--roles\` choose among those that run in masters.
-${table(["component", "runs in", "needs", "keys"], COMPONENTS.map(componentRow))}`;
-
-/** One section of `trimast kube-apiserver --help`; flags with the same text share a row. */
-function apiserverFlags(section, head, { joins }) {
-  const rows = new Map();
-  for (const [flag, text] of entries(help("kube-apiserver", "--help"), section)) {
-    const key = joins ? text : flag;
-    rows.set(key, [[rows.get(key)?.[0], code(flag)].filter(Boolean).join(", "), cell(text)]);
-  }
-  return table(["flag", head], [...rows.values()]);
-}
-const kubeApiserver = () => `# trimast kube-apiserver
-
-An API server on a Trimast or etcd store that takes the flags of kube-apiserver 1.36, with their syntax and defaults. [envtest](envtest.md) starts it
-this way. An unknown flag or a wrong value ends it with exit code 2. This page is generated from \`npx trimast kube-apiserver --help\`.
-
-## Supported
-${apiserverFlags("Supported", "effect", { joins: false })}
-## Accepted without effect
-
-The log has a warning for each of these.
-${apiserverFlags("Accepted; what happens instead", "what happens instead", { joins: true })}
-## Refused
-
-The server does not start, unless the value is the flag's empty default or one that is listed as allowed.
-${apiserverFlags("Refused", "reason", { joins: true })}`;
+${table(["key", "type", "default", "description", "etcd flag"], keyRows())}`;
 
 const { CALLERS, LISTENERS, ROUTES } = await load("src/master/access/index.ts");
 function admitted(callers) {
@@ -285,7 +229,6 @@ function security() {
 
 const pages = {
   "docs/security.md": security(),
-  "docs/kube-apiserver.md": kubeApiserver(),
   "docs/cli.md": cli(),
   "docs/configuration.md": configuration(),
   "cluster-configs/cluster.schema.json": `${JSON.stringify(clusterSchema(), undefined, 2)}\n`,

@@ -7,9 +7,9 @@ import { TestCluster } from "../kit/masters.js";
 import { missingProgram } from "../kit/missing.js";
 import { lacks } from "../kit/needs.js";
 
-/** docs/etcdctl.md against what etcdctl says of itself, and its examples against a master. ETCDCTL_NEW: an etcdctl of 3.6 or later. */
+/** Checks etcdctl-commands.md against etcdctl's help, and runs its examples. ETCDCTL_NEW: an etcdctl of 3.6 or later. */
 
-const rows = readFileSync(resolve("docs/etcdctl.md"), "utf8")
+const rows = readFileSync(resolve("test/integration/etcdctl-commands.md"), "utf8")
   .split("\n")
   .flatMap((line) => {
     const [, command, here, what] = /^\| (.+?) \| (.+?) \| (.+) \|$/.exec(line) ?? [];

@@ -15,8 +15,7 @@ function describeFlag(flag: FlagDefinition): string {
 }
 
 /**
- * Each flag gets a line that begins with its name, because envtest searches for that. docs/kube-apiserver.md is generated from
- * this text.
+ * Each flag gets a line that begins with its name, because envtest searches for that.
  */
 export function helpText(): string {
   const flags = Object.entries<FlagDefinition>(FLAGS).toSorted(([a], [b]) => (a < b ? -1 : 1));
