@@ -1,6 +1,6 @@
 #!/usr/bin/env node
-// Writes docs/cli.md from the built program's own help, docs/configuration.md and cluster-configs/cluster.schema.json from the table of
-// configuration keys, and a section of docs/security.md from the table of access. `--check`: says what is out of date instead, and ends with 1.
+// Writes docs/setup/cli.md from the built program's own help, docs/setup/configuration.md and cluster-configs/cluster.schema.json from the table of
+// configuration keys, and a section of docs/security/access.md from the table of access. `--check`: says what is out of date instead, and ends with 1.
 import { execFileSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
@@ -43,7 +43,7 @@ const CONNECTION_FLAGS = flagsOf("kv", "lease", "list").filter(([name]) => !name
 const link = (title) => `[${title}](#${title.replaceAll(" ", "-")})`;
 
 const longName = ([flag]) => /--[\w-]+/.exec(flag)[0];
-const FOREIGN_FLAGS = { etcd: "[etcd's](replacing-etcd.md)", "kube-apiserver": "[kube-apiserver's](envtest.md#flags)" };
+const FOREIGN_FLAGS = { etcd: "[etcd's](../store/replacing-etcd.md)", "kube-apiserver": "[kube-apiserver's](../testing/envtest.md#flags)" };
 
 function commandRows(path, about) {
   if (Object.hasOwn(FOREIGN_FLAGS, path[0])) return [[code(path[0]), cell(about), FOREIGN_FLAGS[path[0]]]];
@@ -65,14 +65,20 @@ const GROUPS = [...help("--help").matchAll(/^(.* commands):$/gm)].map(([, title]
   entries(help("--help"), title).map(([usage, about]) => [usage.split(" ")[0], about]),
 ]);
 const groupPage = ([title, commands]) =>
-  `## ${title}\n${table(["command", "effect", "flags"], commands.flatMap(([name, about]) => commandRows([name], about)))}`;
+  `## ${title}\n${table(
+    ["command", "effect", "flags"],
+    commands.flatMap(([name, about]) => commandRows([name], about)),
+  )}`;
 
 const VARIABLES = [
   ["TRIMAST_DATA_DIR TRIMAST_NAME", "the cluster flags"],
   ["TRIMAST_ENDPOINTS TRIMAST_USER TRIMAST_PASSWORD TRIMAST_CACERT TRIMAST_CERT TRIMAST_KEY", "the connection flags of the same names"],
   ["TRIMAST_CONFIG TRIMAST_MASTERS TRIMAST_ROLES TRIMAST_SCHEDULER_CONFIG TRIMAST_GRPC_SERVER", "the flags of the same names"],
   ["TRIMAST_NODES TRIMAST_RUNTIME TRIMAST_CONTAINER_NODES TRIMAST_PORTS TRIMAST_LISTEN", "the flags of `trimast up` of the same names"],
-  ["TRIMAST_CONTROLLERS", "[controllers that run in `trimast kube-apiserver`](envtest.md#garbage-collection-and-namespace-deletion)"],
+  [
+    "TRIMAST_CONTROLLERS",
+    "[controllers that run in `trimast kube-apiserver`](../testing/envtest.md#garbage-collection-and-namespace-deletion)",
+  ],
   ["TRIMAST_DEBUG", "prints the stack of an unexpected error"],
   ["TRIMAST_VERIFY", "`1` turns on costly internal checks"],
   ["TRIMAST_PEER_NET", "`grpc-js` uses that library between masters; not with TLS"],
@@ -80,7 +86,10 @@ const VARIABLES = [
   ["ETCD_*", "the flags of `trimast etcd`"],
   ["KUBECONFIG", "the kubeconfig to which `trimast up` adds its context, if it is a regular file"],
   ["DOCKER_CONFIG", "where `trimast image` finds registry credentials"],
-  ["HTTP_PROXY HTTPS_PROXY NO_PROXY", "the [proxy](security.md#proxies) for registries, and for stores that you name; also in lower case"],
+  [
+    "HTTP_PROXY HTTPS_PROXY NO_PROXY",
+    "the [proxy](../security/outbound.md#proxies) for registries, and for stores that you name; also in lower case",
+  ],
   [
     "XDG_DATA_HOME XDG_CACHE_HOME",
     "where the list of clusters (`LOCALAPPDATA` on Windows), the code cache, the peer key and the folders of `trimast envtest` are kept",
@@ -156,7 +165,7 @@ function keyRows() {
 
 const configuration = () => `# Configuration
 
-A cluster's file lists its masters and their settings: [cluster-configs](../cluster-configs/README.md) has examples.
+A cluster's file lists its masters and their settings: [cluster-configs](../../cluster-configs/README.md) has examples.
 \`npx trimast up --config FILE\` takes it, and \`npx trimast config print --show-origin\` shows the effective values. Editors complete the keys by
 \`cluster-configs/cluster.schema.json\`.
 
@@ -175,12 +184,12 @@ trimast up --config c.yaml              # with that line deleted: still 7 nodes,
 
 \`spec.unset: [nodes]\` returns a key to its default, whatever set it. Deleting \`encryptionConfig\` or \`tls\` is refused unless \`unset\` lists it. \`dualStack\` and
 automatic ports always stay. \`trimast master\` remembers no flags and follows its file.
-TLS between masters [changes only through a restore](security.md).
+TLS between masters [changes only through a restore](../security/access.md).
 
 Only your own file can weaken a protection: encryption, TLS, admission, auditing, authentication, authorization, seccomp and the \`allowed...\` keys. A start or an
 operation that would take weaker settings from a backup or from the defaults keeps the protection, or refuses before it changes the machine's settings or data.
 
-On machines of \`init\`, the file is [\`settings.yaml\`](across-machines.md#change-settings), without \`masters\` and \`tls\`.
+On machines of \`init\`, the file is [\`settings.yaml\`](../operations/across-machines.md#change-settings), without \`masters\` and \`tls\`.
 A key that you take out is again as at the founding, or as in the backup after \`recover\`; \`unset: [KEY]\` gives it its default.
 
 ## Keys
@@ -222,15 +231,15 @@ Trimast adds these routes to the API. Each needs a rule with its URL in \`nonRes
 only the last three rows are served.
 ${table(["Route", "Purpose", "Also needs", "Admits"], ROUTES.map(routeRow))}`;
 function security() {
-  const text = readFileSync(join(ROOT, "docs/security.md"), "utf8");
+  const text = readFileSync(join(ROOT, "docs/security/access.md"), "utf8");
   const from = text.indexOf(ACCESS_TITLE);
   return text.slice(0, from) + access() + text.slice(text.indexOf("\n## ", from));
 }
 
 const pages = {
-  "docs/security.md": security(),
-  "docs/cli.md": cli(),
-  "docs/configuration.md": configuration(),
+  "docs/security/access.md": security(),
+  "docs/setup/cli.md": cli(),
+  "docs/setup/configuration.md": configuration(),
   "cluster-configs/cluster.schema.json": `${JSON.stringify(clusterSchema(), undefined, 2)}\n`,
 };
 const stale = Object.entries(pages).filter(([file, text]) => {

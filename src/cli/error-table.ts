@@ -91,7 +91,7 @@ export const ERRORS = {
     EXIT.usage,
     "the directory holds the data of a real etcd",
     "etcd keeps its data in `member`, in a format of its own. Only `trimast etcd` converts it in place, and only directly after `etcdutl snapshot restore`. Nothing was written.",
-    "for trimast etcd, follow docs/replacing-etcd.md; otherwise trimast import DATA-DIR, or use another --data-dir",
+    "for trimast etcd, follow docs/store/replacing-etcd.md; otherwise trimast import DATA-DIR, or use another --data-dir",
   ),
   TE0112: defineError(
     EXIT.failed,

@@ -242,7 +242,7 @@ export function readyBlock(style: Style, f: ReadyFacts): string {
     "",
     ...api,
     ...page,
-    `  ${arrow}  etcd     ${endpoints}${f.isOpen ? "   open to every user of this machine: docs/security.md" : ""}`,
+    `  ${arrow}  etcd     ${endpoints}${f.isOpen ? "   open to every user of this machine: docs/security/access.md" : ""}`,
     `  ${arrow}  leader   ${f.leader} in term ${f.term}   ${margin(n - majority(n))}`,
     `  ${arrow}  pids     ${f.pids.map(([name, pid]) => `${name} ${pid}`).join(dot)}`,
     `  try:  ${tries.map((t) => addDataDirToHint(t, f.dataDir)).join(`  ${sign(style, "dot")}  `)}`,

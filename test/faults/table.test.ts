@@ -16,13 +16,13 @@ import { Schedule, SimClock } from "../../src/lib/host/sim/index.js";
 const FAULT: ClientFault = { kind: "write-error", side: "api", user: "app" };
 const WRITE: RequestAttributes = { side: "api", user: "app", verb: "update", resource: "pods", subresource: "", name: "default/a" };
 
-test.each(FAULT_KINDS)("%s can be set on the sides of its row, and has that row in docs/faults.md", (kind) => {
+test.each(FAULT_KINDS)("%s can be set on the sides of its row, and has that row in docs/testing/faults.md", (kind) => {
   const { extraParameter: needs, api, store, finds } = getFaultDefinition(kind);
   const fault = { ...FAULT, kind, ...(needs === "delay" && { delayMs: 1 }), ...(needs === "revision" && { revision: 1 }) };
   for (const side of ["api", "store"] as const)
     expect(validateFault({ ...fault, side }) === undefined).toBe(getFaultDefinition(kind)[side] !== undefined);
   const row = `| \`${kind}${needs === "delay" ? " DELAY" : ""}\` | ${api ?? "-"} | ${store === api ? "the same" : (store ?? "-")} | ${finds} |`;
-  expect(readFileSync("docs/faults.md", "utf8").split("\n")).toContain(row);
+  expect(readFileSync("docs/testing/faults.md", "utf8").split("\n")).toContain(row);
 });
 
 test.each<[object, string]>([

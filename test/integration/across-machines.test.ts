@@ -1,4 +1,4 @@
-// Three masters on three machines (network namespaces), as docs/masters-by-hand.md has it: one is cut off, one is replaced for good.
+// Three masters on three machines (network namespaces), as docs/operations/masters-by-hand.md has it: one is cut off, one is replaced for good.
 import { cpSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

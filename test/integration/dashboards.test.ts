@@ -1,4 +1,4 @@
-// What the public dashboards and alerts for etcd and Kubernetes select, on the pages that docs/monitoring.md scrapes: all of it is there, and
+// What the public dashboards and alerts for etcd and Kubernetes select, on the pages that docs/operations/monitoring.md scrapes: all of it is there, and
 // moves when the cluster does what it measures. What they ask of other programs (node-exporter, kube-state-metrics) is not here.
 import { hostname } from "node:os";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";

@@ -7,7 +7,7 @@ import { until } from "../kit/until.js";
 
 const NAMES = ["a", "b", "c"];
 
-/** Runs the replicated service of docs/kv.md in three processes. It kills and restarts the leader, and then pauses its successor. */
+/** Runs the replicated service of docs/libraries/kv.md in three processes. It kills and restarts the leader, and then pauses its successor. */
 export async function playService(program: string, cwd: string): Promise<void> {
   const peers = (await freePorts(NAMES.length)).map((port, at) => `${NAMES[at]}=127.0.0.1:${port}`);
   const running = new Map<string, ChildProcess>();

@@ -9,9 +9,9 @@ import { missingLinux, missingProgram, missingUnless } from "../kit/missing.js";
 import { lacks } from "../kit/needs.js";
 import { until } from "../kit/until.js";
 
-/** docs/growing.md, command by command, with the programs of etcd and Kubernetes. Its machines are addresses of loopback here. */
+/** docs/kubernetes/migration.md, command by command, with the programs of etcd and Kubernetes. Its machines are addresses of loopback here. */
 
-const PAGE = readFileSync(resolve(import.meta.dirname, "../../docs/growing.md"), "utf8");
+const PAGE = readFileSync(resolve(import.meta.dirname, "../../docs/kubernetes/migration.md"), "utf8");
 const BLOCKS = [...PAGE.matchAll(/^```sh\n([\s\S]*?)^```$/gm)].map(([, text]) => text as string);
 /** What scripts/clients.mjs brought. */
 const BROUGHT = resolve(".clients/control-plane/bin");
@@ -61,7 +61,7 @@ describe.skipIf(lacks(missing))("a cluster grows and comes back", () => {
   /** A block of the page, for this machine. */
   function commandsOf(begins: string): string {
     const block = BLOCKS.find((text) => text.startsWith(begins));
-    if (block === undefined) throw new Error(`docs/growing.md has no commands that begin with: ${begins}`);
+    if (block === undefined) throw new Error(`docs/kubernetes/migration.md has no commands that begin with: ${begins}`);
     return block.replaceAll(/http:\/\/10\.0\.0\./g, "http://127.0.0.1").replaceAll("6443", port);
   }
   const run = (commands: string, directory = at.directory): string =>

@@ -37,7 +37,7 @@ await cluster.stop();
 console.log(empty.length, namespace.metadata.name);
 `;
 
-const EXAMPLES = examplesOf(ROOT, "embedding.md");
+const EXAMPLES = examplesOf(ROOT, "overview.md");
 /** Examples that do not end by themselves, by their title, and what runs them. */
 const DRIVERS: Readonly<Record<string, (program: string, cwd: string) => Promise<void>>> = { "service.ts": playService };
 
@@ -111,7 +111,7 @@ describe("the packed package", () => {
     expect(source[Number(line) - 1], stderr).toContain("needs the file of its arguments");
   });
 
-  describe("the examples of docs/embedding.md and its libraries' pages", () => {
+  describe("the examples of docs/libraries/overview.md and its libraries' pages", () => {
     const examples = join(app, "examples");
     const node = (args: readonly string[], env: object = {}) =>
       exec(process.execPath, [...args], { cwd: examples, env: { ...process.env, ...env }, timeout: 280_000 }).catch(

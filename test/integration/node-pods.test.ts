@@ -1,4 +1,4 @@
-// What a node of ours gives to pods beyond containers, volumes and services, as docs/nodes.md says it.
+// What a node of ours gives to pods beyond containers, volumes and services, as docs/nodes/features.md says it.
 import { execFileSync, spawn } from "node:child_process";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";

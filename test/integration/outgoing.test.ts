@@ -13,7 +13,7 @@ import { lacks } from "../kit/needs.js";
  * would leave a laptop, a request for a name too, is in its set.
  */
 const ROOT = resolve(import.meta.dirname, "../..");
-const PAGES = ["README.md", "docs/getting-started.md", "docs/faults.md"];
+const PAGES = ["README.md", "docs/setup/install.md", "docs/testing/faults.md"];
 const MS_MAX = 900_000;
 const ADDRESS = "10.78.0.1";
 

@@ -1,4 +1,4 @@
-// The commands of docs/nodes.md under "Join a machine with a kubelet", with Kubernetes' own kubelet. TRIMAST_NODE_PROGRAMS: a folder with
+// The commands of docs/nodes/joining.md under "Join a machine with a kubelet", with Kubernetes' own kubelet. TRIMAST_NODE_PROGRAMS: a folder with
 // kubelet, kube-proxy, containerd and ctr.
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -18,7 +18,7 @@ const NODE = "machine-1";
 /** What machines for tests lack, and no control groups that would stay. */
 const LACKING = "cgroupDriver: cgroupfs\nfailCgroupV1: false\nfailSwapOn: false\ncgroupsPerQOS: false\nenforceNodeAllocatable: []\n";
 /** Shell blocks of the page, in order. */
-const blocks = [...readFileSync(resolve(import.meta.dirname, "../../docs/nodes.md"), "utf8").matchAll(/```sh\n([\s\S]*?)```/g)].map(
+const blocks = [...readFileSync(resolve(import.meta.dirname, "../../docs/nodes/joining.md"), "utf8").matchAll(/```sh\n([\s\S]*?)```/g)].map(
   ([, text]) => text as string,
 );
 

@@ -1,4 +1,4 @@
-// What pods of our own nodes reach, and what reaches them, as docs/services.md says it.
+// What pods of our own nodes reach, and what reaches them, as docs/nodes/networking.md says it.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync } from "node:fs";

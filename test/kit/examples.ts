@@ -11,15 +11,15 @@ export interface Example {
   readonly isTest: boolean;
 }
 
-/** Every code block of a page of docs/, and of the pages that its table of imports links to. Each is a whole TypeScript module. */
+/** Every code block of a page of docs/libraries, and of the pages that its table of imports links to. Each is a whole TypeScript module. */
 export function examplesOf(root: string, entry: string): readonly Example[] {
-  const read = (page: string): string => readFileSync(join(root, "docs", page), "utf8");
+  const read = (page: string): string => readFileSync(join(root, "docs/libraries", page), "utf8");
   const linked = [...read(entry).matchAll(/^\| \[`trimast[^`]*`\]\(([\w-]+\.md)\)/gm)].map(([, page = ""]) => page);
   return [entry, ...linked].flatMap((page) => {
     const text = read(page);
     return [...text.matchAll(/^ *```(\w*)(.*)\n([\s\S]*?)^ *```$/gm)].map(({ 1: language, 2: info = "", 3: code = "", index }) => {
       const line = text.slice(0, index).split("\n").length;
-      if (language !== "ts") throw new Error(`docs/${page}:${line}: only blocks of the language ts can be run`);
+      if (language !== "ts") throw new Error(`docs/libraries/${page}:${line}: only blocks of the language ts can be run`);
       const isTest = code.includes('from "vitest"');
       return { file: `${basename(page, ".md")}-${line}${isTest ? ".test" : ""}`, code, title: /title="(.+)"/.exec(info)?.[1], isTest };
     });

@@ -137,7 +137,7 @@ export class NodeCluster {
   async dropForwarded(): Promise<void> {
     for (const program of ["iptables", "ip6tables"]) await this.on("node", program, "--wait", "-P", "FORWARD", "DROP").catch(() => {});
   }
-  /** Another machine, which joins as docs/nodes.md says it. */
+  /** Another machine, which joins as docs/nodes/joining.md says it. */
   async join(name: string, address: string, options: JoinOptions = {}): Promise<void> {
     if (options.isBehindRouter) this.#lan.addBehind(this.#lan.add("router", ROUTER), name, address);
     else this.#lan.add(name, address);

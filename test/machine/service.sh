@@ -1,4 +1,4 @@
-# A node as a service of systemd, as docs/nodes.md writes it: pods outlive its restart.
+# A node as a service of systemd, as docs/nodes/joining.md writes it: pods outlive its restart.
 set -eu
 cd "$(mktemp -d)"
 trimast up --ports auto --masters 1 --nodes 0 --detach

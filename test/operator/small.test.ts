@@ -13,7 +13,7 @@ import {
 import { startCluster, type TestCluster } from "../../src/testing/cluster/index.js";
 import { until } from "../kit/until.js";
 
-// The operator of docs/client.md.
+// The operator of docs/libraries/client.md.
 function operate(client: RestClient): () => Promise<void> {
   const common = { client, clock: createNodeClock(), random: createNodeRandom(), log: createNodeLog({}) };
   const informers = new InformerFactory(common);

@@ -11,6 +11,7 @@ const SOURCES = below("src");
 const DOCUMENTS = ["README.md", "CONTRIBUTING.md", "ARCHITECTURE.md", "SECURITY.md", "CHANGELOG.md", ...below("docs"), ...SOURCES].filter(
   (name) => name.endsWith(".md"),
 );
+const PAGES = DOCUMENTS.filter((name) => name.startsWith("docs/"));
 const textOf = (name: string): string => readFileSync(join(ROOT, name), "utf8");
 const withoutBlocks = (text: string): string => text.replace(/^```[\s\S]*?^```/gm, "");
 
@@ -66,6 +67,16 @@ describe("documents", () => {
       }),
     );
     expect(broken).toEqual([]);
+  });
+  test("that the source names exist", () => {
+    const named = SOURCES.filter((name) => /\.tsx?$/.test(name)).flatMap((name) => textOf(name).match(/(?<!\/)docs\/[\w/-]+\.md/g) ?? []);
+    expect(named).not.toEqual([]);
+    expect(named.filter((page) => !PAGES.includes(page))).toEqual([]);
+  });
+  test("the README leads to every page", () => expect(PAGES.filter((page) => !textOf("README.md").includes(`(${page})`))).toEqual([]));
+  test("the manual links only to files of the package", () => {
+    const leadsOut = /\]\((\.\.\/)+(src|test|scripts|CONTRIBUTING|ARCHITECTURE)\b/;
+    expect(PAGES.filter((page) => leadsOut.test(textOf(page)))).toEqual([]);
   });
   test("the README stays on two screens", () => expect(textOf("README.md").split("\n").length).toBeLessThanOrEqual(100));
 });

@@ -10,7 +10,7 @@ type Entry = readonly [description: string, ...examples: string[]];
 export const DESCRIPTION = "Trimast is a highly available Kubernetes API and etcd-compatible store in one npm package.";
 export const FIRST_STEPS = ["up", "kubectl get nodes", "kill leader", "kv put hello world"];
 
-/** Every command, under its heading in `trimast --help` and in that order. docs/cli.md is generated from the help. */
+/** Every command, under its heading in `trimast --help` and in that order. docs/setup/cli.md is generated from the help. */
 export const HELP: Readonly<Record<string, Readonly<Record<string, Entry>>>> = {
   Cluster: {
     up: ["start a cluster on this machine, one process per master", "up", "up --masters 1 --runtime containers --detach"],

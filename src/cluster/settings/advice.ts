@@ -131,7 +131,7 @@ const ADVICE = {
       init: "trimast recover",
       worker: "trimast recover, on a master",
       etcd: "start it once with --force-new-cluster",
-      other: "stop all members, and force a new cluster from one (see docs/operations.md)",
+      other: "stop all members, and force a new cluster from one (see docs/operations/recovery.md)",
     };
   },
   /** No member has the data any more, so it must be restored from a backup. */

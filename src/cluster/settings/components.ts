@@ -13,8 +13,8 @@ export interface Component {
 }
 
 /**
- * What a cluster consists of. Roles, their order and their checks, `--roles`, `spec.roles`, the processes beside the masters and the list in
- * docs/configuration.md are derived from this table. How a component starts is in a table of the process that it runs in, so that the command
+ * What a cluster consists of. Roles, their order and their checks, `--roles`, `spec.roles` and the processes beside the masters
+ * are derived from this table. How a component starts is in a table of the process that it runs in, so that the command
  * line loads none of them: `master/loops` and `node/process/component-process.ts`. A missing entry there is a type error.
  */
 export const COMPONENTS = [

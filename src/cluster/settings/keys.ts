@@ -9,7 +9,7 @@ import * as value from "./values.js";
 
 /**
  * Every key of a cluster's file, once. From these rows come the settings' types, the reader of the file, the flags of `trimast etcd`,
- * cluster-configs/cluster.schema.json and docs/configuration.md (the last two by `npm run docs`).
+ * cluster-configs/cluster.schema.json and docs/setup/configuration.md (the last two by `npm run docs`).
  *
  * A row is named as the program names the setting; `key` is its name in the file where the two differ.
  */

@@ -1,10 +1,7 @@
-import { COMPONENTS } from "./components.js";
 import type { JsonSchema, Key, Keys } from "./key.js";
 import { FILE } from "./keys.js";
 
 // Only `npm run docs` loads this file. Programs read their keys with `read.ts`.
-
-export { COMPONENTS };
 
 /** cluster-configs/cluster.schema.json: how editors complete and check a cluster's file. */
 export const clusterSchema = (): JsonSchema => ({
@@ -41,7 +38,7 @@ function defaultText(row: Key<unknown>): string {
   return "missing" in row ? "required" : (row.defaultNote ?? "");
 }
 
-/** A line of docs/configuration.md. */
+/** A line of docs/setup/configuration.md. */
 export interface ReferenceRow {
   readonly path: string;
   readonly about: string;

@@ -60,7 +60,7 @@ function checkSource(conversion: Conversion) {
       {
         fix:
           `stop the clients, take one snapshot of etcd (etcdctl snapshot save FILE), and stop all members; then on each: ${adviseRestore(conversion)}\n` +
-          `docs/replacing-etcd.md has the details. For a cluster of trimast up instead: trimast import ${shellQuote(dataDir)}`,
+          `docs/store/replacing-etcd.md has the details. For a cluster of trimast up instead: trimast import ${shellQuote(dataDir)}`,
       },
     );
   // Two machines would otherwise run under one member ID, or each would lead a cluster of its own.

@@ -10,6 +10,6 @@ export function warnOfOtherMembers(stored: readonly Member[], { cluster }: EtcdM
   if (stored.length === 0 || haveSameUrls(storedUrls, configuredUrls)) return;
   log.warn("the data directory has other members than the settings; those of the directory count", {
     members: stored.map(({ name, peerUrls }) => `${name}=${peerUrls.join()}`).join(),
-    fix: "none after a change of members; after a restore or import for the wrong members, follow docs/replacing-etcd.md",
+    fix: "none after a change of members; after a restore or import for the wrong members, follow docs/store/replacing-etcd.md",
   });
 }

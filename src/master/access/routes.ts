@@ -22,7 +22,7 @@ export interface Route {
   readonly methods: readonly string[];
   /** A path that ends with `*` is a prefix. */
   readonly paths: readonly string[];
-  /** The description of these paths in docs/security.md. */
+  /** The description of these paths in docs/security/access.md. */
   readonly purpose: string;
   /** The RBAC permissions that a user would need to get the same access through the Kubernetes API. The caller needs all of them. */
   readonly requiredPermissions: readonly Permission[];
@@ -35,7 +35,7 @@ export interface Route {
   readonly exemptGroup?: string;
   /**
    * For documentation and tests only: the typical kinds of caller, such as "node", that the rules above let in. The list is printed in
-   * docs/security.md, and tests compare it with the real behavior. Cluster admins are not listed, because they have access to everything.
+   * docs/security/access.md, and tests compare it with the real behavior. Cluster admins may do everything, and are not listed.
    */
   readonly allowedCallers: readonly Caller[];
 }

@@ -32,7 +32,7 @@ function wipe({ dataDir, disk }: Machine): void {
   for (const folder of [dataDir, join(disk, "log")]) rmSync(folder, { recursive: true, force: true });
 }
 
-/** These are the steps of docs/replacing-etcd.md. The write after the snapshot shows if old data is served instead. */
+/** These are the steps of docs/store/replacing-etcd.md. The write after the snapshot shows if old data is served instead. */
 async function backUpAndRestore({ site, machines, tools }: Play): Promise<void> {
   const [first] = machines;
   const snapshot = join(first.disk, "snapshot.db");

@@ -32,9 +32,9 @@ const partOf = (file: string, begin: string): string => {
   return at < 0 ? "" : text.slice(at, text.indexOf("\n}", at));
 };
 test.each([
-  ['test("a deployment becomes ready"', "test/testing/cluster/examples.test.ts", "docs/testing.md"],
-  ['test("a report is written at half past"', "test/testing/cluster/examples.test.ts", "docs/testing.md"],
-  ["function operate(", "test/operator/small.test.ts", "docs/client.md"],
+  ['test("a deployment becomes ready"', "test/testing/cluster/examples.test.ts", "docs/libraries/testing.md"],
+  ['test("a report is written at half past"', "test/testing/cluster/examples.test.ts", "docs/libraries/testing.md"],
+  ["function operate(", "test/operator/small.test.ts", "docs/libraries/client.md"],
 ])("the manual shows %s word for word", (begin, file, page) => {
   expect(partOf(file, begin)).not.toBe("");
   expect(partOf(page, begin)).toBe(partOf(file, begin));

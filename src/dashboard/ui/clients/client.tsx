@@ -90,7 +90,7 @@ function ActiveFault({ fault, mayHeal }: { readonly fault: FaultView; readonly m
   );
 }
 
-/** Lists the client's incorrect uses of the API, such as overwriting a change that it never saw. See "Conduct" in docs/faults.md. */
+/** Lists the client's incorrect uses of the API, such as overwriting a change that it never saw. See docs/testing/faults.md. */
 function Violations({ client, frame }: Omit<ClientProps, "mayHealFaults">) {
   const violations = client.conduct;
   // If a master did not report, the list of violations may be incomplete.
