@@ -17,7 +17,7 @@ const POLL_MS = 20;
 export const mayHaveFormerPeers = (settings: EtcdSettings, { cluster, initialState }: EtcdMemberConfig): boolean =>
   cluster.masters.length === 1 && initialState === "new" && Boolean(settings.get("initial-advertise-peer-urls"));
 
-/** A member publishes its client URLs after this wait, so an interrupted or refused first start leaves it new. */
+/** A member publishes its client URLs after this wait, so an interrupted first start leaves it new. */
 const isNewAndAlone = ({ id, state }: StoreMember): boolean => state.members.list().length <= 1 && !hasStarted(state.members.get(id));
 
 /**
@@ -29,14 +29,17 @@ export async function waitForFormerPeers(member: StoreMember, config: EtcdMember
   log.info("waiting for members of an existing cluster before serving a new one", { waitMs: WAIT_MS });
   const deadlineMs = member.nowMs() + WAIT_MS;
   while (isNewAndAlone(member) && member.nowMs() < deadlineMs) await sleep(POLL_MS);
-  if (isNewAndAlone(member) && member.peers.wasDialledAsOtherMember && member.handshakeRejections.hasNoClientWrites) throw refusal(config);
+  if (!isNewAndAlone(member) || !member.peers.wasDialledAsOtherMember || !member.handshakeRejections.hasNoClientWrites) return;
+  // A service manager would otherwise restart the member until its peers once dial too late.
+  await member.handshakeRejections.retireWipedDirectory();
+  throw refusal(config);
 }
 
 function refusal({ name, dataDir, cluster }: EtcdMemberConfig): StartRefused {
   const peerUrls = cluster.masters.flatMap((master) => master.advertisePeerUrls);
   return new StartRefused({
     reason: "otherCluster",
-    what: `a running cluster has a member at ${peerUrls}: ${name} would bootstrap a second one. If a new cluster is intended, stop all old members first`,
+    what: `a running cluster has a member at ${peerUrls}: ${name} would bootstrap a second one. If a new cluster is intended, stop all old members, and move this directory away`,
     fix: advise("memberLost", "etcd", { name, dataDir, peerUrls }),
   });
 }

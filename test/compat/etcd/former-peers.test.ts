@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { waitForFormerPeers } from "../../../src/compat/etcd/index.js";
 import { SILENT } from "../../../src/lib/host/index.js";
 
@@ -16,12 +16,15 @@ test.each([
   ["a member that knows its peers", [NEW, NEW], true, true, "serves at once"],
 ])("%s", async (_title, members, wasDialledAsOtherMember, hasNoClientWrites, expected) => {
   let elapsedMs = 0;
+  const retireWipedDirectory = vi.fn();
   const member = {
     state: { members: { list: () => members, get: () => members[0] } },
     peers: { wasDialledAsOtherMember },
-    handshakeRejections: { hasNoClientWrites },
+    handshakeRejections: { hasNoClientWrites, retireWipedDirectory },
     nowMs: () => (elapsedMs += 500),
   };
   const outcome = waitForFormerPeers(member as never, CONFIG as never, SILENT);
   expect(await outcome.then(() => (elapsedMs > 0 ? "serves after the wait" : "serves at once"), String)).toContain(expected);
+  expect(retireWipedDirectory).toHaveBeenCalledTimes(expected.startsWith("serves") ? 0 : 1);
+  await outcome.catch((error) => expect(String(error)).toContain("the --initial-cluster that etcdctl prints"));
 });

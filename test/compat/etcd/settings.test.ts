@@ -63,6 +63,7 @@ test.each<[string, Input, object]>([
   ["a restart with etcd 2's discovery", { flags: `--discovery ${C}`, paths: LOG }, warns("ignored")],
   ["a restart with a misspelt list", { file: `initial_cluster: a=${A}`, paths: LOG }, warns("unknown key")],
   ["a wait, if it bootstraps alone", { flags: MEMBER }, { waitsForFormerPeers: true }],
+  ["a wait, in case its first start was interrupted", { flags: MEMBER, paths: LOG }, { waitsForFormerPeers: true }],
   ["a quoted list that is not indented", { file: `initial-cluster: 'default=http://localhost:2380'# one\nname: "a\nb"` }, { name: "a b" }],
   ["no wait if it can ask peers", { flags: `${MEMBER} --initial-cluster a=${A},b=${B}` }, { waitsForFormerPeers: false }],
   ["no wait under envtest", { flags: `--listen-peer-urls ${A}` }, { waitsForFormerPeers: false }],
@@ -177,4 +178,10 @@ test.each([
   const env = { [`ETCD_${flag.toUpperCase().replaceAll("-", "_")}`]: value };
   const assignments = (await fixOf({ env })).split(" and ").map((assignment) => assignment.split("="));
   await prepare({ env: { ...env, ...Object.fromEntries(assignments) } });
+});
+
+test("advice to run etcdutl keeps its flags for a user who gave a file", () => {
+  const fix = "etcdutl snapshot restore FILE --data-dir d --name a";
+  const error = new OperationError("wrongDirectory", "d was restored for b", { fix });
+  expect(inUsersFormat(error, ["--config-file", "etcd.yml"], {})).toMatchObject({ fix });
 });

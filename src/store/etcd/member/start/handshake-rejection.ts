@@ -116,6 +116,11 @@ export class HandshakeRejectionHandler {
     hardStateFile.update(persistedOutcome).then(() => parts.fatal(error), parts.fatal);
   }
 
+  /** @internal Keeps the member from starting in this directory again. The caller has checked `hasNoClientWrites`, and stops it. */
+  retireWipedDirectory(): Promise<void> {
+    return this.#deps.hardStateFile.update({ isRetired: true, wasWiped: true });
+  }
+
   /**
    * Called when a peer connects. It clears `wasBootRejected` once every peer has accepted this boot. If the flag stayed set, the next boot
    * would reuse the counter and nonce, and peers could not tell the data directory from a copy that was taken now.
