@@ -113,6 +113,7 @@ ${GROUPS.map(groupPage).join("\n")}
 ## Cluster flags
 
 Most commands take these. In commands that set up a machine, member or image, \`--name\` is its name instead.
+The default directory is \`/var/lib/trimast\` for machines of \`init\`, and \`.trimast-replay\` for \`replay\`.
 ${flagTable(CLUSTER_FLAGS)}
 ## Connection flags
 ${flagTable(CONNECTION_FLAGS)}
@@ -184,7 +185,7 @@ trimast up --config c.yaml              # with that line deleted: still 7 nodes,
 
 \`spec.unset: [nodes]\` returns a key to its default, whatever set it. Deleting \`encryptionConfig\` or \`tls\` is refused unless \`unset\` lists it. \`dualStack\` and
 automatic ports always stay. \`trimast master\` remembers no flags and follows its file.
-TLS between masters [changes only through a restore](../security/access.md).
+TLS between masters [changes only through a restore](../security/access.md#on-one-machine).
 
 Only your own file can weaken a protection: encryption, TLS, admission, auditing, authentication, authorization, seccomp and the \`allowed...\` keys. A start or an
 operation that would take weaker settings from a backup or from the defaults keeps the protection, or refuses before it changes the machine's settings or data.

@@ -124,7 +124,7 @@ function parseFaultKinds(list: string | undefined, flag: string): readonly strin
   const invalid = kinds?.find((kind) => expandKindName(kind).length === 0);
   if (invalid !== undefined)
     throw new CliError("TE0002", `${flag}: unknown fault ${invalid}`, {
-      fix: `use the fault names in docs/testing/try.md, or these fault families: ${FAMILIES.join(", ")}`,
+      fix: `use the fault names in docs/testing/faults.md and try.md, or these fault families: ${FAMILIES.join(", ")}`,
     });
   return kinds?.flatMap(expandKindName);
 }
