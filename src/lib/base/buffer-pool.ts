@@ -24,6 +24,8 @@ const KEPT_BY_SIZE = {
   2048: 0,
   3072: 0,
   4096: 0,
+  6144: 0,
+  8192: 0,
 } as const;
 /** Free buffers beyond those may take this much, over all sizes. */
 export const SURPLUS_BYTES_MAX = 48 * KIB * KIB;

@@ -10,8 +10,10 @@ export const LEASE_OVERHEAD_BYTES = 64;
 
 /** Encoded values cached for reads that would otherwise use the backend, bytes. */
 export const VALUE_CACHE_BYTES_MAX = 8 * 1024 * 1024;
+/** The objects of one entry take about this much. Uncounted, many tiny values would take many times the limit. */
+export const CACHE_ENTRY_BYTES = 200;
 /** A range uses that cache only for its first bytes. A longer one would evict everything, its own values included. */
-export const RANGE_CACHED_BYTES_MAX = (VALUE_CACHE_BYTES_MAX * 3) / 8;
+export const RANGE_CACHED_BYTES_MAX = (VALUE_CACHE_BYTES_MAX * 7) / 8;
 /** Its further records are copied into buffers of at most this size. */
 export const ARENA_BYTES_MAX = 64 * 1024 * 1024;
 

@@ -1,7 +1,7 @@
 import type { Bytes, Steps, WorkMeter } from "../../lib/base/index.js";
 import { EtcdError, type KeyValue, type RangeRequest, type RangeResult } from "../etcd/api/index.js";
 import { NONE } from "./index/revision-log.js";
-import { BYTES_PER_WORK, RANGE_CACHED_BYTES_MAX, RECORD_WORK } from "./limits.js";
+import { BYTES_PER_WORK, CACHE_ENTRY_BYTES, RANGE_CACHED_BYTES_MAX, RECORD_WORK } from "./limits.js";
 import { buildKeyValue, NO_KVS, passesRevisionFilters, pointRange, recordReadCost, revisionsOf, tryQuickCount } from "./range-items.js";
 import { StoredKeyValue } from "./record.js";
 import { RecordArena } from "./record-arena.js";
@@ -125,7 +125,8 @@ class RangeReader {
     return (pos) => {
       count++;
       bytes += store.log.bytes(pos);
-      if (this.#request.keysOnly || bytes <= RANGE_CACHED_BYTES_MAX) return buildKeyValue(store, this.#request, pos);
+      if (this.#request.keysOnly || bytes + count * CACHE_ENTRY_BYTES <= RANGE_CACHED_BYTES_MAX)
+        return buildKeyValue(store, this.#request, pos);
       // The remaining records may be far smaller than those so far.
       const expectedBytes = Math.min((bytes / count) * (total - count + 1), 2 * bytes);
       return new StoredKeyValue(arena.add(store.peekRecordAt(pos), expectedBytes));

@@ -1,3 +1,4 @@
+import { CACHE_ENTRY_BYTES } from "./limits.js";
 import type { StoredKeyValue } from "./record.js";
 
 interface Entry {
@@ -8,7 +9,7 @@ interface Entry {
 
 /**
  * Newest values by slot, in two generations: when the young one is full it replaces the old one, so that reads need no bookkeeping. An
- * entry stores its revision, and is only found under that.
+ * entry stores its revision, and is only found under that. A hit does not renew an entry, so that a repeated range can use both halves.
  */
 export class ValueCache {
   readonly #bytesMax: number;
@@ -21,31 +22,22 @@ export class ValueCache {
   }
 
   get(slot: number, main: number, sub: number): StoredKeyValue | undefined {
-    const young = this.#young.get(slot);
-    if (young !== undefined) return young.main === main && young.sub === sub ? young.kv : undefined;
-    const old = this.#old.get(slot);
-    if (old === undefined || old.main !== main || old.sub !== sub) return undefined;
-    this.#add(slot, old);
-    return old.kv;
+    const entry = this.#young.get(slot) ?? this.#old.get(slot);
+    return entry !== undefined && entry.main === main && entry.sub === sub ? entry.kv : undefined;
   }
 
   set(slot: number, main: number, sub: number, kv: StoredKeyValue): void {
-    this.#add(slot, { main, sub, kv });
+    this.#youngBytes += kv.encoded.length + CACHE_ENTRY_BYTES;
+    this.#young.set(slot, { main, sub, kv });
+    if (this.#youngBytes * 2 < this.#bytesMax) return;
+    this.#old = this.#young;
+    this.#young = new Map();
+    this.#youngBytes = 0;
   }
 
   /** The key was written. Left here, the values that failed transactions read would fill the cache of a member without readers. */
   forget(slot: number): void {
     if (this.#young.size > 0) this.#young.delete(slot);
     if (this.#old.size > 0) this.#old.delete(slot);
-  }
-
-  #add(slot: number, entry: Entry): void {
-    // 200 bytes: roughly the map entry, objects and views. Without them, many tiny values would take many times the limit.
-    this.#youngBytes += entry.kv.encoded.length + 200;
-    this.#young.set(slot, entry);
-    if (this.#youngBytes * 2 < this.#bytesMax) return;
-    this.#old = this.#young;
-    this.#young = new Map();
-    this.#youngBytes = 0;
   }
 }

@@ -21,6 +21,15 @@ test("events and ranges stay whole after the checkpoint has released their packs
     expect(kvs.map(({ value }, n) => latin1(value) === values[n])).toEqual(values.map(() => true));
 });
 
+test("a repeated range that takes most of the cache stops reading the backend", () => {
+  const { mvcc, space } = fresh();
+  for (let n = 100; n < 200; n++) mvcc.apply(put(`k${n}`, "x".repeat(60_000)));
+  mvcc.range(get("k", "l"));
+  const read = vi.spyOn(space, "get");
+  expect(mvcc.range(get("k", "l")).kvs).toHaveLength(100);
+  expect(read).not.toHaveBeenCalled();
+});
+
 function withHistory() {
   const { mvcc, space } = fresh();
   for (const value of "abcd") mvcc.apply(put("k", value));
