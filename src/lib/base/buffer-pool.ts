@@ -9,26 +9,11 @@ const KIB = 1024;
 /** Smaller buffers are cheaper to cut from Node's own slabs. */
 export const POOLED_BYTES_MIN = 8 * KIB;
 /** The sizes of reused buffers in KiB, and how many of each stay through a full collection: 5 MiB in all. */
-const KEPT_BY_SIZE = {
-  16: 128,
-  32: 8,
-  64: 12,
-  128: 2,
-  192: 0,
-  256: 1,
-  384: 0,
-  512: 1,
-  768: 0,
-  1024: 1,
-  1536: 0,
-  2048: 0,
-  3072: 0,
-  4096: 0,
-  6144: 0,
-  8192: 0,
-} as const;
+const KEPT_BY_SIZE = { 16: 128, 32: 8, 64: 12, 128: 2, 192: 0, 256: 1, 384: 0, 512: 1, 768: 0, 1024: 1 } as const;
+/** Buffers of these sizes in MiB are reused too, but none of them stays. */
+const LARGE_SIZES = [1.5, 2, 3, 4, 6, 8, 12, 16, 24, 32, 48, 64] as const;
 /** Free buffers beyond those may take this much, over all sizes. */
-export const SURPLUS_BYTES_MAX = 48 * KIB * KIB;
+export const SURPLUS_BYTES_MAX = 128 * KIB * KIB;
 const OVERWRITTEN = 0xdb;
 
 interface SizeClass {
@@ -44,10 +29,11 @@ interface Pooled {
   isFree: boolean;
 }
 
-const CLASSES = Object.entries(KEPT_BY_SIZE).map(
+const CLASSES = [...Object.entries(KEPT_BY_SIZE), ...LARGE_SIZES.map((mib) => [mib * KIB, 0] as const)].map(
   ([kib, keptMax]): SizeClass => ({ bytes: Number(kib) * KIB, keptMax, kept: [], surplus: undefined }),
 );
 const BY_MEMORY = new WeakMap<ArrayBufferLike, Pooled>();
+const BY_OWNER = new WeakMap<object, readonly Bytes[]>();
 let overwrites = false;
 
 /** For tests and simulations: a reader that comes after a release then sees garbage every time, and not only under load. */
@@ -56,7 +42,15 @@ export function overwriteReleasedBuffers(): void {
 }
 
 /** Free buffers survive full collections for as long as the caller keeps the result. */
-export const holdFreeBuffers = (): unknown => CLASSES.map(({ surplus }) => surplus?.deref());
+export const holdFreeBuffers = (): unknown => CLASSES.map(surplusOf);
+
+function surplusOf(sizeClass: SizeClass): Pooled[] {
+  const existing = sizeClass.surplus?.deref();
+  if (existing !== undefined) return existing;
+  const created: Pooled[] = [];
+  sizeClass.surplus = new WeakRef(created);
+  return created;
+}
 
 function classFor(bytes: number): SizeClass | undefined {
   for (const sizeClass of CLASSES) if (bytes <= sizeClass.bytes) return sizeClass;
@@ -93,12 +87,21 @@ export function releaseBuffer(bytes: Bytes): void {
   else addSurplus(pooled);
 }
 
+/** Records that `owner` consists of views of these borrowed buffers, so that its last reader can release them. */
+export function giveBuffersTo(owner: object, buffers: readonly Bytes[]): void {
+  if (buffers.length > 0) BY_OWNER.set(owner, buffers);
+}
+
+/** Releases the buffers that were given to `owner`, if there are any. */
+export function releaseBuffersOf(owner: object): void {
+  for (const buffer of BY_OWNER.get(owner) ?? []) releaseBuffer(buffer);
+  BY_OWNER.delete(owner);
+}
+
 function addSurplus(pooled: Pooled): void {
   const { sizeClass } = pooled;
   const total = CLASSES.reduce((sum, { bytes, surplus }) => sum + bytes * (surplus?.deref()?.length ?? 0), sizeClass.bytes);
   // Starting over also drops the sizes that are no longer in demand.
   if (total > SURPLUS_BYTES_MAX) for (const { surplus } of CLASSES) surplus?.deref()?.splice(0);
-  const free = sizeClass.surplus?.deref();
-  if (free === undefined) sizeClass.surplus = new WeakRef([pooled]);
-  else free.push(pooled);
+  surplusOf(sizeClass).push(pooled);
 }

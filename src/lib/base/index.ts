@@ -1,7 +1,16 @@
 export { assertDefined, Bug, check, unreachable, verify } from "./assert.js";
 export type { Brand, ClusterId, Index, LeaseId, MemberId, Revision, Term } from "./brand.js";
 export { clusterId, hexId, index, leaseId, memberId, NO_LEASE, NO_MEMBER, revision, term } from "./brand.js";
-export { borrowBuffer, borrowExactly, holdFreeBuffers, overwriteReleasedBuffers, POOLED_BYTES_MIN, releaseBuffer } from "./buffer-pool.js";
+export {
+  borrowBuffer,
+  borrowExactly,
+  giveBuffersTo,
+  holdFreeBuffers,
+  overwriteReleasedBuffers,
+  POOLED_BYTES_MIN,
+  releaseBuffer,
+  releaseBuffersOf,
+} from "./buffer-pool.js";
 export { ByteCollector } from "./byte-collector.js";
 export type { Bytes } from "./bytes.js";
 export {

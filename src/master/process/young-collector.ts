@@ -3,7 +3,7 @@ import { runInNewContext } from "node:vm";
 import { holdFreeBuffers } from "../../lib/base/index.js";
 
 /** Free buffers are kept for this long after heavy traffic. */
-const HOLD_MS = 1_000;
+const HOLD_MS = 3_000;
 let holding: NodeJS.Timeout | undefined;
 
 type Collect = (options: { readonly type: "minor" }) => void;

@@ -14,8 +14,8 @@ export const VALUE_CACHE_BYTES_MAX = 8 * 1024 * 1024;
 export const CACHE_ENTRY_BYTES = 200;
 /** A range uses that cache only for its first bytes. A longer one would evict everything, its own values included. */
 export const RANGE_CACHED_BYTES_MAX = (VALUE_CACHE_BYTES_MAX * 7) / 8;
-/** Its further records are copied into buffers of at most this size. */
-export const ARENA_BYTES_MAX = 64 * 1024 * 1024;
+/** Its further records are copied into buffers of this size. */
+export const ARENA_BUFFER_BYTES = 4 * 1024 * 1024;
 
 /** Work in one step of a read. A unit is a visit to a key in the index, or a comparison: a step takes a few milliseconds. */
 export const READ_STEP_WORK = 40_000;

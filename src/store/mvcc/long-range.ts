@@ -1,4 +1,4 @@
-import type { Bytes, Steps, WorkMeter } from "../../lib/base/index.js";
+import { type Bytes, giveBuffersTo, type Steps, type WorkMeter } from "../../lib/base/index.js";
 import { EtcdError, type KeyValue, type RangeRequest, type RangeResult } from "../etcd/api/index.js";
 import { NONE } from "./index/revision-log.js";
 import { BYTES_PER_WORK, CACHE_ENTRY_BYTES, RANGE_CACHED_BYTES_MAX, RECORD_WORK } from "./limits.js";
@@ -113,23 +113,20 @@ class RangeReader {
     if (more) slots.length = limit;
 
     const readsRecords = !request.keysOnly || request.sortTarget === "value";
-    const kvs = yield* this.#readEach(slots, readsRecords, this.#keyValueReader(slots.length));
+    const arena = new RecordArena();
+    const kvs = yield* this.#readEach(slots, readsRecords, this.#keyValueReader(arena));
+    giveBuffersTo(kvs, arena.buffers);
     return { kind: "range", kvs, more, count };
   }
 
-  /** Returns the function that reads each of the result's `total` key-values. */
-  #keyValueReader(total: number): (pos: number) => KeyValue {
+  /** Returns the function that reads each of the result's key-values. */
+  #keyValueReader(arena: RecordArena): (pos: number) => KeyValue {
     const store = this.#store;
-    const arena = new RecordArena();
-    let [count, bytes] = [0, 0];
+    let bytes = 0;
     return (pos) => {
-      count++;
-      bytes += store.log.bytes(pos);
-      if (this.#request.keysOnly || bytes + count * CACHE_ENTRY_BYTES <= RANGE_CACHED_BYTES_MAX)
-        return buildKeyValue(store, this.#request, pos);
-      // The remaining records may be far smaller than those so far.
-      const expectedBytes = Math.min((bytes / count) * (total - count + 1), 2 * bytes);
-      return new StoredKeyValue(arena.add(store.peekRecordAt(pos), expectedBytes));
+      bytes += store.log.bytes(pos) + CACHE_ENTRY_BYTES;
+      if (this.#request.keysOnly || bytes <= RANGE_CACHED_BYTES_MAX) return buildKeyValue(store, this.#request, pos);
+      return new StoredKeyValue(arena.add(store.peekRecordAt(pos)));
     };
   }
 

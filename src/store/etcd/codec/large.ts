@@ -1,4 +1,4 @@
-import { type Bytes, borrowExactly, NO_BYTES, type Steps, WorkMeter } from "../../../lib/base/index.js";
+import { type Bytes, borrowExactly, NO_BYTES, releaseBuffersOf, type Steps, WorkMeter } from "../../../lib/base/index.js";
 import { KeyValue as PbKeyValue } from "../../../lib/wire/gen/etcd-kv.js";
 import * as pb from "../../../lib/wire/gen/etcd-rpc.js";
 import { bytesFieldSize, putBytesField, putVarint, varintSize } from "../../../lib/wire/index.js";
@@ -58,7 +58,7 @@ interface EncodingState {
 
 const encodeKeyValue = (kv: KeyValue): Bytes => kv.encoded ?? PbKeyValue.bytes(kv);
 
-/** Encodes the response for a result for which `isLargeResult` is true. */
+/** Encodes the response for a result for which `isLargeResult` is true. The key-values of the result must not be read afterwards. */
 export function* encodeLargeResult(result: WithHeader<OpResult>): Steps<Bytes> {
   const meter = new WorkMeter(STEP_BYTES);
   const { header } = result;
@@ -79,6 +79,7 @@ export function* encodeLargeResult(result: WithHeader<OpResult>): Steps<Bytes> {
       offset = putBytesField(out, offset, part.tag, bytes);
       if (meter.spend(KEY_OVERHEAD_BYTES + bytes.length)) yield;
     }
+    releaseBuffersOf(part.kvs);
   }
   return out;
 }
