@@ -22,6 +22,8 @@ interface SizeClass {
   readonly kept: Pooled[];
   /** Further free buffers, which the next full collection removes unless they are in demand. */
   surplus: WeakRef<Pooled[]> | undefined;
+  /** Borrowing reads no clock, so the next call of `holdFreeBuffers` fills in the time. */
+  lastBorrowedMs: number | "recently";
 }
 interface Pooled {
   readonly buffer: Buffer;
@@ -30,7 +32,13 @@ interface Pooled {
 }
 
 const CLASSES = [...Object.entries(KEPT_BY_SIZE), ...LARGE_SIZES.map((mib) => [mib * KIB, 0] as const)].map(
-  ([kib, keptMax]): SizeClass => ({ bytes: Number(kib) * KIB, keptMax, kept: [], surplus: undefined }),
+  ([kib, keptMax]): SizeClass => ({
+    bytes: Number(kib) * KIB,
+    keptMax,
+    kept: [],
+    surplus: undefined,
+    lastBorrowedMs: Number.NEGATIVE_INFINITY,
+  }),
 );
 const BY_MEMORY = new WeakMap<ArrayBufferLike, Pooled>();
 const BY_OWNER = new WeakMap<object, readonly Bytes[]>();
@@ -41,8 +49,14 @@ export function overwriteReleasedBuffers(): void {
   overwrites = true;
 }
 
-/** Free buffers survive full collections for as long as the caller keeps the result. */
-export const holdFreeBuffers = (): unknown => CLASSES.map(surplusOf);
+/** Free buffers of the sizes that were borrowed in the last `withinMs` survive full collections while the caller keeps the result. */
+export function holdFreeBuffers(nowMs: number, withinMs: number): readonly unknown[] {
+  const isInDemand = (sizeClass: SizeClass): boolean => {
+    if (sizeClass.lastBorrowedMs === "recently") sizeClass.lastBorrowedMs = nowMs;
+    return nowMs - sizeClass.lastBorrowedMs <= withinMs;
+  };
+  return CLASSES.filter(isInDemand).map(surplusOf);
+}
 
 function surplusOf(sizeClass: SizeClass): Pooled[] {
   const existing = sizeClass.surplus?.deref();
@@ -61,6 +75,7 @@ function classFor(bytes: number): SizeClass | undefined {
 export function borrowBuffer(bytes: number): Buffer {
   const sizeClass = classFor(bytes);
   if (sizeClass === undefined) return Buffer.allocUnsafeSlow(bytes);
+  sizeClass.lastBorrowedMs = "recently";
   const free = sizeClass.kept.pop() ?? sizeClass.surplus?.deref()?.pop();
   if (free !== undefined) {
     free.isFree = false;

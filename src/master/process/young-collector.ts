@@ -15,7 +15,7 @@ export function collectYoungGeneration(): void {
   collect({ type: "minor" });
   // If a full collection took the free buffers now, allocating them again would cause the next one. The timer's argument holds them.
   clearTimeout(holding);
-  holding = setTimeout(dropHeld, HOLD_MS, holdFreeBuffers()).unref();
+  holding = setTimeout(dropHeld, HOLD_MS, holdFreeBuffers(performance.now(), HOLD_MS)).unref();
 }
 
 function dropHeld(_: unknown): void {

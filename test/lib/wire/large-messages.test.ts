@@ -62,3 +62,12 @@ test.each([
   connection.receive(then);
   expect(isReleased()).toBe(true);
 });
+
+test("a response counts in full until its last byte is sent", () => {
+  const { connection } = echo();
+  connection.receive(REQUEST);
+  connection.takeOutput();
+  expect(connection.queuedBytes + connection.keptBytes).toBeGreaterThanOrEqual(BODY.length);
+  connection.receive(MORE_WINDOW);
+  expect(connection.keptBytes).toBe(0);
+});

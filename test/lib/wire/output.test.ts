@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { SURPLUS_BYTES_MAX } from "../../../src/lib/base/buffer-pool.js";
+import { holdFreeBuffers, SURPLUS_BYTES_MAX } from "../../../src/lib/base/buffer-pool.js";
 import { borrowBuffer, releaseBuffer } from "../../../src/lib/base/index.js";
 import { writeOutput } from "../../../src/lib/wire/http2/index.js";
 import { END_HEADERS, END_STREAM, frame, Recorder, requestHead, TYPE } from "./frames.js";
@@ -42,6 +42,13 @@ describe("an output buffer", () => {
     const first = burst();
     for (const buffer of first) releaseBuffer(buffer);
     expect(burst().filter((buffer) => first.includes(buffer)).length * bytes).toBeLessThanOrEqual(SURPLUS_BYTES_MAX);
+  });
+
+  test("is held only while its size is in demand", () => {
+    borrowBuffer(5_000_000);
+    holdFreeBuffers(0, 10);
+    borrowBuffer(100);
+    expect([11, 21, 22].map((nowMs) => holdFreeBuffers(nowMs, 10).length)).toEqual([1, 1, 0]);
   });
 
   test("that was made elsewhere is left alone", () => {

@@ -951,6 +951,8 @@ export class Http2Connection<App = unknown> {
     this.#sendWindow -= take;
     stream.pendingBytes -= take;
     this.#pendingBytes -= take;
+    // The sent part of a response stays in memory until the rest is sent too.
+    if (stream.borrowed !== undefined) this.keep(stream, take);
     if (all) {
       pending.shift();
       if (item.endStream) stream.localClosed = true;
