@@ -1,6 +1,6 @@
 /**
  * Maps the name of each kind of client that might try to access a cluster to its description. The tables in listeners.ts and routes.ts
- * use these names to list who may use each port and HTTP route. docs/security/access.md and the access tests are derived from those
+ * use these names to list the callers of each port and HTTP route. docs/security/access.md and the access tests are derived from those
  * tables. The cluster administrator is not listed, because it has access to everything.
  *
  * A "master" is a control-plane machine, and a "worker" is a machine that runs only a node. A "local user" is an unprivileged operating

@@ -1,7 +1,7 @@
 import { type Bytes, borrowBuffer, NO_BYTES } from "../../lib/base/index.js";
 import { ARENA_BUFFER_BYTES } from "./limits.js";
 
-/** Holds the records of one long range in borrowed buffers. Allocating them anew would cause several full collections. */
+/** The records of a long range are copied into pooled buffers, because new ones would cause several full garbage collections. */
 export class RecordArena {
   readonly buffers: Bytes[] = [];
   #current = NO_BYTES;
