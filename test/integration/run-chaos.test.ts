@@ -15,6 +15,7 @@ const PRELUDE = `set -e; trimast() { "${process.execPath}" "${PROGRAM}" "$@"; };
 /** With this seed, the first fault kills the leader. */
 const SEED = "2";
 const SKIPPER = join(import.meta.dirname, "skipping-watcher.mjs");
+const WATCHER = join(import.meta.dirname, "../../examples/watcher.mjs");
 
 async function runScript(flags: readonly string[], script: string) {
   const ended = await at.run(["run", "--no-recording", ...flags, "--chaos", SEED, "--", "sh", "-c", `${PRELUDE}\n${script}`], {
@@ -52,6 +53,14 @@ describe.skipIf(lacks(missingLinux(), missingUnless(KUBECTL, "kubectl")))("run -
     const { code, stderr } = await runScript(["--roles", "store", "--strict"], script);
     expect([code, stderr]).toEqual([1, expect.stringMatching(/watch of k\/\*: skipped [1-9].* the first is "k\/\d+" at revision/)]);
     expect(stderr).not.toContain("no broken rule");
+  });
+
+  test("keeps its first fault for a client that is slow to start", async () => {
+    const script = `sleep 5; "${process.execPath}" "${WATCHER}" --fixed`;
+    const { code, stderr } = await runScript(["--roles", "store", "--strict"], script);
+    const [firstFault] = stderr.match(/ \+\d.*/) ?? [];
+    // The third duration is the request gap, which only a fault between two responses has.
+    expect([code, firstFault], stderr).toEqual([0, expect.stringMatching(/kill leader +m\d( +\S+ m?s){3}/)]);
   });
 
   test("restarted masters serve the shared address while the last original one is paused", async () => {

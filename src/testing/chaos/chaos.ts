@@ -21,6 +21,8 @@ const MEAN_INTERVAL_MS = 1_500;
 const READ_EVERY_MS = 250;
 /** When the command has run long enough, it gets this time to stop before the faults go on. */
 const STOP_CHANCE_MS = 10_000;
+/** Faults begin after this time even without a request, because a command may be waiting for one of them. */
+const FIRST_REQUEST_WAIT_MS = 20_000;
 
 export interface ChaosOptions {
   readonly dataDir: string;
@@ -67,6 +69,7 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
   const faults: FaultRecord[] = [];
   const clientStats = new ClientStats(faults, masters.matchingEvents.bind(masters), masters.findWriter.bind(masters));
   const stageOptions = { masters, observer: clientStats.observer, signal: stopping.signal, wait, readUntilMs: () => readUntilMs };
+  let clientStarted: Promise<void> | undefined;
 
   // As in Jepsen, the nemesis injects the faults, one at a time.
   const nemesis = new Nemesis({
@@ -79,8 +82,10 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
     meanIntervalMs: MEAN_INTERVAL_MS,
     nowMs: Date.now,
     wait,
-    // Restore all masters first: the user's command may have killed one, and the cluster would lose its quorum if another failed.
     beforeFault: async () => {
+      clientStarted ??= waitForClient(clientStats, stageOptions);
+      await clientStarted;
+      // Restore all masters first: the user's command may have killed one, and the cluster would lose its quorum if another failed.
       await masters.heal();
       await audit.check();
       if (!stopping.signal.aborted) await clientStats.evaluateWatches(readUntilMs);
@@ -126,6 +131,15 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
   const auditResult = { ...audit.result, uncheckedReasons: [...audit.result.uncheckedReasons, ...skippedChecks] };
   const results = { masterProblems, journalProblem: reader.problem, client: clientStats.summary, audit: auditResult };
   return { seed, faultNames, startMs, endMs, faults, ...results };
+}
+
+/** A fault that comes before the command has connected tests nothing, and is not repeated until all others have been played. */
+async function waitForClient(clientStats: ClientStats, options: StageOptions): Promise<void> {
+  const hasConnected = (): boolean => clientStats.summary.requests > 0;
+  if (hasConnected()) return;
+  await createStage(options).waitUntil(hasConnected, FIRST_REQUEST_WAIT_MS);
+  // Most clients read first, and open their watches afterwards.
+  await options.wait(MEAN_INTERVAL_MS);
 }
 
 /** A user may stop the command at the last message, so it is held back until each ended watch has had its time to return. */
