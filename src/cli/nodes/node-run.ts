@@ -92,7 +92,9 @@ async function startNode(flags: NodeRunFlags, signal: AbortSignal): Promise<Runn
   return runKubelet(args).catch((error: Error) => {
     if (error instanceof ForeignFolder)
       throw new CliError("TE0110", error.message, { fix: "name a folder that does not exist yet: --root-dir DIR" });
-    throw new CliError("TE0104", `node: ${error.message}`, { fix: `kubectl --kubeconfig ${shellQuote(kubeconfig)} get nodes` });
+    const fix =
+      error.name === "ImageFormatError" ? "docker save IMAGE -o FILE" : `kubectl --kubeconfig ${shellQuote(kubeconfig)} get nodes`;
+    throw new CliError("TE0104", `node: ${error.message}`, { fix });
   });
 }
 

@@ -1,9 +1,9 @@
-import { createReadStream } from "node:fs";
 import { mkdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { assertDefined } from "../../lib/base/index.js";
 import { ignoreFullDisk } from "../../lib/host/folders/index.js";
 import type { AppliedLayer } from "./apply-layer.js";
+import { openArchiveFile } from "./archive-file.js";
 import { BlobStore, type ByteSource } from "./blob-store.js";
 import { NoRoomError } from "./disk-room.js";
 import {
@@ -127,8 +127,12 @@ export class ImageStore {
       });
     });
   }
-  importFile(path: string, name?: string): Promise<readonly StoredImage[]> {
-    return this.import(createReadStream(path, { highWaterMark: READ_BYTES }), name);
+  async importFile(path: string, name?: string): Promise<readonly StoredImage[]> {
+    try {
+      return await this.import(await openArchiveFile(path, process.stderr), name);
+    } catch (error) {
+      throw error instanceof ImageFormatError ? new ImageFormatError(`${path}: ${error.message}`, { cause: error }) : error;
+    }
   }
   async pull(name: string, options: PullOptions): Promise<StoredImage> {
     const reference = parseReference(name);
@@ -263,6 +267,5 @@ export class ImageStore {
 }
 /** In a store's directory. */
 export const IMAGES_FILE = "images.json";
-const READ_BYTES = 256 * 1024;
 
 const union = (a: readonly string[] | undefined, b: readonly string[]): readonly string[] => [...new Set([...(a ?? []), ...b])];

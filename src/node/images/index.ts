@@ -1,3 +1,4 @@
+export { openArchiveFile } from "./archive-file.js";
 export { type AddedBlob, BlobStore, type ByteSource } from "./blob-store.js";
 export { DiskRoom, NoRoomError } from "./disk-room.js";
 export { fullName, ImageFormatError } from "./format/index.js";

@@ -1,10 +1,9 @@
-import { createReadStream, createWriteStream, mkdtempSync, rmSync, statSync } from "node:fs";
+import { createWriteStream, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Readable, Writable } from "node:stream";
 import { pipeline } from "node:stream/promises";
-import { startProgram } from "../../lib/host/programs/index.js";
-import type { ByteSource } from "../../node/images/index.js";
+import { openArchiveFile } from "../../node/images/index.js";
 import type { NodeImage, NodeImages } from "../../node/images/service/index.js";
 
 export interface ImportOptions {
@@ -33,17 +32,8 @@ export async function importArchive(nodes: readonly NodeImages[], options: Impor
   }
 }
 
-async function importIntoEach(nodes: readonly NodeImages[], options: ImportOptions): Promise<readonly NodeImage[]> {
+async function importIntoEach(nodes: readonly NodeImages[], { source, name, stderr }: ImportOptions): Promise<readonly NodeImage[]> {
   let added: readonly NodeImage[] = [];
-  for (const node of nodes) added = await node.import(await openArchive(options), options.name);
+  for (const node of nodes) added = await node.import(typeof source === "string" ? await openArchiveFile(source, stderr) : source, name);
   return added;
-}
-
-async function openArchive({ source, stderr }: ImportOptions): Promise<ByteSource> {
-  if (typeof source !== "string") return source;
-  if (!statSync(source).isDirectory()) return createReadStream(source);
-  const tar = await startProgram("tar", ["--create", "--directory", source, "--file", "-", "."], { stdio: "pipe" });
-  tar.stdin.end();
-  tar.stderr.pipe(stderr, { end: false });
-  return tar.stdout;
 }

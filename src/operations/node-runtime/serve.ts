@@ -30,7 +30,11 @@ export async function serveRuntime({ socket, rootDir, podCidr, archives, mirrors
     throw new OperationError("startFailed", `runtime: ${error.message}`);
   });
   await runtime.setPodCidr(podCidr);
-  for (const archive of archives) await runtime.images.importFile(archive);
+  for (const archive of archives)
+    await runtime.images.importFile(archive).catch((error: Error) => {
+      runtime.close();
+      throw new OperationError("startFailed", `runtime: ${error.message}`, { fix: "docker save IMAGE -o FILE" });
+    });
   mkdirSync(dirname(socket), { recursive: true });
   const server = await serveCri(runtime, socket);
   return {

@@ -1,3 +1,4 @@
+import { execFileSync } from "node:child_process";
 import { mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -30,6 +31,15 @@ describe.skipIf(lacks(missingRoot()))("archives of images", () => {
     expect(await store.importFile(archive, "blue")).toMatchObject([{ tags: ["docker.io/library/blue:latest"], replacedNames: ["shop:1"] }]);
     for (const name of [undefined, "docker.io/library/shop:1"])
       expect((await store.importFile(archive, name))[0]).not.toHaveProperty("replacedNames");
+  });
+
+  test("a directory with an OCI layout is imported, and any other path is named in the error", async () => {
+    const layout = mkdtempSync(join(base, "layout-"));
+    await expect(store.importFile(layout)).rejects.toThrow(`${layout}: the directory is not an OCI image layout`);
+    await expect(store.importFile(file(Buffer.from("text")))).rejects.toThrow(`${join(base, "archive")}: `);
+    execFileSync("tar", ["-xf", file(ociArchive(image, "app:1")), "-C", layout]);
+    await store.importFile(layout);
+    expect(store.find("app:1")?.id).toBe(sha256(image.config));
   });
 
   test("archives compressed with zstd, on any version of Node.js", async () => {
