@@ -1,7 +1,10 @@
+import type { Socket } from "node:net";
+import { Duplex } from "node:stream";
 import fc from "fast-check";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { borrowExactly } from "../../../src/lib/base/index.js";
 import { GrpcServerSession } from "../../../src/lib/wire/grpc/index.js";
+import { type Http2Socket, Http2Sockets } from "../../../src/lib/wire/socket/index.js";
 import { END_HEADERS, END_STREAM, frame, framesOf, HELLO, message, requestHead, TYPE, uint32 } from "./frames.js";
 
 const FRAME_BYTES = 16_384;
@@ -18,7 +21,7 @@ const REQUEST = Buffer.concat([
 const MORE_WINDOW = Buffer.concat([0, 1].map((id) => frame(TYPE.window, 0, id, uint32(MESSAGE.length))));
 
 /** Echoes one request from a borrowed buffer. */
-function echo() {
+function echo(method: "finish" | "write" = "finish") {
   const response = borrowExactly(BODY.length);
   const nothing = () => {};
   const { connection } = new GrpcServerSession({
@@ -27,7 +30,7 @@ function echo() {
     handlers: {
       begin: (call) => ({
         message: (bytes) => response.set(bytes),
-        ended: () => call.finish(response),
+        ended: () => call[method](response),
         cancelled: nothing,
         drained: nothing,
       }),
@@ -63,11 +66,36 @@ test.each([
   expect(isReleased()).toBe(true);
 });
 
-test("a response counts in full until its last byte is sent", () => {
-  const { connection } = echo();
+test.each([
+  ["finish", "its last byte is sent", MORE_WINDOW],
+  ["write", "its last byte is sent", MORE_WINDOW],
+  ["write", "its stream is reset", frame(TYPE.rst, 0, 1, uint32(8))],
+] as const)("a response of %s counts in full until %s", (method, _, then) => {
+  const { connection } = echo(method);
   connection.receive(REQUEST);
   connection.takeOutput();
-  expect(connection.queuedBytes + connection.keptBytes).toBeGreaterThanOrEqual(BODY.length);
-  connection.receive(MORE_WINDOW);
-  expect(connection.keptBytes).toBe(0);
+  expect(connection.queuedBytes + connection.retainedBytes).toBeGreaterThanOrEqual(BODY.length);
+  connection.receive(then);
+  expect(connection.retainedBytes).toBe(0);
+});
+
+test("the memory budget sees a half-read response as buffered, and sees progress in reads but not in pings", () => {
+  const sockets = new Http2Sockets({ nowMs: () => 0, keepAlive: { intervalMs: 0, timeoutMs: 0 } });
+  onTestFinished(() => sockets.close());
+  const { connection } = echo();
+  let account!: Http2Socket;
+  sockets.take(new Duplex({ read: () => {}, write: (_chunk, _encoding, done) => done() }) as unknown as Socket, (_events, at) => {
+    account = at;
+    return { heldBytes: 0, connection };
+  });
+  const progressAfter = (bytes: Buffer) => {
+    const before = account.sentBytes;
+    connection.receive(bytes);
+    account.flush();
+    return account.sentBytes - before;
+  };
+  progressAfter(REQUEST);
+  expect(progressAfter(frame(TYPE.ping, 0, 0, Buffer.alloc(8)))).toBe(0);
+  expect(progressAfter(Buffer.concat([0, 1].map((id) => frame(TYPE.window, 0, id, uint32(FRAME_BYTES)))))).toBe(FRAME_BYTES);
+  expect(account.heldBytes - account.requestStateBytes).toBeGreaterThanOrEqual(BODY.length);
 });

@@ -21,6 +21,7 @@ class Speaker {
       isSettled: true,
       queuedBytes: 0,
       keptBytes: 0,
+      retainedBytes: 0,
       receive: () => {},
       ping: () => {},
       cut: () => {},

@@ -162,6 +162,8 @@ export class Http2Connection<App = unknown> {
   readonly #pings: PingPolicy | undefined;
   readonly #streamsMax: number;
   #pendingBytes = 0;
+  #retainedBytes = 0;
+  #dequeuedBytes = 0;
   #pacing: Pacing | undefined;
   #isBurstOver = false;
   /** RFC 7541 4.2: a smaller table must be confirmed at the beginning of the next block, or the peer cannot decode it. */
@@ -195,6 +197,14 @@ export class Http2Connection<App = unknown> {
   /** Bytes accepted for sending that are not passed to the socket yet. */
   get queuedBytes(): number {
     return this.#out.length + this.#pendingBytes;
+  }
+  /** Counts the sent parts of messages, which stay in memory until the rest is sent too. */
+  get retainedBytes(): number {
+    return this.#retainedBytes;
+  }
+  /** Counts all data that was sent after waiting. Unlike the socket's count, it does not grow for a peer that only pings. */
+  get dequeuedBytes(): number {
+    return this.#dequeuedBytes;
   }
   /** Memory that open streams take whether or not data flows: their headers, and what `keep` reported. */
   get keptBytes(): number {
@@ -951,8 +961,8 @@ export class Http2Connection<App = unknown> {
     this.#sendWindow -= take;
     stream.pendingBytes -= take;
     this.#pendingBytes -= take;
-    // The sent part of a response stays in memory until the rest is sent too.
-    if (stream.borrowed !== undefined) this.keep(stream, take);
+    this.#dequeuedBytes += take;
+    this.#setRetained(stream, all ? 0 : stream.retainedBytes + take);
     if (all) {
       pending.shift();
       if (item.endStream) stream.localClosed = true;
@@ -960,6 +970,11 @@ export class Http2Connection<App = unknown> {
       pending[0] = { kind: "data", bytes: item.bytes.subarray(take), endStream: item.endStream };
     }
     return true;
+  }
+
+  #setRetained(stream: Http2Stream<App>, bytes: number): void {
+    this.#retainedBytes += bytes - stream.retainedBytes;
+    stream.retainedBytes = bytes;
   }
 
   #sendSettings(): void {
@@ -1017,6 +1032,7 @@ export class Http2Connection<App = unknown> {
     this.#blocked.delete(stream);
     this.#keptBytes -= stream.keptBytes;
     this.#pendingBytes -= stream.pendingBytes;
+    this.#setRetained(stream, 0);
     stream.pending = undefined;
     stream.pendingBytes = 0;
     if (stream.borrowed !== undefined) releaseBuffer(stream.borrowed);

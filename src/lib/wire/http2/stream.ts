@@ -26,6 +26,8 @@ export class Http2Stream<App = unknown> {
   headersSent = false;
   pending: Pending[] | undefined;
   pendingBytes = 0;
+  /** @internal This is the stream's share of the connection's `retainedBytes`. */
+  retainedBytes = 0;
   /** This stream's share of the connection's `keptBytes`. */
   keptBytes = 0;
   /** @internal When the peer opened the stream. */

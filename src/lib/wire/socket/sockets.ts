@@ -19,6 +19,8 @@ export interface Session {
     | "isSettled"
     | "queuedBytes"
     | "keptBytes"
+    | "retainedBytes"
+    | "dequeuedBytes"
     | "unwrittenBytes"
     | "receive"
     | "takeOutput"
@@ -186,7 +188,10 @@ export class Http2Socket implements MemoryAccount {
   }
 
   get heldBytes(): number {
-    return this.#session.heldBytes + this.unsentBytes + this.requestStateBytes;
+    return this.#session.heldBytes + this.unsentBytes + this.#session.connection.retainedBytes + this.requestStateBytes;
+  }
+  get sentBytes(): number {
+    return this.#session.connection.dequeuedBytes;
   }
   get requestStateBytes(): number {
     return this.#session.connection.keptBytes;
