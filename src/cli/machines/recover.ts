@@ -3,6 +3,7 @@ import { hostOf } from "../../master/machine/index.js";
 import { type RecoverEvent, type RecoveryPlan, type RecoveryResult, recoverMachine } from "../../operations/recover/index.js";
 import { confirmDestructiveAction } from "../confirm.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
+import { addNpxIfNeeded } from "../hints.js";
 import { wholeNumber } from "../kv/values.js";
 import type { Out } from "../out.js";
 import { ok, warn } from "../style.js";
@@ -124,7 +125,9 @@ function printOldMasters({ oldMasters }: RecoveryResult, out: Out): void {
   const masters = oldMasters.map(({ name, peerUrl }) => `${name} (${hostOf(peerUrl)})`).join(", ");
   if (masters === "") return;
   out.print(
-    `  If these old masters come back, the new cluster tells them to stop, and they must rejoin: ${masters}. If one is permanently lost: trimast remove NAME`,
+    addNpxIfNeeded(
+      `  If these old masters come back, the new cluster tells them to stop, and they must rejoin: ${masters}. If one is permanently lost: trimast remove NAME`,
+    ),
   );
   out.print(
     warn(

@@ -1,5 +1,6 @@
 import { type RemoveEvent, removeMachine } from "../../operations/remove/index.js";
 import { EXIT, type ExitCode } from "../errors.js";
+import { addNpxIfNeeded } from "../hints.js";
 import type { Out } from "../out.js";
 import { dataDirOf } from "../resolve.js";
 import { ok } from "../style.js";
@@ -24,7 +25,9 @@ export async function remove(name: string, flags: RemoveFlags, out: Out): Promis
   const next = removed === "thisMachine" ? "trimast uninstall" : `trimast uninstall on ${name}, which still has its data and credentials`;
 
   out.print(
-    `    next: ${next}. If that machine may be compromised: trimast token rm for its token, trimast rotate authority, and trimast rotate tokens`,
+    addNpxIfNeeded(
+      `    next: ${next}. If that machine may be compromised: trimast token rm for its token, trimast rotate authority, and trimast rotate tokens`,
+    ),
   );
   return EXIT.done;
 }

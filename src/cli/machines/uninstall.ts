@@ -3,6 +3,7 @@ import { SYSTEMD_UNIT_NAME } from "../../operations/service/index.js";
 import { type StoredData, type UninstallPlan, uninstallMachine } from "../../operations/uninstall/index.js";
 import { confirmDestructiveAction } from "../confirm.js";
 import { EXIT, type ExitCode } from "../errors.js";
+import { addNpxIfNeeded } from "../hints.js";
 import type { Out } from "../out.js";
 import { megabytes } from "../printers.js";
 import { ok, warn } from "../style.js";
@@ -41,7 +42,7 @@ export async function uninstall(flags: UninstallFlags, out: Out): Promise<ExitCo
   if (result.kind === "dataKept")
     print(`${result.name} is stopped, data kept in ${dataDir}. To start it again, repeat the command that set it up`);
   if (result.kind === "deleted" && result.mayStillBeInCluster)
-    out.print(`    next: run trimast remove ${result.name} on a master, unless you already have`);
+    out.print(addNpxIfNeeded(`    next: run trimast remove ${result.name} on a master, unless you already have`));
   return result.kind === "declined" ? EXIT.failed : EXIT.done;
 }
 

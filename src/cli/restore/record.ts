@@ -1,6 +1,6 @@
 import { checkRecordable, recordCluster } from "../../testing/recorder/index.js";
 import { EXIT, type ExitCode } from "../errors.js";
-import { shellQuote } from "../hints.js";
+import { addNpxIfNeeded, shellQuote } from "../hints.js";
 import { withStore } from "../kv/kv.js";
 import type { Out } from "../out.js";
 import { dataDirOf } from "../resolve.js";
@@ -32,7 +32,7 @@ export async function record(file: string | undefined, flags: RecordFlags, out: 
       begun,
     }).finally(end.forget);
     out.print(ok(out.style, `${path}: ${Math.ceil(facts.bytes / 1024)} KB, the store's history up to revision ${facts.revision}`));
-    out.print(`    next: trimast replay ${shellQuote(path)}`);
+    out.print(`    next: ${addNpxIfNeeded("trimast replay")} ${shellQuote(path)}`);
     return EXIT.done;
   });
 }

@@ -3,7 +3,7 @@ import { deriveRoles, readFlagOrEnv } from "../../cluster/settings/index.js";
 import type { Restored } from "../../operations/member-data/index.js";
 import { importEtcdDirectory, type RestoreDestination, type RestoredCluster, restoreSnapshot } from "../../operations/restore/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
-import { shellQuote } from "../hints.js";
+import { addNpxIfNeeded, shellQuote } from "../hints.js";
 import { wholeNumber } from "../kv/values.js";
 import type { Out } from "../out.js";
 import { resolveNonServiceDataDir } from "../resolve.js";
@@ -94,7 +94,7 @@ const resolveDestination = async (flags: RestoreFlags): Promise<RestoreDestinati
 export const formatCommandLine = (): string =>
   `cd ${shellQuote(process.cwd())} && trimast ${process.argv.slice(2).map(shellQuote).join(" ")}`;
 
-const describeMember = ({ pairs, clusterId }: Restored): string => `${pairs} key-value pairs, cluster ${clusterId}`;
+const describeMember = ({ pairs, clusterId }: Restored): string => `${pairs} records (revisions and metadata), cluster ${clusterId}`;
 
 function printRestored(restored: RestoredCluster, flags: RestoreFlags, out: Out): ExitCode {
   const { dataDir } = flags;
@@ -112,8 +112,8 @@ function printRestored(restored: RestoredCluster, flags: RestoreFlags, out: Out)
   const config = flags.config === undefined ? "" : ` --config ${shellQuote(flags.config)}`;
   out.print(
     flags.name === undefined
-      ? `    next: trimast up --data-dir ${shellQuote(dataDir)}`
-      : `    next: trimast master --name ${flags.name} --data-dir ${shellQuote(dataDir)}${config}`,
+      ? `    next: ${addNpxIfNeeded("trimast up")} --data-dir ${shellQuote(dataDir)}`
+      : `    next: ${addNpxIfNeeded("trimast master")} --name ${flags.name} --data-dir ${shellQuote(dataDir)}${config}`,
   );
   return EXIT.done;
 }

@@ -2,7 +2,7 @@ import { listVolumes, readClusterFile } from "../../cluster/directory/index.js";
 import { stripHttpScheme } from "../../cluster/settings/index.js";
 import { type SavedBackup, saveBackup } from "../../operations/backup/index.js";
 import { EXIT, type ExitCode } from "../errors.js";
-import { shellQuote } from "../hints.js";
+import { addNpxIfNeeded, shellQuote } from "../hints.js";
 import { type KvFlags, resolveStoreEndpoints, withStore } from "../kv/kv.js";
 import type { Out } from "../out.js";
 import { megabytes } from "../printers.js";
@@ -53,7 +53,7 @@ function printSaved(file: string, { bytes, tookMs, clusterFile, volumes, hasPush
     out.print(
       warn(style, "not included in the backup: layers of images that were pushed to this cluster; push them again after a restore"),
     );
-  out.print(`    next: trimast snapshot status ${shellQuote(file)}`);
+  out.print(`    next: ${addNpxIfNeeded("trimast snapshot status")} ${shellQuote(file)}`);
 }
 
 /** Returns the local data directory, or undefined if `--endpoints` points to a different cluster than the one in that directory. */

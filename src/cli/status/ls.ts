@@ -3,6 +3,7 @@ import { type ClusterView, observeMembers, verdictOf } from "../../cluster/membe
 import { contextName } from "../../cluster/pki/index.js";
 import { withRemoteMembers } from "../../operations/observe/index.js";
 import { EXIT, type ExitCode } from "../errors.js";
+import { addNpxIfNeeded } from "../hints.js";
 import type { Out } from "../out.js";
 import { fromHome, ok, paint, table } from "../style.js";
 
@@ -34,7 +35,7 @@ export async function listClusters(flags: ListFlags, out: Out): Promise<ExitCode
   if (format === "json") out.print(JSON.stringify({ clusters }, undefined, 2));
   else if (format === "yaml") out.print((await import("../yaml.js")).stringify({ clusters }).trimEnd());
   else if (format === "name") for (const { name } of clusters) out.print(name);
-  else if (clusters.length === 0) out.print(ok(out.style, "no clusters   next: trimast up"));
+  else if (clusters.length === 0) out.print(ok(out.style, addNpxIfNeeded("no clusters   next: trimast up")));
   else out.print(asTable(clusters, out));
   return EXIT.done;
 }

@@ -90,7 +90,10 @@ function untriedLines(style: Style, { faults, faultNames, endMs }: ChaosReport):
  */
 function faultLines(style: Style, report: ChaosReport): readonly string[] {
   const { faults, seed, startMs, endMs } = report;
-  if (faults.length === 0) return [warn(style, `no fault was injected: the command exited after ${formatSpan(startMs, endMs)}`)];
+  if (faults.length === 0) {
+    const waiting = report.client.requests === 0 ? ", while the faults waited for its first request" : "";
+    return [warn(style, `no fault was injected: the command exited after ${formatSpan(startMs, endMs)}${waiting}`)];
+  }
   const repetition = report.faultNames.every((name) => SHORT_FAULT_NAMES.includes(name))
     ? "injects the same faults again, but their timing relative to requests may differ"
     : "repeats their order, as far as the clients behave the same";
@@ -132,7 +135,7 @@ function clientLines(style: Style, report: ChaosReport): readonly string[] {
     return [
       warn(
         style,
-        'the cluster saw no requests from the command: it must use KUBECONFIG or ETCD_ENDPOINTS (etcdctl --endpoints "$ETCD_ENDPOINTS")',
+        'the cluster saw no requests from the command: it must use KUBECONFIG or ETCD_ENDPOINTS (etcdctl --endpoints "$ETCD_ENDPOINTS"; a plain gRPC client must remove http://)',
       ),
     ];
 
@@ -180,7 +183,13 @@ function watchLines(style: Style, report: ChaosReport): readonly string[] {
   const interruptionWarning = warn(style, "watches: the last resumptions were not judged, because the check was interrupted");
   const terminatedCount = Object.values(verdicts).reduce((sum, count) => sum + count, 0);
   if (terminatedCount === 0 && !isComplete) return [interruptionWarning];
-  if (terminatedCount === 0) return [warn(style, "watches: no watch was terminated by a fault, so there was no resumption to check")];
+  if (terminatedCount === 0)
+    return [
+      warn(
+        style,
+        "watches: no watch was terminated by a fault, so there was no resumption to check; --faults watch-drop aims at each watch",
+      ),
+    ];
 
   const shown = findings.toSorted((a, b) => rankFinding(a) - rankFinding(b)).slice(0, MAX_FINDINGS_SHOWN);
   const advice = new Set(shown.flatMap(({ example }) => WATCH_ADVICE[example.verdict.kind] ?? []));

@@ -2,7 +2,7 @@ import { type Baseline, type Race, STARTUP_STEP } from "../../faults/search/inde
 import { formatShortDuration } from "../../faults/table/index.js";
 import { EXTENDED_WAIT_MS } from "../../testing/try/index.js";
 import type { PlanResult } from "../../testing/try/types.js";
-import { shellQuote } from "../hints.js";
+import { addNpxIfNeeded, shellQuote } from "../hints.js";
 import { formatAge } from "../printers.js";
 import { bad, ok, paint, type Style, warn } from "../style.js";
 import { estimateMs, type Pace } from "./estimate.js";
@@ -74,8 +74,8 @@ export function resultText(
 
   const head = `plan ${number} of ${selectedPlanCount}: ${plan.text}${suffix}`;
   const nextSteps = files && [
-    `rerun: trimast try --plan ${shellQuote(files.plan)} -- ${command.map(shellQuote).join(" ")}`,
-    `look:  trimast replay ${shellQuote(files.recording)}      output: ${files.log}`,
+    `rerun: ${addNpxIfNeeded("trimast try")} --plan ${shellQuote(files.plan)} -- ${command.map(shellQuote).join(" ")}`,
+    `look:  ${addNpxIfNeeded("trimast replay")} ${shellQuote(files.recording)}      output: ${files.log}`,
   ];
   const lines = [...findingLines(result, DIFFERENCES_SHOWN), ...(nextSteps ?? []).map((line) => paint(style, "dim", line))];
   return [(verdict === "failed" ? bad : warn)(style, head), ...lines.map((line) => `      ${line}`)].join("\n");

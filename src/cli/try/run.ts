@@ -6,7 +6,7 @@ import { requireClusterFile } from "../../operations/observe/index.js";
 import { CommandNotStarted, startCommand } from "../../testing/keeper/index.js";
 import { assertFileDoesNotExist } from "../../testing/recorder/index.js";
 import { CliError, EXIT, type ExitCode, toCliError } from "../errors.js";
-import { shellQuote } from "../hints.js";
+import { addNpxIfNeeded, shellQuote } from "../hints.js";
 import type { Out } from "../out.js";
 import { recordExistingHistory, recordingName } from "../restore/record.js";
 import { bad, ok, warn } from "../style.js";
@@ -64,7 +64,9 @@ export async function run(
       await saveRecording({ dataDir, file: recording ?? recordingName(new Date()), failureReason }, out);
     if (chaosFailure !== undefined) return EXIT.failed;
     if (code !== 0 || !requireVerdict || chaosFindings?.hasVerdict) return code as ExitCode;
-    out.complain(bad(out.errorStyle, "no reaction to a fault could be judged; fix: let the command run longer, with --faults all"));
+    out.complain(
+      bad(out.errorStyle, "no reaction to a fault could be judged; fix: let the command use the cluster for longer, with --faults all"),
+    );
     return EXIT.notReady;
   } finally {
     await cleanup.end();
@@ -106,7 +108,12 @@ async function saveRecording(
 ): Promise<void> {
   try {
     await recordExistingHistory(dataDir, file);
-    out.complain(bad(out.errorStyle, `${failureReason}. To inspect the cluster's history, run: trimast replay ${shellQuote(file)}`));
+    out.complain(
+      bad(
+        out.errorStyle,
+        `${failureReason}. To inspect the cluster's history, run: ${addNpxIfNeeded("trimast replay")} ${shellQuote(file)}`,
+      ),
+    );
   } catch (error) {
     out.complain(warn(out.errorStyle, `${failureReason}, and the recording could not be saved: ${toCliError(error).message}`));
   }

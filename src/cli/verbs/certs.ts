@@ -4,7 +4,7 @@ import { findExposedUrls } from "../../cluster/processes/index.js";
 import { stripHttpScheme } from "../../cluster/settings/index.js";
 import { issueCertificates } from "../../operations/certificates/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
-import { shellQuote } from "../hints.js";
+import { addNpxIfNeeded, shellQuote } from "../hints.js";
 import type { Out } from "../out.js";
 import { chosenDataDir } from "../resolve.js";
 import { resolveMasterSettings } from "../settings.js";
@@ -31,7 +31,9 @@ export async function certs(flags: CertsFlags, out: Out): Promise<ExitCode> {
   for (const { name } of spec.masters) out.print(ok(out.style, `${join(flags.out, name)}: copy it to the data directory of ${name}`));
   for (const name of addedMasters)
     out.print(
-      `    if the cluster runs without ${name}: trimast rejoin ${name} --config FILE --data-dir DIR on its machine, before its first start`,
+      addNpxIfNeeded(
+        `    if the cluster runs without ${name}: trimast rejoin ${name} --config FILE --data-dir DIR on its machine, before its first start`,
+      ),
     );
   if (kubeconfig !== undefined) out.print(ok(out.style, `${kubeconfig}: for kubectl anywhere`));
   if (client !== undefined)

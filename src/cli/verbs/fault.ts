@@ -12,7 +12,7 @@ import {
 import { nearest, omitUndefined } from "../../lib/base/index.js";
 import { findTargetProcess, killTargetProcess, runOnFaultHit, type TargetProcess } from "../../operations/client-fault/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
-import { addDataDirToHint } from "../hints.js";
+import { addDataDirToHint, addNpxIfNeeded } from "../hints.js";
 import type { Out } from "../out.js";
 import { listenForInterrupt } from "../signals.js";
 import { ok, bad as styleAsError, table, warn } from "../style.js";
@@ -109,7 +109,7 @@ function printFaultKinds(flags: ClientFaultFlags, out: Out): ExitCode {
     return [extraParameter === "delay" ? `${kind} DELAY` : kind, sides, `${apiEffect ?? storeEffect}${restriction}`];
   });
   out.print(table([["FAULT", "SERVER", "WHAT THE CLIENT SEES"], ...rows]));
-  out.print("\n    next: trimast clients, or trimast fault --user NAME watch-late secrets 3s");
+  out.print(addNpxIfNeeded("\n    next: trimast clients, or trimast fault --user NAME watch-late secrets 3s"));
   return EXIT.done;
 }
 

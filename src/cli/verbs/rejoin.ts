@@ -2,7 +2,7 @@ import { readClusterFile } from "../../cluster/directory/index.js";
 import { readFlagOrEnv } from "../../cluster/settings/index.js";
 import { type RejoinEvent, rejoinMaster } from "../../operations/rejoin/index.js";
 import { EXIT, type ExitCode } from "../errors.js";
-import { shellQuote } from "../hints.js";
+import { addNpxIfNeeded, shellQuote } from "../hints.js";
 import { type KvFlags, readStoreCredentials } from "../kv/kv.js";
 import { KV_TIMEOUT_MS } from "../limits.js";
 import type { Out } from "../out.js";
@@ -39,7 +39,7 @@ export async function rejoin(name: string, flags: RejoinFlags, out: Out): Promis
   });
   if (isStarted) return EXIT.done;
   const config = flags.config === undefined ? "" : ` --config ${shellQuote(flags.config)}`;
-  out.print(`    next: start its service, or trimast master --name ${name} --data-dir ${shellQuote(dataDir)}${config}`);
+  out.print(addNpxIfNeeded(`    next: start its service, or trimast master --name ${name} --data-dir ${shellQuote(dataDir)}${config}`));
   return EXIT.done;
 }
 

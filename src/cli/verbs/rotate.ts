@@ -4,7 +4,7 @@ import type { Phase, RotationKind } from "../../master/rotation/index.js";
 import { requireClusterFile } from "../../operations/observe/index.js";
 import { type RotationEvent, rotateKeys, type WaitReason } from "../../operations/rotate/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
-import { addDataDirToHint } from "../hints.js";
+import { addDataDirToHint, addNpxIfNeeded } from "../hints.js";
 import { createClientOptionsFactory, type KvFlags, resolveStoreEndpoints } from "../kv/kv.js";
 import type { Out } from "../out.js";
 import { dataDirOf } from "../resolve.js";
@@ -75,7 +75,7 @@ export async function rotate(kind: RotationKind, flags: RotateFlags, out: Out): 
       out.print(warn(out.style, `paused after ${outcome.phase}, and the old keys are still trusted; to continue: ${resumeCommand}`));
       return EXIT.done;
     case "finished": {
-      const steps = listFollowUps(outcome.rotated, dataDir).map((followUp) => `  - ${followUp}`);
+      const steps = listFollowUps(outcome.rotated, dataDir).map((followUp) => `  - ${addNpxIfNeeded(followUp)}`);
       out.print(["", "  Remaining manual steps:", ...steps].join("\n"));
       return EXIT.done;
     }

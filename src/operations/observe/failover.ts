@@ -43,7 +43,8 @@ export async function measureFailover(
   const kept = newest?.commitTerm === undefined || write.termAt === undefined ? undefined : write.termAt === newest.commitTerm;
   const by = await waitUntilApplied(survivors, write.appliedIndex);
   return {
-    ...omitUndefined({ elected }),
+    // The poll can see the new leader after the write, which proves that the election was over by then.
+    ...(elected && { elected: { ...elected, ms: Math.min(elected.ms, write.ms) } }),
     acknowledged: { by, ms: write.ms, kept, ...omitUndefined({ checkedRevision: newest?.revision }) },
   };
 }

@@ -155,7 +155,7 @@ function portError(portInUse: PortTaken, hasStoredPorts: boolean): OperationErro
   const owner = ownerOfPort(portInUse.port);
   const killHint = owner ? `stop that process (kill ${owner.pid})` : "stop that process";
   let fix = `trimast up --ports auto     or ${killHint}`;
-  if (!hasStoredPorts) fix = "trimast up --ports auto     or choose other ports with --config";
+  if (!hasStoredPorts) fix = "repeat the command with --ports auto, or stop that process; trimast ls shows your clusters";
   else if (portInUse.use === "peer")
     fix = `${killHint}, because the other members connect to this address; or run trimast up --data-dir OTHER --ports auto`;
   return new OperationError(

@@ -94,7 +94,7 @@ prove("a failed start leaves nothing open", {
       expect(code).toBe(1);
       expect(stderr).toContain(`TE0107 port ${ports.client} (client address of m1) is used by "`);
       if (process.platform === "linux") expect(stderr).toContain(`(pid ${process.pid})`);
-      expect(stderr).toContain("trimast up --data-dir d --ports auto");
+      expect(stderr).toContain("repeat the command with --ports auto");
       // `up` validates a newly configured file itself. To make the master fail, start once and corrupt the file afterwards.
       expect(await up()).toMatchObject({ code: 0 });
       await shop.done("down", "--data-dir", "d");
