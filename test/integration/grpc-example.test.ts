@@ -24,7 +24,10 @@ test("the gRPC client of docs/guide/tutorial.md sees each event once across a ki
   const store = connect({ endpoints: endpoints.slice(1) });
   onTestFinished(() => store.close());
 
-  const watcher = spawn(process.execPath, ["watch.mjs", endpoints.join()], { cwd: shop.directory });
+  const watcher = spawn(process.execPath, ["watch.mjs"], {
+    cwd: shop.directory,
+    env: { ...process.env, ETCD_ENDPOINTS: endpoints.join() },
+  });
   const closed = once(watcher, "close");
   onTestFinished(async () => {
     watcher.kill("SIGKILL");

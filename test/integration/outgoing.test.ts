@@ -39,12 +39,10 @@ function commandsIn(page: string): readonly string[] {
 }
 /** A terminal would stay with what `up` starts; a cluster of another size is another cluster. */
 const inBackground = (command: string): string =>
-  command
-    .replace(
-      /^npx trimast up (--masters .*)$/,
-      "npm start -- $1 --detach --no-context --ports auto --data-dir other && npx trimast down --data-dir other",
-    )
-    .replace(/--name five$/, "$& && npx trimast down $&");
+  command.replace(
+    /^npx trimast up (--masters .*)$/,
+    "npm start -- $1 --detach --no-context --ports auto --data-dir other && npx trimast down --data-dir other",
+  );
 
 /** The README's examples have a bug each, so their commands end with 1. All other commands must succeed. */
 const FINDINGS = {
