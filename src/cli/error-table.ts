@@ -53,7 +53,7 @@ export const ERRORS = {
   TE0104: defineError(
     EXIT.failed,
     "a master could not start",
-    "The error of the master or node is shown above. See its log for details.",
+    "The error is shown above. If it comes from a master, see its log for details.",
     "trimast doctor",
   ),
   TE0105: defineError(

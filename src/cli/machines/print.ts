@@ -38,7 +38,7 @@ export function printSetupEvent(event: Warning | LaunchEvent, dataDir: string, o
 }
 
 export function printJoinCommands(dataDir: string, joinCommands: readonly JoinCommand[], out: Out): void {
-  const createTokenCommand = addNpxIfNeeded(`trimast token create${dataDirFlag(dataDir)}`);
+  const createTokenCommand = `${addNpxIfNeeded("trimast token create")}${dataDirFlag(dataDir)}`;
   out.print(
     `\n  Run one of these commands on each additional master. Each can be used once, within an hour.\n  To get another command, run \`${createTokenCommand}\`. Add --worker to join a worker.\n`,
   );

@@ -19,7 +19,7 @@ const addMachineSetupFlags = (command: Command, defaultAddressText: string): Com
   addDataDirFlag(command)
     .option("--name <name>", "name of this machine's master and node (default: the host name)")
     .option("--address <ip>", `address at which other machines reach this machine (default: ${defaultAddressText})`)
-    .option("--images <files...>", "container image archives to make available to pods")
+    .option("--images <files...>", "image archives or OCI layouts to make available to pods")
     .option("--no-node", "do not run pods on this machine")
     .option("--no-service", "do not install a systemd unit; print the command to run instead");
 

@@ -80,7 +80,7 @@ const describesCluster = (command: Command): Command =>
     .option("--nodes <n>", "hollow nodes that start with the masters (default: 3 with all roles)")
     .option("--runtime <containers>", "containers: a node on this machine that runs pods, without a container engine")
     .option("--container-nodes <n>", "with --runtime: how many such nodes there are on this machine (default: 1)")
-    .option("--images <files...>", "with --runtime: archives of images that pods may use")
+    .option("--images <files...>", "with --runtime: image archives or OCI layouts that pods may use")
     .option("--dual-stack", "give Services and pods IPv6 addresses too; cannot be undone")
     .option("--scheduler-config <file>", "a KubeSchedulerConfiguration (kubescheduler.config.k8s.io/v1)")
     .option("--config <file>", "a cluster configuration (cluster-configs/*.yaml)");
@@ -170,7 +170,7 @@ function addNodes(program: Command, out: Out, done: Done): void {
       "socket of containerd or CRI-O; or containers: no engine, runc or crun and conmon are enough",
       "unix:///run/containerd/containerd.sock",
     )
-    .option("--images <files...>", "with --runtime containers: archives of images that pods may use")
+    .option("--images <files...>", "with --runtime containers: image archives or OCI layouts that pods may use")
     .option("--name <name>", "node name (default: the machine's)")
     .option("--address <ip>", "address at which masters and other nodes reach this machine (default: its first)")
     .option("--root-dir <dir>", "directory for the node's state", "/var/lib/trimast")
@@ -212,7 +212,7 @@ function addRuntime(node: Command, out: Out, done: Done): void {
     .option("--listen <address>", "socket of the runtime", "unix:///run/trimast/cri.sock")
     .option("--root-dir <dir>", "images, containers and pods", "/var/lib/trimast/runtime")
     .option("--pod-cidr <range>", "addresses of pods, until a kubelet sets another range", "10.88.0.0/16")
-    .option("--images <files...>", "archives of images that pods may use")
+    .option("--images <files...>", "image archives or OCI layouts that pods may use")
     .option("--mirror <urls...>", "registry mirrors, tried for every image, before its own")
     .action(async (flags) => done(await (await import("../nodes/node-runtime.js")).nodeRuntime(flags, out)));
 }

@@ -39,7 +39,9 @@ export async function rejoin(name: string, flags: RejoinFlags, out: Out): Promis
   });
   if (isStarted) return EXIT.done;
   const config = flags.config === undefined ? "" : ` --config ${shellQuote(flags.config)}`;
-  out.print(addNpxIfNeeded(`    next: start its service, or trimast master --name ${name} --data-dir ${shellQuote(dataDir)}${config}`));
+  out.print(
+    `    next: start its service, or ${addNpxIfNeeded("trimast master")} --name ${name} --data-dir ${shellQuote(dataDir)}${config}`,
+  );
   return EXIT.done;
 }
 

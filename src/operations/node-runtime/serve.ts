@@ -33,7 +33,7 @@ export async function serveRuntime({ socket, rootDir, podCidr, archives, mirrors
   for (const archive of archives)
     await runtime.images.importFile(archive).catch((error: Error) => {
       runtime.close();
-      throw new OperationError("startFailed", `runtime: ${error.message}`, { fix: "docker save IMAGE -o FILE" });
+      throw new OperationError("startFailed", `runtime: ${error.message}`, { fix: `check ${archive}, and the free space in ${rootDir}` });
     });
   mkdirSync(dirname(socket), { recursive: true });
   const server = await serveCri(runtime, socket);

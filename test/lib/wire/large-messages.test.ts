@@ -97,5 +97,5 @@ test("the memory budget sees a half-read response as buffered, and sees progress
   progressAfter(REQUEST);
   expect(progressAfter(frame(TYPE.ping, 0, 0, Buffer.alloc(8)))).toBe(0);
   expect(progressAfter(Buffer.concat([0, 1].map((id) => frame(TYPE.window, 0, id, uint32(FRAME_BYTES)))))).toBe(FRAME_BYTES);
-  expect(account.heldBytes - account.requestStateBytes).toBeGreaterThanOrEqual(BODY.length);
+  expect(account.heldBytes - account.requestStateBytes).toBe(BODY.length);
 });

@@ -198,11 +198,11 @@ export class Http2Connection<App = unknown> {
   get queuedBytes(): number {
     return this.#out.length + this.#pendingBytes;
   }
-  /** Counts the sent parts of messages, which stay in memory until the rest is sent too. */
+  /** @internal Counts the sent parts of messages, which stay in memory until the rest is sent too. */
   get retainedBytes(): number {
     return this.#retainedBytes;
   }
-  /** Counts all data that was sent after waiting. Unlike the socket's count, it does not grow for a peer that only pings. */
+  /** @internal Counts all data that was sent after waiting. Unlike the socket's count, it does not grow for a peer that only pings. */
   get dequeuedBytes(): number {
     return this.#dequeuedBytes;
   }

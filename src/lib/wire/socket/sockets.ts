@@ -19,8 +19,6 @@ export interface Session {
     | "isSettled"
     | "queuedBytes"
     | "keptBytes"
-    | "retainedBytes"
-    | "dequeuedBytes"
     | "unwrittenBytes"
     | "receive"
     | "takeOutput"
@@ -32,6 +30,9 @@ export interface Session {
     | "isBurstOver"
     | "nextBurst"
   > & {
+    // These two cannot be picked, because the published declarations of the connection leave them out.
+    readonly retainedBytes: number;
+    readonly dequeuedBytes: number;
     /** Only protocols that count a peer's frames by the second need to know of a stall. */
     expectBacklog?(stalledMs: number): void;
   };
