@@ -52,3 +52,18 @@ test("the CA's ConfigMap is restored, and one whose name only ends alike is left
   const selected = await world.cluster.client.resource(RESOURCES.configMaps).list({ fieldSelector: "metadata.name=kube-root-ca.crt" });
   expect(new Set(selected.items.map(({ metadata }) => metadata.name))).toEqual(new Set(["kube-root-ca.crt"]));
 });
+
+test("after a creation, a quota that has lost a charge is corrected, and one with a charge under way keeps it", async () => {
+  const ns = await world.namespace("charged");
+  const quotas = world.of(RESOURCES.resourceQuotas, ns);
+  const usedBy = async (name: string) => ((await quotas.get(name)).status?.["used"] as Record<string, string> | undefined)?.["secrets"];
+  await world.create(RESOURCES.secrets, { metadata: { name: "first" } }, ns);
+  for (const [name, secrets] of Object.entries({ ahead: "5", behind: "0" })) {
+    await world.create(RESOURCES.resourceQuotas, { metadata: { name }, spec: { hard: { secrets: "9" } } }, ns);
+    await until(`${name} is counted`, async () => (await usedBy(name)) === "1");
+    await quotas.updateStatus({ ...(await quotas.get(name)), status: { hard: { secrets: "9" }, used: { secrets } } });
+  }
+  await world.create(RESOURCES.secrets, { metadata: { name: "second" } }, ns);
+  await until("the lost charge is back", async () => (await usedBy("behind")) === "2");
+  expect(await usedBy("ahead")).toBe("6");
+});

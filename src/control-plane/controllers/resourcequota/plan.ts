@@ -1,6 +1,17 @@
 import type { ResourceQuota } from "../../../kube/api/index.js";
 import type { ApiObject } from "../../../kube/client/index.js";
-import { type Amounts, addAmounts, amountsJson, amountsOf, type Json, type KubeObject, ZERO_QUANTITY } from "../../../kube/meta/index.js";
+import {
+  type Amounts,
+  addAmounts,
+  amountsJson,
+  amountsOf,
+  amountsText,
+  compareQuantities,
+  type Json,
+  type KubeObject,
+  masked,
+  ZERO_QUANTITY,
+} from "../../../kube/meta/index.js";
 import {
   hangsFromMs,
   isNeverCounted,
@@ -82,6 +93,19 @@ export function plan(
   );
   const status = { hard, used: amountsJson(used) as Readonly<Record<string, string>> };
   return isJsonEqual(quota.status, status) ? undefined : status;
+}
+
+export function raisesUsage(quota: ResourceQuota, planned: ResourceQuota["status"] | undefined): boolean {
+  const charged = amountsOf(quota.status?.used as Json | undefined);
+  const counted = amountsOf(planned?.used as Json | undefined);
+  return [...counted].some(([name, amount]) => compareQuantities(amount, charged.get(name) ?? ZERO_QUANTITY) > 0);
+}
+
+/** Describes what one object takes from a quota, so that two of its versions can be compared. */
+export function chargeText(quota: ResourceQuota, of: Resource, counted: ApiObject): string {
+  const object = counted as unknown as KubeObject;
+  if (!scopesMatch(of, quota as unknown as KubeObject, object)) return "";
+  return amountsText(masked(usageOf(of, object), Object.keys(quota.spec?.hard ?? {})));
 }
 
 function usageWith(counted: readonly Counted[], classes: readonly KubeObject[], nowMs: number) {

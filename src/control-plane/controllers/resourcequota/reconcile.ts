@@ -1,4 +1,4 @@
-import { type PersistentVolumeClaim, type Pod, RESOURCES, type ResourceQuota, type Service } from "../../../kube/api/index.js";
+import { RESOURCES, type ResourceQuota } from "../../../kube/api/index.js";
 import { type ApiObject, Informer, keyOf, type Resource } from "../../../kube/client/index.js";
 import {
   type ControllerContext,
@@ -10,8 +10,7 @@ import {
 } from "../framework/types.js";
 import { discover } from "../shared/discovery.js";
 import { ignoreNotFoundError } from "../shared/gone.js";
-import { isOver } from "../shared/pods.js";
-import { type Counted, nextHangingMs, plan, resourcesOf } from "./plan.js";
+import { type Counted, chargeText, nextHangingMs, plan, raisesUsage, resourcesOf } from "./plan.js";
 
 export const resourceQuotaRow: ControllerDefinition = {
   name: "resourcequota",
@@ -28,6 +27,10 @@ export const resourceQuotaRow: ControllerDefinition = {
 const RESYNC_MS = 300_000;
 /** A pod hangs once its time has passed, not when it comes. */
 const LATE_MS = 100;
+/** A quota's key with this prefix asks whether a recount has dropped the charge of a new object. */
+const CHECK_PREFIX = "check:";
+/** The check waits this long, so that the quota's cache catches up and a burst of creations needs few checks. */
+const CHECK_DELAY_MS = 1_000;
 
 /** These kinds are always watched, because other controllers cache them anyway. Others are watched only once a quota counts them. */
 const WATCHED: readonly Resource[] = [
@@ -67,12 +70,7 @@ class ResourceQuotas implements RunningController {
       watching(this.#quotas, (quota, { kind, old }) =>
         kind === "delete" || (old !== undefined && JSON.stringify(old.spec) === JSON.stringify(quota.spec)) ? undefined : [keyOf(quota)],
       ),
-      ...[...this.#caches].map(([name, informer]) =>
-        watching(informer, (object, { kind, old }) => {
-          const quotas = this.#around(object);
-          return quotas.length > 0 && (kind === "delete" || freed(name, old, object)) ? quotas : undefined;
-        }),
-      ),
+      ...WATCHED.map((of) => this.#watchUsage(of, context.informers.of<ApiObject>(of))),
     ];
   }
   begin(enqueue: Enqueue): void {
@@ -83,11 +81,38 @@ class ResourceQuotas implements RunningController {
     this.#enqueue = undefined;
     for (const informer of this.#others.values()) void informer.stop();
   }
-  #around(object: ApiObject): readonly string[] {
-    return this.#quotas.lister.inNamespace(object.metadata.namespace ?? "").map(keyOf);
+  /**
+   * A recount drops the charges of creations that the caches have not seen yet, which lets further ones exceed the quota. So a quota is
+   * recounted only for the changes that concern it.
+   */
+  #watchUsage(of: Resource, informer: Informer<ApiObject>): Watch {
+    return watching(informer, (object, { kind, old }) => {
+      const quotas = this.#quotas.lister.inNamespace(object.metadata.namespace ?? "").filter((quota) => this.#counts(quota, of));
+      if (kind === "delete") return quotas.map(keyOf);
+      if (kind === "add") for (const quota of quotas) this.#enqueue?.after(CHECK_PREFIX + keyOf(quota), CHECK_DELAY_MS);
+      if (old === undefined || quotas.length === 0) return undefined;
+      const [hungMs, hangsMs] = [old, object].map((version) => nextHangingMs([{ of, objects: [version] }], 0));
+      if (hangsMs !== undefined && hangsMs !== hungMs)
+        for (const quota of quotas) this.#enqueue?.after(keyOf(quota), hangsMs - this.#x.clock.wallMs() + LATE_MS);
+      return quotas.filter((quota) => chargeText(quota, of, old) !== chargeText(quota, of, object)).map(keyOf);
+    });
+  }
+  #counts(quota: ResourceQuota, of: Resource): boolean {
+    return this.#resourcesOf(quota).map(nameOf).includes(nameOf(of));
+  }
+
+  #recountIfUndercharged(key: string): undefined {
+    const quota = this.#quotas.lister.get(key);
+    if (quota === undefined) return;
+    const counted = this.#resourcesOf(quota).flatMap((of) => {
+      const cache = this.#caches.get(nameOf(of)) ?? this.#others.get(nameOf(of));
+      return cache === undefined ? [] : [{ of, objects: cache.lister.inNamespace(quota.metadata.namespace ?? "") }];
+    });
+    if (raisesUsage(quota, plan(quota, counted, this.#x.clock.wallMs(), this.#classes.lister.list()))) this.#enqueue?.(key);
   }
 
   async reconcile(key: string): Promise<number | undefined> {
+    if (key.startsWith(CHECK_PREFIX)) return this.#recountIfUndercharged(key.slice(CHECK_PREFIX.length));
     const quota = this.#quotas.lister.get(key);
     if (quota === undefined) return undefined;
     const { namespace = "" } = quota.metadata;
@@ -128,11 +153,11 @@ class ResourceQuotas implements RunningController {
     const { client, clock, random, log } = this.#x;
     const informer = new Informer<ApiObject>({ client: client.metadata(of), clock, random: random.fork(nameOf(of)), log });
     this.#others.set(nameOf(of), informer);
-    watching(informer, (object, { kind }) => (kind === "delete" ? this.#around(object) : undefined)).start(enqueue);
+    this.#watchUsage(of, informer).start(enqueue);
     informer.start();
     // An object that is deleted between a count and the cache's initial sync causes no event.
     void informer.synced().then(() => {
-      for (const quota of this.#quotas.lister.list()) if (this.#resourcesOf(quota).map(nameOf).includes(nameOf(of))) enqueue(keyOf(quota));
+      for (const quota of this.#quotas.lister.list()) if (this.#counts(quota, of)) enqueue(keyOf(quota));
     });
     return informer;
   }
@@ -145,25 +170,4 @@ class ResourceQuotas implements RunningController {
     // If admission charged the quota meanwhile, the write conflicts: the key is retried with the new state.
     await of.updateStatus({ ...quota, status }).catch(ignoreNotFoundError);
   }
-}
-
-/** Parts of objects that decide how much they take, and from which quotas. A pod's generation changes with its deletion and its deadline. */
-const DECIDING: Readonly<Record<string, (object: ApiObject) => unknown>> = {
-  "/pods": (object) => {
-    const { metadata, status } = object as Pod;
-    const statuses = [...(status?.containerStatuses ?? []), ...(status?.initContainerStatuses ?? [])];
-    return [metadata.generation, statuses.map(({ resources }) => resources)];
-  },
-  "/services": (object) => (object as Service).spec,
-  "/persistentvolumeclaims": (object) => {
-    const { spec, status } = object as PersistentVolumeClaim;
-    return [spec, status?.allocatedResources, status?.currentVolumeAttributesClassName, status?.modifyVolumeStatus];
-  },
-};
-/** What an object takes may have become less. */
-function freed(name: string, old: ApiObject | undefined, now: ApiObject): boolean {
-  const deciding = DECIDING[name];
-  if (old === undefined || deciding === undefined) return false;
-  if (name === "/pods" && isOver(now as Pod) && !isOver(old as Pod)) return true;
-  return JSON.stringify(deciding(old)) !== JSON.stringify(deciding(now));
 }
