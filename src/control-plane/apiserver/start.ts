@@ -64,6 +64,8 @@ export interface ApiServerOptions extends Omit<BootstrapFacts, "trust">, Authent
   readonly nodeCaPem?: string;
   /** The default range is 30000 to 32767. */
   readonly nodePorts?: PortRange | undefined;
+  /** @internal These are never chosen as node ports, because a node beside the masters would not open them. */
+  readonly masterPorts?: readonly number[];
   /**
    * Discovery documents publish this server URL, and the URL of the token keys if they are hosted elsewhere. The default derives from
    * `advertise`.

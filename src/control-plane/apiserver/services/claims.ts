@@ -21,6 +21,7 @@ interface ClaimsParts {
   readonly ids: Identifiers;
   readonly serviceCidrs?: readonly string[] | undefined;
   readonly nodePorts?: PortRange | undefined;
+  readonly masterPorts?: readonly number[];
 }
 
 /** An address of IPv6 may be written in several ways. */
@@ -36,10 +37,12 @@ export class Claims {
   readonly #ids: Identifiers;
   /** Address of the service `kubernetes` in the namespace `default`. */
   readonly #apiAddress: string;
+  readonly #masterPorts: readonly number[];
   readonly nodePorts: PortRange;
-  constructor(store: ObjectStore, { clock, ids, serviceCidrs, nodePorts = NODE_PORTS }: ClaimsParts) {
+  constructor(store: ObjectStore, { clock, ids, serviceCidrs, nodePorts = NODE_PORTS, masterPorts = [] }: ClaimsParts) {
     this.#apiAddress = apiAddressIn(serviceCidrs);
     this.nodePorts = nodePorts;
+    this.#masterPorts = masterPorts;
     this.#store = store;
     this.#ids = ids;
     this.#clock = clock;
@@ -75,7 +78,8 @@ export class Claims {
     return isTaken;
   }
   async anyPort(owner: Owner): Promise<number> {
-    for (const port of candidatePorts(RANDOM_TRIES, this.#ids, this.nodePorts)) if (await this.takePort(port, owner, false)) return port;
+    for (const port of candidatePorts(RANDOM_TRIES, this.#ids, this.nodePorts))
+      if (!this.#masterPorts.includes(port) && (await this.takePort(port, owner, false))) return port;
     throw internalError("failed to allocate a nodePort: range is full");
   }
   releaseIp(ip: string): Promise<void> {

@@ -1,3 +1,4 @@
+import { portsOfCluster } from "../../../cluster/processes/index.js";
 import type { AuditWebhookSettings, ClusterSpec, MasterSpec } from "../../../cluster/settings/index.js";
 import { Auditor, type AuditWebhook, parsePolicy, parseTracing } from "../../../control-plane/apiserver/index.js";
 import { readKubeconfig } from "../../../kube/client/index.js";
@@ -44,6 +45,7 @@ export function buildApiConfig(settings: ApiSettings, host: ApiHost, auditLog: s
     // `historyMs` is how long past revisions are kept before compaction.
     historyMs: settings.historyMs,
     eventTtlMs: settings.eventTtlMs,
+    masterPorts: portsOfCluster({ masters: [], ...settings }),
     dualStack: settings.dualStack ?? false,
     audit: audit && new Auditor({ ...host, ...audit, file: auditLog }),
   } satisfies Partial<ApiConfig>;

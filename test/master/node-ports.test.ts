@@ -1,0 +1,15 @@
+import { expect, onTestFinished, test } from "vitest";
+import { RESOURCES } from "../../src/kube/api/index.js";
+import { buildApiConfig } from "../../src/master/process/api/api-settings.js";
+import { openSecureApi } from "../kit/secure-api.js";
+
+test("a Service is never given a master's port, which no node would open for it", async () => {
+  const masters = [{ name: "m3", clientUrls: ["http://127.0.0.1:32379"], peerUrls: ["http://127.0.0.1:32380"] }];
+  const config = buildApiConfig({ masters } as never, {} as never, undefined);
+  const api = await openSecureApi({ ...config, nodePorts: { from: 32_379, to: 32_381 } });
+  onTestFinished(() => api.stop());
+  const services = api.as("admin", ["system:masters"]).resource(RESOURCES.services, "default");
+  const create = (name: string) => services.create({ metadata: { name }, spec: { type: "NodePort", ports: [{ port: 80 }] } });
+  expect(await create("first")).toMatchObject({ spec: { ports: [{ nodePort: 32_381 }] } });
+  await expect(create("second")).rejects.toThrow("range is full");
+});
