@@ -37,12 +37,12 @@ export class Claims {
   readonly #ids: Identifiers;
   /** Address of the service `kubernetes` in the namespace `default`. */
   readonly #apiAddress: string;
-  readonly #masterPorts: readonly number[];
+  readonly masterPorts: readonly number[];
   readonly nodePorts: PortRange;
   constructor(store: ObjectStore, { clock, ids, serviceCidrs, nodePorts = NODE_PORTS, masterPorts = [] }: ClaimsParts) {
     this.#apiAddress = apiAddressIn(serviceCidrs);
     this.nodePorts = nodePorts;
-    this.#masterPorts = masterPorts;
+    this.masterPorts = masterPorts;
     this.#store = store;
     this.#ids = ids;
     this.#clock = clock;
@@ -79,7 +79,7 @@ export class Claims {
   }
   async anyPort(owner: Owner): Promise<number> {
     for (const port of candidatePorts(RANDOM_TRIES, this.#ids, this.nodePorts))
-      if (!this.#masterPorts.includes(port) && (await this.takePort(port, owner, false))) return port;
+      if (!this.masterPorts.includes(port) && (await this.takePort(port, owner, false))) return port;
     throw internalError("failed to allocate a nodePort: range is full");
   }
   releaseIp(ip: string): Promise<void> {

@@ -144,6 +144,8 @@ async function allocatePorts(a: Allocation, held: readonly number[]): Promise<vo
     }
     if (!(await a.claims.takePort(port, a.owner, a.writer.dryRun, a.writer.tally)))
       refuse(object, [invalid(path, port, "provided port is already allocated")]);
+    if (a.claims.masterPorts.includes(port))
+      a.writer.warn(`${path}: a master uses port ${port}, so the nodes on its machine will not open it; choose another port`);
     if (!a.writer.dryRun) taken.ports.push(port);
     mine.add(port);
   };

@@ -90,11 +90,11 @@ class ResourceQuotas implements RunningController {
       const quotas = this.#quotas.lister.inNamespace(object.metadata.namespace ?? "").filter((quota) => this.#counts(quota, of));
       if (kind === "delete") return quotas.map(keyOf);
       if (kind === "add") for (const quota of quotas) this.#enqueue?.after(CHECK_PREFIX + keyOf(quota), CHECK_DELAY_MS);
-      if (old === undefined || quotas.length === 0) return undefined;
-      const [hungMs, hangsMs] = [old, object].map((version) => nextHangingMs([{ of, objects: [version] }], 0));
+      if (quotas.length === 0) return undefined;
+      const [hungMs, hangsMs] = [old, object].map((version) => version && nextHangingMs([{ of, objects: [version] }], 0));
       if (hangsMs !== undefined && hangsMs !== hungMs)
         for (const quota of quotas) this.#enqueue?.after(keyOf(quota), hangsMs - this.#x.clock.wallMs() + LATE_MS);
-      return quotas.filter((quota) => chargeText(quota, of, old) !== chargeText(quota, of, object)).map(keyOf);
+      return old && quotas.filter((quota) => chargeText(quota, of, old) !== chargeText(quota, of, object)).map(keyOf);
     });
   }
   #counts(quota: ResourceQuota, of: Resource): boolean {

@@ -61,11 +61,12 @@ describe("in a cluster with two families", () => {
 /** A dry run may look whether a port is free; every other call here is one too many. */
 const CLAIMS = {
   nodePorts: { from: 30_000, to: 32_767 },
+  masterPorts: [32_379],
   takePort: (port: number) => Promise.resolve(port !== 30_001),
 } as unknown as Claims;
-const dryRun = async (spec: JsonObject): Promise<JsonObject> => {
+const dryRun = async (spec: JsonObject, warn = (_text: string) => {}): Promise<JsonObject> => {
   const object: KubeObject = { kind: "Service", apiVersion: "v1", metadata: { name: "s", namespace: "shop" }, spec };
-  const writer = { user: user("ann"), fieldManager: "", dryRun: true, nowMs: 0, warn: () => {} };
+  const writer = { user: user("ann"), fieldManager: "", dryRun: true, nowMs: 0, warn };
   const reservation = await serviceHooks(CLAIMS, async () => clusterRanges([])).beginCreate?.(object, writer);
   await reservation?.commit();
   await reservation?.revert();
@@ -121,4 +122,11 @@ describe("a port without a node port keeps the one that its name had", () => {
     },
     { name: "taken by another port", old: [web], next: [without(web), { ...admin, nodePort: 30_080 }], ports: [32_769, 30_080] },
   ])("$name", async ({ old, next, ports }) => expect(await update(old, next)).toEqual(ports));
+});
+
+test("a Service that names a master's port is accepted with a warning", async () => {
+  const warnings: string[] = [];
+  const ports = [32_378, 32_379].map((nodePort, i) => ({ port: 80 + i, nodePort }));
+  await dryRun({ type: "NodePort", ports }, (text) => void warnings.push(text));
+  expect(warnings).toEqual([expect.stringContaining("spec.ports[1].nodePort: a master uses port 32379")]);
 });
