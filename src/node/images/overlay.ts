@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { mkdir, rm } from "node:fs/promises";
 import { join, relative } from "node:path";
 import { classifyWriteFailure, freeBytesAt } from "../../lib/host/folders/index.js";
@@ -24,6 +25,8 @@ export async function probeOverlay(directory: string, users: UserIds): Promise<O
   const probe = join(directory, "probe");
   const paths: OverlayPaths = { lower: ["lower"], upper: join(probe, "upper"), work: join(probe, "work"), target: join(probe, "target") };
   try {
+    // A process that was killed during its probe has left a mount, which would keep the directory from being removed.
+    if (existsSync(paths.target)) await overlay.unmount(paths.target).catch(() => {});
     for (const path of [join(probe, "lower"), paths.upper, paths.work, paths.target]) await mkdir(path, { recursive: true });
     await overlay.mount(probe, paths);
     await overlay.unmount(paths.target);

@@ -1,10 +1,10 @@
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { ImageStore } from "../../../src/node/images/index.js";
+import { ImageStore, unmountAll } from "../../../src/node/images/index.js";
 import { missingRoot } from "../../kit/missing.js";
 import { lacks } from "../../kit/needs.js";
 import { makeImage, ociArchive } from "./image.js";
@@ -40,6 +40,19 @@ describe.skipIf(lacks(missingRoot()))("archives of images", () => {
     execFileSync("tar", ["-xf", file(ociArchive(image, "app:1")), "-C", layout]);
     await store.importFile(layout);
     expect(store.find("app:1")?.id).toBe(sha256(image.config));
+  });
+
+  test("the store opens after a process was killed while it tested for overlayfs", async ({ skip }) => {
+    if (!store.usesOverlay) skip("needs overlayfs");
+    const target = join(base, "store/layers/probe/target");
+    mkdirSync(target, { recursive: true });
+    execFileSync("mount", ["-t", "tmpfs", "left", target]);
+    try {
+      await ImageStore.open(join(base, "store"));
+      expect(existsSync(target)).toBe(false);
+    } finally {
+      await unmountAll(target);
+    }
   });
 
   test("archives compressed with zstd, on any version of Node.js", async () => {
