@@ -27,7 +27,7 @@ export const resourceQuotaRow: ControllerDefinition = {
 const RESYNC_MS = 300_000;
 /** A pod hangs once its time has passed, not when it comes. */
 const LATE_MS = 100;
-/** A quota's key with this prefix asks whether a recount has dropped the charge of a new object. */
+/** For a work queue key with this prefix, the quota is recounted only if its `status.used` is below the usage of the cached objects. */
 const CHECK_PREFIX = "check:";
 /** The check waits this long, so that the quota's cache catches up and a burst of creations needs few checks. */
 const CHECK_DELAY_MS = 1_000;
@@ -91,9 +91,9 @@ class ResourceQuotas implements RunningController {
       if (kind === "delete") return quotas.map(keyOf);
       if (kind === "add") for (const quota of quotas) this.#enqueue?.after(CHECK_PREFIX + keyOf(quota), CHECK_DELAY_MS);
       if (quotas.length === 0) return undefined;
-      const [hungMs, hangsMs] = [old, object].map((version) => version && nextHangingMs([{ of, objects: [version] }], 0));
-      if (hangsMs !== undefined && hangsMs !== hungMs)
-        for (const quota of quotas) this.#enqueue?.after(keyOf(quota), hangsMs - this.#x.clock.wallMs() + LATE_MS);
+      const [oldReleaseMs, releaseMs] = [old, object].map((version) => version && nextHangingMs([{ of, objects: [version] }], 0));
+      if (releaseMs !== undefined && releaseMs !== oldReleaseMs)
+        for (const quota of quotas) this.#enqueue?.after(keyOf(quota), releaseMs - this.#x.clock.wallMs() + LATE_MS);
       return old && quotas.filter((quota) => chargeText(quota, of, old) !== chargeText(quota, of, object)).map(keyOf);
     });
   }
