@@ -1,4 +1,4 @@
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { RESOURCES } from "../../src/kube/api/index.js";
 import { buildApiConfig } from "../../src/master/process/api/api-settings.js";
 import { openSecureApi } from "../kit/secure-api.js";
@@ -12,4 +12,18 @@ test("a Service is never given a master's port, which no node would open for it"
   const create = (name: string) => services.create({ metadata: { name }, spec: { type: "NodePort", ports: [{ port: 80 }] } });
   expect(await create("first")).toMatchObject({ spec: { ports: [{ nodePort: 32_381 }] } });
   await expect(create("second")).rejects.toThrow("range is full");
+});
+
+test("a full range of node ports costs fewer writes than it has ports", async () => {
+  const ports = Array.from({ length: 100 }, (_, i) => ({ name: `p${i}`, port: 1 + i }));
+  const api = await openSecureApi({ nodePorts: { from: 30_000, to: 30_000 + ports.length - 1 } });
+  onTestFinished(() => api.stop());
+  const services = api.as("admin", ["system:masters"]).resource(RESOURCES.services, "default");
+  const create = (name: string) => services.create({ metadata: { name }, spec: { type: "NodePort", ports } });
+  await create("first");
+  const writes = vi.spyOn(api.etcd, "txn");
+  onTestFinished(() => writes.mockRestore());
+  await expect(create("second")).rejects.toThrow("range is full");
+  expect(writes).toHaveBeenCalled();
+  expect(writes.mock.calls.length).toBeLessThan(ports.length);
 });

@@ -8,6 +8,8 @@ import { apiAddressIn, candidateIps, candidatePorts, NODE_PORTS, type PortRange,
 
 /** Random tries before all are gone through in order. */
 const RANDOM_TRIES = 32;
+/** One read lists at most this many claims, which covers all ports. Candidates beyond them are tried with a write. */
+const CLAIMS_LISTED_MAX = 65_536;
 const IPS = "/registry/ipaddresses/";
 export const PORTS = "/registry/ranges/servicenodeports/";
 
@@ -58,7 +60,9 @@ export class Claims {
   }
   /** From the first range that has one. */
   async anyIp(owner: Owner, ranges: readonly ServiceRange[]): Promise<string> {
-    for (const range of ranges) for (const ip of candidateIps(RANDOM_TRIES, range, this.#ids)) if (await this.takeIp(ip, owner)) return ip;
+    for (const range of ranges)
+      for await (const ip of this.#skipTaken(IPS, candidateIps(RANDOM_TRIES, range, this.#ids)))
+        if (await this.takeIp(ip, owner)) return ip;
     throw internalError(`failed to allocate a serviceIP for Service "${owner.name}": range is full`);
   }
   /** A dry run asks only whether it is free. */
@@ -78,9 +82,21 @@ export class Claims {
     return isTaken;
   }
   async anyPort(owner: Owner): Promise<number> {
-    for (const port of candidatePorts(RANDOM_TRIES, this.#ids, this.nodePorts))
+    for await (const port of this.#skipTaken(PORTS, candidatePorts(RANDOM_TRIES, this.#ids, this.nodePorts)))
       if (!this.masterPorts.includes(port) && (await this.takePort(port, owner, false))) return port;
     throw internalError("failed to allocate a nodePort: range is full");
+  }
+  /** If all random tries fail, the range is almost full. One read of the claims then saves a failed write for each taken one. */
+  async *#skipTaken<T extends string | number>(prefix: string, candidates: Iterable<T>): AsyncGenerator<T> {
+    let taken: ReadonlySet<string> | undefined;
+    let tries = 0;
+    for (const candidate of candidates) {
+      if (tries++ === RANDOM_TRIES) {
+        const { items } = await this.#store.page(prefix, { limit: CLAIMS_LISTED_MAX });
+        taken = new Set(items.map(({ key }) => key));
+      }
+      if (!taken?.has(`${prefix}${candidate}`)) yield candidate;
+    }
   }
   releaseIp(ip: string): Promise<void> {
     return this.#release(`${IPS}${canonical(ip)}`);
