@@ -8,6 +8,8 @@ import type { Link, LinkHandlers, Net } from "../../../src/lib/host/index.js";
 import { type AdmitSocket, callPeerPort, grpcNet, wireNet } from "../../../src/lib/host/node/index.js";
 import { ADMISSION_MS_MAX } from "../../../src/lib/host/node/limits.js";
 import { readOrCreateUserKey } from "../../../src/lib/host/node/user-key.js";
+import { connectWithProof } from "../../../src/lib/host/node/user-proof.js";
+import { PREFACE } from "../../../src/lib/wire/http2/constants.js";
 import { missingLinux } from "../../kit/missing.js";
 import { lacks } from "../../kit/needs.js";
 import { freePorts } from "../../kit/ports.js";
@@ -15,6 +17,8 @@ import { until } from "../../kit/until.js";
 
 const limits = { linkQueueBytesMax: 1024, frameBytesMax: 1024 };
 const host = "127.0.0.1";
+const EMPTY_SETTINGS = Buffer.from([0, 0, 0, 4, 0, 0, 0, 0, 0]);
+const GREETING = Buffer.concat([Buffer.from(PREFACE), EMPTY_SETTINGS]);
 const refuse: AdmitSocket = async () => "another user";
 
 describe.skipIf(lacks(missingLinux()))("the proof of a member's user", () => {
@@ -70,19 +74,24 @@ describe.skipIf(lacks(missingLinux()))("the proof of a member's user", () => {
   });
 
   test("does not count if it was sent to the port's earlier owner, even from the same source port", async () => {
+    // An ephemeral source port may be shared with other processes' connections, and then cannot be bound again.
+    const addresses = { port, host, localPort: otherPort, localAddress: host };
+    const isAnswered = async (socket: Socket, bytes: Buffer): Promise<boolean> => {
+      socket.on("data", () => socket.resetAndDestroy()).on("error", (error) => expect(error).toMatchObject({ code: "ECONNRESET" }));
+      socket.write(bytes);
+      await new Promise((resolve) => socket.once("close", resolve));
+      return socket.bytesRead > 0;
+    };
     const earlier = createServer();
     await once(earlier.listen(port, host), "listening");
-    const dialled = isServed();
+    const dialled = isAnswered(connectWithProof(addresses), GREETING);
     const [socket] = (await once(earlier, "connection")) as [Socket];
     const [first] = (await once(socket, "data")) as [Buffer];
-    const localPort = socket.remotePort ?? 0;
     socket.resetAndDestroy();
     await Promise.all([dialled, once(earlier.close(), "close")]);
     await listen(wireNet({ limits, admit: refuse }));
-    const again = connect({ port, host, localPort, localAddress: host });
-    again.on("data", () => again.destroy()).write(first);
-    await once(again, "close");
-    expect(again.bytesRead).toBe(0);
+    expect(await isAnswered(connectWithProof(addresses), GREETING)).toBe(true);
+    expect(await isAnswered(connect(addresses), first)).toBe(false);
   });
 
   test("without one, a dial outlasts a slow lookup", async () => {
