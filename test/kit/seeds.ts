@@ -25,6 +25,7 @@ const PINNED: readonly { readonly campaign: Campaign; readonly seed: number; rea
     found: "a leader with a slow disk never handed over, because each response came between two stalls",
   },
   { campaign: "safety", seed: 119366925, found: "under a leader of 0.3.0, a torn log's floor stays until the next term" },
+  { campaign: "guarantees", seed: 42464066, found: "a suspended Job released a pod that had just succeeded, and ran its index again" },
 ];
 
 /** Seeds have 32 bits. This limit leaves room for a sweep to count up from the run's seed. */

@@ -10,13 +10,14 @@ import {
   watching,
 } from "../framework/types.js";
 import { claim } from "../shared/claim.js";
-import { ignoreNotFoundError, ignoreNotFoundOrConflict } from "../shared/gone.js";
+import { ignoreNotFoundError } from "../shared/gone.js";
 import { candidatesOf, indexOwners, ownerIn } from "../shared/indexes.js";
 import { PodControl } from "../shared/pod-control.js";
 import { isBeingDeleted, selects } from "../shared/pods.js";
 import { isJsonEqual } from "../shared/same.js";
 import { TakeoverGuard } from "../shared/takeover.js";
 import type { End } from "./ends.js";
+import { removeTracking, removeTrackingIfInSamePhase } from "./finalizer.js";
 import { type Create, isTracked, plan } from "./plan.js";
 import { finishedCondition, INDEX, INDEX_FAILURES, INDEX_IGNORED, MANAGER, TRACKING } from "./tracking.js";
 
@@ -120,9 +121,8 @@ class JobController implements RunningController {
     const planned = plan({ job, pods, ...observed });
     if (planned.creates.length > 0) await this.#takeover.assertCacheIsCurrent(job, pods);
     if (planned.ends.length > 0) this.#ends.set(uid, planned.ends);
-    // Without its finalizer a pod is not counted.
-    if (!planned.deletesAreFailures) await Promise.all(planned.deletes.filter(isTracked).map((pod) => this.#release(pod)));
-    if (planned.deletes.length > 0) await this.#delete(key, job, planned.deletes);
+    if (planned.deletesAreFailures) await this.#delete(key, job, planned.deletes);
+    else await this.#stop(key, job, planned.deletes);
     const made = planned.creates.length === 0 ? undefined : await this.#create(key, job, planned.creates);
     // Also when a quota refuses pods: the job's deadline counts from its start.
     const status = withoutUnmade(planned.status, planned.creates.length - (made?.done ?? 0));
@@ -147,20 +147,27 @@ class JobController implements RunningController {
       return { template: templateOf(job, create), generateName: create.index === undefined ? base : `${base}${create.index}-` };
     });
   }
+  /** Deletes pods without counting them as failed, by removing their finalizer first. A pod that has finished meanwhile is left to be counted. */
+  async #stop(key: string, job: Job, pods: readonly Pod[]): Promise<void> {
+    const results = await Promise.allSettled(pods.map((pod) => this.#release(pod, removeTrackingIfInSamePhase)));
+    // The released pods are deleted even if another one was refused, because their work would no longer count.
+    const released = pods.filter((_, i) => results[i]?.status === "fulfilled");
+    await this.#delete(key, job, released);
+    const refused = results.find((result) => result.status === "rejected");
+    if (refused !== undefined) throw refused.reason;
+  }
   async #delete(key: string, job: Job, surplus: readonly Pod[]): Promise<void> {
+    if (surplus.length === 0) return;
     this.#expected.expect(key, { deletions: surplus.map((p) => p.metadata.uid) });
     const failed = await this.#control.delete(key, job, surplus);
     if (failed !== undefined) throw failed;
   }
-  async #release(pod: Pod): Promise<void> {
+  async #release(pod: Pod, remove = removeTracking): Promise<void> {
+    if (!isTracked(pod)) return;
     const { uid } = pod.metadata;
-    const patch = { metadata: { uid, "$deleteFromPrimitiveList/finalizers": [TRACKING] } };
     this.#released.add(uid);
     try {
-      await this.#x.client
-        .resource<Pod>(RESOURCES.pods, pod.metadata.namespace)
-        .patch(pod.metadata.name, "strategic", patch)
-        .catch(ignoreNotFoundOrConflict);
+      await remove(this.#x.client.resource<Pod>(RESOURCES.pods, pod.metadata.namespace), pod);
     } catch (error) {
       this.#released.delete(uid);
       throw error;

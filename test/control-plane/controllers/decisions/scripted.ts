@@ -23,7 +23,7 @@ const CODES = { Forbidden: 403, NotFound: 404, Conflict: 409, AlreadyExists: 409
 /** Describes a write, or returns undefined to leave it out of the table. */
 export type Describe = (verb: string, kind: string, object: ApiObject) => string | undefined;
 
-class Cache {
+export class Cache {
   readonly lister = new Indexer<ApiObject>();
   readonly addIndex = this.lister.addIndex.bind(this.lister);
   revision = "1";

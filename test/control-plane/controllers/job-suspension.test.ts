@@ -1,0 +1,91 @@
+// The controller of a suspended Job acts on a cache that lacks the last change of one pod.
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { jobRow } from "../../../src/control-plane/controllers/job/reconcile.js";
+import { TRACKING } from "../../../src/control-plane/controllers/job/tracking.js";
+import { RESOURCES } from "../../../src/kube/api/index.js";
+import { createNodeClock } from "../../../src/lib/host/node/index.js";
+import { openSecureApi, type SecureApi } from "../../kit/secure-api.js";
+import { Cache } from "./decisions/scripted.js";
+
+let api: SecureApi;
+beforeAll(async () => {
+  api = await openSecureApi();
+  await api
+    .as("admin", ["system:masters"])
+    .resource(RESOURCES.serviceAccounts, "default")
+    .create({ metadata: { name: "worker" } });
+});
+afterAll(() => api.stop());
+
+const OTHER = "example.com/other";
+const spec = { restartPolicy: "Never", serviceAccountName: "worker", containers: [{ name: "c", image: "app" }] };
+
+async function suspendedJob() {
+  const client = api.as("admin", ["system:masters"]);
+  const [jobs, pods] = [client.resource(RESOURCES.jobs, "default"), client.resource(RESOURCES.pods, "default")];
+  const job = await jobs.create({ metadata: { generateName: "job-" }, spec: { suspend: true, completions: 2, template: { spec } } });
+  const { name, uid } = job.metadata;
+  const ownerReferences = [{ apiVersion: "batch/v1", kind: "Job", name, uid, controller: true }];
+  const names = [`${name}-changed`, `${name}-idle`];
+  const metadata = { labels: job.spec.template.metadata.labels, ownerReferences, finalizers: [OTHER, TRACKING] };
+  for (const each of names) await pods.create({ metadata: { ...metadata, name: each }, spec });
+
+  const caches = { Job: new Cache(), Pod: new Cache() };
+  const controller = jobRow.create({
+    client,
+    clock: createNodeClock(),
+    informers: { of: ({ kind }) => caches[kind] },
+    events: { event() {} },
+  });
+  for (const watch of controller.watches) watch.start(Object.assign(() => {}, { after() {} }));
+  const readPods = () => Promise.all(names.map((each) => pods.get(each)));
+  return {
+    async refreshCaches() {
+      for (const object of [await jobs.get(name), ...(await readPods())]) {
+        const [{ lister, handlers }, key] = [caches[object.kind], `default/${object.metadata.name}`];
+        const old = lister.get(key);
+        lister.set(object, key);
+        if (old !== undefined) handlers.update(old, object);
+      }
+    },
+    reconcile: () => controller.reconcile(`default/${name}`),
+    setStatus: async (status) => pods.updateStatus({ ...(await pods.get(names[0])), status }),
+    setFinalizers: (finalizers) => pods.patch(names[0], "merge", { metadata: { finalizers } }),
+    status: async () => (await jobs.get(name)).status,
+    pods: async () => (await readPods()).map(({ metadata }) => [metadata.deletionTimestamp ? "deleted" : "kept", ...metadata.finalizers]),
+  };
+}
+const STOPPED = ["deleted", OTHER];
+
+test.each(["Succeeded", "Failed"])("a pod that has %s unseen is kept and counted, and the other pod is stopped", async (phase) => {
+  const job = await suspendedJob();
+  await job.refreshCaches();
+  await job.setStatus({ phase });
+  await expect(job.reconcile()).rejects.toThrow();
+  expect(await job.pods()).toEqual([["kept", OTHER, TRACKING], STOPPED]);
+  // One pass lists the pod in the status, and the next one counts it.
+  for (let pass = 0; pass < 2; pass++) await job.refreshCaches().then(job.reconcile);
+  expect(await job.status()).toMatchObject({ [phase.toLowerCase()]: 1 });
+  expect(await job.pods()).toEqual([["kept", OTHER], STOPPED]);
+});
+
+test.each([
+  ["started", (job) => job.setStatus({ phase: "Running" })],
+  ["lost its phase", (job) => job.setStatus({})],
+  ["changed the order of its finalizers", (job) => job.setFinalizers([TRACKING, OTHER])],
+])("a pod that has %s unseen is stopped by the retry", async (_, change) => {
+  const job = await suspendedJob();
+  await job.refreshCaches();
+  await change(job);
+  await expect(job.reconcile()).rejects.toThrow();
+  await job.refreshCaches().then(job.reconcile);
+  expect(await job.pods()).toEqual([STOPPED, STOPPED]);
+});
+
+test("other writes to a pod do not delay its stop", async () => {
+  const job = await suspendedJob();
+  await job.refreshCaches();
+  await job.setStatus({ phase: "Pending", message: "busy" });
+  await job.reconcile();
+  expect(await job.pods()).toEqual([STOPPED, STOPPED]);
+});
