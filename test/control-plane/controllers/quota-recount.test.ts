@@ -17,11 +17,12 @@ const QUOTAS = Object.entries({
 }).map(([name, spec]) => ({ metadata: { name, namespace: "n" }, spec }));
 
 interface Handlers {
+  add(now: object): void;
   update(old: object, now: object): void;
   delete(last: object): void;
 }
 
-function recountsAfter(resource: string, old: object, now: object | undefined): string[] {
+function recountsAfter(resource: string, old: object | undefined, now: object | undefined): string[] {
   const handlers = new Map<string, Handlers>();
   const of = (kind: { resource: string }) => ({
     lister: { inNamespace: () => QUOTAS },
@@ -33,8 +34,9 @@ function recountsAfter(resource: string, old: object, now: object | undefined): 
   const enqueue = Object.assign(add, { after: (key: string, ms: number) => add(`${key} in ${Math.round(ms / 1_000)} s`) });
   controller.begin?.(enqueue);
   for (const watch of controller.watches) watch.start(enqueue);
-  const { update, delete: remove } = handlers.get(resource) as Handlers;
+  const { add: create, update, delete: remove } = handlers.get(resource) as Handlers;
   if (now === undefined) remove(old);
+  else if (old === undefined) create(now);
   else update(old, now);
   return recounts;
 }
@@ -54,4 +56,8 @@ test.each([
   ["a claim is gone", "persistentvolumeclaims", claim({}), undefined, ["others"]],
 ])("the quotas that are recounted when %s", (_, resource, old, now, recounts) => {
   expect(recountsAfter(resource, old, now)).toEqual(recounts);
+});
+
+test("a pod that is first seen during its deletion causes a recount when its grace period ends", () => {
+  expect(recountsAfter("pods", undefined, leaving)).toContain("pods in 30 s");
 });

@@ -92,7 +92,7 @@ export class Claims {
     let tries = 0;
     for (const candidate of candidates) {
       if (tries++ === RANDOM_TRIES) {
-        const { items } = await this.#store.page(prefix, { limit: CLAIMS_LISTED_MAX });
+        const { items } = await this.#store.page(prefix, { limit: CLAIMS_LISTED_MAX, keysOnly: true });
         taken = new Set(items.map(({ key }) => key));
       }
       if (!taken?.has(`${prefix}${candidate}`)) yield candidate;

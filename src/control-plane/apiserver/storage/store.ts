@@ -80,6 +80,7 @@ export class ObjectStore {
       readonly to?: string;
       readonly revision?: number;
       readonly limit: number;
+      readonly keysOnly?: boolean;
       readonly callTimeoutMs?: number;
     },
   ): Promise<Page> {
@@ -89,6 +90,7 @@ export class ObjectStore {
       rangeEnd: options.to === undefined ? prefixEnd(utf8(prefix)) : utf8(options.to),
       revision: options.revision ?? 0,
       limit: options.limit,
+      keysOnly: options.keysOnly ?? false,
     };
     const context = { deadlineMonotonicMs: began + (options.callTimeoutMs ?? this.callTimeoutMs) };
     const r = await this.etcd.range(context, rangeRequest(request)).catch(asRevisionError);

@@ -27,3 +27,18 @@ test("a full range of node ports costs fewer writes than it has ports", async ()
   expect(writes).toHaveBeenCalled();
   expect(writes.mock.calls.length).toBeLessThan(ports.length);
 });
+
+test.each(["10.96.0.0/26", "fd00::/122"])("a full range of addresses, %s, costs one read of keys and few writes", async (cidr) => {
+  const addresses = cidr.includes(":") ? 63 : 62;
+  const api = await openSecureApi({ serviceCidrs: [cidr] });
+  onTestFinished(() => api.stop());
+  const services = api.as("admin", ["system:masters"]).resource(RESOURCES.services, "default");
+  const create = (name: string) => services.create({ metadata: { name }, spec: { ports: [{ port: 80 }] } });
+  // The Service `kubernetes` has the first address.
+  for (let i = 1; i < addresses; i++) await create(`s${i}`);
+  const [reads, writes] = [vi.spyOn(api.etcd, "range"), vi.spyOn(api.etcd, "txn")];
+  onTestFinished(() => void vi.restoreAllMocks());
+  await expect(create("last")).rejects.toThrow("range is full");
+  expect(reads.mock.calls.filter(([, request]) => request.keysOnly)).toHaveLength(1);
+  expect(writes.mock.calls.length).toBeLessThan(addresses);
+});
