@@ -3,7 +3,7 @@ import { shuffle } from "../../../src/faults/chaos/index.js";
 import { assertDefined, crc32c, seededRandom } from "../../../src/lib/base/index.js";
 import { API_FAULTS, attackWith } from "../../chaos/attack.js";
 import { judge } from "../../guarantees/checker/judge.js";
-import { historiesOf, playHistories, type Recording, storyOf } from "../../guarantees/play/play.js";
+import { historiesOf, playHistories, type Recording, scopeOfSeed, storyOf } from "../../guarantees/play/play.js";
 import { allowSlowly, DELAYS_MS } from "../../guarantees/play/webhook.js";
 import { timelineOf } from "../../guarantees/recordings.js";
 import type { BugHooks } from "../bug-hooks.js";
@@ -40,6 +40,8 @@ export async function runGuaranteesSeed(seed: number, options: SeedOptions = {})
     const { alarms, counts: judged } = judge(recording);
     for (const [rule, count] of judged) counts.set(rule, count);
     if (alarms[0] !== undefined) timeline.push(...timelineOf(recording, alarms[0].scope, alarms[0].revision));
+    const stuck = seeds.find((each) => recording.finals[each] === undefined);
+    if (alarms.length === 0 && stuck !== undefined) timeline.push(...timelineOf(recording, scopeOfSeed(stuck)));
     const wrong = [...alarms.map(({ text }) => text), ...recording.failures];
     if (wrong.length > 0) throw new Violation(wrong.join("\n"));
   });
