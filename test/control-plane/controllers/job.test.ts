@@ -82,7 +82,8 @@ describe("pods of a job", () => {
     expect(look(job({ suspend: true }), [task("a")])).toMatchObject({ deletes: [{}], deletesAreFailures: false });
     const successPolicy = { rules: [{ succeededCount: 1 }] };
     const early = job({ completionMode: "Indexed", completions: 2, parallelism: 2, successPolicy });
-    expect(look(early, [ok("a", { index: 0 }), task("b", { index: 1 })])).toMatchObject({ deletes: [{}], deletesAreFailures: false });
+    const pods = [ok("a", { index: 0 }), task("b", { index: 1 })];
+    expect(look({ ...early, status: look(early, pods).status }, pods)).toMatchObject({ deletes: [{}], deletesAreFailures: false });
   });
   test("a suspended job ends its pods and says so", () => {
     const p = look(job({ suspend: true }), [task("a")]);
@@ -174,7 +175,11 @@ describe("indexes", () => {
   test("some indexes may be enough", () => {
     const leader = indexed({ successPolicy: { rules: [{ succeededIndexes: "0" }] } });
     const p = look(leader, [ok("a", { index: 0 }), task("b", { index: 1 })]);
-    expect([said(p), p.deletes.map((x) => x.metadata.name)]).toEqual([["SuccessCriteriaMet=True SuccessPolicy"], ["b"]]);
+    expect([said(p), p.deletes]).toEqual([["SuccessCriteriaMet=True SuccessPolicy"], []]);
+    const next = look({ ...leader, status: p.status }, [task("b", { index: 1 })]);
+    expect([said(next), next.deletes.map((x) => x.metadata.name)]).toEqual([said(p), ["b"]]);
+    const counted = look({ ...leader, status: { ...p.status, conditions: [] } }, [task("b", { index: 1 })]);
+    expect(said(counted), "it does not complete while a pod runs").toEqual(said(p));
   });
 });
 
@@ -245,7 +250,7 @@ describe("rarer cases", () => {
   });
   test("a failed job does not end while pods that it just made are unseen", () => {
     const over = job({ activeDeadlineSeconds: 60 });
-    expect(said(plan({ job: over, pods: [], mayAct: false, nowMs: NOW }))).toEqual([]);
+    expect(said(plan({ job: over, pods: [], mayAct: false, nowMs: NOW }))).toEqual(["FailureTarget=True DeadlineExceeded"]);
     expect(said(look(over))).toEqual(["FailureTarget=True DeadlineExceeded", "Failed=True DeadlineExceeded"]);
   });
   test("ignored failures of an index make it wait longer, and do not use up its limit", () => {

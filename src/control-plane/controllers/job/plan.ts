@@ -164,10 +164,10 @@ class Planner {
     const counts = this.#counts(uncounted);
     const decided = this.#outcome(counts);
     if (decided?.type === "FailureTarget") uncounted = this.#uncounted(true);
-    // Pods that the cache does not show yet would go on: the job ends when it has seen them.
-    let outcome = this.#o.mayAct ? decided : undefined;
+    let outcome = decided;
     let { creates, deletes }: Pick<Plan, "creates" | "deletes"> = { creates: [], deletes: [] };
-    if (decided !== undefined) deletes = this.#active;
+    // A success is stored before the other pods are stopped, because until then their failures could still fail the Job.
+    if (decided !== undefined) deletes = decided.type === "FailureTarget" || this.#isDecided() ? this.#active : [];
     else {
       if (this.#o.mayAct && !isBeingDeleted(job)) ({ creates, deletes } = this.#manage(counts));
       const left = this.#active.length - deletes.length + creates.length;
@@ -179,7 +179,9 @@ class Planner {
     }
     const release = this.#released(uncounted, outcome);
     const terminating = this.#o.pods.filter((p) => isBeingDeleted(p) && !isOver(p)).length + deletes.length;
-    const isSettled = uncounted.succeeded.length + uncounted.failed.length === 0 && terminating === 0 && release.length === 0;
+    // Pods that the cache does not show yet would go on, so a Job that ends early waits until it has seen them.
+    const mayHavePods = this.#active.length + terminating > 0 || (decided !== undefined && !this.#o.mayAct);
+    const isSettled = uncounted.succeeded.length + uncounted.failed.length === 0 && release.length === 0 && !mayHavePods;
     const completionTime = outcome === undefined ? undefined : this.#conclude(outcome, isSettled ? counts.shown : undefined);
     const gone = new Set(deletes);
     const status = this.#status({
@@ -250,7 +252,8 @@ class Planner {
     const { spec } = this.#job;
     const failed = (reason: string, message: string): Outcome => ({ type: "FailureTarget", reason, message });
     for (const pod of this.#o.pods) {
-      if (!hasFailed(this.#job, pod)) continue;
+      // The exit code of a pod that the Job stopped itself says nothing about its work.
+      if (!hasFailed(this.#job, pod) || (isBeingDeleted(pod) && !isTracked(pod))) continue;
       const verdict = verdictOn(this.#job, pod);
       if (verdict.kind === "failJob") return failed("PodFailurePolicy", verdict.message);
     }
@@ -387,6 +390,8 @@ class Planner {
     const { type, reason, message } = outcome;
     if (!this.#conditions.some((c) => c.type === type)) this.#say({ type, status: "True", reason, message });
     if (counted === undefined) return undefined;
+    // A suspension clears the start time, but the API requires one of every finished Job that had work to do.
+    if (this.#job.spec.completions !== 0) this.#startTime ??= timeText(this.#o.nowMs);
     this.#say({ type: END[type], status: "True", reason, message });
     if (type === "FailureTarget") {
       this.#events.push({ type: "Warning", reason, message });

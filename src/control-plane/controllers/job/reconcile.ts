@@ -1,6 +1,8 @@
 import { type Container, type Job, type JobStatus, type Pod, type PodTemplateSpec, RESOURCES } from "../../../kube/api/index.js";
 import { controllerOf, type Informer, keyOf, splitKey } from "../../../kube/client/index.js";
 import { Expectations } from "../framework/expectations.js";
+import { Lanes } from "../framework/lanes.js";
+import { POD_WRITES_MAX } from "../framework/limits.js";
 import {
   type ControllerContext,
   type ControllerDefinition,
@@ -18,7 +20,7 @@ import { isJsonEqual } from "../shared/same.js";
 import { TakeoverGuard } from "../shared/takeover.js";
 import type { End } from "./ends.js";
 import { removeTracking, removeTrackingIfInSamePhase } from "./finalizer.js";
-import { type Create, isTracked, plan } from "./plan.js";
+import { type Create, isTracked, type Plan, plan } from "./plan.js";
 import { finishedCondition, INDEX, INDEX_FAILURES, INDEX_IGNORED, MANAGER, TRACKING } from "./tracking.js";
 
 export const jobRow: ControllerDefinition = {
@@ -41,6 +43,7 @@ class JobController implements RunningController {
   readonly #pods: Informer<Pod>;
   readonly #expected: Expectations;
   readonly #control: PodControl;
+  readonly #deletions = new Lanes(POD_WRITES_MAX);
   readonly #takeover: TakeoverGuard;
   /** By the job's uid. */
   readonly #ends = new Map<string, readonly End[]>();
@@ -121,8 +124,7 @@ class JobController implements RunningController {
     const planned = plan({ job, pods, ...observed });
     if (planned.creates.length > 0) await this.#takeover.assertCacheIsCurrent(job, pods);
     if (planned.ends.length > 0) this.#ends.set(uid, planned.ends);
-    if (planned.deletesAreFailures) await this.#delete(key, job, planned.deletes);
-    else await this.#stop(key, job, planned.deletes);
+    if (planned.deletes.length > 0) await this.#delete(key, job, planned);
     const made = planned.creates.length === 0 ? undefined : await this.#create(key, job, planned.creates);
     // Also when a quota refuses pods: the job's deadline counts from its start.
     const status = withoutUnmade(planned.status, planned.creates.length - (made?.done ?? 0));
@@ -147,23 +149,29 @@ class JobController implements RunningController {
       return { template: templateOf(job, create), generateName: create.index === undefined ? base : `${base}${create.index}-` };
     });
   }
-  /** Deletes pods without counting them as failed, by removing their finalizer first. A pod that has finished meanwhile is left to be counted. */
-  async #stop(key: string, job: Job, pods: readonly Pod[]): Promise<void> {
-    const results = await Promise.allSettled(pods.map((pod) => this.#release(pod, removeTrackingIfInSamePhase)));
-    // The released pods are deleted even if another one was refused, because their work would no longer count.
-    const released = pods.filter((_, i) => results[i]?.status === "fulfilled");
-    await this.#delete(key, job, released);
+  /** Each pod is deleted right after its release, because work that it finishes in between is not counted. */
+  async #delete(key: string, job: Job, { deletes, deletesAreFailures }: Plan): Promise<void> {
+    this.#expected.expect(key, { deletions: deletes.map((p) => p.metadata.uid) });
+    const deleteOne = async (pod: Pod): Promise<void> => {
+      if (!deletesAreFailures) await this.#releaseSurplus(key, pod);
+      const failed = await this.#control.delete(key, job, [pod]);
+      if (failed !== undefined) throw failed;
+    };
+    const results = await Promise.allSettled(deletes.map((pod) => this.#deletions.run(() => deleteOne(pod))));
     const refused = results.find((result) => result.status === "rejected");
     if (refused !== undefined) throw refused.reason;
   }
-  async #delete(key: string, job: Job, surplus: readonly Pod[]): Promise<void> {
-    if (surplus.length === 0) return;
-    this.#expected.expect(key, { deletions: surplus.map((p) => p.metadata.uid) });
-    const failed = await this.#control.delete(key, job, surplus);
-    if (failed !== undefined) throw failed;
+  /** Without its finalizer, a pod's deletion does not count as a failure. Rejects if the pod has finished meanwhile. */
+  async #releaseSurplus(key: string, pod: Pod): Promise<void> {
+    const { uid } = pod.metadata;
+    try {
+      if (isTracked(pod) && !this.#released.has(uid)) await this.#release(pod, removeTrackingIfInSamePhase);
+    } catch (error) {
+      this.#expected.deleted(key, uid);
+      throw error;
+    }
   }
   async #release(pod: Pod, remove = removeTracking): Promise<void> {
-    if (!isTracked(pod)) return;
     const { uid } = pod.metadata;
     this.#released.add(uid);
     try {

@@ -154,14 +154,37 @@ decisions("job", decide, [
   ],
   [
     "matchSuccessPolicy",
-    "the indexes that succeeded are enough",
+    "the indexes that succeeded are enough, which is stored before the other pods are stopped",
     {
       spec: { ...indexed, successPolicy: { rules: [{ succeededIndexes: "0" }] } },
       pods: [ok("a", { index: 0 }), task("b", { index: 1 })],
     },
-    "end b; count a; SuccessCriteriaMet=True SuccessPolicy",
+    "count a; SuccessCriteriaMet=True SuccessPolicy",
   ],
-  ["syncJob", "it ends, but pods may be unseen", { spec: { activeDeadlineSeconds: 60 }, isBehind: true }, "nothing"],
+  [
+    "syncJob",
+    "it ends, but pods may be unseen",
+    { spec: { activeDeadlineSeconds: 60 }, isBehind: true },
+    "FailureTarget=True DeadlineExceeded",
+  ],
+  [
+    "syncJob",
+    "a rule fails it while pods may be unseen",
+    { spec: rule("FailJob"), pods: [bad("a", { exit: 42 })], isBehind: true },
+    "count a; FailureTarget=True PodFailurePolicy",
+  ],
+  [
+    "getFailJobMessage",
+    "a rule matches a pod that a user deleted",
+    { spec: rule("FailJob"), pods: [bad("a", { exit: 42, deleting: true })] },
+    "count a; FailureTarget=True PodFailurePolicy",
+  ],
+  [
+    "getFailJobMessage",
+    "a rule matches a pod that the job stopped (Kubernetes fails the job)",
+    { spec: rule("FailJob"), pods: [bad("a", { exit: 42, deleting: true, isCounted: true })] },
+    "make 2",
+  ],
   [
     "syncJob",
     "all succeeded",

@@ -1,4 +1,4 @@
-// The controller of a suspended Job acts on a cache that lacks the last change of one pod.
+// The controller of a Job stops pods while its cache lacks the last change of one pod.
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { jobRow } from "../../../src/control-plane/controllers/job/reconcile.js";
 import { TRACKING } from "../../../src/control-plane/controllers/job/tracking.js";
@@ -20,10 +20,10 @@ afterAll(() => api.stop());
 const OTHER = "example.com/other";
 const spec = { restartPolicy: "Never", serviceAccountName: "worker", containers: [{ name: "c", image: "app" }] };
 
-async function suspendedJob() {
+async function jobWithTwoPods(jobSpec = { suspend: true }) {
   const client = api.as("admin", ["system:masters"]);
   const [jobs, pods] = [client.resource(RESOURCES.jobs, "default"), client.resource(RESOURCES.pods, "default")];
-  const job = await jobs.create({ metadata: { generateName: "job-" }, spec: { suspend: true, completions: 2, template: { spec } } });
+  const job = await jobs.create({ metadata: { generateName: "job-" }, spec: { completions: 2, ...jobSpec, template: { spec } } });
   const { name, uid } = job.metadata;
   const ownerReferences = [{ apiVersion: "batch/v1", kind: "Job", name, uid, controller: true }];
   const names = [`${name}-changed`, `${name}-idle`];
@@ -49,8 +49,10 @@ async function suspendedJob() {
       }
     },
     reconcile: () => controller.reconcile(`default/${name}`),
-    setStatus: async (status) => pods.updateStatus({ ...(await pods.get(names[0])), status }),
+    setStatus: async (status, pod = 0) => pods.updateStatus({ ...(await pods.get(names[pod])), status }),
     setFinalizers: (finalizers) => pods.patch(names[0], "merge", { metadata: { finalizers } }),
+    deletePod: () => pods.delete(names[0]),
+    recreatePod: () => pods.create({ metadata: { ...metadata, name: names[0] }, spec }),
     status: async () => (await jobs.get(name)).status,
     pods: async () => (await readPods()).map(({ metadata }) => [metadata.deletionTimestamp ? "deleted" : "kept", ...metadata.finalizers]),
   };
@@ -58,7 +60,7 @@ async function suspendedJob() {
 const STOPPED = ["deleted", OTHER];
 
 test.each(["Succeeded", "Failed"])("a pod that has %s unseen is kept and counted, and the other pod is stopped", async (phase) => {
-  const job = await suspendedJob();
+  const job = await jobWithTwoPods();
   await job.refreshCaches();
   await job.setStatus({ phase });
   await expect(job.reconcile()).rejects.toThrow();
@@ -74,7 +76,7 @@ test.each([
   ["lost its phase", (job) => job.setStatus({})],
   ["changed the order of its finalizers", (job) => job.setFinalizers([TRACKING, OTHER])],
 ])("a pod that has %s unseen is stopped by the retry", async (_, change) => {
-  const job = await suspendedJob();
+  const job = await jobWithTwoPods();
   await job.refreshCaches();
   await change(job);
   await expect(job.reconcile()).rejects.toThrow();
@@ -83,9 +85,43 @@ test.each([
 });
 
 test("other writes to a pod do not delay its stop", async () => {
-  const job = await suspendedJob();
+  const job = await jobWithTwoPods();
   await job.refreshCaches();
   await job.setStatus({ phase: "Pending", message: "busy" });
   await job.reconcile();
   expect(await job.pods()).toEqual([STOPPED, STOPPED]);
+});
+
+test("a lower parallelism also keeps a pod that has succeeded unseen", async () => {
+  const job = await jobWithTwoPods({ parallelism: 0 });
+  await job.refreshCaches();
+  await job.setStatus({ phase: "Succeeded" });
+  await expect(job.reconcile()).rejects.toThrow();
+  expect(await job.pods()).toEqual([["kept", OTHER, TRACKING], STOPPED]);
+});
+
+test("a pod that is gone is no error", async () => {
+  const job = await jobWithTwoPods();
+  await job.refreshCaches();
+  await job.setFinalizers([]).then(job.deletePod);
+  await job.reconcile();
+  expect(await job.status()).toMatchObject({ conditions: [{ type: "Suspended" }] });
+});
+
+test("a new pod with the same name keeps its finalizer", async () => {
+  const job = await jobWithTwoPods();
+  await job.refreshCaches();
+  await job.setFinalizers([]).then(job.deletePod).then(job.recreatePod);
+  await expect(job.reconcile()).rejects.toThrow();
+  expect(await job.pods()).toEqual([["kept", OTHER, TRACKING], STOPPED]);
+});
+
+test.each([
+  ["Succeeded", "Complete"],
+  ["Failed", "Failed"],
+])("a suspended Job whose pods have %s ends as %s, although it has no start time", async (phase, type) => {
+  const job = await jobWithTwoPods({ suspend: true, backoffLimit: 0 });
+  await Promise.all([0, 1].map((pod) => job.setStatus({ phase }, pod)));
+  for (let pass = 0; pass < 2; pass++) await job.refreshCaches().then(job.reconcile);
+  expect((await job.status()).conditions.at(-1)).toMatchObject({ type, status: "True" });
 });
