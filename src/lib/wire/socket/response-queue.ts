@@ -60,7 +60,7 @@ export class ResponseQueue {
   }
   /**
    * After MEMORY_WAIT_MS_MAX, one response starts even without free memory. Otherwise clients that read very slowly could block the queue
-   * indefinitely, because `#closeStalled` only disconnects clients that do not read at all.
+   * indefinitely, because `#closeStalled` spares every client whose progress it can see.
    */
   #mayBegin(): boolean {
     return this.#hasFreeMemory || this.#blockedMs >= MEMORY_WAIT_MS_MAX;
