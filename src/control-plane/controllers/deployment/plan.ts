@@ -118,7 +118,9 @@ class Planner {
       return this.#counted();
     }
     const isScaled = this.#all.some((s) => hasOtherDesired(s, d));
-    if (isScaled) {
+    // Recreate cannot divide a new size among several sets, so its rollout must stop the old ones first.
+    const canScale = isRolling(d) || this.#all.filter((s) => s.spec.replicas > 0).length <= 1;
+    if (isScaled && canScale) {
       this.#scaleAll();
       return this.#counted();
     }

@@ -18,6 +18,7 @@ import {
 import { claim } from "../shared/claim.js";
 import { ignoreNotFoundError, ignoreNotFoundOrConflict } from "../shared/gone.js";
 import { candidatesOf, indexOwners, ownerIn } from "../shared/indexes.js";
+import { CACHE_CHECK_MS, OwnWrites } from "../shared/own-writes.js";
 import { selects } from "../shared/pods.js";
 import { isJsonEqual } from "../shared/same.js";
 import { REVISION } from "./annotations.js";
@@ -40,12 +41,14 @@ class DeploymentController implements RunningController {
   readonly #deployments: Informer<Deployment>;
   readonly #sets: Informer<ReplicaSet>;
   readonly #pods: Informer<Pod>;
+  readonly #writes: OwnWrites;
 
   constructor(context: ControllerContext) {
     this.#x = context;
     this.#deployments = context.informers.of<Deployment>(RESOURCES.deployments);
     this.#sets = indexOwners(context.informers.of<ReplicaSet>(RESOURCES.replicaSets));
     this.#pods = indexOwners(context.informers.of<Pod>(RESOURCES.pods));
+    this.#writes = new OwnWrites(this.#pods);
     this.watches = [
       watching(this.#deployments, (d) => [keyOf(d)]),
       watching(this.#sets, (set, { old }) => this.#setChanged(set, old)),
@@ -73,6 +76,8 @@ class DeploymentController implements RunningController {
 
   async reconcile(key: string): Promise<number | typeof OVER | undefined> {
     const deployment = this.#deployments.lister.get(key);
+    if (deployment !== undefined && !this.#writes.areCached(key)) return CACHE_CHECK_MS;
+    this.#writes.forget(key);
     if (deployment === undefined) return OVER;
     const client = this.#x.client.resource<Deployment>(RESOURCES.deployments, deployment.metadata.namespace);
     if (isSelectingAll(deployment)) return this.#selectsAll(deployment, client);
@@ -122,8 +127,9 @@ class DeploymentController implements RunningController {
       case "annotate": {
         if (set === undefined) return true;
         const { annotations, minReadySeconds } = action;
-        latest.set(
-          action.name,
+        this.#remember(
+          d,
+          latest,
           await client.update({ ...set, metadata: { ...set.metadata, annotations }, spec: { ...set.spec, minReadySeconds } }),
         );
         return true;
@@ -132,12 +138,16 @@ class DeploymentController implements RunningController {
         if (set === undefined) return true;
         const annotations = { ...set.metadata.annotations, ...action.annotations };
         const sized = { ...set, metadata: { ...set.metadata, annotations }, spec: { ...set.spec, replicas: action.to } };
-        latest.set(action.name, await client.update(sized));
+        this.#remember(d, latest, await client.update(sized));
         const { from, to, name } = action;
         if (from !== to) this.#event(d, `Scaled ${from < to ? "up" : "down"} replica set ${name} from ${from} to ${to}`);
         return true;
       }
     }
+  }
+  #remember(d: Deployment, latest: Map<string, ReplicaSet>, written: ReplicaSet): void {
+    latest.set(written.metadata.name, written);
+    this.#writes.record(keyOf(d), this.#sets, written);
   }
   #event(d: Deployment, message: string): void {
     this.#x.events.event(d, "Normal", "ScalingReplicaSet", message);
@@ -146,7 +156,7 @@ class DeploymentController implements RunningController {
   async #create(d: Deployment, set: NewSet, client: ResourceClient<ReplicaSet>, latest: Map<string, ReplicaSet>): Promise<boolean> {
     const { name } = set.metadata;
     try {
-      latest.set(name, await client.create(set));
+      this.#remember(d, latest, await client.create(set));
       if (set.spec.replicas > 0) this.#event(d, `Scaled up replica set ${name} from 0 to ${set.spec.replicas}`);
       return true;
     } catch (error) {

@@ -45,7 +45,7 @@ export async function claim<T extends ApiObject>(options: ClaimOptions<T>): Prom
       });
     }
     if (verdict === "adopt") {
-      alive ??= stillThere(options);
+      alive ??= assertMayAdopt(options);
       await alive;
       const patch = { metadata: { uid: object.metadata.uid, ownerReferences: [ownerReference(owner)], ...finalizers(options, "adopt") } };
       const adopted = await objects.patch(object.metadata.name, "strategic", patch).catch(ignoreNotFoundError);
@@ -59,7 +59,7 @@ function finalizers<T extends ApiObject>(options: ClaimOptions<T>, what: "adopt"
   return what === "adopt" ? { finalizers: [options.finalizer] } : { "$deleteFromPrimitiveList/finalizers": [options.finalizer] };
 }
 /** Asks the server, not the cache: if the owner was deleted and created again, the old one must not adopt objects. */
-async function stillThere<T extends ApiObject>(options: ClaimOptions<T>): Promise<void> {
+export async function assertMayAdopt(options: Pick<ClaimOptions<ApiObject>, "client" | "owner" | "ownerResource">): Promise<void> {
   const { owner } = options;
   const now = await options.client.resource(options.ownerResource, owner.metadata.namespace).get(owner.metadata.name);
   const { namespace, name, uid } = owner.metadata;

@@ -8,11 +8,13 @@ import {
 } from "../../../kube/api/index.js";
 import { controllerOf, type Informer, isAlreadyExists, isConflict, keyOf } from "../../../kube/client/index.js";
 import { type ControllerContext, type ControllerDefinition, type RunningController, type Watch, watching } from "../framework/types.js";
+import { assertMayAdopt } from "../shared/claim.js";
 import { claimSelected } from "../shared/claim-selected.js";
 import { createNamed, podFrom } from "../shared/create.js";
 import { ignoreNotFoundError, ignoreNotFoundOrConflict } from "../shared/gone.js";
 import { indexOwners, ownerIn } from "../shared/indexes.js";
 import { keepRevision } from "../shared/keep-revision.js";
+import { CACHE_CHECK_MS, OwnWrites } from "../shared/own-writes.js";
 import { isBeingDeleted, selects } from "../shared/pods.js";
 import { REVISION_HASH } from "../shared/revisions.js";
 import { isJsonEqual } from "../shared/same.js";
@@ -29,7 +31,6 @@ import {
   podName,
   templateOf,
 } from "./identity.js";
-import { OwnWrites } from "./own-writes.js";
 import { type Action, type Observed, plan, statusOf } from "./plan.js";
 
 export const statefulSetRow: ControllerDefinition = {
@@ -42,8 +43,6 @@ export const statefulSetRow: ControllerDefinition = {
 
 /** Label of a stateful set's revisions; its pods are labelled with the revision's name instead. */
 const HASH = "controller.kubernetes.io/hash";
-/** A cache that catches up by a new list may cause no event, so a set that waits for its caches is also checked this often. */
-const CACHE_CHECK_MS = 1_000;
 
 interface Revisions {
   readonly current: ControllerRevision;
@@ -208,7 +207,6 @@ class StatefulSetController implements RunningController {
       this.#writes.record(keyOf(set), this.#pods, pod);
       this.#x.events.event(set, "Normal", "SuccessfulCreate", `Create Pod ${name} in StatefulSet ${set.metadata.name} successful`);
       this.#warnOfOtherControllers(set, pod, ordinal);
-      await this.#ownClaims(set, pod);
       return true;
     } catch (error) {
       if (isAlreadyExists(error)) {
@@ -261,6 +259,9 @@ class StatefulSetController implements RunningController {
     for (const there of this.#cachedClaims(set, ordinal)) {
       const owners = claimOwners(set, pod, there);
       if (owners === undefined || (isWanted(set, ordinal) && isBeingDeleted(there))) continue;
+      // A deletion with the policy Orphan may have released this claim. If the set took it back, its data would be deleted.
+      const gainsOwner = owners.some(({ uid }) => !there.metadata.ownerReferences?.some((owner) => owner.uid === uid));
+      if (gainsOwner) await assertMayAdopt({ client: this.#x.client, owner: set, ownerResource: RESOURCES.statefulSets });
       const owned = { ...there, metadata: { ...there.metadata, ownerReferences: [...owners] } };
       const written = await this.#x.client
         .resource<PersistentVolumeClaim>(RESOURCES.persistentVolumeClaims, set.metadata.namespace)

@@ -85,6 +85,12 @@ decisions("deployment", decide, [
     "DeploymentResumed",
   ],
   ["rolloutRecreate", "old pods go first", { d: recreate, sets: [old(10)] }, "old 10>0"],
+  [
+    "scale",
+    "it was scaled with two active sets and Recreate, where Kubernetes stalls",
+    { d: { ...calm, strategy: recreate.strategy, replicas: 20 }, sets: [old(7, { available: 5 }), now(3)] },
+    "old 7>0",
+  ],
   ["oldPodsRunning", "an old pod still runs", { d: recreate, sets: [old(0)], oldPods: [pod("a")] }, "nothing"],
   [
     "oldPodsRunning",

@@ -29,6 +29,12 @@ const rollout = [WEB, webSet("old", "v1")];
 const withCollisions: Describe = (verb, kind, one) => ((one as Deployment).status?.collisionCount ? "collision" : writes(verb, kind, one));
 decisions("deployment", scripted(deploymentRow, withCollisions), [
   ["rolloutRolling", "all requests succeed", [{ put: rollout }], "create ReplicaSet; update old; status"],
+  [
+    "sync",
+    "it is paused and scaled while its new set is not cached",
+    [{ put: rollout }, { put: [deployment({ paused: true, replicas: 20 })] }],
+    "create ReplicaSet; update old; status | nothing",
+  ],
   ["syncDeployment", "it selects everything", [{ put: [deployment({ selector: {} })] }], "SelectingAll; status"],
   ["syncStatusOnly", "it is being deleted", [{ put: [deleting(WEB)] }], "status"],
   [
@@ -218,6 +224,18 @@ decisions("statefulset", scripted(statefulSetRow, withOwners), [
     "a claim's update is refused while a pod is to be deleted",
     [{ put: [...db(1, withClaims({ whenDeleted: "Delete" })), member(0), member(1), claim(0)], refuse: { update: "Forbidden" } }, {}],
     "update data-db-0 for db; FailedUpdate; retry | update data-db-0 for db; delete db-1",
+  ],
+  [
+    "UpdatePodClaimForRetentionPolicy",
+    "the set's deletion has orphaned a claim, and is not cached",
+    [{ put: [...db(1, withClaims({ whenDeleted: "Delete" })), member(0), claim(0)], server: [deleting(DB)] }],
+    "retry",
+  ],
+  [
+    "UpdatePodClaimForRetentionPolicy",
+    "the set was orphaned and created again during a scale-down",
+    [{ put: [...db(0, SCALED), member(0), claim(0)], server: [withMeta(DB, { uid: "next" })] }],
+    "retry",
   ],
   [
     "DeleteStatefulPod",

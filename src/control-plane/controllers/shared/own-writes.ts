@@ -1,6 +1,9 @@
 import type { Pod } from "../../../kube/api/index.js";
 import { type ApiObject, type Informer, keyOf } from "../../../kube/client/index.js";
-import { isBeingDeleted } from "../shared/pods.js";
+import { isBeingDeleted } from "./pods.js";
+
+/** A cache that catches up by a new list may cause no event, so an owner that waits for its caches is also checked this often. */
+export const CACHE_CHECK_MS = 1_000;
 
 type Cache = Pick<Informer<ApiObject>, "revision">;
 interface Writes {
@@ -10,12 +13,12 @@ interface Writes {
 }
 
 /**
- * Remembers the controller's writes for each StatefulSet until the caches show them. A plan from older caches could break the order of
- * the pods, or miss the owner of a claim. Kubernetes calls this its consistency store.
+ * Remembers a controller's writes for each owner until the caches show them. A plan from older caches could break the order of a
+ * StatefulSet's pods, miss the owner of a claim, or start an old ReplicaSet beside a new one. Kubernetes calls this its consistency store.
  */
 export class OwnWrites {
   readonly #pods: Informer<Pod>;
-  readonly #bySet = new Map<string, Writes>();
+  readonly #byOwner = new Map<string, Writes>();
   constructor(pods: Informer<Pod>) {
     this.#pods = pods;
   }
@@ -35,10 +38,10 @@ export class OwnWrites {
     }
   }
   hasDeleted(key: string, pod: Pod): boolean {
-    return this.#bySet.get(key)?.deletions.get(keyOf(pod)) === pod.metadata.uid;
+    return this.#byOwner.get(key)?.deletions.get(keyOf(pod)) === pod.metadata.uid;
   }
   areCached(key: string): boolean {
-    const { versions = [], deletions = [] } = this.#bySet.get(key) ?? {};
+    const { versions = [], deletions = [] } = this.#byOwner.get(key) ?? {};
     for (const [cache, version] of versions) if (BigInt(cache.revision) < version) return false;
     for (const [podKey, uid] of deletions) {
       const pod = this.#pods.lister.get(podKey);
@@ -47,11 +50,11 @@ export class OwnWrites {
     return true;
   }
   forget(key: string): void {
-    this.#bySet.delete(key);
+    this.#byOwner.delete(key);
   }
   #of(key: string): Writes {
-    const writes = this.#bySet.get(key) ?? { versions: new Map(), deletions: new Map() };
-    this.#bySet.set(key, writes);
+    const writes = this.#byOwner.get(key) ?? { versions: new Map(), deletions: new Map() };
+    this.#byOwner.set(key, writes);
     return writes;
   }
 }
