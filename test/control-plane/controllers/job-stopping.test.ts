@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { jobRow } from "../../../src/control-plane/controllers/job/reconcile.js";
 import { TRACKING } from "../../../src/control-plane/controllers/job/tracking.js";
-import { RESOURCES } from "../../../src/kube/api/index.js";
+import { type Job, type Pod, RESOURCES } from "../../../src/kube/api/index.js";
 import { createNodeClock } from "../../../src/lib/host/node/index.js";
 import { openSecureApi, type SecureApi } from "../../kit/secure-api.js";
 import { Cache } from "./decisions/scripted.js";
@@ -20,41 +20,42 @@ afterAll(() => api.stop());
 const OTHER = "example.com/other";
 const spec = { restartPolicy: "Never", serviceAccountName: "worker", containers: [{ name: "c", image: "app" }] };
 
-async function jobWithTwoPods(jobSpec = { suspend: true }) {
+async function jobWithTwoPods(jobSpec: object = { suspend: true }) {
   const client = api.as("admin", ["system:masters"]);
-  const [jobs, pods] = [client.resource(RESOURCES.jobs, "default"), client.resource(RESOURCES.pods, "default")];
+  const [jobs, pods] = [client.resource<Job>(RESOURCES.jobs, "default"), client.resource<Pod>(RESOURCES.pods, "default")];
   const job = await jobs.create({ metadata: { generateName: "job-" }, spec: { completions: 2, ...jobSpec, template: { spec } } });
   const { name, uid } = job.metadata;
   const ownerReferences = [{ apiVersion: "batch/v1", kind: "Job", name, uid, controller: true }];
-  const names = [`${name}-changed`, `${name}-idle`];
-  const metadata = { labels: job.spec.template.metadata.labels, ownerReferences, finalizers: [OTHER, TRACKING] };
+  const names = [`${name}-changed`, `${name}-idle`] as const;
+  const metadata = { labels: job.spec.template.metadata?.labels, ownerReferences, finalizers: [OTHER, TRACKING] };
   for (const each of names) await pods.create({ metadata: { ...metadata, name: each }, spec });
 
   const caches = { Job: new Cache(), Pod: new Cache() };
   const controller = jobRow.create({
     client,
     clock: createNodeClock(),
-    informers: { of: ({ kind }) => caches[kind] },
+    informers: { of: ({ kind }: { kind: keyof typeof caches }) => caches[kind] },
     events: { event() {} },
-  });
+  } as never);
   for (const watch of controller.watches) watch.start(Object.assign(() => {}, { after() {} }));
   const readPods = () => Promise.all(names.map((each) => pods.get(each)));
   return {
     async refreshCaches() {
       for (const object of [await jobs.get(name), ...(await readPods())]) {
-        const [{ lister, handlers }, key] = [caches[object.kind], `default/${object.metadata.name}`];
+        const [{ lister, handlers }, key] = [caches[object.kind as keyof typeof caches], `default/${object.metadata.name}`];
         const old = lister.get(key);
         lister.set(object, key);
-        if (old !== undefined) handlers.update(old, object);
+        if (old !== undefined) handlers.update?.(old, object);
       }
     },
     reconcile: () => controller.reconcile(`default/${name}`),
-    setStatus: async (status, pod = 0) => pods.updateStatus({ ...(await pods.get(names[pod])), status }),
-    setFinalizers: (finalizers) => pods.patch(names[0], "merge", { metadata: { finalizers } }),
+    setStatus: async (status: object, pod: 0 | 1 = 0) => pods.updateStatus({ ...(await pods.get(names[pod])), status }),
+    setFinalizers: (finalizers: string[]) => pods.patch(names[0], "merge", { metadata: { finalizers } }),
     deletePod: () => pods.delete(names[0]),
     recreatePod: () => pods.create({ metadata: { ...metadata, name: names[0] }, spec }),
     status: async () => (await jobs.get(name)).status,
-    pods: async () => (await readPods()).map(({ metadata }) => [metadata.deletionTimestamp ? "deleted" : "kept", ...metadata.finalizers]),
+    pods: async () =>
+      (await readPods()).map(({ metadata }) => [metadata.deletionTimestamp ? "deleted" : "kept", ...(metadata.finalizers ?? [])]),
   };
 }
 const STOPPED = ["deleted", OTHER];
@@ -71,7 +72,7 @@ test.each(["Succeeded", "Failed"])("a pod that has %s unseen is kept and counted
   expect(await job.pods()).toEqual([["kept", OTHER], STOPPED]);
 });
 
-test.each([
+test.each<[string, (job: Awaited<ReturnType<typeof jobWithTwoPods>>) => Promise<unknown>]>([
   ["started", (job) => job.setStatus({ phase: "Running" })],
   ["lost its phase", (job) => job.setStatus({})],
   ["changed the order of its finalizers", (job) => job.setFinalizers([TRACKING, OTHER])],
@@ -121,7 +122,7 @@ test.each([
   ["Failed", "Failed"],
 ])("a suspended Job whose pods have %s ends as %s, although it has no start time", async (phase, type) => {
   const job = await jobWithTwoPods({ suspend: true, backoffLimit: 0 });
-  await Promise.all([0, 1].map((pod) => job.setStatus({ phase }, pod)));
+  await Promise.all(([0, 1] as const).map((pod) => job.setStatus({ phase }, pod)));
   for (let pass = 0; pass < 2; pass++) await job.refreshCaches().then(job.reconcile);
-  expect((await job.status()).conditions.at(-1)).toMatchObject({ type, status: "True" });
+  expect((await job.status())?.conditions?.at(-1)).toMatchObject({ type, status: "True" });
 });

@@ -35,7 +35,7 @@ function recountsAfter(resource: string, old: object | undefined, now: object | 
   controller.begin?.(enqueue);
   for (const watch of controller.watches) watch.start(enqueue);
   const { add: create, update, delete: remove } = handlers.get(resource) as Handlers;
-  if (now === undefined) remove(old);
+  if (now === undefined) remove(old as object);
   else if (old === undefined) create(now);
   else update(old, now);
   return recounts;
