@@ -2,6 +2,7 @@ import { type CronJob, type Job, RESOURCES } from "../../../kube/api/index.js";
 import { controllerOf, isAlreadyExists, isConflict, isNamespaceTerminating, isNotFound, keyOf } from "../../../kube/client/index.js";
 import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../framework/types.js";
 import { createNamed } from "../shared/create.js";
+import { deleteDependent } from "../shared/delete-dependent.js";
 import { ignoreNotFoundError } from "../shared/gone.js";
 import { indexOwners } from "../shared/indexes.js";
 import { isJsonEqual } from "../shared/same.js";
@@ -14,8 +15,6 @@ export const cronJobRow: ControllerDefinition = {
   reads: [RESOURCES.cronJobs, RESOURCES.jobs],
   create,
 };
-
-const BACKGROUND = { propagationPolicy: "Background" } as const;
 
 const isSameSchedule = ({ spec: a }: CronJob, { spec: b }: CronJob): boolean => a.schedule === b.schedule && a.timeZone === b.timeZone;
 
@@ -33,10 +32,8 @@ function create({ informers, client, clock, events }: ControllerContext): Runnin
 
   const remove = async (cron: CronJob, job: Job): Promise<void> => {
     try {
-      await client
-        .resource<Job>(RESOURCES.jobs, job.metadata.namespace)
-        .delete(job.metadata.name, { ...BACKGROUND, preconditions: { uid: job.metadata.uid } });
-      events.event(cron, "Normal", "SuccessfulDelete", `Deleted job ${job.metadata.name}`);
+      if (await deleteDependent(client.resource(RESOURCES.jobs, job.metadata.namespace), job, "Background"))
+        events.event(cron, "Normal", "SuccessfulDelete", `Deleted job ${job.metadata.name}`);
     } catch (error) {
       if (isNotFound(error) || isConflict(error)) return;
       events.event(cron, "Warning", "FailedDelete", `Deleted job: ${(error as Error).message}`);

@@ -1,9 +1,9 @@
 import { RESOURCES } from "../../../kube/api/index.js";
-import { type ApiObject, Informer, isConflict, isNotFound, pause, type Resource, type ResourceClient } from "../../../kube/client/index.js";
+import { type ApiObject, Informer, isNotFound, pause, type Resource, type ResourceClient } from "../../../kube/client/index.js";
 import { apiVersionOf, type OwnerReference, StatusError } from "../../../kube/meta/index.js";
 import type { ControllerContext, ControllerDefinition, Enqueue, RunningController } from "../framework/types.js";
+import { deleteDependent } from "../shared/delete-dependent.js";
 import { type Discovered, discover } from "../shared/discovery.js";
-import { isJsonEqual } from "../shared/same.js";
 import { blocks, FOREGROUND, isForeground, isOrphaning, type Node, nodeOf, ORPHAN, OwnerGraph, type Wanted } from "./graph.js";
 import { OwnerKinds } from "./kinds.js";
 import { type OwnerState, plan } from "./plan.js";
@@ -282,23 +282,6 @@ class GarbageCollector implements RunningController {
       { op: "replace", path, value },
     ];
     return client.patch(metadata.name, "json", operations).catch(ifObjectGone);
-  }
-}
-
-/** An object that is written all the time never matches a checked version. As in Kubernetes, it is deleted if its owners are still the same. */
-async function deleteDependent(
-  client: ResourceClient<ApiObject>,
-  checked: ApiObject,
-  propagationPolicy: "Foreground" | "Background" | "Orphan",
-): Promise<void> {
-  const { name, uid, resourceVersion, ownerReferences } = checked.metadata;
-  try {
-    await client.delete(name, { propagationPolicy, preconditions: { uid, resourceVersion } });
-  } catch (error) {
-    if (!isConflict(error)) throw error;
-    const { metadata } = await client.get(name);
-    if (metadata.deletionTimestamp !== undefined || !isJsonEqual(metadata.ownerReferences ?? [], ownerReferences)) throw error;
-    await client.delete(name, { propagationPolicy, preconditions: { uid } });
   }
 }
 

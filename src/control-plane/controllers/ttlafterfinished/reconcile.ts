@@ -26,7 +26,9 @@ function create({ informers, client, clock }: ControllerContext): RunningControl
         const now = await target.get(job.metadata.name);
         const still = leftMs(now, clock.wallMs());
         if (now.metadata.uid !== job.metadata.uid || still === undefined || still > 0) return still;
-        await target.delete(job.metadata.name, { propagationPolicy: "Foreground", preconditions: { uid: job.metadata.uid } });
+        // A later write may have extended the TTL, or begun a deletion with another policy.
+        const { name, uid, resourceVersion } = now.metadata;
+        await target.delete(name, { propagationPolicy: "Foreground", preconditions: { uid, resourceVersion } });
       } catch (error) {
         if (!isNotFound(error)) throw error;
       }
