@@ -118,9 +118,7 @@ class Planner {
       return this.#counted();
     }
     const isScaled = this.#all.some((s) => hasOtherDesired(s, d));
-    // Recreate cannot divide a new size among several sets, so its rollout must stop the old ones first.
-    const canScale = isRolling(d) || this.#all.filter((s) => s.spec.replicas > 0).length <= 1;
-    if (isScaled && canScale) {
+    if (isScaled && (isRolling(d) || !this.#mustStopOldPodsFirst())) {
       this.#scaleAll();
       return this.#counted();
     }
@@ -283,6 +281,12 @@ class Planner {
     if (this.#current === undefined) this.#create();
     this.#scale(this.#current as ReplicaSet, this.#d.spec.replicas);
     if (isComplete(this.#d, this.#d.status)) this.#cleanUp();
+  }
+  /** Recreate cannot divide a new size among several sets, and must not add new pods beside old ones. */
+  #mustStopOldPodsFirst(): boolean {
+    const active = this.#all.filter((s) => s.spec.replicas > 0);
+    const currentGrows = active.some((s) => s === this.#current && s.spec.replicas < this.#d.spec.replicas);
+    return active.length > 1 || (currentGrows && this.#oldPodsRun());
   }
   #oldPodsRun(): boolean {
     // A set that has not noticed its scale-down may still be creating pods.

@@ -155,8 +155,11 @@ class StatefulSetController implements RunningController {
     switch (action.kind) {
       case "create": {
         const revision = revisions[action.revision];
-        if (await this.#create(set, action.ordinal, revision)) created.push({ revision: revision.metadata.name });
-        return;
+        const pod = await this.#create(set, action.ordinal, revision);
+        if (pod === undefined) return;
+        created.push({ revision: revision.metadata.name });
+        // The set may be deleted before its next pass, and its retention policy must hold by then.
+        return this.#ownClaims(set, pod);
       }
       case "delete": {
         const { name, uid } = action.pod.metadata;
@@ -189,11 +192,11 @@ class StatefulSetController implements RunningController {
       throw error;
     }
   }
-  /** Creates a pod after its claims. Returns false if a pod of that name exists, or if the pod has to wait. */
-  async #create(set: StatefulSet, ordinal: number, revision: ControllerRevision): Promise<boolean> {
+  /** Creates a pod after its claims. Returns undefined if a pod of that name exists, or if the pod has to wait. */
+  async #create(set: StatefulSet, ordinal: number, revision: ControllerRevision): Promise<Pod | undefined> {
     const name = podName(set, ordinal);
-    if (this.#heldNames.has(`${set.metadata.namespace}/${name}`)) return false;
-    if (this.#cachedClaims(set, ordinal).some((claim) => isClaimStale(set, ordinal, claim))) return false;
+    if (this.#heldNames.has(`${set.metadata.namespace}/${name}`)) return undefined;
+    if (this.#cachedClaims(set, ordinal).some((claim) => isClaimStale(set, ordinal, claim))) return undefined;
     await this.#createClaims(set, ordinal);
     const kept = (revision.data as unknown as { spec: { template: PodTemplateSpec & { $patch?: string } } }).spec.template;
     const { $patch: _, ...template } = kept;
@@ -207,12 +210,12 @@ class StatefulSetController implements RunningController {
       this.#writes.record(keyOf(set), this.#pods, pod);
       this.#x.events.event(set, "Normal", "SuccessfulCreate", `Create Pod ${name} in StatefulSet ${set.metadata.name} successful`);
       this.#warnOfOtherControllers(set, pod, ordinal);
-      return true;
+      return pod;
     } catch (error) {
       if (isAlreadyExists(error)) {
         const there = await pods.get(name).catch(ignoreNotFoundError);
         // The pod exists, but the cache does not show it yet. A pod of another owner under this name is an error, though.
-        if (there !== undefined && controllerOf(there)?.uid === set.metadata.uid) return false;
+        if (there !== undefined && controllerOf(there)?.uid === set.metadata.uid) return undefined;
       }
       const text = `Create Pod ${name} in StatefulSet ${set.metadata.name} failed error: ${(error as Error).message}`;
       this.#x.events.event(set, "Warning", "FailedCreate", text);

@@ -91,6 +91,19 @@ decisions("deployment", decide, [
     { d: { ...calm, strategy: recreate.strategy, replicas: 20 }, sets: [old(7, { available: 5 }), now(3)] },
     "old 7>0",
   ],
+  [
+    "scale",
+    "with Recreate, the new set does not grow beside an old pod",
+    { d: { ...recreate, replicas: 20 }, sets: [old(0), now(3)], oldPods: [pod("a")] },
+    "nothing",
+  ],
+  [
+    "scale",
+    "with Recreate, the new set shrinks beside an old pod",
+    { d: { ...recreate, replicas: 1 }, sets: [old(0), now(3)], oldPods: [pod("a")] },
+    "new 3>1",
+  ],
+  ["scale", "with Recreate, the new set grows once it is alone", { d: { ...recreate, replicas: 20 }, sets: [old(0), now(3)] }, "new 3>20"],
   ["oldPodsRunning", "an old pod still runs", { d: recreate, sets: [old(0)], oldPods: [pod("a")] }, "nothing"],
   [
     "oldPodsRunning",

@@ -238,6 +238,18 @@ decisions("statefulset", scripted(statefulSetRow, withOwners), [
     "retry",
   ],
   [
+    "CreateStatefulPod",
+    "a cached claim gets its owner in the same pass, which may be the set's last",
+    [{ put: [...db(1, withClaims({ whenDeleted: "Delete" })), claim(0)] }],
+    "create db-0; update data-db-0 for db",
+  ],
+  [
+    "CreateStatefulPod",
+    "the set is deleted meanwhile, which is no failure to create",
+    [{ put: [...db(1, withClaims({ whenDeleted: "Delete" })), claim(0)], server: [deleting(DB)] }],
+    "create db-0; retry",
+  ],
+  [
     "DeleteStatefulPod",
     "it is refused",
     [{ put: [...db(0), member(0)], refuse: { delete: "Forbidden" } }, {}],
