@@ -118,7 +118,9 @@ class Planner {
       return this.#counted();
     }
     const isScaled = this.#all.some((s) => hasOtherDesired(s, d));
-    if (isScaled && (isRolling(d) || !this.#mustStopOldPodsFirst())) {
+    // Recreate cannot divide a new size among several sets, so its rollout must stop the old ones first.
+    const canScale = isRolling(d) || this.#all.filter((s) => s.spec.replicas > 0).length <= 1;
+    if (isScaled && canScale) {
       this.#scaleAll();
       return this.#counted();
     }
@@ -215,8 +217,11 @@ class Planner {
     const active = this.#all.filter((s) => s.spec.replicas > 0);
     if (active.length <= 1) {
       const only = active[0] ?? this.#current ?? this.#old.at(-1);
+      if (only === undefined) return;
+      // Recreate must not add pods beside those of another version.
+      if (!isRolling(d) && only.spec.replicas < d.spec.replicas && this.#otherPodsRun(only)) return;
       // The set may have the new size already. Its annotation must follow even so, or the rollout would never go on.
-      if (only !== undefined) this.#scale(only, d.spec.replicas, hasOtherDesired(only, d));
+      this.#scale(only, d.spec.replicas, hasOtherDesired(only, d));
       return;
     }
     const current = this.#current;
@@ -277,22 +282,17 @@ class Planner {
   #recreate(): void {
     let isShrinking = false;
     for (const set of this.#old) if (set.spec.replicas > 0 && this.#scale(set, 0)) isShrinking = true;
-    if (isShrinking || this.#oldPodsRun()) return;
+    if (isShrinking || this.#otherPodsRun(this.#current)) return;
     if (this.#current === undefined) this.#create();
     this.#scale(this.#current as ReplicaSet, this.#d.spec.replicas);
     if (isComplete(this.#d, this.#d.status)) this.#cleanUp();
   }
-  /** Recreate cannot divide a new size among several sets, and must not add new pods beside old ones. */
-  #mustStopOldPodsFirst(): boolean {
-    const active = this.#all.filter((s) => s.spec.replicas > 0);
-    const currentGrows = active.some((s) => s === this.#current && s.spec.replicas < this.#d.spec.replicas);
-    return active.length > 1 || (currentGrows && this.#oldPodsRun());
-  }
-  #oldPodsRun(): boolean {
+  #otherPodsRun(set: ReplicaSet | undefined): boolean {
+    const others = this.#all.filter((s) => s !== set);
     // A set that has not noticed its scale-down may still be creating pods.
-    if (!this.#old.every(isObserved)) return true;
-    if (sum(this.#old, (s) => s.status?.replicas) > 0) return true;
-    return [...this.#pods].some(([uid, pods]) => uid !== this.#current?.metadata.uid && pods.some((pod) => !isOver(pod)));
+    if (!others.every(isObserved)) return true;
+    if (sum(others, (s) => s.status?.replicas) > 0) return true;
+    return [...this.#pods].some(([uid, pods]) => uid !== set?.metadata.uid && pods.some((pod) => !isOver(pod)));
   }
 
   /** Keeps only the configured number of old sets, for rollbacks. */

@@ -104,6 +104,24 @@ decisions("deployment", decide, [
     "new 3>1",
   ],
   ["scale", "with Recreate, the new set grows once it is alone", { d: { ...recreate, replicas: 20 }, sets: [old(0), now(3)] }, "new 3>20"],
+  [
+    "scale",
+    "with Recreate, a paused one does not grow beside an old pod",
+    { d: { ...recreate, paused: true }, sets: [old(0), now(0)], oldPods: [pod("a")] },
+    "DeploymentPaused",
+  ],
+  [
+    "scale",
+    "with Recreate, a paused one grows beside its own pod",
+    { d: { ...recreate, paused: true }, sets: [old(1)], oldPods: [pod("a")] },
+    "old 1>10; DeploymentPaused",
+  ],
+  [
+    "scale",
+    "with Recreate, template and size change together beside an old pod",
+    { d: { ...recreate, image: "v3", replicas: 20 }, sets: [old(0), now(3)], oldPods: [pod("a")] },
+    "nothing",
+  ],
   ["oldPodsRunning", "an old pod still runs", { d: recreate, sets: [old(0)], oldPods: [pod("a")] }, "nothing"],
   [
     "oldPodsRunning",
