@@ -158,7 +158,7 @@ class StatefulSetController implements RunningController {
         const pod = await this.#create(set, action.ordinal, revision);
         if (pod === undefined) return;
         created.push({ revision: revision.metadata.name });
-        // The set may be deleted before its next pass, and its retention policy must hold by then.
+        // The claims that are cached get their owners now, because the set may be deleted before its next pass.
         return this.#ownClaims(set, pod);
       }
       case "delete": {
