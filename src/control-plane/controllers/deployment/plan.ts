@@ -106,6 +106,12 @@ class Planner {
   get #all(): readonly ReplicaSet[] {
     return this.#current === undefined ? this.#old : [...this.#old, this.#current];
   }
+  get #active(): readonly ReplicaSet[] {
+    return this.#all.filter((s) => s.spec.replicas > 0);
+  }
+  get #activeOrLatest(): ReplicaSet | undefined {
+    return this.#active[0] ?? this.#current ?? this.#old.at(-1);
+  }
 
   plan(): Plan {
     const d = this.#d;
@@ -113,13 +119,15 @@ class Planner {
     this.#pausing();
     this.#annotate();
     if (d.spec.paused) {
+      // The cleanup waits too, because the pods of a deleted set would no longer be seen.
+      if (this.#mustWaitToGrow()) return this.#counted();
       this.#scaleAll();
       this.#cleanUp();
       return this.#counted();
     }
     const isScaled = this.#all.some((s) => hasOtherDesired(s, d));
     // Recreate cannot divide a new size among several sets, so its rollout must stop the old ones first.
-    const canScale = isRolling(d) || this.#all.filter((s) => s.spec.replicas > 0).length <= 1;
+    const canScale = isRolling(d) || (this.#active.length <= 1 && !this.#mustWaitToGrow());
     if (isScaled && canScale) {
       this.#scaleAll();
       return this.#counted();
@@ -214,14 +222,11 @@ class Planner {
   /** The deployment was scaled or is paused, so there is no rollout step. */
   #scaleAll(): void {
     const d = this.#d;
-    const active = this.#all.filter((s) => s.spec.replicas > 0);
+    const active = this.#active;
     if (active.length <= 1) {
-      const only = active[0] ?? this.#current ?? this.#old.at(-1);
-      if (only === undefined) return;
-      // Recreate must not add pods beside those of another version.
-      if (!isRolling(d) && only.spec.replicas < d.spec.replicas && this.#otherPodsRun(only)) return;
+      const only = this.#activeOrLatest;
       // The set may have the new size already. Its annotation must follow even so, or the rollout would never go on.
-      this.#scale(only, d.spec.replicas, hasOtherDesired(only, d));
+      if (only !== undefined) this.#scale(only, d.spec.replicas, hasOtherDesired(only, d));
       return;
     }
     const current = this.#current;
@@ -286,6 +291,12 @@ class Planner {
     if (this.#current === undefined) this.#create();
     this.#scale(this.#current as ReplicaSet, this.#d.spec.replicas);
     if (isComplete(this.#d, this.#d.status)) this.#cleanUp();
+  }
+  /** Recreate must not add pods beside those of another version. */
+  #mustWaitToGrow(): boolean {
+    if (isRolling(this.#d) || this.#active.length > 1) return false;
+    const set = this.#activeOrLatest;
+    return set !== undefined && set.spec.replicas < this.#d.spec.replicas && this.#otherPodsRun(set);
   }
   #otherPodsRun(set: ReplicaSet | undefined): boolean {
     const others = this.#all.filter((s) => s !== set);

@@ -120,7 +120,22 @@ decisions("deployment", decide, [
     "scale",
     "with Recreate, template and size change together beside an old pod",
     { d: { ...recreate, image: "v3", replicas: 20 }, sets: [old(0), now(3)], oldPods: [pod("a")] },
+    "new 3>0",
+  ],
+  [
+    "sync",
+    "with Recreate, a paused one keeps its sets while it waits",
+    { d: { ...pausedWithoutHistory, strategy: recreate.strategy }, sets: [old(0), now(0)], oldPods: [pod("a")] },
     "nothing",
+  ],
+  [
+    "DeploymentTimedOut",
+    "a scale-up has waited too long for an old pod",
+    {
+      d: { ...progress("ReplicaSetUpdated", 700), strategy: recreate.strategy, replicas: 20 },
+      sets: [old(0, { has: 7, available: 5 }), now(3)],
+    },
+    "ProgressDeadlineExceeded",
   ],
   ["oldPodsRunning", "an old pod still runs", { d: recreate, sets: [old(0)], oldPods: [pod("a")] }, "nothing"],
   [
