@@ -2,6 +2,7 @@ import { signerOf } from "../../cluster/pki/index.js";
 import type { Loop } from "../../cluster/settings/index.js";
 import { type ApiServerOptions, REPAIR_MS_MAX, type RunningApiServer } from "../../control-plane/apiserver/index.js";
 import type { Injector } from "../../faults/injector/index.js";
+import type { Random } from "../../lib/base/index.js";
 import { SILENT, startOrUnwind, type Timer } from "../../lib/host/index.js";
 import type { Dial } from "../../lib/http/index.js";
 import { type RunningLoops, startLoops } from "../../master/loops/index.js";
@@ -47,6 +48,12 @@ const READY_TIMEOUT_MS = REPAIR_MS_MAX + LOAD_TIMEOUT_MS;
  */
 const ADVERTISED_ADDRESS = { ip: "192.0.2.1", port: 6443, scope: "none" } as const;
 
+/** What a master gets anew at each start, as a process would. */
+interface InstanceHost {
+  readonly clock: KillableClock;
+  readonly random: Random;
+}
+
 /** Represents a master from its start until it is killed or stopped. */
 export class MasterInstance {
   readonly name: string;
@@ -54,6 +61,7 @@ export class MasterInstance {
   readyApi: RunningApiServer | undefined;
   /** Killing this clock cancels all of the master's timers, which simulates the death of its process. */
   readonly #clock: KillableClock;
+  readonly #random: Random;
   readonly #shared: SharedDependencies;
   readonly #servingEndCallbacks = new Set<() => void>();
   #startPromise: Promise<RunningApiServer> | undefined;
@@ -61,10 +69,11 @@ export class MasterInstance {
   #createdApi: RunningApiServer | undefined;
   #loops: RunningLoops | undefined;
 
-  constructor(name: string, store: MemoryMember, clock: KillableClock, shared: SharedDependencies) {
+  constructor(name: string, store: MemoryMember, { clock, random }: InstanceHost, shared: SharedDependencies) {
     this.name = name;
     this.store = store;
     this.#clock = clock;
+    this.#random = random;
     this.#shared = shared;
   }
 
@@ -150,11 +159,11 @@ export class MasterInstance {
 
   #startLoops(api: RunningApiServer): void {
     const { world, loops, getServingName } = this.#shared;
-    const { keys, random, election } = world;
+    const { keys, election } = world;
     this.#loops = startLoops({
       loops,
       api,
-      host: { clock: this.#clock, random: random.fork("loops"), log: SILENT },
+      host: { clock: this.#clock, random: this.#random.fork("loops"), log: SILENT },
       name: this.name,
       // Only the serving master runs control loops. Report the links to all others as down, so that it takes over their Leases early.
       links: { isDown: (master) => master !== getServingName(), onLost: () => ({ stop: () => {} }) },

@@ -182,13 +182,14 @@ export class Masters {
   async #open(slot: MasterSlot): Promise<void> {
     const { world } = this.#shared;
     const clock = new KillableClock(world.clock);
+    // Each start of each master has its own stream. Otherwise its controllers would draw the names of pods that already exist.
     const random = world.random.fork(`store ${slot.name} ${++slot.startCount}`);
     const store = await openMember(
       slot.files,
       { clock, random, net: this.#net.host(slot.name, clock) },
       { memberNumber: slot.number, memberCount: this.count },
     );
-    slot.instance = new MasterInstance(slot.name, store, clock, this.#shared);
+    slot.instance = new MasterInstance(slot.name, store, { clock, random }, this.#shared);
     if (this.#isStopped) return this.#kill(slot);
     store.member.health.onChange(() => {
       // During startup no master serves yet, and `#waitUntilServing` makes the first choice.

@@ -48,18 +48,22 @@ const sharedKeys = (): World["keys"] => {
 export async function startVirtual({ time, seed = 1, startsAt, ...options }: VirtualOptions): Promise<VirtualCluster> {
   if (time !== "virtual") throw new RangeError(`time is "virtual", or left out for the machine's, not ${JSON.stringify(time)}`);
   if (Number.isNaN(startsAt?.getTime())) throw new RangeError("startsAt is an invalid Date");
-  return startAt({ seed, startMs: startsAt?.getTime() ?? STARTS_AT, from: undefined }, options);
+  return startAt({ seed, generation: 0, startMs: startsAt?.getTime() ?? STARTS_AT, from: undefined }, options);
 }
 
 interface Beginning {
   readonly seed: number;
+  /** 0 for a new cluster, 1 for its clones, 2 for theirs. */
+  readonly generation: number;
   readonly startMs: number;
   readonly from: ClusterSnapshot | undefined;
 }
-async function startAt({ seed, startMs, from }: Beginning, options: ClusterOptions): Promise<VirtualCluster> {
+async function startAt({ seed, generation, startMs, from }: Beginning, options: ClusterOptions): Promise<VirtualCluster> {
   checkOptions(options);
   const time = new VirtualTime(startMs);
-  const random = seededRandom(seed);
+  // A clone must not draw the names and UIDs that it has inherited. Clones of one cluster share a stream on purpose, so that a test's
+  // trace does not depend on how many tests ran before it.
+  const random = generation === 0 ? seededRandom(seed) : seededRandom(seed).fork(`clone ${generation}`);
   const during: World["advanceTimeUntilSettled"] = (work) => time.during(work);
   const world: World = {
     clock: time.clock,
@@ -91,7 +95,7 @@ async function startAt({ seed, startMs, from }: Beginning, options: ClusterOptio
     trace: () => trace.read(),
     clone: async (more = {}) => {
       const from = await image();
-      return startAt({ seed, startMs: now().getTime(), from }, more);
+      return startAt({ seed, generation: generation + 1, startMs: now().getTime(), from }, more);
     },
     stop,
     [Symbol.asyncDispose]: stop,
