@@ -7,6 +7,7 @@ import { until } from "../kit/until.js";
 import { askApi } from "./api.js";
 import { packDirectory } from "./archive.js";
 import { configuration } from "./configuration.js";
+import { recordConverted } from "./converted-data.js";
 import { recordMachine } from "./machine-data.js";
 import { writeNode } from "./node-data.js";
 import { recordPlans } from "./plans.js";
@@ -84,6 +85,7 @@ export async function recordData(root: string, directory: string): Promise<Reado
     "served.gz": archive("served"),
     "node.gz": archive("node"),
     "machine.gz": await recordMachine(root),
+    ...(await recordConverted(root)),
     "plans.json": Buffer.from(`${JSON.stringify(await recordPlans(root, join(directory, "plans")), null, 2)}\n`),
     "recording.gz": readFileSync(join(directory, "recording.gz")),
     "backup.db": readFileSync(join(directory, "backup.db")),

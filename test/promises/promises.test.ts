@@ -8,6 +8,7 @@ import { statusOf } from "../../src/cluster/members/index.js";
 import { volumesIn } from "../../src/node/kubelet/claims/folder/index.js";
 import { rangeRequest } from "../../src/store/etcd/api/index.js";
 import { parsePlanFile } from "../../src/testing/try/index.js";
+import { Site } from "../chaos/accidents/site.js";
 import { missingForMachines } from "../kit/machines.js";
 import { lacks } from "../kit/needs.js";
 import { freePorts } from "../kit/ports.js";
@@ -18,6 +19,7 @@ import { sha256 } from "../node/images/tar.js";
 import { askApi } from "./api.js";
 import { textsIn, unpackDirectory } from "./archive.js";
 import { TURN_PORT } from "./configuration.js";
+import { etcdProgramOf, readConverted } from "./converted-data.js";
 import { embeddedKv, KEPT_KEYS, type KeptObjects, readObjects } from "./data.js";
 import { KEPT_ON_MACHINE, MACHINE, machineFleet } from "./machine-data.js";
 import { KEPT_FILE, missingForNode, NodeMachine, readKept } from "./node-data.js";
@@ -252,6 +254,22 @@ describe.each(VERSIONS)("release %s", (release) => {
         }
       });
     }
+
+    if (has("converted.gz"))
+      test("a converted directory of etcd keeps its IDs, history and leases, and takes writes", async () => {
+        const site = await Site.create(etcdProgramOf(ROOT));
+        const [machine] = site.machines;
+        try {
+          unpackDirectory(recorded("converted.gz"), machine.dataDir);
+          machine.flags = [];
+          machine.start();
+          expect(await readConverted(machine), LOST).toEqual(JSON.parse(recorded("converted.json").toString("utf8")));
+          await site.write(machine);
+          expect(readdirSync(machine.dataDir).filter((name) => name.startsWith("convert"))).toEqual(["converted-etcd-1"]);
+        } finally {
+          await site.close();
+        }
+      });
 
     if (has("plans.json"))
       test("plan files of try are read as they were written", () => {
