@@ -10,7 +10,10 @@ export interface Random {
   chance(numerator: number, denominator: number): boolean;
   /** Uniform unsigned 64-bit integer. */
   uint64(): bigint;
-  /** An independent stream named `name`: one component drawing more does not shift what another draws. */
+  /**
+   * An independent stream named `name`: one component drawing more does not shift what another draws. A name that is used again gives a
+   * new stream, so that a component which starts twice does not repeat its names and IDs.
+   */
   fork(name: string): Random;
 }
 
@@ -28,12 +31,18 @@ export function seededRandom(seed: number): Random {
     check(bound >= 1, `random bound ${bound}`);
     return Math.floor((uint32() / 0x1_0000_0000) * bound);
   }
+  const forkCounts = new Map<string, number>();
+  function fork(name: string): Random {
+    const count = forkCounts.get(name) ?? 0;
+    forkCounts.set(name, count + 1);
+    return seededRandom(mix(seed, count === 0 ? name : `${name}\0${count}`));
+  }
   return {
     uint32,
     below,
     chance: (numerator, denominator) => below(denominator) < numerator,
     uint64: () => (BigInt(uint32()) << 32n) | BigInt(uint32()),
-    fork: (name) => seededRandom(mix(seed, name)),
+    fork,
   };
 }
 
