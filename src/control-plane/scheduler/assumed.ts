@@ -29,9 +29,6 @@ export class Assumed<T extends ApiObject> {
   forget(key: string, object: T): void {
     if (this.#objects.get(key) === object) this.#objects.delete(key);
   }
-  clear(): void {
-    this.#objects.clear();
-  }
 
   #assumed(key: string): T | undefined {
     const object = this.#objects.get(key);

@@ -5,7 +5,7 @@ import type { Random } from "../../lib/base/index.js";
 import type { Clock } from "../../lib/host/index.js";
 import { DEFAULT_SCHEDULER } from "./config.js";
 import type { PodInfo, Preparation, Release, Reservation } from "./cycle/index.js";
-import { DeviceMetrics, type WaitResult } from "./device-metrics.js";
+import type { DeviceMetrics, WaitResult } from "./device-metrics.js";
 import {
   DeviceFinder,
   type DeviceObjects,
@@ -23,6 +23,7 @@ interface DeviceBinderOptions {
   readonly informers: InformerFactory;
   readonly clock: Clock;
   readonly random: Random;
+  readonly metrics: DeviceMetrics;
   /** How long a driver may take to prepare devices for this pod. */
   readonly bindingMs: (pod: PodInfo) => number;
   /** How long devices for this pod are searched on one node. Undefined: until a number of choices. */
@@ -56,10 +57,11 @@ class WaitError extends Error {
 /** Writes into claims which devices they have and which pods use them, and waits until drivers have prepared the devices. */
 export class DeviceBinder {
   readonly finder: DeviceFinder;
-  readonly metrics = new DeviceMetrics();
+  readonly metrics: DeviceMetrics;
   readonly #o: DeviceBinderOptions;
   constructor(options: DeviceBinderOptions) {
     this.#o = options;
+    this.metrics = options.metrics;
     this.finder = new DeviceFinder({
       objects: deviceObjects(options.informers),
       shareId: () => uuidFrom(options.random),

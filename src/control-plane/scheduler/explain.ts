@@ -5,6 +5,7 @@ import type { Clock, Log } from "../../lib/host/index.js";
 import { DEFAULT_PROFILES, type Profiles } from "./config.js";
 import { type Explanation, explain, podInfo } from "./cycle/index.js";
 import { DeviceBinder } from "./device-binder.js";
+import { DeviceMetrics } from "./device-metrics.js";
 import { BIND_DEVICES_MS } from "./limits.js";
 import { asKube } from "./objects.js";
 import { Tracker } from "./tracker.js";
@@ -36,12 +37,13 @@ export async function explainPod(options: ExplainOptions): Promise<PodExplanatio
   const profile = profiles.of(pod.spec.schedulerName) ?? profiles.of("default-scheduler");
   const bindingMs = (): number => profile?.bindDevicesMs ?? BIND_DEVICES_MS;
   const searchMs = (): number | undefined => profile?.searchDevicesMs;
-  const { finder: devices } = new DeviceBinder({ client, informers, clock, random, bindingMs, searchMs });
+  const { finder: devices } = new DeviceBinder({ client, informers, clock, random, bindingMs, searchMs, metrics: new DeviceMetrics() });
   const tracker = new Tracker({ informers, devices, volumes: new VolumeBinder(informers) }, () => false, {
     pending: () => {},
     gone: () => {},
     event: () => {},
   });
+  tracker.start();
   informers.start();
   try {
     await informers.synced();

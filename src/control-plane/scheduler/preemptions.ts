@@ -39,10 +39,6 @@ export class Preemptions {
     }
     this.#forget(uid);
   }
-  clear(): void {
-    this.#by.clear();
-    for (const uid of [...this.#victims.keys()]) this.#forget(uid);
-  }
   #forget(uid: string): void {
     if (this.#victims.delete(uid)) this.#over(uid);
   }

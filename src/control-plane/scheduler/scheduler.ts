@@ -23,7 +23,7 @@ import type { DeviceBinder } from "./device-binder.js";
 import { preemptWith, scheduleWith } from "./extended-cycle.js";
 import { Extender } from "./extender.js";
 import { BIND_VOLUMES_MS, CYCLES_TURN_MS, WRITES_MAX } from "./limits.js";
-import { type Result, SchedulerMetrics } from "./metrics.js";
+import type { Result, SchedulerMetrics } from "./metrics.js";
 import { Preemptions } from "./preemptions.js";
 import { type QueuedPod, SchedulingQueue } from "./queue.js";
 import { Tracker } from "./tracker.js";
@@ -35,6 +35,7 @@ interface SchedulerOptions {
   readonly volumes: VolumeBinder;
   readonly devices: DeviceBinder;
   readonly profiles: Profiles;
+  readonly metrics: SchedulerMetrics;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Log;
@@ -59,14 +60,14 @@ interface Acting {
 
 /**
  * Takes pods from the queue one after another, finds a node for each, and binds in the background. It watches the cluster from the start,
- * so that a standby can take over at once; it only schedules between `lead` and the end of its signal.
+ * so that a standby can take over at once; it only schedules between `lead` and the end of its signal. It serves one term, and is then dropped.
  */
 export class Scheduler {
   readonly #o: SchedulerOptions;
   readonly #tracker: Tracker;
   readonly #queue: SchedulingQueue;
   readonly #extenders: readonly Extender[];
-  readonly #metrics = new SchedulerMetrics();
+  readonly #metrics: SchedulerMetrics;
   readonly #preemptions = new Preemptions((uid) => this.#queue.letGo(uid));
   #start = 0;
   /** Number of API writes without a response yet. */
@@ -76,6 +77,7 @@ export class Scheduler {
 
   constructor(options: SchedulerOptions) {
     this.#o = options;
+    this.#metrics = options.metrics;
     this.#extenders = options.profiles.extenders.map((settings) => new Extender(settings));
     this.#queue = new SchedulingQueue({
       clock: options.clock,
@@ -102,6 +104,7 @@ export class Scheduler {
         this.#queue.onEvent(event);
       },
     });
+    this.#tracker.start();
   }
   get cluster() {
     return this.#tracker.cluster;
@@ -121,16 +124,10 @@ export class Scheduler {
   /** Acts until the signal ends. */
   lead(signal: AbortSignal): void {
     this.#signal = signal;
-    // Drop the pods that were assumed in an earlier term of leadership and never confirmed.
-    const forget = (): void => {
-      this.#tracker.forgetAll();
-      this.#o.volumes.clear();
-      this.#preemptions.clear();
-    };
-    signal.addEventListener("abort", forget, { once: true });
     this.#wake();
   }
   stop(): void {
+    this.#tracker.stop();
     this.#queue.stop();
   }
 
@@ -245,6 +242,8 @@ export class Scheduler {
       await named("PreBind", "VolumeBinding", api.claimsBound(pod, volumes, { signal, limitMs, node: () => this.cluster.node(node) }));
       const ready = devices.ready(pod, claims, signal, () => api.waitsForDevices(pod, node));
       await named("PreBind", DEVICES, ready);
+      // An extender's binding carries no fence.
+      signal.throwIfAborted();
       await bind();
     } catch (error) {
       if (!acting.signal.aborted) await this.#written(devices.release(pod, claims));

@@ -1,20 +1,10 @@
-import {
-  type ElectionOptions,
-  type Fence,
-  InformerFactory,
-  LeaseElection,
-  type RestClient,
-  SeriesEventRecorder,
-} from "../../kube/client/index.js";
+import { type ElectionOptions, InformerFactory, LeaseElection, type RestClient, SeriesEventRecorder } from "../../kube/client/index.js";
 import type { Family, Random } from "../../lib/base/index.js";
 import type { Clock, Log } from "../../lib/host/index.js";
-import { SchedulerApi } from "./api.js";
 import { DEFAULT_PROFILES, DEFAULT_SCHEDULER, type Profiles } from "./config.js";
-import type { PodInfo } from "./cycle/index.js";
-import { DeviceBinder } from "./device-binder.js";
-import { BIND_DEVICES_MS } from "./limits.js";
-import { Scheduler } from "./scheduler.js";
-import { VolumeBinder } from "./volume-binder.js";
+import { DeviceMetrics } from "./device-metrics.js";
+import { SchedulerMetrics } from "./metrics.js";
+import { prepareTerm, type Term } from "./term.js";
 
 export interface SchedulerStart {
   /** As system:kube-scheduler. */
@@ -41,8 +31,6 @@ export interface RunningScheduler {
 /** Starts as a standby and schedules while it holds the Lease kube-system/kube-scheduler. */
 export function startScheduler(options: SchedulerStart): RunningScheduler {
   const { client, clock, random, log, identity, profiles = DEFAULT_PROFILES } = options;
-  let fence: Fence | undefined;
-  const fenced = client.withFence(() => fence);
   const informers = new InformerFactory({ client, clock, random: random.fork("informers"), log });
   const recorder = new SeriesEventRecorder({
     // Without the lease's fence: events stay true when another scheduler leads, and are still written then.
@@ -52,15 +40,22 @@ export function startScheduler(options: SchedulerStart): RunningScheduler {
     log,
     component: DEFAULT_SCHEDULER,
     // Events are written after the pods are bound.
-    isBusy: () => scheduler.isBusy,
+    isBusy: () => term.scheduler.isBusy,
   });
   for (const note of profiles.notes ?? []) log.warn("a setting of the scheduler has no effect, or less", { why: note });
-  const volumes = new VolumeBinder(informers);
-  const api = new SchedulerApi({ client: fenced, informers, recorder, clock, volumes });
-  const bindingMs = (pod: PodInfo): number => profiles.of(pod.spec.schedulerName)?.bindDevicesMs ?? BIND_DEVICES_MS;
-  const searchMs = (pod: PodInfo): number | undefined => profiles.of(pod.spec.schedulerName)?.searchDevicesMs;
-  const devices = new DeviceBinder({ client: fenced, informers, clock, random: random.fork("devices"), bindingMs, searchMs });
-  const scheduler = new Scheduler({ informers, volumes, devices, api, profiles, clock, random: random.fork("ties"), log });
+  const lasting = {
+    client,
+    clock,
+    random,
+    log,
+    profiles,
+    informers,
+    recorder,
+    metrics: new SchedulerMetrics(),
+    deviceMetrics: new DeviceMetrics(),
+  };
+  let term: Term = prepareTerm(lasting);
+  let isStopping = false;
   informers.rest();
   informers.start();
   const election = new LeaseElection({
@@ -72,16 +67,17 @@ export function startScheduler(options: SchedulerStart): RunningScheduler {
     name: "kube-scheduler",
     identity,
     ...options.election,
-    lead: async (won, signal) => {
-      fence = won;
+    lead: async (fence, signal) => {
       // The Lease may be lost while the informers wake, and a signal fires only once.
       const over = new Promise<void>((resolve) => signal.addEventListener("abort", () => resolve(), { once: true }));
       await informers.wake();
       await Promise.race([informers.synced(), over]);
       if (options.sendBookmarks !== undefined) await Promise.race([informers.catchUp(options.sendBookmarks, signal), over]);
-      if (!signal.aborted) scheduler.lead(signal);
+      if (!signal.aborted) term.begin(fence, signal);
       await over;
       informers.rest();
+      term.scheduler.stop();
+      if (!isStopping) term = prepareTerm(lasting);
     },
   });
   election.start();
@@ -89,11 +85,12 @@ export function startScheduler(options: SchedulerStart): RunningScheduler {
     get isLeader() {
       return election.isLeader;
     },
-    families: () => scheduler.families(),
+    families: () => term.scheduler.families(),
     nudge: () => election.nudge(),
     stop: async () => {
+      isStopping = true;
       await election.stop();
-      scheduler.stop();
+      term.scheduler.stop();
       await recorder.stop();
       await informers.stop();
     },

@@ -1,5 +1,5 @@
 import { type DeviceClass, type PodStatus, RESOURCES, type ResourceClaim } from "../../kube/api/index.js";
-import type { InformerFactory } from "../../kube/client/index.js";
+import type { ApiObject, Handlers, InformerFactory, Resource } from "../../kube/client/index.js";
 import { equalJson, type Json, type KubeObject } from "../../kube/meta/index.js";
 import { Cluster, isOver, type PodInfo, podInfo } from "./cycle/index.js";
 import type { DeviceFinder } from "./devices/index.js";
@@ -25,6 +25,8 @@ interface Watching {
  */
 export class Tracker {
   readonly cluster: Cluster;
+  readonly #informers: InformerFactory;
+  readonly #removals: (() => void)[] = [];
   readonly #watching: Watching;
   /** Node by uid of pods that are counted on one. */
   readonly #placed = new Map<string, { readonly pod: PodInfo; readonly node: string; readonly assumed: boolean }>();
@@ -34,36 +36,48 @@ export class Tracker {
     this.cluster = new Cluster(clusterObjects(informers, { devices, volumes }));
     this.#watching = watching;
     this.#isOurs = isOurs;
+    this.#informers = informers;
+  }
+
+  /** Reads what the informers already hold, and follows their changes until `stop`. */
+  start(): void {
+    const watching = this.#watching;
     // Watches all pods: to select only running ones, the server would have to decode each pod, for every standby too.
-    informers.of(RESOURCES.pods).addHandlers({
+    this.#follow(RESOURCES.pods, {
       add: (o) => this.#setPod(asKube(o), undefined),
       update: (old, o) => this.#setPod(asKube(o), asKube(old)),
       delete: (o) => this.#removePod(o.metadata.uid),
     });
-    informers.of(RESOURCES.nodes).addHandlers({
+    this.#follow(RESOURCES.nodes, {
       add: (o) => this.#addNode(asKube(o)),
       update: (old, o) => this.#updateNode(asKube(old), asKube(o)),
       delete: (o) => this.#removeNode(asKube(o)),
     });
     const changed = (kind: "detached" | "resourceSlice" | "namespace") => () => watching.event({ kind });
     for (const of of Object.keys(STORAGE) as StorageKind[])
-      informers.of(STORAGE[of]).addHandlers({
+      this.#follow(STORAGE[of], {
         add: (object) => watching.event({ kind: "storage", of, object: asKube(object) }),
         update: (old, object) => watching.event({ kind: "storage", of, object: asKube(object), old: asKube(old) }),
       });
-    informers.of(RESOURCES.volumeAttachments).addHandlers({ delete: changed("detached") });
-    informers.of<ResourceClaim>(RESOURCES.resourceClaims).addHandlers({
+    this.#follow(RESOURCES.volumeAttachments, { delete: changed("detached") });
+    this.#follow<ResourceClaim>(RESOURCES.resourceClaims, {
       add: (claim) => watching.event({ kind: "claim", claim }),
       update: (old, claim) => watching.event({ kind: "claim", claim, old }),
       // Its devices are free, whether or not they were given back before.
       delete: (old) => watching.event({ kind: "claim", claim: { ...old, status: {} }, old }),
     });
-    informers.of<DeviceClass>(RESOURCES.deviceClasses).addHandlers({
+    this.#follow<DeviceClass>(RESOURCES.deviceClasses, {
       add: (deviceClass) => watching.event({ kind: "deviceClass", deviceClass }),
       update: (old, deviceClass) => watching.event({ kind: "deviceClass", deviceClass, old }),
     });
-    informers.of(RESOURCES.resourceSlices).addHandlers({ add: changed("resourceSlice"), update: changed("resourceSlice") });
-    informers.of(RESOURCES.namespaces).addHandlers({ add: changed("namespace"), update: changed("namespace") });
+    this.#follow(RESOURCES.resourceSlices, { add: changed("resourceSlice"), update: changed("resourceSlice") });
+    this.#follow(RESOURCES.namespaces, { add: changed("namespace"), update: changed("namespace") });
+  }
+  stop(): void {
+    for (const remove of this.#removals.splice(0)) remove();
+  }
+  #follow<T extends ApiObject>(resource: Resource, handlers: Handlers<T>): void {
+    this.#removals.push(this.#informers.of<T>(resource).addHandlers(handlers));
   }
 
   isPlaced(uid: string): boolean {
@@ -80,10 +94,6 @@ export class Tracker {
     if (!placed?.assumed) return;
     this.#unplace(uid);
     this.#watching.event({ kind: "podGone", pod: placed.pod });
-  }
-  /** Drops all assumed pods when this scheduler no longer leads. */
-  forgetAll(): void {
-    for (const [uid, { assumed }] of [...this.#placed]) if (assumed) this.#unplace(uid);
   }
 
   #place(pod: PodInfo, node: string, assumed: boolean): void {

@@ -67,10 +67,6 @@ export class VolumeBinder {
     for (const volume of volumes) this.volumes.forget(volume.metadata.name, volume);
     for (const [key, claim] of claims) this.claims.forget(key, claim);
   }
-  clear(): void {
-    this.volumes.clear();
-    this.claims.clear();
-  }
 
   /** Rejects if an object has changed since it was chosen. Volumes that were written before are then given back. */
   async write(client: RestClient, { volumes, claims }: VolumeWrites): Promise<void> {

@@ -138,8 +138,9 @@ export class LeaseElection {
     this.#deposed = deposed;
     this.#leading = true;
     log.info("lease won", { lease: `${namespace}/${name}`, identity: this.#o.identity });
+    const fence = this.#fenceOf(won);
     let hasFailed = false;
-    const work = Promise.resolve(this.#o.lead(this.#fenceOf(won), deposed.signal)).catch((error: Error) => {
+    const work = Promise.resolve(this.#o.lead(fence, deposed.signal)).catch((error: Error) => {
       log.error("leading failed", { lease: `${namespace}/${name}`, why: error.message });
       // Step down, or the Lease would be renewed forever while no work is done under it.
       hasFailed = true;
@@ -151,9 +152,11 @@ export class LeaseElection {
       await this.#sleep(this.#o.retryPeriodMs ?? RETRY_PERIOD_MS);
       if (isOver()) break;
       const askedMs = clock.monotonicMs();
-      const isRenewed = (await this.#try()) !== undefined;
+      const renewed = await this.#try();
       this.#renewalMs = Math.max(clock.monotonicMs() - askedMs, this.#renewalMs * FORGET_SHARE);
-      if (isRenewed) renewedMs = askedMs;
+      // If the Lease was created again or edited, the store refuses this term's fence, although the holder has the same name.
+      if (renewed !== undefined && this.#fenceOf(renewed).acquisition !== fence.acquisition) break;
+      if (renewed !== undefined) renewedMs = askedMs;
       else if (this.holder !== this.#o.identity || clock.monotonicMs() - renewedMs >= this.#deadlineMs()) break;
     }
     this.#leading = false;
