@@ -46,8 +46,8 @@ export class Lessor {
   }
 
   /**
-   * Updates the lessor from the applied state. `isInherited` means that the entries may be an earlier leader's. Such entries are applied
-   * after the election, and may grant or renew a lease for longer than the state showed at that time.
+   * Updates the lessor from the applied state. `isInherited` means that no entry of this leader's term had been applied before. Until
+   * then it can renew nothing, and may not know its predecessor's last grants and renewals. So the time of all leases starts again, as in etcd.
    */
   follow(mvcc: Mvcc, isInherited = false): void {
     for (const change of mvcc.takeLeaseChanges()) {
@@ -59,10 +59,9 @@ export class Lessor {
         continue;
       }
       const lease = mvcc.lease(change.id);
-      if (lease === undefined) continue;
-      if (isInherited) this.#inherit(lease);
-      else if (change.kind === "granted") this.#expiry.set(lease.id, this.#clock.monotonicMs() + lease.ttl * 1_000);
+      if (lease !== undefined && change.kind === "granted") this.#expiry.set(lease.id, this.#clock.monotonicMs() + lease.ttl * 1_000);
     }
+    if (isInherited && this.#leading) for (const lease of mvcc.leases()) this.#inherit(lease);
   }
 
   /** True if a remaining TTL is in the log or has been proposed. The next leader would expire the lease by that TTL, despite any renewal here. */
@@ -85,7 +84,7 @@ export class Lessor {
   }
 
   /**
-   * Gives back the time in which this leader stood still, because no client could renew then.
+   * Gives back the time in which this leader stood still or was sick, because no client could renew then.
    * @internal
    */
   postpone(mvcc: Mvcc, stalledMs: number): void {

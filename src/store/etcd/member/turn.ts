@@ -119,6 +119,7 @@ export class Turn {
   #apply(entries: readonly Entry[], nowMs: number): void {
     const { raft, applier, state, store, loop, leadership, reads, lessor, watches, checkpoints, counters } = this.#parts;
     if (store.condition !== "sound") return;
+    const isTakingOver = state.appliedTerm < leadership.status.term;
     try {
       applier.apply(entries);
     } catch (error) {
@@ -126,7 +127,7 @@ export class Turn {
     }
     counters.proposalsApplied += entries.length;
     counters.proposalsCommitted = Math.max(counters.proposalsCommitted, leadership.status.commit);
-    lessor.follow(state.mvcc, (entries[0] as Entry).term < leadership.status.term);
+    lessor.follow(state.mvcc, isTakingOver);
     reads.applied(state.appliedIndex);
     checkpoints.applied(entries, nowMs);
     loop.add({ kind: "applied", index: state.appliedIndex });

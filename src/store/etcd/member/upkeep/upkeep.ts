@@ -10,12 +10,14 @@ import { AutoCompaction, type AutoCompactionPort } from "./auto-compaction.js";
 import type { Chores } from "./chores.js";
 import { type CorruptionPort, findOtherData } from "./corruption.js";
 import { DiskSpaceMonitor } from "./disk-space.js";
+import type { Health } from "./health.js";
 import { roundTripMs } from "./round-trips.js";
 import type { SpotCheck } from "./spot-check.js";
 
 export interface UpkeepPort extends AutoCompactionPort, CorruptionPort, StatePort, LeadershipPort, ProposePort, ReadPort, DecidePort {
   readonly parts: Pick<MemberDeps, "host" | "config" | "roundTrip" | "walDirectory" | "tuning" | "onRule">;
   readonly lessor: Lessor;
+  readonly health: Pick<Health, "isLeftBehind">;
   readonly counters: MemberCounters;
   readonly stopped: boolean;
 }
@@ -59,8 +61,11 @@ async function measureWays(member: UpkeepPort): Promise<void> {
 }
 
 function scanLeases(member: UpkeepPort, lateMs: number): void {
+  if (!member.isLeader) return;
+  // A leader in this state refuses the keep-alives that require a leader, and cannot confirm the others in time.
+  if (member.health.isLeftBehind) member.lessor.postpone(member.mvcc, LEASE_SCAN_MS + lateMs);
   // After such a stall, the others would have elected a leader that extends all leases, had they had a quorum.
-  if (lateMs > member.parts.config.electionMs) member.lessor.postpone(member.mvcc, lateMs);
+  else if (lateMs > member.parts.config.electionMs) member.lessor.postpone(member.mvcc, lateMs);
   // Until an entry of its own term is applied, a new leader may not have seen its predecessor's last renewals.
   if (member.state.appliedTerm < member.status.term) return;
   for (const id of member.lessor.expired())
