@@ -57,6 +57,15 @@ export class OwnerGraph {
     return [...(this.#dependents.get(uid) ?? [])].flatMap((u) => this.#nodes.get(u) ?? []);
   }
 
+  /** True if the graph has all owners of this dependent, and none waits for it. A change of any of them has it checked again. */
+  isKeptByOwners(node: Node): boolean {
+    const keeps = (reference: Readonly<OwnerReference>): boolean => {
+      const owner = this.#nodes.get(reference.uid);
+      return owner !== undefined && !owner.isDeleting && matches(node, reference, owner);
+    };
+    return node.owners.length > 0 && node.owners.every(keeps);
+  }
+
   /** The server said, or a watch showed, that such an object is gone. */
   setAbsent(identity: Identity): void {
     this.#absent.set(identity.uid, identity);

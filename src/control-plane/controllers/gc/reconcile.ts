@@ -165,6 +165,8 @@ class GarbageCollector implements RunningController {
     if (node === undefined) return this.#unseenOwner(uid);
     if (isOrphaning(node)) return this.#orphan(node);
     if (node.isDeleting && !isForeground(node)) return undefined;
+    // A new leader may list dependents before their owners. Asking the server about each would cost two requests for every pod.
+    if (!node.isDeleting && this.#graph.isKeptByOwners(node)) return undefined;
     const client = this.#client(node);
     const object = await client.get(node.name).catch(ifObjectGone);
     if (object === undefined || object.metadata.uid !== uid) {
