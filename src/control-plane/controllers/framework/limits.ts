@@ -21,3 +21,7 @@ export const GENERATED_BASE_MAX = 58;
  * exhausted quota has room again. Ours.
  */
 export const RETRY_MS_MAX = 30_000;
+/** A leader reads its clock at least this often. It is the period in which it renews its Lease, so an idle master gets little extra work. */
+export const RUNNING_CHECK_MS = 2_000;
+/** If more time lies between two readings, the process stood still for the rest of it. */
+export const RUNNING_GAP_MS_MAX = 2 * RUNNING_CHECK_MS;

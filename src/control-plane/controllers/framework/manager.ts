@@ -14,6 +14,7 @@ import {
 import type { Random } from "../../../lib/base/index.js";
 import { type Clock, type Log, TimeSlicer } from "../../../lib/host/index.js";
 import { RETRY_MS_MAX } from "./limits.js";
+import { RunningClock } from "./running-clock.js";
 import { type ControllerContext, type ControllerDefinition, type ControllerOptions, type Enqueue, OVER } from "./types.js";
 
 export interface ControllersOptions {
@@ -95,6 +96,7 @@ class Reign {
   readonly #table: readonly ControllerDefinition[];
   readonly #o: ControllersOptions;
   readonly #informers: InformerFactory;
+  readonly #clock: RunningClock;
   readonly #ends: (() => void)[] = [];
   readonly #workers: Promise<void>[] = [];
   readonly #events: CoreEventRecorder[] = [];
@@ -102,6 +104,7 @@ class Reign {
     this.#table = table;
     this.#o = options;
     this.#informers = informers;
+    this.#clock = new RunningClock(options.clock);
   }
   /** Starts the controllers with pauses: each one first checks all objects, and together they would delay the quorum's heartbeats. */
   async begin(fence: Fence, signal: AbortSignal): Promise<void> {
@@ -128,7 +131,7 @@ class Reign {
     const context: ControllerContext = {
       client,
       informers: this.#informers,
-      clock,
+      clock: this.#clock,
       random: random.fork(row.name),
       log: log.with({ controller: row.name }),
       events: eventsAs(row.component ?? row.account),
@@ -167,6 +170,7 @@ class Reign {
   }
   async end(): Promise<void> {
     for (const end of this.#ends.splice(0)) end();
+    this.#clock.stop();
     await Promise.all(this.#workers.splice(0));
   }
   /** Writes the remaining events after the Lease is released, so that the next leader need not wait for them. */
