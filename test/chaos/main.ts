@@ -13,6 +13,7 @@ import { PROGRAMS, tryOwnPrograms } from "./clients/run.js";
 import { soakDefinitions } from "./definitions.js";
 import { disksReportText, isGoodDisks, runDisksChaos, SCENARIOS } from "./disks/run.js";
 import { runLinks } from "./links/run.js";
+import { runOutages } from "./loops/outages.js";
 import { isGoodLoops, loopsReportText } from "./loops/report.js";
 import { runLoopsChaos } from "./loops/run.js";
 import { isGoodNodes, nodesReportText, runNodesChaos } from "./nodes/run.js";
@@ -229,6 +230,7 @@ async function pairs(): Promise<void> {
 const CAMPAIGNS: Readonly<Record<string, () => Promise<void>>> = {
   store,
   loops,
+  outages: () => runOutages(common.progress),
   definitions,
   watches,
   webhooks,

@@ -54,7 +54,7 @@ async function attackAndCheck(api: TestApi, options: LoopsChaosOptions): Promise
     nodes.end();
   }
 }
-const clientOf = (api: TestApi): RestClient =>
+export const clientOf = (api: TestApi): RestClient =>
   new RestClient({
     transport: httpsTransport(fromKubeconfig(readFileSync(api.kubeconfig, "utf8"), { directory: api.directory })),
     clock: createNodeClock(),

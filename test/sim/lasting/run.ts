@@ -1,5 +1,5 @@
 // Holds one or two faults for three virtual minutes. While a majority is connected, and everywhere after the repair, writes go on, the
-// leader and the Leases settle, a rollout ends and a dead node is noticed.
+// leader and the Leases settle, a rollout ends and a dead node is noticed. In the end, new work costs what it did before.
 import { RESOURCES } from "../../../src/kube/api/index.js";
 import type { RestClient } from "../../../src/kube/client/index.js";
 import { KUBERNETES_VERSION } from "../../../src/kube/meta/index.js";
@@ -7,7 +7,9 @@ import { assertDefined, crc32c, seededRandom, utf8 } from "../../../src/lib/base
 import { SimClock } from "../../../src/lib/host/sim/index.js";
 import { HollowNodes, hollowNode } from "../../../src/node/kubelet/index.js";
 import { putRequest } from "../../../src/store/etcd/api/index.js";
+import { NewWork } from "../../chaos/loops/new-work.js";
 import { inWorld } from "../loops/run.js";
+import { WorkMeter } from "../loops/work-meter.js";
 import { Masters } from "../masters.js";
 import { Violation } from "../record.js";
 import type { ScenarioResult, SeedOptions } from "../scenario.js";
@@ -23,6 +25,7 @@ const WORK_MS_MAX = 70_000;
 const CHECK_EVERY_MS = 2_000;
 const LEASES = ["kube-scheduler", "kube-controller-manager"];
 const REPLICAS = 2;
+const ON_WORKER = { "kubernetes.io/hostname": "worker" };
 
 export async function runLastingSeed(seed: number, options: SeedOptions = {}): Promise<ScenarioResult> {
   const state = stateOf(seed, seededRandom(seed).fork("state"));
@@ -35,6 +38,7 @@ class Story {
   readonly #stage: Stage;
   readonly #state: FaultyState;
   readonly #masters: Masters;
+  readonly #meter: WorkMeter;
   readonly #client: RestClient;
   /** The clock of each hollow node's process. */
   readonly #nodes = new Map<string, SimClock>();
@@ -42,13 +46,15 @@ class Story {
   constructor(stage: Stage, state: FaultyState) {
     this.#stage = stage;
     this.#state = state;
-    this.#masters = new Masters(stage, { hasLoops: true });
+    this.#meter = new WorkMeter(stage);
+    this.#masters = new Masters(stage, { hasLoops: true, loopsDoor: (handle) => this.#meter.counting(handle) });
     this.#client = this.#connect(new SimClock(stage.world.schedule));
   }
 
   async play(): Promise<void> {
     const [stage, state] = [this.#stage, this.#state];
     const numbered = await this.#start();
+    const demandNewWork = await this.#meter.takeBaseline(new NewWork(this.#client, ON_WORKER));
     const before = await this.#transitions();
     stage.world.note(`${numbered.map(({ name }) => name)}: ${describeState(state)}`);
     for (const fault of state.faults) this.#inject(fault, numbered);
@@ -61,6 +67,7 @@ class Story {
     } else await stage.sleep(HOLD_MS);
     await this.#repair();
     await this.#demandService("after", SETTLE_MS + WORK_MS_MAX, () => stage.nodes);
+    await demandNewWork();
   }
 
   #mayMoveLeases(fault: Fault): boolean {
@@ -148,7 +155,7 @@ class Story {
     const labels = { app: "web" };
     const template = {
       metadata: { labels },
-      spec: { nodeSelector: { "kubernetes.io/hostname": "worker" }, containers: [{ name: "c", image }] },
+      spec: { nodeSelector: ON_WORKER, containers: [{ name: "c", image }] },
     };
     const spec = { replicas: REPLICAS, selector: { matchLabels: labels }, template };
     await this.#client.apply({ apiVersion: "apps/v1", kind: "Deployment", metadata: { name: "web", namespace: "default" }, spec });

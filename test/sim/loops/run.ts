@@ -2,6 +2,7 @@ import { shuffle } from "../../../src/faults/chaos/index.js";
 import { crc32c, type Random, seededRandom } from "../../../src/lib/base/index.js";
 import { API_FAULTS } from "../../chaos/attack.js";
 import { type LoopsOptions, playLoops } from "../../chaos/loops/campaign.js";
+import { NewWork } from "../../chaos/loops/new-work.js";
 import { isGoodLoops, loopsReportText } from "../../chaos/loops/report.js";
 import { BUGS } from "../bugs.js";
 import { Violation } from "../record.js";
@@ -10,7 +11,9 @@ import { Stage } from "../stage.js";
 import { CALM, pick } from "../weather.js";
 import { World, type WorldOptions } from "../world.js";
 import { SimulatedCluster } from "./cluster.js";
+import { BINDING_LOSSES, CONTROLLERS, LeaseFaults, SCHEDULER } from "./lease-faults.js";
 import { lagging } from "./streams.js";
+import { WorkMeter } from "./work-meter.js";
 
 /** Each seed picks one of these as the maximum delay between a master's controllers and its apiserver. */
 const LAGS_MS = [0, 10, 100, 400];
@@ -38,17 +41,32 @@ async function play(stage: Stage, seed: number, { bug = "none" }: SeedOptions, c
   const { world } = stage;
   const random = seededRandom(seed).fork("loops");
   const lagMs = pick(random, LAGS_MS);
-  const cluster = new SimulatedCluster(stage, random.fork("cluster"), (handle, { clock, name, life }) => {
-    const planted = BUGS[bug].door?.(handle) ?? handle;
+  const [leases, meter] = [new LeaseFaults(stage), new WorkMeter(stage)];
+  const cluster = new SimulatedCluster(stage, random.fork("cluster"), (handle, node) => {
+    const { clock, name, life } = node;
+    const planted = leases.intercepting(meter.counting(BUGS[bug].door?.(handle) ?? handle), node);
     return lagMs === 0 ? planted : lagging(planted, clock, random.fork(`lag ${name} ${life}`), lagMs);
   });
   await cluster.masters.startAll();
+  const client = cluster.client();
+  const work = new NewWork(client);
+  const demandNewWork = await meter.takeBaseline(work);
+
+  // These faults come first, while the process that created the pods still lives.
+  const loss = pick(random, BINDING_LOSSES);
+  counts.set(`fault: Lease lost ${loss.when} the ${loss.step}`, 1);
+  await leases.loseAndRegain(client, CONTROLLERS);
+  await leases.interruptBinding(client, work, loss);
+  await Promise.all([SCHEDULER, CONTROLLERS].map((lease) => leases.loseAndRegain(client, lease)));
+  await demandNewWork();
+
   const report = await playLoops(cluster, { ...optionsOf(random), seed, progress: (line) => world.note(line) });
   for (const fault of report.faults) counts.set(`fault: ${fault}`, (counts.get(`fault: ${fault}`) ?? 0) + 1);
   for (const [what, count] of Object.entries({ ...report.counts, pods: report.podsSeen })) counts.set(what, count);
   // Virtual time rules out a slow machine, so converging late is as much a violation as being stuck.
   if (!isGoodLoops(report)) throw new Violation(loopsReportText(report));
   world.note(loopsReportText(report));
+  await demandNewWork();
 }
 
 /** Many short runs find more than a few long ones, because the next leader change hides the effects of a lost wake-up. */
