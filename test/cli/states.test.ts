@@ -168,13 +168,23 @@ test.each([
 test.each([
   [2, /✓ first write acknowledged by m2,m3 .*0 acknowledged writes lost/],
   [3, /✗ first write.*ENTRIES ARE MISSING/],
-  [undefined, /✓ first write.* ms *\n/],
 ])("kill judges a commit of term 2 that afterwards has term %s", async (termAt, says) => {
   const { members } = viewOf(["sound", "sound", "sound"], () => ({ commitTerm: 2 }));
   vi.mocked(controlPost).mockResolvedValue({ appliedIndex: 9, termAt });
   vi.mocked(controlGet).mockImplementation(async (socket) => members[Number(socket)]?.status);
   const failover = await measureFailover(members.slice(0, 1), members.slice(1), 0);
   expect(killText(PLAIN, { name: "m1", pid: 1, ...failover }, viewOf(["down", "sound", "sound"]), false)).toMatch(says);
+});
+
+test.each([
+  ["confirms what a survivor had committed", { writeIndex: 11, appliedIndex: 11 }, { kept: true, checkedRevision: 4 }],
+  ["sees a write in a committed entry's place", { writeIndex: 9, appliedIndex: 9 }, { kept: false, checkedRevision: 5 }],
+  ["cannot tell if no survivor is seen to apply the write", { writeIndex: 11, appliedIndex: 8 }, { kept: undefined }],
+])("with masters that report no terms, kill %s", async (_title, { writeIndex, appliedIndex }, expected) => {
+  const { members } = viewOf(["sound", "sound", "sound"], (i) => (i === 0 ? { revision: 5 } : { commitIndex: 8, revision: 4 }));
+  vi.mocked(controlPost).mockResolvedValue({ appliedIndex: writeIndex });
+  vi.mocked(controlGet).mockImplementation(async (socket) => ({ ...members[Number(socket)]?.status, appliedIndex }));
+  expect((await measureFailover(members.slice(0, 1), members.slice(1), 0)).acknowledged).toMatchObject(expected);
 });
 
 describe("a majority without a leader", () => {

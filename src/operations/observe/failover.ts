@@ -15,9 +15,8 @@ export interface Failover {
     /** The masters on this machine that have applied the write, which they do only once it is on their disks. */
     readonly by: readonly string[];
     readonly ms: number;
-    /** Whether the log still has the last entry that was seen committed before the kill. It is undefined if that cannot be checked. */
+    /** Whether the log still has what was committed before the kill, up to `checkedRevision`. It is undefined if that cannot be checked. */
     readonly kept: boolean | undefined;
-    /** The store's revision when that entry was seen. */
     readonly checkedRevision?: number;
   };
 }
@@ -31,7 +30,7 @@ export async function measureFailover(
   survivors: readonly MemberView[],
   killedMs: number,
 ): Promise<Failover> {
-  const [newest] = [...victims, ...survivors].flatMap(({ status }) => status ?? []).sort((a, b) => b.commitIndex - a.commitIndex);
+  const newest = findNewestCommit([...victims, ...survivors]);
   const deposed = victims.find(({ status }) => status?.role === "leader")?.status;
   const timed = <T>(result: T | undefined) => result && { ...result, ms: performance.now() - killedMs };
   const [elected, write] = await Promise.all([
@@ -39,14 +38,28 @@ export async function measureFailover(
     writeThroughAny(survivors, omitUndefined({ termOf: newest?.commitIndex })).then(timed),
   ]);
   if (write === undefined) return omitUndefined({ elected });
-  // By Raft's log matching, two logs with the same term at one index are equal up to it.
-  const kept = newest?.commitTerm === undefined || write.termAt === undefined ? undefined : write.termAt === newest.commitTerm;
   const by = await waitUntilApplied(survivors, write.appliedIndex);
+  const witness = findNewestCommit(survivors.filter(({ name }) => by.includes(name)));
   return {
     // The poll can see the new leader after the write, which proves that the election was over by then.
     ...(elected && { elected: { ...elected, ms: Math.min(elected.ms, write.ms) } }),
-    acknowledged: { by, ms: write.ms, kept, ...omitUndefined({ checkedRevision: newest?.revision }) },
+    acknowledged: { by, ms: write.ms, ...checkCommitKept(write, newest, witness) },
   };
+}
+
+const findNewestCommit = (masters: readonly MemberView[]): MasterStatus | undefined =>
+  masters.flatMap(({ status }) => status ?? []).sort((a, b) => b.commitIndex - a.commitIndex)[0];
+
+/** Both statuses are from before the kill. `witness` is that of a survivor that has applied the write since. */
+function checkCommitKept(write: ProbeAnswer, newest: MasterStatus | undefined, witness: MasterStatus | undefined) {
+  if (newest === undefined) return { kept: undefined };
+  // By Raft's log matching, two logs with the same term at one index are equal up to it.
+  if (newest.commitTerm !== undefined && write.termAt !== undefined)
+    return { kept: write.termAt === newest.commitTerm, checkedRevision: newest.revision };
+  // Masters before 0.7.0 report no terms. A write at an index that was already committed has replaced an entry.
+  if (write.appliedIndex <= newest.commitIndex) return { kept: false, checkedRevision: newest.revision };
+  // A running member never replaces an entry that it has committed. Its revision may be behind the newest, so less is checked.
+  return witness === undefined ? { kept: undefined, checkedRevision: newest.revision } : { kept: true, checkedRevision: witness.revision };
 }
 
 const waitForNextLeader = (oldTerm: number, survivors: readonly MemberView[]) =>
