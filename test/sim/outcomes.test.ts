@@ -12,7 +12,7 @@ import {
   rangeRequest,
 } from "../../src/store/etcd/api/index.js";
 import { etcdMethods, statusOf } from "../../src/store/etcd/rpc/index.js";
-import { EtcdStub } from "../../src/store/etcd/rpc/stub/index.js";
+import { EtcdStub, errorOf } from "../../src/store/etcd/rpc/stub/index.js";
 import { serveThread, ThreadCalls } from "../../src/store/etcd/thread/index.js";
 import { violation } from "../kit/violation.js";
 import { cluster } from "./three-members.js";
@@ -28,6 +28,27 @@ test("without a quorum, a write that the leader took is unknown, and a later one
   await outcome(leader.api.put({}, put("after")));
   const { count } = await outcome(leader.api.range({}, rangeRequest({ key: utf8("later") })));
   expect(count, violation("a write that was reported as not stored is stored")).toBe(0);
+});
+
+test.each(["leader", "follower"] as const)(
+  "a %s that is cut off gives the status for a retry only to a write that it never sent",
+  async (role) => {
+    const { outcome, cutOff, [role]: node } = await cluster();
+    const failure = (key: string) => outcome(node.api.put({}, put(key)).catch(statusOf));
+    cutOff(node);
+    expect(await failure("sent"), violation("etcd's client could store a write twice")).toMatchObject({ code: GRPC.unavailable });
+    expect(await failure("later")).toMatchObject({ code: GRPC.deadlineExceeded });
+  },
+);
+
+test.each([
+  [GRPC.deadlineExceeded, "etcdserver: request timed out", "notStored"],
+  [GRPC.deadlineExceeded, "context deadline exceeded", "unknown"],
+  [GRPC.deadlineExceeded, "Deadline exceeded", "unknown"],
+  [GRPC.unavailable, "etcdserver: request timed out", "unknown"],
+])("a client takes status %i with %j for %s, and a proxy passes it on", (code, message, expected) => {
+  expect(outcomeOf(errorOf(code, message))).toBe(expected);
+  expect(statusOf(errorOf(code, message))).toMatchObject({ code, message });
 });
 
 test.each([

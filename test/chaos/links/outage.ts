@@ -21,6 +21,7 @@ const ALLOWED: readonly (readonly [client: RegExp, outcome: RegExp])[] = [
   [/./, /^served$/],
   [/^store \w+, \d/, /^(DEADLINE_EXCEEDED|CANCELLED)$/],
   [/^store (reads|writes|lease)/, /^UNAVAILABLE etcdserver: (request timed out|no leader|leader changed)/],
+  [/^store writes/, /^DEADLINE_EXCEEDED etcdserver: request timed out/],
   [/^API \w+, \d/, /^given up$/],
   [/^API watch/, /^(created|ended)$/],
   [/^API/, /^HTTP (429|500|504)$/],

@@ -17,6 +17,8 @@ import { encodeMessage, isOneMessage, MESSAGE_HEAD_BYTES, MessageReader, message
 export interface CallStatus {
   readonly code: number;
   readonly message: string;
+  /** Marks a DeadlineExceeded that reports the server's own time limit. The client is still waiting, so the call is never just reset. */
+  readonly isServerTimeout?: true;
 }
 
 /** A call's request headers. Binary values stay in base64. */
@@ -327,7 +329,7 @@ class ServerCall implements GrpcCall, Part {
       this.accept();
       return this.#close(OK_TRAILERS);
     }
-    const hasExpired = status.code === CODE.deadlineExceeded && this.head.timeoutMs !== undefined;
+    const hasExpired = status.code === CODE.deadlineExceeded && !status.isServerTimeout && this.head.timeoutMs !== undefined;
     if (hasExpired && !this.#session.expiries.take(this.#session.options.nowMs())) return this.#close("reset");
     const trailers: [string, string][] = [
       ["grpc-status", String(status.code)],

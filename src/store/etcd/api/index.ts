@@ -7,3 +7,8 @@ export { TXN_DEPTH_MAX } from "./limits.js";
 export { asUnsent, type FailedOutcome, hasEnded, outcomeOf } from "./outcome.js";
 export { prefixEnd, putRequest, rangeRequest } from "./requests.js";
 export type * from "./types.js";
+
+// The public types reach this module, and must not reach the following.
+
+/** @internal */
+export { UnproposedTimeout } from "./outcome.js";

@@ -37,3 +37,13 @@ export const hasEnded = ({ signal, caller }: Pick<CallContext, "signal" | "calle
 export function asUnsent<E>(error: E): E {
   return error instanceof EtcdError || error instanceof RemoteError ? Object.assign(error, { isUnsent: true }) : error;
 }
+
+/**
+ * The timeout of a write that its member has neither proposed nor forwarded. As in etcd, it is sent with the status DeadlineExceeded,
+ * after which etcd's Go client retries the write. It keeps the text of other timeouts, because the clients of all Trimast releases
+ * identify errors by their text, and would not take etcd's "context deadline exceeded" for a missing quorum.
+ * @internal
+ */
+export class UnproposedTimeout extends EtcdError {
+  override readonly isUnsent = true;
+}

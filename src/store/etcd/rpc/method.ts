@@ -42,4 +42,6 @@ export interface RpcStreamHandlers {
 export interface RpcStatus {
   readonly code: GrpcCode;
   readonly message: string;
+  /** See `CallStatus.isServerTimeout`. */
+  readonly isServerTimeout?: true;
 }

@@ -1,6 +1,6 @@
 import type { Bytes } from "../../../lib/base/index.js";
 import { Reader } from "../../../lib/wire/index.js";
-import { EtcdError, GRPC, type GrpcCode, RemoteError } from "../api/index.js";
+import { EtcdError, GRPC, type GrpcCode, RemoteError, UnproposedTimeout } from "../api/index.js";
 import type { RpcStatus } from "./method.js";
 
 /** A request whose bytes are no message. grpc-go's words: clients in other languages search for them. */
@@ -19,6 +19,7 @@ export class RpcError extends Error {
 }
 
 export function statusOf(error: unknown): RpcStatus {
+  if (error instanceof UnproposedTimeout) return { code: GRPC.deadlineExceeded, message: error.message, isServerTimeout: true };
   if (error instanceof EtcdError) return { code: error.grpc, message: error.message };
   if (error instanceof RpcError) return { code: error.code, message: error.message };
   // Behind a proxy: the client gets the status of the member that was asked.

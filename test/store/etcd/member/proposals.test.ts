@@ -1,17 +1,19 @@
 import { expect, test } from "vitest";
-import { memberId, utf8 } from "../../../../src/lib/base/index.js";
+import { memberId, term, utf8 } from "../../../../src/lib/base/index.js";
 import { Schedule, SimClock } from "../../../../src/lib/host/sim/index.js";
-import { outcomeOf, putRequest } from "../../../../src/store/etcd/api/index.js";
+import { GRPC, outcomeOf, putRequest } from "../../../../src/store/etcd/api/index.js";
 import { Proposals } from "../../../../src/store/etcd/member/requests/proposals.js";
-import type { RaftEvent, RaftStatus } from "../../../../src/store/raft/index.js";
+import { statusOf } from "../../../../src/store/etcd/rpc/index.js";
+import type { Effects, RaftEvent, RaftStatus } from "../../../../src/store/raft/index.js";
 
 const DEADLINE_MS = 7_000;
+const ACCEPTED = { refused: [] } as unknown as Effects;
 
 /** A follower's queue with one put. `turn` returns the number of entries that have been proposed so far. */
 function followerWithPut(link: { isUp: boolean }) {
   const schedule = new Schedule();
   const events: RaftEvent[] = [];
-  const addBatch = () => void proposals.addBatch(events, { leader: memberId(2n) } as RaftStatus);
+  const addBatch = () => proposals.settle(proposals.addBatch(events, { leader: memberId(2n) } as RaftStatus), ACCEPTED, term(1));
   const clock = new SimClock(schedule);
   const loop = { wake: () => clock.soon(addBatch), runNow: addBatch };
   const proposals = new Proposals({ origin: 1, version: () => 1, requestBytesMax: 1024, clock, loop, reaches: () => link.isUp });
@@ -36,5 +38,15 @@ test("a write that timed out while the link was down is reported as not stored",
   const { proposals, put, turn } = followerWithPut({ isUp: false });
   turn();
   proposals.expire(DEADLINE_MS, "timeout");
-  expect(await put.catch(outcomeOf)).toBe("notStored");
+  const error = await put.catch((thrown: unknown) => thrown);
+  expect([outcomeOf(error), statusOf(error).code]).toEqual(["notStored", GRPC.deadlineExceeded]);
+});
+
+test("a write that was forwarded and lost with its term keeps the status Unavailable", async () => {
+  const { proposals, put, turn } = followerWithPut({ isUp: true });
+  turn();
+  proposals.retryLost(term(2));
+  proposals.expire(DEADLINE_MS, "timeout");
+  const error = await put.catch((thrown: unknown) => thrown);
+  expect([outcomeOf(error), statusOf(error).code]).toEqual(["notStored", GRPC.unavailable]);
 });

@@ -103,9 +103,10 @@ export class Proposals {
 
   /** Drops a request that has ended. That is safe here: every proposal and retry passes through the queue, and a queued one is in no log. */
   #dropIfEnded(waiter: Waiter<Applied>, nowMs: number): boolean {
-    const code = waiter.deadlineMs <= nowMs ? "timeout" : hasEnded(waiter.context) ? "requestCanceled" : undefined;
-    if (code !== undefined) this.waiters.take(waiter.sequence)?.reject(asUnsent(new EtcdError(code)));
-    return code !== undefined;
+    const isLate = waiter.deadlineMs <= nowMs;
+    if (!isLate && !hasEnded(waiter.context)) return false;
+    this.waiters.take(waiter.sequence)?.reject(isLate ? waiter.toTimeoutError("timeout") : asUnsent(new EtcdError("requestCanceled")));
+    return true;
   }
 
   /** The decisions of this member as the leader, where it still leads in their term; the others are rejected. */

@@ -1,5 +1,5 @@
 import { Bug, type Bytes, NumberMap, type Term } from "../../../../lib/base/index.js";
-import { asUnsent, type CallContext, type EtcdCode, EtcdError, Later } from "../../api/index.js";
+import { asUnsent, type CallContext, type EtcdCode, EtcdError, Later, UnproposedTimeout } from "../../api/index.js";
 import type { LogCommand } from "../commands.js";
 
 /** A request that waits for its entry to be applied, and the answer that it waits for: one object, because there is one a write. */
@@ -13,6 +13,8 @@ export class Waiter<R> extends Later<R> {
   readonly onlyIn: Term | undefined;
   /** undefined: not handed to raft, or raft said it sent it nowhere. */
   sentIn: Term | undefined;
+  /** @internal True once the request was sent in a term that ended without committing it. */
+  wasLost = false;
 
   constructor(sequence: number, command: LogCommand, data: Bytes, context: CallContext, deadlineMs: number, onlyIn: Term | undefined) {
     super();
@@ -23,6 +25,13 @@ export class Waiter<R> extends Later<R> {
     this.deadlineMs = deadlineMs;
     this.onlyIn = onlyIn;
     this.sentIn = undefined;
+  }
+
+  /** @internal Returns the error for a passed deadline, which says how far the request got. */
+  toTimeoutError(code: EtcdCode): EtcdError {
+    if (this.sentIn !== undefined) return new EtcdError(code);
+    // A leader's own decision is no write of a client, although a lease renewal may report its error.
+    return this.wasLost || this.onlyIn !== undefined ? asUnsent(new EtcdError(code)) : new UnproposedTimeout(code);
   }
 }
 
@@ -64,7 +73,10 @@ export class Waiters<R> {
   lostBefore(term: Term): readonly Waiter<R>[] {
     const lost = this.#bySequence.values().filter((w) => w.sentIn !== undefined && w.sentIn < term);
     lost.sort((a, b) => a.sequence - b.sequence);
-    for (const w of lost) w.sentIn = undefined;
+    for (const w of lost) {
+      w.sentIn = undefined;
+      w.wasLost = true;
+    }
     return lost;
   }
 
@@ -82,8 +94,7 @@ export class Waiters<R> {
     for (const waiter of this.#bySequence.values()) {
       if (waiter.deadlineMs > nowMs) continue;
       this.#bySequence.delete(waiter.sequence);
-      const error = new EtcdError(code);
-      waiter.reject(waiter.sentIn === undefined ? asUnsent(error) : error);
+      waiter.reject(waiter.toTimeoutError(code));
     }
   }
 

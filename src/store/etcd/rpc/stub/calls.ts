@@ -1,7 +1,7 @@
 import type { Bytes } from "../../../../lib/base/index.js";
 import type { AuthenticateResponse } from "../../../../lib/wire/gen/etcd-rpc.js";
 import type { Reader } from "../../../../lib/wire/index.js";
-import { type CallContext, type Credentials, EtcdError, etcdCodeOf, RemoteError } from "../../api/index.js";
+import { type CallContext, type Credentials, EtcdError, etcdCodeOf, GRPC, RemoteError, UnproposedTimeout } from "../../api/index.js";
 
 export interface ClientMethod<Q, A> {
   readonly path: string;
@@ -37,5 +37,8 @@ export interface Calls {
 /** The error behind a status of gRPC. */
 export function errorOf(code: number, message: string, options?: ErrorOptions): Error {
   const known = etcdCodeOf(message);
-  return known === undefined ? new RemoteError(code, message) : new EtcdError(known, options);
+  if (known === undefined) return new RemoteError(code, message);
+  // The status alone proves nothing, because a call that runs out of its own time has it too, with another text.
+  const isUnproposed = code === GRPC.deadlineExceeded && (known === "timeout" || known === "timeoutLeaderFail");
+  return isUnproposed ? new UnproposedTimeout(known, options) : new EtcdError(known, options);
 }
