@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { readText } from "../../lib/host/text/index.js";
 import { OperationError } from "../../operations/base/index.js";
+import { readAsEarlierReleases } from "./earlier-readings.js";
 import { FORMER_NAMES, keyOfFlag, NESTED_KEYS, PROTECTIONS } from "./file-keys.js";
 import { etcdSettings, flagKind, isTrue, type Note, type ParsedEtcd, type UnknownSetting } from "./flags.js";
 import { DEFAULT_CLUSTER } from "./initial-cluster.js";
@@ -20,7 +21,7 @@ const OFF = /^(n|no|off|false)$/i;
 
 /** etcd's own configuration file. As etcd has it: with a file, flags and variables count for nothing. */
 export async function readConfigFile(file: string): Promise<ParsedEtcd> {
-  const { content, overridden } = await parseFile(file);
+  const { text, content, overridden, aliasedPaths } = await parseFile(file);
   const notes: Note[] = [{ level: "info", message: LOADED, fields: { path: file } }];
   const warn = (message: string, fields: Note["fields"]) => notes.push({ level: "warn", message, fields });
   for (const [path] of overridden) warn("duplicate key in the configuration file; the last one counts", { key: path.join(".") });
@@ -43,13 +44,15 @@ export async function readConfigFile(file: string): Promise<ParsedEtcd> {
   const unknown: UnknownSetting[] = [];
   for (const entry of strays) {
     const key = entry.path.join(".");
-    const flag = findProtection(file, entry);
-    if (flag === undefined) {
+    const isTemplate = isInTemplate(entry, aliasedPaths);
+    const protection = readStray(file, entry, { values, isTemplate });
+    if (protection === undefined) {
       if (flagAt(entry.path) === undefined) warn("unknown key in the configuration file", { key });
-      unknown.push(...entry.path.map((name) => ({ name: name.replaceAll("_", "-"), written: key })));
+      const names = isTemplate ? [] : entry.path;
+      unknown.push(...names.map((name) => ({ name: name.replaceAll("_", "-"), written: key })));
     } else {
-      throwIfWithoutEffect(file, key, flag, values);
-      values.set(flag, mergeProtection(file, entry, { flag, existing: values.get(flag) }));
+      const { flag, value } = protection;
+      values.set(flag, value);
       warn("misplaced key in the configuration file; etcd ignores it, but it takes effect here", { key, as: keyOfFlag(flag) });
     }
   }
@@ -62,18 +65,19 @@ export async function readConfigFile(file: string): Promise<ParsedEtcd> {
   if (hasDiscovery && values.get("initial-cluster") === DEFAULT_CLUSTER) values.delete("initial-cluster");
   const args = [...values].map(([flag, value]) => `--${flag}=${value}`);
   const parsed = etcdSettings(args, {});
-  return { settings: parsed.settings, notes: [...notes, ...parsed.notes], unknown };
+  return { settings: parsed.settings, notes: [...notes, ...parsed.notes], unknown, earlierReadings: await readAsEarlierReleases(text) };
 }
 
 async function parseFile(file: string) {
   if (!existsSync(file)) throw fileError(file, "no such file", "correct the path in --config-file or ETCD_CONFIG_FILE");
-  const { listOverridden, readYaml } = await import("../../lib/base/yaml/index.js");
-  const withoutEmptyDocument = readText(file).replace(/\n---\s*$/, "\n");
+  const { listAliasedPaths, listOverridden, readYaml } = await import("../../lib/base/yaml/index.js");
+  const text = readText(file);
+  const withoutEmptyDocument = text.replace(/\n---\s*$/, "\n");
   const read = readYaml(withoutEmptyDocument, { uniqueKeys: false, merge: true, goSyntax: true });
   if (read.kind === "error") throw fileError(file, `line ${read.line}: ${read.message}`, `correct line ${read.line} of ${file}`);
   const content: unknown = read.document.toJS() ?? {};
   if (!isMapping(content)) throw fileError(file, "it is no mapping", "write `name: m1`, one setting a line");
-  return { content, overridden: listOverridden(read.document) };
+  return { text, content, overridden: listOverridden(read.document), aliasedPaths: listAliasedPaths(read.document) };
 }
 
 const fileError = (file: string, why: string, fix: string): OperationError =>
@@ -99,6 +103,26 @@ function toFlagValue(flag: string, value: unknown): string {
   const text = Array.isArray(value) ? value.join() : typeof value === "object" ? JSON.stringify(value) : String(value);
   if (flagKind(flag) === "bool") return text.replace(ON, "true").replace(OFF, "false");
   return flagKind(flag) === "duration" && /^\d+$/.test(text) && text !== "0" ? `${text}ns` : text;
+}
+
+/** A template is a value under an unknown key, such as `x-tls: &tls`, that an alias copies to another place. */
+function isInTemplate({ path }: Entry, aliasedPaths: readonly (readonly string[])[]): boolean {
+  const [topKey = ""] = path;
+  if (isSecuritySection(topKey) || flagAt([topKey]) !== undefined) return false;
+  return aliasedPaths.some((aliased) => aliased.every((key, depth) => key.toLowerCase() === path[depth]));
+}
+
+/** Returns the protection that a stray key sets, if any. A template's key is never refused, because each copy is checked at its own place. */
+function readStray(file: string, entry: Entry, { values, isTemplate }: { values: ReadonlyMap<string, string>; isTemplate: boolean }) {
+  try {
+    const flag = findProtection(file, entry);
+    if (flag === undefined) return undefined;
+    throwIfWithoutEffect(file, entry.path.join("."), flag, values);
+    return { flag, value: mergeProtection(file, entry, { flag, existing: values.get(flag) }) };
+  } catch (error) {
+    if (isTemplate && error instanceof OperationError) return undefined;
+    throw error;
+  }
 }
 
 /** Returns the security flag that a misplaced key was meant to set. Throws if it is unclear which flag that is. */

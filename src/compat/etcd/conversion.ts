@@ -14,7 +14,7 @@ import { shellQuote } from "../../cluster/settings/index.js";
 import type { Log } from "../../lib/host/index.js";
 import { OperationError } from "../../operations/base/index.js";
 import { importEtcd, readRestoredMembers, whileLocked } from "../../operations/member-data/index.js";
-import { ETCD_LOG_FILE, hasCommittedConversion, hasEtcdFiles, listEtcdLog, listFolder, WORK_FOLDER } from "./etcd-files.js";
+import { ETCD_LOG_FILE, findFreePath, hasCommittedConversion, hasEtcdFiles, listEtcdLog, listFolder, WORK_FOLDER } from "./etcd-files.js";
 import type { EtcdMemberConfig } from "./member-config.js";
 import { linkWalDirectory } from "./wal-directory.js";
 
@@ -155,10 +155,4 @@ function moveFiles(names: readonly string[], { from, to }: { readonly from: stri
   mkdirSync(to, FOLDER);
   syncDirectory(dirname(to));
   for (const name of names) moveDurably(join(from, name), join(to, name));
-}
-
-function findFreePath(prefix: string): string {
-  let number = 1;
-  while (existsSync(`${prefix}-${number}`)) number++;
-  return `${prefix}-${number}`;
 }

@@ -1,4 +1,4 @@
-import { readdirSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 
 /** A conversion works in this folder of the data directory. */
@@ -24,3 +24,9 @@ export const hasEtcdFiles = (dataDir: string): boolean =>
   listFolder(dataDir, "member", "snap").length > 0 || listEtcdLog(dataDir, "member", "wal").length > 0;
 
 export const hasCommittedConversion = (dataDir: string): boolean => listFolder(dataDir, WORK_FOLDER).includes("member");
+
+export function findFreePath(prefix: string): string {
+  let number = 1;
+  while (existsSync(`${prefix}-${number}`)) number++;
+  return `${prefix}-${number}`;
+}

@@ -72,6 +72,8 @@ export interface ParsedEtcd {
   readonly settings: EtcdSettings;
   readonly notes: readonly Note[];
   readonly unknown: readonly UnknownSetting[];
+  /** The top-level settings that earlier releases found in the same file. It is absent for flags and variables. */
+  readonly earlierReadings?: readonly EtcdSettings[];
 }
 /** A variable or a key of the file that has no effect. */
 export interface UnknownSetting {

@@ -27,7 +27,7 @@ export const advertisedPeerUrls = (settings: EtcdSettings): readonly string[] =>
 export const haveSameUrls = (a: readonly string[], b: readonly string[]): boolean => a.toSorted().join() === b.toSorted().join();
 
 /** Parses `m1=http://a:2380,m2=http://b:2380`, in which a name may occur more than once. */
-function parseMembers(settings: EtcdSettings, { hasData }: StartContext): Map<string, readonly string[]> {
+export function parseMembers(settings: EtcdSettings, { hasData }: StartContext): Map<string, readonly string[]> {
   const list = settings.get("initial-cluster") ?? "";
   // etcd replaces its default value if the member has a name, even if that value was written out.
   const isDefault = list === "" || (list === DEFAULT_CLUSTER && nameOf(settings) !== "default");

@@ -2,6 +2,7 @@ import { hasTrimastWal, throwIfRestoreUnfinished } from "../../cluster/directory
 import type { Log } from "../../lib/host/index.js";
 import { checkNewDirectory } from "./data-directory.js";
 import { discoverCluster } from "./discovery.js";
+import { checkEarlierDirectories } from "./earlier-directory.js";
 import { hasCommittedConversion, hasEtcdFiles, listFolder } from "./etcd-files.js";
 import type { ParsedEtcd } from "./flags.js";
 import { mayHaveFormerPeers } from "./former-peers.js";
@@ -23,6 +24,7 @@ export async function prepareMember(parsed: ParsedEtcd, log: Log): Promise<EtcdM
   const hasState = ["backend", "promise.1"].every((name) => listFolder(dataDir).includes(name));
   const hasData = needsConversion || hasTrimastWal(dataDir) || hasState;
   const context = { hasData, log };
+  await checkEarlierDirectories(parsed, context);
 
   // Like etcd, a member with data skips discovery.
   if (!hasData) throwIfMembersUnclear(parsed);

@@ -54,6 +54,7 @@ const LOG = ["wal/0000000000000001.wal"];
 const [A, B, C] = ["http://127.0.0.1:1", "http://127.0.0.1:2", "http://127.0.0.1:3"];
 const MEMBER = `--name a --initial-advertise-peer-urls ${A}`;
 const PEER = "peer-transport-security:\n  cert-file: c\n  key-file: k\n";
+const TEMPLATE = "x-tls: &tls { cert-file: c, key-file: k, trusted-ca-file: ca, client-cert-auth: true }\n";
 const CHECKS_PEERS = { tls: { peer: { clientCertAuth: true } } };
 const warns = (text: string) => ({ warnings: expect.stringContaining(text) });
 
@@ -111,6 +112,23 @@ test.each<[string, Input, object]>([
     { flags: `${MEMBER} --initial-cluster a=${C}`, paths: ["backend/CURRENT", "promise.1"] },
     { members: `a=${A}` },
   ],
+  ["a template for a section", { file: `${TEMPLATE}peer-transport-security: *tls` }, CHECKS_PEERS],
+  [
+    "a template whose CA one side replaces",
+    { file: `${TEMPLATE}client-transport-security: *tls\npeer-transport-security: { <<: *tls, trusted-ca-file: other }` },
+    { tls: { client: { trustedCaFile: "ca" }, peer: { trustedCaFile: "other", clientCertAuth: true } } },
+  ],
+  [
+    "a template for one value",
+    { file: `X-Files: { ca-file: &ca ca }\n${PEER}  trusted-ca-file: *ca` },
+    { tls: { peer: { trustedCaFile: "ca" } } },
+  ],
+  [
+    "a template's protection that a section of the file hides",
+    { file: `x-base: &base { peer-transport-security: { client-cert-auth: true } }\n<<: *base\n${PEER}` },
+    CHECKS_PEERS,
+  ],
+  ["an anchor that early releases took for a comment", { file: "# c\rx: &name a\nname: *name" }, { name: "a" }],
   ["ca-file", { file: `${PEER}  ca-file: ca` }, { tls: { peer: { trustedCaFile: "ca" } } }],
   ["another flag in a section", { file: `${PEER}  name: a` }, { name: "default", ...warns("unknown key") }],
   ["a check that needs certificate files", { flags: "--peer-auto-tls --peer-client-cert-auth" }, warns("not checked")],
@@ -140,6 +158,10 @@ test.each<[string, Input, string]>([
   ["another scheme", { flags: `${MEMBER} --initial-cluster a=https://localhost:1` }, "--initial-cluster has a="],
   ["an unknown key in a section", { file: `${PEER}  client-auth: true` }, "fix: remove it, or write one of cert-file"],
   ["a protection without a side", { file: "allowed-cn: [a]" }, "allowed-cn is in no security section"],
+  ["a template that nothing uses", { file: TEMPLATE }, "x-tls.trusted-ca-file is in no security section"],
+  ["a template in a misspelt section", { file: `${TEMPLATE}peer-security: *tls` }, "peer-security.trusted-ca-file is in no"],
+  ["an unknown key from a template", { file: "x: &x { client-auth: true }\npeer-transport-security: *x" }, "has no key client-auth"],
+  ["misspelt members from a template", { file: `x: &x { initial_cluster: "a=${A}" }\n<<: *x` }, "initial_cluster is not understood"],
   ["a misspelt section", { file: "peer-security: { client-cert-auth: true }" }, "is in no security section"],
   ["a misplaced CA without effect", { file: "peer-transport-security: { auto-tls: true, ca-file: ca }" }, "has no cert-file"],
   ["members that a duplicate blanks", { file: `initial-cluster: a=${A},b=${B}\ninitial-cluster:` }, "initial-cluster is not understood"],

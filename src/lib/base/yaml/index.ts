@@ -1,3 +1,4 @@
+export { listAliasedPaths } from "./anchors.js";
 export { listOverridden } from "./duplicates.js";
 export { errorAt, expectKeys, expectMapping, type YamlFile } from "./fields.js";
 export {
