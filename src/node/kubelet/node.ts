@@ -126,7 +126,7 @@ export async function startKubelet(given: KubeletOptions): Promise<Kubelet> {
   const sources = { meter, pods, context, measured: options.measured ?? (() => []), port: () => server.port };
   const endpoint = { ...containerRuntime(context, pods), document: nodeDocuments(sources), volumes: volumesOf(options) };
   const { access, tls, address, port, version } = options;
-  const at = { runtime: endpoint, access, tls, host: address };
+  const at = { runtime: endpoint, access, log, tls, host: address };
   const server = await serveNear({ ...at, port });
   const agent: NodeAgent = new NodeAgent({
     ...{ client, clock, log, cri, name, machine, address, version, pressures, devices: () => devices.resources() },

@@ -124,7 +124,7 @@ async function serveEndpoint(
     createNodeClock(),
   );
   const tls = { key: own.keyPem, cert: own.certPem, ca };
-  const server = await serveNode({ runtime, access, tls, host: at.host, port: 0 });
+  const server = await serveNode({ runtime, access, log: createNodeLog({}), tls, host: at.host, port: 0 });
   return { ...server, trust: (next) => server.setTls({ ...tls, ca: next }) };
 }
 

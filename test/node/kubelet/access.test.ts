@@ -1,6 +1,7 @@
 import { get } from "node:https";
 import tls, { type ConnectionOptions } from "node:tls";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
+import { SILENT } from "../../../src/lib/host/index.js";
 import { KeptAnswers } from "../../../src/node/kubelet/access/answers.js";
 import { ApiReviewAuthorizer, type NodeRuntime, type NodeServer, serveNode } from "../../../src/node/kubelet/index.js";
 import { TestCa } from "../../kit/certificates.js";
@@ -120,6 +121,19 @@ describe("each path of a node has its own right", () => {
     } finally {
       await single.close();
     }
+  });
+
+  test.each([
+    ["identify", 401, "cannot authenticate a request"],
+    ["allows", 500, "cannot authorize a request"],
+  ] as const)("if %s fails, the request gets %i and the cause is logged", async (method, code, message) => {
+    const { keyPem: key, certPem: cert } = at.ca.issue("localhost");
+    const access = new ApiReviewAuthorizer({ client: at.as("root", ["system:masters"]), clock });
+    access[method] = (): Promise<never> => Promise.reject(new Error("no API"));
+    const log = { ...SILENT, warn: vi.fn() };
+    const failing = await serveNode({ runtime, access, log, tls: { key, cert, ca: at.ca.ca.certPem }, host: "127.0.0.1", port: 0 });
+    const response = await asked("/pods", { ...certified("pods"), port: failing.port }).finally(() => failing.close());
+    expect([response.code, log.warn.mock.calls]).toEqual([code, [[message, { why: "Error: no API" }]]]);
   });
 
   test("a refusal says what was asked for", async () => {

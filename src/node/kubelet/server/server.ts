@@ -1,3 +1,4 @@
+import { type Log, SILENT } from "../../../lib/host/index.js";
 import { streamed } from "../../../lib/http/index.js";
 import type { HttpResponse, IncomingRequest } from "../../../lib/http/types.js";
 import { judgePage, type PagePolicy, type PageRequest } from "../../../lib/wire/http/index.js";
@@ -20,6 +21,8 @@ export interface NodeServerOptions {
   readonly tls: { readonly key: string; readonly cert: string; readonly ca: string };
   /** Identifies and authorizes clients. Default: apiservers and administrators only. */
   readonly access?: Access;
+  /** Gets the cause when a client is refused because `access` failed. */
+  readonly log?: Log;
   readonly host: string;
   /** 0: any that is free. */
   readonly port: number;
@@ -32,8 +35,8 @@ export interface NodeServer {
 }
 
 /** A node's HTTPS endpoint: logs, exec, attach and port-forward of its pods, as the apiserver asks for them. */
-export function serveNode({ runtime, access = apiserverAlone, ...at }: NodeServerOptions): Promise<NodeServer> {
-  const serving = { runtime, access };
+export function serveNode({ runtime, access = apiserverAlone, log = SILENT, ...at }: NodeServerOptions): Promise<NodeServer> {
+  const serving = { runtime, access, log };
   return listenForClients(at, async (request) => {
     const upgrade = request.raw?.upgrade;
     const { parts, query } = urlOf(request);
@@ -62,6 +65,7 @@ function decoded(text: string): string {
 interface Serving {
   readonly runtime: NodeRuntime;
   readonly access: Access;
+  readonly log: Log;
 }
 interface Refusal {
   readonly code: 401 | 403 | 421 | 500;
@@ -79,11 +83,12 @@ const pageOf = (request: IncomingRequest): PageRequest => ({
 
 /** Undefined: the caller may. */
 async function refuseCaller(
-  { runtime, access }: Serving,
+  { runtime, access, log }: Serving,
   request: IncomingRequest,
   parts: readonly string[],
 ): Promise<Refusal | undefined> {
-  const caller = await access.identify(request).catch(() => undefined);
+  const logFailure = (message: string) => (error: unknown) => void log.warn(message, { why: String(error) });
+  const caller = await access.identify(request).catch(logFailure("cannot authenticate a request"));
   if (caller === undefined) return { code: 401, message: "Unauthorized" };
   // The apiserver has checked the page already, and forwards its client's headers.
   const page = caller.name === APISERVER ? undefined : judgePage(pageOf(request), NO_PAGES);
@@ -94,7 +99,7 @@ async function refuseCaller(
   const questions = nodeQuestions(request.method, parts, node ?? "");
   const verb = questions[0]?.verb ?? "";
   for (const question of questions) {
-    const isAllowed = await access.allows(caller, question).catch(() => undefined);
+    const isAllowed = await access.allows(caller, question).catch(logFailure("cannot authorize a request"));
     if (isAllowed) return undefined;
     const { subresource } = question;
     if (isAllowed === undefined) {

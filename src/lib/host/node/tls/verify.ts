@@ -65,23 +65,29 @@ export async function refuseStranger(certificate: X509Certificate, remoteAddress
   if (!ips && dnsNames.length === 0) return undefined;
   const address = remoteAddress.replace(/^::ffff:/, "");
   if (ips && certificate.checkIP(address) !== undefined) return undefined;
-  if (dnsNames.length > 0 && (await isOneOf(address, dnsNames))) return undefined;
-  return `"${address}" does not match any name of the certificate: ${names}`;
+  const failures: string[] = [];
+  if (dnsNames.length > 0 && (await isOneOf(address, dnsNames, failures))) return undefined;
+  const causes = failures.length === 0 ? "" : ` (failed lookups: ${failures.join(", ")})`;
+  return `"${address}" does not match any name of the certificate: ${names}${causes}`;
 }
 
-async function isOneOf(address: string, dnsNames: readonly string[]): Promise<boolean> {
-  const found = (await inTime(reverse(address))) ?? [];
+async function isOneOf(address: string, dnsNames: readonly string[], failures: string[]): Promise<boolean> {
+  const found = (await inTime(reverse(address), failures)) ?? [];
   const fits = found.some((name) => dnsNames.some((d) => (d.startsWith("*.") ? name.endsWith(d.slice(1)) : d === name)));
   if (fits) return true;
   const plain = dnsNames.filter((d) => !d.startsWith("*."));
-  const addresses = await Promise.all(plain.map((name) => inTime(lookup(name, { all: true }))));
+  const addresses = await Promise.all(plain.map((name) => inTime(lookup(name, { all: true }), failures)));
   return addresses.some((list) => list?.some((a) => a.address === address));
 }
 
-/** Resolves to undefined when the name service fails or is too slow. */
-function inTime<T>(asked: Promise<T>): Promise<T | undefined> {
+/** Resolves to undefined when the name service fails or is too slow, and adds the cause to `failures`. */
+function inTime<T>(asked: Promise<T>, failures: string[]): Promise<T | undefined> {
   return new Promise((resolve) => {
-    const timer = setTimeout(() => resolve(undefined), NAME_LOOKUP_TIMEOUT_MS);
-    asked.then(resolve, () => resolve(undefined)).finally(() => clearTimeout(timer));
+    const fail = ({ message }: Error): void => {
+      failures.push(message);
+      resolve(undefined);
+    };
+    const timer = setTimeout(() => fail(new Error(`no response in ${NAME_LOOKUP_TIMEOUT_MS} ms`)), NAME_LOOKUP_TIMEOUT_MS);
+    asked.then(resolve, fail).finally(() => clearTimeout(timer));
   });
 }
