@@ -66,6 +66,11 @@ const PROGRAMS = {
   "api-thread": "src/master/process/api/api-thread.ts",
 };
 
+const TO_COMMONJS = { format: "cjs", platform: "node", target: "node20", supported: { "dynamic-import": false } };
+/** Bundled libraries require only Node's own modules, so any path will do if a user's bundler has removed `import.meta`. */
+const REQUIRE_BANNER =
+  'import { createRequire as __createRequire } from "node:module"; const require = __createRequire(import.meta.url ?? globalThis.process.execPath);';
+
 /** Modules that a program of a user's imports. */
 const buildLibrary = (out) =>
   build({
@@ -80,8 +85,21 @@ const buildLibrary = (out) =>
     },
     outdir: join(out, "lib"),
     sourcemap: "linked",
-    banner: { js: 'import { createRequire as __createRequire } from "node:module"; const require = __createRequire(import.meta.url);' },
+    inject: [...COMMON.inject, join(ROOT, "scripts/real-timers.mjs")],
+    banner: { js: REQUIRE_BANNER },
   });
+
+/** Jest's `require` cannot load ES modules. Node.js never loads this copy, because it follows the condition "module-sync". */
+async function copyLibraryAsCommonJs(out) {
+  const folder = join(out, "commonjs");
+  mkdirSync(folder);
+  writeFileSync(join(folder, "package.json"), '{ "type": "commonjs" }\n');
+  for (const name of readdirSync(join(out, "lib")).filter((file) => file.endsWith(".js"))) {
+    const text = readFileSync(join(out, "lib", name), "utf8").replace(REQUIRE_BANNER, "");
+    const { code } = await transform(text, { ...TO_COMMONJS, define: { "import.meta.dirname": "__dirname" } });
+    writeFileSync(join(folder, name), code);
+  }
+}
 
 /** Shares no part with the programs: it starts late, and must not replace their cached code with its own. */
 const buildBcryptThread = (out) =>
@@ -126,8 +144,7 @@ async function buildPrograms(out) {
   mkdirSync(folder, { recursive: true });
   const parts = outputFiles.map(({ path, text }) => ({ name: basename(path), text }));
   for (const { name, text } of parts) {
-    const options = { format: "cjs", platform: "node", target: "node20", supported: { "dynamic-import": false } };
-    const { code, map } = await transform(text, { ...options, sourcemap: "external", sourcesContent: false });
+    const { code, map } = await transform(text, { ...TO_COMMONJS, sourcemap: "external", sourcesContent: false });
     // That step keeps every line where it is, so the map still holds.
     writeFileSync(join(folder, name), withPlainExports(code));
     writeFileSync(join(folder, `${name}.map`), map);
@@ -157,6 +174,7 @@ if (!(process.argv.includes("--if-stale") && fresh())) {
   const fresh = `${OUT}.${process.pid}`;
   await buildPrograms(fresh);
   await buildLibrary(fresh);
+  await copyLibraryAsCommonJs(fresh);
   await buildBcryptThread(fresh);
   // An old Node.js fails when it links Vite, which a static import would do before the check of the version has run.
   const { build: buildPage } = await import("vite");

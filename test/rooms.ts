@@ -1038,6 +1038,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   "testing/cluster": {
     may: [
+      "store/etcd/checked",
       "kube/client/public",
       "master/memory",
       "dashboard/recording",
@@ -1099,7 +1100,6 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "faults/table",
       "kube/api",
       "lib/base",
-      "lib/host",
       "lib/host/process",
       "lib/host/programs",
       "store/etcd/api",
@@ -1441,7 +1441,9 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "cluster/members",
       "cluster/processes",
       "cluster/settings",
+      "lib/host",
       "lib/host/folders",
+      "lib/host/node",
       "lib/host/proxy",
       "node/containers",
       "operations/observe",

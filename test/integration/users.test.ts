@@ -6,6 +6,7 @@ import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { SILENT } from "../../src/lib/host/index.js";
 import { createLocalUserFilter, SocketOwners } from "../../src/lib/host/node/socket-owner.js";
 import { readSocketTable } from "../../src/lib/host/node/socket-table.js";
 import { TestCluster } from "../kit/masters.js";
@@ -141,7 +142,9 @@ test.skipIf(lacks(missingLinux())).each([
   const [[accepted]] = (await Promise.all([once(server, "connection"), once(client, "connect")])) as [[Socket], unknown];
   leave(client);
   if (client.destroyed) await once(client, "close");
-  expect(await createLocalUserFilter([], new SocketOwners(undefined, readContained))?.(accepted)).toContain("its user cannot be told");
+  expect(await createLocalUserFilter([], SILENT, new SocketOwners(undefined, readContained))?.(accepted)).toContain(
+    "its user cannot be told",
+  );
   for (const socket of [client, accepted]) socket.destroy();
   await new Promise((resolve) => server.close(resolve));
 });

@@ -12,7 +12,7 @@ const ROOT = resolve(import.meta.dirname, "../..");
 const RELEASES = join(import.meta.dirname, "releases");
 const VERSIONS = readdirSync(RELEASES);
 /** Exports since the last recorded release. Each is promised for good with the next one, so it is added here on purpose, never by accident. */
-const ADDED: Readonly<Record<string, readonly string[]>> = {};
+const ADDED: Readonly<Record<string, readonly string[]>> = { "./testing": ["FailoverCluster", "FailoverOptions"] };
 
 const recordedBy = (release: string, name: string): Buffer => readFileSync(join(RELEASES, release, name));
 const promisedBy = (release: string) => JSON.parse(recordedBy(release, "surface.json").toString("utf8")) as Surface;

@@ -3,6 +3,8 @@ import { dirname, join } from "node:path";
 
 /** From the package's own manifest, wherever this code was bundled to. */
 function readVersion(): string {
+  // A program that bundles the library as CommonJS has no `import.meta`.
+  if (import.meta.dirname === undefined) return "unknown";
   for (let at = import.meta.dirname; dirname(at) !== at; at = dirname(at)) {
     try {
       const manifest = JSON.parse(readFileSync(join(at, "package.json"), "utf8")) as { name?: string; version?: string };

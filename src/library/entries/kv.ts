@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
 import { type Bytes, utf8 } from "../../lib/base/index.js";
 import { type Disposers, type Log, startOrUnwind, unlessAborted } from "../../lib/host/index.js";
-import { createNodeClock, createNodeLog, createNodeRandom } from "../../lib/host/node/index.js";
+import { createNodeClock, createNodeLog, createNodeRandom, isFakeTimer, requireRealTimers } from "../../lib/host/node/index.js";
 import { openInMemory } from "../../master/memory/index.js";
 import { type MasterOptions, type RunningMaster, startMaster } from "../../master/process/index.js";
 import * as etcd from "../../store/etcd/api/index.js";
@@ -101,6 +101,7 @@ const createSession = (api: etcd.EtcdApi, nowMs?: () => number): Session =>
  * pending and later calls reject with the EtcdError "stopped", whose `cause` is the failure.
  */
 export async function open(options?: OpenOptions): Promise<EmbeddedStore & Kv> {
+  requireRealTimers(setImmediate);
   // The lifetime ends when the store fails or is closed. Calls that go through `lifetime.run` then reject.
   const lifetime = new Lifetime();
   if (options === undefined) {
@@ -304,6 +305,9 @@ export interface RemoteStore extends KvApi {
 /** Connects to a remote store or to etcd, with the same interface as `open`. Throws TypeError for invalid options. */
 export function connect(options: RemoteOptions): RemoteStore {
   const checked = readRemoteOptions(options, "connect: options");
+  // This is not an error, because a test that keeps advancing its fake timers can connect.
+  if (isFakeTimer(globalThis.setImmediate))
+    process.emitWarning("connect: grpc-js makes no progress while fake timers stand still. Use real timers, or open()", "TrimastWarning");
   const remote = new RemoteEtcd(checked);
   // `moveTo` replaces the list of endpoints, and returns false if it is unchanged.
   const moveTo = (endpoints: unknown): boolean => remote.moveTo(listOf(requireString)(endpoints, "moveTo: endpoints"));

@@ -208,7 +208,7 @@ async function prepareMember(options: StartOptions, spec: MasterSpec, disk: Host
   const security = await loadTlsConfig(options.cluster, spec, { dataDir, clusterDir: launchMode.clusterDir ?? dataDir, log });
   const handleGuardRequest = (path: string, request: Bytes): Promise<Bytes> | undefined => guard?.handlePeerRequest(path, request);
   // `spec.serving` holds the settings for serving clients. The filter admits or rejects a local connection based on its Unix user.
-  const localUserFilter = createLocalUserFilter(spec.serving?.allowedUsers ?? []);
+  const localUserFilter = createLocalUserFilter(spec.serving?.allowedUsers ?? [], log);
   const limits = { ...PEER_LIMITS, silenceMs: deriveTimeouts(options.cluster.store).linkSilenceMs };
   const net = await createPeerNetwork({
     limits,

@@ -10,6 +10,7 @@ import { advise, type ClusterSpec, defaultClusterSpec, VERSION } from "../../clu
 import { classifyWriteFailure, existingFolder } from "../../lib/host/folders/index.js";
 import { configuredProxy, type Protocol } from "../../lib/host/proxy/index.js";
 import { observeWholeCluster } from "../observe/index.js";
+import { findLocalUserWarnings } from "./local-users.js";
 
 // Implements the checks of `trimast doctor`, which reports whether this machine can run masters (control-plane processes) and containers.
 
@@ -37,6 +38,7 @@ export async function diagnose({ dataDir, env }: DoctorOptions): Promise<readonl
     checkDisk(dataDir),
     await checkOpenFileLimit(),
     await checkIpv6(),
+    ...(await findLocalUserWarnings(dataDir)).map(warn),
     checkProxies(env),
     ...(await checkPorts(dataDir)),
     await describeCluster(dataDir),

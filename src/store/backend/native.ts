@@ -1,5 +1,4 @@
 import type { ClassicLevel } from "classic-level";
-import { Level } from "level";
 import { translateLevelError } from "./failures.js";
 import { WRITE_BUFFER_BYTES } from "./limits.js";
 import type { SpaceKey } from "./types.js";
@@ -14,6 +13,8 @@ export async function openNative(
   location: string,
   options: { readonly cacheBytes: number; readonly mayCreate: boolean },
 ): Promise<NativeDb> {
+  // The native binding is loaded only here, so that a program without a data directory can be bundled.
+  const { Level } = await import("level");
   // On Node.js `level` is ClassicLevel. Its own type lacks what browsers cannot do: synchronous reads, compaction.
   const NodeLevel = Level as unknown as typeof ClassicLevel;
   const db: NativeDb = new NodeLevel<SpaceKey, Buffer>(location, {

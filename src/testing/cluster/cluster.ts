@@ -5,8 +5,11 @@ import { LOOPS } from "../../cluster/settings/index.js";
 import { Injector } from "../../faults/injector/index.js";
 import { type LoopbackUser, loopbackTransport, loopbackUser, RestClient, type Transport } from "../../kube/client/index.js";
 import { type Disposers, startOrUnwind } from "../../lib/host/index.js";
+import { requireRealTimers } from "../../lib/host/node/index.js";
 import { readText } from "../../lib/host/text/index.js";
 import type { MemoryStore } from "../../store/backend/index.js";
+import type { EtcdApi } from "../../store/etcd/api/index.js";
+import { checkedApi, type KvApi, Lifetime } from "../../store/etcd/checked/index.js";
 import { asRoot } from "./as-root.js";
 import { reportClients } from "./clients.js";
 import { setFault } from "./faults.js";
@@ -15,9 +18,10 @@ import { Masters } from "./masters.js";
 import { dialNodes, type RunningNodes, startNodes } from "./nodes.js";
 import { checkOptions } from "./options.js";
 import { Ports } from "./ports.js";
-import { createApiProxy, createStoreProxy } from "./proxies.js";
+import { createApiProxy, createStoreProxy, routeToServing } from "./proxies.js";
 import { recordStore } from "./recording.js";
-import type { ClusterOptions, TestCluster } from "./types.js";
+import { SteadyClock } from "./steady-clock.js";
+import type { ClusterOptions, FailoverCluster, FailoverOptions, TestCluster } from "./types.js";
 import { realWaiting, waitingMethods } from "./waiting.js";
 import { realWorld, toMilliseconds, type World } from "./world.js";
 
@@ -30,30 +34,39 @@ import { realWorld, toMilliseconds, type World } from "./world.js";
 const ADMIN = loopbackUser("kubernetes-admin", ["system:masters"]);
 /** The simulated ("hollow") nodes have their own user, so that faults aimed at the test's admin client do not affect them. */
 const NODES_USER = loopbackUser("system:hollow-nodes", ["system:masters"]);
+/** TLS checks certificates against the machine's time, and the API against a `Date` that the test may have faked. Both must pass. */
+const ALWAYS_VALID = { notBefore: new Date(0), days: 73_000 };
 
 /** The state from which a clone starts. The store includes its member list, so the clone needs the same number of masters. */
 export interface ClusterSnapshot {
   readonly store: MemoryStore;
   readonly masters: number;
+  readonly isPerMaster: boolean;
 }
 /** A started cluster, with the internals that the caller needs to add the remaining methods of `TestCluster`. */
 export interface StartedCluster {
-  readonly cluster: Omit<TestCluster, "clone" | "until" | "eventually" | typeof Symbol.asyncDispose>;
+  readonly cluster: Omit<FailoverCluster, "clone" | "until" | "eventually" | typeof Symbol.asyncDispose>;
+  /** Unlike `cluster.etcd`, this neither validates arguments nor catches the errors of a watch's callbacks. */
+  readonly store: EtcdApi;
   readonly masters: Masters;
   readonly injector: Injector;
   /** Takes a snapshot of the store, from which a clone can start. */
   takeSnapshot(): Promise<ClusterSnapshot>;
 }
 
+const hasPerMasterAddresses = ({ addresses }: Partial<FailoverOptions>, sourceSnapshot: ClusterSnapshot | undefined): boolean =>
+  addresses === "per-master" || sourceSnapshot?.isPerMaster === true;
+
 /** Starts a cluster that runs on the system clock. A clone passes the `pki` (CA and certificates) and a snapshot of its original. */
-export async function startInRealTime(
-  options: ClusterOptions,
-  pki = temporaryPki(),
-  sourceSnapshot?: ClusterSnapshot,
-): Promise<TestCluster> {
+export async function startInRealTime(options: ClusterOptions, pki = temporaryPki(ALWAYS_VALID), sourceSnapshot?: ClusterSnapshot): Promise<TestCluster> {
   checkOptions(options);
+  requireRealTimers(setImmediate, setTimeout);
   const world = realWorld(pki);
-  const { cluster, takeSnapshot } = await startInWorld(world, options, sourceSnapshot);
+  const { cluster, takeSnapshot } = await startOrUnwind((disposers) => {
+    // An election after a stall of this process would make `kill("leader")` miss the address that the test took for the leader's.
+    const clock = hasPerMasterAddresses(options, sourceSnapshot) ? disposers.use(new SteadyClock(world.clock)) : world.clock;
+    return startComponents({ ...world, clock }, options, sourceSnapshot, disposers);
+  });
   return {
     ...cluster,
     ...waitingMethods(realWaiting(world.clock)),
@@ -71,7 +84,7 @@ export const startInWorld = (world: World, options: ClusterOptions, sourceSnapsh
 
 async function startComponents(
   world: World,
-  options: ClusterOptions,
+  options: Partial<FailoverOptions>,
   sourceSnapshot: ClusterSnapshot | undefined,
   disposers: Disposers,
 ): Promise<StartedCluster> {
@@ -90,9 +103,11 @@ async function startComponents(
   });
   // Both proxies forward each call to the master that currently serves the clients.
   const apiProxy = createApiProxy(masters);
-  const storeProxy = createStoreProxy(masters, world);
+  const storeProxy = createStoreProxy(routeToServing(masters), world);
+  const store = world.bypassesStoreAuth ? asRoot(storeProxy) : storeProxy;
+  const isPerMaster = hasPerMasterAddresses(options, sourceSnapshot);
   // `Ports` opens loopback listeners on demand, for clients outside this process.
-  const ports = new Ports({ world, masters, injector, handle: apiProxy, etcd: storeProxy });
+  const ports = new Ports({ world, masters, injector, handle: apiProxy, isPerMaster });
   const createClient = (transport: Transport, clientClock = clock): RestClient =>
     new RestClient({ transport, clock: clientClock, userAgent: "trimast-testing" });
   const createClientAs = (identity: LoopbackUser): RestClient =>
@@ -115,26 +130,35 @@ async function startComponents(
   const cluster: StartedCluster["cluster"] = {
     client,
     as: (user, groups) => createClientAs(loopbackUser(user, groups)),
-    etcd: world.bypassesStoreAuth ? asRoot(storeProxy) : storeProxy,
+    etcd: withCheckedArguments(store),
     https: (credentials) => ports.https(credentials),
     grpc: (credentials) => ports.grpc(credentials),
     env: (credentials) => ports.env(credentials),
     ...faultMethods(world, masters, injector, ports),
     // Writes the history that the store still retains to a file.
-    record: (file) => advanceTimeUntilSettled(recordStore(cluster.etcd, clock, file)),
+    record: (file) => advanceTimeUntilSettled(recordStore(store, clock, file)),
     stop: () => {
       stopping ??= advanceTimeUntilSettled(disposers.dispose());
       return stopping;
     },
   };
-  return { cluster, masters, injector, takeSnapshot: () => advanceTimeUntilSettled(captureSnapshot(masters)) };
+  return { cluster, store, masters, injector, takeSnapshot: () => advanceTimeUntilSettled(captureSnapshot(masters, isPerMaster)) };
 }
+
+/** Accepts the same arguments as `trimast/kv`. The lifetime never ends, because the proxy fails the calls of a master that stops. */
+const withCheckedArguments = (store: EtcdApi): KvApi => ({
+  ...checkedApi(store, new Lifetime()),
+  openKeepAlive: (context, onEnd) => store.openKeepAlive?.(context, onEnd),
+});
 
 const faultMethods = ({ advanceTimeUntilSettled }: World, masters: Masters, injector: Injector, ports: Ports) =>
   ({
     leader: () => masters.leader?.name,
     kill: (nameOrRole) => advanceTimeUntilSettled(masters.kill(nameOrRole)),
     start: (name) => advanceTimeUntilSettled(masters.restart(name)),
+    serving: () => masters.serving?.name,
+    pause: (nameOrRole) => advanceTimeUntilSettled(masters.pause(nameOrRole)),
+    resume: (name) => advanceTimeUntilSettled(masters.resume(name)),
     partition: async (nameOrRole, duration) => masters.partition(nameOrRole, duration === undefined ? undefined : toMilliseconds(duration)),
     fault: (options) => advanceTimeUntilSettled(setFault(options, injector, masters, ports)),
     heal: () => {
@@ -143,13 +167,13 @@ const faultMethods = ({ advanceTimeUntilSettled }: World, masters: Masters, inje
     },
     // The report is labeled with the name of the master that currently serves the clients.
     clients: () => reportClients(injector, masters.serving?.name ?? ""),
-  }) satisfies Partial<TestCluster>;
+  }) satisfies Partial<FailoverCluster>;
 
-async function captureSnapshot(masters: Masters): Promise<ClusterSnapshot> {
+async function captureSnapshot(masters: Masters, isPerMaster: boolean): Promise<ClusterSnapshot> {
   const source = masters.leader ?? masters.serving;
   if (source === undefined) throw new Error("no master is running");
   const storeCopy = await source.store.copyStore();
-  return { store: storeCopy, masters: masters.count };
+  return { store: storeCopy, masters: masters.count, isPerMaster };
 }
 
 function resolveMasterCount({ masters }: ClusterOptions, sourceSnapshot: ClusterSnapshot | undefined): number {

@@ -9,6 +9,6 @@ export { parseStages, type Stage } from "../../node/kubelet/index.js";
 export type { FaultHandle, FaultOptions } from "./faults.js";
 export type { Credentials } from "./ports.js";
 export { type Recordings, startCluster, withCluster } from "./start.js";
-export type { ClusterOptions, TestCluster } from "./types.js";
+export type { ClusterOptions, FailoverCluster, FailoverOptions, TestCluster } from "./types.js";
 export type { VirtualCluster, VirtualOptions } from "./virtual.js";
 export type { Duration } from "./world.js";

@@ -48,6 +48,12 @@ const READY_TIMEOUT_MS = REPAIR_MS_MAX + LOAD_TIMEOUT_MS;
  */
 const ADVERTISED_ADDRESS = { ip: "192.0.2.1", port: 6443, scope: "none" } as const;
 
+function runAndClear(callbacks: Set<() => void>): void {
+  const pending = [...callbacks];
+  callbacks.clear();
+  for (const callback of pending) callback();
+}
+
 /** What a master gets anew at each start, as a process would. */
 interface InstanceHost {
   readonly clock: KillableClock;
@@ -64,6 +70,7 @@ export class MasterInstance {
   readonly #random: Random;
   readonly #shared: SharedDependencies;
   readonly #servingEndCallbacks = new Set<() => void>();
+  readonly #killCallbacks = new Set<() => void>();
   #startPromise: Promise<RunningApiServer> | undefined;
   /** The API server, even if it is not ready yet. */
   #createdApi: RunningApiServer | undefined;
@@ -80,6 +87,16 @@ export class MasterInstance {
   get isHealthy(): boolean {
     const unhealthyReason = this.store.member.health.sickness;
     return unhealthyReason === undefined;
+  }
+
+  get isPaused(): boolean {
+    return this.#clock.isPaused;
+  }
+
+  /** Registers a callback that runs if this master is killed. Returns a function that unregisters it. */
+  onKill(callback: () => void): () => void {
+    this.#killCallbacks.add(callback);
+    return () => void this.#killCallbacks.delete(callback);
   }
 
   /** Registers a callback that runs if this master is killed or another one takes over. Returns a function that unregisters it. */
@@ -126,15 +143,22 @@ export class MasterInstance {
   /** Suspends the control loops, and runs the callbacks that abort in-flight calls, so that the clients reconnect to another master. */
   endServing(): void {
     this.#setLoopsSuspended(true);
-    const callbacks = [...this.#servingEndCallbacks];
-    this.#servingEndCallbacks.clear();
-    for (const callback of callbacks) callback();
+    runAndClear(this.#servingEndCallbacks);
+  }
+
+  pause(): void {
+    this.#clock.pause();
+  }
+
+  resume(): void {
+    this.#clock.resume();
   }
 
   kill(): void {
     this.#clock.kill();
     this.#loops = undefined;
     this.endServing();
+    runAndClear(this.#killCallbacks);
   }
 
   /** Shuts down the control loops and the API server gracefully. The loops release their Leases, which needs a quorum. */

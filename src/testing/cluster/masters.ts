@@ -6,6 +6,8 @@ import type { MemoryStore } from "../../store/backend/index.js";
 import { KillableClock } from "./killable-clock.js";
 import { MasterInstance, type SharedDependencies } from "./master.js";
 
+export type MasterState = "running" | "paused" | "down";
+
 /** Holds a master's identity and data, which survive a kill. `instance` is undefined while the master is down. */
 interface MasterSlot {
   readonly name: string;
@@ -13,6 +15,16 @@ interface MasterSlot {
   readonly files: MemoryFiles;
   instance: MasterInstance | undefined;
   startCount: number;
+  readonly observers: Set<(state: MasterState) => void>;
+}
+
+function stateOf({ instance }: MasterSlot): MasterState {
+  if (instance === undefined) return "down";
+  return instance.isPaused ? "paused" : "running";
+}
+
+function notifyObservers(slot: MasterSlot): void {
+  for (const observer of slot.observers) observer(stateOf(slot));
 }
 
 /** The dependencies that come from the caller, such as the `world` with the cluster's clock and randomness. */
@@ -26,7 +38,7 @@ const STOP_MS_MAX = 5_000;
 
 /**
  * Runs the masters of an in-process test cluster as real Raft members on an in-memory network, and lets a test kill,
- * restart and partition them. One master serves all clients for as long as it is healthy.
+ * restart, pause and partition them. One master serves the shared addresses for as long as it is healthy.
  */
 export class Masters {
   readonly #shared: SharedDependencies;
@@ -47,6 +59,7 @@ export class Masters {
       files: new MemoryFiles(snapshot, i + 1),
       instance: undefined,
       startCount: 0,
+      observers: new Set(),
     }));
     // Network messages are delivered in order and without latency.
     const soon = (_ms: number, run: () => void): void => clock.soon(run);
@@ -70,7 +83,32 @@ export class Masters {
     return this.#slots.length;
   }
 
-  /** Returns undefined while all masters are down. */
+  /** The leader comes first, so that its failure hits a client that starts with the first endpoint. */
+  get namesFromLeader(): readonly string[] {
+    const names = this.#slots.map(({ name }) => name);
+    const leader = this.leader?.name;
+    return leader === undefined ? names : [leader, ...names.filter((name) => name !== leader)];
+  }
+
+  /** Returns the name of a master that is given by its name or as "leader" or "follower". Throws if there is no such master. */
+  nameOf(nameOrRole: string): string {
+    return this.#resolveSlot(nameOrRole).name;
+  }
+
+  /** Returns undefined while that master is down. */
+  instanceOf(name: string): MasterInstance | undefined {
+    return this.#slots.find((slot) => slot.name === name)?.instance;
+  }
+
+  /** Reports a master's state now and after each change. Returns a function that ends the reports. */
+  observeState(name: string, observer: (state: MasterState) => void): () => void {
+    const slot = this.#resolveSlot(name);
+    slot.observers.add(observer);
+    observer(stateOf(slot));
+    return () => void slot.observers.delete(observer);
+  }
+
+  /** Returns undefined while all masters are down or paused. */
   get serving(): MasterInstance | undefined {
     return this.#serving;
   }
@@ -88,6 +126,7 @@ export class Masters {
   async kill(nameOrRole: string): Promise<string> {
     const slot = this.#resolveSlot(nameOrRole);
     if (slot.instance === undefined) throw new Error(`${slot.name} is down already`);
+    this.#moveClientsIfLeader(slot);
     this.#kill(slot);
     await this.#waitUntilServing();
     return slot.name;
@@ -95,15 +134,37 @@ export class Masters {
 
   async restart(name: string): Promise<void> {
     const slot = this.#resolveSlot(name);
-    if (slot.instance !== undefined) throw new Error(`${slot.name} is running`);
+    if (slot.instance !== undefined) throw new Error(`${slot.name} is ${stateOf(slot)}`);
     await this.#open(slot);
+    await this.#waitUntilServing();
+  }
+
+  /** Freezes a master as SIGSTOP would. Resolves like `kill`. */
+  async pause(nameOrRole: string): Promise<string> {
+    const slot = this.#resolveSlot(nameOrRole);
+    if (stateOf(slot) !== "running") throw new Error(`${slot.name} is ${stateOf(slot)}: only a running master can be paused`);
+    this.#moveClientsIfLeader(slot);
+    slot.instance?.pause();
+    notifyObservers(slot);
+    this.#chooseServing();
+    await this.#waitUntilServing();
+    return slot.name;
+  }
+
+  async resume(name: string): Promise<void> {
+    const slot = this.#resolveSlot(name);
+    if (stateOf(slot) !== "paused") throw new Error(`${slot.name} is ${stateOf(slot)}: only a paused master can be resumed`);
+    this.#resume(slot);
     await this.#waitUntilServing();
   }
 
   /** Disconnects a master from the others for `forMs`, or until `heal` if that is undefined. Returns the name of the master. */
   partition(nameOrRole: string, forMs: number | undefined): string {
     if (this.count === 1) throw new Error("a partition needs more than one master: startCluster({ masters: 3 })");
-    const { name } = this.#resolveSlot(nameOrRole);
+    const slot = this.#resolveSlot(nameOrRole);
+    const { name } = slot;
+    this.#moveClientsIfLeader(slot);
+    this.#startServing();
     this.#partitionTimers.get(name)?.cancel();
     const end = (): void => {
       this.#partitionTimers.delete(name);
@@ -114,8 +175,9 @@ export class Masters {
     return name;
   }
 
-  /** Ends all partitions. */
+  /** Ends all partitions and pauses. */
   async heal(): Promise<void> {
+    for (const slot of this.#slots) if (stateOf(slot) === "paused") this.#resume(slot);
     this.#endPartitions();
     await this.#waitUntilServing();
   }
@@ -142,7 +204,7 @@ export class Masters {
   }
 
   get #running(): readonly MasterInstance[] {
-    return this.#slots.flatMap(({ instance }) => instance ?? []);
+    return this.#slots.flatMap(({ instance }) => instance ?? []).filter(({ isPaused }) => !isPaused);
   }
 
   get #connected(): readonly MasterInstance[] {
@@ -191,15 +253,23 @@ export class Masters {
     );
     slot.instance = new MasterInstance(slot.name, store, { clock, random }, this.#shared);
     if (this.#isStopped) return this.#kill(slot);
+    notifyObservers(slot);
     store.member.health.onChange(() => {
       // During startup no master serves yet, and `#waitUntilServing` makes the first choice.
       if (this.#serving !== undefined) this.#chooseServing();
     });
   }
 
+  #resume(slot: MasterSlot): void {
+    slot.instance?.resume();
+    notifyObservers(slot);
+    this.#chooseServing();
+  }
+
   #kill(slot: MasterSlot): void {
     const { instance } = slot;
     slot.instance = undefined;
+    notifyObservers(slot);
     slot.files.kill();
     this.#net.kill(slot.name);
     if (instance === this.#serving) this.#serving = undefined;
@@ -208,21 +278,36 @@ export class Masters {
     if (this.#serving === undefined) this.#chooseServing();
   }
 
-  /** Moves the clients to another master if the serving one is down or unhealthy. */
+  /** Moves the clients to another master if the serving one is down, paused or unhealthy. */
   #chooseServing(): void {
-    const previous = this.#serving;
-    if (this.#isStopped || previous?.isHealthy) return;
-    const fallback = previous ?? this.#running[0];
-    const next = this.#findHealthyMaster() ?? fallback;
-    if (next === previous) return;
-
-    this.#serving = next;
-    previous?.endServing();
-    // The error is not lost: callers that need the API receive it.
-    next?.serve().catch(() => undefined);
+    const current = this.#running.find((instance) => instance === this.#serving);
+    if (this.#isStopped || current?.isHealthy) return;
+    const next = this.#findHealthyMaster() ?? current ?? this.#running[0];
+    if (next === this.#serving) return;
+    this.#moveClients(next);
+    this.#startServing();
   }
 
-  /** The leader is preferred, so that killing it also affects the clients. */
+  /**
+   * A fault of the leader must reach the clients of the shared addresses, even if a follower serves them. They move just before the
+   * fault, because moving them after each election would reset requests at moments that the test did not choose.
+   */
+  #moveClientsIfLeader({ instance }: MasterSlot): void {
+    if (instance !== undefined && instance === this.leader && instance !== this.#serving) this.#moveClients(instance);
+  }
+
+  #moveClients(next: MasterInstance | undefined): void {
+    const previous = this.#serving;
+    this.#serving = next;
+    previous?.endServing();
+  }
+
+  #startServing(): void {
+    // The error is not lost: callers that need the API receive it.
+    this.#serving?.serve().catch(() => undefined);
+  }
+
+  /** The leader is preferred, because a fault of the leader would move the clients to it anyway. */
   #findHealthyMaster(): MasterInstance | undefined {
     const healthy = this.#connected.filter((instance) => instance.isHealthy);
     return healthy.find((instance) => instance === this.leader) ?? healthy[0];

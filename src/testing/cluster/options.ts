@@ -1,15 +1,17 @@
 import { isMastersCount, LOOPS } from "../../cluster/settings/index.js";
 import { nearest } from "../../lib/base/index.js";
-import type { ClusterOptions } from "./types.js";
+import type { FailoverOptions } from "./types.js";
 
 // Validates the options that a test passes to `startCluster`.
 
-const OPTIONS = ["masters", "loops", "nodes", "stages", "apply"] as const satisfies readonly (keyof ClusterOptions)[];
+const OPTIONS = ["masters", "loops", "nodes", "stages", "apply", "addresses"] as const satisfies readonly (keyof FailoverOptions)[];
 const VIRTUAL_TIME_OPTIONS = ["time", "seed", "startsAt"];
 
 /** Throws for an invalid value. An unknown option only causes a warning, because existing callers pass objects with additional fields. */
-export function checkOptions(options: ClusterOptions): void {
-  const { masters, loops, nodes, apply } = options;
+export function checkOptions(options: Partial<FailoverOptions>): void {
+  const { masters, loops, nodes, apply, addresses } = options;
+  if (addresses !== undefined && addresses !== "per-master")
+    throw new RangeError(`addresses must be "per-master", or left out for a shared address, not ${JSON.stringify(addresses)}`);
   if (masters !== undefined && !isMastersCount(masters)) throw new RangeError(`masters must be 1, 3 or 5, not ${JSON.stringify(masters)}`);
   if (nodes !== undefined) checkNodes(nodes);
   const isListOfLoops = Array.isArray(loops) && loops.every((loop) => LOOPS.includes(loop));

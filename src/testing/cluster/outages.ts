@@ -1,7 +1,7 @@
 import type { ActiveFault, Injector } from "../../faults/injector/index.js";
 import { getFaultDefinition, matchesRequest, type RequestAttributes } from "../../faults/table/index.js";
 import { type Disposers, startOrUnwind } from "../../lib/host/index.js";
-import { createLocalUserFilter } from "../../lib/host/node/index.js";
+import type { AdmitSocket } from "../../lib/host/node/index.js";
 import { Relay } from "./relay.js";
 
 // Injects connection faults for one client of an in-process test cluster. The client reaches the API server or the etcd
@@ -32,6 +32,7 @@ interface EndpointOptions extends Pick<RequestAttributes, "side" | "user"> {
   /** Holds the faults that the test has activated. */
   readonly injector: Injector;
   readonly endpointCount: number;
+  readonly findRejectionReason: AdmitSocket | undefined;
 }
 
 /**
@@ -43,11 +44,8 @@ export const openRelayEndpoints = (server: LoopbackServer, options: EndpointOpti
 
 /** Registers its clean-up in `disposers`, which `startOrUnwind` runs if this function throws. */
 async function openRelays(server: LoopbackServer, options: EndpointOptions, disposers: Disposers): Promise<Endpoints> {
-  const { injector, side, endpointCount } = options;
+  const { injector, endpointCount, findRejectionReason } = options;
   disposers.defer(() => server.close());
-  // The store requires no credentials, so accept only connections from this process's OS user.
-  const additionalUsers = [] as const;
-  const findRejectionReason = side === "store" ? createLocalUserFilter(additionalUsers) : undefined;
 
   const faults = new ConnectionFaults(server, options);
   const onActivity = (relay: Relay): void => faults.onClientActivity(relay);

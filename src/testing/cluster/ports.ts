@@ -7,10 +7,13 @@ import type { Injector } from "../../faults/injector/index.js";
 import { withClientFaults } from "../../faults/store/index.js";
 import { ANONYMOUS_USER, type Side } from "../../faults/table/index.js";
 import { assertDefined } from "../../lib/base/index.js";
+import { createLocalUserFilter, createNodeLog } from "../../lib/host/node/index.js";
 import { openLoopbackPort } from "../../master/process/index.js";
-import { type CallContext, type EtcdApi, EtcdError } from "../../store/etcd/api/index.js";
+import type { CallContext } from "../../store/etcd/api/index.js";
+import { openMasterPort } from "./master-port.js";
 import type { Masters } from "./masters.js";
 import { type Endpoints, type LoopbackServer, openRelayEndpoints } from "./outages.js";
+import { createStoreProxy, requireInstance, routeToMaster, routeToServing, type StoreRoute } from "./proxies.js";
 import { HOST } from "./relay.js";
 import { toServerTls, type World } from "./world.js";
 
@@ -31,8 +34,10 @@ export interface Credentials {
    * forwarding all traffic through a relay adds overhead.
    */
   readonly outages?: boolean;
-  /** How many store URLs `grpc()` returns: 1 or 3. With 3, each URL is a relay, even without `outages`. */
+  /** How many store URLs `grpc()` returns: 1 or 3. With 3, each URL is a relay, even without `outages`. All lead to the serving master. */
   readonly endpoints?: number;
+  /** Selects the store address of one master, given by name or as "leader" or "follower". The API has only a shared address. */
+  readonly master?: string;
 }
 
 interface PortsOptions {
@@ -42,7 +47,8 @@ interface PortsOptions {
   readonly injector: Injector;
   /** Handles a request to the Kubernetes API. */
   readonly handle: (request: ApiRequest) => Promise<ApiResponse>;
-  readonly etcd: EtcdApi;
+  /** Whether clients of the store get each master's own address instead of the shared one. */
+  readonly isPerMaster: boolean;
 }
 
 const OWNER_ONLY_FILE_MODE = 0o600;
@@ -51,6 +57,8 @@ const ALL_USERS = "";
 /** The relay count of a client that connects to the server directly. */
 const NO_RELAYS = 0;
 const toEndpointsKey = (side: Side, user: string, relayCount: number): string => `${side} ${relayCount} ${user}`;
+/** The store requires no credentials, so its relays accept only connections from this process's OS user. */
+const createRelayFilter = () => createLocalUserFilter([], createNodeLog({ level: "warn" }));
 
 /** Holds a cluster's listening ports and the kubeconfig files that point to them. Each is created on first use. */
 export class Ports {
@@ -69,7 +77,8 @@ export class Ports {
   }
 
   /** Returns the API server's URL, and the text of a kubeconfig with which the user can access it. */
-  async https({ user, groups, outages }: Credentials = {}): Promise<{ readonly server: string; readonly kubeconfig: string }> {
+  async https({ user, groups, outages, master }: Credentials = {}): Promise<{ readonly server: string; readonly kubeconfig: string }> {
+    if (master !== undefined) throw new TypeError("the API has one address for all masters: pass `master` to grpc() or env()");
     if (outages && user === undefined) throw new TypeError("`outages` requires `user`");
     const needsOwnRelay = outages && user !== undefined;
     const { ports } = await (needsOwnRelay ? this.#open("api", user, 1) : this.#open("api", ALL_USERS, NO_RELAYS));
@@ -78,11 +87,9 @@ export class Ports {
   }
 
   /** Returns the store's URLs for this user, separated by commas. */
-  async grpc({ user = ANONYMOUS_USER, outages, endpoints = 1 }: Credentials = {}): Promise<string> {
-    if (endpoints !== 1 && endpoints !== 3) throw new RangeError(`endpoints must be 1 or 3, not ${endpoints}`);
-    const needsRelays = outages || endpoints > 1;
-    const relayCount = needsRelays ? endpoints : NO_RELAYS;
-    const { ports } = await this.#open("store", user, relayCount);
+  async grpc(credentials: Credentials = {}): Promise<string> {
+    const isShared = !this.#options.isPerMaster && credentials.master === undefined;
+    const ports = await (isShared ? this.#openSharedStorePorts(credentials) : this.#openMasterPorts(credentials));
     return ports.map((port) => `http://${HOST}:${port}`).join();
   }
 
@@ -94,7 +101,8 @@ export class Ports {
 
   /** Returns this process's environment with variables that point clients to this cluster, and none that point to another. */
   async env(credentials: Credentials = {}): Promise<NodeJS.ProcessEnv> {
-    const [{ kubeconfig }, endpoint] = await Promise.all([this.https(credentials), this.grpc(credentials)]);
+    const { master, ...apiCredentials } = credentials;
+    const [{ kubeconfig }, endpoint] = await Promise.all([this.https(apiCredentials), this.grpc(credentials)]);
     this.#throwIfClosed();
     this.#directory ??= mkdtempSync(join(this.#options.world.tempDir ?? tmpdir(), "trimast-testing-"));
     const file = join(this.#directory, `kubeconfig-${++this.#fileCount}`);
@@ -113,15 +121,38 @@ export class Ports {
     if (this.#isClosed) throw new Error("the cluster is stopped");
   }
 
-  /** Returns the ports to which this user connects, and opens them if they are not open yet. */
-  #open(side: Side, user: string, relayCount: number): Promise<Endpoints> {
-    this.#throwIfClosed();
-    const open = async (): Promise<Endpoints> => {
-      const server = await (side === "api" ? this.#openApi() : this.#openStore(user));
-      if (relayCount === NO_RELAYS) return { ports: [server.port], close: () => server.close() };
-      return openRelayEndpoints(server, { injector: this.#options.injector, side, user, endpointCount: relayCount });
+  async #openSharedStorePorts({ user = ANONYMOUS_USER, outages, endpoints = 1 }: Credentials): Promise<readonly number[]> {
+    if (endpoints !== 1 && endpoints !== 3) throw new RangeError(`endpoints must be 1 or 3, not ${endpoints}`);
+    const needsRelays = outages || endpoints > 1;
+    return (await this.#open("store", user, needsRelays ? endpoints : NO_RELAYS)).ports;
+  }
+
+  async #openMasterPorts({ user = ANONYMOUS_USER, outages, endpoints, master }: Credentials): Promise<readonly number[]> {
+    if (outages || endpoints !== undefined)
+      throw new TypeError("`outages` and `endpoints` apply only to shared addresses: a master's own address fails with kill() and pause()");
+    const { masters } = this.#options;
+    const openPort = async (name: string): Promise<Endpoints> => {
+      const server = await this.#openStore(user, routeToMaster(masters, name));
+      return openMasterPort(server, { masters, name, findRejectionReason: createRelayFilter() });
     };
-    const key = toEndpointsKey(side, user, relayCount);
+    const names = master === undefined ? masters.namesFromLeader : [masters.nameOf(master)];
+    const opened = await Promise.all(names.map((name) => this.#openOnce(`master ${name} ${user}`, () => openPort(name))));
+    return opened.flatMap(({ ports }) => ports);
+  }
+
+  /** Returns the ports through which this user reaches the serving master. */
+  #open(side: Side, user: string, relayCount: number): Promise<Endpoints> {
+    const { injector, masters } = this.#options;
+    return this.#openOnce(toEndpointsKey(side, user, relayCount), async () => {
+      const server = await (side === "api" ? this.#openApi() : this.#openStore(user, routeToServing(masters)));
+      if (relayCount === NO_RELAYS) return { ports: [server.port], close: () => server.close() };
+      const findRejectionReason = side === "store" ? createRelayFilter() : undefined;
+      return openRelayEndpoints(server, { injector, side, user, endpointCount: relayCount, findRejectionReason });
+    });
+  }
+
+  #openOnce(key: string, open: () => Promise<Endpoints>): Promise<Endpoints> {
+    this.#throwIfClosed();
     const opened = this.#opened.get(key) ?? open();
     this.#opened.set(key, opened);
     return opened;
@@ -141,23 +172,21 @@ export class Ports {
   }
 
   /** Opens a store port for one user. Fault injection attributes calls without credentials on this port to `portUser`. */
-  #openStore(portUser: string): Promise<LoopbackServer> {
-    const { world, masters, injector, etcd } = this.#options;
-    const getServingMember = () => {
-      if (masters.serving === undefined) throw new EtcdError("stopped");
-      return masters.serving.store.member;
-    };
+  #openStore(portUser: string, route: StoreRoute): Promise<LoopbackServer> {
+    const { world, injector } = this.#options;
+    const etcd = createStoreProxy(route, world);
+    const getMember = () => requireInstance(route).store.member;
 
     // While the authenticator is on, fault injection identifies a caller by its etcd auth token instead of by the port.
     const authenticator = {
       get on() {
         if (world.bypassesStoreAuth) return false;
-        const etcdAuth = masters.serving?.store.member.gate;
+        const etcdAuth = route.findInstance()?.store.member.gate;
         return etcdAuth?.on === true;
       },
-      identify: (context: CallContext) => getServingMember().gate.identify(context),
+      identify: (context: CallContext) => getMember().gate.identify(context),
     };
     const api = withClientFaults({ api: etcd, injector, clock: world.clock, authenticator, defaultUser: portUser });
-    return openLoopbackPort({ api, member: getServingMember, nowMs: () => world.clock.monotonicMs() });
+    return openLoopbackPort({ api, member: getMember, nowMs: () => world.clock.monotonicMs() });
   }
 }

@@ -48,21 +48,39 @@ export function createApiProxy(masters: Masters): (request: ApiRequest) => Promi
 
 type SelectApi<T> = (instance: MasterInstance) => T;
 
-/**
- * Gives the store a single address. A call whose master dies fails as if its connection were lost. `world` provides the cluster's
- * clock, which is real or simulated.
- */
-export function createStoreProxy(masters: Masters, world: World): EtcdApi {
-  const serving = (): MasterInstance => {
-    if (masters.serving === undefined) throw new EtcdError("stopped");
-    return masters.serving;
-  };
+/** Decides which master gets the calls of a store proxy, and when its open calls fail. */
+export interface StoreRoute {
+  findInstance(): MasterInstance | undefined;
+  /** Returns a function that unregisters the callback. */
+  onLost(instance: MasterInstance, callback: () => void): () => void;
+}
 
-  // Runs one call on the serving master, and fails it if that master dies first.
+export const routeToServing = (masters: Masters): StoreRoute => ({
+  findInstance: () => masters.serving,
+  onLost: (instance, callback) => instance.onServingEnd(callback),
+});
+
+export const routeToMaster = (masters: Masters, name: string): StoreRoute => ({
+  findInstance: () => masters.instanceOf(name),
+  onLost: (instance, callback) => instance.onKill(callback),
+});
+
+export function requireInstance(route: StoreRoute): MasterInstance {
+  const instance = route.findInstance();
+  if (instance === undefined) throw new EtcdError("stopped");
+  return instance;
+}
+
+/**
+ * Gives the store an address that outlives a master. A call whose master dies fails as if its connection were lost. `world` provides the
+ * cluster's clock, which is real or simulated.
+ */
+export function createStoreProxy(route: StoreRoute, world: World): EtcdApi {
+  // Runs one call on the route's master, and fails it if that master dies first.
   const callUnary = async (selectApi: SelectApi<object>, methodName: string, args: readonly unknown[]): Promise<unknown> => {
-    const instance = serving();
+    const instance = requireInstance(route);
     return new Promise((resolve, reject) => {
-      const unregister = instance.onServingEnd(() => reject(new EtcdError("timeoutConnectionLost")));
+      const unregister = route.onLost(instance, () => reject(new EtcdError("timeoutConnectionLost")));
       const api = selectApi(instance);
       const method = Reflect.get(api, methodName) as () => unknown;
       const result = Reflect.apply(method, api, args);
@@ -84,24 +102,27 @@ export function createStoreProxy(masters: Masters, world: World): EtcdApi {
 
   return forward<EtcdApi>(({ store }) => store.api, {
     auth: forward(({ store }) => store.api.auth, {}),
-    rangeStream: (context, request) => serving().store.api.rangeStream(context, request),
-    snapshot: (context) => serving().store.api.snapshot(context),
-    watch: (context, sink) => openWatch(serving(), context, sink),
-    openKeepAlive: (context, onEnd) => openKeepAliveStream(serving(), context, onEnd),
+    rangeStream: (context, request) => requireInstance(route).store.api.rangeStream(context, request),
+    snapshot: (context) => requireInstance(route).store.api.snapshot(context),
+    watch: (context, sink) => openWatch(route, context, sink),
+    openKeepAlive: (context, onEnd) => openKeepAliveStream(route, context, onEnd),
   });
 }
 
-function openWatch(instance: MasterInstance, context: CallContext, sink: WatchSink): WatchStream {
-  const unregister = instance.onServingEnd(() => {
-    stream.close();
-    sink.closed(new EtcdError("stopped"));
-  });
+function openWatch(route: StoreRoute, context: CallContext, sink: WatchSink): WatchStream {
+  const instance = requireInstance(route);
+  let unregister = (): void => {};
   const stream = instance.store.api.watch(context, {
     deliver: (response) => sink.deliver(response),
     closed: (error) => {
       unregister();
       sink.closed(error);
     },
+  });
+  // This comes after `watch`, which throws if the client requires a leader and there is none.
+  unregister = route.onLost(instance, () => {
+    stream.close();
+    sink.closed(new EtcdError("stopped"));
   });
   return {
     create: (request) => stream.create(request),
@@ -116,10 +137,11 @@ function openWatch(instance: MasterInstance, context: CallContext, sink: WatchSi
   };
 }
 
-/** Opens a lease keep-alive stream, and calls `onEnd` if its master dies or stops serving. */
-function openKeepAliveStream(instance: MasterInstance, context: CallContext, onEnd: (error: Error) => void): { stop(): void } {
+/** Opens a lease keep-alive stream, and calls `onEnd` if the route loses its master. */
+function openKeepAliveStream(route: StoreRoute, context: CallContext, onEnd: (error: Error) => void): { stop(): void } {
+  const instance = requireInstance(route);
   const stream = instance.store.api.openKeepAlive(context, onEnd);
-  const unregister = instance.onServingEnd(() => onEnd(new EtcdError("stopped")));
+  const unregister = route.onLost(instance, () => onEnd(new EtcdError("stopped")));
   return {
     stop: () => {
       unregister();

@@ -18,7 +18,7 @@ interface RelayOptions {
 
 /**
  * A TCP proxy on a loopback port between a client and a test cluster. It simulates failures of a machine or a network
- * by refusing, resetting or silencing connections.
+ * by refusing, resetting, holding or silencing connections.
  */
 export class Relay {
   port = 0;
@@ -33,6 +33,8 @@ export class Relay {
   #portReservation: readonly Socket[] = [];
   /** The number of `refuseConnections` calls that are still in effect. */
   #refusals = 0;
+  /** While traffic is held, this resolves when it may flow again. */
+  #released: Promise<void> | undefined;
   #listenError: Error | undefined;
 
   private constructor(options: RelayOptions) {
@@ -84,6 +86,21 @@ export class Relay {
     };
   }
 
+  /** Accepts connections, but forwards nothing until the returned function is called. No data is lost. */
+  holdTraffic(): () => void {
+    let release = (): void => {};
+    this.#released = new Promise((resolve) => (release = resolve));
+    for (const [client, server] of this.#upstreams) {
+      client.unpipe();
+      server?.unpipe();
+    }
+    return () => {
+      this.#released = undefined;
+      release();
+      for (const [client, server] of this.#upstreams) server?.pipe(client).pipe(server);
+    };
+  }
+
   /** Makes the open connections discard their input and send nothing. The returned function resets them. */
   silenceConnections(): () => void {
     const clients = [...this.#upstreams.keys()];
@@ -117,6 +134,7 @@ export class Relay {
 
     const rejectionReason = await findRejectionReason?.(client);
     if (rejectionReason !== undefined) return this.resetConnections([client]);
+    while (this.#released !== undefined) await this.#released;
     onActivity(this);
     // The callback may have injected a fault that silenced or reset this client.
     if (!this.#upstreams.has(client)) return;

@@ -1,9 +1,12 @@
 import type { FaultKind } from "../../faults/table/index.js";
 import { startInRealTime } from "./cluster.js";
 import { recordFailure } from "./recording.js";
-import type { ClusterOptions, TestCluster } from "./types.js";
+import type { ClusterOptions, FailoverCluster, FailoverOptions, TestCluster } from "./types.js";
 import { startVirtual, type VirtualCluster, type VirtualOptions } from "./virtual.js";
 
+/** Starts a cluster whose masters have their own store addresses, to test how a client fails over. */
+export function startCluster(options: FailoverOptions & VirtualOptions): Promise<FailoverCluster & VirtualCluster>;
+export function startCluster(options: FailoverOptions): Promise<FailoverCluster>;
 /** Starts a cluster that has only the default objects. The type argument has no effect, and is kept for programs that pass one. */
 export function startCluster<_Kind extends FaultKind = never>(options: VirtualOptions): Promise<VirtualCluster>;
 export function startCluster<_Kind extends FaultKind = never>(options?: ClusterOptions): Promise<TestCluster>;
@@ -17,6 +20,11 @@ export interface Recordings {
 }
 
 /** Gives a test a cluster of its own, and stops it. If the test fails, its error names a recording of what happened. */
+export function withCluster<T>(
+  options: FailoverOptions & VirtualOptions & Recordings,
+  test: (cluster: FailoverCluster & VirtualCluster) => Promise<T>,
+): Promise<T>;
+export function withCluster<T>(options: FailoverOptions & Recordings, test: (cluster: FailoverCluster) => Promise<T>): Promise<T>;
 export function withCluster<T, _Kind extends FaultKind = never>(
   options: VirtualOptions & Recordings,
   test: (cluster: VirtualCluster) => Promise<T>,
@@ -27,10 +35,10 @@ export function withCluster<T, _Kind extends FaultKind = never>(
 ): Promise<T>;
 export async function withCluster<T>(
   { recordings = process.env["TRIMAST_RECORDINGS"], ...options }: (ClusterOptions | VirtualOptions) & Recordings,
-  test: (cluster: VirtualCluster) => Promise<T>,
+  test: (cluster: FailoverCluster & VirtualCluster) => Promise<T>,
 ): Promise<T> {
   // The overloads see to it that only tests in virtual time use its methods.
-  const cluster = (await startCluster(options)) as VirtualCluster;
+  const cluster = (await startCluster(options)) as FailoverCluster & VirtualCluster;
   try {
     return await test(cluster);
   } catch (error) {

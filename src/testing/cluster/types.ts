@@ -3,7 +3,7 @@ import type { ClientsView } from "../../faults/conduct/index.js";
 import type { FaultKind } from "../../faults/table/index.js";
 import type { RestClient } from "../../kube/client/index.js";
 import type { Stage } from "../../node/kubelet/index.js";
-import type { EtcdApi } from "../../store/etcd/api/index.js";
+import type { KvApi } from "../../store/etcd/checked/index.js";
 import type { FaultHandle, FaultOptions } from "./faults.js";
 import type { Credentials } from "./ports.js";
 import type { Duration } from "./world.js";
@@ -38,10 +38,10 @@ export interface TestCluster<_Kind extends FaultKind = never> {
   /** Returns an in-process API client for another user, with the permissions that RBAC grants that user. */
   as(user: string, groups?: readonly string[]): RestClient;
   /** Gives direct access to the cluster's store. Injected faults do not affect these calls. */
-  readonly etcd: EtcdApi;
+  readonly etcd: KvApi;
   /** Opens a loopback socket for kubectl and other clients. Its address stays the same when masters die. */
   https(credentials?: Credentials): Promise<{ readonly server: string; readonly kubeconfig: string }>;
-  /** Opens a loopback socket for clients of the store, and resolves to its URL. */
+  /** Opens a loopback socket for clients of the store, and resolves to its URL. Several URLs are separated by commas. */
   grpc(credentials?: Credentials): Promise<string>;
   /** Returns the environment for a child process, with KUBECONFIG and ETCD_ENDPOINTS. */
   env(credentials?: Credentials): Promise<Record<string, string | undefined>>;
@@ -59,7 +59,7 @@ export interface TestCluster<_Kind extends FaultKind = never> {
   partition(master: string, lasts?: Duration): Promise<string>;
   /** Injects a fault into one client's requests. */
   fault(options: FaultOptions): Promise<FaultHandle>;
-  /** Ends all partitions and all client faults. */
+  /** Ends all partitions, pauses and client faults. */
   heal(): Promise<void>;
   /** Reports each client's watches, lag and misuse of the API. Recording starts with the first call or the first fault. */
   clients(): ClientsView;
@@ -75,4 +75,23 @@ export interface TestCluster<_Kind extends FaultKind = never> {
   clone(options?: ClusterOptions): Promise<TestCluster>;
   stop(): Promise<void>;
   [Symbol.asyncDispose](): Promise<void>;
+}
+
+export interface FailoverOptions extends ClusterOptions {
+  /**
+   * Makes `grpc()` and `env()` list each master's own store address, the leader's first. Such an address refuses connections while its
+   * master is down, and is silent while it is paused. Without this option they return an address that moves to a healthy master.
+   */
+  readonly addresses: "per-master";
+}
+
+/** A cluster whose masters have their own store addresses. It is a separate type because programs may implement `TestCluster`. */
+export interface FailoverCluster extends TestCluster {
+  /** Returns the name of the master that serves the API, or undefined while no master runs. */
+  serving(): string | undefined;
+  /** Freezes a master, as SIGSTOP does to a process. The argument and the result are those of `kill`. */
+  pause(master: string): Promise<string>;
+  /** Lets a paused master continue, with the connections that it had. */
+  resume(master: string): Promise<void>;
+  clone(options?: ClusterOptions): Promise<this>;
 }

@@ -1,4 +1,5 @@
 import type { Clock, Timer } from "../../lib/host/index.js";
+import { requireRealTimers } from "../../lib/host/node/index.js";
 import { Schedule, SimClock } from "../../lib/host/sim/index.js";
 
 /** Real time between two looks at a request that left the process. */
@@ -7,7 +8,7 @@ const ELSEWHERE_LOOK_MS = 1;
 const ELSEWHERE_MS_MAX = 2_000;
 
 /** Node's own: tests replace the global ones to move `Date` and timers of their program. */
-const { setImmediate, setTimeout, performance } = globalThis;
+const REAL = { setImmediate, setTimeout, performance };
 
 /** A caller that waits for a moment: called at the end of each one, when all work that was due has been done. */
 interface Waiter {
@@ -38,6 +39,7 @@ export class VirtualTime {
   #ignored = 0;
 
   constructor(startWallMs: number) {
+    requireRealTimers(REAL.setImmediate);
     const sim = new SimClock(this.#schedule, 1, startWallMs);
     this.#sim = sim;
     const scheduled = (timer: Timer): Timer => {
@@ -126,13 +128,13 @@ export class VirtualTime {
   async #isBusyElsewhere(): Promise<boolean> {
     this.#ignored = Math.min(this.#ignored, this.#elsewhere());
     if (this.#elsewhere() === this.#ignored) return false;
-    const untilMs = performance.now() + ELSEWHERE_MS_MAX;
+    const untilMs = REAL.performance.now() + ELSEWHERE_MS_MAX;
     while (this.#elsewhere() > this.#ignored) {
-      if (performance.now() > untilMs) this.#ignored = this.#elsewhere();
-      else await new Promise((resolve) => setTimeout(resolve, ELSEWHERE_LOOK_MS));
+      if (REAL.performance.now() > untilMs) this.#ignored = this.#elsewhere();
+      else await new Promise((resolve) => REAL.setTimeout(resolve, ELSEWHERE_LOOK_MS));
     }
     return true;
   }
 }
 
-const loopTurn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
+const loopTurn = (): Promise<void> => new Promise((resolve) => REAL.setImmediate(resolve));

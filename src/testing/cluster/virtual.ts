@@ -73,13 +73,11 @@ async function startAt({ seed, generation, startMs, from }: Beginning, options: 
     election: ELECTION,
     advanceTimeUntilSettled: during,
   };
-  const { cluster, masters, takeSnapshot: image } = await time.during(startInWorld(world, options, from));
+  const { cluster, store, masters, takeSnapshot: image } = await time.during(startInWorld(world, options, from));
   time.watchElsewhere(() => masters.serving?.readyApi?.requestsElsewhere() ?? 0);
   const member = () => masters.serving?.store.member;
   const trace = new Trace();
-  const following = followStore(cluster.etcd, world, from === undefined ? 0 : (member()?.mvcc.revision() ?? 0), (events) =>
-    trace.add(events),
-  );
+  const following = followStore(store, world, from === undefined ? 0 : (member()?.mvcc.revision() ?? 0), (events) => trace.add(events));
   const now = (): Date => new Date(time.clock.wallMs());
   const stop = async (): Promise<void> => {
     following.stop();

@@ -78,8 +78,6 @@ export const SHELL_EXIT_TIMEOUT_MS = 2_000;
 export const POLL_MS = 20;
 /** One poll advances the run's clock by at most this much, so that a stall of this process is not mistaken for an idle controller. */
 export const POLL_ELAPSED_MS_MAX = 30;
-/** A stall of this process advances the cluster's clock by at most this much, so that the stall causes no Raft election. */
-export const STALL_ELAPSED_MS_MAX = 50;
 /**
  * The run's clock advances at this rate while the controller or the cluster needs the CPU. The rate is not 0, so that a controller
  * in a busy loop still times out.

@@ -21,7 +21,15 @@ import {
   type RequestAttributes,
 } from "../../faults/table/index.js";
 import { type Dial, dialTcp } from "../../lib/http/index.js";
-import { type ClusterSnapshot, followStore, realWorld, type StartedCluster, startInWorld, type World } from "../cluster/inside/index.js";
+import {
+  type ClusterSnapshot,
+  followStore,
+  realWorld,
+  type StartedCluster,
+  SteadyClock,
+  startInWorld,
+  type World,
+} from "../cluster/inside/index.js";
 import { History } from "./history.js";
 import {
   BUSY_TIME_FACTOR,
@@ -38,7 +46,6 @@ import { clientNameOf } from "./project/credentials.js";
 import { PodEmulator } from "./project/pod-emulator.js";
 import { RunProcesses } from "./run-processes.js";
 import type { SearchConfig } from "./search-config.js";
-import { SteadyClock } from "./steady-clock.js";
 import { isControllerUser } from "./users.js";
 
 // `trimast try` tests a controller by running the user's test steps (shell commands) many times, with different injected faults. A
@@ -155,7 +162,7 @@ export class Testbed {
     this.#invariantChecker = invariants && new InvariantChecker(invariants, this.initialState);
 
     const world = { ...realWorld(config.keys), clock: started.clock };
-    const storeWatch = followStore(this.cluster.etcd, world, history.revision, (events) => {
+    const storeWatch = followStore(started.store, world, history.revision, (events) => {
       const isActivity = history.add(events);
       if (isActivity) this.recordActivity();
     });
@@ -197,7 +204,7 @@ export class Testbed {
     };
     try {
       const started = await startInWorld(world, options, setupSnapshot);
-      const history = await History.read(started.cluster.etcd, () => started.masters.serving?.readyApi?.storedResources() ?? new Map());
+      const history = await History.read(started.store, () => started.masters.serving?.readyApi?.storedResources() ?? new Map());
       testbed = new Testbed(config, { ...started, clock: world.clock }, history, invariants);
       return testbed;
     } catch (error) {

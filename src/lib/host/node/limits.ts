@@ -26,3 +26,5 @@ export const ADMISSION_MS_MAX = 60_000;
 export const TABLE_READ_BYTES = 512 * 1_024;
 /** The kernel formats at most a page for each piece of a `readv`, and stops at the first piece that it does not fill. */
 export const TABLE_SLICE_BYTES = 2_048;
+/** A failing lookup of connections' users is logged at most once in this time. */
+export const OWNER_WARNING_MS = 60_000;

@@ -1,6 +1,7 @@
 import type { Socket } from "node:net";
+import type { Log } from "../index.js";
 import { socketsOfContainers } from "./containers.js";
-import { OWNER_BURST_MS, OWNER_PAUSE_MS_MAX, OWNER_SHARE } from "./limits.js";
+import { OWNER_BURST_MS, OWNER_PAUSE_MS_MAX, OWNER_SHARE, OWNER_WARNING_MS } from "./limits.js";
 import { type AddressPairs, findClients, type ReadTable, readSocketTable, toAddressPairs } from "./socket-table.js";
 
 /** Resolves to undefined if the connection is allowed, otherwise to the reason for refusing it. */
@@ -14,19 +15,36 @@ export type AllowedUsers = readonly (number | "*")[];
  * So is a connection whose user cannot be found. Returns undefined when all users are allowed, or on a system that does not name the
  * owners of sockets.
  */
-export function createLocalUserFilter(allowed: AllowedUsers, owners: SocketOwners = new SocketOwners()): AdmitSocket | undefined {
+export function createLocalUserFilter(allowed: AllowedUsers, log: Log, owners: SocketOwners = new SocketOwners()): AdmitSocket | undefined {
   const me = process.getuid?.();
   if (process.platform !== "linux" || me === undefined || allowed.includes("*")) return undefined;
+  const refuseUnknown = createUnknownUserRefusal(log);
   return async (socket) => {
     if (!isGuarded(socket)) return undefined;
-    const owner = await owners.ownerOf(socket);
-    if (owner === undefined) return "the connection is gone, or its user cannot be told";
+    const owner = await owners.ownerOf(socket).catch((error: unknown) => ({ failure: String(error) }));
+    if (owner === undefined) return refuseUnknown("/proc/net/tcp lists no open client for it", "debug");
+    if ("failure" in owner) return refuseUnknown(`reading /proc failed: ${owner.failure}`, "warn");
     const { user, isContained } = owner;
     if (allowed.includes(user)) return undefined;
     const fix = "allow the user with spec.allowedUsers, or use certificates (spec.tls)";
     if (user !== me && user !== 0) return `this port answers user ${me} and root, not user ${user}: ${fix}`;
     // A container that shares the machine's network shares its users' numbers too.
     return isContained ? `this port answers no containers without credentials, as user ${user} neither: ${fix}` : undefined;
+  };
+}
+
+/**
+ * Returns a function that logs a refusal and returns its text. A client that has already closed is no reason for a warning, because every
+ * port probe does that. Warnings are throttled, because refused clients reconnect.
+ */
+function createUnknownUserRefusal(log: Log): (why: string, level: "debug" | "warn") => string {
+  const fix = 'run trimast doctor; certificates (spec.tls) or spec.allowedUsers: ["*"] make this check unnecessary';
+  let nextWarningMs = 0;
+  return (why, level) => {
+    const shouldWarn = level === "warn" && performance.now() >= nextWarningMs;
+    if (shouldWarn) nextWarningMs = performance.now() + OWNER_WARNING_MS;
+    log[shouldWarn ? "warn" : "debug"]("refused a local connection whose user is unknown", { why, fix });
+    return `the connection is gone, or its user cannot be told: ${why}`;
   };
 }
 
@@ -46,6 +64,7 @@ interface SocketOwner {
 interface Lookup {
   readonly socket: AddressPairs;
   resolve(owner: SocketOwner | undefined): void;
+  reject(error: unknown): void;
 }
 
 /**
@@ -67,9 +86,10 @@ export class SocketOwners {
     this.#readContained = readContained;
   }
 
+  /** Resolves to undefined if the tables do not list the client, and rejects if they cannot be read. */
   ownerOf(socket: Socket): Promise<SocketOwner | undefined> {
-    return new Promise((resolve) => {
-      this.#waiting.push({ socket: toAddressPairs(socket), resolve });
+    return new Promise((resolve, reject) => {
+      this.#waiting.push({ socket: toAddressPairs(socket), resolve, reject });
       if (!this.#isScanning) void this.#scanWhileAnyWait();
     });
   }
@@ -79,8 +99,10 @@ export class SocketOwners {
     while (this.#waiting.length > 0) {
       const lookups = this.#waiting.splice(0);
       const startedMs = performance.now();
-      await this.#scan(lookups).catch(() => {});
-      // The remaining lookups have an unknown owner. This also covers a failed scan.
+      await this.#scan(lookups).catch((error: unknown) => {
+        for (const { reject } of lookups) reject(error);
+      });
+      // The remaining lookups have an unknown owner.
       for (const { resolve } of lookups) resolve(undefined);
       const pauseMs = this.#spend(startedMs);
       if (pauseMs > 0) await new Promise((resolve) => setTimeout(resolve, pauseMs));

@@ -1,12 +1,15 @@
 // Finds the OS user at the other end of a local TCP connection, by searching /proc/net/tcp and /proc/net/tcp6 for the client's socket.
 // Looking up a single socket would need netlink, which Node.js cannot open.
+import { existsSync, readv } from "node:fs";
 import { open } from "node:fs/promises";
 import type { Socket } from "node:net";
 import { endianness } from "node:os";
+import { promisify } from "node:util";
 import { type Ip, parseIp, unmappedBytes } from "../../base/ip/index.js";
 import { TABLE_READ_BYTES, TABLE_SLICE_BYTES } from "./limits.js";
 
-const TABLES = ["/proc/net/tcp", "/proc/net/tcp6"] as const;
+const IPV6_TABLE = "/proc/net/tcp6";
+const TABLES = ["/proc/net/tcp", IPV6_TABLE] as const;
 /** Columns: number, the socket's own address, its peer's, state, queues, timer, retransmits, user, timeout, inode. */
 const [CLIENT_COLUMN, SERVER_COLUMN, USER_COLUMN, INODE_COLUMN] = [1, 2, 7, 9];
 /** The inode of a socket that its program has closed. Such a row shows UID 0 regardless of its former owner, so it must be ignored. */
@@ -23,13 +26,16 @@ export type ReadTable = (path: string) => AsyncIterable<string>;
  * which fetches thousands of rows in one call. With `readFile`, every page would take one event loop iteration.
  */
 export async function* readSocketTable(path: string): AsyncIterable<string> {
+  // A kernel without IPv6 has no such table, which is not an error.
+  if (path === IPV6_TABLE && !existsSync(path)) return;
   const buffer = Buffer.allocUnsafeSlow(TABLE_READ_BYTES);
   const sliceAt = (_: unknown, i: number): Buffer => buffer.subarray(i * TABLE_SLICE_BYTES, (i + 1) * TABLE_SLICE_BYTES);
   const slices = Array.from({ length: TABLE_READ_BYTES / TABLE_SLICE_BYTES }, sliceAt);
   const file = await open(path);
   try {
     for (let partialRow = ""; ; ) {
-      const { bytesRead } = await file.readv(slices);
+      // Yarn's Plug'n'Play replaces FileHandle with a class whose `readv` throws.
+      const { bytesRead } = await promisify(readv)(file.fd, slices);
       if (bytesRead === 0) return;
       const text = partialRow + buffer.toString("latin1", 0, bytesRead);
       const end = text.lastIndexOf("\n") + 1;

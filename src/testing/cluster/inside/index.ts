@@ -2,4 +2,5 @@
 export { type ClusterSnapshot, type StartedCluster, startInWorld } from "../cluster.js";
 export { onFirstHit } from "../faults.js";
 export { followStore } from "../follow-store.js";
+export { SteadyClock } from "../steady-clock.js";
 export { type Keys, realWorld, type World } from "../world.js";

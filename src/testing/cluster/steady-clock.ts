@@ -1,10 +1,13 @@
 import type { Clock, Timer } from "../../lib/host/index.js";
-import { POLL_MS, STALL_ELAPSED_MS_MAX } from "./limits.js";
+
+const POLL_MS = 20;
+/** A stall of this process advances the cluster's clock by at most this much, so that the stall causes no Raft election. */
+const STALL_ELAPSED_MS_MAX = 50;
 
 /**
- * A clock that omits the time in which this process is stalled. In a run of `trimast try` all masters share the
+ * A clock that omits the time in which this process is stalled. In a test cluster all masters share the
  * process, so they would mistake a stall for each other's failure, elect another leader and drop the connections of the
- * controller under test. That would be a fault that the test did not plan.
+ * program under test. That would be a fault that the test did not plan.
  */
 export class SteadyClock implements Clock {
   readonly #clock: Clock;

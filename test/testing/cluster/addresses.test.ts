@@ -1,0 +1,140 @@
+import { once } from "node:events";
+import { connect as connectTcp } from "node:net";
+import { expect, onTestFinished, test } from "vitest";
+import { MaintenanceService, type WatchResponse, WatchService } from "../../../src/lib/wire/gen/etcd-rpc.js";
+import type { EtcdApi } from "../../../src/store/etcd/api/index.js";
+import { type ClusterOptions, RESOURCES, startCluster, type TestCluster } from "../../../src/testing/cluster/index.js";
+import { until } from "../../kit/until.js";
+import { callUnary, connect, openStream } from "../../libraries/store-calls.js";
+
+const PATIENCE_MS = 60_000;
+const start = (masters = 3) => startCluster({ masters, addresses: "per-master", time: "virtual" });
+
+function openClient(url: string) {
+  const client = connect(url);
+  onTestFinished(() => client.close());
+  return client;
+}
+const nameAt = async (url: string, timeoutMs = PATIENCE_MS): Promise<string> =>
+  `m${(await callUnary(openClient(url), MaintenanceService.status, {}, timeoutMs)).header?.memberId}`;
+const expectRefusal = (url: string) =>
+  expect(once(connectTcp(Number(new URL(url).port), "127.0.0.1"), "connect")).rejects.toMatchObject({ code: "ECONNREFUSED" });
+
+async function openWatch(url: string) {
+  const seen = { events: 0, isBroken: false };
+  const stream = openStream(openClient(url), WatchService.watch);
+  stream.on("data", ({ events }: WatchResponse) => (seen.events += events.length)).on("error", () => (seen.isBroken = true));
+  stream.write({ createRequest: { key: Buffer.from("k") } });
+  await once(stream, "data");
+  return seen;
+}
+
+test("each address leads to its own master, also in a child's environment and in a clone", async () => {
+  await using cluster = await start();
+  const urls = (await cluster.grpc()).split(",");
+  const names = await Promise.all(urls.map((url) => nameAt(url)));
+  expect([names[0], names.toSorted()]).toEqual([cluster.leader(), ["m1", "m2", "m3"]]);
+  expect((await cluster.env())["ETCD_ENDPOINTS"]).toBe(urls.join());
+  expect((await cluster.env({ master: "m2" }))["ETCD_ENDPOINTS"]).toBe(urls[names.indexOf("m2")]);
+  await using clone = await cluster.clone();
+  expect((await clone.grpc()).split(",")).toHaveLength(3);
+  expect(clone.serving()).toBe(clone.leader());
+});
+
+test("a dead master refuses connections until it starts, and the others keep theirs", async () => {
+  await using cluster = await start();
+  const [url = "", otherUrl = ""] = (await cluster.grpc()).split(",");
+  const [watch, otherWatch] = [await openWatch(url), await openWatch(otherUrl)];
+  const master = await cluster.kill("leader");
+  await cluster.etcd.put({}, { key: "k", value: "1" });
+  await cluster.advance("1s");
+  await until("only the other watch goes on", () => watch.isBroken && otherWatch.events === 1);
+  const lateUrl = await cluster.grpc({ master, user: "late" });
+  for (const each of [url, lateUrl]) await expectRefusal(each);
+  await cluster.start(master);
+  expect([await nameAt(url), await nameAt(lateUrl), otherWatch.isBroken]).toEqual([master, master, false]);
+});
+
+test("a paused master is silent, and continues its connections when it resumes", async () => {
+  await using cluster = await start();
+  const url = await cluster.grpc({ master: "leader" });
+  const watch = await openWatch(url);
+  const master = await cluster.pause("leader");
+  for (const role of [cluster.leader(), cluster.serving()]) expect([master, undefined]).not.toContain(role);
+  await cluster.etcd.put({}, { key: "k", value: "1" });
+  const patientCall = nameAt(url);
+  await expect(nameAt(url, 500)).rejects.toThrow("DEADLINE_EXCEEDED");
+  expect(watch).toEqual({ events: 0, isBroken: false });
+  await cluster.resume(master);
+  await cluster.advance("1s");
+  expect(await patientCall).toBe(master);
+  await until("the event arrives", () => watch.events === 1);
+
+  await cluster.kill(await cluster.pause(master));
+  await until("the watch breaks", () => watch.isBroken);
+  await expectRefusal(url);
+});
+
+test.each([1, 3])("%i masters that are all paused serve again after heal, and can be stopped while paused", async (masters) => {
+  await using cluster = await start(masters);
+  const maps = cluster.client.resource(RESOURCES.configMaps, "default");
+  for (const name of ["m1", "m2", "m3"].slice(0, masters)) await cluster.pause(name);
+  expect([cluster.leader(), cluster.serving()]).toEqual([undefined, undefined]);
+  await expect(maps.list()).rejects.toMatchObject({ code: "ECONNRESET" });
+  await cluster.advance("1m");
+  await cluster.heal();
+  await maps.create({ metadata: { name: "a" } });
+  const url = await cluster.grpc({ master: await cluster.pause("leader") });
+  await cluster.stop();
+  await expectRefusal(url);
+});
+
+test.each(["kill", "partition"] as const)("a %s of the leader reaches the shared address while a follower serves", async (fault) => {
+  await using cluster = await startCluster({ masters: 3, time: "virtual" });
+  const url = await cluster.grpc();
+  const { members } = await cluster.etcd.memberList({}, { linearizable: false });
+  for (const { id } of members.filter(({ name }) => name !== cluster.leader()).slice(0, 1)) await cluster.etcd.moveLeader({}, id);
+  expect(await nameAt(url)).not.toBe(cluster.leader());
+  const watch = await openWatch(url);
+  await cluster[fault]("leader");
+  await cluster.advance("10s");
+  await until("the watch breaks", () => watch.isBroken);
+  await cluster.client.resource(RESOURCES.configMaps, "default").create({ metadata: { name: "a" } });
+});
+
+test("a master that has refused a watch can be killed", async () => {
+  await using cluster = await start();
+  for (const name of ["m1", "m2"]) await cluster.kill(name);
+  await cluster.advance("10s");
+  expect(() => cluster.etcd.watch({ requireLeader: true }, { deliver: () => {}, closed: () => {} })).toThrow("no leader");
+  expect(await cluster.kill("m3")).toBe("m3");
+});
+
+test("a stall of the test's process does not count as time, so it causes no election", async () => {
+  await using cluster = await startCluster({ masters: 3, addresses: "per-master" });
+  const [leader, fromMs] = [cluster.leader(), cluster.client.clock.monotonicMs()];
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2_500);
+  expect(cluster.client.clock.monotonicMs() - fromMs).toBeLessThan(1_000);
+  await cluster.etcd.put({}, { key: "k", value: "1" });
+  expect(cluster.leader()).toBe(leader);
+});
+
+test("wrong masters, states and options are refused", async () => {
+  await using cluster = await start();
+  await expect(cluster.grpc({ master: "m4" })).rejects.toThrow("there are m1, m2, m3");
+  await expect(cluster.grpc({ endpoints: 3 })).rejects.toThrow("only to shared addresses");
+  await expect(cluster.https({ master: "m1" })).rejects.toThrow("one address for all masters");
+  await expect(cluster.resume("m1")).rejects.toThrow("m1 is running");
+  await cluster.pause("m1");
+  await expect(cluster.pause("m1")).rejects.toThrow("m1 is paused");
+  await expect(cluster.start("m1")).rejects.toThrow("m1 is paused");
+  await expect(startCluster({ addresses: "own" } as ClusterOptions)).rejects.toThrow('addresses must be "per-master"');
+});
+
+test("etcd takes the arguments of trimast/kv, and its type still takes a plain EtcdApi", async () => {
+  await using cluster = await startCluster();
+  const { etcd }: TestCluster = { ...cluster, etcd: cluster.etcd as EtcdApi };
+  await etcd.put({}, { key: "a", value: "1" });
+  expect((await etcd.range({}, { key: "a" })).kvs.map(({ value }) => Buffer.from(value).toString())).toEqual(["1"]);
+  await expect(etcd.put({}, { key: 1 } as never)).rejects.toThrow("put: request.key");
+});
