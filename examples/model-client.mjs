@@ -1,5 +1,5 @@
 // A client of etcd's API in plain grpc-js, with a put, a watch and a lock. It passes every fault of `trimast run --chaos`. See README.md.
-// It imports two libraries that npm installs with Trimast. With pnpm, add them to your project.
+// It needs `npm install @grpc/grpc-js @grpc/proto-loader`.
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
@@ -20,7 +20,7 @@ const CHANNEL_OPTIONS = {
   "grpc.enable_http_proxy": 0,
 };
 
-const includeDirs = [fileURLToPath(new URL("../proto", import.meta.url))];
+const includeDirs = [fileURLToPath(new URL("proto", import.meta.resolve("trimast/package.json")))];
 const definition = loadSync("etcd/rpc.proto", { includeDirs, longs: String, enums: String, defaults: true });
 const api = grpc.loadPackageDefinition(definition).etcdserverpb;
 const masters = process.env.ETCD_ENDPOINTS.split(",").map((url) => {

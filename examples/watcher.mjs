@@ -1,5 +1,5 @@
 // Watches the keys below jobs/ while it writes some, and ends soon after it has lost a master and come back. See README.md.
-// It imports two libraries that npm installs with Trimast. With pnpm, add them to your project.
+// It needs `npm install @grpc/grpc-js @grpc/proto-loader`.
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
@@ -10,7 +10,7 @@ const isFixed = process.argv.includes("--fixed");
 const RETRY_MS = 1_000;
 const WRITE_EVERY_MS = 50;
 
-const includeDirs = [fileURLToPath(new URL("../proto", import.meta.url))];
+const includeDirs = [fileURLToPath(new URL("proto", import.meta.resolve("trimast/package.json")))];
 const api = grpc.loadPackageDefinition(loadSync("etcd/rpc.proto", { includeDirs, longs: String, defaults: true })).etcdserverpb;
 const hosts = process.env.ETCD_ENDPOINTS.split(",").map((url) => new URL(url).host);
 const connect = (Service) => hosts.map((host) => new Service(host, grpc.credentials.createInsecure(), { "grpc.enable_http_proxy": 0 }));

@@ -1,6 +1,7 @@
 import "../kit/home.js";
 
 import { parseArgs } from "node:util";
+import { runTools } from "../journey/tools/run.js";
 import { RUN_SEED } from "../kit/seeds.js";
 import { runBugs } from "../libraries/bugs/run.js";
 import { runLibraries } from "../libraries/run.js";
@@ -20,6 +21,7 @@ import { isGoodNodes, nodesReportText, runNodesChaos } from "./nodes/run.js";
 import { startMachines } from "./pairs/machines.js";
 import { runPairs } from "./pairs/run.js";
 import { startUpCluster } from "./pairs/up.js";
+import { runParity } from "./parity/run.js";
 import { findTools, runProcedures } from "./procedures/run.js";
 import { reportText } from "./report.js";
 import { isGood, runChaos } from "./run.js";
@@ -37,7 +39,7 @@ import { runWritesChaos, writesReportText } from "./writes/run.js";
 import { runYear, yearText } from "./year/run.js";
 
 /**
- * `npm run chaos -- [loops|definitions|watches|webhooks|writes|nodes|traffic|lost-node|volumes|upgrade|disks|accidents|procedures|sick|links|clients|planted|libraries|bugs|year|pairs] --minutes M [--masters 3|5] [--seed S]
+ * `npm run chaos -- [loops|definitions|watches|webhooks|writes|nodes|traffic|lost-node|volumes|upgrade|disks|accidents|procedures|sick|links|clients|planted|libraries|bugs|year|pairs|parity|tools] --minutes M [--masters 3|5] [--seed S]
  * [--workers W]`: real masters under load and under attack. `disks` also takes `--faults N` and `--only SCENARIO,...`;
  * `clients` takes `--only operator,loops`; `sick` takes `--only SICKNESS,...`, and with `--peers FOLDER` runs on the etcd and kube-apiserver there;
  * `accidents`, `procedures` and `links` take both too. test/planted/README.md has the options of `planted`, and test/libraries/README.md those of `libraries` and `bugs`.
@@ -227,6 +229,18 @@ async function pairs(): Promise<void> {
     if (wrong !== undefined) process.exitCode = 1;
   }
 }
+async function parity(): Promise<void> {
+  for (let round = 1; round <= Number(values.repeats ?? 1); round++) {
+    const wrong = await runParity(common.progress);
+    process.stdout.write(`round ${round}: ${wrong.join("\n") || "each cell agrees"}\n`);
+    if (wrong.length > 0) process.exitCode = 1;
+  }
+}
+async function tools(): Promise<void> {
+  const failed = await runTools({ managers: positionals.slice(1), only: values.only?.split(","), progress: common.progress });
+  process.stdout.write(`${failed.length === 0 ? "each tool works" : `failed: ${failed.join("; ")}`}\n`);
+  process.exitCode = failed.length === 0 ? 0 : 1;
+}
 const CAMPAIGNS: Readonly<Record<string, () => Promise<void>>> = {
   store,
   loops,
@@ -251,6 +265,8 @@ const CAMPAIGNS: Readonly<Record<string, () => Promise<void>>> = {
   bugs,
   year,
   pairs,
+  parity,
+  tools,
 };
 try {
   const [name = "store"] = positionals;

@@ -3,11 +3,12 @@ import { execFile } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
-import { basename, dirname, join, resolve } from "node:path";
+import { basename, delimiter, dirname, join, resolve } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { open } from "../../src/library/entries/kv.js";
 import { startCluster } from "../../src/testing/cluster/index.js";
+import { CHECKS, type CheckName, runCheck, writePrograms } from "../journey/tools/checks.js";
 import { examplesOf } from "../kit/examples.js";
 import { withExtraCertificates } from "../kit/extra-certificates.js";
 import { missingForMachines } from "../kit/machines.js";
@@ -189,6 +190,21 @@ describe("the packed package", () => {
   test.for(readdirSync(join(ROOT, "docs/guide")))("the commands of the guide's %s print what it shows", async (page, { skip }) => {
     if (!isThere) skip("no registry can be reached");
     await followGuide(join(app, "node_modules/trimast/docs/guide", page), app);
+  });
+
+  test.for<CheckName>([
+    "node:test",
+    "a faulty client",
+    "timers faked before the import",
+    "sockets under fake timers",
+    "the CommonJS copy",
+    "a CommonJS bundle",
+    "a module bundle",
+  ])("a user's project with %s ends as it must", async (name, { skip }) => {
+    if (!isThere) skip("no registry can be reached");
+    writePrograms(ROOT, app);
+    const PATH = [join(app, "node_modules/.bin"), join(MODULES, ".bin"), process.env["PATH"]].join(delimiter);
+    expect(await runCheck(CHECKS[name], { cwd: app, env: { ...process.env, PATH }, launcher: [] })).toBeUndefined();
   });
 
   test("its command starts a cluster", async ({ skip }) => {

@@ -58,7 +58,11 @@ const hasPerMasterAddresses = ({ addresses }: Partial<FailoverOptions>, sourceSn
   addresses === "per-master" || sourceSnapshot?.isPerMaster === true;
 
 /** Starts a cluster that runs on the system clock. A clone passes the `pki` (CA and certificates) and a snapshot of its original. */
-export async function startInRealTime(options: ClusterOptions, pki = temporaryPki(ALWAYS_VALID), sourceSnapshot?: ClusterSnapshot): Promise<TestCluster> {
+export async function startInRealTime(
+  options: ClusterOptions,
+  pki = temporaryPki(ALWAYS_VALID),
+  sourceSnapshot?: ClusterSnapshot,
+): Promise<TestCluster> {
   checkOptions(options);
   requireRealTimers(setImmediate, setTimeout);
   const world = realWorld(pki);

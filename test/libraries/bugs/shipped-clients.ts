@@ -1,7 +1,6 @@
 // The clients that the package ships, used as their documentation shows.
 import { resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { pathToFileURL } from "node:url";
 import {
   connectCluster,
   createNodeClock,
@@ -14,40 +13,6 @@ import { connect, type Hold } from "../../../src/library/entries/kv.js";
 import { startClientProcess } from "../client-process.js";
 import { LIVE_OBJECTS } from "../writers.js";
 import { type Context, RETRY_MS, WORK_EVERY_MS } from "./context.js";
-
-interface ModelLock {
-  readonly signal: AbortSignal;
-}
-interface ModelHandlers {
-  onReset(kvs: unknown, revision: string): void;
-  onEvent(event: { readonly type: string; readonly kv: { readonly key: Buffer; readonly modRevision: string } }): void;
-}
-interface ModelClient {
-  get(key: string): Promise<{ readonly version: string } | undefined>;
-  put(key: string, value: string, lock: ModelLock): Promise<boolean>;
-  watch(folder: string, handlers: ModelHandlers): Promise<void>;
-  withLock(key: string, work: (lock: ModelLock) => Promise<void>): Promise<void>;
-}
-const importModel = (): Promise<ModelClient> => import(pathToFileURL(resolve("examples/model-client.mjs")).href);
-
-export async function watchWithModel({ scope, record }: Pick<Context, "scope" | "record">): Promise<void> {
-  await (await importModel()).watch(scope.slice(0, -1), {
-    onReset: (_, revision) => record("list", Number(revision)),
-    onEvent: ({ type, kv }) => record(type === "DELETE" ? "delete" : "put", Number(kv.modRevision), kv.key.toString()),
-  });
-}
-
-export async function lockWithModel({ scope, progress, harm }: Context): Promise<void> {
-  const { get, put, withLock } = await importModel();
-  let count = 0;
-  const work = async (lock: ModelLock): Promise<void> => {
-    for (; !lock.signal.aborted; await sleep(WORK_EVERY_MS)) {
-      if (await put(`${scope}${++count}`, `${count}`, lock)) progress();
-      if (Number((await get(`${scope}${count}`))?.version) > 1) harm("stored twice");
-    }
-  };
-  for (; ; await sleep(RETRY_MS)) await withLock(`${scope}lock`, work).catch(() => {});
-}
 
 export async function watchWithKv({ scope, endpoints, record }: Context): Promise<void> {
   for await (const change of connect({ endpoints }).kv.watch(scope, { prefix: true, initial: true }))

@@ -1,6 +1,7 @@
 import type { Side } from "../record.js";
 import { createJobs, watchConfigMaps, writeAsLeader } from "./api-clients.js";
 import type { Context, Harm } from "./context.js";
+import { lockWithModel, watchWithModel } from "./model-clients.js";
 import * as shipped from "./shipped-clients.js";
 import { enqueueJobs, pollKey, watchKeys, writeUnderLock } from "./store-clients.js";
 
@@ -85,8 +86,8 @@ export const ROWS: readonly Row[] = [
   ...withBugs({ name: "api-leader", side: "api", watches: false }, writeAsLeader, {
     "leads-on": bug("lease-loss", "wrote without its lock", "unfenced write"),
   }),
-  { name: "model-watch", side: "store", watches: true, agent: "model-client", run: shipped.watchWithModel },
-  { name: "model-lock", side: "store", watches: false, agent: "model-client", run: shipped.lockWithModel },
+  { name: "model-watch", side: "store", watches: true, agent: "model-client", run: watchWithModel },
+  { name: "model-lock", side: "store", watches: false, agent: "model-client", run: lockWithModel },
   { name: "kv-watch", side: "store", watches: true, agent: GRPC_JS, run: shipped.watchWithKv },
   { name: "kv-lock", side: "store", watches: false, agent: GRPC_JS, run: shipped.lockWithKv },
   { name: "command-watch", side: "store", watches: true, agent: GRPC_JS, run: shipped.watchWithCommand },

@@ -1,0 +1,9 @@
+// Needs Unix: it pauses processes.
+import { expect, test } from "vitest";
+import { runParity } from "./parity/run.js";
+
+test("faulty and correct clients fare the same in memory as on real masters", async () => {
+  const played: string[] = [];
+  expect(await runParity((line) => played.push(line))).toEqual([]);
+  expect(played).toHaveLength(8);
+}, 600_000);

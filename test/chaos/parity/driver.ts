@@ -1,0 +1,40 @@
+// Runs the named clients against ETCD_ENDPOINTS until its input closes. It prints "CLIENT KEY" for an event, and "CLIENT" for a read.
+import { subscribe } from "node:diagnostics_channel";
+import type { Socket } from "node:net";
+import type { Context } from "../../libraries/bugs/context.js";
+import { watchWithModel } from "../../libraries/bugs/model-clients.js";
+import { pollKey, watchKeys } from "../../libraries/bugs/store-clients.js";
+import { type ClientName, MOVED, SCOPE } from "./table.js";
+
+const RUN: Readonly<Record<ClientName, (context: Context) => Promise<void>>> = {
+  "model-watch": watchWithModel,
+  watcher: watchKeys,
+  reader: pollKey,
+  "one-endpoint": (context) => watchKeys({ ...context, bug: "one-endpoint" }),
+  "no-deadline": (context) => pollKey({ ...context, bug: "no-deadline" }),
+  "no-leader": (context) => watchKeys({ ...context, bug: "no-leader" }),
+  "no-revision": (context) => watchKeys({ ...context, bug: "no-revision" }),
+};
+
+const endpoints = (process.env["ETCD_ENDPOINTS"] as string).split(",");
+process.stdin.resume().on("end", () => process.exit());
+subscribe("net.client.socket", (message) => {
+  const { socket } = message as { readonly socket: Socket };
+  socket.once("connect", () => endpoints[0]?.endsWith(`:${socket.remotePort}`) || console.log(MOVED));
+});
+// One client starts after the other. On a busy machine, loading the code of one would make the others miss their deadlines.
+for (const name of process.argv.slice(2) as ClientName[])
+  await new Promise<void>((onStarted) => {
+    void RUN[name]({
+      name,
+      scope: SCOPE,
+      endpoints,
+      record: (kind, _revision, key) => (kind === "list" ? onStarted() : console.log(name, key)),
+      progress: () => {
+        onStarted();
+        console.log(name);
+      },
+      harm: (kind) => console.error(name, kind),
+      knownRevision: () => 0,
+    });
+  });
