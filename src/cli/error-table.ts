@@ -247,7 +247,12 @@ export const ERRORS = {
     "A master or a node that this command started has exited. Its log has the reason. The other processes keep running.",
     "trimast status",
   ),
-  TE0501: defineError(EXIT.failed, "no endpoint is reachable", "None of the client addresses accepts a connection.", "trimast status"),
+  TE0501: defineError(
+    EXIT.failed,
+    "no endpoint is reachable",
+    "No client address accepts a connection, or the connection broke during the request.",
+    "trimast status",
+  ),
   TE0502: defineError(EXIT.failed, "the store refused the request", "The store's error is above, in etcd's wording.", "trimast kv --help"),
   TE0503: defineError(
     EXIT.usage,

@@ -1,7 +1,7 @@
 import { readClusterFile } from "../../cluster/directory/index.js";
 import { isSpecialFile } from "../../lib/host/folders/index.js";
 import { buildClusterBackup, clusterBackupPath, SnapshotDamaged, writeBackup } from "../../master/backups/index.js";
-import type { EtcdApi } from "../../store/etcd/api/index.js";
+import { type EtcdApi, isUnavailable } from "../../store/etcd/api/index.js";
 import { OperationError } from "../base/index.js";
 import { hasPushedImages, type SavedVolumes, saveVolumes } from "./volumes.js";
 
@@ -45,11 +45,34 @@ export async function saveBackup({ store, file, dataDir, withVolumes }: SaveOpti
   const startMs = performance.now();
   const storedCluster = dataDir === undefined ? undefined : readClusterFile(dataDir);
   const clusterBackup = dataDir === undefined || storedCluster === undefined ? undefined : buildClusterBackup(dataDir, storedCluster);
-  const chunks = store.snapshot(/* context */ {});
-  const bytes = await writeBackup({ path: file, chunks, cluster: clusterBackup }).catch((error: unknown) => {
-    throw error instanceof SnapshotDamaged ? new OperationError("snapshotUnreadable", error.message) : error;
-  });
+  const bytes = await download(store, { path: file, cluster: clusterBackup });
   const saved = { bytes, tookMs: performance.now() - startMs, clusterFile: clusterBackup && clusterBackupPath(file) };
   if (dataDir === undefined) return { ...saved, volumes: { kind: "none" }, hasPushedImages: false };
   return { ...saved, volumes: await saveVolumes(file, dataDir, withVolumes), hasPushedImages: hasPushedImages(dataDir) };
+}
+
+/** A cluster of five serves on after the loss of two members. */
+const TRANSFERS_MAX = 3;
+
+/** Starts again if a transfer breaks off, because the client then finds another member. Resolves with the snapshot's size. */
+async function download(store: SaveOptions["store"], target: Omit<Parameters<typeof writeBackup>[0], "chunks">): Promise<number> {
+  let hasBegun = false;
+  async function* receive() {
+    for await (const chunk of store.snapshot(/* context */ {})) {
+      hasBegun = true;
+      yield chunk;
+    }
+  }
+  for (let transfers = 1; ; transfers++) {
+    try {
+      return await writeBackup({ ...target, chunks: receive() });
+    } catch (error) {
+      if (error instanceof SnapshotDamaged) throw new OperationError("snapshotUnreadable", error.message);
+      if (!hasBegun || !isUnavailable(error)) throw error;
+      if (transfers === TRANSFERS_MAX)
+        throw new OperationError("noEndpoint", `the snapshot's transfer broke off, and nothing was saved: ${error.message}`, {
+          cause: error,
+        });
+    }
+  }
 }

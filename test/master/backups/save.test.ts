@@ -7,6 +7,8 @@ import { DEFAULT_BACKUPS, VERSION } from "../../../src/cluster/settings/index.js
 import { parseClusterConfig } from "../../../src/cluster/settings/parse.js";
 import { createNodeClock, createNodeLog } from "../../../src/lib/host/node/index.js";
 import { BackupScheduler, listBackups, readClusterBackup, type SaveBackupOptions, saveBackup } from "../../../src/master/backups/index.js";
+import { saveBackup as saveFromStore } from "../../../src/operations/backup/index.js";
+import { GRPC, RemoteError, type SnapshotChunk } from "../../../src/store/etcd/api/index.js";
 import { folderFor } from "../../kit/folder.js";
 import { HAS_MODES } from "../../kit/systems.js";
 import { until } from "../../kit/until.js";
@@ -20,11 +22,11 @@ const specOf = (backups: string) =>
   );
 
 /** `beforeEnd` runs before the checksum is sent. */
-async function* chunksOf(beforeEnd: () => void = () => {}): SaveBackupOptions["chunks"] {
+async function* chunksOf(beforeEnd: () => void = () => {}): AsyncIterable<SnapshotChunk> {
   const blob = randomBytes(100_352);
-  yield { blob, remainingBytes: 0 };
+  yield { blob, remainingBytes: 0, version: "" };
   beforeEnd();
-  yield { blob: createHash("sha256").update(blob).digest(), remainingBytes: 0 };
+  yield { blob: createHash("sha256").update(blob).digest(), remainingBytes: 0, version: "" };
 }
 let seconds = 0;
 const save = (dataDir: string, backups: string, more: Partial<SaveBackupOptions> = {}) =>
@@ -122,4 +124,18 @@ test("a master removes what a killed one left, saves none while its data is in d
   } finally {
     await keeper.stop();
   }
+});
+
+test("`snapshot save` starts again when its member dies, and reports transfers that keep breaking off", async () => {
+  const saveDespite = (deaths: number, file: string) => {
+    let left = deaths;
+    const die = (): void => {
+      if (left-- > 0) throw new RemoteError(GRPC.unavailable, "Connection dropped");
+    };
+    return saveFromStore({ store: { snapshot: () => chunksOf(die) }, file, dataDir: undefined, withVolumes: false });
+  };
+  const folder = newDirectory();
+  expect((await saveDespite(2, join(folder, "whole.db"))).bytes).toBe(100_352 + 32);
+  await expect(saveDespite(3, join(folder, "broken.db"))).rejects.toThrow("transfer broke off, and nothing was saved: Connection dropped");
+  expect(readdirSync(folder)).toEqual(["whole.db"]);
 });
