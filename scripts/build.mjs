@@ -62,6 +62,7 @@ const PROGRAMS = {
   trimast: "src/cli/main.ts",
   "master-process": "src/master/process/main.ts",
   "component-process": "src/node/process/component-process.ts",
+  "supervisor-process": "src/cluster/processes/supervisor-process.ts",
   keeper: "src/cli/try/keeper-process.ts",
   "api-thread": "src/master/process/api/api-thread.ts",
 };

@@ -1211,6 +1211,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   "cluster/pki": { may: ["cluster/directory", "cluster/limits", "cluster/settings", "lib/base", "lib/host", "lib/pki"], node: true },
   "cluster/processes": {
     may: [
+      "lib/host/folders",
       "cluster/control",
       "cluster/directory",
       "cluster/limits",
@@ -1437,6 +1438,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   "cli/terminal": { may: ["lib/host/programs"], node: true },
   "operations/doctor": {
     may: [
+      "operations/observe/api",
       "cluster/directory",
       "cluster/members",
       "cluster/processes",
@@ -1515,6 +1517,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   "operations/lifecycle": {
     may: [
+      "lib/host/folders",
       "cluster/control",
       "cluster/directory",
       "cluster/members",
@@ -1531,6 +1534,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   "operations/up": {
     may: [
+      "cluster/control",
       "cluster/context",
       "cluster/directory",
       "cluster/limits",

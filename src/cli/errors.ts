@@ -1,7 +1,9 @@
 import type { MasterFailure, StartRefusal } from "../cluster/control/index.js";
+import { ControlUnreachable } from "../cluster/control/index.js";
 import {
   ClusterFileBroken,
   ClusterFileTooNew,
+  CommandLockTimeout,
   DirectoryNotEmpty,
   FrontRefused,
   MachineFileBroken,
@@ -137,6 +139,9 @@ export function toCliError(error: unknown, placeOf?: () => string): CliError {
     const code = OF_FAILURE[error.failure.code];
     return new CliError(code, error.message, { fix: (kind) => resolveFix(ERRORS[code].fix, kind, error.master), cause: error });
   }
+  if (error instanceof CommandLockTimeout)
+    return new CliError("TE0301", error.message, { fix: "resume or end that command, then repeat this one", cause: error });
+  if (error instanceof ControlUnreachable) return new CliError("TE0204", error.message, { cause: error });
   if (error instanceof MastersEnded) return new CliError("TE0104", error.message, { cause: error });
   if (error instanceof NotReadyInTime && error.waiting.length > 0)
     return new CliError("TE0402", error.message, {

@@ -2,6 +2,7 @@ import { detectClusterKind, findLiveSupervisor, findUnfinishedSetup } from "../c
 import {
   brokenNow,
   type ClusterView,
+  findApiProblems,
   findLinkProblems,
   hasQuorum,
   isUnreachableRemote,
@@ -52,7 +53,7 @@ export function statusJson(view: StatusView) {
     links: findLinkProblems(view.members),
     problems: problemsOf(view),
     clientFaults: listClientFaults(view),
-    ...omitUndefined({ versions: versionsOf(view), certificatesExpire: view.certificatesExpire }),
+    ...omitUndefined({ versions: versionsOf(view), certificatesExpire: view.certificatesExpire, api: view.api }),
     ...(view.clusterNodes === undefined ? {} : { clusterNodes: view.clusterNodes }),
     ...(view.nodes?.length ? { nodes: view.nodes.map(({ name, pid, state }) => ({ name, pid: pid ?? null, state })) } : {}),
   };
@@ -123,6 +124,7 @@ export function statusWide(style: Style, view: StatusView): string {
 }
 
 function shownState(m: MemberView): string {
+  if (m.isStarting) return "starting";
   if (m.status?.repairing !== undefined) return "repairing";
   if (m.status?.outOfService !== undefined) return "out of service";
   if (m.status?.sickness !== undefined) return "sick";
@@ -133,7 +135,7 @@ function narrow(style: Style, m: MemberView): string[] {
   const s = m.status;
   const shown = shownState(m);
   const isHealthy = shown === "running" || shown === "connected";
-  const state = paint(style, isHealthy ? "green" : shown === "paused" || shown === "repairing" ? "yellow" : "red", shown);
+  const state = paint(style, isHealthy ? "green" : ["paused", "repairing", "starting"].includes(shown) ? "yellow" : "red", shown);
   const text = (n: number | undefined): string => (n === undefined ? "-" : String(n));
   return [
     m.name,
@@ -190,7 +192,13 @@ export function quorumLines(style: Style, view: ClusterView): string[] {
   else if (verdict === "noQuorum")
     lines.push(bad(style, `${up} of ${members} ${are}: NO QUORUM. Writes time out; ${majority(members)} are needed.`));
   else if (leader === null) lines.push(warn(style, `${up} of ${members} ${are}, no leader yet`));
-  else lines.push((canLose > 0 ? ok : warn)(style, `${up} of ${members} ${are}, ${leader} leads in term ${term}: ${margin(canLose)}`));
+  else
+    lines.push(
+      (canLose > 0 && findApiProblems(view, detectClusterKind(view.dataDir)).length === 0 ? ok : warn)(
+        style,
+        `${up} of ${members} ${are}, ${leader} leads in term ${term}: ${margin(canLose)}`,
+      ),
+    );
   for (const b of problemsOf(view)) lines.push(problemLine(style, b, view));
   return lines;
 }

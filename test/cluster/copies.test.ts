@@ -39,3 +39,11 @@ test("a directory that was renamed keeps its processes, also when its old name i
   mkdirSync(first);
   expect(readClusterFile(second)).toMatchObject({ masters: [MASTER] });
 });
+
+test("a copy does not have the supervisor of its original", () => {
+  const { first, second } = original();
+  updateClusterFile(first, (file) => file && { ...file, detachedSupervisor: MASTER });
+  cpSync(first, second, { recursive: true });
+  expect(readClusterFile(first)).toHaveProperty("detachedSupervisor");
+  expect(readClusterFile(second)).not.toHaveProperty("detachedSupervisor");
+});

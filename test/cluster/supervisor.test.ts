@@ -7,6 +7,7 @@ import { text } from "node:stream/consumers";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { readUpSettings } from "../../src/cli/up/flags.js";
 import { isAlive } from "../../src/cluster/directory/index.js";
+import { prepareCertificates } from "../../src/cluster/pki/index.js";
 import { Supervisor } from "../../src/cluster/processes/index.js";
 import { getProcessRef } from "../../src/lib/host/process/index.js";
 import { planUp } from "../../src/operations/up/plan.js";
@@ -31,11 +32,11 @@ const statusOf = (url: string): Promise<number | undefined> =>
   });
 
 test("a start is over when the APIs of all masters are ready", async () => {
-  const { spec, origin } = await planUp(dataDir, undefined, readUpSettings({ masters: "3", nodes: "0", ports: "auto" }));
-  const supervisor = new Supervisor({ dataDir, cluster: spec, origin, attached: true, restart: false, onEvent: () => {} });
+  const { spec } = await planUp(dataDir, undefined, readUpSettings({ masters: "3", nodes: "0", ports: "auto" }));
+  const supervisor = new Supervisor({ dataDir, cluster: spec, attached: true, restart: false, onEvent: () => {} });
   const names = spec.masters.map((m) => m.name);
-  await supervisor.prepareApi();
-  supervisor.start(names);
+  prepareCertificates(dataDir, spec, spec.masters);
+  await supervisor.start(names);
   try {
     await supervisor.ready(60_000);
     const answers = Promise.all([spec.front, ...spec.masters.map((m) => m.apiUrl)].map((url) => statusOf(url ?? "")));
@@ -61,15 +62,15 @@ test.each([
   ["m1", false, "m1: not ready"],
   ["m2 m3", true, "m2, m3: not ready"],
 ])("a start in which %s cannot load (shared front: %s): %s", async (unready, sharesFront, outcome) => {
-  const { spec, origin } = await planUp(dataDir, undefined, readUpSettings({ masters: "3", nodes: "0", ports: "auto" }));
+  const { spec } = await planUp(dataDir, undefined, readUpSettings({ masters: "3", nodes: "0", ports: "auto" }));
   const file = join(dataDir, "fake-master.cjs");
   writeFileSync(file, FAKE_MASTER);
-  const lent = { program: { node: process.execPath, file, environment: { ...process.env, UNREADY: unready } } } as never;
+  const request = { program: { node: process.execPath, file, environment: { ...process.env, UNREADY: unready } } };
   let reports = 0;
   const onEvent = ({ kind }: { readonly kind: string }) => kind === "leader" && reports++;
-  const supervisor = new Supervisor({ dataDir, cluster: spec, origin, attached: true, restart: false, onEvent, lent });
-  if (sharesFront && !IS_WINDOWS) await supervisor.prepareApi();
-  supervisor.start(["m1", "m2", "m3"]);
+  const supervisor = new Supervisor({ dataDir, cluster: spec, attached: true, restart: false, onEvent });
+  if (!sharesFront) supervisor.adoptSockets({}, undefined);
+  await supervisor.start(["m1", "m2", "m3"], request);
   try {
     await until("all know a leader", () => reports === 3);
     // Each of the two limits ends the wait by itself.
@@ -89,17 +90,17 @@ test.each([
 });
 
 test("a master is started although its supervisor has not yet heard of its end", async () => {
-  const { spec, origin } = await planUp(dataDir, undefined, readUpSettings({ masters: "1", roles: "store", ports: "auto" }));
-  const supervisor = new Supervisor({ dataDir, cluster: spec, origin, attached: true, restart: false, onEvent: () => {} });
-  supervisor.start(["m1"]);
+  const { spec } = await planUp(dataDir, undefined, readUpSettings({ masters: "1", roles: "store", ports: "auto" }));
+  const supervisor = new Supervisor({ dataDir, cluster: spec, attached: true, restart: false, onEvent: () => {} });
+  await supervisor.start(["m1"]);
   try {
     await supervisor.ready(60_000);
     const first = getProcessRef(supervisor.pidOf("m1") ?? 0);
     supervisor.kill("m1", "SIGKILL");
     // Without a turn of the event loop, the exit event cannot arrive.
     for (let polls = 0; isAlive(first) && polls < 6_000; polls++) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);
-    supervisor.start(["m1"]);
-    await until("its end is noticed", () => supervisor.pidOf("m1") !== first.pid);
+    await supervisor.start(["m1"]);
+    expect(supervisor.pidOf("m1")).not.toBe(first.pid);
     expect(supervisor.running).toEqual(["m1"]);
     await supervisor.ready(60_000);
   } finally {
@@ -108,30 +109,29 @@ test("a master is started although its supervisor has not yet heard of its end",
 });
 
 const ANSWERS_AT_FRONT = `
-const { frontFd } = JSON.parse(require("node:fs").readFileSync(process.argv[2], "utf8"));
-if (frontFd !== undefined) require("node:net").createServer((socket) => socket.end(name)).listen({ fd: frontFd });
+process.on("message", ({ use }, handle) => use === "front" && require("node:net").createServer((socket) => socket.end(name)).listen(handle));
+process.send({ kind: "wantsSockets" });
 `;
 
 test.skipIf(IS_WINDOWS)("masters that are started again accept at the shared address, which refuses clients while none runs", async () => {
-  const { spec, origin } = await planUp(dataDir, undefined, readUpSettings({ masters: "3", nodes: "0", ports: "auto" }));
+  const { spec } = await planUp(dataDir, undefined, readUpSettings({ masters: "3", nodes: "0", ports: "auto" }));
   const file = join(dataDir, "fake-master.cjs");
   writeFileSync(file, FAKE_MASTER + ANSWERS_AT_FRONT);
-  const lent = { program: { node: process.execPath, file, environment: { ...process.env, UNREADY: "" } } } as never;
-  const supervisor = new Supervisor({ dataDir, cluster: spec, origin, attached: true, restart: false, onEvent: () => {}, lent });
+  const request = { program: { node: process.execPath, file, environment: { ...process.env, UNREADY: "" } } };
+  const supervisor = new Supervisor({ dataDir, cluster: spec, attached: true, restart: false, onEvent: () => {} });
   const askFront = () => text(connect(Number(new URL(spec.front ?? "").port), "127.0.0.1"));
   const kill = (name: string) => {
     supervisor.kill(name, "SIGKILL");
     return until(`${name} has ended`, () => !supervisor.running.includes(name));
   };
-  await supervisor.prepareApi();
-  supervisor.start(["m1"]);
+  await supervisor.start(["m1"], request);
   try {
-    await supervisor.startWithFront(["m2"]);
+    await supervisor.start(["m2"], request);
     await kill("m1");
     expect(await askFront()).toBe("m2");
     await kill("m2");
     await expect(askFront()).rejects.toThrow("ECONNREFUSED");
-    await supervisor.startWithFront(["m3"]);
+    await supervisor.start(["m3"], request);
     expect(await askFront()).toBe("m3");
   } finally {
     await supervisor.stop();

@@ -306,7 +306,7 @@ describe("up in the foreground", () => {
     renameSync(path, aside);
     mkdirSync(path);
     process.kill(victim, "SIGKILL");
-    await until("it says why", () => stdout().includes("cannot be started again"));
+    await until("it says why", () => stdout().includes("cannot be started"));
     rmdirSync(path);
     renameSync(aside, path);
     await isReplaced(victim);

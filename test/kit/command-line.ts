@@ -63,7 +63,7 @@ export class Workshop {
   #processesIn(dataDir: string): readonly ProcessRef[] {
     try {
       const file = JSON.parse(readFileSync(join(dataDir, "cluster.json"), "utf8")) as ClusterFile;
-      return [...file.masters, ...(file.nodes ?? []), ...(file.supervisor === undefined ? [] : [file.supervisor])];
+      return [...file.masters, ...(file.nodes ?? []), ...[file.supervisor, file.detachedSupervisor].flatMap((one) => one ?? [])];
     } catch {
       return [];
     }

@@ -1,7 +1,14 @@
 import { join } from "node:path";
-import { formatNodeRange, listLiveMasters, type NodeGroup, readStages, type StagesFile } from "../../cluster/directory/index.js";
+import {
+  formatNodeRange,
+  listLiveMasters,
+  listLiveProcesses,
+  type NodeGroup,
+  readStages,
+  type StagesFile,
+} from "../../cluster/directory/index.js";
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
-import { addNodeGroup, forgetNodeGroups, nodesPlan, startProcess } from "../../cluster/processes/index.js";
+import { addNodeGroup, endProcesses, forgetNodeGroups, nodesPlan, startComponent } from "../../cluster/processes/index.js";
 import { fixFor } from "../../cluster/settings/index.js";
 import { requireClusterFile } from "../../operations/observe/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
@@ -38,16 +45,21 @@ export async function addNodes(flags: NodeFlags, out: Out): Promise<ExitCode> {
     throw new CliError("TE0001", `no API is served in ${dataDir}: nodes have nobody to register with`, { fix: fixFor("noApi") });
   const began = performance.now();
   const group = addNodeGroup(dataDir, settings);
-  const nodes = startProcess({ dataDir, plan: nodesPlan(group), attached: false });
+  const plan = nodesPlan(group);
+  const findProcess = () => listLiveProcesses(requireClusterFile(dataDir)).filter(({ name }) => name === plan.name);
   try {
-    await nodes.ready;
+    await startComponent(dataDir, plan);
   } catch (error) {
-    nodes.stop();
     forgetNodeGroups(dataDir, group);
+    await endProcesses(findProcess());
     throw new CliError("TE0104", (error as Error).message, { fix: `see ${shellQuote(join(dataDir, "logs", `nodes-${group.first}.log`))}` });
   }
-  nodes.release();
-  out.print(ok(out.style, `${formatNodeRange(group)} joined (pid ${nodes.pid})   ${Math.round(performance.now() - began)} ms`));
+  out.print(
+    ok(
+      out.style,
+      `${formatNodeRange(group)} joined (pid ${findProcess()[0]?.pid ?? "unknown"})   ${Math.round(performance.now() - began)} ms`,
+    ),
+  );
   out.print(addDataDirToHint("    next: trimast kubectl get nodes", dataDir));
   return EXIT.done;
 }

@@ -1,4 +1,4 @@
-import { type ClusterView, verdictOf } from "../../cluster/members/index.js";
+import { type ClusterView, servesApi, verdictOf } from "../../cluster/members/index.js";
 import { findEarliestExpiry, futureNotBefore } from "../../cluster/pki/index.js";
 import { omitUndefined } from "../../lib/base/index.js";
 import { observeWholeCluster } from "../../operations/observe/index.js";
@@ -20,14 +20,15 @@ export async function status(flags: StatusFlags, out: Out): Promise<ExitCode> {
     certificatesInvalidUntil: futureNotBefore(dataDir)?.toISOString(),
   };
   const view = { ...(await observeWholeCluster(dataDir)), ...omitUndefined(dates) };
-  const clusterNodes = flags.output === "name" ? undefined : await listNodes(dataDir, view);
-  out.print(await statusIn(flags.output ?? "text", { ...view, clusterNodes }, out));
+  out.print(await statusIn(flags.output ?? "text", flags.output === "name" ? view : await withApi(dataDir, view), out));
   return verdictOf(view) === "quorum" ? EXIT.done : EXIT.quorumLost;
 }
 
-async function listNodes(dataDir: string, view: ClusterView): Promise<StatusView["clusterNodes"]> {
-  if (verdictOf(view) === "stopped" || view.file.spec.masters.every((m) => m.apiUrl === undefined)) return undefined;
-  return (await import("../../operations/observe/api/index.js")).listNodeVersions(dataDir, view).catch(() => null);
+async function withApi(dataDir: string, view: ClusterView): Promise<StatusView> {
+  if (verdictOf(view) === "stopped" || !servesApi(view)) return view;
+  const { listNodeVersions, withApiState } = await import("../../operations/observe/api/index.js");
+  const [probed, clusterNodes] = await Promise.all([withApiState(dataDir, view), listNodeVersions(dataDir, view).catch(() => null)]);
+  return { ...probed, clusterNodes };
 }
 
 async function statusIn(format: NonNullable<StatusFlags["output"]>, view: StatusView, out: Out): Promise<string> {

@@ -1,4 +1,4 @@
-import { type ClusterView, isUnreachableRemote, pollUntil, verdictOf } from "../../cluster/members/index.js";
+import { type ClusterView, isUnreachableRemote, pause, pollUntil, servesApi, verdictOf } from "../../cluster/members/index.js";
 import { OperationError } from "../../operations/base/index.js";
 import { observeWholeCluster } from "../../operations/observe/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
@@ -18,7 +18,7 @@ export interface WaitFlags {
 
 /**
  * `quorum` holds if a majority is up and its election is not overdue, and `leader` if there is also a leader. `ready` needs every master
- * up, and each that reports its state healthy and following.
+ * up, and each that reports its state healthy and following. If the API was tried, it must be ready too.
  */
 export function holds(condition: Condition, view: ClusterView): boolean {
   switch (condition) {
@@ -29,6 +29,7 @@ export function holds(condition: Condition, view: ClusterView): boolean {
     case "ready":
       return (
         view.quorum.leader !== null &&
+        apiNote(view) === "" &&
         view.members.every(
           (m) =>
             m.state === "removed" ||
@@ -47,6 +48,17 @@ export function unknownNote(view: ClusterView | undefined): string {
   return names.length === 0 ? "" : `; the state of ${names.join(", ")} is unknown from here`;
 }
 
+/** Says why the API is not ready. Any master may answer at the shared address, so each local one must be ready. */
+function apiNote(view: ClusterView | undefined): string {
+  if (view?.api === undefined) return "";
+  const { url, state, unreadyMasters } = view.api;
+  if (state !== "ready") return `; the API is not ready at ${url}`;
+  return unreadyMasters.length === 0 ? "" : `; the API of ${unreadyMasters.join(", ")} is not ready`;
+}
+
+/** Each try of the API costs the starting masters several TLS handshakes. */
+const API_RETRY_MS = 100;
+
 export async function wait(flags: WaitFlags, out: Out): Promise<ExitCode> {
   const dataDir = dataDirOf(flags.dataDir, process.env);
   const timeoutMs = parseDurationFlag(flags.timeout, "--timeout") ?? WAIT_TIMEOUT_MS;
@@ -58,9 +70,13 @@ export async function wait(flags: WaitFlags, out: Out): Promise<ExitCode> {
       if (error instanceof OperationError && error.reason === "notRunning") return undefined;
       throw error;
     });
+    if (latest && flags.for === "ready" && holds("ready", latest) && servesApi(latest)) {
+      latest = await (await import("../../operations/observe/api/index.js")).withApiState(dataDir, latest);
+      if (!holds("ready", latest)) await pause(API_RETRY_MS);
+    }
     return latest && holds(flags.for, latest) ? latest : undefined;
   });
-  if (!view) throw new CliError("TE0402", `no ${flags.for} within ${timeoutMs} ms${unknownNote(latest)}`);
+  if (!view) throw new CliError("TE0402", `no ${flags.for} within ${timeoutMs} ms${apiNote(latest)}${unknownNote(latest)}`);
   const { up, members, leader, term } = view.quorum;
   out.print(
     ok(

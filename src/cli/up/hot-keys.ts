@@ -82,7 +82,7 @@ function toggle(number: number, { out, supervisor, plan }: KeyContext): void {
   const name = plan.spec.masters[number - 1]?.name;
   if (name === undefined) return out.print(warn(out.style, `there is no member ${number}`));
   if (!supervisor.running.includes(name))
-    return void supervisor.startWithFront([name]).catch((error: Error) => out.print(bad(out.style, error.message)));
+    return void supervisor.start([name]).catch((error: Error) => out.print(bad(out.style, error.message)));
   out.print(bad(out.style, `killing ${name}`));
   supervisor.kill(name, "SIGKILL");
 }

@@ -31,6 +31,8 @@ export function printUpEvent(event: PrintedEvent, { dataDir, flags, out, report 
       return report.event(event.event);
     case "ready":
       return announce(event, flags, report);
+    case "componentEnded":
+      return complain(`the process of ${event.component} has ended`, "trimast start --all");
     case "killed":
       return out.complain(bad(out.errorStyle, "killed"));
     case "stopped":

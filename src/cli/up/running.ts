@@ -1,5 +1,5 @@
-import { findLiveSupervisor } from "../../cluster/directory/index.js";
-import { type ClusterView, isHealthy } from "../../cluster/members/index.js";
+import { detectClusterKind, findLiveSupervisor } from "../../cluster/directory/index.js";
+import { type ClusterView, findApiProblems, isHealthy } from "../../cluster/members/index.js";
 import { addDataDirToHint } from "../hints.js";
 import { describeUp, quorumLines } from "../printers.js";
 import { ok, type Style, warn } from "../style.js";
@@ -8,6 +8,9 @@ export function alreadyRunningText(style: Style, view: ClusterView): string {
   const { up, members, leader } = view.quorum;
   const supervisor = findLiveSupervisor(view.file);
   const summary = `already running in ${view.dataDir}: ${up} of ${members} masters ${describeUp(view)}, leader ${leader ?? "none"}${supervisor ? ` (up: pid ${supervisor.pid})` : ""}`;
-  const state = isHealthy(view) ? [ok(style, summary)] : [warn(style, summary), ...quorumLines(style, view)];
+  const state =
+    isHealthy(view) && findApiProblems(view, detectClusterKind(view.dataDir)).length === 0
+      ? [ok(style, summary)]
+      : [warn(style, summary), ...quorumLines(style, view)];
   return [...state, addDataDirToHint("    next: trimast status      trimast down", view.dataDir)].join("\n");
 }

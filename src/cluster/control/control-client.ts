@@ -4,10 +4,18 @@ import { CONTROL_TIMEOUT_MS } from "../limits/index.js";
 /** No answer on the control channel: the process is gone, paused, or of another version. */
 export class ControlUnreachable extends Error {
   override readonly name = "ControlUnreachable";
+  /** True if no process listens on the socket. */
+  get isClosed(): boolean {
+    return ["ENOENT", "ECONNREFUSED"].includes((this.cause as NodeJS.ErrnoException | undefined)?.code ?? "");
+  }
 }
 /** It answered, and refused. */
 export class ControlRefused extends Error {
   override readonly name = "ControlRefused";
+  /** True if the process is of a release that does not know the request. */
+  get isUnknownRoute(): boolean {
+    return /^no (GET|POST) \//.test(this.message);
+  }
 }
 
 export interface ControlOptions {
@@ -50,7 +58,7 @@ function call<T>(
       },
     );
     outgoing.on("timeout", () => outgoing.destroy(new Error("no answer in time")));
-    outgoing.on("error", (error) => reject(new ControlUnreachable(error.message)));
+    outgoing.on("error", (error) => reject(new ControlUnreachable(error.message, { cause: error })));
     outgoing.end(body === undefined ? undefined : JSON.stringify(body));
   });
 }

@@ -63,6 +63,8 @@ export interface MasterStatus {
   readonly deadlock?: { readonly why: string; readonly waitsFor: readonly string[] };
   /** An unfinished key rotation, as far as this member has applied the log. Releases before 0.5.0 do not send this. */
   readonly rotation?: { readonly kind: string; readonly phase: string };
+  /** The supervisor could not give this master the shared socket, because the address was in use. */
+  readonly lacksSharedSocket?: boolean;
 }
 
 export const isHealthy = (status: MasterStatus | undefined): status is MasterStatus =>
@@ -151,8 +153,8 @@ export interface StopRequest {
   readonly transfer: boolean;
 }
 
-/** POST /start, to a master: others begin as its children. */
-export interface StartOthersRequest {
+/** POST /start, to a detached cluster's supervisor. Releases up to 0.7.0 send it to a master, which responds with a `StartOthersAnswer`. */
+export interface StartRequest {
   readonly names: readonly string[];
   readonly spec: ClusterSpec;
   /** Those of the command, which may be of another release. */
@@ -166,6 +168,17 @@ export interface MasterProgram {
   readonly node: string;
   readonly file: string;
   readonly environment: Readonly<Record<string, string | undefined>>;
+  /** A master of release 0.7.0 or earlier can only inherit the shared sockets, and does not report that it holds its lock. */
+  readonly inheritsSockets?: boolean;
+}
+
+/** GET /masters, to a supervisor. */
+export interface SupervisorStatus {
+  readonly version: string;
+  /** Its children, including those that are not recorded yet. */
+  readonly running: readonly string[];
+  /** The reason for each master whose latest start has failed. */
+  readonly failures: Readonly<Record<string, MasterFailure>>;
 }
 
 /** POST /peer-address: the member with this id, in hexadecimal, may have moved to this peer URL. */
@@ -195,6 +208,9 @@ export interface NamesRequest {
 
 /** Messages of a master to the process that started it. */
 export type MasterMessage =
+  | { readonly kind: "wantsSockets" }
+  /** The master holds the lock of its directory, so no other process can be this master. */
+  | { readonly kind: "locked" }
   | { readonly kind: "listening" }
   /** The master has no state, and will listen once it has received a snapshot. */
   | { readonly kind: "waiting" }

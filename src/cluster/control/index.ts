@@ -20,8 +20,9 @@ export {
   type ProbeRequest,
   type RivalStatus,
   type StartOthersAnswer,
-  type StartOthersRequest,
   type StartRefusal,
+  type StartRequest,
   type StopRequest,
+  type SupervisorStatus,
 } from "./control-protocol.js";
-export { type ControlServer, serveControl } from "./control-server.js";
+export { type ControlRoutes, type ControlServer, serveControl } from "./control-server.js";

@@ -103,16 +103,23 @@ export function updateClusterFileUnlessDiskFull(dataDir: string, change: (file: 
 function lock(path: string): () => void {
   mkdirSync(dirname(path), { recursive: true });
   for (;;) {
-    try {
-      const unlock = (): void => rmSync(path, { force: true });
-      writeOwner(openSync(path, "wx", FILE_MODE), unlock);
-      return unlock;
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== "EEXIST") throw error;
-    }
-    if (isLeftBehind(path)) rmSync(path, { force: true });
-    else Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, FILE_LOCK_RETRY_MS);
+    const unlock = tryLockFile(path);
+    if (unlock !== undefined) return unlock;
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, FILE_LOCK_RETRY_MS);
   }
+}
+
+/** Returns the function that releases the lock, or undefined if it is taken. A stale lock is removed for the next attempt. */
+export function tryLockFile(path: string): (() => void) | undefined {
+  const unlock = (): void => rmSync(path, { force: true });
+  try {
+    writeOwner(openSync(path, "wx", FILE_MODE), unlock);
+    return unlock;
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== "EEXIST") throw error;
+  }
+  if (isLeftBehind(path)) unlock();
+  return undefined;
 }
 
 /** On a full disk the file can be made, and not written: it must not lock out the next one. */
@@ -146,7 +153,7 @@ export function withMaster(file: ClusterFile, master: MasterProcess): ClusterFil
 }
 
 export function withoutSupervisor(file: ClusterFile): ClusterFile {
-  const { supervisor: _gone, ...rest } = file;
+  const { supervisor: _attached, detachedSupervisor: _detached, ...rest } = file;
   return rest;
 }
 

@@ -17,7 +17,7 @@ import type { ClusterProcess, DirectoryRef } from "./process-state.js";
 export function withDirectory({ copiedFrom, ...file }: ClusterFile, dataDir: string): ClusterFile {
   const directory = { path: realpathSync(dataDir), inode: readInode(dataDir) };
   const addDirectory = <P extends ClusterProcess>(entry: P): P => ({ ...entry, directory });
-  const { supervisor, masters, nodes } = file;
+  const { supervisor, detachedSupervisor, masters, nodes } = file;
   const isUnusedCopy = copiedFrom !== undefined && masters.length === 0;
   return {
     ...file,
@@ -26,6 +26,7 @@ export function withDirectory({ copiedFrom, ...file }: ClusterFile, dataDir: str
     masters: masters.map(addDirectory),
     ...(nodes && { nodes: nodes.map(addDirectory) }),
     ...(supervisor && { supervisor: addDirectory(supervisor) }),
+    ...(detachedSupervisor && { detachedSupervisor: addDirectory(detachedSupervisor) }),
   };
 }
 
@@ -33,7 +34,10 @@ export function withDirectory({ copiedFrom, ...file }: ClusterFile, dataDir: str
  * If `dataDir` is a copy, drops the process entries that belong to the original directory. If no master has been started in the copy,
  * it also sets `copiedFrom` to the original's path.
  */
-export function withoutOriginalProcesses(file: ClusterFile, dataDir: string): ClusterFile {
+export function withoutOriginalProcesses(stored: ClusterFile, dataDir: string): ClusterFile {
+  // Releases up to 0.7.0 keep this entry unchanged when they adopt a copy, so only its own directory counts.
+  const { detachedSupervisor, ...others } = stored;
+  const file = detachedSupervisor?.directory !== undefined && isOriginalOf(detachedSupervisor.directory, dataDir) ? others : stored;
   const { supervisor, directory, ...rest } = file;
   if (directory === undefined || !isOriginalOf(directory, dataDir)) return file;
   const belongsToCopy = (entry: ClusterProcess): boolean => entry.directory?.inode !== directory.inode;

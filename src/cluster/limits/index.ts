@@ -10,6 +10,16 @@ export const CONTROL_BODY_BYTES_MAX = 1024 * 1024;
 export const FILE_LOCK_WAIT_MS = 2_000;
 export const FILE_LOCK_HELD_MS_MAX = 60_000;
 export const FILE_LOCK_RETRY_MS = 5;
+/** A command waits this long for another one that starts or stops processes. A `down` that has to kill containers takes half of it. */
+export const COMMAND_LOCK_WAIT_MS = 60_000;
+export const COMMAND_LOCK_RETRY_MS = 20;
+/** A master that has not locked its directory by then is killed, so that the command lock is released before others give up. */
+export const RECORD_MS_MAX = 45_000;
+export const SUPERVISOR_START_MS_MAX = 15_000;
+/** A detached supervisor checks this often whether a master is left. It is less than a command needs to load. */
+export const SUPERVISOR_POLL_MS = 100;
+/** The threads of a killed process may hold its sockets for a moment after it counts as gone. */
+export const SOCKET_RELEASE_MS_MAX = 1_000;
 /** Where `--ports auto` looks: below what systems give to connections and servers by themselves (Linux from 32768, others from 49152).
  *  A port is bound some time after it is chosen, and is free while its master is down: no other process must get it meanwhile. */
 export const FREE_PORTS_FROM = 20_000;

@@ -1,3 +1,4 @@
+export { findApiProblems, servesApi } from "./api-problems.js";
 export {
   ClientFaultError,
   describeClientFault,
@@ -7,12 +8,21 @@ export {
   setClientFault,
 } from "./client-faults.js";
 export { createDeadlockCheck } from "./deadlock.js";
-export { ElectionDeadlocked, MasterEnded, MasterStuck, restartMasters, startHere, startMasters, stopMasterProcesses } from "./life.js";
+export {
+  ElectionDeadlocked,
+  MasterEnded,
+  MasterStuck,
+  restartMasters,
+  restoreSupervisor,
+  startMasters,
+  stopMasterProcesses,
+} from "./life.js";
 export { EXIT_TIMEOUT_MS, STATUS_TIMEOUT_MS } from "./limits.js";
 export { findLinkProblems } from "./link-problems.js";
-export { brokenNow, type Fault, faultsIn, observeMembers, statusOf } from "./observe.js";
+export { brokenNow, type Fault, faultsIn, findComponentProblems, observeMembers, statusOf } from "./observe.js";
 export { pause, pollUntil } from "./poll.js";
 export { checkSafeToStop, clusterMembers, computeQuorum, hasQuorum, isHealthy, isUnreachableRemote, verdictOf } from "./quorum.js";
 export { addRemoteStatuses, type FetchMemberStatus } from "./remote-statuses.js";
 export { replicationLag } from "./store-problems.js";
-export type { ClusterView, MemberState, MemberView, Quorum } from "./view.js";
+export { SupervisorSilent } from "./supervision.js";
+export type { ApiState, ApiView, ClusterView, MemberState, MemberView, Quorum } from "./view.js";

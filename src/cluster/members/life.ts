@@ -1,32 +1,28 @@
-import {
-  ControlRefused,
-  controlGet,
-  controlPost,
-  type StartOthersAnswer,
-  type StartOthersRequest,
-  type StopRequest,
-} from "../control/index.js";
+import { controlPost, type MasterProgram, type StopRequest, type SupervisorStatus } from "../control/index.js";
 import {
   type ClusterFile,
+  detectClusterKind,
   findLiveSupervisor,
+  isRemovedMaster,
   listLiveMasters,
   MasterFailed,
   type MasterProcess,
-  NotReadyInTime,
   processState,
   readClusterFile,
   signal,
   throwIfDataLost,
   updateClusterFileUnlessDiskFull,
+  withCommandLock,
 } from "../directory/index.js";
 import * as CLUSTER_LIMITS from "../limits/index.js";
-import { type Lent, ownProgram, Supervisor } from "../processes/index.js";
+import { ownProgram } from "../processes/index.js";
 import type { ClusterSpec } from "../settings/index.js";
 import { createDeadlockCheck } from "./deadlock.js";
-import { EXIT_TIMEOUT_MS, START_TIMEOUT_MS, STATUS_TIMEOUT_MS } from "./limits.js";
+import { EXIT_TIMEOUT_MS, START_TIMEOUT_MS } from "./limits.js";
 import { observeMembers } from "./observe.js";
 import { pollUntil } from "./poll.js";
 import { hasQuorum } from "./quorum.js";
+import { askForeground, ensureDetachedSupervisor, requestStart } from "./supervision.js";
 
 /** A master did not answer after its start, or did not end after it was killed. */
 export class MasterStuck extends Error {
@@ -57,104 +53,56 @@ export class ElectionDeadlocked extends MasterStuck {
 type StartOutcome = "settled" | "deadlocked";
 
 /**
- * Starts masters that are down: by `up` while it is attached, as daemons otherwise. Resolves when they answer, and know a leader if enough
- * are up. Rejects with StartRefused, MasterFailed or MasterStuck.
+ * Has the cluster's supervisor start masters that are down, and replaces it if necessary. Resolves when they answer, and know a leader if
+ * enough are up. Rejects with StartRefused, MasterFailed or MasterStuck. A foreground `up` uses its own program instead of `program`.
  */
 export async function startMasters(
   dataDir: string,
   { file, spec }: { readonly file: ClusterFile; readonly spec: ClusterSpec },
   names: readonly string[],
+  program: MasterProgram = ownProgram(),
 ): Promise<void> {
   if (names.length === 0) return;
   throwIfDataLost(dataDir, spec, names);
-  if ((await startAndWait(dataDir, { file, spec }, names)) === "deadlocked") throw new ElectionDeadlocked(names);
-}
-
-async function startAndWait(dataDir: string, { file, spec }: StartFrom, names: readonly string[]): Promise<StartOutcome> {
-  const supervisor = findLiveSupervisor(file);
-  if (supervisor) {
-    await controlPost(supervisor.socket, "/start", { names });
-    // A supervisor that restarts masters may still bring one back.
-    return answering(dataDir, file, names, supervisor.restart ? undefined : failIfEnded(file, names));
-  }
-  if (await startedByAnother({ file, spec }, names)) return answering(dataDir, file, names);
-  return startHere(dataDir, { file, spec }, names);
-}
-
-/** By a master that runs: its children inherit the socket that all share. False: none can, for example because it is of an older release. */
-async function startedByAnother({ file, spec }: Pick<StartFrom, "file" | "spec">, names: readonly string[]): Promise<boolean> {
-  if (spec.front === undefined || process.platform === "win32") return false;
-  const request: StartOthersRequest = { names, spec, program: ownProgram() };
-  for (const { name, socket } of listLiveMasters(file)) {
-    if (names.includes(name)) continue;
-    const answer = await lentBy(socket, request);
-    if (answer?.failed !== undefined) throw new MasterFailed(answer.failed.master, answer.failed.failure);
-    if (answer !== undefined) return true;
-  }
-  return false;
-}
-
-async function lentBy(socket: string, request: StartOthersRequest): Promise<StartOthersAnswer | undefined> {
-  try {
-    // One that is paused would keep this waiting.
-    await controlGet(socket, "/status", { timeoutMs: STATUS_TIMEOUT_MS });
-  } catch {
-    return undefined;
-  }
-  try {
-    return await controlPost<StartOthersAnswer>(socket, "/start", request, { timeoutMs: START_TIMEOUT_MS });
-  } catch (error) {
-    // A lost answer does not tell whether they were started: the caller polls their state.
-    return error instanceof ControlRefused ? undefined : {};
-  }
-}
-
-interface StartFrom {
-  readonly file: ClusterFile;
-  readonly spec: ClusterSpec;
-  readonly lent?: Lent;
-}
-/** As daemons that this process starts. */
-export async function startHere(dataDir: string, { file, spec, lent }: StartFrom, names: readonly string[]): Promise<StartOutcome> {
-  const { origin } = file;
-  const own = new Supervisor({ dataDir, cluster: spec, origin, attached: false, restart: false, onEvent: () => {}, lent });
-  await own.prepareApi();
-  own.start(names);
-  // A minority cannot elect a leader: wait only until the masters listen.
-  const settled = own.ready(START_TIMEOUT_MS).catch((error: unknown) => {
-    if (error instanceof NotReadyInTime) return;
-    throw error;
-  });
-  try {
-    return await Promise.race([settled.then(() => "settled" as const), answering(dataDir, file, names)]);
-  } finally {
-    own.release();
-  }
-}
-
-/** Returns a check that throws once a process that was started for one of these masters, since `before`, is gone. */
-function failIfEnded(before: ClusterFile, names: readonly string[]): (now: ClusterFile) => void {
-  const isNew = ({ name, pid }: MasterProcess): boolean => names.includes(name) && !before.masters.some((old) => old.pid === pid);
-  return (now) => {
-    const ended = now.masters.find((master) => isNew(master) && processState(master) === "gone");
-    if (ended !== undefined) throw new MasterEnded(ended.name);
+  const read = (): ClusterFile => readClusterFile(dataDir) ?? file;
+  const supervision = await withCommandLock(dataDir, () => requestStart(dataDir, read(), { names, spec, program }));
+  const check = async (): Promise<void> => {
+    const running = listLiveMasters(read()).map(({ name }) => name);
+    // A master that learns of its removal exits on purpose.
+    const missing = names.filter((name) => !running.includes(name) && !isRemovedMaster(dataDir, name));
+    if (missing.length === 0) return;
+    const status = await supervision.status();
+    for (const name of missing) throwIfEnded(name, status, { before: file, now: read() });
   };
+  if ((await answering(dataDir, file, names, check).finally(supervision.release)) === "deadlocked") throw new ElectionDeadlocked(names);
 }
 
-async function answering(
-  dataDir: string,
-  file: ClusterFile,
-  names: readonly string[],
-  check?: (now: ClusterFile) => void,
-): Promise<StartOutcome> {
+/** Gives a detached cluster a new supervisor if it has lost its own. */
+export async function restoreSupervisor(dataDir: string): Promise<void> {
+  if (detectClusterKind(dataDir) === "up") await withCommandLock(dataDir, () => ensureDetachedSupervisor(dataDir));
+}
+
+function throwIfEnded(name: string, status: SupervisorStatus | undefined, { before, now }: Record<"before" | "now", ClusterFile>): void {
+  const foreground = findLiveSupervisor(now);
+  // A supervisor that restarts masters may still bring this one back.
+  if (foreground?.restart === true || status?.running.includes(name)) return;
+  const entry = now.masters.find((master) => master.name === name);
+  if (entry !== undefined && processState(entry) !== "gone") return;
+  // If a foreground `up` does not report its children, only a new entry shows that it has acted on the request.
+  const isNew = entry !== undefined && !before.masters.some(({ pid }) => pid === entry.pid);
+  if (foreground !== undefined && status === undefined && !isNew) return;
+  const failure = foreground === undefined ? status?.failures[name] : undefined;
+  throw failure === undefined ? new MasterEnded(name) : new MasterFailed(name, failure);
+}
+
+async function answering(dataDir: string, file: ClusterFile, names: readonly string[], check: () => Promise<void>): Promise<StartOutcome> {
   const isDeadlocked = createDeadlockCheck();
   let isFetching = false;
   let areRunning = false;
   const outcome = await pollUntil<StartOutcome>(START_TIMEOUT_MS, async () => {
-    const now = readClusterFile(dataDir) ?? file;
-    check?.(now);
-    const view = await observeMembers(dataDir, now);
-    const mine = view.members.filter((m) => names.includes(m.name));
+    await check();
+    const view = await observeMembers(dataDir, readClusterFile(dataDir) ?? file);
+    const mine = view.members.filter((m) => names.includes(m.name) && !isRemovedMaster(dataDir, m.name));
     areRunning = mine.every((m) => m.state === "running");
     isFetching = areRunning && mine.some((m) => m.status?.repairing === "state");
     if (!areRunning) return undefined;
@@ -195,9 +143,14 @@ export async function restartMasters(
 ): Promise<void> {
   // This is checked before any master is stopped, because none of them could be started again.
   throwIfDataLost(dataDir, from.spec, names);
-  const supervisor = findLiveSupervisor(from.file);
-  if (supervisor) await controlPost(supervisor.socket, "/expect", { names });
-  const masters = listLiveMasters(from.file).filter((m) => names.includes(m.name));
-  await stopMasterProcesses(dataDir, masters, { transfer: names.length < from.file.spec.masters.length });
+  await withCommandLock(dataDir, async () => {
+    const file = readClusterFile(dataDir) ?? from.file;
+    const foreground = findLiveSupervisor(file);
+    if (foreground) await askForeground(foreground, "/expect", names);
+    // The masters that stop may be the only ones that can give a new supervisor the shared socket.
+    else await ensureDetachedSupervisor(dataDir);
+    const masters = listLiveMasters(file).filter((m) => names.includes(m.name));
+    await stopMasterProcesses(dataDir, masters, { transfer: names.length < file.spec.masters.length });
+  });
   await startMasters(dataDir, from, names);
 }

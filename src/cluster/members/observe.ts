@@ -1,10 +1,11 @@
+import { statSync } from "node:fs";
 import { freeBytesAt } from "../../lib/host/folders/index.js";
 import { rssBytesOf } from "../../lib/host/process/index.js";
-import { controlGet, type MasterStatus } from "../control/index.js";
+import { ControlUnreachable, controlGet, type MasterStatus } from "../control/index.js";
 import {
+  argumentsPath,
   type ClusterFile,
   detectClusterKind,
-  findLiveSupervisor,
   findUnfinishedSetup,
   hasLostData,
   isRemoteMaster,
@@ -13,13 +14,14 @@ import {
   listLiveProcesses,
   processState,
 } from "../directory/index.js";
-import { containerNodes, getNodeView, type ProcessPlan, processPlans } from "../processes/index.js";
+import { containerNodes, getNodeView, processPlans } from "../processes/index.js";
 import { advise, type ClusterKind, type ClusterSpec } from "../settings/index.js";
+import { findApiProblems } from "./api-problems.js";
 import { findBackupProblems } from "./backup-problems.js";
 import { describeClientFault, listClientFaults } from "./client-faults.js";
 import { findClockProblems } from "./clock-problems.js";
 import { findDeadlockProblems } from "./deadlock.js";
-import { FREE_DISK_BYTES_MIN, STATUS_TIMEOUT_MS } from "./limits.js";
+import { FREE_DISK_BYTES_MIN, START_TIMEOUT_MS, STATUS_TIMEOUT_MS } from "./limits.js";
 import { describeLinkProblems, findLinkProblems } from "./link-problems.js";
 import { clusterMembers, computeQuorum, hasQuorum, isSameMember, isUnreachableRemote } from "./quorum.js";
 import { findSplitBrainProblems } from "./split-brain.js";
@@ -28,7 +30,7 @@ import type { ClusterProblem, ClusterView, MemberView } from "./view.js";
 
 /** Asks all masters of this machine how they are. */
 export async function observeMembers(dataDir: string, file: ClusterFile): Promise<ClusterView> {
-  const views = await Promise.all(file.spec.masters.map((m) => memberView(file, m)));
+  const views = await Promise.all(file.spec.masters.map((m) => memberView(dataDir, file, m)));
   const reported = clusterMembers(views);
   const elsewhere = new Set(file.spec.masters.filter((m) => isRemoteMaster(dataDir, m)).map((m) => m.name));
   const members = views.map((m): MemberView => {
@@ -44,15 +46,26 @@ export async function observeMembers(dataDir: string, file: ClusterFile): Promis
 const isSeenBy = (views: readonly MemberView[], name: string): boolean =>
   views.some((m) => m.status?.peers.some((peer) => peer.name === name && peer.up && !peer.isSilent) === true);
 
-async function memberView(file: ClusterFile, spec: ClusterSpec["masters"][number]): Promise<MemberView> {
+async function memberView(dataDir: string, file: ClusterFile, spec: ClusterSpec["masters"][number]): Promise<MemberView> {
   const entry = file.masters.find((m) => m.name === spec.name);
   const at = { name: spec.name, clientUrl: spec.advertiseClientUrls[0] ?? "", peerUrl: spec.advertisePeerUrls[0] ?? "" };
   const alive = entry === undefined ? "gone" : processState(entry);
   if (entry === undefined || alive === "gone") return { ...at, process: undefined, state: "down", status: undefined, rssBytes: 0 };
   const rssBytes = rssBytesOf(entry.pid);
   if (alive === "paused") return { ...at, process: entry, state: "paused", status: undefined, rssBytes };
-  const status = await statusOf(entry);
-  return { ...at, process: entry, state: status ? "running" : "unreachable", status, rssBytes: status?.rssBytes ?? rssBytes };
+  try {
+    const status = await controlGet<MasterStatus>(entry.socket, "/status", { timeoutMs: STATUS_TIMEOUT_MS });
+    return { ...at, process: entry, state: "running", status, rssBytes: status.rssBytes ?? rssBytes };
+  } catch (error) {
+    const isStarting = error instanceof ControlUnreachable && error.isClosed && wasJustSpawned(dataDir, spec.name);
+    return { ...at, process: entry, state: "unreachable", status: undefined, rssBytes, isStarting };
+  }
+}
+
+/** A supervisor writes a master's argument file at each start. */
+function wasJustSpawned(dataDir: string, name: string): boolean {
+  const writtenMs = statSync(argumentsPath(dataDir, name), { throwIfNoEntry: false })?.mtimeMs ?? 0;
+  return Math.abs(Date.now() - writtenMs) < START_TIMEOUT_MS;
 }
 
 export const statusOf = (process: { readonly socket: string }, timeoutMs = STATUS_TIMEOUT_MS): Promise<MasterStatus | undefined> =>
@@ -95,11 +108,15 @@ function describeOwnFaults({ name, status }: MemberView): readonly string[] {
   ];
 }
 
-/** Components with processes of their own that do not run, while masters do. Nodes with containers are known by their own names. */
-function processesDown(file: ClusterFile): readonly ProcessPlan[] {
+/** Returns the nodes and other components that are down while masters run. Nodes with containers are known by their own names. */
+export function findComponentProblems({ file, nodes = [] }: ClusterView, kind: ClusterKind): readonly ClusterProblem[] {
   if (listLiveMasters(file).length === 0) return [];
   const running = new Set(listLiveProcesses(file).map(({ name }) => name));
-  return processPlans(file).filter(({ name, component }) => component !== "container node" && !running.has(name));
+  const plans = processPlans(file).filter(({ name, component }) => component !== "container node" && !running.has(name));
+  return [
+    ...plans.map(({ component }) => ({ what: `the process of ${component} is down`, fix: advise("mastersDown", kind) })),
+    ...nodes.filter(({ state }) => state === "down").map(({ name }) => ({ what: `${name} is down`, fix: advise("down", kind, { name }) })),
+  ];
 }
 
 function downMaster({ dataDir, certificatesInvalidUntil }: ClusterView, kind: ClusterKind, name: string): ClusterProblem {
@@ -152,6 +169,7 @@ export function brokenNow(view: ClusterView): readonly { readonly what: string; 
         what: `no connection to ${m.name} at ${m.peerUrl}: its state is unknown from here`,
         fix: `see the log of its machine${isService ? "; if it has a new address: trimast join ADDRESS" : ""}${isService ? adviseIfGone(view, m) : ""}`,
       });
+    else if (m.isStarting) broken.push({ what: `${m.name} is starting`, fix: "trimast wait --for ready" });
     else if (m.state === "unreachable") broken.push({ what: `${m.name} does not answer`, fix: advise("needsRestart", kind, m) });
     broken.push(...findStoreProblems(m, { view, isDiskFull }), ...findBackupProblems(m), ...findSplitBrainProblems(m, view.members));
     if (m.status?.front?.failure !== undefined)
@@ -160,14 +178,6 @@ export function brokenNow(view: ClusterView): readonly { readonly what: string; 
         fix: "check the links of its machine: ip address",
       });
   }
-  for (const { component } of processesDown(view.file))
-    broken.push({
-      what: `the process of ${component} is down`,
-      fix: findLiveSupervisor(view.file) ? "trimast up --restart" : advise("mastersDown", kind),
-    });
-  if (listLiveMasters(view.file).length > 0)
-    for (const { name, state } of view.nodes ?? [])
-      if (state === "down") broken.push({ what: `${name} is down`, fix: advise("down", kind, { name }) });
   for (const what of [
     ...faultsIn(view).map(describeFault),
     ...view.members.flatMap(describeOwnFaults),
@@ -177,5 +187,7 @@ export function brokenNow(view: ClusterView): readonly { readonly what: string; 
   const isInjected = (...pair: readonly string[]): boolean => faultsIn(view).some((f) => f.members.every((name) => pair.includes(name)));
   const troubles = findLinkProblems(view.members).filter(({ from, to }) => !isInjected(from, to));
   broken.push(...describeLinkProblems(troubles, view.members));
+  // These come last, because their fixes need a quorum, and nodes also need the API.
+  broken.push(...findApiProblems(view, kind), ...findComponentProblems(view, kind));
   return broken.filter((b, i) => broken.findIndex((x) => x.what === b.what) === i);
 }

@@ -37,6 +37,20 @@ export interface MemberView {
   readonly clientUrl: string;
   readonly peerUrl: string;
   readonly rssBytes: number;
+  /** True for an `unreachable` local master that was started a moment ago, and has not opened its control socket. */
+  readonly isStarting?: boolean;
+}
+
+/** The outcome of a request for /readyz. */
+export type ApiState = "ready" | "unready" | "silent" | "refused";
+
+export interface ApiView {
+  /** The kubeconfig's address. */
+  readonly url: string;
+  readonly state: ApiState;
+  /** The local masters with a healthy store whose own API is not ready. They include the silent ones. */
+  readonly unreadyMasters: readonly string[];
+  readonly silentMasters: readonly string[];
 }
 
 export interface ClusterView {
@@ -45,6 +59,8 @@ export interface ClusterView {
   readonly file: ClusterFile;
   readonly members: readonly MemberView[];
   readonly quorum: Quorum;
+  /** This is absent unless the API was tried. */
+  readonly api?: ApiView | undefined;
   /** The nodes that run containers on this machine. */
   readonly nodes?: readonly NodeView[];
   /** Free space on the data directory's disk. Absent if the operating system does not report it. */

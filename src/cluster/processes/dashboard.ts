@@ -2,8 +2,8 @@ import { Seal } from "../../dashboard/server/seal/index.js";
 import { readClusterFile } from "../directory/index.js";
 import { readPki } from "../pki/index.js";
 import type { ClusterSpec } from "../settings/index.js";
-import { type FrontSocket, openFront } from "./front.js";
 import { freePorts, isTaken } from "./ports.js";
+import { bindSharedSocket, type SharedSocket } from "./shared-sockets.js";
 
 export const DASHBOARD_URL = "http://127.0.0.1:6480";
 
@@ -13,8 +13,8 @@ export const configuredDashboardUrl = ({ dashboard = DASHBOARD_URL }: ClusterSpe
 
 export interface DashboardAt {
   readonly url: string;
-  /** Absent where it cannot be inherited, or while other masters have it: the master then tries to listen until it succeeds. */
-  readonly socket?: FrontSocket | undefined;
+  /** Absent where it cannot be shared, or while other masters have it: the master then tries to listen until it succeeds. */
+  readonly socket?: SharedSocket | undefined;
 }
 
 /**
@@ -27,13 +27,19 @@ export async function openDashboard(
 ): Promise<DashboardAt | undefined> {
   if (front === undefined || dashboard === "off") return undefined;
   const url = dashboard ?? known ?? DASHBOARD_URL;
-  const socket = await openFront(url);
-  if (socket !== undefined || dashboard !== undefined || othersRun) return { url, socket };
-  // Sockets cannot be inherited there: the first master opens it.
+  // Running masters without the socket could not take the address over while a supervisor holds it.
+  if (othersRun) return { url };
+  const usual = await bindAt(url);
+  if (usual.socket !== undefined || dashboard !== undefined) return usual;
+  // Sockets cannot be shared there: the first master opens it.
   if (process.platform === "win32" && !(await isTaken(url))) return { url };
   const [port] = await freePorts(1);
-  const free = `http://127.0.0.1:${port}`;
-  return { url: free, socket: await openFront(free) };
+  return bindAt(`http://127.0.0.1:${port}`);
+}
+
+async function bindAt(url: string): Promise<DashboardAt> {
+  const socket = await bindSharedSocket(url);
+  return socket === "inUse" ? { url } : { url, socket };
 }
 
 /** A link that opens the dashboard once, as the owner of the data directory. Undefined: the cluster has none. */

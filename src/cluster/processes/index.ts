@@ -1,7 +1,10 @@
+export { hasLiveMasters } from "./addresses.js";
+export { closeStrayDescriptors, exitUnlessRecorded } from "./child-start.js";
 export { clientEnvironment } from "./client-environment.js";
 export type { ContainerNode, NodeView } from "./container-nodes.js";
 export { containerNodeNames, containerNodes, getNodeView, NODES_FOLDER } from "./container-nodes.js";
 export { configuredDashboardUrl, DASHBOARD_URL, dashboardLink } from "./dashboard.js";
+export { killDetachedSupervisor, startDetachedSupervisor, supervisorProgram } from "./detached-supervisor.js";
 export { connectedMajority, type Links, mastersDown } from "./links.js";
 export { NODE_ANNOTATIONS, WORKER_VARIABLE } from "./node-annotations.js";
 export { addNodeGroup, forgetNodeGroups, type NodesArguments, nodeGroupsOf, nodesPlan } from "./nodes.js";
@@ -32,5 +35,7 @@ export {
   withoutApi,
 } from "./ports.js";
 export type { ProcessArguments, ProcessMessage, ProcessPlan } from "./process-plan.js";
-export { bundledScriptPath, ENGINE_FLAGS, MASTER_ENVIRONMENT, ownProgram } from "./spawn.js";
-export { type Lent, Supervisor, type SupervisorEvent } from "./supervisor.js";
+export { borrowSocket, receiveSockets } from "./shared-sockets.js";
+export { bundledScriptPath, ENGINE_FLAGS, MASTER_ENVIRONMENT, ownProgram, type SpawnArguments } from "./spawn.js";
+export { type StartComponentResponse, startComponent } from "./start-component.js";
+export { Supervisor, type SupervisorEvent } from "./supervisor.js";

@@ -17,10 +17,11 @@ import {
 import { DIRECTORY_MODE, EXIT_POLL_MS, FILE_MODE, PROCESS_STOP_MS_MAX, READY_TIMEOUT_MS } from "../limits/index.js";
 import { kubeconfigPath } from "../pki/index.js";
 import { type ChildProcessComponent, COMPONENTS, type Component, OWN_PROCESSES, processName } from "../settings/index.js";
+import { confirmRecord } from "./child-start.js";
 import { containerNodeProcess } from "./container-nodes.js";
 import { nodeGroupsOf, nodesPlan } from "./nodes.js";
 import type { ProcessArguments, ProcessMessage, ProcessPlan } from "./process-plan.js";
-import { bundledScriptPath, ENGINE_FLAGS, isDetached, ONE_ARENA, openLog } from "./spawn.js";
+import { bundledScriptPath, ENGINE_FLAGS, isDetached, ONE_ARENA, openLog, releaseChild } from "./spawn.js";
 
 type Cluster = Pick<ClusterFile, "spec" | "addedNodes">;
 /** Components that do not have exactly one process. */
@@ -95,7 +96,7 @@ interface Spawned {
 export function startProcess({ dataDir, plan, attached, masters = Promise.resolve() }: StartProcess): StartedProcess {
   const { component, name } = plan;
   const proof = getProcessRef(process.pid).startedAt === "" ? { socket: controlSocketPath(dataDir, name) } : {};
-  const args: ProcessArguments = { component, kubeconfig: kubeconfigPath(dataDir), ...plan.args, attached, ...proof };
+  const args: ProcessArguments = { component, kubeconfig: kubeconfigPath(dataDir), ...plan.args, attached, isSupervised: true, ...proof };
   const path = argumentsPath(dataDir, name);
   mkdirSync(dirname(path), { recursive: true, mode: DIRECTORY_MODE });
   writeFileSync(path, JSON.stringify(args), { mode: FILE_MODE });
@@ -110,22 +111,20 @@ export function startProcess({ dataDir, plan, attached, masters = Promise.resolv
       signalChild(child, "SIGKILL");
       throw error;
     }
+    confirmRecord(child);
   }
   return {
     pid: pid ?? 0,
     ready: readyOf(child, plan, { log: logPath(dataDir, name), masters }),
     ended: waitForEnd(child),
     stop: () => signalChild(child, "SIGTERM"),
-    release: () => {
-      if (child.connected) child.disconnect();
-      child.unref();
-    },
+    release: () => releaseChild(child),
   };
 }
 
 /** Returns those that did not end by themselves. */
 export async function endProcesses(ending: readonly ComponentProcess[]): Promise<readonly ComponentProcess[]> {
-  for (const running of ending) signal(running, "SIGTERM");
+  for (const running of ending) for (const name of ["SIGTERM", "SIGCONT"] as const) signal(running, name);
   await untilGone(ending);
   const killed = ending.filter((running) => isAlive(running));
   for (const running of killed) signal(running, "SIGKILL");

@@ -6,21 +6,27 @@ import type { MasterMessage, MasterProgram } from "../control/index.js";
 import { argumentsPath, controlSocketPath, hasRemoteMasters, logDirectory, logPath, masterDirectory } from "../directory/index.js";
 import { DIRECTORY_MODE, FILE_MODE } from "../limits/index.js";
 import type { ClusterSpec, MasterArguments } from "../settings/index.js";
+import type { SharedAddresses } from "./addresses.js";
+import { confirmRecord } from "./child-start.js";
 import { turnOver } from "./own-log.js";
+import { offerSockets, type SharedSockets } from "./shared-sockets.js";
 
 export interface SpawnOptions {
   readonly dataDir: string;
   readonly cluster: ClusterSpec;
   /** Attached: its log comes through pipes and it ends with this process. Otherwise it is a daemon that writes its own log file. */
   readonly attached: boolean;
-  readonly forceNewCluster?: boolean;
-  /** An open listening socket that the process shares. */
-  readonly frontFd?: number;
-  /** Others answer there already. */
-  readonly joinsFront?: boolean;
-  readonly dashboard?: { readonly url: string; readonly fd?: number | undefined } | undefined;
-  /** Default: that of this process. */
-  readonly program?: MasterProgram | undefined;
+  readonly addresses: SharedAddresses;
+  /** True if other masters already accept connections on the shared socket. */
+  readonly joinsFront: boolean;
+  readonly program: MasterProgram;
+}
+
+/** The arguments of a master that a supervisor starts. Those of earlier releases set neither field. */
+export interface SpawnArguments extends MasterArguments {
+  /** The master asks its parent for the shared sockets, and must not outlive it before it is recorded. */
+  readonly isSupervised?: boolean;
+  readonly lacksSharedSocket?: boolean;
 }
 
 export interface SpawnHandlers {
@@ -47,6 +53,7 @@ export interface SpawnedMaster {
   readonly pid: number;
   readonly socket: string;
   kill(signal: NodeJS.Signals): void;
+  confirmRecord(): void;
   /** Lets go of a daemon, so that this process can end. */
   release(): void;
 }
@@ -73,13 +80,16 @@ export function bundledScriptPath(program: string): string {
 export function spawnMaster(name: string, options: SpawnOptions, handlers: SpawnHandlers): SpawnedMaster {
   const socket = controlSocketPath(options.dataDir, name);
   const file = writeArguments(name, socket, options);
-  const program = options.program ?? ownProgram();
+  const { program, addresses } = options;
   const child = startChild(program.node, [...ENGINE_FLAGS, program.file, file], {
     stdio: stdioOf(name, options),
     detached: isDetached(options.attached),
     windowsHide: true,
     env: { ...MASTER_ENVIRONMENT, ...program.environment },
   });
+  // On macOS, inheritance has made the sockets blocking for all masters.
+  for (const inherited of Object.values(inheritedSockets(options))) inherited?.open(inherited.fd);
+  offerSockets(child, addresses.sockets);
   child.on("message", (message) => handlers.message(message as MasterMessage));
   child.on("exit", (code, signal) => handlers.exit(code, signal));
   child.on("error", (error) => {
@@ -92,14 +102,19 @@ export function spawnMaster(name: string, options: SpawnOptions, handlers: Spawn
     pid: child.pid ?? 0,
     socket,
     kill: (signal) => signalChild(child, signal),
-    release: () => release(child),
+    confirmRecord: () => confirmRecord(child),
+    release: () => releaseChild(child),
   };
 }
+
+const inheritedSockets = ({ program, addresses }: SpawnOptions): SharedSockets => (program.inheritsSockets ? addresses.sockets : {});
 
 function writeArguments(name: string, controlSocket: string, options: SpawnOptions): string {
   const file = argumentsPath(options.dataDir, name);
   mkdirSync(dirname(file), { recursive: true, mode: DIRECTORY_MODE });
-  const args: MasterArguments = {
+  const inherited = inheritedSockets(options);
+  const { dashboardUrl, isFrontInUse } = options.addresses;
+  const args: SpawnArguments = {
     cluster: options.cluster,
     name,
     dataDir: masterDirectory(options.dataDir, name),
@@ -110,11 +125,12 @@ function writeArguments(name: string, controlSocket: string, options: SpawnOptio
     startedIn: resolve(options.dataDir),
     // Machines are replaced while the others keep their data: the cluster's file then names other founders than the log.
     ...(options.cluster.masters.some((m) => m.name === name && hasRemoteMasters(options.cluster, m)) ? { dataDecides: true } : {}),
-    ...(options.frontFd === undefined ? {} : { frontFd: FRONT_FD }),
-    ...(options.joinsFront ? { joinsFront: true } : {}),
-    ...(options.dashboard === undefined ? {} : { dashboard: options.dashboard.url }),
-    ...(options.dashboard?.fd === undefined ? {} : { dashboardFd: DASHBOARD_FD }),
-    ...(options.forceNewCluster ? { forceNewCluster: true } : {}),
+    isSupervised: options.program.inheritsSockets !== true,
+    joinsFront: options.joinsFront,
+    ...(isFrontInUse && { lacksSharedSocket: true }),
+    ...(dashboardUrl !== undefined && { dashboard: dashboardUrl }),
+    ...(inherited.front && { frontFd: FRONT_FD }),
+    ...(inherited.dashboard && { dashboardFd: DASHBOARD_FD }),
   };
   writeFileSync(file, JSON.stringify(args), { mode: FILE_MODE });
   return file;
@@ -132,7 +148,8 @@ export function openLog(dataDir: string, name: string): number {
 }
 
 function stdioOf(name: string, options: SpawnOptions): ("ignore" | "pipe" | "ipc" | number)[] {
-  const inherited = [options.frontFd, options.dashboard?.fd].map((fd) => fd ?? ("ignore" as const));
+  const { front, dashboard } = inheritedSockets(options);
+  const inherited = [front, dashboard].map((socket) => socket?.fd ?? ("ignore" as const));
   if (options.attached) return ["ignore", "pipe", "pipe", "ipc", ...inherited];
   const log = openLog(options.dataDir, name);
   // The child has its own copy by the time the loop turns.
@@ -140,7 +157,7 @@ function stdioOf(name: string, options: SpawnOptions): ("ignore" | "pipe" | "ipc
   return ["ignore", log, log, "ipc", ...inherited];
 }
 
-function release(child: Child): void {
+export function releaseChild(child: Child): void {
   if (child.connected) child.disconnect();
   child.unref();
 }

@@ -1,18 +1,24 @@
 import { appendFileSync, mkdirSync } from "node:fs";
-import { getProcessRef } from "../../lib/host/process/index.js";
-import type { MasterFailure, MasterMessage, MasterProgram, NamesRequest, StopRequest } from "../control/index.js";
+import { classifyWriteFailure } from "../../lib/host/folders/index.js";
+import { getProcessRef, stateOf } from "../../lib/host/process/index.js";
+import type {
+  ControlRoutes,
+  MasterFailure,
+  MasterMessage,
+  NamesRequest,
+  StartRequest,
+  StopRequest,
+  SupervisorStatus,
+} from "../control/index.js";
 import { type ControlServer, controlPost, serveControl } from "../control/index.js";
-import type { ClusterFile, MasterProcess } from "../directory/index.js";
+import type { MasterProcess } from "../directory/index.js";
 import {
   isRemovedMaster,
-  listLiveMasters,
   logDirectory,
   logPath,
   MasterFailed,
   MastersEnded,
   NotReadyInTime,
-  processState,
-  readClusterFile,
   signal,
   supervisorSocketPath,
   updateClusterFile,
@@ -22,38 +28,28 @@ import {
 } from "../directory/index.js";
 import {
   DIRECTORY_MODE,
-  EXIT_POLL_MS,
   FILE_MODE,
   LAST_APIS_MS_MAX,
   LOG_TAIL_LINES,
+  RECORD_MS_MAX,
   RESTART_MS_MAX,
   RESTART_MS_MIN,
   STOP_MS_MAX,
 } from "../limits/index.js";
-import { prepareCertificates } from "../pki/index.js";
-import type { ClusterSpec } from "../settings/index.js";
-import { type DashboardAt, openDashboard } from "./dashboard.js";
-import { type FrontSocket, openFront } from "./front.js";
+import { type ClusterSpec, VERSION } from "../settings/index.js";
+import { hasLiveMasters, openSharedAddresses, type SharedAddresses } from "./addresses.js";
+import { startDetachedSupervisor } from "./detached-supervisor.js";
 import { turnOver } from "./own-log.js";
-import { type SpawnedMaster, spawnMaster } from "./spawn.js";
+import { closeSockets, type SharedSockets } from "./shared-sockets.js";
+import { ownProgram, type SpawnedMaster, type SpawnOptions, spawnMaster } from "./spawn.js";
 
 export interface SupervisorOptions {
   readonly dataDir: string;
   readonly cluster: ClusterSpec;
-  readonly origin: string;
-  /** These are stored with `cluster` if the caller has just resolved its settings. */
-  readonly facts?: Pick<ClusterFile, "provenance" | "startedBy">;
   readonly attached: boolean;
   /** A master that dies is started again. */
   readonly restart: boolean;
   readonly onEvent: (event: SupervisorEvent) => void;
-  /** Set if a master starts others on behalf of a command. */
-  readonly lent?: Lent | undefined;
-}
-export interface Lent {
-  /** The socket that masters share; it stays open here. */
-  readonly frontFd: number;
-  readonly program: MasterProgram;
 }
 
 export type SupervisorEvent =
@@ -80,33 +76,25 @@ interface Run {
   leader: string;
   term: number;
   isExitExpected: boolean;
-  /** A start was requested between the end of the process and its exit event. */
-  startsAtExit?: true;
+  isRecorded: boolean;
   readonly tail: string[];
-  failure: MasterFailure | undefined;
 }
 
 const isListening = ({ state }: Run): boolean => state === "listening" || state === "serving";
 
-/** Open sockets that a master is started with, by number. */
-interface Inherited {
-  /** True if other masters already accept connections on the front socket. */
-  readonly joinsFront: boolean;
-  readonly front: number | undefined;
-  readonly page: DashboardAt | undefined;
-}
-
-/** Starts masters as processes and follows their state. */
+/**
+ * Holds the shared sockets, starts masters with them, and follows their state. It runs in a foreground `up`. For a detached cluster it runs
+ * in the command that starts the first master, and after `handOver` in a process of its own.
+ */
 export class Supervisor {
   readonly #options: SupervisorOptions;
   readonly #runs = new Map<string, Run>();
   readonly #waiting = new Set<() => void>();
   readonly #restartMs = new Map<string, number>();
   #control: ControlServer | undefined;
-  /** An attached supervisor keeps this while any master runs, so that a master that it starts again accepts at the shared address too. */
-  #front: FrontSocket | undefined;
-  #frontReopened = Promise.resolve();
-  #dashboard: DashboardAt | undefined;
+  readonly #failures = new Map<string, MasterFailure>();
+  #addresses: SharedAddresses | undefined;
+  #lastStart: Promise<unknown> = Promise.resolve();
   #sharesFront = false;
   #stopping = false;
   #started = 0;
@@ -121,9 +109,8 @@ export class Supervisor {
   pidOf(name: string): number | undefined {
     return this.#runs.get(name)?.process.pid;
   }
-  /** Where the dashboard is. */
-  get dashboard(): string | undefined {
-    return this.#dashboard?.url;
+  get status(): SupervisorStatus {
+    return { version: VERSION, running: this.running, failures: Object.fromEntries(this.#failures) };
   }
   /** From the masters' last reports; "" when there is no leader. */
   get leader(): { readonly name: string; readonly term: number } {
@@ -132,69 +119,86 @@ export class Supervisor {
     return best;
   }
 
-  /** Prepares the certificates, the kubeconfig, and the sockets that all masters inherit. Call this before the first start. */
-  async prepareApi(): Promise<void> {
-    const { cluster, dataDir } = this.#options;
-    // Everything that can throw runs before the first socket is opened, so that none leaks.
-    prepareCertificates(dataDir, cluster, cluster.masters);
-    const file = readClusterFile(dataDir);
-    const opening = cluster.front === undefined ? undefined : openFront(cluster.front, { toKeep: this.#options.attached });
-    const page = openDashboard(cluster, { known: file?.dashboard, othersRun: file !== undefined && listLiveMasters(file).length > 0 });
-    this.#front = await opening;
-    this.#dashboard = await page;
+  /** Continues with the sockets that an earlier supervisor has bound. */
+  adoptSockets(sockets: SharedSockets, dashboardUrl: string | undefined): void {
+    this.#addresses = { sockets, dashboardUrl, isFrontInUse: false };
   }
 
-  /** Processes first, everything else afterwards: a start waits for nothing that it does not need. */
-  start(names: readonly string[]): void {
-    // A rolling restart that was under way must not start what a stop has just ended.
-    if (this.#stopping) return;
-    const front = this.#front;
-    const joinsFront = front === undefined ? this.#options.lent?.frontFd !== undefined : this.#runs.size > 0;
-    const page = this.#dashboard;
-    this.#dashboard = page && { url: page.url };
+  /** Resolves when the processes of those masters that do not run have been spawned. Concurrent calls take turns. */
+  start(names: readonly string[], request: Partial<StartRequest> = {}): Promise<void> {
+    const started = this.#lastStart.then(() => this.#startMissing(names, request));
+    this.#lastStart = started.catch(() => {});
+    return started;
+  }
+
+  async #startMissing(names: readonly string[], { spec: cluster = this.#options.cluster, program }: Partial<StartRequest>): Promise<void> {
+    const { dataDir, attached } = this.#options;
     // Another command can see a master's process end before this parent gets the exit event.
-    for (const [name, run] of this.#runs) if (names.includes(name) && processState(run.entry) === "gone") run.startsAtExit = true;
-    const missing = this.#members(names).filter((n) => !this.#runs.has(n));
+    await this.#until(() => this.#named(({ entry }) => stateOf(entry) === "gone").length === 0);
+    this.#addresses ??= await openSharedAddresses(dataDir, cluster);
+    const addresses = this.#addresses;
+    this.#sharesFront = addresses.sockets.front !== undefined;
     try {
-      const shared = { front: front?.fd ?? this.#options.lent?.frontFd, joinsFront, page };
-      this.#sharesFront ||= shared.front !== undefined;
-      for (const name of missing) this.#spawn(name, shared);
+      // A rolling restart that was under way must not start what a stop has just ended.
+      const missing = this.#stopping ? [] : this.#members(names).filter((name) => !this.#runs.has(name));
+      const joinsFront = this.#sharesFront && hasLiveMasters(dataDir);
+      for (const name of missing)
+        this.#spawn(name, { dataDir, cluster, attached, addresses, joinsFront, program: program ?? ownProgram() });
       this.#started = Math.max(this.#started, missing.length);
-      this.#record([...this.#runs.values()].map(({ entry }) => entry));
-    } catch (error) {
-      // On a full disk, for example. Attached masters end with this process; `down` would not find the others.
-      if (!this.#options.attached) for (const name of missing) this.kill(name, "SIGKILL");
-      throw error;
     } finally {
-      if (!front?.canBeKept || this.#runs.size === 0) this.#closeFront();
-      page?.socket?.close();
+      this.#closeSocketsIfUnused();
     }
   }
 
-  /** If no master runs, clients must be refused. They would otherwise wait in the socket's backlog. */
-  #closeFront(): void {
-    this.#front?.close();
-    this.#front = undefined;
+  /** If no master runs, clients must be refused. They would otherwise wait in the socket's backlog. A detached supervisor exits instead. */
+  #closeSocketsIfUnused(): void {
+    if (this.#options.attached && this.#runs.size === 0) this.#closeSockets();
+  }
+  #closeSockets(): void {
+    closeSockets(this.#addresses?.sockets ?? {});
+    this.#addresses = undefined;
   }
 
-  /** Use this after the first start. If all masters have ended, it opens their shared socket again. */
-  async startWithFront(names: readonly string[]): Promise<void> {
-    const { front } = this.#options.cluster;
-    if (front !== undefined && this.#runs.size === 0 && !this.#stopping) {
-      this.#frontReopened = this.#frontReopened.then(async () => {
-        this.#front ??= await openFront(front, { toKeep: true });
-      });
-      await this.#frontReopened;
-    }
-    this.start(names);
+  /** Resolves when each child is in cluster.json or has exited. */
+  async recorded(): Promise<void> {
+    const unrecorded = () => this.#named((run) => !run.isRecorded);
+    const timer = setTimeout(() => {
+      for (const name of unrecorded()) this.#abort(name, { code: "other", message: `did not load within ${RECORD_MS_MAX} ms` });
+    }, RECORD_MS_MAX);
+    await this.#until(() => unrecorded().length === 0);
+    clearTimeout(timer);
   }
 
-  /** Takes orders from other processes while it is attached. */
-  async listen(onStop: () => void): Promise<void> {
-    if (!this.#options.attached) return;
+  /**
+   * Leaves the sockets to a detached supervisor, once all masters are recorded. Without a shared socket there is nothing to own. If that
+   * process does not start, the masters serve nevertheless, and the next command replaces it.
+   */
+  async handOver(): Promise<void> {
+    await this.recorded();
+    const sockets = this.#addresses?.sockets;
+    if (sockets?.front !== undefined && this.#runs.size > 0) await startDetachedSupervisor(this.#options.dataDir, sockets);
+    this.#closeSockets();
+  }
+
+  /** The requests that every supervisor takes. */
+  get routes(): ControlRoutes {
+    return {
+      "POST /start": async (body) => {
+        const request = body as NamesRequest & Partial<StartRequest>;
+        await this.start(this.#known(request.names, request.spec), request);
+        // The asking command holds its lock meanwhile. Attached masters need no record to be stopped.
+        if (!this.#options.attached) await this.recorded();
+      },
+      "GET /masters": () => this.status,
+    };
+  }
+
+  /** Makes a foreground `up` take requests from other processes. */
+  async listen(onStop: () => void, moreRoutes: ControlRoutes): Promise<void> {
     const socket = supervisorSocketPath(this.#options.dataDir);
     this.#control = await serveControl(socket, {
-      "POST /start": (body) => this.startWithFront(this.#known((body as NamesRequest).names)),
+      ...this.routes,
+      ...moreRoutes,
       "POST /expect": (body) => this.#expect((body as NamesRequest).names),
       "POST /stop": () => {
         setImmediate(onStop);
@@ -227,8 +231,8 @@ export class Supervisor {
       };
       const goOn = (): void => done(() => resolve(unready()));
       const look = (): void => {
-        const failed = [...this.#runs.values()].find((r) => r.failure !== undefined);
-        if (failed?.failure) return done(() => reject(new MasterFailed(failed.process.name, failed.failure as MasterFailure)));
+        const [failed] = this.#failures;
+        if (failed !== undefined) return done(() => reject(new MasterFailed(...failed)));
         const left = this.#runs.size;
         if (left < majority && !this.#stopping && this.#started >= majority) return done(() => reject(new MastersEnded(left)));
         if (!isUsable()) {
@@ -268,13 +272,16 @@ export class Supervisor {
       run.isExitExpected = true;
       signal(getProcessRef(run.process.pid), "SIGCONT");
       const body: StopRequest = { transfer: false };
-      controlPost(run.process.socket, "/stop", body).catch(() => run.process.kill("SIGTERM"));
+      // The control socket of a master that does not hold its lock may be another process's.
+      if (run.isRecorded) controlPost(run.process.socket, "/stop", body).catch(() => run.process.kill("SIGTERM"));
+      else run.process.kill("SIGTERM");
     }
     const deadline = setTimeout(() => this.killAll(), STOP_MS_MAX);
     await this.#until(() => this.#runs.size === 0);
     clearTimeout(deadline);
+    this.#closeSockets();
     await this.#control?.close();
-    updateClusterFileUnlessDiskFull(this.#options.dataDir, (file) => file && withoutSupervisor(file));
+    if (this.#control !== undefined) updateClusterFileUnlessDiskFull(this.#options.dataDir, (file) => file && withoutSupervisor(file));
     return runs.length;
   }
 
@@ -293,45 +300,28 @@ export class Supervisor {
   /** Daemons go on without this process. */
   release(): void {
     for (const run of this.#runs.values()) run.process.release();
+    this.#closeSockets();
   }
 
   // ---------------------------------------------------------------- one master
 
-  #spawn(name: string, { front, joinsFront, page }: Inherited): void {
-    const { dataDir, cluster, attached } = this.#options;
-    const process = spawnMaster(
-      name,
-      {
-        dataDir,
-        cluster,
-        attached,
-        ...(front === undefined ? {} : { frontFd: front }),
-        program: this.#options.lent?.program,
-        joinsFront,
-        dashboard: page && { url: page.url, fd: page.socket?.fd },
-      },
-      {
-        message: (message) => this.#message(name, message),
-        line: (text) => this.#line(name, text),
-        exit: (code, by) => this.#exited(name, code, by),
-      },
-    );
-    this.#runs.set(name, {
-      process,
-      entry: { ...getProcessRef(process.pid), name, socket: process.socket },
-      state: "spawned",
-      leader: "",
-      term: 0,
-      isExitExpected: false,
-      tail: [],
-      failure: undefined,
+  #spawn(name: string, options: SpawnOptions): void {
+    const process = spawnMaster(name, options, {
+      message: (message) => this.#runs.get(name) === run && this.#message(name, run, message),
+      line: (text) => this.#line(name, text),
+      exit: (code, by) => this.#exited(name, code, by),
     });
+    const entry = { ...getProcessRef(process.pid), name, socket: process.socket };
+    const run: Run = { process, entry, state: "spawned", leader: "", term: 0, isExitExpected: false, isRecorded: false, tail: [] };
+    this.#runs.set(name, run);
+    this.#failures.delete(name);
     this.#options.onEvent({ kind: "spawned", name, pid: process.pid });
+    if (options.program.inheritsSockets) this.#record(run);
   }
 
-  #message(name: string, message: MasterMessage): void {
-    const run = this.#runs.get(name);
-    if (!run) return;
+  #message(name: string, run: Run, message: MasterMessage): void {
+    // Each later message proves the lock too. The installation of a foreground `up` may have been rolled back to masters without "locked".
+    if (message.kind !== "wantsSockets" && message.kind !== "failed" && !run.isRecorded) this.#record(run);
     switch (message.kind) {
       case "listening":
         run.state = this.#options.cluster.front === undefined ? "serving" : "listening";
@@ -350,11 +340,21 @@ export class Supervisor {
         this.#options.onEvent({ kind: "leader", name, leader: message.leader, term: message.term });
         break;
       case "failed":
-        run.failure = message.failure;
-        this.#options.onEvent({ kind: "failed", name, failure: message.failure });
+        this.#fail(name, message.failure);
         break;
     }
     this.#look();
+  }
+
+  #fail(name: string, failure: MasterFailure): void {
+    if (this.#failures.has(name)) return;
+    this.#failures.set(name, failure);
+    this.#options.onEvent({ kind: "failed", name, failure });
+  }
+  #abort(name: string, failure: MasterFailure): void {
+    this.#line(name, `cannot be started: ${failure.message}`);
+    this.#fail(name, failure);
+    this.#runs.get(name)?.process.kill("SIGKILL");
   }
 
   #line(name: string, text: string): void {
@@ -379,19 +379,14 @@ export class Supervisor {
   #exited(name: string, code: number | null, by: NodeJS.Signals | null): void {
     const run = this.#runs.get(name);
     if (!run) return;
-    if (!isListening(run) && run.failure === undefined && !run.isExitExpected) {
-      const failure: MasterFailure = { code: "other", message: run.tail.slice(-3).join("\n") || `ended with ${by ?? `code ${code}`}` };
-      run.failure = failure;
-      this.#options.onEvent({ kind: "failed", name, failure });
-      this.#look();
-    }
+    if (!isListening(run) && !run.isExitExpected)
+      this.#fail(name, { code: "other", message: run.tail.slice(-3).join("\n") || `ended with ${by ?? `code ${code}`}` });
     this.#runs.delete(name);
-    if (this.#runs.size === 0) this.#closeFront();
+    this.#closeSocketsIfUnused();
     const wanted = run.isExitExpected || code === 0 || this.#stopping;
     this.#options.onEvent({ kind: "exited", name, code, signal: by, wanted });
     this.#look();
-    if (run.startsAtExit) this.#startAgain(name);
-    else if (!wanted && this.#options.restart && !this.#stopping) this.#restartLater(name);
+    if (!wanted && this.#options.restart && !this.#stopping) this.#restartLater(name);
   }
 
   #restartLater(name: string): void {
@@ -402,8 +397,8 @@ export class Supervisor {
   }
   /** On a full disk a start fails. That must not end this process, because attached masters end with it. */
   #startAgain(name: string): void {
-    this.startWithFront([name]).catch((error: Error) => {
-      this.#line(name, `cannot be started again: ${error.message}`);
+    this.start([name]).catch((error: Error) => {
+      this.#line(name, `cannot be started: ${error.message}`);
       this.#restartLater(name);
     });
   }
@@ -415,8 +410,8 @@ export class Supervisor {
     return names.filter((name) => !isRemovedMaster(this.#options.dataDir, name));
   }
 
-  #known(names: readonly string[]): readonly string[] {
-    const known = this.#options.cluster.masters.map((m) => m.name);
+  #known(names: readonly string[], cluster = this.#options.cluster): readonly string[] {
+    const known = cluster.masters.map((m) => m.name);
     const unknown = names.find((n) => !known.includes(n));
     if (unknown !== undefined) throw new Error(`no master named ${unknown}`);
     return names;
@@ -430,13 +425,17 @@ export class Supervisor {
     }
   }
 
-  #record(started: readonly MasterProcess[]): void {
-    const { cluster, origin, facts, dataDir } = this.#options;
-    updateClusterFile(dataDir, (before) => {
-      const page = this.#dashboard === undefined ? {} : { dashboard: this.#dashboard.url };
-      const file: ClusterFile = { formatVersion: 1, masters: [], ...before, spec: cluster, origin, ...facts, ...page };
-      return started.reduce(withMaster, file);
-    });
+  #record(run: Run): void {
+    if (this.#failures.has(run.entry.name)) return;
+    const dashboard = this.#addresses?.dashboardUrl;
+    try {
+      updateClusterFile(this.#options.dataDir, (file) => file && withMaster({ ...file, ...(dashboard && { dashboard }) }, run.entry));
+      run.isRecorded = true;
+      run.process.confirmRecord();
+    } catch (error) {
+      // The disk may be full. No command could find this master.
+      this.#abort(run.entry.name, { code: classifyWriteFailure(error) ?? "other", message: (error as Error).message });
+    }
   }
 
   #look(): void {
@@ -451,7 +450,7 @@ export class Supervisor {
         resolve();
       };
       this.#waiting.add(look);
-      setTimeout(look, EXIT_POLL_MS);
+      look();
     });
   }
 }

@@ -1,5 +1,6 @@
 import {
   type BackupStatus,
+  type ControlRoutes,
   type ControlServer,
   type FaultRequest,
   type FaultRequests,
@@ -10,8 +11,6 @@ import {
   type ProbeAnswer,
   type ProbeRequest,
   type RivalStatus,
-  type StartOthersAnswer,
-  type StartOthersRequest,
   type StopRequest,
   serveControl,
 } from "../../cluster/control/index.js";
@@ -44,14 +43,15 @@ export interface ControlOptions extends WatchedMember {
   readonly socket: string;
   /** True while the client port is still closed because the member started without a state. */
   readonly isWaiting?: () => boolean;
-  readonly start: (request: StartOthersRequest) => Promise<StartOthersAnswer>;
+  readonly lacksSharedSocket?: boolean | undefined;
+  readonly moreRoutes: ControlRoutes;
   readonly stop: (request: StopRequest) => void;
 }
 
 /** What people and the supervisor ask of one master while it runs. */
 export async function openControl(options: ControlOptions): Promise<ControlServer> {
   return serveControl(options.socket, {
-    "GET /status": () => statusOf(options),
+    "GET /status": (): MasterStatus => ({ ...statusOf(options), ...(options.lacksSharedSocket && { lacksSharedSocket: true }) }),
     "GET /store": () => storeOf(options.member),
     "POST /faults": async (body) => {
       setLinks(options, body as FaultRequest);
@@ -79,7 +79,7 @@ export async function openControl(options: ControlOptions): Promise<ControlServe
       return {};
     },
     "POST /probe": (body) => probe(options, (body ?? {}) as ProbeRequest),
-    "POST /start": (body) => options.start(body as StartOthersRequest),
+    ...options.moreRoutes,
     "POST /stop": (body) => {
       // After the answer left: the process ends.
       setImmediate(() => options.stop(body as StopRequest));

@@ -1,10 +1,17 @@
 import { readFileSync } from "node:fs";
-import type { ControlServer, MasterFailure, MasterMessage, StartOthersRequest } from "../../cluster/control/index.js";
+import type { ControlServer, MasterFailure, MasterMessage } from "../../cluster/control/index.js";
 import { DirectoryLocked, StartRefused, watchForDirectoryRemoval } from "../../cluster/directory/index.js";
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
-import { keepOwnLogShort } from "../../cluster/processes/index.js";
+import {
+  borrowSocket,
+  closeStrayDescriptors,
+  exitUnlessRecorded,
+  keepOwnLogShort,
+  receiveSockets,
+  type SpawnArguments,
+} from "../../cluster/processes/index.js";
 import type { MasterArguments } from "../../cluster/settings/index.js";
-import { setYoungCollector } from "../../lib/base/index.js";
+import { omitUndefined, setYoungCollector } from "../../lib/base/index.js";
 import { classifyWriteFailure } from "../../lib/host/folders/index.js";
 import { type Disposers, type Log, startOrUnwind } from "../../lib/host/index.js";
 import { createNodeLog } from "../../lib/host/node/index.js";
@@ -13,7 +20,7 @@ import { CannotRecover, WrongDirectory } from "../../store/etcd/member/index.js"
 import { WalCorrupt, WalTooNew } from "../../store/wal/index.js";
 import { nameOf, openControl, type WatchedMember } from "./control.js";
 import { type MasterOptions, type RunningMaster, startMaster } from "./master.js";
-import { startOthers } from "./start-others.js";
+import { supervisorRoutes } from "./supervisor-routes.js";
 import { collectYoungGeneration } from "./young-collector.js";
 
 export type { MasterArguments } from "../../cluster/settings/index.js";
@@ -33,7 +40,12 @@ export async function runMaster(
 /** This is `runMaster` with a hook that its public type lacks. All arguments are passed on to `startMaster`. */
 export const runInspectedMaster: (args: ProcessArguments & Pick<MasterOptions, "inspect">, log: Log) => Promise<RunningMaster> = runMaster;
 
-async function startProcess(args: ProcessArguments, log: Log, controlled: () => void, disposers: Disposers): Promise<RunningMaster> {
+async function startProcess(
+  args: ProcessArguments & SpawnArguments,
+  log: Log,
+  controlled: () => void,
+  disposers: Disposers,
+): Promise<RunningMaster> {
   setYoungCollector(collectYoungGeneration);
   const running: { master?: RunningMaster; control?: ControlServer; watched?: WatchedMember } = {};
   const stop = stopper(running);
@@ -51,9 +63,9 @@ async function startProcess(args: ProcessArguments, log: Log, controlled: () => 
   const control = async (): Promise<void> => {
     if (args.controlSocket === undefined || running.watched === undefined || running.control !== undefined) return;
     const frontFd = () => (running.master === undefined ? args.frontFd : running.master.frontFd());
-    const start = (request: StartOthersRequest) => startOthers(request, { clusterDir: args.clusterDir, frontFd: frontFd() });
+    const sharing = { moreRoutes: supervisorRoutes(args, frontFd), lacksSharedSocket: args.lacksSharedSocket };
     const isWaiting = (): boolean => running.master === undefined;
-    running.control = await openControl({ ...running.watched, socket: args.controlSocket, isWaiting, start, stop });
+    running.control = await openControl({ ...running.watched, socket: args.controlSocket, isWaiting, stop, ...sharing });
     controlled();
   };
   // The wait lasts as long as the other members are down, so `status` must be able to report it.
@@ -65,7 +77,10 @@ async function startProcess(args: ProcessArguments, log: Log, controlled: () => 
   const opened = (watched: WatchedMember): void => {
     running.watched = watched;
   };
-  const master = await startMaster({ ...args, log, opened, waiting, fatal: (error) => die(log, error), removed, restart });
+  const locked = (): void => {
+    if (args.isSupervised) tell({ kind: "locked" });
+  };
+  const master = await startMaster({ ...args, log, locked, opened, waiting, fatal: (error) => die(log, error), removed, restart });
   disposers.defer(() => master.stop({ transfer: false }));
   running.master = master;
   const { member } = master;
@@ -137,9 +152,21 @@ export function failureOf(error: unknown): { readonly code: (typeof FIRST_CODES)
   return { code: FIRST_CODES.find((one) => one === code) ?? "other", message };
 }
 
+async function withSharedSockets(args: SpawnArguments): Promise<SpawnArguments> {
+  if (!args.isSupervised) {
+    // A parent of an earlier release has passed the socket by inheritance. Opening it makes it non-blocking again on macOS.
+    borrowSocket(args.frontFd);
+    return args;
+  }
+  exitUnlessRecorded();
+  const { front, dashboard } = await receiveSockets();
+  return { ...args, ...omitUndefined({ frontFd: front?.fd, dashboardFd: dashboard?.fd }) };
+}
+
 async function main(file: string): Promise<void> {
+  closeStrayDescriptors();
   keepOwnLogShort(file);
-  const args = JSON.parse(readFileSync(file, "utf8")) as MasterArguments;
+  const args = await withSharedSockets(JSON.parse(readFileSync(file, "utf8")) as SpawnArguments);
   const log = createNodeLog(logOptions(args));
   try {
     await runMaster(args, log);

@@ -80,6 +80,8 @@ export interface MasterOptions extends Omit<MasterArguments, "controlSocket" | "
   readonly faults?: MasterFaults;
   /** If set, the API server starts only when this promise resolves, and `startMaster` does not wait for it. */
   readonly mayServe?: Promise<void>;
+  /** @internal Called when the master holds the lock of its directory. */
+  readonly locked?: () => void;
   /** Called when all threads have loaded their code. The argument is true if there is no API thread. */
   readonly loaded?: (isStoreOnly: boolean) => void;
   /** Called when the member is open but has not published its name and client URLs yet. A rejection aborts startup. */
@@ -141,6 +143,7 @@ export async function startMaster(masterOptions: MasterOptions): Promise<Running
   if ("heldBy" in lock) throw directoryLockedError(options.dataDir, lock);
   return startOrUnwind(async (disposers) => {
     disposers.defer(() => lock.release());
+    options.locked?.();
     await waitForEphemeralPorts([spec]);
     const thread = disposers.use(startApiThreadIfNeeded(options, spec));
     faults.clients.api = thread?.injector;

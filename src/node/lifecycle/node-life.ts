@@ -1,5 +1,5 @@
 import { resolve } from "node:path";
-import type { ClusterFile } from "../../cluster/directory/index.js";
+import type { ClusterFile, ComponentProcess } from "../../cluster/directory/index.js";
 import { findLiveSupervisor, listLiveProcesses, updateClusterFileUnlessDiskFull } from "../../cluster/directory/index.js";
 import type { ContainerNode, ProcessPlan } from "../../cluster/processes/index.js";
 import {
@@ -9,7 +9,7 @@ import {
   NODES_FOLDER,
   processPlans,
   removeLeftoverPods,
-  startProcess,
+  startComponent,
 } from "../../cluster/processes/index.js";
 
 // Starts, stops, kills and restarts the container nodes of a cluster that `trimast up` runs on this machine. A container node runs
@@ -28,9 +28,7 @@ function findProcessPlan(file: ClusterFile, node: ContainerNode): ProcessPlan {
 
 /** Starts the node's process in the background, and resolves when it is ready. The process outlives this command. */
 export async function startNode(dataDir: string, file: ClusterFile, node: ContainerNode): Promise<void> {
-  const nodeProcess = startProcess({ dataDir, plan: findProcessPlan(file, node), attached: false });
-  // `release` detaches from the child process, so that this command can exit.
-  await nodeProcess.ready.finally(() => nodeProcess.release());
+  await startComponent(dataDir, findProcessPlan(file, node));
 }
 
 /** Describes the state in which `killNode` has left the node. */
@@ -73,15 +71,21 @@ export async function restartNode(dataDir: string, file: ClusterFile, node: Cont
  */
 export async function stopProcesses(dataDir: string): Promise<void> {
   let previousFile: ClusterFile | undefined;
+  let liveProcesses: readonly ComponentProcess[] = [];
+  let ending: Promise<readonly ComponentProcess[]> | undefined;
   updateClusterFileUnlessDiskFull(dataDir, (file) => {
-    previousFile = file;
+    // The processes are signalled before they are forgotten, because this command may be interrupted. On a full disk this runs twice.
+    if (file !== undefined && ending === undefined) {
+      previousFile = file;
+      liveProcesses = listLiveProcesses(file);
+      ending = endProcesses(liveProcesses);
+    }
     return file && { ...file, nodes: [] };
   });
-  if (previousFile === undefined) return;
+  if (previousFile === undefined || ending === undefined) return;
   const { nodes = [] } = previousFile;
-  const liveProcesses = listLiveProcesses(previousFile);
   const deadProcesses = nodes.filter((recorded) => !liveProcesses.includes(recorded));
-  const forceKilled = await endProcesses(liveProcesses);
+  const forceKilled = await ending;
   const plans = processPlans(previousFile);
   for (const node of containerNodes(dataDir, previousFile.spec)) {
     const plan = plans.find(({ name }) => name === node.processName);

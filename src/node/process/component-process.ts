@@ -2,7 +2,14 @@ import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { serveControl } from "../../cluster/control/index.js";
 import { watchForDirectoryRemoval } from "../../cluster/directory/index.js";
-import { keepOwnLogShort, type NodesArguments, type ProcessArguments, type ProcessMessage } from "../../cluster/processes/index.js";
+import {
+  closeStrayDescriptors,
+  exitUnlessRecorded,
+  keepOwnLogShort,
+  type NodesArguments,
+  type ProcessArguments,
+  type ProcessMessage,
+} from "../../cluster/processes/index.js";
 import type { ChildProcessComponent } from "../../cluster/settings/index.js";
 import { createNodeLog } from "../../lib/host/node/index.js";
 import { heldNetwork, needsNamespaces, runInNamespaces } from "./held-node.js";
@@ -35,8 +42,11 @@ function tell(message: ProcessMessage, then: () => void = () => {}): void {
 }
 
 async function run(file: string): Promise<void> {
+  closeStrayDescriptors();
   keepOwnLogShort(file);
   const args = JSON.parse(readFileSync(file, "utf8")) as ProcessArguments;
+  // A rootless node runs this program again inside its namespaces. Only the outer process is recorded.
+  if (args.isSupervised && heldNetwork() === undefined) exitUnlessRecorded();
   if (args.socket !== undefined) await serveControl(args.socket, { "GET /ping": () => ({ pid: process.pid }) });
   // Use SIGTERM, as `down` does, so that a node shuts its pods down before it exits.
   watchForDirectoryRemoval(dirname(dirname(file)), () => process.kill(process.pid, "SIGTERM"));

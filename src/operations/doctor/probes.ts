@@ -4,11 +4,12 @@ import { createServer } from "node:net";
 import { cpus, freemem, platform, release, totalmem } from "node:os";
 import { join } from "node:path";
 import { detectClusterKind, isRemoteMaster, listLiveMasters, readClusterFile } from "../../cluster/directory/index.js";
-import { type ClusterView, isHealthy, statusOf } from "../../cluster/members/index.js";
+import { type ClusterView, findApiProblems, findComponentProblems, isHealthy, statusOf } from "../../cluster/members/index.js";
 import { describePortOwner, findPortsInUse, ownerOfPort } from "../../cluster/processes/index.js";
 import { advise, type ClusterSpec, defaultClusterSpec, VERSION } from "../../cluster/settings/index.js";
 import { classifyWriteFailure, existingFolder } from "../../lib/host/folders/index.js";
 import { configuredProxy, type Protocol } from "../../lib/host/proxy/index.js";
+import { withApiState } from "../observe/api/index.js";
 import { observeWholeCluster } from "../observe/index.js";
 import { findLocalUserWarnings } from "./local-users.js";
 
@@ -41,7 +42,7 @@ export async function diagnose({ dataDir, env }: DoctorOptions): Promise<readonl
     ...(await findLocalUserWarnings(dataDir)).map(warn),
     checkProxies(env),
     ...(await checkPorts(dataDir)),
-    await describeCluster(dataDir),
+    ...(await describeCluster(dataDir)),
     ...(await checkContainerSupport()),
   ];
 }
@@ -174,14 +175,18 @@ async function checkPorts(dataDir: string): Promise<readonly Finding[]> {
   });
 }
 
-async function describeCluster(dataDir: string): Promise<Finding> {
-  if (!existsSync(join(dataDir, "cluster.json"))) return ok(`no cluster in ${dataDir}`);
-  return judgeCluster(await observeWholeCluster(dataDir));
+async function describeCluster(dataDir: string): Promise<readonly Finding[]> {
+  if (!existsSync(join(dataDir, "cluster.json"))) return [ok(`no cluster in ${dataDir}`)];
+  const view = await withApiState(dataDir, await observeWholeCluster(dataDir));
+  const problems = [findApiProblems, findComponentProblems].flatMap((find) => find(view, detectClusterKind(dataDir)));
+  return [judgeCluster(view), ...problems.map(({ what, fix }) => warn(`${what}   fix: ${fix}`))];
 }
 
 /** A faulty cluster is only a warning here, because the exit code of `doctor` is about the machine. */
 export function judgeCluster(view: ClusterView): Finding {
   const { dataDir, quorum } = view;
   const text = `cluster in ${dataDir}: ${quorum.up} of ${quorum.members} up, leader ${quorum.leader ?? "none"}`;
-  return isHealthy(view) ? ok(text) : warn(`${text}   details: trimast status`);
+  return isHealthy(view) && findApiProblems(view, detectClusterKind(dataDir)).length === 0
+    ? ok(text)
+    : warn(`${text}   details: trimast status`);
 }

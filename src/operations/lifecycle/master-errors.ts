@@ -1,5 +1,5 @@
 import { MasterFailed } from "../../cluster/directory/index.js";
-import { ElectionDeadlocked, MasterEnded, MasterStuck } from "../../cluster/members/index.js";
+import { ElectionDeadlocked, MasterEnded, MasterStuck, SupervisorSilent } from "../../cluster/members/index.js";
 import { OperationError } from "../base/index.js";
 import { exitedAfterStartError } from "../observe/index.js";
 
@@ -11,6 +11,8 @@ function toOperationError(dataDir: string, error: unknown): unknown {
     const reason = error.failure.code === "locked" ? "locked" : "startFailed";
     return new OperationError(reason, error.message, { fix: `see ${dataDir}/logs/${error.master}.log` });
   }
+  if (error instanceof SupervisorSilent)
+    return new OperationError("noResponse", error.message, { fix: "if it is suspended, resume it; otherwise repeat the command" });
   if (error instanceof MasterEnded) return exitedAfterStartError(dataDir, [error.master]);
   if (error instanceof ElectionDeadlocked) return new OperationError("notReady", error.message, { fix: "trimast status" });
   if (error instanceof MasterStuck) {

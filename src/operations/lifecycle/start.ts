@@ -1,6 +1,5 @@
 import {
   type ClusterFile,
-  findLiveSupervisor,
   hasLostData,
   isRemoteMaster,
   isRemovedMaster,
@@ -9,8 +8,8 @@ import {
   throwIfDataLost,
   throwIfRestoreUnfinished,
 } from "../../cluster/directory/index.js";
-import { type ClusterView, findLinkProblems, hasQuorum, pollUntil, startMasters } from "../../cluster/members/index.js";
-import { ProcessStartTimeoutError, processPlans, startProcess } from "../../cluster/processes/index.js";
+import { type ClusterView, findLinkProblems, hasQuorum, pollUntil, restoreSupervisor, startMasters } from "../../cluster/members/index.js";
+import { ProcessStartTimeoutError, processPlans, startComponent } from "../../cluster/processes/index.js";
 import { OperationError, type Report, type Warning } from "../base/index.js";
 import {
   observeLocalCluster,
@@ -64,6 +63,7 @@ export async function startCluster({ dataDir, names, all, report }: StartOptions
   for (const name of requested) if (runningNames.has(name)) report({ kind: "alreadyRunning", name });
   const stoppedNames = selectLocalMembers(dataDir, file, requested, { hasExplicitNames: !all }).filter((n) => !runningNames.has(n));
 
+  if (stoppedNames.length === 0) await restoreSupervisor(dataDir);
   const started = await startStoppedMasters(dataDir, file, stoppedNames, report);
   if (!all) {
     const nodeProcessNames = await startNodes(dataDir, nodes, report);
@@ -144,18 +144,15 @@ export function selectLocalMembers(
   return names.filter((name) => !isRemovedMaster(dataDir, name) && !remoteNames.has(name));
 }
 
-/** Starts the stopped components that run in separate processes. A foreground `trimast up` does that itself. */
+/** Starts the stopped components that run in separate processes. */
 export async function startStoppedComponents(dataDir: string, started: StartedProcesses, report: Report<StartEvent>): Promise<void> {
   const file = requireClusterFile(dataDir);
-  const isUpInForeground = findLiveSupervisor(file) !== undefined;
-  if (isUpInForeground) return;
   const running = new Set(listLiveProcesses(file).map(({ name }) => name));
   // Each plan describes how to launch the process of one component.
   for (const plan of processPlans(file).filter(({ name }) => !running.has(name))) {
     const { readyMessage } = plan;
-    const component = startProcess({ dataDir, plan, attached: false });
     started.add(plan.name);
-    await component.ready.then(
+    await startComponent(dataDir, plan).then(
       () => report({ kind: "componentReady", text: readyMessage }),
       (error: Error) => {
         report({ kind: "warning", text: `${plan.component}: ${error.message}` });
@@ -163,8 +160,6 @@ export async function startStoppedComponents(dataDir: string, started: StartedPr
         if (!(error instanceof ProcessStartTimeoutError)) started.addFailed(plan.name);
       },
     );
-    // Detach from the process, so that it outlives this command.
-    component.release();
   }
 }
 

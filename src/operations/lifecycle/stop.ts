@@ -1,9 +1,11 @@
 import { controlPost } from "../../cluster/control/index.js";
 import {
   type ClusterFile,
+  CommandLockTimeout,
   findLiveSupervisor,
   isPidAmbiguous,
   listLiveMasters,
+  lockCommands,
   processState,
   readClusterFile,
   signal,
@@ -11,6 +13,8 @@ import {
   withoutSupervisor,
 } from "../../cluster/directory/index.js";
 import { EXIT_TIMEOUT_MS, pollUntil, stopMasterProcesses } from "../../cluster/members/index.js";
+import { killDetachedSupervisor } from "../../cluster/processes/index.js";
+import { classifyWriteFailure } from "../../lib/host/folders/index.js";
 import { stopProcesses } from "../../node/lifecycle/index.js";
 import type { Report, Warning } from "../base/index.js";
 import { wrapMasterError } from "./master-errors.js";
@@ -37,8 +41,19 @@ function ambiguousPidWarnings(file: ClusterFile | undefined): readonly string[] 
     .map(({ name, pid }) => `process ${pid} may be ${name} or another program: left alone. If it is Trimast's: ${killCommand} ${pid}`);
 }
 
-/** Stops the supervisor (a foreground `trimast up`), the masters and all other processes. */
+/** Stops the supervisor, the masters and all other processes. */
 export async function stopAll(dataDir: string): Promise<number> {
+  const unlock = await lockCommands(dataDir).catch((error: unknown) => {
+    // Neither a suspended command nor a full disk must keep a cluster from being stopped.
+    if (error instanceof CommandLockTimeout || classifyWriteFailure(error) !== undefined) return undefined;
+    throw error;
+  });
+  return stopRecordedProcesses(dataDir).finally(unlock);
+}
+
+async function stopRecordedProcesses(dataDir: string): Promise<number> {
+  // The supervisor goes first, because it may still be starting masters for a command that was interrupted.
+  await killDetachedSupervisor(readClusterFile(dataDir));
   const file = readClusterFile(dataDir);
   if (!file) return 0;
   const masters = listLiveMasters(file);

@@ -1,18 +1,27 @@
-import { readClusterFile } from "../../cluster/directory/index.js";
+import type { ControlRoutes } from "../../cluster/control/index.js";
+import { listLiveProcesses, readClusterFile } from "../../cluster/directory/index.js";
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
-import { type ProcessPlan, processPlans, type StartedProcess, startProcess } from "../../cluster/processes/index.js";
-import type { Report, Warning } from "../base/index.js";
+import {
+  type ProcessPlan,
+  ProcessStartTimeoutError,
+  processPlans,
+  type StartComponentResponse,
+  type StartedProcess,
+  startProcess,
+} from "../../cluster/processes/index.js";
+import type { Report } from "../base/index.js";
+import type { UpEvent } from "./options.js";
 import type { UpPlan } from "./plan.js";
 
 export interface BesideOptions {
   readonly attached: boolean;
   readonly restarts: boolean;
   readonly isOver: () => boolean;
-  readonly report: Report<Warning>;
+  readonly report: Report<UpEvent>;
   /** Resolves when the masters are ready. */
   readonly masters: Promise<unknown>;
 }
-/** Before a component's process that ended is started again. */
+/** Before a component's process that ended is started again or reported. A command that has ended it on purpose acts sooner. */
 const RESTART_MS = 1_000;
 
 interface Started {
@@ -35,11 +44,33 @@ export class Beside {
 
   /** Those that wait for the API by themselves start with the masters, and the others when these are ready. */
   start(which: "early" | "others"): void {
+    for (const plan of this.#missing) if (plan.startsBeforeApi === (which === "early")) this.#begin(plan);
+  }
+  /** The cluster's components that have no process now. */
+  get #missing(): readonly ProcessPlan[] {
     const { dataDir, spec } = this.#plan;
-    const plans = processPlans({ ...readClusterFile(dataDir), spec }).filter(
-      ({ startsBeforeApi }) => startsBeforeApi === (which === "early"),
-    );
-    this.#started = [...this.#started, ...plans.map((plan) => this.#begin(plan))];
+    const file = readClusterFile(dataDir);
+    const running = file === undefined ? [] : listLiveProcesses(file).map(({ name }) => name);
+    return processPlans({ ...file, spec }).filter(({ name }) => !running.includes(name));
+  }
+  /** Other commands ask a foreground `up` to start a component. */
+  get routes(): ControlRoutes {
+    return { "POST /start-component": (body) => this.#startOnRequest((body as Pick<ProcessPlan, "name">).name) };
+  }
+  async #startOnRequest(name: string): Promise<StartComponentResponse> {
+    await this.#how.masters;
+    if (this.#isOver) throw new Error("the cluster is stopping");
+    const plan = this.#missing.find((missing) => missing.name === name);
+    if (plan !== undefined) this.#begin(plan);
+    try {
+      await this.#started.find((started) => started.plan.name === name)?.process.ready;
+      return {};
+    } catch (error) {
+      return { failure: { message: (error as Error).message, isTimeout: error instanceof ProcessStartTimeoutError } };
+    }
+  }
+  get #isOver(): boolean {
+    return this.#how.isOver() || this.#isStopped;
   }
   get names(): readonly string[] {
     return this.#started.map(({ plan }) => plan.name);
@@ -76,24 +107,27 @@ export class Beside {
     });
     // What becomes of it is asked for when the masters are ready.
     ready.catch(() => {});
-    return { plan, process, ready };
+    const started = { plan, process, ready };
+    this.#started = [...this.#started.filter((other) => other.plan.name !== plan.name), started];
+    return started;
   }
   #spawn(plan: ProcessPlan): StartedProcess {
-    const { attached, restarts, masters } = this.#how;
+    const { attached, masters } = this.#how;
     const process = startProcess({ dataDir: this.#plan.dataDir, plan, attached, masters });
-    if (restarts) void process.ended.then(() => this.#later(plan));
+    if (attached) void process.ended.then(() => this.#later(plan));
     return process;
   }
   #later(plan: ProcessPlan): void {
     setTimeout(() => this.#again(plan), RESTART_MS);
   }
   #again(plan: ProcessPlan): void {
-    const { isOver, report } = this.#how;
-    if (isOver() || this.#isStopped) return;
-    report({ kind: "warning", text: `the process of ${plan.component} ended and is started again` });
+    const { restarts, report } = this.#how;
     const complain = (error: Error): void => report({ kind: "warning", text: `${plan.component}: ${error.message}` });
     try {
-      this.#spawn(plan).ready.catch(complain);
+      if (this.#isOver || !this.#missing.some(({ name }) => name === plan.name)) return;
+      if (!restarts) return report({ kind: "componentEnded", component: plan.component });
+      report({ kind: "warning", text: `the process of ${plan.component} ended and is started again` });
+      this.#begin(plan).process.ready.catch(complain);
     } catch (error) {
       // On a full disk a start fails. The masters would end with this process, so it goes on.
       complain(error as Error);

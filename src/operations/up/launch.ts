@@ -1,7 +1,23 @@
 import { resolve } from "node:path";
-import { watchForDirectoryRemoval } from "../../cluster/directory/index.js";
+import {
+  listLiveProcesses,
+  readClusterFile,
+  type Unlock,
+  updateClusterFile,
+  watchForDirectoryRemoval,
+  withCommandLock,
+} from "../../cluster/directory/index.js";
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
-import { Supervisor } from "../../cluster/processes/index.js";
+import { prepareCertificates } from "../../cluster/pki/index.js";
+import {
+  endProcesses,
+  hasLiveMasters,
+  killDetachedSupervisor,
+  killNodesKeepingPods,
+  processPlans,
+  Supervisor,
+  type SupervisorEvent,
+} from "../../cluster/processes/index.js";
 import { buildProvenance } from "../../cluster/settings/index.js";
 import { stopProcesses } from "../../node/lifecycle/index.js";
 import { StartedProcesses } from "../observe/index.js";
@@ -10,45 +26,47 @@ import { contextFor } from "./context.js";
 import type { StopCluster, UpOptions, UpOutcome } from "./options.js";
 import type { UpPlan } from "./plan.js";
 
-/** Starts all processes of a stopped cluster. It resolves when they are ready or, if they are attached, when they have stopped. */
-export async function launchCluster(plan: UpPlan, options: UpOptions): Promise<UpOutcome> {
-  const { attached, restart, signal, report } = options;
+/**
+ * Starts all processes of a stopped cluster. It resolves when they are ready or, if they are attached, when they have stopped. `unlock`
+ * releases the command lock, as soon as other commands can find the masters and their supervisor.
+ */
+export async function launchCluster(plan: UpPlan, options: UpOptions, unlock: Unlock): Promise<UpOutcome> {
+  const { dataDir, attached, restart, signal, report } = options;
+  await endSurvivingComponents(plan);
   if (signal?.aborted) return "interrupted";
-  const supervisor = new Supervisor({
-    dataDir: plan.dataDir,
-    cluster: plan.spec,
-    origin: plan.origin,
-    facts: { startedBy: "up", provenance: buildProvenance(plan.spec, plan) },
-    attached,
-    restart,
-    onEvent: (event) => report({ kind: "supervisor", event }),
-  });
+  const onEvent = (event: SupervisorEvent): void => report({ kind: "supervisor", event });
+  const supervisor = new Supervisor({ dataDir, cluster: plan.spec, attached, restart, onEvent });
   const ended = attached ? untilStopped(supervisor, options) : undefined;
-  const names = plan.spec.masters.map((m) => m.name);
-  await supervisor.prepareApi();
-  supervisor.start(names);
-  const started = new StartedProcesses(plan.dataDir);
-  started.add(...supervisor.running);
+  await spawnMasters(supervisor, plan);
   const isOver = (): boolean => ended?.stopping() === true;
+  if (ended?.stopping()) return ended.done;
+  const started = new StartedProcesses(dataDir);
+  started.add(...supervisor.running);
   const masters = supervisor.ready(CLUSTER_LIMITS.READY_TIMEOUT_MS);
   const beside = new Beside(plan, { attached, restarts: restart, isOver, report, masters });
   // Loaded while the masters start.
   const reach = import("./reach-api.js");
-  // While the masters load: `down` and `start` work from the first moment.
-  const listening = ended && supervisor.listen(() => ended.stop("done"));
+  const ready = masters.then(async (unready) => {
+    if (!isOver()) for (const name of unready) report({ kind: "warning", text: notLoaded(plan, name) });
+    await (await reach).reachApi(dataDir, plan.spec, () => isOver() || supervisor.running.length === 0);
+  });
+  // A failure is handled below, after the handover.
+  ready.catch(() => {});
   try {
     beside.start("early");
-    const ready = masters.then(async (unready) => {
-      if (!isOver()) for (const name of unready) report({ kind: "warning", text: notLoaded(plan, name) });
-      await (await reach).reachApi(plan.dataDir, plan.spec, isOver);
-    });
-    if (ended) await Promise.race([ready, ended.done]);
-    else await ready;
+    await (ended ? supervisor.listen(() => ended.stop("done"), beside.routes) : supervisor.handOver());
+    unlock();
+    await (ended ? Promise.race([ready, ended.done]) : ready);
   } catch (error) {
+    unlock();
     await Promise.all([supervisor.stop(), beside.stop()]);
+    if (!attached)
+      await withCommandLock(dataDir, () => (hasLiveMasters(dataDir) ? undefined : killDetachedSupervisor(readClusterFile(dataDir))));
     throw error;
   }
-  if (!isOver()) beside.start("others");
+  // Meanwhile another command may have stopped a detached cluster, or be starting its components.
+  if (!attached) await withCommandLock(dataDir, () => (hasLiveMasters(dataDir) ? beside.start("others") : started.throwIfAnyExited()));
+  else if (!isOver()) beside.start("others");
   const readyMs = performance.now();
   if (!ended?.stopping()) report({ kind: "ready", plan, supervisor, readyMs, context: await contextFor(plan, options) });
   if (!ended) {
@@ -69,10 +87,32 @@ export async function launchCluster(plan: UpPlan, options: UpOptions): Promise<U
     },
     (error: Error) => ended.stopping() || report({ kind: "warning", text: error.message }),
   );
-  await listening;
   watchForDirectoryRemoval(plan.dataDir, () => ended.stopping() || ended.stop("done"));
   report({ kind: "supervising", plan, supervisor, nodes, stop: ended.stop });
   return ended.done;
+}
+
+/** Nodes outlive masters that were killed. They are replaced, because the settings may have changed, and they must not run twice. */
+async function endSurvivingComponents({ dataDir, spec }: UpPlan): Promise<void> {
+  const file = readClusterFile(dataDir);
+  if (file === undefined) return;
+  const planned = processPlans({ ...file, spec }).map(({ name }) => name);
+  await killNodesKeepingPods({ nodes: listLiveProcesses(file).filter(({ name }) => planned.includes(name)) });
+  await endProcesses(listLiveProcesses(file));
+}
+
+/** The settings are stored while the masters load, and before the first of them can ask to be recorded. */
+async function spawnMasters(supervisor: Supervisor, plan: UpPlan): Promise<void> {
+  const { dataDir, spec, origin } = plan;
+  prepareCertificates(dataDir, spec, spec.masters);
+  try {
+    await supervisor.start(spec.masters.map((m) => m.name));
+    const provenance = buildProvenance(spec, plan);
+    updateClusterFile(dataDir, (before) => ({ formatVersion: 1, masters: [], ...before, spec, origin, startedBy: "up", provenance }));
+  } catch (error) {
+    await supervisor.stop();
+    throw error;
+  }
 }
 
 const notLoaded = ({ dataDir }: UpPlan, name: string): string =>

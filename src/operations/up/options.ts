@@ -49,6 +49,8 @@ export type UpEvent =
       readonly nodes: Promise<void>;
       readonly stop: StopCluster;
     }
+  /** The process of a component has exited, and is not restarted. */
+  | { readonly kind: "componentEnded"; readonly component: string }
   | { readonly kind: "killed" }
   | { readonly kind: "stopped"; readonly masters: number; readonly tookMs: number }
   /** These settings differ from the running cluster's, and need a new start. */

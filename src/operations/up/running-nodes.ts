@@ -1,12 +1,18 @@
 import { join } from "node:path";
-import { type ClusterFile, findLiveSupervisor, listLiveMasters, updateClusterFile } from "../../cluster/directory/index.js";
+import {
+  type ClusterFile,
+  detectClusterKind,
+  findLiveSupervisor,
+  listLiveMasters,
+  updateClusterFile,
+} from "../../cluster/directory/index.js";
 import { kubeconfigPath } from "../../cluster/pki/index.js";
 import type { ContainerNode } from "../../cluster/processes/index.js";
 import { containerNodes, getNodeView } from "../../cluster/processes/index.js";
 import { stopNode } from "../../node/lifecycle/index.js";
 import { OperationError, type Report } from "../base/index.js";
-import { startNodes, wrapNodeError } from "../lifecycle/index.js";
-import { requireClusterFile } from "../observe/index.js";
+import { startNodes, startStoppedComponents, wrapNodeError } from "../lifecycle/index.js";
+import { requireClusterFile, StartedProcesses } from "../observe/index.js";
 import { validateContainerNodes } from "./node-count.js";
 import type { UpEvent } from "./options.js";
 
@@ -16,13 +22,16 @@ export async function startMissing(dataDir: string, report: Report<UpEvent>): Pr
   // Such an `up` starts them again by itself.
   if (findLiveSupervisor(file)?.restart === true || listLiveMasters(file).length === 0) return true;
   const down = containerNodes(dataDir, file.spec).filter((node) => getNodeView(file, node).state !== "running");
-  return startNodes(dataDir, down, report).then(
-    () => true,
-    ({ message }: Error) => {
-      report({ kind: "warning", text: message });
-      return false;
-    },
-  );
+  try {
+    await startNodes(dataDir, down, report);
+    const started = new StartedProcesses(dataDir);
+    if (detectClusterKind(dataDir) === "up") await startStoppedComponents(dataDir, started, report);
+    started.throwIfAnyExited();
+    return true;
+  } catch (error) {
+    report({ kind: "warning", text: (error as Error).message });
+    return false;
+  }
 }
 
 /** `up` with another number of nodes, while the cluster runs. */

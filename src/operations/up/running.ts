@@ -1,5 +1,5 @@
 import { type ClusterFile, claimName, detectClusterKind } from "../../cluster/directory/index.js";
-import { type ClusterView, createDeadlockCheck, hasQuorum, pollUntil, verdictOf } from "../../cluster/members/index.js";
+import { type ClusterView, createDeadlockCheck, hasQuorum, pollUntil, restoreSupervisor, verdictOf } from "../../cluster/members/index.js";
 import { startCluster } from "../lifecycle/index.js";
 import { observeLocalCluster } from "../observe/index.js";
 import { contextFor } from "./context.js";
@@ -15,6 +15,7 @@ export async function completeRunningCluster(file: ClusterFile, options: UpOptio
   const { dataDir, settings, report } = options;
   await contextFor({ dataDir, spec: { ...file.spec, name: claimName(dataDir, file.spec.name) } }, options);
   await reportPendingSettings(file, options);
+  await restoreSupervisor(dataDir);
   await startDownMasters(options);
   const hasLostQuorum = isOutage(await observeSettled(dataDir));
   if (!hasLostQuorum) await changeNumber(dataDir, file, settings.overrides.containerNodes, report);
@@ -53,9 +54,10 @@ async function observeSettled(dataDir: string): Promise<ClusterView> {
   const isDeadlocked = createDeadlockCheck();
   const look = async (): Promise<ClusterView | undefined> => {
     const view = await observeLocalCluster(dataDir);
-    const isStarting = view.members.some(({ state, process }) => state === "unreachable" && process !== undefined);
+    if (view.members.some(({ isStarting }) => isStarting)) return undefined;
+    const isSilent = view.members.some(({ state, process }) => state === "unreachable" && process !== undefined);
     const mayElect = !isDeadlocked(view) && hasQuorum(view.quorum);
-    return view.quorum.leader === null && (isStarting || mayElect) ? undefined : view;
+    return view.quorum.leader === null && (isSilent || mayElect) ? undefined : view;
   };
   return (await pollUntil(SETTLE_MS_MAX, look, SETTLE_POLL_MS)) ?? observeLocalCluster(dataDir);
 }

@@ -1,4 +1,5 @@
 import {
+  type ClusterFile,
   claimName,
   findLiveSupervisor,
   formatNodeRange,
@@ -7,8 +8,10 @@ import {
   readClusterFile,
   throwIfDataLost,
   throwIfRestoreUnfinished,
+  type Unlock,
+  withCommandLock,
 } from "../../cluster/directory/index.js";
-import { forgetNodeGroups } from "../../cluster/processes/index.js";
+import { forgetNodeGroups, killDetachedSupervisor } from "../../cluster/processes/index.js";
 import {
   prepareUndo,
   readSchedulerWarnings,
@@ -25,10 +28,21 @@ import { completeRunningCluster } from "./running.js";
 
 /** Implements `trimast up`: it creates or starts the directory's cluster, or starts what is down if the cluster is already running. */
 export async function upCluster(options: UpOptions): Promise<UpOutcome> {
+  const { dataDir, settings } = options;
+  return withCommandLock(dataDir, (unlock) => {
+    throwIfRestoreUnfinished(dataDir);
+    const before = readStoredCluster(dataDir, settings.specifiesMasters);
+    const isRunning = before !== undefined && (findLiveSupervisor(before) !== undefined || listLiveMasters(before).length > 0);
+    if (!isRunning) return startStoppedCluster(before, options, unlock);
+    unlock();
+    return completeRunningCluster(before, options);
+  });
+}
+
+async function startStoppedCluster(before: ClusterFile | undefined, options: UpOptions, unlock: Unlock): Promise<UpOutcome> {
   const { dataDir, settings, report } = options;
-  throwIfRestoreUnfinished(dataDir);
-  const before = readStoredCluster(dataDir, settings.specifiesMasters);
-  if (before && (findLiveSupervisor(before) || listLiveMasters(before).length > 0)) return completeRunningCluster(before, options);
+  // A paused supervisor outlives its masters, and still holds the API's port.
+  await killDetachedSupervisor(before);
   throwIfDiskFull(dataDir);
   const planned = await planUp(dataDir, before, settings);
   if (before === undefined) throwIfUnrelatedFiles(dataDir, planned.spec);
@@ -46,7 +60,7 @@ export async function upCluster(options: UpOptions): Promise<UpOutcome> {
   await warnOfSettings(plan, options);
   const undo = before === undefined ? prepareUndo(dataDir, plan.spec) : undefined;
   report({ kind: "planned", plan });
-  return launchCluster(plan, options).catch((error: unknown) => {
+  return launchCluster(plan, options, unlock).catch((error: unknown) => {
     // What such a start wrote would keep the right configuration out.
     if (error instanceof MasterFailed && error.failure.refusal === undefined && error.failure.code === "wrongDirectory") undo?.();
     throw error;

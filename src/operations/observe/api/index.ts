@@ -1,2 +1,3 @@
 export { findAdminClientOptions, getApiUrl, readAdminClientOptions } from "./admin.js";
 export { getNodeVersion, isReady, listNodeVersions, type NodeVersions, REAL_NODES_SELECTOR } from "./node-releases.js";
+export { withApiState } from "./probe.js";

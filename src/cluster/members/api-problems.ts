@@ -1,0 +1,41 @@
+import { findLiveSupervisor } from "../directory/index.js";
+import { advise, type ClusterKind } from "../settings/index.js";
+import type { ClusterProblem, ClusterView, MemberView } from "./view.js";
+
+const namesOf = (members: readonly MemberView[]): readonly string[] => members.map(({ name }) => name);
+
+export const servesApi = ({ file }: ClusterView): boolean => file.spec.masters.some(({ apiUrl }) => apiUrl !== undefined);
+
+/** Returns what keeps clients from the API although its masters run. */
+export function findApiProblems(view: ClusterView, kind: ClusterKind): readonly ClusterProblem[] {
+  const silent = (view.api?.silentMasters ?? []).map((name) => ({
+    what: `the API of ${name} does not respond, although its store does`,
+    fix: `if that lasts: ${advise("needsRestart", kind, { name })}`,
+  }));
+  const causes = [...(kind === "up" ? findMastersWithoutSocket(view) : []), ...silent];
+  return [...causes, ...findAddressProblems(view, kind, causes[0])];
+}
+
+/** A master gets the shared socket only at its start, from the supervisor. A new supervisor needs a master that has it and is not paused. */
+function findMastersWithoutSocket({ members, file }: ClusterView): readonly ClusterProblem[] {
+  const names = namesOf(members.filter(({ status }) => status?.lacksSharedSocket === true));
+  if (names.length === 0) return [];
+  const paused = namesOf(members.filter(({ state }) => state === "paused"));
+  const resume = paused.length === 0 ? "" : `trimast resume ${paused.join(" ")}, then `;
+  // A foreground `up` binds the address again only when all of its masters have ended.
+  const restart = findLiveSupervisor(file) === undefined ? `trimast restart ${names.join(" ")}` : "trimast restart";
+  return [
+    { what: `${names.join(", ")} started without the socket of ${file.spec.front}, which another process held`, fix: resume + restart },
+  ];
+}
+
+const ADDRESS_FAULTS = { unready: "is not ready", silent: "does not respond", refused: "refuses connections" } as const;
+
+function findAddressProblems({ api }: ClusterView, kind: ClusterKind, cause: ClusterProblem | undefined): readonly ClusterProblem[] {
+  if (api === undefined || api.state === "ready") return [];
+  const mayBeStarting = kind === "up" || api.state === "unready" || api.unreadyMasters.length > 0;
+  const fix = mayBeStarting
+    ? "trimast wait --for ready; if that fails, see the masters' logs"
+    : "check that this address leads from here to a running master";
+  return [{ what: `the API ${ADDRESS_FAULTS[api.state]} at ${api.url}, the kubeconfig's address`, fix: cause?.fix ?? fix }];
+}

@@ -1,0 +1,44 @@
+import { type ProcessRef, signalPid } from "../../lib/host/process/index.js";
+import { type MasterMessage, serveControl } from "../control/index.js";
+import { type ClusterFile, isAlive, listLiveMasters, ownProcess, supervisorSocketPath, updateClusterFile } from "../directory/index.js";
+import { SUPERVISOR_POLL_MS } from "../limits/index.js";
+import { closeStrayDescriptors } from "./child-start.js";
+import { receiveSockets } from "./shared-sockets.js";
+import { Supervisor } from "./supervisor.js";
+
+// This is the supervisor of a detached cluster. It gets the shared sockets from the command that has bound them, or from a master, and
+// starts masters with them on request. It exits with the last master, so that clients are refused instead of waiting in the backlog.
+
+/** Records this process, unless the cluster has a supervisor. A master that was paused may act on an old request to start one. */
+function claimCluster(dataDir: string, socket: string): ClusterFile | undefined {
+  return updateClusterFile(dataDir, (file) => {
+    const hasSupervisor = [file?.supervisor, file?.detachedSupervisor].some((other) => other !== undefined && isAlive(other));
+    return file === undefined || hasSupervisor ? undefined : { ...file, detachedSupervisor: { ...ownProcess(), socket } };
+  });
+}
+
+/** Without /proc, proving an identity takes a run of `ps`. That is too costly to poll, and no pid is reused between two polls. */
+const stillRuns = (master: ProcessRef): boolean => (process.platform === "linux" ? isAlive(master) : signalPid(master.pid, 0));
+
+async function supervise(dataDir: string): Promise<void> {
+  closeStrayDescriptors();
+  // If the parent ends first, nothing keeps this process alive.
+  const sockets = await receiveSockets();
+  const socket = supervisorSocketPath(dataDir);
+  const file = claimCluster(dataDir, socket);
+  if (file === undefined) process.exit(1);
+  const supervisor = new Supervisor({ dataDir, cluster: file.spec, attached: false, restart: false, onEvent: () => {} });
+  supervisor.adoptSockets(sockets, file.dashboard);
+  let earlierMasters = listLiveMasters(file);
+  const exitIfIdle = (): void => {
+    earlierMasters = earlierMasters.filter(stillRuns);
+    if (earlierMasters.length + supervisor.running.length === 0) process.exit(0);
+  };
+  setInterval(exitIfIdle, SUPERVISOR_POLL_MS);
+  await serveControl(socket, supervisor.routes);
+  process.send?.({ kind: "listening" } satisfies MasterMessage, undefined, undefined, () => {});
+}
+
+const [, , dataDir] = process.argv;
+if (dataDir === undefined) throw new Error("supervisor-process needs the cluster's data directory");
+void supervise(dataDir);

@@ -1,0 +1,36 @@
+import type { ControlRoutes, MasterProgram, StartOthersAnswer, StartRequest } from "../../cluster/control/index.js";
+import { MasterFailed, readClusterFile } from "../../cluster/directory/index.js";
+import { borrowSocket, startDetachedSupervisor } from "../../cluster/processes/index.js";
+import type { MasterArguments } from "../../cluster/settings/index.js";
+
+/** Returns the control routes with which a master that has the shared socket stands in for a missing supervisor. */
+export function supervisorRoutes({ clusterDir, dashboardFd }: MasterArguments, frontFd: () => number | undefined): ControlRoutes {
+  const requireSocket = () => {
+    const front = borrowSocket(frontFd());
+    if (clusterDir === undefined || front === undefined) throw new Error("this master has no socket to share");
+    return { dataDir: clusterDir, front };
+  };
+  return {
+    "POST /supervisor": async (program) => {
+      const { dataDir, front } = requireSocket();
+      const hasStarted = await startDetachedSupervisor(dataDir, { front, dashboard: borrowSocket(dashboardFd) }, program as MasterProgram);
+      if (!hasStarted) throw new Error("the supervisor did not start");
+    },
+    "POST /start": (request) => forwardStart(requireSocket().dataDir, request as StartRequest),
+  };
+}
+
+/** The commands of release 0.7.0 and earlier know no detached supervisor, and ask a master instead. A rollback relies on this. */
+async function forwardStart(dataDir: string, { names, spec, program }: StartRequest): Promise<StartOthersAnswer> {
+  const file = readClusterFile(dataDir);
+  if (file === undefined) throw new Error(`no cluster in ${dataDir}`);
+  const { MasterStuck, startMasters } = await import("../../cluster/members/index.js");
+  try {
+    await startMasters(dataDir, { file, spec }, names, { ...program, inheritsSockets: true });
+  } catch (error) {
+    if (error instanceof MasterFailed) return { failed: { master: error.master, failure: error.failure } };
+    // After a refusal the command would start the masters a second time. It finds out by itself that they are stuck.
+    if (!(error instanceof MasterStuck)) throw error;
+  }
+  return {};
+}
