@@ -11,6 +11,7 @@ import { EXERCISED } from "../sim/writes/exercised.js";
 import { runAccidents } from "./accidents/run.js";
 import { API_FAULTS } from "./attack.js";
 import { PROGRAMS, tryOwnPrograms } from "./clients/run.js";
+import { runCommandsChaos } from "./commands/run.js";
 import { soakDefinitions } from "./definitions.js";
 import { disksReportText, isGoodDisks, runDisksChaos, SCENARIOS } from "./disks/run.js";
 import { runLinks } from "./links/run.js";
@@ -39,7 +40,7 @@ import { runWritesChaos, writesReportText } from "./writes/run.js";
 import { runYear, yearText } from "./year/run.js";
 
 /**
- * `npm run chaos -- [loops|definitions|watches|webhooks|writes|nodes|traffic|lost-node|volumes|upgrade|disks|accidents|procedures|sick|links|clients|planted|libraries|bugs|year|pairs|parity|tools] --minutes M [--masters 3|5] [--seed S]
+ * `npm run chaos -- [loops|definitions|watches|webhooks|writes|nodes|traffic|lost-node|volumes|upgrade|disks|accidents|procedures|sick|links|clients|planted|libraries|bugs|year|pairs|parity|tools|commands] --minutes M [--masters 3|5] [--seed S]
  * [--workers W]`: real masters under load and under attack. `disks` also takes `--faults N` and `--only SCENARIO,...`;
  * `clients` takes `--only operator,loops`; `sick` takes `--only SICKNESS,...`, and with `--peers FOLDER` runs on the etcd and kube-apiserver there;
  * `accidents`, `procedures` and `links` take both too. test/planted/README.md has the options of `planted`, and test/libraries/README.md those of `libraries` and `bugs`.
@@ -57,6 +58,7 @@ const { values, positionals } = parseArgs({
     faults: TEXT,
     only: TEXT,
     peers: TEXT,
+    program: TEXT,
     repeats: TEXT,
     "own-family": FLAG,
     quick: FLAG,
@@ -241,6 +243,16 @@ async function tools(): Promise<void> {
   process.stdout.write(`${failed.length === 0 ? "each tool works" : `failed: ${failed.join("; ")}`}\n`);
   process.exitCode = failed.length === 0 ? 0 : 1;
 }
+async function commands(): Promise<void> {
+  const failures = await runCommandsChaos({
+    ...common,
+    count: Number(values.faults ?? 100),
+    variant: positionals[1],
+    program: values.program,
+  });
+  process.stdout.write(failures === 0 ? "nothing is wrong\n" : `${failures} rounds have failed\n`);
+  process.exitCode = failures === 0 ? 0 : 1;
+}
 const CAMPAIGNS: Readonly<Record<string, () => Promise<void>>> = {
   store,
   loops,
@@ -267,6 +279,7 @@ const CAMPAIGNS: Readonly<Record<string, () => Promise<void>>> = {
   pairs,
   parity,
   tools,
+  commands,
 };
 try {
   const [name = "store"] = positionals;

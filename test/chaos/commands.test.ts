@@ -1,0 +1,32 @@
+import { describe, expect, test } from "vitest";
+import { missingLinux } from "../kit/missing.js";
+import { lacks } from "../kit/needs.js";
+import { RUN_SEED } from "../kit/seeds.js";
+import { OWN_PROGRAM, playRound, randomSteps } from "./commands/run.js";
+import { REPAIR, signalled, typed } from "./commands/steps.js";
+
+const DETACHED = { program: process.env["TRIMAST_CLI"] ?? OWN_PROGRAM, masters: 3, isAttached: false, imitatesMacOs: true };
+const ONLY_A_PAUSED_MASTER_SURVIVES = [typed("pause m3"), typed("kill m1 m2"), typed("start --all")];
+
+describe.skipIf(lacks(missingLinux()))("a cluster works, and status tells the truth", { timeout: 600_000 }, () => {
+  test.each([
+    [
+      "after starts beside a paused master, with and without the supervisor",
+      DETACHED,
+      [signalled("supervisor", "SIGSTOP"), typed("start --all"), REPAIR].concat(
+        ONLY_A_PAUSED_MASTER_SURVIVES,
+        signalled("supervisor"),
+        ONLY_A_PAUSED_MASTER_SURVIVES.slice(1),
+      ),
+    ],
+    ["after simultaneous starts", { ...DETACHED, masters: 1 }, [typed("kill m1"), typed("up --detach", "up --detach", "start m1")]],
+    ["after the nodes of a foreground up have died", { ...DETACHED, masters: 1, isAttached: true }, [signalled("nodes-1")]],
+  ])("%s", async (_, options, steps) => {
+    expect((await playRound(options, () => steps)).failure).toBeUndefined();
+  });
+
+  test("after random commands", async () => {
+    const options = { ...DETACHED, isAttached: RUN_SEED % 3 === 2 };
+    expect((await playRound(options, (session) => randomSteps(session, RUN_SEED, 6))).failure).toBeUndefined();
+  });
+});
