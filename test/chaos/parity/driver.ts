@@ -1,10 +1,8 @@
 // Runs the named clients against ETCD_ENDPOINTS until its input closes. It prints "CLIENT KEY" for an event, and "CLIENT" for a read.
-import { subscribe } from "node:diagnostics_channel";
-import type { Socket } from "node:net";
 import type { Context } from "../../libraries/bugs/context.js";
 import { watchWithModel } from "../../libraries/bugs/model-clients.js";
 import { pollKey, watchKeys } from "../../libraries/bugs/store-clients.js";
-import { type ClientName, MOVED, SCOPE } from "./table.js";
+import { type ClientName, SCOPE } from "./table.js";
 
 const RUN: Readonly<Record<ClientName, (context: Context) => Promise<void>>> = {
   "model-watch": watchWithModel,
@@ -18,10 +16,6 @@ const RUN: Readonly<Record<ClientName, (context: Context) => Promise<void>>> = {
 
 const endpoints = (process.env["ETCD_ENDPOINTS"] as string).split(",");
 process.stdin.resume().on("end", () => process.exit());
-subscribe("net.client.socket", (message) => {
-  const { socket } = message as { readonly socket: Socket };
-  socket.once("connect", () => endpoints[0]?.endsWith(`:${socket.remotePort}`) || console.log(MOVED));
-});
 // One client starts after the other. On a busy machine, loading the code of one would make the others miss their deadlines.
 for (const name of process.argv.slice(2) as ClientName[])
   await new Promise<void>((onStarted) => {

@@ -5,18 +5,18 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Metadata } from "@grpc/grpc-js";
 import { WatchService } from "../../../src/lib/wire/gen/etcd-rpc.js";
 import { connect as connectStore } from "../../../src/library/entries/kv.js";
+import { HOST, Relay } from "../../../src/testing/cluster/relay.js";
 import { bundleOf } from "../../kit/bundle.js";
 import { until } from "../../kit/until.js";
 import { findRow } from "../../libraries/bugs/table.js";
 import { connect, openStream } from "../../libraries/store-calls.js";
 import type { Subject } from "./subjects.js";
-import { CLIENTS, expectedOutcomes, type Fault, MOVED, type Outcome, type Outcomes, SCOPE } from "./table.js";
+import { CLIENTS, expectedOutcomes, type Fault, type Outcome, type Outcomes, SCOPE } from "./table.js";
 
 /** These are frozen until the first write after the fault, so that no race decides whether they must resume from the history. */
 const LATE_CLIENTS = ["watcher", "no-revision"];
 const FIRST_KEY = `${SCOPE}first-after-the-fault`;
 const WRITE_EVERY_MS = 250;
-const STARTS_MAX = 10;
 const WRITES_MAX = 400;
 /** A client has stalled if it is still silent this many writes after the others have recovered. */
 const GRACE_WRITES = 12;
@@ -33,6 +33,26 @@ function startDriver(names: readonly string[], urls: readonly string[], lines: s
     await closed;
   };
   return { child, [Symbol.asyncDispose]: stop };
+}
+
+/**
+ * Returns addresses for these masters that refuse connections until `open`. Without them, a client that misses a deadline on a busy
+ * machine would leave the first master before the fault.
+ */
+async function startGate(urls: readonly string[]) {
+  const relays = await Promise.all(
+    urls.map((url) => Relay.open({ serverPort: Number(new URL(url).port), findRejectionReason: undefined, onActivity: () => {} })),
+  );
+  const refusals = relays.map((relay) => relay.refuseConnections());
+  return {
+    urls: relays.map(({ port }) => `http://${HOST}:${port}`),
+    open: () => {
+      for (const end of refusals) end();
+    },
+    [Symbol.dispose]: () => {
+      for (const relay of relays) relay.close();
+    },
+  };
 }
 
 async function waitUntilLeaderless(url: string): Promise<void> {
@@ -64,17 +84,9 @@ const INJECT: Readonly<Record<Fault, (subject: Subject, first: string, others: r
 
 /** Starts all clients at the leader, injects the fault, and returns what became of each. The caller repairs the subject. */
 export async function playFault(subject: Subject, fault: Fault): Promise<Outcomes> {
-  for (let start = 0; start < STARTS_MAX; start++) {
-    const outcomes = await playUnlessMoved(subject, fault);
-    if (outcomes !== undefined) return outcomes;
-  }
-  throw new Error(`in ${STARTS_MAX} starts, the clients never stayed at the leader`);
-}
-
-/** On a busy machine, a client may miss a deadline and leave the leader early. The fault would miss it, so it is not injected then. */
-async function playUnlessMoved(subject: Subject, fault: Fault): Promise<Outcomes | undefined> {
-  const urls = await subject.listUrls();
-  const [first = "", ...others] = urls;
+  const [first = "", ...others] = await subject.listUrls();
+  using gate = await startGate(others);
+  const urls = [first, ...gate.urls];
   const lines: string[] = [];
   const promptClients = CLIENTS.filter((name) => !LATE_CLIENTS.includes(name));
   await using _prompt = startDriver(promptClients, urls, lines);
@@ -90,10 +102,10 @@ async function playUnlessMoved(subject: Subject, fault: Fault): Promise<Outcomes
   const haveStarted = () => CLIENTS.every(hasProgressed(`${SCOPE}before`, 0));
   await writeUntil(`${SCOPE}before`, haveStarted, WRITES_MAX);
   if (!haveStarted()) throw new Error("a client made no progress before the fault");
-  if (lines.includes(MOVED)) return undefined;
   late.child.kill("SIGSTOP");
   await INJECT[fault](subject, first, others);
   await write(FIRST_KEY);
+  gate.open();
   late.child.kill("SIGCONT");
 
   const hasRecovered = hasProgressed(`${SCOPE}after`, lines.length);

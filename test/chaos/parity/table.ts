@@ -19,8 +19,6 @@ const TABLE = {
 export type ClientName = keyof typeof TABLE;
 export const CLIENTS = Object.keys(TABLE);
 export const SCOPE = "jobs/";
-/** The driver prints this line when a client connects to another master than the first. */
-export const MOVED = "moved";
 
 export type Outcomes = Readonly<Record<string, Outcome | undefined>>;
 export const expectedOutcomes = (fault: Fault): Outcomes =>
