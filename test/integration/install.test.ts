@@ -194,6 +194,7 @@ describe("the packed package", () => {
 
   test.for<CheckName>([
     "node:test",
+    "the other faults",
     "a faulty client",
     "timers faked before the import",
     "sockets under fake timers",

@@ -158,12 +158,13 @@ const withCheckedArguments = (store: EtcdApi): KvApi => ({
 const faultMethods = ({ advanceTimeUntilSettled }: World, masters: Masters, injector: Injector, ports: Ports) =>
   ({
     leader: () => masters.leader?.name,
-    kill: (nameOrRole) => advanceTimeUntilSettled(masters.kill(nameOrRole)),
+    kill: (nameOrRole) => masters.afterElection(nameOrRole, () => advanceTimeUntilSettled(masters.kill(nameOrRole))),
     start: (name) => advanceTimeUntilSettled(masters.restart(name)),
     serving: () => masters.serving?.name,
-    pause: (nameOrRole) => advanceTimeUntilSettled(masters.pause(nameOrRole)),
+    pause: (nameOrRole) => masters.afterElection(nameOrRole, () => advanceTimeUntilSettled(masters.pause(nameOrRole))),
     resume: (name) => advanceTimeUntilSettled(masters.resume(name)),
-    partition: async (nameOrRole, duration) => masters.partition(nameOrRole, duration === undefined ? undefined : toMilliseconds(duration)),
+    partition: (nameOrRole, duration) =>
+      masters.afterElection(nameOrRole, () => masters.partition(nameOrRole, duration === undefined ? undefined : toMilliseconds(duration))),
     fault: (options) => advanceTimeUntilSettled(setFault(options, injector, masters, ports)),
     heal: () => {
       injector.heal();

@@ -120,6 +120,16 @@ export class Masters {
   }
 
   /**
+   * Runs `act`, at once unless it needs the "leader" during an election. A test cannot foresee elections, because a stall of its process
+   * can start one.
+   */
+  async afterElection<T>(nameOrRole: string, act: () => T | Promise<T>): Promise<T> {
+    const isElecting = (): boolean => nameOrRole === "leader" && this.leader === undefined && this.#canHoldElection;
+    while (isElecting()) await this.#shared.world.advanceTimeUntilSettled(this.#waitUntilServing());
+    return act();
+  }
+
+  /**
    * Kills a master, which is given by its name or as "leader" or "follower". Resolves with its name once the others serve again,
    * or immediately if they have no quorum.
    */
@@ -213,6 +223,10 @@ export class Masters {
 
   get #hasQuorum(): boolean {
     return this.#connected.length > this.count / 2;
+  }
+
+  get #canHoldElection(): boolean {
+    return this.count > 1 && this.#hasQuorum && !this.#isStopped;
   }
 
   get #hasLeaderAndHealthyFollowers(): boolean {
@@ -317,8 +331,7 @@ export class Masters {
   async #waitUntilServing(): Promise<void> {
     const { clock } = this.#shared.world;
     const deadlineMs = clock.monotonicMs() + FAILOVER_MS_MAX;
-    const canHoldElection = (): boolean => this.count > 1 && this.#hasQuorum && !this.#isStopped;
-    while (canHoldElection() && !this.#hasLeaderAndHealthyFollowers) {
+    while (this.#canHoldElection && !this.#hasLeaderAndHealthyFollowers) {
       if (clock.monotonicMs() > deadlineMs) throw new Error(`the masters have no leader after ${FAILOVER_MS_MAX / 1_000} s`);
       await new Promise<void>((resolve) => clock.after(POLL_MS, resolve));
     }

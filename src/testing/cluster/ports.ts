@@ -135,7 +135,8 @@ export class Ports {
       const server = await this.#openStore(user, routeToMaster(masters, name));
       return openMasterPort(server, { masters, name, findRejectionReason: createRelayFilter() });
     };
-    const names = master === undefined ? masters.namesFromLeader : [masters.nameOf(master)];
+    const listNames = () => (master === undefined ? masters.namesFromLeader : [masters.nameOf(master)]);
+    const names = await masters.afterElection(master ?? "leader", listNames);
     const opened = await Promise.all(names.map((name) => this.#openOnce(`master ${name} ${user}`, () => openPort(name))));
     return opened.flatMap(({ ports }) => ports);
   }

@@ -91,7 +91,8 @@ export class Relay {
     let release = (): void => {};
     this.#released = new Promise((resolve) => (release = resolve));
     for (const [client, server] of this.#upstreams) {
-      client.unpipe();
+      // `unpipe` resumes a socket that was waiting for "drain" if it has a "data" listener, and its data would be lost.
+      client.unpipe().pause();
       server?.unpipe();
     }
     return () => {

@@ -23,6 +23,7 @@ const bundle = (flags: string, file: string): Check => ({
 
 export const CHECKS = {
   "node:test": { command: "node --test failover.test.mjs timers.test.mjs", output: /pass 2/ },
+  "the other faults": { command: "node --test pause.test.mjs partition.test.mjs", output: /pass 2/ },
   "a faulty client": { command: "node --test one-endpoint.test.mjs", output: /not within/, mustFail: true },
   "timers faked before the import": { command: "node faked-before-import.cjs", output: /import it before/, mustFail: true },
   "sockets under fake timers": { command: "node sockets.mjs", output: /Use real timers/ },

@@ -64,6 +64,8 @@ export function listPrograms(root: string): Readonly<Record<string, string>> {
   return {
     "failover.test.mjs": failover,
     "one-endpoint.test.mjs": replaceOnce(failover, "connect({ endpoints })", "connect({ endpoints: endpoints.slice(0, 1) })"),
+    "pause.test.mjs": replaceOnce(failover, "cluster.kill(", "cluster.pause("),
+    "partition.test.mjs": replaceOnce(failover, "cluster.kill(", "cluster.partition("),
     "vitest/failover.test.mjs": withImport('import { test } from "vitest";'),
     "jest/failover.test.cjs": toCommonJs(withImport("")),
     "jest-modules/failover.test.mjs": withImport(""),

@@ -1,13 +1,18 @@
+import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { once } from "node:events";
-import { connect as connectTcp } from "node:net";
+import { type AddressInfo, connect as connectTcp, createServer, type Socket } from "node:net";
+import { buffer } from "node:stream/consumers";
 import { expect, onTestFinished, test } from "vitest";
 import { MaintenanceService, type WatchResponse, WatchService } from "../../../src/lib/wire/gen/etcd-rpc.js";
 import type { EtcdApi } from "../../../src/store/etcd/api/index.js";
 import { type ClusterOptions, RESOURCES, startCluster, type TestCluster } from "../../../src/testing/cluster/index.js";
+import { HOST, Relay } from "../../../src/testing/cluster/relay.js";
 import { until } from "../../kit/until.js";
 import { callUnary, connect, openStream } from "../../libraries/store-calls.js";
 
 const PATIENCE_MS = 60_000;
+/** This is more than the kernel buffers for a server that does not read. */
+const UPLOAD_BYTES = 32 * 1_024 * 1_024;
 const start = (masters = 3) => startCluster({ masters, addresses: "per-master", time: "virtual" });
 
 function openClient(url: string) {
@@ -89,17 +94,59 @@ test.each([1, 3])("%i masters that are all paused serve again after heal, and ca
   await expectRefusal(url);
 });
 
-test.each(["kill", "partition"] as const)("a %s of the leader reaches the shared address while a follower serves", async (fault) => {
-  await using cluster = await startCluster({ masters: 3, time: "virtual" });
+test.each(["kill", "pause", "partition"] as const)("a %s of the leader reaches only a follower's shared address", async (fault) => {
+  await using cluster = (await startCluster({ masters: 3, time: "virtual" })) as Awaited<ReturnType<typeof start>>;
   const url = await cluster.grpc();
   const { members } = await cluster.etcd.memberList({}, { linearizable: false });
   for (const { id } of members.filter(({ name }) => name !== cluster.leader()).slice(0, 1)) await cluster.etcd.moveLeader({}, id);
   expect(await nameAt(url)).not.toBe(cluster.leader());
   const watch = await openWatch(url);
+  const ownWatch = await openWatch(await cluster.grpc({ master: await nameAt(url) }));
   await cluster[fault]("leader");
   await cluster.advance("10s");
   await until("the watch breaks", () => watch.isBroken);
+  await cluster.etcd.put({}, { key: "k", value: "1" });
+  await cluster.advance("1s");
+  await until("the watch at the follower's own address reacts", () => ownWatch.isBroken || ownWatch.events > 0);
+  expect(ownWatch).toEqual({ events: 1, isBroken: false });
   await cluster.client.resource(RESOURCES.configMaps, "default").create({ metadata: { name: "a" } });
+});
+
+test.each(["kill", "pause", "partition", "grpc"] as const)("%s waits for the leader during an election", async (method) => {
+  await using cluster = await start();
+  for (const name of ["m1", "m2"]) await cluster.partition(name, name === "m1" ? undefined : "10s");
+  await cluster.advance("9s");
+  await expect(cluster.kill("leader")).rejects.toThrow("there is no leader now");
+  await cluster.advance("1s");
+  expect(cluster.leader()).toBeUndefined();
+  if (method === "grpc") expect(await nameAt((await cluster.grpc()).split(",")[0] ?? "")).toBe(cluster.leader());
+  else expect(["m2", "m3"]).toContain(await cluster[method]("leader"));
+});
+
+test("a pause loses nothing of a request that is being uploaded", async () => {
+  const server = createServer().listen(0, HOST);
+  await once(server, "listening");
+  let hasBackedUp = (): boolean => false;
+  let release: (() => void) | undefined;
+  const onActivity = (): void => {
+    if (hasBackedUp()) release ??= relay.holdTraffic();
+  };
+  const relay = await Relay.open({ serverPort: (server.address() as AddressInfo).port, findRejectionReason: undefined, onActivity });
+  const client = connectTcp(relay.port, HOST).on("error", () => {});
+  // The next socket that this process opens is the relay's connection to the server.
+  const onSocket = (message: unknown): void => {
+    hasBackedUp = () => (message as { readonly socket: Socket }).socket.writableNeedDrain;
+  };
+  subscribe("net.client.socket", onSocket);
+  onTestFinished(() => {
+    unsubscribe("net.client.socket", onSocket);
+    relay.close();
+    server.close();
+  });
+  const [accepted] = await once(server, "connection");
+  client.end(Buffer.alloc(UPLOAD_BYTES));
+  (await until("the relay holds the upload", () => release))();
+  expect((await buffer(accepted)).length).toBe(UPLOAD_BYTES);
 });
 
 test("a master that has refused a watch can be killed", async () => {
