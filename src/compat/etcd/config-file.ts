@@ -1,4 +1,5 @@
 import { existsSync } from "node:fs";
+import { nearest } from "../../lib/base/index.js";
 import { readText } from "../../lib/host/text/index.js";
 import { OperationError } from "../../operations/base/index.js";
 import { readAsEarlierReleases } from "./earlier-readings.js";
@@ -44,7 +45,7 @@ export async function readConfigFile(file: string): Promise<ParsedEtcd> {
   const unknown: UnknownSetting[] = [];
   for (const entry of strays) {
     const key = entry.path.join(".");
-    const isTemplate = isInTemplate(entry, aliasedPaths);
+    const isTemplate = isInTemplate(entry, aliasedPaths) && !isInMisspeltSection(entry, values);
     const protection = readStray(file, entry, { values, isTemplate });
     if (protection === undefined) {
       if (flagAt(entry.path) === undefined) warn("unknown key in the configuration file", { key });
@@ -110,6 +111,14 @@ function isInTemplate({ path }: Entry, aliasedPaths: readonly (readonly string[]
   const [topKey = ""] = path;
   if (isSecuritySection(topKey) || flagAt([topKey]) !== undefined) return false;
   return aliasedPaths.some((aliased) => aliased.every((key, depth) => key.toLowerCase() === path[depth]));
+}
+
+/** An anchor on a misspelt section must not hide that its side stays without certificates. */
+function isInMisspeltSection({ path: [topKey = ""] }: Entry, values: ReadonlyMap<string, string>): boolean {
+  const sections = Object.keys(SECURITY_SECTIONS);
+  const sideOf = (key: string) => key.split(/[-_]/)[0];
+  const meant = sections.find((section) => sideOf(section) === sideOf(topKey)) ?? nearest(topKey, sections);
+  return meant !== undefined && !topKey.startsWith("x-") && !values.has(flagAt([meant, "cert-file"]) ?? "");
 }
 
 /** Returns the protection that a stray key sets, if any. A template's key is never refused, because each copy is checked at its own place. */

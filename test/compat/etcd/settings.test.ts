@@ -159,6 +159,11 @@ test.each<[string, Input, string]>([
   ["an unknown key in a section", { file: `${PEER}  client-auth: true` }, "fix: remove it, or write one of cert-file"],
   ["a protection without a side", { file: "allowed-cn: [a]" }, "allowed-cn is in no security section"],
   ["a template that nothing uses", { file: TEMPLATE }, "x-tls.trusted-ca-file is in no security section"],
+  ...["client_transport_security", "clinet-transport-security", "client-tls"].map((key): [string, Input, string] => [
+    `an anchor on ${key}, which leaves clients unchecked`,
+    { file: `${TEMPLATE.replace("x-tls", key)}peer-transport-security: *tls` },
+    `${key}.trusted-ca-file`,
+  ]),
   ["a template in a misspelt section", { file: `${TEMPLATE}peer-security: *tls` }, "peer-security.trusted-ca-file is in no"],
   ["an unknown key from a template", { file: "x: &x { client-auth: true }\npeer-transport-security: *x" }, "has no key client-auth"],
   ["misspelt members from a template", { file: `x: &x { initial_cluster: "a=${A}" }\n<<: *x` }, "initial_cluster is not understood"],
