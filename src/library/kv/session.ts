@@ -1,6 +1,6 @@
 import type { Random } from "../../lib/base/index.js";
 import { type Clock, unlessAborted } from "../../lib/host/index.js";
-import { type CallContext, type EtcdApi, EtcdError, outcomeOf } from "../../store/etcd/api/index.js";
+import { type CallContext, type EtcdApi, EtcdError, GRPC, outcomeOf, RemoteError, UnproposedTimeout } from "../../store/etcd/api/index.js";
 import { hasCode, isActionableStoreError, isTransient, OutcomeUnknown, StoreClosed, StoreUnavailable } from "./errors.js";
 import { ATTEMPT_MS_MAX, CALL_MS_MAX, CLOSE_MS_MAX, DEADLINE_MARGIN_MS, RETRY_PAUSE_MS } from "./limits.js";
 import { AbortScope, sleep } from "./scope.js";
@@ -78,6 +78,7 @@ export class Session {
   /** Sends a write that must not be applied twice. It is retried only if the previous attempt was certainly not applied. */
   async write<T>(call: Pick<Call, "description" | "signal">, send: Send<T>): Promise<T> {
     const deadlineMs = this.clock.monotonicMs() + CALL_MS_MAX;
+    let unproposed: UnproposedTimeout | undefined;
     return this.#retryLoop(call, async (signal) => {
       // Wait for watches that are still starting, so that they see this write.
       if (this.#startingWatches.size > 0) await unlessAborted(Promise.allSettled(this.#startingWatches), signal);
@@ -92,7 +93,8 @@ export class Session {
       } catch (error) {
         // The caller needs to see errors such as a full or corrupt store unchanged, to fix their cause.
         if (isActionableStoreError(error)) throw error;
-        throw isOutcomeUnknown(error, signal) ? new OutcomeUnknown(call.description, error) : error;
+        if (error instanceof UnproposedTimeout) unproposed = error;
+        throw isOutcomeUnknown(error, signal) ? new OutcomeUnknown(call.description, explainDeadline(error, unproposed)) : error;
       }
     });
   }
@@ -172,4 +174,10 @@ function keepWhilePending(set: Set<Promise<unknown>>, promise: Promise<unknown>)
   const remove = (): void => void set.delete(promise);
   set.add(promise);
   promise.then(remove, remove);
+}
+
+/** A retry has less time than the store needs to report why it cannot propose, so the reason of the earlier attempt stands in. */
+function explainDeadline(error: unknown, earlier: UnproposedTimeout | undefined): unknown {
+  const isDeadline = hasCode(error, "contextDeadline") || (error instanceof RemoteError && error.code === GRPC.deadlineExceeded);
+  return isDeadline && earlier !== undefined ? new EtcdError(earlier.code, { cause: error }) : error;
 }

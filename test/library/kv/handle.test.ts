@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import * as library from "../../../src/library/entries/kv.js";
 import { type MemoryMember, openInMemory } from "../../../src/master/memory/index.js";
-import { asUnsent, EtcdError, GRPC, RemoteError } from "../../../src/store/etcd/api/index.js";
+import { asUnsent, EtcdError, GRPC, RemoteError, UnproposedTimeout } from "../../../src/store/etcd/api/index.js";
 import { folderFor } from "../../kit/folder.js";
 import { freePorts } from "../../kit/ports.js";
 import { until } from "../../kit/until.js";
@@ -96,6 +96,11 @@ describe("over a link that breaks", () => {
     await put;
     fast.fails.set("txn", () => new EtcdError("timeout"));
     await expect(fast.kv.tryLock("l", { ttl: "10m" })).rejects.toThrow(OutcomeUnknown);
+  });
+  test("a retry that runs out of time still names the missing leader", async () => {
+    const [first, second] = [new UnproposedTimeout("timeoutLeaderFail"), new RemoteError(GRPC.deadlineExceeded, "Deadline exceeded")];
+    link.fails.set("txn", () => (link.calls.length > 1 ? second : first));
+    await expect(link.kv.put("a", "1")).rejects.toMatchObject({ name: "OutcomeUnknown", cause: { code: "timeoutLeaderFail" } });
   });
   test.each([
     [new EtcdError("noLeader"), "StoreUnavailable"],
