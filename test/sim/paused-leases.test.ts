@@ -33,7 +33,11 @@ test("a lease's time starts when the new leader can renew it, which a lagging fo
   for (let i = 0; i < 120; i++) await put(leader, `key-${i}`, 50_000);
   const { id } = await outcome(leader.api.leaseGrant({}, { id: NO_LEASE, ttl: 10 }));
   world.crash(leader, "kill");
-  expect(await keepAlive(world, id, 45_000)).toBeGreaterThan(3);
+  const [diedMs, { member }] = [world.nowMs, follower];
+  await world.run(diedMs + 60_000, () => member.isLeader && member.state.appliedTerm === member.status.term);
+  expect(world.nowMs - diedMs).toBeGreaterThan(15_000);
+  expect(member.lessor.remaining(member.mvcc, id)).toBeGreaterThanOrEqual(10);
+  await keepAlive(world, id, 15_000);
   expect(follower.member.mvcc.lease(id)).toBeDefined();
   await world.run(world.nowMs + 12_000);
   expect(follower.member.mvcc.lease(id)).toBeUndefined();

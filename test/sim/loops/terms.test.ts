@@ -1,6 +1,7 @@
 // A master that loses a Lease does not exit, as Kubernetes' processes do. Its next term must still be like a new process's.
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { RESOURCES } from "../../../src/kube/api/index.js";
+import { Informer } from "../../../src/kube/client/index.js";
 import { seededRandom } from "../../../src/lib/base/index.js";
 import { NEW_WORK, NewWork } from "../../chaos/loops/new-work.js";
 import type { Stage } from "../stage.js";
@@ -32,6 +33,23 @@ test("new work costs the same after the Leases have returned to their master, tw
       await demandNewWork();
     }
   }));
+
+test("an ended term of the scheduler leaves no handler on the informers", () => {
+  const { addHandlers } = Informer.prototype;
+  const live = new Set();
+  const spy = vi.spyOn(Informer.prototype, "addHandlers").mockImplementation(function (this: unknown, handlers, resyncMs) {
+    const remove = addHandlers.call(this, handlers, resyncMs);
+    live.add(remove);
+    return () => live.delete(remove) && remove();
+  });
+  onTestFinished(() => spy.mockRestore());
+  return play(async ({ client, faults, work }) => {
+    await work.deploy(1);
+    const before = live.size;
+    await faults.loseAndRegain(client, SCHEDULER);
+    expect([before > 0, live.size]).toEqual([true, before]);
+  });
+});
 
 test.each(BINDING_LOSSES)("a pod runs although the scheduler lost its Lease $when the $step", (loss) =>
   play(async ({ client, faults, work }) => {
