@@ -13,7 +13,7 @@ describe.skipIf(lacks(missingLinux()))("a cluster works, and status tells the tr
     [
       "after starts beside a paused master, with and without the supervisor",
       DETACHED,
-      [signalled("supervisor", "SIGSTOP"), typed("start --all"), REPAIR].concat(
+      [signalled("supervisor", "SIGSTOP"), REPAIR].concat(
         ONLY_A_PAUSED_MASTER_SURVIVES,
         signalled("supervisor"),
         ONLY_A_PAUSED_MASTER_SURVIVES.slice(1),

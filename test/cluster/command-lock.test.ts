@@ -10,13 +10,13 @@ test.each([process.platform, "darwin"])(
     const parent = mkdtempSync(join(tmpdir(), "trimast-lock-"));
     onTestFinished(() => rmSync(parent, { recursive: true }));
     const dataDir = join(parent, "data");
-    const isRefused = () => expect(lockCommands(relative(".", dataDir), 50, platform)).rejects.toThrow(CommandLockTimeout);
-    const unlockFirst = await lockCommands(dataDir, undefined, platform);
+    const isRefused = () => expect(lockCommands(relative(".", dataDir), { waitMs: 50, platform })).rejects.toThrow(CommandLockTimeout);
+    const unlockFirst = await lockCommands(dataDir, { platform });
     mkdirSync(dataDir);
     await isRefused();
-    (await lockCommands(join(parent, "other"), undefined, platform))();
-    const second = lockCommands(dataDir, undefined, platform);
-    unlockFirst();
+    (await lockCommands(join(parent, "other"), { platform }))();
+    // The first command ends only after the second has said that it waits.
+    const second = lockCommands(dataDir, { platform, report: unlockFirst });
     const unlockSecond = await second;
     unlockFirst();
     await isRefused();

@@ -1,5 +1,5 @@
 // Needs Unix: a process that has not opened its control socket cannot be identified on Windows.
-import { existsSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, rmSync } from "node:fs";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { isAlive, signal } from "../../src/cluster/directory/index.js";
 import { assertDefined } from "../../src/lib/base/index.js";
@@ -87,4 +87,15 @@ test("a master whose supervisor dies before recording it does not stay", async (
   });
   await until("it has exited", () => !isAlive(orphan));
   expect((await run("start", "m3")).code).toBe(0);
+});
+
+test("start says why a lost supervisor cannot be replaced", async () => {
+  const supervisor = assertDefined(shop.clusterFile("d").detachedSupervisor, "the supervisor");
+  signal(supervisor, "SIGKILL");
+  rmSync(supervisor.socket);
+  mkdirSync(supervisor.socket);
+  const { code, stderr } = await run("start", "--all").finally(() => rmSync(supervisor.socket, { recursive: true }));
+  expect(code).toBe(0);
+  expect(stderr).toMatch(/the cluster has no supervisor: m\d: the supervisor did not start: /);
+  expect((await run("start", "--all")).stderr).toBe("");
 });

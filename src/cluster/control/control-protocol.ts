@@ -172,6 +172,11 @@ export interface MasterProgram {
   readonly inheritsSockets?: boolean;
 }
 
+/** POST /supervisor asks a master to start a supervisor with the given `MasterProgram`. It does so only if it has the shared socket. */
+export interface SuccessorResponse {
+  readonly hasSocket: boolean;
+}
+
 /** GET /masters, to a supervisor. */
 export interface SupervisorStatus {
   readonly version: string;

@@ -23,6 +23,7 @@ export {
   type StartRefusal,
   type StartRequest,
   type StopRequest,
+  type SuccessorResponse,
   type SupervisorStatus,
 } from "./control-protocol.js";
 export { type ControlRoutes, type ControlServer, serveControl } from "./control-server.js";

@@ -13,7 +13,7 @@ export {
   withMaster,
   withoutSupervisor,
 } from "./cluster-file.js";
-export { CommandLockTimeout, lockCommands, type Unlock, withCommandLock } from "./command-lock.js";
+export { CommandLockTimeout, lockCommands, type ReportWarning, type Unlock, withCommandLock } from "./command-lock.js";
 export { withoutOriginalProcesses } from "./copied-directory.js";
 export { watchForDirectoryRemoval } from "./directory-gone.js";
 export { moveDurably, replaceFile, syncDirectory, syncTree } from "./durable-file.js";

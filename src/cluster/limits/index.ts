@@ -12,6 +12,8 @@ export const FILE_LOCK_HELD_MS_MAX = 60_000;
 export const FILE_LOCK_RETRY_MS = 5;
 /** A command waits this long for another one that starts or stops processes. A `down` that has to kill containers takes half of it. */
 export const COMMAND_LOCK_WAIT_MS = 60_000;
+/** A command that has waited this long for the lock says so. */
+export const COMMAND_LOCK_NOTICE_MS = 3_000;
 export const COMMAND_LOCK_RETRY_MS = 20;
 /** A master that has not locked its directory by then is killed, so that the command lock is released before others give up. */
 export const RECORD_MS_MAX = 45_000;

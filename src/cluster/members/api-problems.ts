@@ -1,4 +1,4 @@
-import { findLiveSupervisor } from "../directory/index.js";
+import { findLiveSupervisor, processState } from "../directory/index.js";
 import { advise, type ClusterKind } from "../settings/index.js";
 import type { ClusterProblem, ClusterView, MemberView } from "./view.js";
 
@@ -27,6 +27,13 @@ function findMastersWithoutSocket({ members, file }: ClusterView): readonly Clus
   return [
     { what: `${names.join(", ")} started without the socket of ${file.spec.front}, which another process held`, fix: resume + restart },
   ];
+}
+
+/** A paused supervisor cannot close the shared socket when the last master ends. */
+export function findSupervisorProblems({ file: { detachedSupervisor, spec } }: ClusterView): readonly ClusterProblem[] {
+  if (detachedSupervisor === undefined || processState(detachedSupervisor) !== "paused") return [];
+  const what = `the supervisor (pid ${detachedSupervisor.pid}) is paused: while no master runs, clients of ${spec.front} hang`;
+  return [{ what, fix: "trimast start --all" }];
 }
 
 const ADDRESS_FAULTS = { unready: "is not ready", silent: "does not respond", refused: "refuses connections" } as const;

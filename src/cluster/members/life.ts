@@ -8,6 +8,7 @@ import {
   MasterFailed,
   type MasterProcess,
   processState,
+  type ReportWarning,
   readClusterFile,
   signal,
   throwIfDataLost,
@@ -78,8 +79,10 @@ export async function startMasters(
 }
 
 /** Gives a detached cluster a new supervisor if it has lost its own. */
-export async function restoreSupervisor(dataDir: string): Promise<void> {
-  if (detectClusterKind(dataDir) === "up") await withCommandLock(dataDir, () => ensureDetachedSupervisor(dataDir));
+export async function restoreSupervisor(dataDir: string, report: ReportWarning): Promise<void> {
+  if (detectClusterKind(dataDir) !== "up") return;
+  const { failure } = await withCommandLock(dataDir, () => ensureDetachedSupervisor(dataDir), report);
+  if (failure !== undefined) report({ kind: "warning", text: `the cluster has no supervisor: ${failure}` });
 }
 
 function throwIfEnded(name: string, status: SupervisorStatus | undefined, { before, now }: Record<"before" | "now", ClusterFile>): void {

@@ -16,7 +16,7 @@ import {
 } from "../directory/index.js";
 import { containerNodes, getNodeView, processPlans } from "../processes/index.js";
 import { advise, type ClusterKind, type ClusterSpec } from "../settings/index.js";
-import { findApiProblems } from "./api-problems.js";
+import { findApiProblems, findSupervisorProblems } from "./api-problems.js";
 import { findBackupProblems } from "./backup-problems.js";
 import { describeClientFault, listClientFaults } from "./client-faults.js";
 import { findClockProblems } from "./clock-problems.js";
@@ -188,6 +188,6 @@ export function brokenNow(view: ClusterView): readonly { readonly what: string; 
   const troubles = findLinkProblems(view.members).filter(({ from, to }) => !isInjected(from, to));
   broken.push(...describeLinkProblems(troubles, view.members));
   // These come last, because their fixes need a quorum, and nodes also need the API.
-  broken.push(...findApiProblems(view, kind), ...findComponentProblems(view, kind));
+  broken.push(...findSupervisorProblems(view), ...findApiProblems(view, kind), ...findComponentProblems(view, kind));
   return broken.filter((b, i) => broken.findIndex((x) => x.what === b.what) === i);
 }

@@ -5,6 +5,7 @@ import {
   controlPost,
   type StartOthersAnswer,
   type StartRequest,
+  type SuccessorResponse,
   type SupervisorStatus,
 } from "../control/index.js";
 import {
@@ -95,6 +96,8 @@ interface Search {
   readonly socket?: string;
   /** The control sockets of the masters of release 0.7.0 or earlier, which cannot start a supervisor. */
   readonly earlierMasters: readonly string[];
+  /** The reason why the last master that was asked could not start a supervisor. */
+  readonly failure?: string | undefined;
 }
 
 /** Replaces a detached cluster's supervisor if it has ended, is silent, or is of another release. */
@@ -109,16 +112,20 @@ export async function ensureDetachedSupervisor(dataDir: string): Promise<Search>
   const mayRespond = masters.length > 0 && (recorded === undefined || processState(recorded) === "running");
   if (mayRespond && (await fetchStatus(socket))?.version === VERSION) return { socket, earlierMasters };
   await killDetachedSupervisor(file);
+  let failure: string | undefined;
   for (const master of masters) {
     if (processState(master) === "paused" || (await statusOf(master, CONTROL_TIMEOUT_MS)) === undefined) continue;
     try {
-      await controlPost(master.socket, "/supervisor", supervisorProgram(), { timeoutMs: SUPERVISOR_START_MS_MAX });
-      return { socket: supervisorSocketPath(dataDir), earlierMasters };
+      const { hasSocket } = await controlPost<SuccessorResponse>(master.socket, "/supervisor", supervisorProgram(), {
+        timeoutMs: SUPERVISOR_START_MS_MAX,
+      });
+      if (hasSocket) return { socket: supervisorSocketPath(dataDir), earlierMasters };
     } catch (error) {
       if (error instanceof ControlRefused && error.isUnknownRoute) earlierMasters.push(master.socket);
+      else failure = `${master.name}: ${(error as Error).message}`;
     }
   }
-  return { earlierMasters };
+  return { earlierMasters, failure };
 }
 
 /** Such a master passes the shared socket only to masters that it starts itself. Returns false if it has no socket, or is older still. */

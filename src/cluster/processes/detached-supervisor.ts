@@ -1,6 +1,6 @@
 import { resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { signalChild, startChild, waitForEnd } from "../../lib/host/programs/index.js";
+import { signalChild, startChild } from "../../lib/host/programs/index.js";
 import type { MasterMessage, MasterProgram } from "../control/index.js";
 import { type ClusterFile, isAlive, signal } from "../directory/index.js";
 import { EXIT_POLL_MS, STOP_MS_MAX, SUPERVISOR_START_MS_MAX } from "../limits/index.js";
@@ -9,8 +9,8 @@ import { bundledScriptPath, ONE_ARENA, ownProgram, releaseChild } from "./spawn.
 
 export const supervisorProgram = (): MasterProgram => ({ ...ownProgram(), file: bundledScriptPath("supervisor-process.js") });
 
-/** Starts the supervisor of a detached cluster, and gives it the sockets. Resolves with whether it takes requests. */
-export async function startDetachedSupervisor(dataDir: string, sockets: SharedSockets, program = supervisorProgram()): Promise<boolean> {
+/** Starts the supervisor of a detached cluster, and gives it the sockets. Resolves when it takes requests. */
+export async function startDetachedSupervisor(dataDir: string, sockets: SharedSockets, program = supervisorProgram()): Promise<void> {
   const child = startChild(program.node, [program.file, resolve(dataDir)], {
     stdio: ["ignore", "ignore", "ignore", "ipc"],
     detached: true,
@@ -18,13 +18,17 @@ export async function startDetachedSupervisor(dataDir: string, sockets: SharedSo
   });
   offerSockets(child, sockets);
   const timer = setTimeout(() => signalChild(child, "SIGKILL"), SUPERVISOR_START_MS_MAX);
-  const isListening = await new Promise<boolean>((settle) => {
-    child.on("message", ({ kind }: MasterMessage) => kind === "listening" && settle(true));
-    void waitForEnd(child).then(() => settle(false));
+  const failure = await new Promise<string | undefined>((settle) => {
+    child.on("message", (message: MasterMessage) => {
+      if (message.kind === "listening") settle(undefined);
+      if (message.kind === "failed") settle(message.failure.message);
+    });
+    child.on("error", ({ message }) => settle(message));
+    child.on("close", (code, by) => settle(`it ended with ${by ?? `code ${code}`}`));
   });
   clearTimeout(timer);
   releaseChild(child);
-  return isListening;
+  if (failure !== undefined) throw new Error(`the supervisor did not start: ${failure}`);
 }
 
 /** The supervisor has no state to save, and its masters go on. It is signalled only if the system proves its identity. */

@@ -26,9 +26,10 @@ async function supervise(dataDir: string): Promise<void> {
   const sockets = await receiveSockets();
   const socket = supervisorSocketPath(dataDir);
   const file = claimCluster(dataDir, socket);
-  if (file === undefined) process.exit(1);
+  if (file === undefined) throw new Error(`${dataDir} has another supervisor, or no cluster`);
   const supervisor = new Supervisor({ dataDir, cluster: file.spec, attached: false, restart: false, onEvent: () => {} });
   supervisor.adoptSockets(sockets, file.dashboard);
+  // Masters that an earlier release starts later do not count. They may lack the socket, and can bind the address only once it is free.
   let earlierMasters = listLiveMasters(file);
   const exitIfIdle = (): void => {
     earlierMasters = earlierMasters.filter(stillRuns);
@@ -41,4 +42,7 @@ async function supervise(dataDir: string): Promise<void> {
 
 const [, , dataDir] = process.argv;
 if (dataDir === undefined) throw new Error("supervisor-process needs the cluster's data directory");
-void supervise(dataDir);
+supervise(dataDir).catch(({ message }: Error) => {
+  const failed: MasterMessage = { kind: "failed", failure: { code: "other", message } };
+  process.send?.(failed, undefined, undefined, () => process.exit(1));
+});

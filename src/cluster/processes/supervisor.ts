@@ -171,13 +171,19 @@ export class Supervisor {
 
   /**
    * Leaves the sockets to a detached supervisor, once all masters are recorded. Without a shared socket there is nothing to own. If that
-   * process does not start, the masters serve nevertheless, and the next command replaces it.
+   * process does not start, the masters serve nevertheless, and this resolves with the reason.
    */
-  async handOver(): Promise<void> {
+  async handOver(): Promise<string | undefined> {
     await this.recorded();
     const sockets = this.#addresses?.sockets;
-    if (sockets?.front !== undefined && this.#runs.size > 0) await startDetachedSupervisor(this.#options.dataDir, sockets);
-    this.#closeSockets();
+    try {
+      if (sockets?.front !== undefined && this.#runs.size > 0) await startDetachedSupervisor(this.#options.dataDir, sockets);
+      return undefined;
+    } catch (error) {
+      return (error as Error).message;
+    } finally {
+      this.#closeSockets();
+    }
   }
 
   /** The requests that every supervisor takes. */

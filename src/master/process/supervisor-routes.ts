@@ -1,22 +1,21 @@
-import type { ControlRoutes, MasterProgram, StartOthersAnswer, StartRequest } from "../../cluster/control/index.js";
+import type { ControlRoutes, MasterProgram, StartOthersAnswer, StartRequest, SuccessorResponse } from "../../cluster/control/index.js";
 import { MasterFailed, readClusterFile } from "../../cluster/directory/index.js";
 import { borrowSocket, startDetachedSupervisor } from "../../cluster/processes/index.js";
 import type { MasterArguments } from "../../cluster/settings/index.js";
 
 /** Returns the control routes with which a master that has the shared socket stands in for a missing supervisor. */
 export function supervisorRoutes({ clusterDir, dashboardFd }: MasterArguments, frontFd: () => number | undefined): ControlRoutes {
-  const requireSocket = () => {
-    const front = borrowSocket(frontFd());
-    if (clusterDir === undefined || front === undefined) throw new Error("this master has no socket to share");
-    return { dataDir: clusterDir, front };
-  };
   return {
-    "POST /supervisor": async (program) => {
-      const { dataDir, front } = requireSocket();
-      const hasStarted = await startDetachedSupervisor(dataDir, { front, dashboard: borrowSocket(dashboardFd) }, program as MasterProgram);
-      if (!hasStarted) throw new Error("the supervisor did not start");
+    "POST /supervisor": async (program): Promise<SuccessorResponse> => {
+      const front = borrowSocket(frontFd());
+      if (clusterDir === undefined || front === undefined) return { hasSocket: false };
+      await startDetachedSupervisor(clusterDir, { front, dashboard: borrowSocket(dashboardFd) }, program as MasterProgram);
+      return { hasSocket: true };
     },
-    "POST /start": (request) => forwardStart(requireSocket().dataDir, request as StartRequest),
+    "POST /start": async (request) => {
+      if (clusterDir === undefined || frontFd() === undefined) throw new Error("this master has no socket to share");
+      return forwardStart(clusterDir, request as StartRequest);
+    },
   };
 }
 

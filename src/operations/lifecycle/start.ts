@@ -53,6 +53,7 @@ export interface StartOptions {
 export async function startCluster({ dataDir, names, all, report }: StartOptions): Promise<void> {
   throwIfRestoreUnfinished(dataDir);
   throwIfCopyOfRunningCluster(dataDir);
+  await restoreSupervisor(dataDir, report);
   const file = requireClusterFile(dataDir);
 
   const runningNames = new Set(listLiveMasters(file).map((m) => m.name));
@@ -63,7 +64,6 @@ export async function startCluster({ dataDir, names, all, report }: StartOptions
   for (const name of requested) if (runningNames.has(name)) report({ kind: "alreadyRunning", name });
   const stoppedNames = selectLocalMembers(dataDir, file, requested, { hasExplicitNames: !all }).filter((n) => !runningNames.has(n));
 
-  if (stoppedNames.length === 0) await restoreSupervisor(dataDir);
   const started = await startStoppedMasters(dataDir, file, stoppedNames, report);
   if (!all) {
     const nodeProcessNames = await startNodes(dataDir, nodes, report);

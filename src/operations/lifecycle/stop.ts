@@ -25,7 +25,7 @@ import { wrapMasterError } from "./master-errors.js";
  */
 export function stopCluster(dataDir: string, report: Report<Warning>): Promise<number> {
   for (const text of ambiguousPidWarnings(readClusterFile(dataDir))) report({ kind: "warning", text });
-  return stopAll(dataDir);
+  return stopAll(dataDir, report);
 }
 
 /**
@@ -42,8 +42,8 @@ function ambiguousPidWarnings(file: ClusterFile | undefined): readonly string[] 
 }
 
 /** Stops the supervisor, the masters and all other processes. */
-export async function stopAll(dataDir: string): Promise<number> {
-  const unlock = await lockCommands(dataDir).catch((error: unknown) => {
+export async function stopAll(dataDir: string, report?: Report<Warning>): Promise<number> {
+  const unlock = await lockCommands(dataDir, { report }).catch((error: unknown) => {
     // Neither a suspended command nor a full disk must keep a cluster from being stopped.
     if (error instanceof CommandLockTimeout || classifyWriteFailure(error) !== undefined) return undefined;
     throw error;

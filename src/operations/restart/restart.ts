@@ -1,6 +1,6 @@
 import { isHealthy } from "../../cluster/control/index.js";
 import { throwIfRestoreUnfinished } from "../../cluster/directory/index.js";
-import type { ClusterView, MemberView } from "../../cluster/members/index.js";
+import { type ClusterView, type MemberView, restoreSupervisor } from "../../cluster/members/index.js";
 import { assertDefined } from "../../lib/base/index.js";
 import { OperationError, type Report } from "../base/index.js";
 import { restartNodes, type StartEvent, selectLocalMembers, splitNodeAndMasterNames } from "../lifecycle/index.js";
@@ -80,6 +80,7 @@ async function restartMastersDirectly(masters: readonly MemberView[], context: C
   const names = selectLocalMasterNames(masters, context);
   await checkSettingsBeforeRestart(dataDir, view.file, names, report);
   if (names.length === 0) return;
+  await restoreSupervisor(dataDir, report);
 
   const oneByOne = names.map((name) =>
     restartableMaster(dataDir, findMaster(view, name), () => restartLocalMasters(dataDir, [name], started)),

@@ -54,7 +54,8 @@ export async function launchCluster(plan: UpPlan, options: UpOptions, unlock: Un
   ready.catch(() => {});
   try {
     beside.start("early");
-    await (ended ? supervisor.listen(() => ended.stop("done"), beside.routes) : supervisor.handOver());
+    if (ended) await supervisor.listen(() => ended.stop("done"), beside.routes);
+    else await supervisor.handOver().then((failure) => failure && report({ kind: "warning", text: failure }));
     unlock();
     await (ended ? Promise.race([ready, ended.done]) : ready);
   } catch (error) {

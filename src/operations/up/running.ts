@@ -15,7 +15,7 @@ export async function completeRunningCluster(file: ClusterFile, options: UpOptio
   const { dataDir, settings, report } = options;
   await contextFor({ dataDir, spec: { ...file.spec, name: claimName(dataDir, file.spec.name) } }, options);
   await reportPendingSettings(file, options);
-  await restoreSupervisor(dataDir);
+  await restoreSupervisor(dataDir, report);
   await startDownMasters(options);
   const hasLostQuorum = isOutage(await observeSettled(dataDir));
   if (!hasLostQuorum) await changeNumber(dataDir, file, settings.overrides.containerNodes, report);

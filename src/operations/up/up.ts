@@ -29,14 +29,15 @@ import { completeRunningCluster } from "./running.js";
 /** Implements `trimast up`: it creates or starts the directory's cluster, or starts what is down if the cluster is already running. */
 export async function upCluster(options: UpOptions): Promise<UpOutcome> {
   const { dataDir, settings } = options;
-  return withCommandLock(dataDir, (unlock) => {
+  const startOrComplete = (unlock: Unlock): Promise<UpOutcome> => {
     throwIfRestoreUnfinished(dataDir);
     const before = readStoredCluster(dataDir, settings.specifiesMasters);
     const isRunning = before !== undefined && (findLiveSupervisor(before) !== undefined || listLiveMasters(before).length > 0);
     if (!isRunning) return startStoppedCluster(before, options, unlock);
     unlock();
     return completeRunningCluster(before, options);
-  });
+  };
+  return withCommandLock(dataDir, startOrComplete, options.report);
 }
 
 async function startStoppedCluster(before: ClusterFile | undefined, options: UpOptions, unlock: Unlock): Promise<UpOutcome> {

@@ -167,6 +167,8 @@ export class Round {
       assert(mentions(name, this.clients.apiUrl), `${name} lacks the shared socket, and status does not say so`);
       assert(this.#wasSupervisorHit, `${name} lacks the shared socket`);
     }
+    const isSupervisorPaused = processes.some(({ name, isPaused }) => name === "supervisor" && isPaused);
+    assert(mentions("supervisor", "paused") === isSupervisorPaused, "status is wrong about the supervisor");
     if (masters.length > 0) assert(mentions("hollow nodes") !== this.#hasNodes, "status is wrong about the nodes");
     else if (!processes.some(({ isPaused }) => isPaused)) {
       assert(findListeningSocket(this.clients.apiUrl) === undefined, "the shared socket is open without a master");
