@@ -56,6 +56,8 @@ test("status, doctor and wait notice silent API threads, and the exit code of st
     }
     expect(wait.stderr).toContain(`the API is not ready at ${front}`);
   });
+  // kubectl may point this file to another cluster.
+  shop.write("d/kubeconfig", shop.read("d/kubeconfig").replace(front ?? "", shop.clusterFile("d").dashboard ?? ""));
   expect((await run("wait", "--for", "ready")).code).toBe(0);
 });
 

@@ -103,14 +103,14 @@ export function updateClusterFileUnlessDiskFull(dataDir: string, change: (file: 
 function lock(path: string): () => void {
   mkdirSync(dirname(path), { recursive: true });
   for (;;) {
-    const unlock = tryLockFile(path);
+    const unlock = tryLockFile(path, FILE_LOCK_HELD_MS_MAX);
     if (unlock !== undefined) return unlock;
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, FILE_LOCK_RETRY_MS);
   }
 }
 
 /** Returns the function that releases the lock, or undefined if it is taken. A stale lock is removed for the next attempt. */
-export function tryLockFile(path: string): (() => void) | undefined {
+export function tryLockFile(path: string, heldMsMax = Number.POSITIVE_INFINITY): (() => void) | undefined {
   const unlock = (): void => rmSync(path, { force: true });
   try {
     writeOwner(openSync(path, "wx", FILE_MODE), unlock);
@@ -118,7 +118,7 @@ export function tryLockFile(path: string): (() => void) | undefined {
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== "EEXIST") throw error;
   }
-  if (isLeftBehind(path)) unlock();
+  if (isLeftBehind(path, heldMsMax)) unlock();
   return undefined;
 }
 
@@ -135,13 +135,13 @@ function writeOwner(fd: number, unlock: () => void): void {
 }
 
 /** By a crash. For a moment the file is there without its owner's number. */
-function isLeftBehind(path: string): boolean {
+function isLeftBehind(path: string, heldMsMax: number): boolean {
   try {
     // After a power cut the clock may be far behind the file's time.
     const ageMs = Math.abs(Date.now() - statSync(path).mtimeMs);
     const owner = parseRef(readFileSync(path, "utf8"));
     if (owner === undefined) return ageMs > FILE_LOCK_WAIT_MS;
-    return ageMs > FILE_LOCK_HELD_MS_MAX || stateOf(owner) === "gone";
+    return ageMs > heldMsMax || stateOf(owner) === "gone";
   } catch {
     return false;
   }

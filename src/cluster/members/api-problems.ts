@@ -36,7 +36,7 @@ export function findSupervisorProblems({ file: { detachedSupervisor, spec } }: C
   return [{ what, fix: "trimast start --all" }];
 }
 
-const ADDRESS_FAULTS = { unready: "is not ready", silent: "does not respond", refused: "refuses connections" } as const;
+const ADDRESS_FAULTS = { unready: "is not ready", silent: "does not respond", unreachable: "is unreachable" } as const;
 
 function findAddressProblems({ api }: ClusterView, kind: ClusterKind, cause: ClusterProblem | undefined): readonly ClusterProblem[] {
   if (api === undefined || api.state === "ready") return [];
@@ -44,5 +44,10 @@ function findAddressProblems({ api }: ClusterView, kind: ClusterKind, cause: Clu
   const fix = mayBeStarting
     ? "trimast wait --for ready; if that fails, see the masters' logs"
     : "check that this address leads from here to a running master";
-  return [{ what: `the API ${ADDRESS_FAULTS[api.state]} at ${api.url}, the kubeconfig's address`, fix: cause?.fix ?? fix }];
+  return [
+    {
+      what: `the API ${ADDRESS_FAULTS[api.state]} at ${api.url}, the kubeconfig's address${api.error === undefined ? "" : `: ${api.error}`}`,
+      fix: cause?.fix ?? fix,
+    },
+  ];
 }

@@ -53,6 +53,12 @@ export class ElectionDeadlocked extends MasterStuck {
 
 type StartOutcome = "settled" | "deadlocked";
 
+interface StartOptions {
+  readonly program?: MasterProgram;
+  /** This runs first and under the same lock, so that no `down` comes between the two halves of a restart. */
+  readonly prepare?: (file: ClusterFile) => Promise<void>;
+}
+
 /**
  * Has the cluster's supervisor start masters that are down, and replaces it if necessary. Resolves when they answer, and know a leader if
  * enough are up. Rejects with StartRefused, MasterFailed or MasterStuck. A foreground `up` uses its own program instead of `program`.
@@ -61,12 +67,15 @@ export async function startMasters(
   dataDir: string,
   { file, spec }: { readonly file: ClusterFile; readonly spec: ClusterSpec },
   names: readonly string[],
-  program: MasterProgram = ownProgram(),
+  { program = ownProgram(), prepare }: StartOptions = {},
 ): Promise<void> {
   if (names.length === 0) return;
   throwIfDataLost(dataDir, spec, names);
   const read = (): ClusterFile => readClusterFile(dataDir) ?? file;
-  const supervision = await withCommandLock(dataDir, () => requestStart(dataDir, read(), { names, spec, program }));
+  const supervision = await withCommandLock(dataDir, async () => {
+    await prepare?.(read());
+    return requestStart(dataDir, read(), { names, spec, program });
+  });
   const check = async (): Promise<void> => {
     const running = listLiveMasters(read()).map(({ name }) => name);
     // A master that learns of its removal exits on purpose.
@@ -144,16 +153,13 @@ export async function restartMasters(
   from: { readonly file: ClusterFile; readonly spec: ClusterSpec },
   names: readonly string[],
 ): Promise<void> {
-  // This is checked before any master is stopped, because none of them could be started again.
-  throwIfDataLost(dataDir, from.spec, names);
-  await withCommandLock(dataDir, async () => {
-    const file = readClusterFile(dataDir) ?? from.file;
+  const stop = async (file: ClusterFile): Promise<void> => {
     const foreground = findLiveSupervisor(file);
     if (foreground) await askForeground(foreground, "/expect", names);
     // The masters that stop may be the only ones that can give a new supervisor the shared socket.
     else await ensureDetachedSupervisor(dataDir);
     const masters = listLiveMasters(file).filter((m) => names.includes(m.name));
     await stopMasterProcesses(dataDir, masters, { transfer: names.length < file.spec.masters.length });
-  });
-  await startMasters(dataDir, from, names);
+  };
+  await startMasters(dataDir, from, names, { prepare: stop });
 }

@@ -42,12 +42,14 @@ export interface MemberView {
 }
 
 /** The outcome of a request for /readyz. */
-export type ApiState = "ready" | "unready" | "silent" | "refused";
+export type ApiState = "ready" | "unready" | "silent" | "unreachable";
 
 export interface ApiView {
   /** The kubeconfig's address. */
   readonly url: string;
   readonly state: ApiState;
+  /** The reason why the address is unreachable. */
+  readonly error?: string;
   /** The local masters with a healthy store whose own API is not ready. They include the silent ones. */
   readonly unreadyMasters: readonly string[];
   readonly silentMasters: readonly string[];

@@ -1,9 +1,19 @@
+import { readFileSync } from "node:fs";
 import { type ProcessRef, signalPid } from "../../lib/host/process/index.js";
 import { type MasterMessage, serveControl } from "../control/index.js";
-import { type ClusterFile, isAlive, listLiveMasters, ownProcess, supervisorSocketPath, updateClusterFile } from "../directory/index.js";
+import {
+  argumentsPath,
+  type ClusterFile,
+  isAlive,
+  listLiveMasters,
+  ownProcess,
+  supervisorSocketPath,
+  updateClusterFile,
+} from "../directory/index.js";
 import { SUPERVISOR_POLL_MS } from "../limits/index.js";
 import { closeStrayDescriptors } from "./child-start.js";
 import { receiveSockets } from "./shared-sockets.js";
+import type { SpawnArguments } from "./spawn.js";
 import { Supervisor } from "./supervisor.js";
 
 // This is the supervisor of a detached cluster. It gets the shared sockets from the command that has bound them, or from a master, and
@@ -20,6 +30,15 @@ function claimCluster(dataDir: string, socket: string): ClusterFile | undefined 
 /** Without /proc, proving an identity takes a run of `ps`. That is too costly to poll, and no pid is reused between two polls. */
 const stillRuns = (master: ProcessRef): boolean => (process.platform === "linux" ? isAlive(master) : signalPid(master.pid, 0));
 
+function startedWithoutSocket(dataDir: string, name: string): boolean {
+  try {
+    return (JSON.parse(readFileSync(argumentsPath(dataDir, name), "utf8")) as SpawnArguments).lacksSharedSocket === true;
+  } catch {
+    // No supervisor has started this master.
+    return true;
+  }
+}
+
 async function supervise(dataDir: string): Promise<void> {
   closeStrayDescriptors();
   // If the parent ends first, nothing keeps this process alive.
@@ -29,8 +48,8 @@ async function supervise(dataDir: string): Promise<void> {
   if (file === undefined) throw new Error(`${dataDir} has another supervisor, or no cluster`);
   const supervisor = new Supervisor({ dataDir, cluster: file.spec, attached: false, restart: false, onEvent: () => {} });
   supervisor.adoptSockets(sockets, file.dashboard);
-  // Masters that an earlier release starts later do not count. They may lack the socket, and can bind the address only once it is free.
-  let earlierMasters = listLiveMasters(file);
+  // Only masters that are known to have the socket count. The others can bind the address once this process has released it.
+  let earlierMasters = listLiveMasters(file).filter(({ name, pid }) => pid === process.ppid || !startedWithoutSocket(dataDir, name));
   const exitIfIdle = (): void => {
     earlierMasters = earlierMasters.filter(stillRuns);
     if (earlierMasters.length + supervisor.running.length === 0) process.exit(0);

@@ -26,6 +26,7 @@ export {
 export { type ObjectReference, referenceTo } from "./events/types.js";
 export { InformerFactory, type InformerFactoryOptions, type InformerScope } from "./factory.js";
 export { findCluster } from "./find-cluster.js";
+export { http1Transport } from "./http1.js";
 export { type HttpsOptions, httpsTransport } from "./https.js";
 export { byControllerUid, byOwnerUid, Indexer, type IndexFunction } from "./indexer.js";
 export { type Handlers, Informer, type InformerOptions, type Lister } from "./informer.js";

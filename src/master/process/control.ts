@@ -43,7 +43,7 @@ export interface ControlOptions extends WatchedMember {
   readonly socket: string;
   /** True while the client port is still closed because the member started without a state. */
   readonly isWaiting?: () => boolean;
-  readonly lacksSharedSocket?: boolean | undefined;
+  readonly lacksSharedSocket: () => boolean;
   readonly moreRoutes: ControlRoutes;
   readonly stop: (request: StopRequest) => void;
 }
@@ -51,7 +51,7 @@ export interface ControlOptions extends WatchedMember {
 /** What people and the supervisor ask of one master while it runs. */
 export async function openControl(options: ControlOptions): Promise<ControlServer> {
   return serveControl(options.socket, {
-    "GET /status": (): MasterStatus => ({ ...statusOf(options), ...(options.lacksSharedSocket && { lacksSharedSocket: true }) }),
+    "GET /status": (): MasterStatus => ({ ...statusOf(options), ...(options.lacksSharedSocket() && { lacksSharedSocket: true }) }),
     "GET /store": () => storeOf(options.member),
     "POST /faults": async (body) => {
       setLinks(options, body as FaultRequest);

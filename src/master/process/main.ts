@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import type { ControlServer, MasterFailure, MasterMessage } from "../../cluster/control/index.js";
+import type { ControlServer, MasterFailure, MasterMessage, StopRequest } from "../../cluster/control/index.js";
 import { DirectoryLocked, StartRefused, watchForDirectoryRemoval } from "../../cluster/directory/index.js";
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
 import {
@@ -20,7 +20,7 @@ import { CannotRecover, WrongDirectory } from "../../store/etcd/member/index.js"
 import { WalCorrupt, WalTooNew } from "../../store/wal/index.js";
 import { nameOf, openControl, type WatchedMember } from "./control.js";
 import { type MasterOptions, type RunningMaster, startMaster } from "./master.js";
-import { supervisorRoutes } from "./supervisor-routes.js";
+import { endSupervisor, supervisorRoutes } from "./supervisor-routes.js";
 import { collectYoungGeneration } from "./young-collector.js";
 
 export type { MasterArguments } from "../../cluster/settings/index.js";
@@ -63,9 +63,15 @@ async function startProcess(
   const control = async (): Promise<void> => {
     if (args.controlSocket === undefined || running.watched === undefined || running.control !== undefined) return;
     const frontFd = () => (running.master === undefined ? args.frontFd : running.master.frontFd());
-    const sharing = { moreRoutes: supervisorRoutes(args, frontFd), lacksSharedSocket: args.lacksSharedSocket };
+    // A socket that a master has bound itself is closed when it steps aside, so that suffices only for a single master.
+    const lacksSharedSocket = () => args.lacksSharedSocket === true && (args.cluster.masters.length > 1 || frontFd() === undefined);
+    const stopOnRequest = (request: StopRequest): void => {
+      if (!request.transfer) endSupervisor(args).catch((error: unknown) => log.warn("cannot end the supervisor", { why: String(error) }));
+      stop(request);
+    };
+    const sharing = { moreRoutes: supervisorRoutes(args, frontFd), lacksSharedSocket, stop: stopOnRequest };
     const isWaiting = (): boolean => running.master === undefined;
-    running.control = await openControl({ ...running.watched, socket: args.controlSocket, isWaiting, stop, ...sharing });
+    running.control = await openControl({ ...running.watched, socket: args.controlSocket, isWaiting, ...sharing });
     controlled();
   };
   // The wait lasts as long as the other members are down, so `status` must be able to report it.

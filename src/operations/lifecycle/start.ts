@@ -65,6 +65,8 @@ export async function startCluster({ dataDir, names, all, report }: StartOptions
   const stoppedNames = selectLocalMembers(dataDir, file, requested, { hasExplicitNames: !all }).filter((n) => !runningNames.has(n));
 
   const started = await startStoppedMasters(dataDir, file, stoppedNames, report);
+  // If this command had to bind the socket itself, the handover to a supervisor may have failed.
+  if (runningNames.size === 0) await restoreSupervisor(dataDir, report);
   if (!all) {
     const nodeProcessNames = await startNodes(dataDir, nodes, report);
     started.add(...nodeProcessNames);

@@ -1,38 +1,47 @@
 import { isHealthy } from "../../../cluster/control/index.js";
-import type { ApiState, ApiView, ClusterView } from "../../../cluster/members/index.js";
-import { findReady, type HttpsOptions } from "../../../kube/client/index.js";
-import { getApiUrl, readAdminClientOptions } from "./admin.js";
+import type { ApiView, ClusterView } from "../../../cluster/members/index.js";
+import { adminAccess } from "../../../cluster/pki/index.js";
+import { type HttpsOptions, http1Transport } from "../../../kube/client/index.js";
+import { getApiUrl } from "./admin.js";
+
+const PROBE_TIMEOUT_MS = 2_000;
 
 /** Adds the state of the API to the view. Without a leader the API cannot be ready, so it is not tried. */
 export async function withApiState<View extends ClusterView>(dataDir: string, view: View): Promise<View> {
   return view.quorum.leader === null ? view : { ...view, api: await probeApi(dataDir, view) };
 }
 
-/** Tries the kubeconfig's address, and the API of each master on this machine. Resolves with undefined without a readable kubeconfig. */
-async function probeApi(dataDir: string, { file, members }: ClusterView): Promise<ApiView | undefined> {
-  let options: HttpsOptions;
-  try {
-    options = readAdminClientOptions(dataDir);
-  } catch {
-    return undefined;
-  }
+/**
+ * Tries the address that Trimast writes into the kubeconfig, and the API of each master on this machine. The kubeconfig itself is not
+ * read, because kubectl may have switched it to another cluster. Resolves with undefined without an API or the administrator's key.
+ */
+async function probeApi(dataDir: string, { file: { spec }, members }: ClusterView): Promise<ApiView | undefined> {
+  const running = members.filter(({ state }) => state === "running");
+  const local = spec.masters.filter(({ name }) => running.some((member) => member.name === name));
+  const access = adminAccess(dataDir, { ...spec, masters: [...local, ...spec.masters] });
+  if (access === undefined) return undefined;
+  const probe = (server = access.server) => probeAddress({ server, ca: access.ca, cert: access.admin.certPem, key: access.admin.keyPem });
   // The problems of a sick master are reported with its store.
-  const masters = members.filter(({ state, status }) => state === "running" && isHealthy(status));
-  const [state, states] = await Promise.all([
-    probeAddress(options.server, options),
-    Promise.all(masters.map((master) => probeAddress(getApiUrl(file.spec, master) ?? options.server, options))),
-  ]);
+  const masters = running.filter(({ status }) => isHealthy(status));
+  const [shared, own] = await Promise.all([probe(), Promise.all(masters.map((master) => probe(getApiUrl(spec, master))))]);
   return {
-    url: options.server,
-    state,
-    unreadyMasters: masters.filter((_, i) => states[i] !== "ready").map(({ name }) => name),
-    silentMasters: masters.filter((_, i) => states[i] === "silent").map(({ name }) => name),
+    url: access.server,
+    ...shared,
+    unreadyMasters: masters.filter((_, i) => own[i]?.state !== "ready").map(({ name }) => name),
+    silentMasters: masters.filter((_, i) => own[i]?.state === "silent").map(({ name }) => name),
   };
 }
 
-async function probeAddress(url: string, options: HttpsOptions): Promise<ApiState> {
-  const { ready, unready, silent } = await findReady([url], options);
-  if (ready !== undefined) return "ready";
-  if (unready.length > 0) return "unready";
-  return silent.length > 0 ? "silent" : "refused";
+async function probeAddress(options: HttpsOptions): Promise<Pick<ApiView, "state" | "error">> {
+  const transport = http1Transport(options);
+  const signal = AbortSignal.timeout(PROBE_TIMEOUT_MS);
+  try {
+    const response = await transport.request({ method: "GET", path: "/readyz", headers: {}, body: undefined, signal, stream: false });
+    await response.bytes();
+    return { state: response.status === 200 ? "ready" : "unready" };
+  } catch (error) {
+    return signal.aborted ? { state: "silent" } : { state: "unreachable", error: (error as Error).message };
+  } finally {
+    transport.close();
+  }
 }
