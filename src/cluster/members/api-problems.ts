@@ -22,8 +22,9 @@ function findMastersWithoutSocket({ members, file }: ClusterView): readonly Clus
   if (names.length === 0) return [];
   const paused = namesOf(members.filter(({ state }) => state === "paused"));
   const resume = paused.length === 0 ? "" : `trimast resume ${paused.join(" ")}, then `;
+  const oneAtATime = names.map((name) => `trimast restart ${name}`).join(", then ");
   // A foreground `up` binds the address again only when all of its masters have ended.
-  const restart = findLiveSupervisor(file) === undefined ? `trimast restart ${names.join(" ")}` : "trimast restart";
+  const restart = findLiveSupervisor(file) === undefined ? oneAtATime : "trimast restart";
   return [
     { what: `${names.join(", ")} started without the socket of ${file.spec.front}, which another process held`, fix: resume + restart },
   ];

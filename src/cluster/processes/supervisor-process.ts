@@ -14,7 +14,7 @@ import { SUPERVISOR_POLL_MS } from "../limits/index.js";
 import { closeStrayDescriptors } from "./child-start.js";
 import { receiveSockets } from "./shared-sockets.js";
 import type { SpawnArguments } from "./spawn.js";
-import { Supervisor } from "./supervisor.js";
+import { Supervisor, type SupervisorEvent } from "./supervisor.js";
 
 // This is the supervisor of a detached cluster. It gets the shared sockets from the command that has bound them, or from a master, and
 // starts masters with them on request. It exits with the last master, so that clients are refused instead of waiting in the backlog.
@@ -46,7 +46,10 @@ async function supervise(dataDir: string): Promise<void> {
   const socket = supervisorSocketPath(dataDir);
   const file = claimCluster(dataDir, socket);
   if (file === undefined) throw new Error(`${dataDir} has another supervisor, or no cluster`);
-  const supervisor = new Supervisor({ dataDir, cluster: file.spec, attached: false, restart: false, onEvent: () => {} });
+  const onEvent = ({ kind }: SupervisorEvent): void => {
+    if (kind === "exited") exitIfIdle();
+  };
+  const supervisor = new Supervisor({ dataDir, cluster: file.spec, attached: false, restart: false, onEvent });
   supervisor.adoptSockets(sockets, file.dashboard);
   // Only masters that are known to have the socket count. The others can bind the address once this process has released it.
   let earlierMasters = listLiveMasters(file).filter(({ name, pid }) => pid === process.ppid || !startedWithoutSocket(dataDir, name));
