@@ -55,6 +55,7 @@ jobs:
           - npm run chaos -- sick
           - npm run chaos -- links
           - npm run chaos -- loops
+          - npm run chaos -- outages
           - npm run chaos -- definitions
           - npm run chaos -- watches
           - npm run chaos -- webhooks
@@ -67,6 +68,9 @@ jobs:
           - npm run chaos -- planted
           - npm run chaos -- libraries
           - npm run chaos -- bugs
+          - npm run chaos -- commands --faults 1000
+          - npm run chaos -- parity --repeats 20
+          - npm run chaos -- tools
           - npm run chaos -- upgrade
           - npm run chaos -- year
           - npm run chaos -- pairs
@@ -99,6 +103,12 @@ jobs:
         run: |
           mkdir ../etcd
           curl -fsSL https://github.com/etcd-io/etcd/releases/download/v3.7.1/etcd-v3.7.1-linux-amd64.tar.gz | tar -xz -C ../etcd --strip-components 1
+      - name: Package managers, runtimes and pytest
+        if: endsWith(matrix.command, 'tools')
+        run: |
+          npm install --global --force pnpm @yarnpkg/cli-dist bun deno
+          sudo apt-get update
+          sudo apt-get install -y python3-pytest
       - name: Wine
         if: matrix.command == 'npm run windows'
         run: |

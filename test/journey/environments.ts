@@ -87,7 +87,8 @@ export const ENVIRONMENTS: Readonly<Record<string, Environment>> = {
     async whileRunning(project, asRoot) {
       expect(project.read("../home/config")).toMatch(HAS_CONTEXT);
       const sockets = readdirSync(beside(project, "tmp")).filter((name) => name.endsWith(".sock"));
-      expect(sockets).toHaveLength(3);
+      // Each master has one, and so does the supervisor.
+      expect(sockets).toHaveLength(4);
       for (const name of sockets) rmSync(beside(project, `tmp/${name}`));
       await until("the sockets are back", () => sockets.every((name) => existsSync(beside(project, `tmp/${name}`))));
       await project.trimast("wait", "--for", "quorum");
