@@ -69,6 +69,11 @@ async function attempt<T>(probe: () => T | Promise<T>): Promise<Look<T>> {
 function tooLate(look: Look<unknown>, withinMs: number): unknown {
   const waited = `not within ${withinMs / 1_000} s of the cluster's time`;
   if (look.kind === "value") return new Error(`${waited}: the probe returned ${String(look.value)}`);
-  if (look.error instanceof Error) look.error.message = `${waited}: ${look.error.message}`;
-  return look.error;
+  const { error } = look;
+  if (!(error instanceof Error)) return error;
+  const { message, stack } = error;
+  error.message = `${waited}: ${message}`;
+  // Some reporters, such as that of node:test, print only the stack, which has its own copy of the message.
+  if (stack !== undefined) error.stack = stack.replace(message, () => error.message);
+  return error;
 }
