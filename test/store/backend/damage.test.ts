@@ -68,7 +68,9 @@ async function verdict(from: Place, name: string, change: (bytes: Buffer) => Buf
 async function readerProcess(): Promise<(root: string) => ReturnType<typeof spawnSync>> {
   const outfile = join((await place()).root, "reader.cjs");
   const entryPoints = [join(import.meta.dirname, "reader.ts")];
-  await build({ entryPoints, outfile, bundle: true, platform: "node", format: "cjs", external: ["level"], logLevel: "error" });
+  // As in the program's build, `import()` becomes `require`. Only that follows NODE_PATH.
+  const supported = { "dynamic-import": false };
+  await build({ supported, entryPoints, outfile, bundle: true, platform: "node", format: "cjs", external: ["level"], logLevel: "error" });
   const unprivileged = process.getuid?.() === 0 ? ["setpriv", "--bounding-set=-dac_override,-dac_read_search"] : [];
   const [program = "", ...args] = [...unprivileged, process.execPath, outfile];
   const env = { ...process.env, NODE_PATH: join(import.meta.dirname, "../../../node_modules") };
