@@ -48,7 +48,7 @@ export function unknownNote(view: ClusterView | undefined): string {
   return names.length === 0 ? "" : `; the state of ${names.join(", ")} is unknown from here`;
 }
 
-/** Says why the API is not ready. Any master may answer at the shared address, so each local one must be ready. */
+/** Returns why the API is not ready. Any master may respond at the shared address, so each local one must be ready. */
 function apiNote(view: ClusterView | undefined): string {
   if (view?.api === undefined) return "";
   const { url, state, unreadyMasters } = view.api;

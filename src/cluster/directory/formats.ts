@@ -68,7 +68,7 @@ export interface ClusterFile {
   readonly dashboard?: string;
   /** `up` while it is attached to its masters. */
   readonly supervisor?: ClusterProcess & { readonly socket: string; readonly restart: boolean };
-  /** This has a key of its own, because earlier releases would ask a `supervisor` for starts without naming their program. */
+  /** This has a key of its own, because earlier releases would send start requests to a `supervisor` without naming their program. */
   readonly detachedSupervisor?: ClusterProcess & { readonly socket: string };
   readonly masters: readonly MasterProcess[];
   /** Processes of components that do not run in masters. The name is from when hollow nodes were the only ones. */

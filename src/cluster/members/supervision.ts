@@ -96,7 +96,7 @@ interface Search {
   readonly socket?: string;
   /** The control sockets of the masters of release 0.7.0 or earlier, which cannot start a supervisor. */
   readonly earlierMasters: readonly string[];
-  /** The reason why the last master that was asked could not start a supervisor. */
+  /** This is the error of the last request to a master to start a supervisor. */
   readonly failure?: string | undefined;
 }
 

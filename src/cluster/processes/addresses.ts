@@ -5,7 +5,7 @@ import type { ClusterSpec } from "../settings/index.js";
 import { openDashboard } from "./dashboard.js";
 import { bindSharedSocket, type SharedSockets } from "./shared-sockets.js";
 
-/** What a supervisor gives each master. A master that gets no socket for an address keeps trying to bind it. */
+/** A supervisor passes these to each master. A master that gets no socket for an address keeps trying to bind it. */
 export interface SharedAddresses {
   readonly sockets: SharedSockets;
   readonly dashboardUrl: string | undefined;

@@ -70,7 +70,7 @@ export function offerSockets(child: Child, sockets: SharedSockets): void {
   });
 }
 
-/** The child has to ask, because a master of an earlier release would hold a socket that it was sent, and never accept on it. */
+/** The child must request the sockets, because a master of an earlier release would hold a socket that it was sent, and never accept on it. */
 export function receiveSockets(): Promise<SharedSockets> {
   const sockets: SharedSockets = {};
   return new Promise((resolve) => {

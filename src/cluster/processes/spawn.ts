@@ -24,7 +24,7 @@ export interface SpawnOptions {
 
 /** The arguments of a master that a supervisor starts. Those of earlier releases set neither field. */
 export interface SpawnArguments extends MasterArguments {
-  /** The master asks its parent for the shared sockets, and must not outlive it before it is recorded. */
+  /** The master requests the shared sockets from its parent, and must not outlive it before it is recorded. */
   readonly isSupervised?: boolean;
   readonly lacksSharedSocket?: boolean;
 }

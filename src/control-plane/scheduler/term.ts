@@ -25,7 +25,7 @@ interface LastingParts {
 
 /**
  * Everything that the scheduler decides or remembers under one acquisition of its Lease. Work that ends after the Lease was lost changes
- * only these objects, which nobody reads any more, and its writes carry the old fence.
+ * only these objects, which are no longer read, and its writes carry the old fence.
  */
 export interface Term {
   readonly scheduler: Scheduler;

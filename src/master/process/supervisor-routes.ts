@@ -27,7 +27,7 @@ export async function endSupervisor({ clusterDir }: MasterArguments): Promise<vo
   if (clusterDir !== undefined) await killDetachedSupervisor(readClusterFile(clusterDir));
 }
 
-/** The commands of release 0.7.0 and earlier know no detached supervisor, and ask a master instead. A rollback relies on this. */
+/** The commands of release 0.7.0 and earlier send start requests to a master, not to a detached supervisor. A rollback relies on this. */
 async function forwardStart(dataDir: string, { names, spec, program }: StartRequest): Promise<StartOthersAnswer> {
   const file = readClusterFile(dataDir);
   if (file === undefined) throw new Error(`no cluster in ${dataDir}`);

@@ -4,7 +4,7 @@ import type { MasterState, Masters } from "./masters.js";
 import type { Endpoints, LoopbackServer } from "./outages.js";
 import { Relay } from "./relay.js";
 
-/** What the operating system does to the connections of a process in each state. Each function returns one that undoes its effect. */
+/** These imitate how the operating system treats a process's connections in each state. Each function returns one that undoes its effect. */
 const EFFECTS: Readonly<Record<MasterState, (relay: Relay) => () => void>> = {
   running: () => () => {},
   paused: (relay) => relay.holdTraffic(),

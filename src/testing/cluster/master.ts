@@ -54,7 +54,7 @@ function runAndClear(callbacks: Set<() => void>): void {
   for (const callback of pending) callback();
 }
 
-/** What a master gets anew at each start, as a process would. */
+/** Each start of a master gets a new clock and random stream, as a new process would. */
 interface InstanceHost {
   readonly clock: KillableClock;
   readonly random: Random;
