@@ -45,6 +45,7 @@ export function unknownNote(view: ClusterView | undefined): string {
   const names = (view?.members ?? [])
     .filter((m) => isUnreachableRemote(m) || (m.state === "connected" && m.status === undefined))
     .map((m) => m.name);
+  if (view?.isApiUnknown) names.push("the API");
   return names.length === 0 ? "" : `; the state of ${names.join(", ")} is unknown from here`;
 }
 

@@ -8,12 +8,13 @@ export const servesApi = ({ file }: ClusterView): boolean => file.spec.masters.s
 
 /** Returns what keeps clients from the API although its masters run. */
 export function findApiProblems(view: ClusterView, kind: ClusterKind): readonly ClusterProblem[] {
+  const unknown = { what: "the API was not tried, so its state is unknown", fix: "make ca.crt, admin.crt and admin.key in pki/ readable" };
   const silent = (view.api?.silentMasters ?? []).map((name) => ({
     what: `the API of ${name} does not respond, although its store does`,
     fix: `if that lasts: ${advise("needsRestart", kind, { name })}`,
   }));
   const causes = [...(kind === "up" ? findMastersWithoutSocket(view) : []), ...silent];
-  return [...causes, ...findAddressProblems(view, kind, causes[0])];
+  return [...causes, ...findAddressProblems(view, kind, causes[0]), ...(view.isApiUnknown ? [unknown] : [])];
 }
 
 /** A master gets the shared socket only at its start, from the supervisor. A new supervisor needs a master that has it and is not paused. */

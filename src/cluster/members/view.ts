@@ -63,6 +63,8 @@ export interface ClusterView {
   readonly quorum: Quorum;
   /** This is absent unless the API was tried. */
   readonly api?: ApiView | undefined;
+  /** @internal This is set if the cluster has an API, but this user lacks the credentials to try it. */
+  readonly isApiUnknown?: boolean;
   /** The nodes that run containers on this machine. */
   readonly nodes?: readonly NodeView[];
   /** Free space on the data directory's disk. Absent if the operating system does not report it. */

@@ -1,4 +1,4 @@
-import { closeSync, existsSync, fstatSync, readdirSync, readFileSync } from "node:fs";
+import { closeSync, existsSync, readdirSync, readlinkSync } from "node:fs";
 import type { Child } from "../../lib/host/programs/index.js";
 
 const RECORDED = { kind: "recorded" } as const;
@@ -18,26 +18,22 @@ export function exitUnlessRecorded(): void {
   });
 }
 
-const DESCRIPTOR_TABLE = "/proc/self/fdinfo";
-const O_CLOEXEC = 0o2000000;
-/** Node.js sets O_CLOEXEC on all lower descriptors at its start. They include those that are passed on purpose. */
-const STRAY_DESCRIPTOR_MIN = 16;
+const DESCRIPTOR_TABLE = "/proc/self/fd";
+const DATABASE_FILE = /\/gen-\d+\/(LOCK|LOG(\.old)?|MANIFEST-\d+|\d+\.(log|ldb|dbtmp))( \(deleted\))?$/;
 
 /**
  * LevelDB opens its files without O_CLOEXEC, so on Linux a master's child inherits them, and would keep them on the disk after their
- * deletion. Call this before opening a store. Node.js sets that flag on everything that it opens itself.
+ * deletion. Call this before opening a store. The files are recognized by their names, because a missing O_CLOEXEC proves nothing:
+ * Node.js reads NODE_EXTRA_CA_CERTS that way on another thread, which would later close whatever has got its descriptor's number.
  */
 export function closeStrayDescriptors(): void {
   if (!existsSync(DESCRIPTOR_TABLE)) return;
-  for (const fd of readdirSync(DESCRIPTOR_TABLE).map(Number)) if (fd >= STRAY_DESCRIPTOR_MIN && isInherited(fd)) closeSync(fd);
+  for (const fd of readdirSync(DESCRIPTOR_TABLE).map(Number)) if (isDatabaseFile(fd)) closeSync(fd);
 }
 
-function isInherited(fd: number): boolean {
+function isDatabaseFile(fd: number): boolean {
   try {
-    const info = readFileSync(`${DESCRIPTOR_TABLE}/${fd}`, "latin1");
-    const flags = /^flags:\t(\d+)$/m.exec(info)?.[1];
-    // Only files count, because a sandbox that imitates /proc may omit the flag from the event loop's own descriptors.
-    return flags !== undefined && (Number.parseInt(flags, 8) & O_CLOEXEC) === 0 && fstatSync(fd).isFile();
+    return DATABASE_FILE.test(readlinkSync(`${DESCRIPTOR_TABLE}/${fd}`));
   } catch {
     // The listing includes its own descriptor, which is closed by now.
     return false;

@@ -39,20 +39,27 @@ function startedWithoutSocket(dataDir: string, name: string): boolean {
   }
 }
 
+const FIRST_REQUEST_MS_MAX = 5_000;
+
 async function supervise(dataDir: string): Promise<void> {
   closeStrayDescriptors();
-  // If the parent ends first, nothing keeps this process alive.
-  const sockets = await receiveSockets();
   const socket = supervisorSocketPath(dataDir);
   const file = claimCluster(dataDir, socket);
   if (file === undefined) throw new Error(`${dataDir} has another supervisor, or no cluster`);
+  // The record comes first, so that commands find this process while it waits for a paused parent. It exits if the parent ends.
+  const sockets = await receiveSockets();
   const onEvent = ({ kind }: SupervisorEvent): void => {
     if (kind === "exited") exitIfIdle();
   };
   const supervisor = new Supervisor({ dataDir, cluster: file.spec, attached: false, restart: false, onEvent });
   supervisor.adoptSockets(sockets, file.dashboard);
   // Only masters that are known to have the socket count. The others can bind the address once this process has released it.
-  let earlierMasters = listLiveMasters(file).filter(({ name, pid }) => pid === process.ppid || !startedWithoutSocket(dataDir, name));
+  const inheritors = listLiveMasters(file).filter(({ name }) => !startedWithoutSocket(dataDir, name));
+  let earlierMasters = [...inheritors, ...listLiveMasters(file).filter(({ pid }) => pid === process.ppid)];
+  // A parent that has bound the address itself closes it when it is cut off, so it counts only until the command has sent its request.
+  setTimeout(() => {
+    earlierMasters = earlierMasters.filter(({ name }) => inheritors.some((master) => master.name === name));
+  }, FIRST_REQUEST_MS_MAX);
   const exitIfIdle = (): void => {
     earlierMasters = earlierMasters.filter(stillRuns);
     if (earlierMasters.length + supervisor.running.length === 0) process.exit(0);

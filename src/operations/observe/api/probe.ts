@@ -1,5 +1,5 @@
 import { isHealthy } from "../../../cluster/control/index.js";
-import type { ApiView, ClusterView } from "../../../cluster/members/index.js";
+import { type ApiView, type ClusterView, servesApi } from "../../../cluster/members/index.js";
 import { adminAccess } from "../../../cluster/pki/index.js";
 import { type HttpsOptions, http1Transport } from "../../../kube/client/index.js";
 import { getApiUrl } from "./admin.js";
@@ -8,7 +8,9 @@ const PROBE_TIMEOUT_MS = 2_000;
 
 /** Adds the state of the API to the view. Without a leader the API cannot be ready, so it is not tried. */
 export async function withApiState<View extends ClusterView>(dataDir: string, view: View): Promise<View> {
-  return view.quorum.leader === null ? view : { ...view, api: await probeApi(dataDir, view) };
+  if (view.quorum.leader === null) return view;
+  const api = await probeApi(dataDir, view);
+  return { ...view, api, isApiUnknown: api === undefined && servesApi(view) };
 }
 
 /**
