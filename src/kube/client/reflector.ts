@@ -9,9 +9,8 @@ import { HEALTHY_WATCH_MS, RELIST_MS_MAX, RELIST_MS_MIN, WATCH_SECONDS_MIN } fro
 import { keyOf } from "./objects.js";
 import type { ResourceClient, Selection } from "./resource-client.js";
 import { pause } from "./rest.js";
-import type { WatchEvent } from "./watch.js";
+import { INITIAL_EVENTS_END, type WatchEvent } from "./watch.js";
 
-const INITIAL_EVENTS_END = "k8s.io/initial-events-end";
 /** A server that refuses for another reason cannot send its state as events: over an old etcd, an apiserver says so with an internal error. */
 const LATER: ReadonlySet<StatusReason | undefined> = new Set([
   "TooManyRequests",

@@ -3,7 +3,7 @@ import { apiVersionOf, failure, type Json, StatusError } from "../meta/index.js"
 import { LIST_PAGE_OBJECTS } from "./limits.js";
 import type { ObjectToSend } from "./objects.js";
 import type { Query, RestClient, RestRequest } from "./rest.js";
-import { eventsTogether, oneByOne, type WatchEvent } from "./watch.js";
+import { eventsTogether, oneByOne, type WatchEvent, withoutInitialEnd } from "./watch.js";
 
 export interface Selection {
   readonly labelSelector?: string;
@@ -161,7 +161,10 @@ export class ResourceClient<T extends ApiObject> {
       isLate,
       ...this.#accept("PartialObjectMetadata"),
     });
-    return eventsTogether<T>(chunks);
+    const events = eventsTogether<T>(chunks);
+    // A caller that requested no bookmarks may take the next event after the initial ones for a change.
+    const isEndUnexpected = bookmarks === undefined && !sendInitialEvents && !Number(query.resourceVersion);
+    return isEndUnexpected ? withoutInitialEnd(events) : events;
   }
 
   /** The object may have any fields besides metadata; the server validates them. */

@@ -68,6 +68,17 @@ function eventOf<T extends ApiObject>(line: Bytes): WatchEvent<T> {
 export async function* oneByOne<T>(received: AsyncIterable<readonly T[]>): AsyncGenerator<T, void, undefined> {
   for await (const events of received) yield* events;
 }
+export const INITIAL_EVENTS_END = "k8s.io/initial-events-end";
+export async function* withoutInitialEnd<T extends ApiObject>(
+  received: AsyncIterable<readonly WatchEvent<T>[]>,
+): AsyncGenerator<readonly WatchEvent<T>[], void, undefined> {
+  for await (const events of received) {
+    const kept = events.filter(
+      ({ type, object }) => type !== "BOOKMARK" || object.metadata.annotations?.[INITIAL_EVENTS_END] === undefined,
+    );
+    if (kept.length > 0) yield kept;
+  }
+}
 export async function* eachAlone<T>(received: AsyncIterable<T>): AsyncGenerator<readonly T[], void, undefined> {
   for await (const one of received) yield [one];
 }

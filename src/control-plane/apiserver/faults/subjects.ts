@@ -102,10 +102,10 @@ export function describeWatchStart(exchange: Exchange): WatchStart {
   };
 }
 
-/** Returns "marked" if a bookmark ends the watch's initial events, "unmarked" if none does, and undefined if there are no such events. */
+/** Returns "marked" if the client requested initial events with a bookmark, "unmarked" if it gets them by default, and otherwise undefined. */
 function describeInitialEvents({ query }: Exchange["info"]): WatchStart["initial"] {
   if (query.has("sendInitialEvents")) return query.get("sendInitialEvents") === "true" ? "marked" : undefined;
-  // Without that parameter, a watch with no resourceVersion (or 0) sends the existing objects too, but no bookmark.
+  // Without that parameter, a watch with no resourceVersion (or 0) sends the existing objects too, but its client expects no end of them.
   return Number(query.get("resourceVersion")) > 0 ? undefined : "unmarked";
 }
 

@@ -141,7 +141,8 @@ class Watch {
     }
     if (begin.kind === "state") this.#initial = [...cacher.now(prefix, prefix, filter.term).objects];
     this.#sentRevision = begin.kind === "state" ? cacher.revision : begin.revision;
-    this.#endDue = options.sendInitialEvents === true && options.bookmarks;
+    // Initial events are not in the order of their versions, so a client can resume only from the bookmark that ends them.
+    this.#endDue = begin.kind === "state" && options.bookmarks;
     this.#behind = [...missed];
     const shown = cacher.revision;
     this.#unsubscribe.push(cacher.subscribe(prefix, this, filter.term));

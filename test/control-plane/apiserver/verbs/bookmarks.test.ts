@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { BOOKMARK_MS } from "../../../../src/control-plane/apiserver/verbs/limits.js";
 import { RESOURCES } from "../../../../src/kube/api/index.js";
 import { eachAlone, eventsTogether, oneByOne } from "../../../../src/kube/client/watch.js";
@@ -27,5 +27,27 @@ test("a watch that begins ahead of the server gets no bookmark before the server
     await events.return();
   } finally {
     await at.stop();
+  }
+});
+
+test("a bookmark ends the initial events of a watch without a version, if its caller requested bookmarks", async () => {
+  const at = await openSecureApi();
+  onTestFinished(() => at.stop());
+  const maps = at.as("root", ["system:masters"]).resource(RESOURCES.configMaps, "default");
+  await maps.create({ metadata: { name: "kept" } });
+  for (const resourceVersion of ["", "0"]) {
+    for (const options of [{ bookmarks: true }, { bookmarks: false }, {}]) {
+      const listed = Number((await maps.listAll()).resourceVersion);
+      const events = await maps.watch({ resourceVersion, ...options });
+      await maps.patch("kept", "merge", { data: { listed: String(listed) } });
+      const seen: string[] = [];
+      for await (const { type, object } of events) {
+        if (type === "MODIFIED") break;
+        if (type === "ADDED") seen.push(object.metadata.name);
+        else expect(Number(object.metadata.resourceVersion)).toBeGreaterThanOrEqual(listed);
+        seen.push(...Object.keys(object.metadata.annotations ?? {}));
+      }
+      expect(seen).toEqual(options.bookmarks ? ["kept", "k8s.io/initial-events-end"] : ["kept"]);
+    }
   }
 });
