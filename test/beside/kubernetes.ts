@@ -4,7 +4,7 @@ import { closeSync, mkdtempSync, openSync, rmSync, writeFileSync } from "node:fs
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { temporaryPki } from "../../src/cluster/pki/index.js";
-import { httpsTransport, RestClient, readKubeconfig } from "../../src/kube/client/index.js";
+import { httpsTransport, RestClient, readKubeconfig, type Transport } from "../../src/kube/client/index.js";
 import { KUBERNETES_VERSION } from "../../src/kube/meta/index.js";
 import type { Log } from "../../src/lib/host/index.js";
 import { createNodeClock, createNodeRandom } from "../../src/lib/host/node/index.js";
@@ -26,7 +26,8 @@ export async function startKubernetes(programs: string, { hasLateWatches = false
   const directory = mkdtempSync(join(tmpdir(), "trimast-beside-"));
   const running = new Programs(programs, directory);
   try {
-    const client = await startApi(running, directory, { hasLateWatches });
+    const { client, files } = await startApi(running, directory, { hasLateWatches });
+    await startLoops(running, files);
     const nodes = hollowNodesOf(client);
     nodes.start();
     await nodes.registered();
@@ -42,6 +43,18 @@ export async function startKubernetes(programs: string, { hasLateWatches = false
   } catch (error) {
     await running.stop();
     throw error;
+  }
+}
+
+/** Runs `use` against etcd and kube-apiserver alone. */
+export async function withKubeApiserver<T>(programs: string, use: (transport: Transport) => Promise<T>): Promise<T> {
+  const directory = mkdtempSync(join(tmpdir(), "trimast-beside-"));
+  const running = new Programs(programs, directory);
+  try {
+    const { client, transport } = await startApi(running, directory, {});
+    return await use(transport).finally(() => client.close());
+  } finally {
+    await running.stop();
   }
 }
 
@@ -72,7 +85,7 @@ class Programs {
   }
 }
 
-async function startApi(running: Programs, directory: string, { hasLateWatches = false }): Promise<RestClient> {
+async function startApi(running: Programs, directory: string, { hasLateWatches = false }) {
   const [store = 0, peers = 0, api = 0] = await freePorts(3);
   const keys = temporaryPki();
   const file = (name: string, text: string): string => {
@@ -113,12 +126,12 @@ async function startApi(running: Programs, directory: string, { hasLateWatches =
     "authorization-mode": "Node,RBAC",
     "allow-privileged": true,
   });
-  const client = new RestClient({ transport: httpsTransport(readKubeconfig(kubeconfig)), clock: createNodeClock(), userAgent: "beside" });
+  const transport = httpsTransport(readKubeconfig(kubeconfig));
+  const client = new RestClient({ transport, clock: createNodeClock(), userAgent: "beside" });
   await until("kube-apiserver is ready", async () => (await client.text({ method: "GET", path: "/readyz" })) === "ok");
   running.relay = hasLateWatches ? await relayWithLateWatches(api, createNodeRandom()) : undefined;
   const ofLoops = file("loops.kubeconfig", keys.kubeconfig(`https://${LOOPBACK}:${running.relay?.port ?? api}`));
-  await startLoops(running, { kubeconfig: ofLoops, ca, tokens, caKey: file("ca.key", keys.caKey ?? "") });
-  return client;
+  return { client, transport, files: { kubeconfig: ofLoops, ca, tokens, caKey: file("ca.key", keys.caKey ?? "") } };
 }
 
 async function startLoops(

@@ -22,6 +22,7 @@ import {
   admitMutating,
   admitValidating,
   bodyObject,
+  checkStored,
   type Exchange,
   kindOutput,
   objectResponse,
@@ -68,6 +69,7 @@ export async function scaleAction(x: Exchange): Promise<ApiResponse> {
       admit,
       merge: async (live) => {
         const current = live as KubeObject;
+        checkStored(targetOf(x), current, { uid: how.sent?.metadata.uid });
         const shown = view.scaleOf(current);
         const { scale, managedFields } = await scaledBy(x, current, shown, how);
         await admitMutating(x, { ...about, object: scale, old: shown });
@@ -158,6 +160,7 @@ const replicasOf = (scale: KubeObject): number =>
 function check(x: Exchange, scale: KubeObject, current: KubeObject): void {
   const name = scale.metadata.name ?? "";
   if (name !== x.info.name) throw badRequest(`the name of the object (${name}) does not match the name on the URL (${x.info.name})`);
+  checkPatchedUid(x, scale, current);
   const given = scale.metadata.resourceVersion ?? "";
   if (given !== "" && given !== "0" && given !== current.metadata.resourceVersion)
     throw conflict(groupResource(targetOf(x)), name, MODIFIED);
@@ -167,6 +170,13 @@ function check(x: Exchange, scale: KubeObject, current: KubeObject): void {
   const replicas = replicasOf(scale);
   if (replicas < 0) errors.push(invalid("spec.replicas", replicas, "must be greater than or equal to 0"));
   if (errors.length > 0) throw invalidObject({ group: SCALE.group, kind: SCALE.kind }, name, errors);
+}
+
+/** As in Kubernetes, the UID in a patch is a precondition only for built-in kinds. */
+function checkPatchedUid({ found: { row }, info }: Exchange, { metadata: { uid } }: KubeObject, current: KubeObject): void {
+  if (row.custom || !uid || uid === current.metadata.uid) return;
+  const why = `Precondition failed: UID in precondition: ${uid}, UID in object meta: ${current.metadata.uid}`;
+  throw conflict({ group: row.group, resource: `${row.resource}/scale` }, info.name, why);
 }
 
 /** Metadata that a Scale shows of its object. */

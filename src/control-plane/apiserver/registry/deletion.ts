@@ -1,5 +1,6 @@
 import { conflict, internalError, type KubeObject, secondsText } from "../../../kube/meta/index.js";
 import type { DeleteOptions } from "../resources/index.js";
+import { storedKind } from "./refusals.js";
 import type { Target } from "./types.js";
 
 const ORPHAN = "orphan";
@@ -53,7 +54,7 @@ export function checkPreconditions(target: Target, object: KubeObject, options: 
       throw wrong("ResourceVersion", resourceVersion, metadata.resourceVersion ?? "");
     return;
   }
-  const kind = { group: target.row.group, resource: target.row.kind };
+  const kind = { group: storedKind(target, object).group, resource: target.row.kind };
   if (uid !== undefined && uid !== metadata.uid) {
     const why = `the UID in the precondition (${uid}) does not match the UID in record (${metadata.uid}). The object might have been deleted and then recreated`;
     throw conflict(kind, metadata.name ?? "", why);

@@ -16,7 +16,7 @@ import type { Target } from "./types.js";
 export const groupResource = (target: Target): GroupResource => ({ group: target.row.group, resource: target.row.resource });
 
 /** Two resources may share the same objects: errors then name the kind that is stored. */
-const storedKind = (target: Target, object: KubeObject) => ({
+export const storedKind = (target: Target, object: KubeObject) => ({
   group: parseApiVersion(object.apiVersion)?.group ?? target.row.group,
   kind: target.row.kind,
 });

@@ -182,7 +182,8 @@ async function storeNew({ target, change, writer, wanted }: Write, object: KubeO
     const { found } = await store.get(key);
     return found ? { kind: "lost", current: found } : { kind: "saved", object: echoed(object, given), created: true };
   }
-  if (given !== "" && given !== "0") throw revisionOnCreate();
+  // An update that creates its object ignores the version.
+  if (change.on === "nothing" && given !== "" && given !== "0") throw revisionOnCreate();
   const encoding = getStorageCodec(target.row).encode(object, writer.work);
   const encoded = encoding instanceof Promise ? await encoding : encoding;
   const { value } = encoded;

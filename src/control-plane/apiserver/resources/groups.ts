@@ -203,14 +203,18 @@ export const GROUPS: readonly ResourceRow[] = [
 
   builtin(RESOURCES.flowSchemas, {
     strategy: withStatus(),
-    subresources: [status({ keepsMeta: true })],
+    subresources: [status({ keepsMeta: true, prepare: keepUid })],
   }),
   builtin(RESOURCES.priorityLevelConfigurations, {
     strategy: withStatus(),
-    subresources: [status({ keepsMeta: true })],
+    subresources: [status({ keepsMeta: true, prepare: keepUid })],
   }),
 ];
 
+/** Kubernetes ignores all metadata in a status patch of the flow control kinds, even another UID. */
+function keepUid(o: KubeObject, old: KubeObject): void {
+  o.metadata.uid = old.metadata.uid ?? "";
+}
 function keepLabels(o: KubeObject, old: KubeObject): void {
   if (old.metadata.labels === undefined) delete o.metadata.labels;
   else o.metadata.labels = old.metadata.labels;

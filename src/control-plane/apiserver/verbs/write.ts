@@ -1,4 +1,13 @@
-import { badRequest, conflict, copyFields, copyJson, type Json, type KubeObject, type StatusError } from "../../../kube/meta/index.js";
+import {
+  badRequest,
+  conflict,
+  copyFields,
+  copyJson,
+  type Json,
+  type KubeObject,
+  notFound,
+  type StatusError,
+} from "../../../kube/meta/index.js";
 import { ownersProblem } from "../../../kube/patch/index.js";
 import { type Soon, whenAvailable } from "../../../lib/host/index.js";
 import type { ParentObject } from "../admission/types.js";
@@ -38,13 +47,15 @@ export async function updateVerb(x: Exchange): Promise<ApiResponse> {
   dropRepeatedOwners(x, sent);
   const merge = (live: KubeObject | undefined): Soon<KubeObject> => {
     checkStored(targetOf(x), live, { uid: sent.metadata.uid });
+    // Kubernetes creates a Service from its status, but that bypasses the admission of new Services.
+    if (live === undefined && x.part !== undefined) throw notFound(groupResource(targetOf(x)), x.info.name);
     // What is sent may be needed again, after a lost race.
     const copy = copyFields(sent);
     copy.metadata = copyFields(sent.metadata);
     const allowed = live === undefined ? x.api.authorize?.(x, "create") : undefined;
     return allowed === undefined ? owners(x, live, copy, options) : allowed.then(() => owners(x, live, copy, options));
   };
-  const createMissing = x.found.row.strategy.createOnUpdate === true && x.part === undefined;
+  const createMissing = x.found.row.strategy.createOnUpdate === true;
   return saved(x, await write(x, options, { on: createMissing ? "either" : "object", merge, keepsLive: true }), output);
 }
 
@@ -150,8 +161,8 @@ export function checkStored(
   live: KubeObject | undefined,
   { uid, resourceVersion }: { readonly uid?: string | undefined; readonly resourceVersion?: string | undefined },
 ): void {
-  if (live === undefined) return;
-  const { metadata } = live;
+  // An absent object fails them too, or an update would bring back an object that was deleted.
+  const metadata = live?.metadata ?? {};
   if (uid && metadata.uid !== uid) throw failedPrecondition(target, "UID", uid, metadata.uid);
   if (resourceVersion && metadata.resourceVersion !== resourceVersion)
     throw failedPrecondition(target, "ResourceVersion", resourceVersion, metadata.resourceVersion);

@@ -1,0 +1,39 @@
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { loopbackTransport, loopbackUser } from "../../src/kube/client/index.js";
+import { openSecureApi, type SecureApi } from "../kit/secure-api.js";
+import { loadStaleFacts } from "./stale-facts.js";
+import { KINDS, nameOfKind, prepareStaleWrites } from "./stale-writes.js";
+
+const factsOf = loadStaleFacts();
+/** The recorded release, 1.34, does not serve these kinds. Each is compared with a kind that has the same strategy and subresources. */
+const STAND_INS: Readonly<Record<string, string>> = {
+  MutatingAdmissionPolicy: "ValidatingAdmissionPolicyBinding",
+  MutatingAdmissionPolicyBinding: "ValidatingAdmissionPolicyBinding",
+};
+/** kube-apiserver takes these status writes for creations, and Trimast does not. docs/compatibility.md lists the difference. */
+const NOT_CREATED = /^(Service|ValidatingAdmissionPolicy): deleted, (apply of status|(dry )?PUT of status with (neither|resourceVersion))/;
+/** Only the codes of these refusals are compared, because their wording differs. */
+const REWORDED =
+  /^(CustomResourceDefinition: created again, DELETE of all with (uid|resourceVersion)|Widget: created again, apply of scale)/;
+
+function expectationOf(write: string, recorded: string): unknown {
+  if (NOT_CREATED.test(write)) return "404 RESOURCE not found";
+  return REWORDED.test(write) ? expect.stringMatching(`^${Number.parseInt(recorded, 10)} `) : recorded;
+}
+
+let server: SecureApi;
+let play: Awaited<ReturnType<typeof prepareStaleWrites>>;
+beforeAll(async () => {
+  server = await openSecureApi();
+  const identity = loopbackUser("admin", ["system:masters"]);
+  play = await prepareStaleWrites(loopbackTransport({ handle: (request) => server.api.server.handle(request), identity }));
+});
+afterAll(() => server.stop());
+
+test.each(KINDS.map((kind) => [nameOfKind(kind), kind] as const))("writes to a deleted %s end as on kube-apiserver", async (name, kind) => {
+  const recorded = Object.entries(factsOf(STAND_INS[name] ?? name));
+  expect(recorded).not.toEqual([]);
+  expect(await play(kind)).toEqual(
+    Object.fromEntries(recorded.map(([write, outcome]) => [write, expectationOf(`${name}: ${write}`, outcome)])),
+  );
+});
